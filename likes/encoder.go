@@ -1,6 +1,7 @@
 package likes
 
 import (
+	"encoding/binary"
 	"strconv"
 	"time"
 	"unicode/utf8"
@@ -129,10 +130,18 @@ func appendString(dst []byte, s string) []byte {
 // plain returns how many bytes of s come before the first one that is not ASCII, or
 // that needs escaping in a JSON string.
 func plain(s string) int {
-	for i := range len(s) {
-		if b := s[i]; b < ' ' || b >= utf8.RuneSelf || b == '"' || b == '\\' {
-			return i
+	const ones = 0x0101010101010101
+	n := 0
+	for ; n+8 <= len(s); n += 8 { // eight bytes at a time, as long as all are plain
+		b := binary.LittleEndian.Uint64([]byte(s[n : n+8]))
+		if (b|(b-' '*ones)|((b^'"'*ones)-ones)|((b^'\\'*ones)-ones))&(0x80*ones) != 0 {
+			break
 		}
 	}
-	return len(s)
+	for ; n < len(s); n++ {
+		if b := s[n]; b < ' ' || b >= utf8.RuneSelf || b == '"' || b == '\\' {
+			break
+		}
+	}
+	return n
 }
