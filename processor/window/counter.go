@@ -57,6 +57,7 @@ type Counter struct {
 	asked   []*tally // lookUp's buffers, for reuse
 	ids     []string
 	answers []Video
+	spare   *chunkMemory // of the last chunk that was applied; nil while a chunk has it
 }
 
 // NewCounter returns a Counter that starts to fold at pos.Replay.
@@ -110,8 +111,9 @@ func (c *Counter) Due() bool { return c.progress.Frontier > c.pos.Published }
 // DuePanes returns the number of panes that are due and have unpublished likes.
 func (c *Counter) DuePanes() int { return c.panes.search(c.progress.Frontier) }
 
-// FoldResult is what one call of Fold counted, for metrics.
+// FoldResult is what one call of Fold counted.
 type FoldResult struct {
+	From    int    // the ingestion partition that has sent the batch
 	Likes   uint64 // likes counted, without those that were published before
 	Late    uint64 // how many of Likes count in a later pane than their own
 	Unlikes uint64 // likes taken back, without those that were published before
@@ -131,10 +133,10 @@ func (c *Counter) Fold(offset int64, value []byte) (FoldResult, error) {
 	if err := c.check(offset, &b); err != nil {
 		return FoldResult{}, fmt.Errorf("fold offset %d: %w", offset, err)
 	}
-	var folded FoldResult
+	folded := FoldResult{From: b.IngestionPartition}
 	var current *pane
 	number := likes.Never
-	for d := range b.Deltas() {
+	for d := range c.videos.expect(&b) {
 		p := max(d.Pane, c.progress.Frontier)
 		if c.pos.covers(p, d.ID) {
 			continue
@@ -151,7 +153,7 @@ func (c *Counter) Fold(offset int64, value []byte) (FoldResult, error) {
 		folded.Likes += d.Likes
 		folded.Late += d.Late
 		folded.Unlikes += d.Unlikes
-		t := c.videos.get(d.ID)
+		t := c.videos.get(d.hash, d.ID)
 		if t.add(p, d.Count) {
 			current.add(t)
 			c.counts++
@@ -188,11 +190,14 @@ func (c *Counter) pane(number likes.Pane, offset int64) *pane {
 	return p
 }
 
-// Apply notes that a chunk was committed.
+// Apply notes that a chunk was committed, and empties the chunk but for its position.
 func (c *Counter) Apply(chunk *Chunk) {
 	for i := range chunk.Panes {
 		p := &chunk.Panes[i]
 		for j, t := range p.own {
+			if j%lookup == 0 {
+				c.videos.prefetch(p.own[j:min(j+lookup, len(p.own))])
+			}
 			t.published = p.Values[j].Video
 			t.known = c.epoch
 			t.sent(p.sent[j])
@@ -200,6 +205,7 @@ func (c *Counter) Apply(chunk *Chunk) {
 	}
 	c.publish(chunk.Position)
 	c.part.done = chunk.endsPart
+	c.recycle(chunk)
 }
 
 // Follow notes that the active task has committed pos, and drops the counts
@@ -231,7 +237,11 @@ func (c *Counter) publish(pos Position) {
 
 func (c *Counter) drop(number likes.Pane, published []*tally) {
 	c.counts -= len(published)
-	for _, t := range published {
+	defer c.videos.forget()
+	for i, t := range published {
+		if i%lookup == 0 {
+			c.videos.prefetch(published[i:min(i+lookup, len(published))])
+		}
 		t.drop(number)
 		if len(t.panes) == 0 {
 			t.sent(t.unsent) // with the publication

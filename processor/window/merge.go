@@ -2,6 +2,7 @@ package window
 
 import (
 	"bytes"
+	"unsafe"
 
 	"distributed-counter/likes"
 )
@@ -11,6 +12,7 @@ import (
 // with this pane. These are up to ten sorted ranges.
 type merge struct {
 	c         *Counter
+	chunk     *Chunk
 	published Table
 	pane      likes.Pane
 
@@ -36,11 +38,12 @@ type earlierPane struct {
 	ok   bool
 }
 
-// lookup is the number of videos that are looked up in the table at once.
-const lookup = 1024
+// lookup is the number of videos that are looked up in the table at once. Their tallies
+// stay in the CPU's cache until they are published.
+const lookup = 256
 
 func (c *Counter) newMerge(chunk *Chunk, published Table, p likes.Pane, after string) *merge {
-	m := &merge{c: c, published: published, pane: p}
+	m := &merge{c: c, chunk: chunk, published: published, pane: p}
 	for q := longestEnding(p); q < p; q++ {
 		rows := c.rows(chunk, published, q, after)
 		if rows.Next() {
@@ -99,17 +102,17 @@ func (m *merge) load(id []byte) bool {
 		m.total = r.row.Total
 	}
 	if m.own == nil {
-		m.id = string(id)
+		m.id = m.chunk.memory.keep(unsafe.String(&id[0], len(id)))
 		return true
 	}
-	m.id = m.own.id
-	m.counts[slot(m.pane)] = m.own.in(m.pane)
 	if m.looked == 0 {
 		m.looked = min(lookup, len(m.videos))
 		if m.failed = m.c.lookUp(m.published, m.videos[:m.looked]); m.failed != nil {
 			return false
 		}
 	}
+	m.id = m.chunk.memory.keep(m.own.id)
+	m.counts[slot(m.pane)] = m.own.in(m.pane)
 	return true
 }
 

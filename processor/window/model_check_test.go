@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"reflect"
 	"slices"
+	"strings"
 
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
@@ -27,6 +28,7 @@ func (w *world) checkChunk(m *member, chunk *window.Chunk) {
 		w.fault("I4: published up to pane %d while the frontier is %d", pos.Published, f)
 	}
 	for _, r := range chunk.Running {
+		r.ID = strings.Clone(r.ID)
 		w.live[r.ID] = r
 	}
 	if !w.newestMarks && !w.skipBegun {
@@ -41,7 +43,7 @@ func (w *world) checkPane(m *member, p *window.ChunkPane) {
 		w.fault("I4: pane %d published while the frontier is %d", p.Pane, f)
 	}
 	for _, f := range p.Finals {
-		key := finalKey{f.ID, likes.Windows[f.Window].Panes, p.Pane}
+		key := finalKey{strings.Clone(f.ID), likes.Windows[f.Window].Panes, p.Pane}
 		if w.finals[key] != (window.Count{}) {
 			w.fault("I3: final count %+v is published twice", key)
 		}

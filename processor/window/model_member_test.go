@@ -1,6 +1,10 @@
 package window_test
 
-import "distributed-counter/processor/window"
+import (
+	"strings"
+
+	"distributed-counter/processor/window"
+)
 
 // member is a processor with one COUNT task.
 type member struct {
@@ -173,6 +177,9 @@ func (w *world) running(m *member) bool {
 		return false
 	}
 	running, err := m.counter.TakeRunning(m.store, 1+w.rng.IntN(5))
+	for i := range running {
+		running[i].ID = strings.Clone(running[i].ID) // the model keeps them
+	}
 	if err != nil {
 		w.fault("member %d: %v", m.name, err)
 	}

@@ -3,6 +3,7 @@ package window_test
 import (
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
+	"strings"
 )
 
 // change is a record of the changelog; without a key it is a position.
@@ -70,7 +71,7 @@ func (w *world) stepTxn(m *member) bool {
 		w.end(m)
 	case m.stage < len(m.values):
 		v := m.values[m.stage]
-		w.write(m.txn, change{key: v.ID, value: v.Video.Append(nil)})
+		w.write(m.txn, change{key: strings.Clone(v.ID), value: v.Video.Append(nil)})
 		m.stage++
 	case m.stage == len(m.values):
 		w.write(m.txn, change{value: m.plan.Position.Append(nil)})

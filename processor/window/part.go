@@ -2,6 +2,7 @@ package window
 
 import (
 	"slices"
+	"strings"
 	"unsafe"
 )
 
@@ -43,7 +44,7 @@ func (c *Counter) Limit(bytes int) {
 	c.most = bytes
 	c.videos.most = maxIdle
 	if bytes > 0 {
-		c.videos.most = min(maxIdle, bytes/4/videoBytes)
+		c.videos.most = min(maxIdle, bytes/8/videoBytes)
 	}
 	c.videos.forget()
 }
@@ -96,5 +97,5 @@ func (c *Counter) split() (last string, ok bool) {
 		return c.part.last, c.pos.Cursor > c.part.after // the same part, less the videos up to the cursor
 	}
 	slices.Sort(ids)
-	return ids[len(ids)/2-1], true
+	return strings.Clone(ids[len(ids)/2-1]), true
 }

@@ -2,6 +2,7 @@ package window
 
 import (
 	"fmt"
+	"strings"
 
 	"distributed-counter/likes"
 )
@@ -9,6 +10,7 @@ import (
 // Chunk is what one transaction of a publication writes, all of it or nothing.
 // Panes that are due at the same time are published in one chunk if they fit, a
 // large pane in several. A chunk is a plan: the counter does not change until Apply.
+// Only its position may be used after Apply, since later chunks use its memory.
 type Chunk struct {
 	// Panes has what is published of each pane, in ascending order. It is empty if
 	// the chunk is a position alone.
@@ -23,7 +25,8 @@ type Chunk struct {
 	records  int  // without the position
 	// For each video that also has likes in a later pane that is due, last points to
 	// the newest state of the video in Panes.
-	last map[*tally]*Video
+	last   map[*tally]*Video
+	memory *chunkMemory
 }
 
 // ChunkPane is what a chunk publishes of one pane.
@@ -71,7 +74,8 @@ func (c *Counter) Plan(published Table, limit int) (*Chunk, error) {
 	if !c.Due() {
 		return nil, nil
 	}
-	chunk := &Chunk{Position: Position{Identity: c.pos.Identity, Running: c.pos.Running}}
+	chunk := c.newChunk()
+	chunk.Position = Position{Identity: c.pos.Identity, Running: c.pos.Running}
 	from := c.pos.Published
 	for {
 		number, ok, err := c.firstDue(chunk, published, from)
@@ -120,7 +124,7 @@ func (c *Counter) planPane(chunk *Chunk, published Table, number likes.Pane, lim
 
 func (c *Counter) setPosition(chunk *Chunk, published likes.Pane, cursor string) {
 	pos := &chunk.Position
-	pos.Published, pos.Cursor = published, cursor
+	pos.Published, pos.Cursor = published, strings.Clone(cursor)
 	pos.Replay, pos.At = c.replayFrom(published)
 	for i, last := range c.pos.Written {
 		if !pos.covers(last.Pane, []byte(last.Video)) {
@@ -204,12 +208,7 @@ func (c *Counter) fill(
 			err = e
 		}
 	}()
-	n := min(len(m.videos), limit/2+1) // at least a value and a final count each
-	chunk.Panes = append(chunk.Panes, ChunkPane{
-		Pane: number, Finals: make([]Final, 0, n), Values: make([]Value, 0, n),
-		own: make([]*tally, 0, n), sent: make([]uint64, 0, n),
-	})
-	p := &chunk.Panes[len(chunk.Panes)-1]
+	p := chunk.addPane(number, min(len(m.videos), limit/2+1)) // at least a value and a final count each
 	for m.next() && (end == "" || m.id <= end) {
 		if last != "" && chunk.Records() > limit {
 			return last, true, nil
@@ -217,7 +216,7 @@ func (c *Counter) fill(
 		last = m.id
 		total := m.total
 		if m.own != nil {
-			if total, err = c.publishOwn(chunk, p, m.own); err != nil {
+			if total, err = c.publishOwn(chunk, p, m.id, m.own); err != nil {
 				return "", false, err
 			}
 		}
@@ -235,7 +234,7 @@ func (c *Counter) fill(
 }
 
 // publishOwn adds a video with likes in a pane to the chunk, and returns its total.
-func (c *Counter) publishOwn(chunk *Chunk, p *ChunkPane, t *tally) (int64, error) {
+func (c *Counter) publishOwn(chunk *Chunk, p *ChunkPane, id string, t *tally) (int64, error) {
 	video, count, next := t.published, t.in(p.Pane), t.after(p.Pane)
 	first := t.panes[0].pane == p.Pane // the chunk has no earlier pane of the video
 	if !first {
@@ -249,17 +248,14 @@ func (c *Counter) publishOwn(chunk *Chunk, p *ChunkPane, t *tally) (int64, error
 	told := uint64(0)
 	if t.rank > 0 && first {
 		told = t.unsent
-		chunk.Running = append(chunk.Running, c.running(t.id, &video, next))
+		chunk.Running = append(chunk.Running, c.running(id, &video, next))
 		chunk.records++
 	}
-	p.Values = append(p.Values, Value{t.id, video})
+	p.Values = append(p.Values, Value{id, video})
 	p.own = append(p.own, t)
 	p.sent = append(p.sent, told)
 	chunk.records++
 	if len(next) > 0 && next[0].pane < c.progress.Frontier {
-		if chunk.last == nil {
-			chunk.last = make(map[*tally]*Video)
-		}
 		chunk.last[t] = &p.Values[len(p.Values)-1].Video
 	}
 	return video.Total(), nil

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"distributed-counter/internal/race"
@@ -192,7 +193,7 @@ func (q *resizedPart) publish(t *testing.T) {
 		}
 		for _, p := range chunk.Panes {
 			for _, final := range p.Finals {
-				key := finalKey{final.ID, final.Window, p.Pane}
+				key := finalKey{strings.Clone(final.ID), final.Window, p.Pane}
 				if _, twice := q.f.finals[key]; twice {
 					t.Fatalf("%+v is published twice", key)
 				}

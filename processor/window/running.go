@@ -24,7 +24,7 @@ type RunningCounts struct {
 // have changed since they were last taken, in the order of their ids. If more
 // videos have changed, half of limit goes to those with the most new likes, and
 // half to those that have waited longest, so that none starves. The table must
-// have the state as of the counter's position.
+// have the state as of the counter's position. The ids are valid until the next call of Fold.
 //
 // The returned videos no longer wait. So the caller must drop the counter, unless the
 // transaction with their counts is known to have committed.
@@ -69,6 +69,7 @@ func (c *Counter) HasRunning() bool { return c.queues.any() }
 // lookUp sets the published state of those videos for which it is not up to
 // date. The videos must be in the order of their ids.
 func (c *Counter) lookUp(published Table, videos []*tally) error {
+	c.videos.prefetch(videos)
 	c.asked, c.ids = c.asked[:0], c.ids[:0]
 	for _, t := range videos {
 		if t.known != c.epoch {

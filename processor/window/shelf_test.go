@@ -3,6 +3,7 @@ package window_test
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
@@ -22,7 +23,7 @@ func newShelf() *shelf { return &shelf{videos: map[string]window.Video{}} }
 func (s *shelf) put(chunk *window.Chunk) {
 	for _, p := range chunk.Panes {
 		for _, v := range p.Values {
-			s.videos[v.ID] = v.Video
+			s.videos[strings.Clone(v.ID)] = v.Video
 		}
 	}
 	s.position = &chunk.Position

@@ -234,7 +234,7 @@ func number(words []string, otherwise int) int {
 }
 
 func (s *story) fold(m *storyMember, n int) (string, error) {
-	var sum window.FoldResult
+	var sum window.Count
 	from, before := m.counter.Next(), m.counter.Frontier()
 	for ; n > 0 && m.counter.Next() < int64(len(s.log)); n-- {
 		f, err := m.counter.Fold(m.counter.Next(), s.log[m.counter.Next()])
@@ -245,7 +245,7 @@ func (s *story) fold(m *storyMember, n int) (string, error) {
 		sum.Late += f.Late
 		sum.Unlikes += f.Unlikes
 	}
-	out := fmt.Sprintf("folded %d-%d: %v\n", from, m.counter.Next()-1, window.Count(sum))
+	out := fmt.Sprintf("folded %d-%d: %v\n", from, m.counter.Next()-1, sum)
 	if f := m.counter.Frontier(); f != before {
 		out += "frontier " + paneClock(f) + "\n"
 	}
@@ -272,7 +272,7 @@ func (s *story) publish(m *storyMember, how string, limit int) (string, error) {
 	if how == "plan" {
 		return out, nil
 	}
-	s.committed = append(s.committed, chunk)
+	s.committed = append(s.committed, copyOf(chunk))
 	m.followed = len(s.committed)
 	if how == "commit" {
 		return out, nil
@@ -280,6 +280,23 @@ func (s *story) publish(m *storyMember, how string, limit int) (string, error) {
 	m.store.put(chunk)
 	m.counter.Apply(chunk)
 	return out, nil
+}
+
+// copyOf returns a copy of a chunk's panes and position, which outlives Apply.
+func copyOf(chunk *window.Chunk) *window.Chunk {
+	c := &window.Chunk{Position: chunk.Position}
+	for _, p := range chunk.Panes {
+		own := window.ChunkPane{Pane: p.Pane}
+		for _, f := range p.Finals {
+			f.ID = strings.Clone(f.ID)
+			own.Finals = append(own.Finals, f)
+		}
+		for _, v := range p.Values {
+			own.Values = append(own.Values, window.Value{ID: strings.Clone(v.ID), Video: v.Video})
+		}
+		c.Panes = append(c.Panes, own)
+	}
+	return c
 }
 
 func paneClock(p likes.Pane) string {

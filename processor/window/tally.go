@@ -95,11 +95,13 @@ const maxIdle = 1 << 15
 // tallies holds a counter's videos: all that have unpublished likes, and some
 // that recently had.
 type tallies struct {
-	byID index
-	idle []*tally // oldest first; those that are not idle any more are skipped
-	most int      // bounds idle
-	long int      // bytes of ids that do not fit into their tallies
-	slab []tally
+	byID   index
+	idle   []*tally // oldest first; those that are not idle any more are skipped
+	most   int      // bounds idle
+	long   int      // bytes of ids that do not fit into their tallies
+	slab   []tally
+	loaded uint64   // see prefetch.go
+	free   []*tally // forgotten, for other videos; at most as many as idle ones
 }
 
 // slabTallies is the number of tallies that are allocated at once. They are
@@ -108,9 +110,28 @@ type tallies struct {
 const slabTallies = 64
 
 // get returns the tally of a video, and creates it if there is none.
-func (s *tallies) get(id []byte) *tally {
-	hash := s.byID.hash(id)
+func (s *tallies) get(hash uint64, id []byte) *tally {
 	if t := s.byID.find(hash, id); t != nil {
+		return t
+	}
+	t := s.newTally()
+	own := t.short[:copy(t.short[:], id)]
+	if len(own) < len(id) {
+		own = bytes.Clone(id)
+		s.long += len(id)
+	}
+	t.id = unsafe.String(&own[0], len(own)) // these bytes stay until the tally is forgotten
+	t.panes = t.few[:0]
+	s.byID.insert(hash, t)
+	return t
+}
+
+// newTally returns a tally without likes and without an id.
+func (s *tallies) newTally() *tally {
+	if n := len(s.free); n > 0 {
+		t := s.free[n-1]
+		s.free[n-1], s.free = nil, s.free[:n-1]
+		t.known = 0 // t.queued stays, since the queues may still have the tally
 		return t
 	}
 	if len(s.slab) == 0 {
@@ -118,30 +139,24 @@ func (s *tallies) get(id []byte) *tally {
 	}
 	t := &s.slab[0]
 	s.slab = s.slab[1:]
-	own := t.short[:copy(t.short[:], id)]
-	if len(own) < len(id) {
-		own = bytes.Clone(id)
-		s.long += len(id)
-	}
-	t.id = unsafe.String(&own[0], len(own)) // these bytes are never written again
-	t.panes = t.few[:0]
-	s.byID.insert(hash, t)
 	return t
 }
 
-// retire marks a video without unpublished likes as idle.
+// retire marks a video without unpublished likes as idle. The caller calls forget afterwards.
 func (s *tallies) retire(t *tally) {
 	if t.idle {
 		return
 	}
 	t.idle = true
 	s.idle = append(s.idle, t)
-	s.forget()
 }
 
 // forget forgets the videos that have been idle longest if there are too many.
 func (s *tallies) forget() {
-	for len(s.idle) > s.most {
+	for i := 0; len(s.idle) > s.most; i++ {
+		if i%lookup == 0 {
+			s.prefetchSlots(s.idle[:min(lookup, len(s.idle)-s.most)])
+		}
 		oldest := s.idle[0]
 		s.idle = s.idle[1:]
 		oldest.idle = false
@@ -150,6 +165,9 @@ func (s *tallies) forget() {
 				s.long -= len(oldest.id)
 			}
 			s.byID.remove(s.byID.hashOf(oldest), oldest)
+			if len(s.free) < s.most {
+				s.free = append(s.free, oldest)
+			}
 		}
 	}
 }

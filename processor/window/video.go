@@ -131,16 +131,18 @@ func (v *Video) Append(dst []byte) []byte {
 	dst = append(dst, videoVersion)
 	dst = Count{Likes: v.Likes, Unlikes: v.Unlikes}.Append(dst)
 	dst = binary.AppendVarint(dst, int64(v.Newest))
-	var mask uint16
-	for i := range likes.LongestWindow {
-		if v.At(v.Newest-likes.Pane(i)) != (Count{}) {
+	at, mask := len(dst), uint16(0)
+	dst = append(dst, 0, 0)
+	for i, s := 0, slot(v.Newest); i < likes.LongestWindow; i++ {
+		if v.panes[s] != 0 || v.rare != nil && v.rare[s].unlikes != 0 {
 			mask |= 1 << i
+			dst = v.in(s).Append(dst)
+		}
+		if s--; s < 0 {
+			s = likes.LongestWindow - 1
 		}
 	}
-	dst = binary.LittleEndian.AppendUint16(dst, mask)
-	for ; mask != 0; mask &= mask - 1 {
-		dst = v.At(v.Newest - likes.Pane(bits.TrailingZeros16(mask))).Append(dst)
-	}
+	binary.LittleEndian.PutUint16(dst[at:], mask)
 	return dst
 }
 

@@ -1,0 +1,87 @@
+package window
+
+import (
+	"iter"
+
+	"distributed-counter/likes"
+)
+
+// With many videos, the first use of a slot of the index, or of a part of a tally, is a cache
+// miss. Code that does the real work waits for one miss after the other. The loops in this file
+// only load what that code will need. No load waits for another one, so the CPU has many of
+// them under way at the same time. The loops store the sum of what they load, since the compiler
+// would otherwise drop the loads.
+
+// hashedDelta is a delta with the hash of its id.
+type hashedDelta struct {
+	Delta
+	hash uint64
+}
+
+// expect returns the deltas of a batch. It prefetches the tallies of some deltas at a time.
+func (s *tallies) expect(b *Batch) iter.Seq[*hashedDelta] {
+	return func(yield func(*hashedDelta) bool) {
+		var buffer [64]hashedDelta
+		group := buffer[:0]
+		flush := func() bool {
+			s.prefetchByHash(group)
+			for i := range group {
+				if !yield(&group[i]) {
+					return false
+				}
+			}
+			group = group[:0]
+			return true
+		}
+		for d := range b.Deltas() {
+			if group = append(group, hashedDelta{d, s.byID.hash(d.ID)}); len(group) == len(buffer) && !flush() {
+				return
+			}
+		}
+		flush()
+	}
+}
+
+// prefetchByHash loads the first slot of each hash, and what a like changes of its tally.
+func (s *tallies) prefetchByHash(group []hashedDelta) {
+	slots := s.byID.slots
+	mask, sum := uint64(len(slots)-1), uint64(0)
+	for i := range group {
+		sum += slots[group[i].hash&mask].hash
+	}
+	for i := range group {
+		if slot := &slots[group[i].hash&mask]; slot.hash == group[i].hash && slot.t != nil {
+			sum += slot.t.loadOpen()
+		}
+	}
+	s.loaded = sum
+}
+
+// prefetch loads all of some tallies.
+func (s *tallies) prefetch(videos []*tally) {
+	sum := uint64(0)
+	for _, t := range videos {
+		sum += t.loadOpen() + t.known + t.published.panes[3] + t.published.panes[likes.LongestWindow-1]
+	}
+	s.loaded = sum
+}
+
+// prefetchSlots loads some tallies, and their first slots in the index.
+func (s *tallies) prefetchSlots(videos []*tally) {
+	s.prefetch(videos)
+	slots := s.byID.slots
+	mask, sum := uint64(len(slots)-1), uint64(0)
+	for _, t := range videos {
+		sum += slots[s.byID.hashOf(t)&mask].hash
+	}
+	s.loaded = sum
+}
+
+// loadOpen loads the part of a tally that has the id and the unpublished likes.
+func (t *tally) loadOpen() uint64 {
+	sum := t.unsent + uint64(t.short[shortID-1]) + t.few[1].Likes
+	if len(t.panes) > 0 {
+		sum += t.panes[0].Likes
+	}
+	return sum
+}

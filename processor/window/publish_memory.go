@@ -1,0 +1,59 @@
+package window
+
+import (
+	"slices"
+	"unsafe"
+
+	"distributed-counter/likes"
+)
+
+// chunkMemory is the memory of a chunk that has been applied, for another chunk. A chunk may
+// take megabytes, and allocating them would take longer than filling them.
+type chunkMemory struct {
+	panes   []ChunkPane // their slices are reused, too
+	running []RunningCounts
+	last    map[*tally]*Video
+	ids     []byte
+}
+
+// newChunk returns an empty chunk, with the memory of the last one that was applied.
+func (c *Counter) newChunk() *Chunk {
+	m := c.spare
+	if c.spare = nil; m == nil {
+		m = &chunkMemory{last: make(map[*tally]*Video)}
+	}
+	return &Chunk{Panes: m.panes[:0], Running: m.running[:0], last: m.last, memory: m}
+}
+
+// addPane adds a pane to the chunk, with room for some videos.
+func (p *Chunk) addPane(number likes.Pane, videos int) *ChunkPane {
+	p.Panes = slices.Grow(p.Panes, 1)[:len(p.Panes)+1]
+	p.Running = slices.Grow(p.Running, videos)
+	pane := &p.Panes[len(p.Panes)-1]
+	*pane = ChunkPane{
+		Pane: number, Finals: slices.Grow(pane.Finals[:0], videos), Values: slices.Grow(pane.Values[:0], videos),
+		own: slices.Grow(pane.own[:0], videos), sent: slices.Grow(pane.sent[:0], videos),
+	}
+	return pane
+}
+
+// sparePanes bounds the panes whose memory is kept. Each may be as large as a whole chunk.
+const sparePanes = 2
+
+// recycle empties a chunk but for its position, and keeps its memory for the next one.
+func (c *Counter) recycle(p *Chunk) {
+	if m := p.memory; m != nil {
+		clear(m.last)
+		clear(p.Panes[min(len(p.Panes), sparePanes):])
+		m.panes, m.running, m.ids = p.Panes, p.Running, m.ids[:0]
+		c.spare = m
+	}
+	*p = Chunk{Position: p.Position}
+}
+
+// keep returns a copy of an id that is valid until the chunk is applied. The originals are
+// scattered over the heap, so each use of one would be a cache miss. The copies are adjacent.
+func (m *chunkMemory) keep(id string) string {
+	m.ids = append(m.ids, id...) // if this moves them, earlier ids keep the old bytes
+	return unsafe.String(&m.ids[len(m.ids)-len(id)], len(id))
+}
