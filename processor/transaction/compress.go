@@ -1,0 +1,44 @@
+package transaction
+
+import (
+	"bytes"
+
+	"github.com/klauspost/compress/zstd"
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+// NewZstd returns a compressor for records that hold little but ids. It is safe for concurrent use.
+//
+// Random ids have few different characters, but no repeated text. So lz4 does not make them
+// smaller, and zstd has to be asked to encode characters even if it finds no repetition.
+func NewZstd() (kgo.Compressor, error) {
+	e, err := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithAllLitEntropyCompression(true),
+		zstd.WithWindowSize(64<<10), zstd.WithEncoderCRC(false)) // the batch has a checksum
+	return zstdCompressor{e}, err
+}
+
+type zstdCompressor struct{ encoder *zstd.Encoder }
+
+func (z zstdCompressor) Compress(
+	dst *bytes.Buffer, src []byte, _ ...kgo.CompressFlag,
+) ([]byte, kgo.CompressionCodecType) {
+	return z.encoder.EncodeAll(src, dst.AvailableBuffer()), kgo.CodecZstd
+}
+
+// leastCompressed is the size from which records are compressed, in bytes. Compression has a
+// fixed cost for each batch, in the broker and in each reader, too.
+const leastCompressed = 1 << 10
+
+// compress compresses the records, unless c is nil or they would not get smaller.
+func (b *batch) compress(c kgo.Compressor) {
+	plain := b.bytes[batchHeader:]
+	if b.plainSize = len(plain); c == nil || len(plain) < leastCompressed {
+		return
+	}
+	var scratch batch
+	scratch.grow(len(plain))
+	defer scratch.free()
+	if packed, codec := c.Compress(bytes.NewBuffer(scratch.bytes), plain); codec > 0 && len(packed) < len(plain) {
+		b.bytes, b.codec = append(b.bytes[:batchHeader], packed...), codec
+	}
+}

@@ -1,0 +1,32 @@
+// Package transaction writes records to Kafka in transactions: all of them or
+// none.
+//
+// A processor has all records of a transaction at hand before it begins, and
+// there may be a hundred thousand of them. So [Records] encodes each record
+// straight into the batch that the broker will store, without an object or a
+// callback per record, and [Producer.Commit] sends the batches and ends the
+// transaction in one call:
+//
+//	p, err := transaction.Fence(ctx, client, cfg)
+//	var records transaction.Records
+//	for {
+//		records.Reset(time.Now(), limits)
+//		records.To(topic, partition).Add(key, value)
+//		if err := p.Commit(ctx, &records); err != nil {
+//			// Nobody knows whether it has committed: drop p, fence
+//			// again, and read what is in the topics.
+//		}
+//	}
+//
+// Callers need not care about coordinators, leaders, sequence numbers, retries, or
+// which version of Kafka's transactions the brokers have. Connections, TLS, SASL and
+// quotas are the business of the franz-go client that carries the requests.
+//
+// The package never aborts a transaction, and never recovers a producer: the next
+// fence does both. See docs/decisions/0029 for the reasons, and these sources for the
+// protocol:
+//
+//   - https://kafka.apache.org/documentation/#recordbatch
+//   - KIP-98, Exactly Once Delivery and Transactional Messaging
+//   - KIP-890, Transactions Server-Side Defense
+package transaction

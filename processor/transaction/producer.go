@@ -1,0 +1,210 @@
+package transaction
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// Config configures a [Producer].
+type Config struct {
+	// ID is the transactional id. Only its newest producer can commit.
+	ID string
+	// Timeout is the time after which the brokers abort an open transaction.
+	Timeout time.Duration
+}
+
+// Producer commits the transactions of one transactional id, one at a time. It is not
+// safe for concurrent use.
+type Producer struct {
+	cl  *kgo.Client
+	cfg Config
+	id  identity
+	// implicit is true if the brokers have the transactions of KIP-890. Then a write
+	// adds its partition to the transaction, and each transaction has a new epoch.
+	implicit    bool
+	coordinator int32 // noBroker if it must be looked up
+	topics      topics
+	sequences   map[topicPartition]int32 // of the next record, in this epoch
+	hooks       []kgo.HookProduceBatchWritten
+	failed      error // of a transaction; there can be no more after it
+}
+
+// identity is how the brokers know a producer.
+type identity struct {
+	producer int64
+	epoch    int16
+}
+
+type topicPartition struct {
+	topic     string
+	partition int32
+}
+
+const noBroker = -1
+
+// Fence returns a new producer of a transactional id, and so fences the id: an open
+// transaction of an earlier producer is aborted, and all later requests of that
+// producer fail. Fence tries until ctx is done, unless Kafka refuses for good.
+//
+// The producer sends its requests with cl, and calls those hooks of cl that are a
+// [kgo.HookProduceBatchWritten]. Brokers answer the requests of a connection in order,
+// so producers that share a client wait for each other.
+func Fence(ctx context.Context, cl *kgo.Client, cfg Config) (*Producer, error) {
+	p := &Producer{
+		cl: cl, cfg: cfg, coordinator: noBroker, hooks: hooksOf(cl),
+		topics: topics{cl: cl, byName: make(map[string]*topic)}, sequences: make(map[topicPartition]int32),
+	}
+	if err := retry(ctx, func() error { return p.findVersion(ctx) }); err != nil {
+		return nil, fmt.Errorf("ask for the version of transactions: %w", err)
+	}
+	req := kmsg.NewPtrInitProducerIDRequest()
+	req.TransactionalID, req.TransactionTimeoutMillis = &cfg.ID, int32(cfg.Timeout.Milliseconds())
+	err := p.ask(ctx, req, func(r kmsg.Response) error {
+		resp := r.(*kmsg.InitProducerIDResponse)
+		p.id = identity{resp.ProducerID, resp.ProducerEpoch}
+		return kerr.ErrorForCode(resp.ErrorCode)
+	})
+	if err != nil {
+		return nil, err
+	}
+	return p, nil
+}
+
+// findVersion finds out whether the brokers have the transactions of KIP-890.
+func (p *Producer) findVersion(ctx context.Context) error {
+	resp, err := askAny(ctx, func(ctx context.Context) (*kmsg.ApiVersionsResponse, error) {
+		return kmsg.NewPtrApiVersionsRequest().RequestWith(ctx, p.cl)
+	})
+	if err != nil {
+		return err
+	}
+	p.implicit = slices.ContainsFunc(resp.FinalizedFeatures, func(f kmsg.ApiVersionsResponseFinalizedFeature) bool {
+		return f.Name == "transaction.version" && f.MaxVersionLevel >= 2
+	})
+	return kerr.ErrorForCode(resp.ErrorCode)
+}
+
+// Commit writes the records in one transaction. A nil error means that Kafka has
+// confirmed the commit. After any other result it is unknown whether the transaction
+// has committed, and all later calls fail. Commit tries until ctx is done, unless Kafka
+// refuses for good. If a partition has refused its records, the error is a [*WriteError].
+//
+// The records must be reset before they are used again.
+func (p *Producer) Commit(ctx context.Context, records *Records) error {
+	if p.failed != nil {
+		return fmt.Errorf("an earlier transaction has failed: %w", p.failed)
+	}
+	if records.Len() == 0 {
+		return nil
+	}
+	if p.failed = p.write(ctx, records); p.failed == nil {
+		p.failed = p.end(ctx)
+	}
+	return p.failed
+}
+
+// The newest versions of requests that do not rely on KIP-890.
+const (
+	explicitProduce       = 11
+	explicitEndTxn        = 4
+	explicitAddPartitions = 3 // later versions are for brokers
+)
+
+// add adds partitions to the transaction, for brokers without KIP-890.
+func (p *Producer) add(ctx context.Context, partitions []*Partition) error {
+	req := kmsg.NewPtrAddPartitionsToTxnRequest()
+	req.TransactionalID, req.ProducerID, req.ProducerEpoch = p.cfg.ID, p.id.producer, p.id.epoch
+	for _, part := range partitions { // in the order of their topics
+		if n := len(req.Topics); n == 0 || req.Topics[n-1].Topic != part.topic {
+			req.Topics = append(req.Topics, kmsg.AddPartitionsToTxnRequestTopic{Topic: part.topic})
+		}
+		t := &req.Topics[len(req.Topics)-1]
+		t.Partitions = append(t.Partitions, part.number)
+	}
+	return p.ask(ctx, upTo{req, explicitAddPartitions}, func(r kmsg.Response) (refused error) {
+		for _, t := range r.(*kmsg.AddPartitionsToTxnResponse).Topics {
+			for _, part := range t.Partitions {
+				// If one partition is refused, the others are not attempted.
+				if part.ErrorCode != 0 && (refused == nil || errors.Is(refused, kerr.OperationNotAttempted)) {
+					refused = &WriteError{t.Topic, part.Partition, kerr.ErrorForCode(part.ErrorCode)}
+				}
+			}
+		}
+		return refused
+	})
+}
+
+// end commits the transaction. Kafka answers a repeated request as it did the first.
+func (p *Producer) end(ctx context.Context) error {
+	req := kmsg.NewPtrEndTxnRequest()
+	req.TransactionalID, req.ProducerID, req.ProducerEpoch, req.Commit = p.cfg.ID, p.id.producer, p.id.epoch, true
+	version := req.MaxVersion()
+	if !p.implicit {
+		version = explicitEndTxn
+	}
+	return p.ask(ctx, upTo{req, version}, func(r kmsg.Response) error {
+		resp := r.(*kmsg.EndTxnResponse)
+		if resp.ErrorCode == 0 && resp.Version > explicitEndTxn && resp.ProducerID >= 0 {
+			p.id = identity{resp.ProducerID, resp.ProducerEpoch}
+			clear(p.sequences)
+		}
+		return kerr.ErrorForCode(resp.ErrorCode)
+	})
+}
+
+// ask sends a request to the coordinator of the transactional id. It retries until
+// check accepts the response.
+func (p *Producer) ask(ctx context.Context, req kmsg.Request, check func(kmsg.Response) error) error {
+	err := retry(ctx, func() error {
+		if err := p.findCoordinator(ctx); err != nil {
+			return err
+		}
+		resp, err := p.cl.Broker(int(p.coordinator)).Request(ctx, req)
+		if err == nil {
+			err = check(resp)
+		}
+		if err != nil && !errors.Is(err, kerr.ConcurrentTransactions) {
+			p.coordinator = noBroker
+		}
+		return err
+	})
+	if err != nil {
+		return fmt.Errorf("%s: %w", kmsg.NameForKey(req.Key()), err)
+	}
+	return nil
+}
+
+func (p *Producer) findCoordinator(ctx context.Context) error {
+	if p.coordinator != noBroker {
+		return nil
+	}
+	const ofTransactions = 1
+	resp, err := askAny(ctx, func(ctx context.Context) (*kmsg.FindCoordinatorResponse, error) {
+		req := kmsg.NewPtrFindCoordinatorRequest()
+		req.CoordinatorType, req.CoordinatorKey = ofTransactions, p.cfg.ID
+		return req.RequestWith(ctx, p.cl)
+	})
+	if err == nil {
+		err = kerr.ErrorForCode(resp.ErrorCode)
+	}
+	if err != nil {
+		return fmt.Errorf("find the coordinator: %w", err)
+	}
+	p.coordinator = resp.NodeID
+	return nil
+}
+
+// upTo is a request of at most a version.
+type upTo struct {
+	kmsg.Request
+	version int16
+}
+
+func (r upTo) MaxVersion() int16 { return r.version }

@@ -1,0 +1,289 @@
+package transaction_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"net"
+	"slices"
+	"strconv"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
+
+	"distributed-counter/processor/transaction"
+)
+
+const partitions = 3
+
+var topics = []string{"changelog", "counts"}
+
+// world is three brokers under fake time.
+type world struct {
+	*testing.T
+	cluster *kfake.Cluster
+	network kfake.VirtualNetwork
+	lose    atomic.Int32 // how many of the next answers to a producer are lost, with their connections
+	records transaction.Records
+}
+
+// run runs a test with brokers that have the transactions of KIP-890, and with older ones.
+func run(t *testing.T, test func(*world)) {
+	for name, versions := range map[string]*kversion.Versions{"KIP-890": kversion.Stable(), "3.8": kversion.V3_8_0()} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				w := &world{T: t}
+				var err error
+				w.cluster, err = kfake.NewCluster(kfake.Ports(9092, 9093, 9094), kfake.ListenFn(w.network.Listen),
+					kfake.SeedTopics(partitions, topics...), kfake.MaxVersions(versions))
+				if err != nil {
+					t.Fatal(err)
+				}
+				t.Cleanup(w.cluster.Close)
+				added := false
+				w.cluster.ControlKey(kmsg.AddPartitionsToTxn.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
+					added = true
+					return nil, nil, false
+				})
+				test(w)
+				w.cluster.Close()
+				if added != (name == "3.8") {
+					t.Errorf("partitions were added by requests of their own: %v", added)
+				}
+			})
+		})
+	}
+}
+
+func (w *world) client(opts ...kgo.Opt) *kgo.Client {
+	cl, err := kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(w.cluster.ListenAddrs()...),
+		kgo.Dialer(w.network.DialContext)}, opts...)...)
+	if err != nil {
+		w.Fatal(err)
+	}
+	w.Cleanup(cl.Close)
+	return cl
+}
+
+// lossy is a connection that breaks instead of delivering an answer, if the world says so.
+type lossy struct {
+	net.Conn
+	w *world
+}
+
+func (c lossy) Read(b []byte) (int, error) {
+	n, err := c.Conn.Read(b)
+	if left := c.w.lose.Load(); left > 0 && c.w.lose.CompareAndSwap(left, left-1) {
+		return 0, errors.Join(net.ErrClosed, c.Close())
+	}
+	return n, err
+}
+
+func (w *world) fence(opts ...kgo.Opt) *transaction.Producer {
+	dial := kgo.Dialer(func(ctx context.Context, network, addr string) (net.Conn, error) {
+		conn, err := w.network.DialContext(ctx, network, addr)
+		return lossy{conn, w}, err
+	})
+	p, err := transaction.Fence(w.Context(), w.client(append(opts, dial)...),
+		transaction.Config{ID: "task", Timeout: time.Minute})
+	if err != nil {
+		w.Fatal(err)
+	}
+	return p
+}
+
+// commit writes the numbers in a range to each partition, a few in each batch.
+func (w *world) commit(p *transaction.Producer, from, to int) error {
+	w.records.Reset(time.Now(), func(string) int32 { return 150 })
+	for i := from; i < to; i++ {
+		for _, topic := range topics {
+			for partition := range int32(partitions) {
+				w.records.To(topic, partition).Add("key", fmt.Append(nil, i))
+			}
+		}
+	}
+	ctx, cancel := context.WithTimeout(w.Context(), 30*time.Second)
+	defer cancel()
+	return p.Commit(ctx, &w.records)
+}
+
+func (w *world) mustCommit(p *transaction.Producer, from, to int) {
+	w.Helper()
+	if err := w.commit(p, from, to); err != nil {
+		w.Fatalf("commit %d to %d: %v", from, to, err)
+	}
+}
+
+// want checks that each partition has committed the numbers below n, each once and in order. The
+// last transaction must have committed.
+func (w *world) want(n int) {
+	w.Helper()
+	cl := w.client(kgo.ConsumeTopics(topics...), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
+	ctx, cancel := context.WithTimeout(w.Context(), 10*time.Second)
+	defer cancel()
+	var all []*kgo.Record
+	for ctx.Err() == nil {
+		all = append(all, cl.PollFetches(ctx).Records()...)
+	}
+	for _, topic := range topics {
+		for partition := range int32(partitions) {
+			got := slices.DeleteFunc(slices.Clone(all), func(r *kgo.Record) bool {
+				return r.Topic != topic || r.Partition != partition
+			})
+			for i, r := range got {
+				if string(r.Value) != strconv.Itoa(i) {
+					w.Fatalf("%s/%d: record %d is %s", topic, partition, i, r.Value)
+				}
+			}
+			if len(got) != n {
+				w.Fatalf("%s/%d has %d records, want %d", topic, partition, len(got), n)
+			}
+			if offset, epoch := w.records.To(topic, partition).Last(); offset != got[n-1].Offset || epoch > got[n-1].LeaderEpoch {
+				w.Errorf("%s/%d: the last record is at %d in epoch %d, but Last returns %d and %d",
+					topic, partition, got[n-1].Offset, got[n-1].LeaderEpoch, offset, epoch)
+			}
+		}
+	}
+}
+
+// Lost answers, new leaders, new coordinators and errors that pass do not fail a transaction,
+// and no record is written twice.
+func TestCommitsOnceThroughFaults(t *testing.T) {
+	run(t, func(w *world) {
+		random := rand.New(rand.NewPCG(1, 2))
+		p, n := w.fence(), 0
+		for range 100 {
+			refuse := func(key kmsg.Key, errs ...*kerr.Error) {
+				w.cluster.Fault(kfake.Fault{Keys: []kmsg.Key{key}, Err: errs[random.IntN(len(errs))], Count: 1 + random.IntN(3)})
+			}
+			switch random.IntN(6) {
+			case 0:
+				w.lose.Store(1 + random.Int32N(3))
+			case 1: // the records are stored, and the answer to the end is lost
+				w.cluster.ControlKey(kmsg.EndTxn.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
+					w.cluster.DropControl()
+					w.lose.Store(1)
+					return nil, nil, false
+				})
+			case 2:
+				w.cluster.ShufflePartitionLeaders()
+			case 3:
+				w.cluster.RehashCoordinators()
+			case 4:
+				refuse(kmsg.Produce, kerr.NotEnoughReplicas, kerr.NotEnoughReplicasAfterAppend, kerr.RequestTimedOut,
+					kerr.ConcurrentTransactions)
+			case 5:
+				refuse(kmsg.EndTxn, kerr.CoordinatorNotAvailable, kerr.ConcurrentTransactions)
+			}
+			more := 1 + random.IntN(20)
+			w.mustCommit(p, n, n+more)
+			n += more
+		}
+		w.want(n)
+	})
+}
+
+func TestFenceEndsTheOldProducer(t *testing.T) {
+	run(t, func(w *world) {
+		old := w.fence()
+		w.mustCommit(old, 0, 5)
+		next := w.fence()
+		if err := w.commit(old, 100, 105); !errors.Is(err, kerr.ProducerFenced) && !errors.Is(err, kerr.InvalidProducerEpoch) {
+			w.Errorf("commit of the old producer: %v, want that it is fenced", err)
+		}
+		w.mustCommit(next, 5, 10)
+		w.want(10)
+	})
+}
+
+// If one partition refuses its records, no partition gets any, and the producer is of no further use:
+// its next transaction would commit what the other partitions have taken.
+func TestRefusalFailsTheWholeTransaction(t *testing.T) {
+	for _, refusal := range []*kerr.Error{kerr.MessageTooLarge, kerr.TopicAuthorizationFailed, kerr.NotEnoughReplicas} {
+		run(t, func(w *world) {
+			p := w.fence()
+			fault := w.cluster.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Produce}, Topic: "counts", Err: refusal, Count: -1})
+			err := w.commit(p, 100, 110)
+			if refused, ok := errors.AsType[*transaction.WriteError](err); !ok || refused.Topic != "counts" || !errors.Is(err, refusal) {
+				w.Errorf("commit: %v, want a WriteError of counts with %v", err, refusal)
+			}
+			fault.Remove()
+			if err := w.commit(p, 200, 210); err == nil {
+				w.Error("a producer has committed after a failed transaction")
+			}
+			w.mustCommit(w.fence(), 0, 10)
+			w.want(10)
+		})
+	}
+}
+
+func TestDeletedTopicFailsTheTransaction(t *testing.T) {
+	for _, again := range []bool{false, true} {
+		run(t, func(w *world) {
+			p, admin := w.fence(), kadm.NewClient(w.client())
+			w.mustCommit(p, 0, 1)
+			_, err := admin.DeleteTopic(w.Context(), "counts")
+			if again && err == nil {
+				_, err = admin.CreateTopic(w.Context(), partitions, 1, nil, "counts")
+			}
+			if err != nil {
+				w.Fatal(err)
+			}
+			time.Sleep(time.Minute) // old brokers take no topic ids in writes, so only a look-up finds out
+			err = w.commit(p, 1, 2)
+			if !errors.Is(err, kerr.UnknownTopicID) && !errors.Is(err, kerr.UnknownTopicOrPartition) ||
+				errors.Is(err, context.DeadlineExceeded) {
+				w.Errorf("commit: %v, want an unknown topic before the deadline", err)
+			}
+		})
+	}
+}
+
+type countingHook struct{ records atomic.Int64 }
+
+func (h *countingHook) OnProduceBatchWritten(_ kgo.BrokerMetadata, _ string, _ int32, m kgo.ProduceBatchMetrics) {
+	h.records.Add(int64(m.NumRecords))
+}
+
+// The client's metrics count what a producer writes.
+func TestHooksSeeEachBatch(t *testing.T) {
+	run(t, func(w *world) {
+		var hook countingHook
+		w.mustCommit(w.fence(kgo.WithHooks(&hook)), 0, 10)
+		if got, want := hook.records.Load(), int64(10*partitions*len(topics)); got != want {
+			w.Errorf("the hook has seen %d records, want %d", got, want)
+		}
+	})
+}
+
+// A producer looks up its leaders now and then, at any broker. If that broker hangs, it asks another.
+func TestHangingBrokerDoesNotFailALookUp(t *testing.T) {
+	run(t, func(w *world) {
+		p := w.fence()
+		w.mustCommit(p, 0, 1)
+		time.Sleep(time.Minute)
+		hung := false
+		w.cluster.ControlKey(kmsg.Metadata.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
+			if !hung {
+				hung = true
+				w.cluster.SleepControl(func() { time.Sleep(5 * time.Second) })
+			}
+			return nil, nil, false
+		})
+		began := time.Now()
+		w.mustCommit(p, 1, 2)
+		if took := time.Since(began); !hung || took >= 5*time.Second {
+			w.Errorf("a look-up has hung: %v; the commit has waited for %v", hung, took)
+		}
+		w.want(2)
+	})
+}

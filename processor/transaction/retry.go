@@ -1,0 +1,99 @@
+package transaction
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+const (
+	// The pause between two tries doubles from leastPause to mostPause. The first is
+	// short: a coordinator needs only milliseconds to finish the transaction before.
+	leastPause = 5 * time.Millisecond
+	mostPause  = 250 * time.Millisecond
+	// unknownFor is how long a topic may be unknown. Brokers learn of a new topic within
+	// that time; after it, the topic is taken to be deleted.
+	unknownFor = 2 * time.Second
+	// See askAny.
+	askAnotherAfter = 250 * time.Millisecond
+	mostAsked       = 3
+)
+
+// progress wraps the failure of a try that has done some of the work.
+type progress struct{ error }
+
+func (p progress) Unwrap() error { return p.error }
+
+// retry calls try until it succeeds, fails for good, or ctx is done. In the last case, the
+// error also wraps the failure that was being retried, unless the last try has got further.
+func retry(ctx context.Context, try func() error) error {
+	var before error
+	var unknownSince time.Time
+	for pause := leastPause; ; pause = min(2*pause, mostPause) {
+		err := try()
+		if _, further := errors.AsType[progress](err); further {
+			before, pause = nil, leastPause
+		}
+		if !unknown(before) {
+			unknownSince = time.Now()
+		}
+		switch {
+		case err == nil:
+			return nil
+		case ctx.Err() != nil && before != nil:
+			return fmt.Errorf("%w: %w", ctx.Err(), before)
+		case ctx.Err() != nil, !retriable(err), unknown(err) && time.Since(unknownSince) >= unknownFor:
+			return err
+		}
+		before = err
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
+			return fmt.Errorf("%w: %w", ctx.Err(), err)
+		}
+	}
+}
+
+// retriable reports whether another try may succeed. That is so after all failures of a connection.
+func retriable(err error) bool {
+	if answer, ok := errors.AsType[*kerr.Error](err); ok {
+		return answer == kerr.ConcurrentTransactions ||
+			answer.Retriable && answer != kerr.CorruptMessage && !errors.Is(err, errReplaced)
+	}
+	return !errors.Is(err, kgo.ErrClientClosed)
+}
+
+func unknown(err error) bool {
+	return errors.Is(err, kerr.UnknownTopicOrPartition) || errors.Is(err, kerr.UnknownTopicID)
+}
+
+// askAny sends a request that any broker can answer. The client picks the brokers in turn, and
+// one of them may hang. So another request follows if there is no answer within askAnotherAfter,
+// and the first answer counts.
+func askAny[R kmsg.Response](ctx context.Context, ask func(context.Context) (R, error)) (resp R, err error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	type answer struct {
+		resp R
+		err  error
+	}
+	answers := make(chan answer, mostAsked)
+	for asked := 0; ; asked++ {
+		if asked < mostAsked {
+			go func() {
+				resp, err := ask(ctx)
+				answers <- answer{resp, err}
+			}()
+		}
+		select {
+		case a := <-answers:
+			return a.resp, a.err
+		case <-time.After(askAnotherAfter):
+		}
+	}
+}

@@ -1,0 +1,121 @@
+package transaction
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// topics holds what a producer knows of the topics that it has written.
+type topics struct {
+	cl     *kgo.Client
+	byName map[string]*topic
+	asked  time.Time // zero if a broker has refused a write since
+}
+
+type topic struct {
+	id      [16]byte // zero if the brokers have no ids
+	leaders map[int32]leader
+}
+
+type leader struct {
+	broker, epoch int32
+}
+
+// topicsFor is how long leaders are taken to be the same without asking. A broker
+// refuses a write if it no longer leads, but not if it leads again in a later epoch.
+const topicsFor = 10 * time.Second
+
+// errReplaced is the error for a topic that has another id than before. What a task
+// writes depends on what it wrote earlier, so its producer must not go on in the new topic.
+// Brokers before Kafka 4.1 take writes by name: there, the producer finds out within topicsFor.
+var errReplaced = fmt.Errorf("the topic was deleted and created again: %w", kerr.UnknownTopicID)
+
+// locate makes sure that the leaders of the partitions are known.
+func (t *topics) locate(ctx context.Context, partitions []*Partition) error {
+	known := time.Since(t.asked) < topicsFor
+	for _, p := range partitions {
+		_, ok := t.leader(p)
+		known = known && ok
+	}
+	if known {
+		return nil
+	}
+	var names []kmsg.MetadataRequestTopic
+	for i, p := range partitions { // in the order of their topics
+		if i == 0 || p.topic != partitions[i-1].topic {
+			names = append(names, kmsg.MetadataRequestTopic{Topic: &p.topic})
+		}
+	}
+	resp, err := askAny(ctx, func(ctx context.Context) (*kmsg.MetadataResponse, error) {
+		req := kmsg.NewPtrMetadataRequest()
+		req.Topics = names
+		return req.RequestWith(ctx, t.cl)
+	})
+	if err != nil {
+		return fmt.Errorf("find the leaders: %w", err)
+	}
+	for _, other := range t.byName {
+		clear(other.leaders) // those of other topics are looked up when they are needed
+	}
+	t.asked = time.Now()
+	failed := make(map[string]error)
+	for i := range resp.Topics {
+		if listed := &resp.Topics[i]; listed.Topic != nil {
+			failed[*listed.Topic] = t.learn(listed)
+		}
+	}
+	for _, p := range partitions {
+		if err := failed[p.topic]; err != nil {
+			return p.failed(err)
+		} else if _, ok := t.leader(p); !ok {
+			return p.failed(whyNoLeader(resp, p))
+		}
+	}
+	return nil
+}
+
+func (t *topics) learn(listed *kmsg.MetadataResponseTopic) error {
+	if err := kerr.ErrorForCode(listed.ErrorCode); err != nil {
+		return err
+	}
+	known := t.byName[*listed.Topic]
+	if known == nil {
+		known = &topic{id: listed.TopicID, leaders: make(map[int32]leader)}
+		t.byName[*listed.Topic] = known
+	}
+	if known.id != listed.TopicID {
+		return errReplaced
+	}
+	for _, p := range listed.Partitions {
+		if p.Leader != noBroker {
+			known.leaders[p.Partition] = leader{p.Leader, p.LeaderEpoch}
+		}
+	}
+	return nil
+}
+
+func (t *topics) leader(p *Partition) (leader, bool) {
+	known := t.byName[p.topic]
+	if known == nil {
+		return leader{}, false
+	}
+	l, ok := known.leaders[p.number]
+	return l, ok
+}
+
+// whyNoLeader returns the error for a partition that has no leader in a response.
+func whyNoLeader(resp *kmsg.MetadataResponse, p *Partition) error {
+	for _, t := range resp.Topics {
+		for _, listed := range t.Partitions {
+			if t.Topic != nil && *t.Topic == p.topic && listed.Partition == p.number {
+				return kerr.LeaderNotAvailable
+			}
+		}
+	}
+	return kerr.UnknownTopicOrPartition
+}

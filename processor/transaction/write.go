@@ -1,0 +1,242 @@
+package transaction
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"reflect"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// WriteError is the reason why a partition has not taken its records.
+type WriteError struct {
+	Topic     string
+	Partition int32
+	Err       error
+}
+
+func (e *WriteError) Error() string { return fmt.Sprintf("%s/%d: %v", e.Topic, e.Partition, e.Err) }
+func (e *WriteError) Unwrap() error { return e.Err }
+
+func (p *Partition) failed(err error) error { return &WriteError{p.topic, p.number, err} }
+
+const (
+	// mostRequest bounds the batches of a request, in bytes, unless it has only one.
+	mostRequest = 500 << 10
+	// replicationTimeout is how long a leader waits for its followers before it answers.
+	replicationTimeout = 10 * time.Second
+	// lastByName is the newest version of a produce request that has names of topics, not ids.
+	lastByName = 12
+)
+
+// write writes all batches. Each leader gets one request at a time, with the next batch of
+// each of its partitions. A batch that is sent again has the same sequence numbers, so a
+// broker stores it once.
+func (p *Producer) write(ctx context.Context, records *Records) error {
+	open := slices.DeleteFunc(slices.Clone(records.partitions), (*Partition).done)
+	slices.SortFunc(open, func(a, b *Partition) int { return cmp.Compare(a.topic, b.topic) })
+	for _, part := range open {
+		p.seal(part)
+	}
+	added, first := p.implicit, true
+	err := retry(ctx, func() error {
+		if !first {
+			p.topics.asked = time.Time{}
+		}
+		first = false
+		if err := p.topics.locate(ctx, open); err != nil {
+			return err
+		}
+		if !added {
+			if err := p.add(ctx, open); err != nil {
+				return err
+			}
+			added = true
+		}
+		before := written(open)
+		err := p.writeToLeaders(ctx, open)
+		if err != nil && written(open) > before {
+			err = progress{err}
+		}
+		open = slices.DeleteFunc(open, (*Partition).done)
+		return err
+	})
+	if err != nil {
+		for _, part := range open {
+			for i := range part.batches {
+				part.batches[i].abandon()
+			}
+		}
+	}
+	return err
+}
+
+// written returns how many batches Kafka has confirmed.
+func written(partitions []*Partition) (n int) {
+	for _, p := range partitions {
+		n += p.written
+	}
+	return n
+}
+
+// done reports whether Kafka has confirmed all batches.
+func (p *Partition) done() bool { return p.written == len(p.batches) }
+
+// seal completes the batches of a partition.
+func (p *Producer) seal(part *Partition) {
+	at := topicPartition{part.topic, part.number}
+	next := p.sequences[at]
+	for i := range part.batches {
+		b := &part.batches[i]
+		b.compress(part.compressor)
+		b.seal(p.id, next)
+		next = (next + b.records) & math.MaxInt32 // 0 follows the greatest
+	}
+	p.sequences[at] = next
+}
+
+// writeToLeaders writes to all leaders at the same time. If several fail, it prefers
+// an error that is not retriable.
+func (p *Producer) writeToLeaders(ctx context.Context, open []*Partition) error {
+	byBroker := make(map[int32][]*Partition, 1)
+	for _, part := range open {
+		l, _ := p.topics.leader(part)
+		if !part.sent { // a later leader may confirm a batch that an earlier one has stored
+			part.sent, part.epoch = true, l.epoch
+		}
+		byBroker[l.broker] = append(byBroker[l.broker], part)
+	}
+	failures := make([]error, len(byBroker))
+	var others sync.WaitGroup
+	i := 0
+	for broker, partitions := range byBroker {
+		failure := &failures[i]
+		if i++; i < len(byBroker) {
+			others.Go(func() { *failure = p.writeTo(ctx, broker, partitions) })
+		} else {
+			*failure = p.writeTo(ctx, broker, partitions)
+		}
+	}
+	others.Wait()
+	var err error
+	for _, e := range failures {
+		err = worse(err, e)
+	}
+	return err
+}
+
+func worse(a, b error) error {
+	if a == nil || b != nil && retriable(a) && !retriable(b) {
+		return b
+	}
+	return a
+}
+
+// writeTo writes the batches of the partitions that a broker leads, up to the first error.
+func (p *Producer) writeTo(ctx context.Context, broker int32, partitions []*Partition) error {
+	for len(partitions) > 0 {
+		req, sent := p.request(partitions)
+		resp, err := p.cl.Broker(int(broker)).Request(ctx, req)
+		if err != nil {
+			return sent[0].failed(err)
+		}
+		for _, part := range sent {
+			err = worse(err, p.confirm(part, broker, resp.(*kmsg.ProduceResponse)))
+		}
+		if err != nil {
+			return err
+		}
+		partitions = slices.DeleteFunc(partitions, (*Partition).done)
+	}
+	return nil
+}
+
+// request returns a request with the next batch of as many partitions as fit. It also returns
+// the partitions that are in the request.
+func (p *Producer) request(partitions []*Partition) (kmsg.Request, []*Partition) {
+	const allReplicas = -1
+	req := kmsg.NewPtrProduceRequest()
+	req.TransactionID, req.Acks, req.TimeoutMillis = &p.cfg.ID, allReplicas, int32(replicationTimeout.Milliseconds())
+	version, size := req.MaxVersion(), 0
+	if !p.implicit {
+		version = explicitProduce
+	}
+	for i, part := range partitions { // in the order of their topics
+		b := &part.batches[part.written]
+		if size += len(b.bytes); i > 0 && size > mostRequest {
+			partitions = partitions[:i]
+			break
+		}
+		if n := len(req.Topics); n == 0 || req.Topics[n-1].Topic != part.topic {
+			id := p.topics.byName[part.topic].id
+			if id == [16]byte{} {
+				version = min(version, lastByName)
+			}
+			req.Topics = append(req.Topics, kmsg.ProduceRequestTopic{Topic: part.topic, TopicID: id})
+		}
+		t := &req.Topics[len(req.Topics)-1]
+		t.Partitions = append(t.Partitions, kmsg.ProduceRequestTopicPartition{Partition: part.number, Records: b.bytes})
+	}
+	return produceUpTo{req, version}, partitions
+}
+
+// produceUpTo is like upTo, and keeps the request's timeout visible to the client.
+type produceUpTo struct {
+	*kmsg.ProduceRequest
+	version int16
+}
+
+func (r produceUpTo) MaxVersion() int16 { return r.version }
+
+var errNoAnswer = errors.New("the broker's answer lacks the partition")
+
+// confirm notes that a partition's next batch is written, or returns why it is not.
+func (p *Producer) confirm(part *Partition, broker int32, resp *kmsg.ProduceResponse) error {
+	id := p.topics.byName[part.topic].id
+	for _, t := range resp.Topics {
+		if resp.Version > lastByName && t.TopicID != id || resp.Version <= lastByName && t.Topic != part.topic {
+			continue
+		}
+		for i := range t.Partitions {
+			answer := &t.Partitions[i]
+			if answer.Partition != part.number {
+				continue
+			}
+			if err := kerr.ErrorForCode(answer.ErrorCode); err != nil {
+				return part.failed(err)
+			}
+			b := &part.batches[part.written]
+			part.written++
+			part.last = answer.BaseOffset + int64(b.records) - 1
+			for _, h := range p.hooks {
+				h.OnProduceBatchWritten(kgo.BrokerMetadata{NodeID: broker}, part.topic, part.number, kgo.ProduceBatchMetrics{
+					NumRecords: int(b.records), UncompressedBytes: b.plainSize,
+					CompressedBytes: len(b.bytes) - batchHeader, CompressionType: uint8(b.codec),
+				})
+			}
+			b.free()
+			return nil
+		}
+	}
+	return part.failed(errNoAnswer)
+}
+
+// hooksOf returns the hooks that a client would call for a batch that it has written.
+func hooksOf(cl *kgo.Client) []kgo.HookProduceBatchWritten {
+	var hooks []kgo.HookProduceBatchWritten
+	all := reflect.ValueOf(cl.OptValue(kgo.WithHooks)) // a slice, of a type that is not exported
+	for i := range all.Len() {
+		if h, ok := reflect.TypeAssert[kgo.HookProduceBatchWritten](all.Index(i)); ok {
+			hooks = append(hooks, h)
+		}
+	}
+	return hooks
+}
