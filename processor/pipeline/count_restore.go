@@ -143,7 +143,7 @@ func (t *countTask) follow(ctx context.Context, r *leadership, head *state.Head)
 	if head.Changelog == 0 {
 		from = kgo.NewOffset().AtStart()
 	}
-	sub := t.w.reader.subscribe(topic, t.partition, from)
+	sub := t.w.reader.subscribeBriefly(topic, t.partition, from)
 	defer sub.close()
 	var f *state.Follower
 	if !t.leads() {

@@ -119,7 +119,7 @@ func (r *partitionRun) read(ctx context.Context) (err error) {
 	pos := r.combiner.Position()
 	// With the epoch, the broker finds out whether it still has the records before
 	// this offset, even if other records have taken their offsets.
-	r.sub = r.w.reader.subscribe(topic, r.partition, kgo.NewOffset().At(pos.Next).WithEpoch(pos.Epoch))
+	r.sub = r.w.reader.subscribeBriefly(topic, r.partition, kgo.NewOffset().At(pos.Next).WithEpoch(pos.Epoch))
 	defer r.sub.close()
 	r.rest, r.unreadable, r.fetchedAt, r.expected = nil, nil, time.Now(), 0
 	timer := time.NewTimer(0)

@@ -2,9 +2,7 @@ package pipeline
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
-	"hash/crc32"
 
 	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -43,9 +41,6 @@ type parsedKeys struct {
 }
 
 const mostParsed = 1024
-
-// errNotSimple is the error of a response that a keyReader leaves to the client.
-var errNotSimple = errors.New("needs the client")
 
 // read takes the keys of the records between the offsets k.from and k.next, and
 // returns the offset after the last record that it has read. It calls progress
@@ -106,29 +101,17 @@ func (k *keyReader) fetchAll(ctx context.Context, leader source, responses chan<
 	}
 }
 
-// Attributes of a batch. See
-// https://kafka.apache.org/documentation/#recordbatch
-const (
-	attrCodec      = 0b00_0111
-	attrAppendTime = 0b00_1000 // all records have the batch's maximum timestamp
-	attrControl    = 0b10_0000
-)
-
-var castagnoli = crc32.MakeTable(crc32.Castagnoli)
-
 // take parses all whole batches of a response, and sends their keys, except for the
 // last keys, which stay in k.found. It returns the offset after the last batch that
 // it could parse, or 0 if there is none.
 func (k *keyReader) take(batches []byte) (after int64, err error) {
-	const crcFrom = 21 // the checksum covers all bytes from here on
 	for {
 		raw, rest := cutBatch(batches)
 		if raw == nil {
 			return after, nil
 		}
 		var b kmsg.RecordBatch
-		if err := b.ReadFrom(raw); err != nil || b.Magic != 2 ||
-			int32(crc32.Checksum(raw[crcFrom:], castagnoli)) != b.CRC {
+		if !parseBatch(raw, &b) {
 			return after, errNotSimple
 		}
 		if b.Attributes&attrControl == 0 && (k.epoch == window.NoEpoch || b.PartitionLeaderEpoch <= k.epoch) {
@@ -136,7 +119,7 @@ func (k *keyReader) take(batches []byte) (after int64, err error) {
 				return after, err
 			}
 		}
-		batches, after = rest, b.FirstOffset+int64(b.LastOffsetDelta)+1
+		batches, after = rest, afterBatch(&b)
 	}
 }
 
@@ -189,20 +172,6 @@ func (k *keyReader) send() {
 	k.found, k.spare = parsedKeys{keys: k.spare[:0]}, k.found.keys
 }
 
-// cutBatch returns the first batch of a response, and the bytes that follow it. Both
-// are nil if the batch is not whole.
-func cutBatch(in []byte) (batch, rest []byte) {
-	const lengthAt, header = 8, 61
-	if len(in) < header {
-		return nil, nil
-	}
-	size := 12 + int64(binary.BigEndian.Uint32(in[lengthAt:]))
-	if size < header || size > int64(len(in)) {
-		return nil, nil
-	}
-	return in[:size:size], in[size:]
-}
-
 // endOf returns the offset after the last whole batch, or 0 if there is none.
 func endOf(batches []byte) int64 {
 	var last []byte
@@ -213,5 +182,5 @@ func endOf(batches []byte) int64 {
 	if b.ReadFrom(last) != nil {
 		return 0
 	}
-	return b.FirstOffset + int64(b.LastOffsetDelta) + 1
+	return afterBatch(&b)
 }

@@ -5,11 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"sync"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
-
-	"distributed-counter/processor/window"
 )
 
 // reader reads partitions for tasks, with one client that is in no group. It
@@ -26,8 +23,13 @@ type reader struct {
 	cl     *kgo.Client
 	single *kgo.Client // for single requests, which must not wait behind the other client's fetches
 	memory *readerMemory
+	fetch  int32          // bytes of a partition to request at a time
+	inZone bool           // the client reads from the replicas in its own zone, which single requests cannot
 	done   chan struct{}  // closed once run has closed the client
-	around sync.WaitGroup // goroutines that run readAround
+	around sync.WaitGroup // goroutines that run readAround or readBacklog
+	// leftToClient has the time at which a partition last had something that readBacklog
+	// could not read.
+	leftToClient sync.Map
 
 	mu    sync.Mutex                  // guards the next three
 	queue []func(ctx context.Context) // for the polling goroutine
@@ -66,6 +68,8 @@ func newReader(single *kgo.Client, m Memory, topics []string, opts []kgo.Opt) (*
 		cl:     cl,
 		single: single,
 		memory: memory,
+		fetch:  m.Fetch,
+		inZone: cl.OptValue(kgo.Rack) != "",
 		done:   make(chan struct{}),
 		wake:   func() {},
 		subs:   make(map[topicPartition]*subscription),
@@ -118,11 +122,14 @@ func (r *reader) run(ctx context.Context) {
 			}
 			if !unreadable(f.err) {
 				sub.push(f)
+				if !full && sub.farBehind(&p.FetchPartition) {
+					r.startAround(ctx, sub, sub.readBacklog)
+				}
 				return
 			}
 			f.err = nil
 			sub.push(f)
-			r.startAround(ctx, sub)
+			r.startAround(ctx, sub, sub.readAround)
 		})
 		if full {
 			sleep(ctx, memoryPause)
@@ -147,9 +154,13 @@ func (r *reader) between(f func()) {
 // subscribe starts to read a partition, to which there must be no other
 // subscription. The caller closes the subscription.
 func (r *reader) subscribe(topic string, partition int32, from kgo.Offset) *subscription {
+	return r.open(topic, partition, from, false)
+}
+
+func (r *reader) open(topic string, partition int32, from kgo.Offset, brief bool) *subscription {
 	at := from.EpochOffset()
 	sub := &subscription{r: r, at: topicPartition{topic, partition}, next: at.Offset, epoch: at.Epoch,
-		ready: make(chan struct{}, 1)}
+		brief: brief, ready: make(chan struct{}, 1), room: make(chan struct{}, 1)}
 	r.between(func() {
 		r.mu.Lock()
 		if r.subs[sub.at] != nil {
@@ -173,148 +184,3 @@ const (
 	// defaultFetch is the client's default bound on a response.
 	defaultFetch = 50 << 20
 )
-
-// subscription holds the records of one partition, for one task.
-type subscription struct {
-	r  *reader
-	at topicPartition
-	// ready has a value while there may be something to take.
-	ready chan struct{}
-	// around is true while readAround reads the partition, and the client does
-	// not. Only the polling goroutine uses it.
-	around bool
-
-	mu     sync.Mutex // guards the rest; never held together with the reader's mu
-	queue  []fetched
-	next   int64 // the offset after the last record that was pushed
-	epoch  int32 // leader epoch of that record, or window.NoEpoch
-	taken  int64 // memory of the fetch that the task has
-	paused bool
-	closed bool
-}
-
-// failed returns the fetch's error, with the partition.
-func (s *subscription) failed(f fetched) error {
-	if f.err == nil {
-		return nil
-	}
-	return fmt.Errorf("read %s/%d: %w", s.at.topic, s.at.partition, f.err)
-}
-
-// fetched is what one poll returned for one partition: records, a batch that
-// cannot be read, an error, or several of these, in that order.
-type fetched struct {
-	records    []*kgo.Record
-	unreadable *unreadableBatch
-	err        error
-	memory     int64 // how much to release once the task has processed the fetch
-}
-
-func (f *fetched) empty() bool { return len(f.records) == 0 && f.unreadable == nil && f.err == nil }
-
-func (s *subscription) push(f fetched) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.closed || f.empty() {
-		s.r.memory.release(f.memory)
-		return
-	}
-	if n := len(f.records); n > 0 {
-		s.next, s.epoch = f.records[n-1].Offset+1, f.records[n-1].LeaderEpoch
-	}
-	if f.unreadable != nil {
-		s.next, s.epoch = f.unreadable.next, window.NoEpoch
-	}
-	s.queue = append(s.queue, f)
-	if (len(s.queue) >= maxFetches || s.r.memory.full()) && !s.paused {
-		s.paused = true
-		s.r.cl.PauseFetchPartitions(s.partitions())
-	}
-	s.signal()
-}
-
-func (s *subscription) signal() {
-	select {
-	case s.ready <- struct{}{}:
-	default:
-	}
-}
-
-// take returns the oldest fetch that waits, or an empty one. Like processed, it
-// also releases the previous fetch.
-func (s *subscription) take() fetched {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.release()
-	if len(s.queue) == 0 {
-		return fetched{}
-	}
-	f := s.queue[0]
-	s.taken = f.memory
-	s.queue = append(s.queue[:0], s.queue[1:]...)
-	if len(s.queue) > 0 {
-		s.signal()
-	}
-	if s.paused && (len(s.queue) == 0 || len(s.queue) < maxFetches/2 && !s.r.memory.full()) {
-		s.paused = false
-		s.r.cl.ResumeFetchPartitions(s.partitions())
-	}
-	return f
-}
-
-// processed notes that the task no longer needs the last fetch.
-func (s *subscription) processed() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.release()
-}
-
-// release releases the memory of the last fetch. The caller holds mu.
-func (s *subscription) release() {
-	s.r.memory.release(s.taken)
-	s.taken = 0
-}
-
-// wait waits for a fetch and returns it. It must be called only if there is more to read.
-func (s *subscription) wait(ctx context.Context) (fetched, error) {
-	for {
-		if f := s.take(); !f.empty() {
-			return f, nil
-		}
-		select {
-		case <-s.ready:
-		case <-time.After(suspectAfter):
-			s.suspect()
-		case <-ctx.Done():
-			return fetched{}, ctx.Err()
-		case <-s.r.done:
-			return fetched{}, context.Canceled
-		}
-	}
-}
-
-// close stops reading the partition. It may be called twice.
-func (s *subscription) close() {
-	s.mu.Lock()
-	closed := s.closed
-	s.release()
-	for _, f := range s.queue {
-		s.r.memory.release(f.memory)
-	}
-	s.closed, s.queue = true, nil
-	s.mu.Unlock()
-	if closed {
-		return
-	}
-	s.r.between(func() {
-		s.r.mu.Lock()
-		delete(s.r.subs, s.at)
-		s.r.mu.Unlock()
-		s.r.cl.RemoveConsumePartitions(s.partitions())
-		s.r.cl.ResumeFetchPartitions(s.partitions())
-	})
-}
-
-func (s *subscription) partitions() map[string][]int32 {
-	return map[string][]int32{s.at.topic: {s.at.partition}}
-}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -99,7 +100,9 @@ func (r requests) fetch(
 	t := kmsg.NewFetchRequestTopic()
 	t.Topic, t.TopicID, t.Partitions = r.at.topic, from.topic, []kmsg.FetchRequestTopicPartition{p}
 	req := kmsg.NewPtrFetchRequest()
-	req.MaxBytes, req.IsolationLevel, req.Topics = size, 1, []kmsg.FetchRequestTopic{t}
+	// Only the partition has a limit. If a response reaches the limit of the request, the embedded
+	// broker leaves out the list of aborted transactions.
+	req.MaxBytes, req.IsolationLevel, req.Topics = math.MaxInt32, 1, []kmsg.FetchRequestTopic{t}
 	answer, err := r.cl.Broker(from.broker).RetriableRequest(ctx, req)
 	if err != nil {
 		return nil, fmt.Errorf("fetch: %w", err)

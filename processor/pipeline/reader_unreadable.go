@@ -38,15 +38,15 @@ const (
 	maxStretch = 1 << 20
 )
 
-// startAround starts readAround. The polling goroutine calls it between two
-// polls, or after the poll that brought the batch.
-func (r *reader) startAround(ctx context.Context, s *subscription) {
+// startAround takes a partition from the client, and starts readAround or readBacklog. The
+// polling goroutine calls it between two polls, or after a poll that brought the partition.
+func (r *reader) startAround(ctx context.Context, s *subscription, read func(context.Context)) {
 	if s.around {
 		return
 	}
 	s.around = true
 	r.cl.RemoveConsumePartitions(s.partitions())
-	r.around.Go(func() { s.readAround(ctx) })
+	r.around.Go(func() { read(ctx) })
 }
 
 // suspectAfter is the time without records after which a partition is read with
@@ -66,7 +66,7 @@ func (s *subscription) suspect() {
 		current := s.r.subs[s.at] == s
 		s.r.mu.Unlock()
 		if current {
-			s.r.startAround(ctx, s)
+			s.r.startAround(ctx, s, s.readAround)
 		}
 	})
 	s.r.wake()
@@ -81,7 +81,7 @@ func (s *subscription) readAround(ctx context.Context) {
 	s.mu.Unlock()
 	next, leader, err := s.requests().locate(ctx, next, epoch)
 	for size := int32(minStretch); err == nil; {
-		if !s.waitForTask(ctx) {
+		if !s.waitForTask(ctx, maxFetches) {
 			return
 		}
 		var f fetched
@@ -123,12 +123,12 @@ func (s *subscription) readOn(next int64) {
 	})
 }
 
-// waitForTask waits until the task has room for another fetch. It returns false
+// waitForTask waits until fewer than n fetches wait for the task. It returns false
 // if the partition is no longer read.
-func (s *subscription) waitForTask(ctx context.Context) bool {
+func (s *subscription) waitForTask(ctx context.Context, n int) bool {
 	for {
 		s.mu.Lock()
-		closed, room := s.closed, len(s.queue) < maxFetches
+		closed, room := s.closed, len(s.queue) < n
 		s.mu.Unlock()
 		if closed || ctx.Err() != nil {
 			return false
@@ -136,7 +136,10 @@ func (s *subscription) waitForTask(ctx context.Context) bool {
 		if room {
 			return true
 		}
-		sleep(ctx, memoryPause)
+		select {
+		case <-s.room:
+		case <-ctx.Done():
+		}
 	}
 }
 
@@ -206,8 +209,7 @@ func firstBatch(in []byte, next, end int64) *unreadableBatch {
 			after = min(after, int64(binary.BigEndian.Uint64(rest)))
 		}
 	}
-	b.intact = crc32.Checksum(b.bytes[crcFrom:],
-		crc32.MakeTable(crc32.Castagnoli)) == binary.BigEndian.Uint32(b.bytes[crcAt:])
+	b.intact = crc32.Checksum(b.bytes[crcFrom:], castagnoli) == binary.BigEndian.Uint32(b.bytes[crcAt:])
 	b.next = max(min(after, end), next+1)
 	b.first = min(max(first, next), b.next-1)
 	return b
