@@ -28,9 +28,9 @@ func mutations() []mutation {
 		{
 			name: "state written before the commit",
 			file: "processor/pipeline/count.go",
-			from: `	c.last = records[len(records)-1]
+			from: `	c.last = c.addChunk(c.producer.begin(), chunk)
 `,
-			to: `	c.last = records[len(records)-1]
+			to: `	c.last = c.addChunk(c.producer.begin(), chunk)
 	head, _, err := c.store.Head()
 	if err != nil {
 		return err
@@ -51,8 +51,8 @@ func mutations() []mutation {
 		{
 			name:  "no fence",
 			file:  "processor/pipeline/producer.go",
-			from:  `kgo.TransactionalID(id),`,
-			to:    `kgo.TransactionalID(fmt.Sprintf("%s/%d", id, time.Now().UnixNano())),`,
+			from:  `ID: id,`,
+			to:    `ID: fmt.Sprintf("%s/%d", id, time.Now().UnixNano()),`,
 			chaos: (*world).zombie,
 		},
 	}

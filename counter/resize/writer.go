@@ -50,7 +50,7 @@ func (r *Resizer) newWriter(ctx context.Context, l *lock, topics map[string]topi
 	cl, err := kgo.NewClient(r.options(
 		kgo.TransactionalID(r.writerID()),
 		kgo.RecordPartitioner(kgo.ManualPartitioner()),
-		kgo.ProducerBatchCompression(kgo.NoCompression()), // as the processors write them
+		kgo.ProducerBatchCompression(kgo.NoCompression()), // a resize has to be quick
 		kgo.MaxBufferedRecords(writerRecords),
 		kgo.UnknownTopicRetries(-1), // a new topic takes a moment to be known everywhere
 		kgo.RecordDeliveryTimeout(deliveryTimeout),

@@ -54,7 +54,7 @@ type Config struct {
 	Grace          time.Duration // how long after a pane's end its likes may come
 	IdleAfter      time.Duration // how far a watermark trails the clock once its partition has been read to the end
 	CommitInterval time.Duration // between two transactions of PARTITION
-	LiveInterval   time.Duration // between two running counts of a video, at least
+	LiveInterval   time.Duration // between two transactions with running counts, on average
 	LiveBudget     int           // running counts per second and partition, at most
 
 	// SessionTimeout is the time without a heartbeat after which the group gives a
@@ -67,11 +67,15 @@ type Config struct {
 	// and for how long.
 	Keys window.KeyConfig
 
+	// Compress makes tasks compress the repartition topic and the changelog. It is not a
+	// setting: tests under fake time leave it off, since franz-go's zstd fails there.
+	Compress bool
+
 	// Memory bounds what the processor holds.
 	Memory Memory
 
 	// PartRecords is about the largest number of records in one transaction of a
-	// publication; 0 means 100,000. It also bounds how many records a restore
+	// publication; 0 means 25,000. It also bounds how many records a restore
 	// applies at once. It is not a setting: tests use it to get small chunks, so
 	// that a processor can crash between two of them.
 	PartRecords int
@@ -204,7 +208,7 @@ const (
 	metadataMaxAge = 10 * time.Second
 	// partRecords is about the largest number of records in one transaction of a
 	// publication, unless Config.PartRecords is less.
-	partRecords = 100_000
+	partRecords = 25_000
 	// keepSums is how long the repartition topic keeps a record, at least, unless
 	// Config.KeepSums differs. It is longer than unusedStoreAfter: a task that begins
 	// with any store of a running processor finds all records that it needs.

@@ -72,11 +72,11 @@ type countRun struct {
 	traced      tracedLikes
 
 	txnDone  chan error    // result of the transaction under way; nil if there is none
-	records  []*kgo.Record // what that transaction writes
-	chunk    *window.Chunk // the chunk that it publishes; nil if it publishes none
+	chunk    *window.Chunk // the chunk that this transaction publishes; nil if it publishes none
 	last     *kgo.Record   // the chunk's position record
 	txnBegan time.Time     // when the transaction began
 	batch    state.WriteBatch
+	value    []byte // memory for the value of a record
 
 	gaps      gaps
 	deleteTo  int64     // the position's Replay at the last deletion; the next deletion goes up to there
@@ -301,7 +301,8 @@ func (c *countRun) announce(ctx context.Context) error {
 	if len(running) > 0 {
 		c.allowance.spend(len(running))
 		c.announced = true
-		c.commit(ctx, c.runningRecords(nil, running))
+		c.addRunning(c.producer.begin(), running)
+		c.commit(ctx)
 	}
 	return nil
 }
@@ -317,17 +318,17 @@ func (c *countRun) publish(ctx context.Context) error {
 		return err
 	}
 	c.chunk, c.announced = chunk, false
-	records := c.chunkRecords(chunk)
-	c.last = records[len(records)-1]
-	c.commit(ctx, records)
+	c.last = c.addChunk(c.producer.begin(), chunk)
+	c.commit(ctx)
 	return nil
 }
 
-func (c *countRun) commit(ctx context.Context, records []*kgo.Record) {
-	c.txnBegan, c.records = time.Now(), records
+// commit commits the producer's records in the background.
+func (c *countRun) commit(ctx context.Context) {
+	c.txnBegan = time.Now()
 	ending := make(chan error, 1)
 	c.txnDone = ending
-	go func() { ending <- c.producer.commit(ctx, records) }()
+	go func() { ending <- c.producer.end(ctx) }()
 }
 
 // finishTxn handles the result of a transaction. The store gets what was
@@ -335,8 +336,8 @@ func (c *countRun) commit(ctx context.Context, records []*kgo.Record) {
 func (c *countRun) finishTxn(ctx context.Context, err error) error {
 	c.txnDone = nil
 	chunk := c.chunk
-	c.size.done(len(c.records), recordBytes(c.records), time.Since(c.txnBegan), err != nil)
-	c.chunk, c.records = nil, nil
+	c.size.done(c.producer.records.Len(), c.producer.records.Size(), time.Since(c.txnBegan), err != nil)
+	c.chunk = nil
 	if err != nil {
 		return err
 	}
@@ -344,6 +345,7 @@ func (c *countRun) finishTxn(ctx context.Context, err error) error {
 	c.traced.committed()
 	if mended := c.repair.mended; mended != nil {
 		c.repair.mended = nil
+		c.producer.locate(mended[len(mended)-1])
 		return c.checkChangelog(ctx, mended[len(mended)-1], len(mended))
 	}
 	if !c.inParts && (chunk == nil || len(chunk.Running) > 0) {
@@ -352,6 +354,7 @@ func (c *countRun) finishTxn(ctx context.Context, err error) error {
 	if chunk == nil {
 		return nil
 	}
+	c.producer.locate(c.last)
 	c.batch.Reset()
 	finals, values := 0, 0
 	for i := range chunk.Panes {

@@ -31,6 +31,7 @@ func (c *countRun) announceAll(ctx context.Context) error {
 	}
 	c.allUpTo = page[len(page)-1].ID
 	c.allowance.spend(len(page))
-	c.commit(ctx, c.runningRecords(nil, c.counter.Announce(page)))
+	c.addRunning(c.producer.begin(), c.counter.Announce(page))
+	c.commit(ctx)
 	return nil
 }

@@ -6,118 +6,86 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/likes"
+	"distributed-counter/processor/transaction"
 	"distributed-counter/processor/window"
 )
 
-// slab allocates memory for output records, both structs and bytes, in large
-// pieces.
-type slab struct {
-	records []kgo.Record
-	bytes   []byte
-}
-
-// slabBytes is the size of a piece for keys and values, in bytes.
-const slabBytes = 256 << 10
-
-// maxOutput bounds the key and the value of an output record, in bytes: ids are
-// short, even with every byte escaped.
-const maxOutput = 2 << 10
-
-// room returns an empty slice, to which the key or the value of one record can
-// be appended. After that, keep claims what was appended.
-func (s *slab) room() []byte {
-	if cap(s.bytes)-len(s.bytes) < maxOutput {
-		s.bytes = make([]byte, 0, slabBytes)
-	}
-	return s.bytes[len(s.bytes):len(s.bytes)]
-}
-
-func (s *slab) keep(b []byte) []byte {
-	s.bytes = s.bytes[:len(s.bytes)+len(b)]
-	return b[:len(b):len(b)]
-}
-
-func (s *slab) record() *kgo.Record {
-	if len(s.records) == 0 {
-		s.records = make([]kgo.Record, 1024)
-	}
-	r := &s.records[0]
-	s.records = s.records[1:]
-	return r
-}
-
-// chunkRecords returns the records of a chunk: final counts, changelog, running
-// counts, and the position last.
-func (c *countRun) chunkRecords(chunk *window.Chunk) []*kgo.Record {
-	cfg := c.w.cfg
-	var s slab
-	var e likes.Encoder
-	records := make([]*kgo.Record, 0, chunk.Records())
-	add := func(topic string, partition int32, id string, value []byte) {
-		r := s.record()
-		r.Topic, r.Partition, r.Value = topic, partition, s.keep(value)
-		r.Key = s.keep(append(s.room(), id...))
-		records = append(records, r)
-	}
+// addChunk adds the records of a chunk to a transaction: final counts, changelog, running
+// counts, and the position last. It returns the position's record.
+func (c *countRun) addChunk(records *transaction.Records, chunk *window.Chunk) *kgo.Record {
+	topics := &c.w.cfg.Topics
 	for i := range chunk.Panes {
-		p := &chunk.Panes[i]
-		var spans [len(likes.Windows)]likes.Final // what the final counts of all videos have in common
-		for j, w := range likes.Windows {
-			spans[j] = likes.Final{
-				Type:  w.Name,
-				Start: w.First(p.Pane).Start(cfg.Pane),
-				End:   (p.Pane + 1).Start(cfg.Pane),
-			}
-		}
-		for j := range p.Finals {
-			f := &p.Finals[j]
-			out := &spans[f.Window]
-			out.Video, out.Total = likes.VideoID(f.ID), f.Total
-			out.Count, out.Late, out.Unlikes = f.Count.Likes, f.Count.Late, f.Count.Unlikes
-			partition := int32(0)
-			if n := cfg.OutputPartitions[f.Window]; n > 1 {
-				partition = int32(likes.Partition([]byte(f.ID), n))
-			}
-			add(cfg.Topics.Aggregations[f.Window], partition, f.ID, e.Final(s.room(), out))
-		}
-		for j := range p.Values {
-			v := &p.Values[j]
-			add(cfg.Topics.Changelog, c.partition, v.ID, v.Video.Append(s.room()))
+		c.addFinals(records, &chunk.Panes[i])
+	}
+	changelog := records.To(topics.Changelog, c.partition)
+	for i := range chunk.Panes {
+		c.w.compress(changelog, (chunk.Panes[i].Pane + 1).Start(c.w.cfg.Pane))
+		for j := range chunk.Panes[i].Values {
+			v := &chunk.Panes[i].Values[j]
+			c.value = v.Video.Append(c.value[:0])
+			changelog.Add(v.ID, c.value)
 		}
 	}
-	records = c.runningRecords(records, chunk.Running)
-	return append(records, &kgo.Record{
-		Topic: cfg.Topics.Changelog, Partition: c.partition,
-		Key: positionKey, Value: chunk.Position.Append(nil),
-	})
+	c.addRunning(records, chunk.Running)
+	position := &kgo.Record{Topic: topics.Changelog, Partition: c.partition, Key: positionKey,
+		Value: chunk.Position.Append(nil)}
+	changelog.AddRecord(position)
+	return position
 }
 
-// runningRecords appends the records of running counts.
-func (c *countRun) runningRecords(records []*kgo.Record, running []window.RunningCounts) []*kgo.Record {
+// addFinals adds the final counts of a pane to a transaction.
+func (c *countRun) addFinals(records *transaction.Records, p *window.ChunkPane) {
 	cfg := c.w.cfg
-	var s slab
 	var e likes.Encoder
-	live, before := likes.RunningCounts{AsOf: time.Now()}, len(records)
+	var spans [len(likes.Windows)]likes.Final // what the final counts of all videos have in common
+	var to [len(likes.Windows)][]*transaction.Partition
+	for i, w := range likes.Windows {
+		spans[i] = likes.Final{Type: w.Name, Start: w.First(p.Pane).Start(cfg.Pane), End: (p.Pane + 1).Start(cfg.Pane)}
+		for n := range max(cfg.OutputPartitions[i], 1) {
+			to[i] = append(to[i], records.To(cfg.Topics.Aggregations[i], int32(n)))
+		}
+	}
+	for i := range p.Finals {
+		f := &p.Finals[i]
+		out := &spans[f.Window]
+		out.Video, out.Total = likes.VideoID(f.ID), f.Total
+		out.Count, out.Late, out.Unlikes = f.Count.Likes, f.Count.Late, f.Count.Unlikes
+		partition := 0
+		if n := len(to[f.Window]); n > 1 {
+			partition = likes.Partition([]byte(f.ID), n)
+		}
+		c.value = e.Final(c.value[:0], out)
+		to[f.Window][partition].Add(f.ID, c.value)
+	}
+}
+
+// addRunning adds running counts to a transaction.
+func (c *countRun) addRunning(records *transaction.Records, running []window.RunningCounts) {
+	cfg := c.w.cfg
+	to := records.To(cfg.Topics.Live, c.partition)
+	var e likes.Encoder
+	out, pane := likes.RunningCounts{AsOf: time.Now()}, likes.Never
 	for i := range running {
 		r := &running[i]
-		live.Video, live.Total = likes.VideoID(r.ID), r.Total
-		for j, w := range likes.Windows {
-			first := w.First(r.Pane)
-			live.Windows[j] = likes.WindowCount{
-				Start:   first.Start(cfg.Pane),
-				End:     (first + likes.Pane(w.Panes)).Start(cfg.Pane),
-				Count:   r.Counts[j].Likes,
-				Late:    r.Counts[j].Late,
-				Unlikes: r.Counts[j].Unlikes,
+		if r.Pane != pane {
+			pane = r.Pane
+			for j, w := range likes.Windows {
+				first := w.First(pane)
+				out.Windows[j].Start = first.Start(cfg.Pane)
+				out.Windows[j].End = (first + likes.Pane(w.Panes)).Start(cfg.Pane)
 			}
 		}
-		rec := s.record()
-		rec.Topic, rec.Partition = cfg.Topics.Live, c.partition
-		rec.Value = s.keep(e.RunningCounts(s.room(), &live))
-		rec.Key = s.keep(append(s.room(), r.ID...))
-		records = append(records, rec)
+		out.Video, out.Total = likes.VideoID(r.ID), r.Total
+		for j, n := range r.Counts {
+			w := &out.Windows[j]
+			w.Count, w.Late, w.Unlikes = n.Likes, n.Late, n.Unlikes
+		}
+		c.value = e.RunningCounts(c.value[:0], &out)
+		if headers := c.traced.writeRunning(r.ID); headers != nil {
+			to.AddRecord(&kgo.Record{Key: []byte(r.ID), Value: c.value, Headers: headers})
+		} else {
+			to.Add(r.ID, c.value)
+		}
 	}
-	c.traced.writeRunning(records[before:])
 	c.w.metrics.announced.Add(float64(len(running)))
-	return records
 }

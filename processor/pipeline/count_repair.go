@@ -77,7 +77,9 @@ func (c *countRun) mend(ctx context.Context) error {
 	}
 	if n := min(len(c.repair.records), c.size.records()); n > 0 {
 		c.repair.mended, c.repair.records = c.repair.records[:n], c.repair.records[n:]
-		c.commit(ctx, c.repair.mended)
+		c.producer.begin()
+		c.producer.add(c.repair.mended...)
+		c.commit(ctx)
 	}
 	return nil
 }

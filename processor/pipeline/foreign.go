@@ -58,8 +58,8 @@ func (t *task) passKey(rec *kgo.Record) {
 }
 
 // passBatch does the same as passRecord for a batch that cannot be read. If the
-// batch is intact, no processor wrote it: processors neither compress batches nor
-// write wrong numbers of records.
+// batch is intact, no processor wrote it: the batches of processors are far below
+// the limits for decompression, and have the right numbers of records.
 func (t *task) passBatch(topic string, b *unreadableBatch) error {
 	if !b.intact {
 		return holdf("%s/%d is damaged at offset %d (%v): let another replica lead the partition, or restore the topic", topic, t.partition, b.first, b.reason)

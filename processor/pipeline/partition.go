@@ -278,11 +278,16 @@ func (r *partitionRun) commit(ctx context.Context) {
 	r.position, r.next = r.positionRecord(flush.Position), flush.Position.Next
 	r.watermark = time.UnixMilli(flush.Position.Watermark)
 	records = append(records, r.position)
-	r.dead, r.deadBytes, r.txnBytes = nil, 0, recordBytes(records)
+	txn := r.producer.begin()
+	r.producer.add(records...)
+	for p := range flush.Batches {
+		r.w.compress(txn.To(r.w.cfg.Topics.Repartition, int32(p)), r.watermark)
+	}
+	r.dead, r.deadBytes, r.txnBytes = nil, 0, txn.Size()
 	ending := make(chan error, 1)
 	r.txnDone = ending
 	go func() {
-		err := r.producer.commit(ctx, records)
+		err := r.producer.end(ctx)
 		if err == nil {
 			r.w.metrics.committed(r.stage.name, time.Since(r.txnBegan))
 		}
@@ -299,6 +304,7 @@ func (r *partitionRun) finishTxn(ctx context.Context, err error) error {
 	if err != nil {
 		return err
 	}
+	r.producer.locate(r.position)
 	r.traced.committed()
 	r.stall.advance(r.next)
 	r.stall.result()

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/processor/group"
+	"distributed-counter/processor/transaction"
 	"distributed-counter/processor/window"
 )
 
@@ -80,6 +81,7 @@ type worker struct {
 	counting            atomic.Int32 // number of repartition partitions that this process leads
 	progress            sharedProgress
 	clock               *brokerClock
+	compressor          kgo.Compressor
 	foreign             foreignData
 	fewCopies           sync.Map  // topics, by name, with fewer copies than COUNTER_REPLICATION
 	logged              sync.Map  // the last value that was passed to the method news, by key
@@ -91,7 +93,11 @@ type worker struct {
 func newWorker(cfg Config, m *metrics, clock *brokerClock) (*worker, error) {
 	cfg.throttle = &throttle{seconds: m.throttled}
 	cfg.Memory = cfg.Memory.withDefaults()
-	w := &worker{cfg: &cfg, metrics: m, ids: make(map[string]window.TopicID), clock: clock}
+	compressor, err := transaction.NewZstd()
+	if err != nil {
+		return nil, fmt.Errorf("create compressor: %w", err)
+	}
+	w := &worker{cfg: &cfg, metrics: m, ids: make(map[string]window.TopicID), clock: clock, compressor: compressor}
 	read := []string{cfg.Topics.Ingestion, cfg.Topics.Positions, cfg.Topics.Repartition, cfg.Topics.Changelog}
 	for _, topic := range read {
 		m.passedOver.WithLabelValues(topic) // at 0, so that an alert sees the first increase

@@ -3,7 +3,6 @@ package pipeline
 import (
 	"log/slog"
 	"slices"
-	"strings"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -98,17 +97,18 @@ func (t *tracedLikes) writeBatches(batches []*kgo.Record, partitions, largest in
 	t.waiting = nil
 }
 
-// writeRunning adds headers to the running counts of the videos of traced likes. The records must be
-// in the order of the videos' ids.
-func (t *tracedLikes) writeRunning(records []*kgo.Record) {
-	byVideo := func(r *kgo.Record, id string) int { return strings.Compare(string(r.Key), id) }
+// writeRunning returns the headers for the running counts of a video, nil if no like of it is traced.
+func (t *tracedLikes) writeRunning(video string) (headers []kgo.RecordHeader) {
+	if len(t.waiting) == 0 {
+		return nil
+	}
 	t.write(func(l *tracedLike) bool {
-		i, found := slices.BinarySearchFunc(records, l.video, byVideo)
-		if found {
-			records[i].Headers = append(records[i].Headers, traceHeader(l))
+		if l.video == video {
+			headers = append(headers, traceHeader(l))
 		}
-		return found
+		return l.video == video
 	})
+	return headers
 }
 
 func traceHeader(l *tracedLike) kgo.RecordHeader {

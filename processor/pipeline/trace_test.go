@@ -42,7 +42,9 @@ func TestTracesGoOnWithTheirVideos(t *testing.T) {
 		count.readBatch(b)
 	}
 	running := []*kgo.Record{{Key: []byte("video-00")}, {Key: []byte("video-01")}, {Key: []byte("video-03")}}
-	count.writeRunning(running)
+	for _, r := range running {
+		r.Headers = count.writeRunning(string(r.Key))
+	}
 	count.committed()
 	if n := len(count.waiting); n != maxTraced/3 {
 		t.Errorf("%d likes wait for the counts of video-02, want %d", n, maxTraced/3)

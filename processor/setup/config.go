@@ -67,6 +67,7 @@ func Config(p *process.Process, dir *state.Dir, guard *disk.Guard) pipeline.Conf
 		LiveBudget:     s.LiveBudget,
 		Keys:           window.KeyConfig{Window: s.DedupeWindow, Most: memory.keys / window.KeyBytes},
 		Memory:         memory.pipeline,
+		Compress:       true,
 
 		SessionTimeout:     s.SessionTimeout,
 		TransactionTimeout: s.TransactionTimeout,

@@ -1,0 +1,94 @@
+package pipeline
+
+import (
+	"context"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+// The client makes an object of each record that it fetches, four times as large as a like. In
+// a backlog, these objects cost more than counting. So a partition that is far behind is read
+// with single requests. Their batches wait as they are, and are decoded into the same few records
+// again and again. Whatever is not simple is left to the client: compression, aborted
+// transactions, damaged batches, and all errors.
+
+const (
+	// backlogFrom is how many offsets behind a partition must be for single requests.
+	backlogFrom = 50_000
+	// backlogAhead is how many responses may wait for the task.
+	backlogAhead = 2
+	// backlogPause is how long the client goes on reading after single requests have failed.
+	backlogPause = time.Minute
+)
+
+// subscribeBriefly is subscribe for a task that needs the records of a fetch only until it takes
+// the next one. Their keys and values stay valid.
+func (r *reader) subscribeBriefly(topic string, partition int32, from kgo.Offset) *subscription {
+	return r.open(topic, partition, from, true)
+}
+
+// farBehind reports whether single requests should take over after a fetch of the client. The
+// polling goroutine calls it.
+func (s *subscription) farBehind(p *kgo.FetchPartition) bool {
+	if !s.brief || s.r.inZone || p.Err != nil || len(p.Records) == 0 {
+		return false
+	}
+	if p.LastStableOffset-p.Records[len(p.Records)-1].Offset < backlogFrom {
+		return false
+	}
+	left, found := s.r.leftToClient.Load(s.at)
+	return !found || time.Since(left.(time.Time)) >= backlogPause
+}
+
+// leaveToClient keeps single requests from reading the partition for a while, in any subscription.
+func (s *subscription) leaveToClient() { s.r.leftToClient.Store(s.at, time.Now()) }
+
+// readBacklog reads a partition with single requests up to its end, and then gives it back to
+// the client.
+func (s *subscription) readBacklog(ctx context.Context) {
+	s.mu.Lock()
+	next, epoch := s.next, s.epoch
+	s.mu.Unlock()
+	_, leader, err := s.requests().locate(ctx, next, epoch)
+	for end := next + 1; err == nil && next < end; {
+		if !s.waitForTask(ctx, backlogAhead) {
+			return
+		}
+		var got plainBatches
+		if got, end, err = s.fetchPlain(ctx, leader, next); err == nil {
+			next = got.next
+			s.r.memory.held.Add(int64(len(got.bytes)))
+			s.push(fetched{batches: got, memory: int64(len(got.bytes))})
+		}
+	}
+	if err != nil {
+		s.leaveToClient()
+	}
+	s.readOn(next)
+}
+
+// fetchPlain returns the batches from an offset on, and the last stable offset.
+func (s *subscription) fetchPlain(ctx context.Context, leader source, next int64) (plainBatches, int64, error) {
+	got, err := s.requests().fetch(ctx, leader, next, s.r.fetch)
+	if err != nil {
+		return plainBatches{}, 0, err
+	}
+	batches := cutPlain(got.RecordBatches, next)
+	if got.ErrorCode != 0 || len(got.AbortedTransactions) > 0 || batches.next <= next {
+		return plainBatches{}, 0, errNotSimple
+	}
+	return batches, got.LastStableOffset, nil
+}
+
+// decode returns the next records of the batches that the task has taken. The caller holds mu.
+func (s *subscription) decode() fetched {
+	records, err := s.decoder.next(s.at)
+	if err != nil {
+		s.leaveToClient() // in the task's next attempt
+	}
+	if s.decoder.more() || len(s.queue) > 0 {
+		s.signal()
+	}
+	return fetched{records: records, err: err}
+}

@@ -1,0 +1,101 @@
+package pipeline_test
+
+import (
+	"fmt"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/internal/race"
+)
+
+// A backlog is read with single requests. Whatever is in its middle, each like counts once, and so
+// does a like that comes after the partition has gone back to the client.
+func TestBacklog(t *testing.T) {
+	race.SkipSlow(t)
+	const half = 60_000
+	type middle struct {
+		*testing.T
+		topic  string
+		client func(...kgo.Opt) *kgo.Client
+	}
+	like := func(m middle, cl *kgo.Client, n int) {
+		for i := range n {
+			cl.Produce(m.Context(), &kgo.Record{Topic: m.topic, Value: fmt.Append(nil, "video ", i%50)}, nil)
+		}
+		if err := cl.Flush(m.Context()); err != nil {
+			m.Fatal(err)
+		}
+	}
+	inTransaction := func(end kgo.TransactionEndTry) func(middle) {
+		return func(m middle) {
+			cl := m.client(kgo.TransactionalID("stranger"))
+			if err := cl.BeginTransaction(); err != nil {
+				m.Fatal(err)
+			}
+			like(m, cl, 100)
+			if err := cl.EndTransaction(m.Context(), end); err != nil {
+				m.Fatal(err)
+			}
+		}
+	}
+	for _, tc := range []struct {
+		name  string
+		write func(middle)
+		likes float64
+	}{
+		{"a transaction", inTransaction(kgo.TryCommit), 100},
+		{"an aborted transaction", inTransaction(kgo.TryAbort), 0},
+		{"a compressed batch", func(m middle) { like(m, m.client(kgo.ProducerBatchCompression(kgo.GzipCompression())), 100) }, 100},
+		{"a batch that lacks records", func(m middle) { poison{0, 3, []byte{0x7e}}.produce(m.T, m.client(), m.topic, 0) }, 0},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				cluster, cfg, network := clusterWith(t, nil, 9092)
+				stop := start(t, cfg) // creates the topics
+				time.Sleep(10 * time.Second)
+				stop()
+				m := middle{t, cfg.Topics.Ingestion, func(opts ...kgo.Opt) *kgo.Client {
+					cl, err := kgo.NewClient(append([]kgo.Opt{
+						kgo.SeedBrokers(cfg.Brokers...), kgo.Dialer(network.DialContext), kgo.MaxBufferedRecords(half),
+						kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerBatchMaxBytes(16 << 10),
+						kgo.ProducerBatchCompression(kgo.NoCompression()),
+					}, opts...)...)
+					if err != nil {
+						t.Fatal(err)
+					}
+					t.Cleanup(cl.Close)
+					return cl
+				}}
+				cl := m.client()
+				like(m, cl, half)
+				tc.write(m)
+				like(m, cl, half)
+				var single atomic.Int64
+				cluster.ControlKey(kmsg.Fetch.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+					if r.(*kmsg.FetchRequest).MaxWaitMillis == 0 {
+						single.Add(1)
+					}
+					return nil, nil, false
+				})
+				cfg.Metrics, cfg.Memory.Fetch = prometheus.NewRegistry(), 64<<10
+				defer start(t, cfg)()
+				time.Sleep(30 * time.Second)
+				like(m, cl, 1)
+				time.Sleep(time.Second)
+				c := counters(t, cfg)
+				if got, want := c["likes_counted_total"], 2*half+tc.likes+1; got != want {
+					t.Errorf("%v likes were counted, want %v", got, want)
+				}
+				if single.Load() < 10 {
+					t.Errorf("%d single requests, want that they read the first half", single.Load())
+				}
+			})
+		})
+	}
+}

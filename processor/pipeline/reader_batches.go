@@ -1,0 +1,157 @@
+package pipeline
+
+import (
+	"encoding/binary"
+	"errors"
+	"hash/crc32"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kbin"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// Attributes of a batch. See
+// https://kafka.apache.org/documentation/#recordbatch
+const (
+	attrCodec         = 0b00_0111
+	attrAppendTime    = 0b00_1000 // all records have the batch's maximum timestamp
+	attrTransactional = 0b01_0000
+	attrControl       = 0b10_0000
+)
+
+var castagnoli = crc32.MakeTable(crc32.Castagnoli)
+
+// errNotSimple is the error of a response that is left to the client.
+var errNotSimple = errors.New("needs the client")
+
+// cutBatch returns the first batch of a response, and the bytes that follow it. Both
+// are nil if the batch is not whole.
+func cutBatch(in []byte) (batch, rest []byte) {
+	const lengthAt, header = 8, 61
+	if len(in) < header {
+		return nil, nil
+	}
+	size := 12 + int64(binary.BigEndian.Uint32(in[lengthAt:]))
+	if size < header || size > int64(len(in)) {
+		return nil, nil
+	}
+	return in[:size:size], in[size:]
+}
+
+// parseBatch parses the header of a whole batch. It reports false if the batch is damaged, or
+// in a format from before Kafka 0.11.
+func parseBatch(raw []byte, b *kmsg.RecordBatch) bool {
+	const crcFrom = 21 // the checksum covers all bytes from here on
+	return b.ReadFrom(raw) == nil && b.Magic == 2 && int32(crc32.Checksum(raw[crcFrom:], castagnoli)) == b.CRC
+}
+
+// afterBatch returns the offset after a batch.
+func afterBatch(b *kmsg.RecordBatch) int64 { return b.FirstOffset + int64(b.LastOffsetDelta) + 1 }
+
+// plainBatches are batches that are whole, intact and not compressed.
+type plainBatches struct {
+	bytes      []byte
+	from, next int64 // the first offset that is wanted, and the offset after the last batch
+	epoch      int32 // leader epoch of the last batch
+}
+
+// cutPlain returns the plain batches with which a response begins.
+func cutPlain(response []byte, from int64) plainBatches {
+	p := plainBatches{from: from, next: from}
+	var b kmsg.RecordBatch
+	for raw, rest := cutBatch(response); raw != nil; raw, rest = cutBatch(rest) {
+		if !parseBatch(raw, &b) || b.Attributes&attrCodec != 0 || b.NumRecords < 0 || afterBatch(&b) <= p.next {
+			break
+		}
+		p.bytes, p.next, p.epoch = response[:len(response)-len(rest)], afterBatch(&b), b.PartitionLeaderEpoch
+	}
+	return p
+}
+
+// decodedRecords is how many records are decoded at a time. They stay in the CPU's cache.
+const decodedRecords = 512
+
+// decoder decodes plain batches into records that it uses again.
+type decoder struct {
+	batches plainBatches     // those that are not begun yet
+	batch   kmsg.RecordBatch // Records and NumRecords are what is left of it
+	attrs   kgo.RecordAttrs
+
+	records []*kgo.Record
+	headers []kgo.RecordHeader
+}
+
+// more reports whether there may be more records.
+func (d *decoder) more() bool { return d.batch.NumRecords > 0 || len(d.batches.bytes) > 0 }
+
+var errRecordCut = errors.New("a batch has a record that cannot be read")
+
+// next returns the next records, which are valid until the next call. After an error, there are
+// no more.
+func (d *decoder) next(at topicPartition) ([]*kgo.Record, error) {
+	if d.records == nil {
+		all := make([]kgo.Record, decodedRecords)
+		for i := range all {
+			all[i].Topic, all[i].Partition = at.topic, at.partition
+			d.records = append(d.records, &all[i])
+		}
+	}
+	d.headers = d.headers[:0]
+	n := 0
+	for n < len(d.records) && d.more() {
+		if d.batch.NumRecords == 0 {
+			d.nextBatch()
+			continue
+		}
+		r := d.records[n]
+		if !d.nextRecord(r) {
+			*d = decoder{}
+			return nil, errRecordCut
+		}
+		if r.Offset >= d.batches.from {
+			d.batches.from = r.Offset + 1
+			n++
+		}
+	}
+	return d.records[:n], nil
+}
+
+func (d *decoder) nextBatch() {
+	var raw []byte
+	raw, d.batches.bytes = cutBatch(d.batches.bytes)
+	b := &d.batch
+	_ = b.ReadFrom(raw) // cutPlain has read it
+	d.attrs = kgo.NewRecordAttrs(kgo.RecordAttrsOpts{
+		TimestampType: int8(b.Attributes & attrAppendTime),
+		Transactional: b.Attributes&attrTransactional != 0, Control: b.Attributes&attrControl != 0,
+	})
+}
+
+// nextRecord decodes the next record of the batch, and reports whether it is whole.
+func (d *decoder) nextRecord(r *kgo.Record) bool {
+	b := &d.batch
+	rest := kbin.Reader{Src: b.Records}
+	in := kbin.Reader{Src: rest.VarintBytes()}
+	b.Records = rest.Src
+	b.NumRecords--
+	in.Int8() // unused attributes
+	at := b.FirstTimestamp + in.Varlong()
+	if b.Attributes&attrAppendTime != 0 {
+		at = b.MaxTimestamp
+	}
+	r.Timestamp, r.Offset = time.UnixMilli(at), b.FirstOffset+int64(in.Varint())
+	r.Key = in.VarintBytes()
+	r.Value = in.VarintBytes()
+	r.Attrs, r.LeaderEpoch, r.ProducerID, r.ProducerEpoch = d.attrs, b.PartitionLeaderEpoch, b.ProducerID, b.ProducerEpoch
+	r.Headers = nil
+	if n := int(in.VarintArrayLen()); n > 0 {
+		first := len(d.headers)
+		for range n {
+			name := in.UnsafeVarintString() // the response never changes
+			d.headers = append(d.headers, kgo.RecordHeader{Key: name, Value: in.VarintBytes()})
+		}
+		r.Headers = d.headers[first:len(d.headers):len(d.headers)]
+	}
+	return rest.Ok() && in.Ok()
+}

@@ -1,0 +1,94 @@
+package pipeline
+
+import (
+	"encoding/binary"
+	"fmt"
+	"hash/crc32"
+	"slices"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// rawBatch returns a batch with a right checksum, whatever its records are.
+func rawBatch(first int64, attributes int16, n int32, records []byte) []byte {
+	b := kmsg.RecordBatch{
+		FirstOffset: first, Length: int32(49 + len(records)), PartitionLeaderEpoch: int32(first), Magic: 2,
+		Attributes: attributes, LastOffsetDelta: max(n, 1) - 1, FirstTimestamp: 1000, MaxTimestamp: 5000,
+		ProducerID: 7, NumRecords: n, Records: records,
+	}
+	raw := b.AppendTo(nil)
+	binary.BigEndian.PutUint32(raw[17:], crc32.Checksum(raw[21:], castagnoli))
+	return raw
+}
+
+func rawRecords(n int) (raw []byte) {
+	for i := range n {
+		r := kmsg.Record{TimestampDelta64: int64(i), OffsetDelta: int32(i), Value: fmt.Append(nil, "video ", i)}
+		if i%3 == 1 {
+			r.Key, r.Headers = []byte{}, []kmsg.Header{{Key: "count", Value: fmt.Append(nil, i)}, {Key: "nil"}}
+		}
+		r.Length = int32(len(r.AppendTo(nil)) - 1)
+		raw = r.AppendTo(raw)
+	}
+	return raw
+}
+
+func describe(r *kgo.Record) string {
+	return fmt.Sprintf("%s/%d %d %d %v %d %#v %#v %v %d", r.Topic, r.Partition, r.Offset, r.LeaderEpoch, r.Attrs,
+		r.Timestamp.UnixMilli(), r.Key, r.Value, r.Headers, r.ProducerID)
+}
+
+// A decoder returns the records that the client returns. If the client cannot read all of them, the
+// decoder fails, and has returned no others.
+func FuzzDecoder(f *testing.F) {
+	f.Add(rawRecords(3), int32(3), int16(0), uint8(0))
+	f.Add(rawRecords(700), int32(700), int16(attrAppendTime|attrTransactional), uint8(12))
+	f.Add(rawRecords(1), int32(1), int16(attrControl|attrTransactional), uint8(10))
+	f.Add([]byte{}, int32(0), int16(0), uint8(3))
+	f.Add(rawRecords(3), int32(4), int16(0), uint8(0))
+	f.Add(rawRecords(3)[:20], int32(3), int16(0), uint8(0))
+	f.Fuzz(func(t *testing.T, records []byte, n int32, attributes int16, from uint8) {
+		attributes &= attrAppendTime | attrTransactional | attrControl
+		first := rawBatch(0, 0, 10, rawRecords(10))
+		response := slices.Concat(first, rawBatch(10, attributes, n, records), first[:70]) // the last one is cut off
+		batches := cutPlain(response, int64(from%10))
+		client, next := kgo.ProcessFetchPartition(
+			kgo.ProcessFetchPartitionOpts{KeepControlRecords: true, Offset: batches.from, Topic: "likes", Partition: 2},
+			&kmsg.FetchResponseTopicPartition{Partition: 2, RecordBatches: batches.bytes}, kgo.DefaultDecompressor(), nil)
+		var got, want []string
+		for _, r := range client.Records {
+			want = append(want, describe(r))
+		}
+		var failed error
+		for d := (decoder{batches: batches}); d.more(); {
+			var some []*kgo.Record
+			some, failed = d.next(topicPartition{"likes", 2})
+			for _, r := range some {
+				got = append(got, describe(r))
+			}
+		}
+		if failed != nil {
+			want = want[:min(len(got), len(want))]
+		} else if client.Err != nil || next < batches.next {
+			t.Errorf("the decoder has read up to %d, the client up to %d, with the error %v", batches.next, next, client.Err)
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("got  %q\nwant %q", got, want)
+		}
+	})
+}
+
+func TestPlainBatchesEndAtWhatIsNotSimple(t *testing.T) {
+	good, damaged := rawBatch(0, 0, 2, rawRecords(2)), rawBatch(2, 0, 2, rawRecords(2))
+	damaged[len(damaged)-3]++
+	for name, second := range map[string][]byte{
+		"compressed": rawBatch(2, 1, 2, rawRecords(2)), "damaged": damaged, "repeated": good,
+	} {
+		got := cutPlain(slices.Concat(good, second, rawBatch(4, 0, 2, rawRecords(2))), 0)
+		if len(got.bytes) != len(good) || got.next != 2 {
+			t.Errorf("%s: %d bytes up to offset %d, want %d up to 2", name, len(got.bytes), got.next, len(good))
+		}
+	}
+}

@@ -1,0 +1,179 @@
+package pipeline
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/processor/window"
+)
+
+// subscription holds the records of one partition, for one task.
+type subscription struct {
+	r     *reader
+	at    topicPartition
+	brief bool // see subscribeBriefly
+	// ready has a value while there may be something to take.
+	ready chan struct{}
+	// room gets a value when the task has taken a fetch, or has closed the subscription.
+	room chan struct{}
+	// around is true while single requests read the partition, and the client does
+	// not. Only the polling goroutine uses it.
+	around bool
+
+	mu      sync.Mutex // guards the rest; never held together with the reader's mu
+	queue   []fetched
+	decoder decoder // has what is left of the batches that the task has taken
+	next    int64   // the offset after the last record that was pushed
+	epoch   int32   // leader epoch of that record, or window.NoEpoch
+	taken   int64   // memory of the fetch that the task has
+	paused  bool
+	closed  bool
+}
+
+// failed returns the fetch's error, with the partition.
+func (s *subscription) failed(f fetched) error {
+	if f.err == nil {
+		return nil
+	}
+	return fmt.Errorf("read %s/%d: %w", s.at.topic, s.at.partition, f.err)
+}
+
+// fetched is what one poll returned for one partition: records, a batch that
+// cannot be read, an error, or several of these, in that order.
+type fetched struct {
+	records    []*kgo.Record
+	batches    plainBatches // from readBacklog, instead of records; take decodes them
+	unreadable *unreadableBatch
+	err        error
+	memory     int64 // how much to release once the task has processed the fetch
+}
+
+func (f *fetched) empty() bool {
+	return len(f.records) == 0 && len(f.batches.bytes) == 0 && f.unreadable == nil && f.err == nil
+}
+
+func (s *subscription) push(f fetched) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.closed || f.empty() {
+		s.r.memory.release(f.memory)
+		return
+	}
+	if n := len(f.records); n > 0 {
+		s.next, s.epoch = f.records[n-1].Offset+1, f.records[n-1].LeaderEpoch
+	}
+	if len(f.batches.bytes) > 0 {
+		s.next, s.epoch = f.batches.next, f.batches.epoch
+	}
+	if f.unreadable != nil {
+		s.next, s.epoch = f.unreadable.next, window.NoEpoch
+	}
+	s.queue = append(s.queue, f)
+	if (len(s.queue) >= maxFetches || s.r.memory.full()) && !s.paused {
+		s.paused = true
+		s.r.cl.PauseFetchPartitions(s.partitions())
+	}
+	s.signal()
+}
+
+func (s *subscription) signal() { wake(s.ready) }
+
+// wake puts a value into a channel, unless it has one.
+func wake(c chan<- struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
+	}
+}
+
+// take returns the oldest fetch that waits, or an empty one. Like processed, it
+// also releases the previous fetch.
+func (s *subscription) take() fetched {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.release()
+	if s.decoder.more() {
+		return s.decode()
+	}
+	if len(s.queue) == 0 {
+		return fetched{}
+	}
+	f := s.queue[0]
+	s.taken = f.memory
+	s.queue = append(s.queue[:0], s.queue[1:]...)
+	if len(s.queue) > 0 {
+		s.signal()
+	}
+	if s.paused && (len(s.queue) == 0 || len(s.queue) < maxFetches/2 && !s.r.memory.full()) {
+		s.paused = false
+		s.r.cl.ResumeFetchPartitions(s.partitions())
+	}
+	wake(s.room)
+	if len(f.batches.bytes) > 0 {
+		s.decoder.batches = f.batches
+		return s.decode()
+	}
+	return f
+}
+
+// processed notes that the task no longer needs the last fetch.
+func (s *subscription) processed() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.release()
+}
+
+// release releases the memory of the last fetch. The caller holds mu.
+func (s *subscription) release() {
+	s.r.memory.release(s.taken)
+	s.taken = 0
+}
+
+// wait waits for a fetch and returns it. It must be called only if there is more to read.
+func (s *subscription) wait(ctx context.Context) (fetched, error) {
+	for {
+		if f := s.take(); !f.empty() {
+			return f, nil
+		}
+		select {
+		case <-s.ready:
+		case <-time.After(suspectAfter):
+			s.suspect()
+		case <-ctx.Done():
+			return fetched{}, ctx.Err()
+		case <-s.r.done:
+			return fetched{}, context.Canceled
+		}
+	}
+}
+
+// close stops reading the partition. It may be called twice.
+func (s *subscription) close() {
+	s.mu.Lock()
+	closed := s.closed
+	s.release()
+	for _, f := range s.queue {
+		s.r.memory.release(f.memory)
+	}
+	s.closed, s.queue, s.decoder = true, nil, decoder{}
+	wake(s.room)
+	s.mu.Unlock()
+	if closed {
+		return
+	}
+	s.r.between(func() {
+		s.r.mu.Lock()
+		delete(s.r.subs, s.at)
+		s.r.mu.Unlock()
+		s.r.cl.RemoveConsumePartitions(s.partitions())
+		s.r.cl.ResumeFetchPartitions(s.partitions())
+	})
+}
+
+func (s *subscription) partitions() map[string][]int32 {
+	return map[string][]int32{s.at.topic: {s.at.partition}}
+}
