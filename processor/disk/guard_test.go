@@ -169,6 +169,7 @@ type store struct {
 }
 
 func (s *store) Apply(*state.WriteBatch) error { s.of.applied++; return s.of.err }
+func (s *store) Discard()                      {}
 func (s *store) Wipe() error                   { return s.of.err }
 func (s *store) Close() error                  { return s.of.err }
 

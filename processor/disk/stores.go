@@ -53,4 +53,9 @@ func (s store) Apply(b *state.WriteBatch) error {
 
 func (s store) Wipe() error { return s.guard.note(s.Store.Wipe(), s.times) }
 
-func (s store) Close() error { return s.guard.note(s.Store.Close(), s.times) }
+func (s store) Close() error {
+	if s.guard.Err() != nil {
+		s.Discard() // it might take more than the reserve, and the changelog has it
+	}
+	return s.guard.note(s.Store.Close(), s.times)
+}

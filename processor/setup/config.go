@@ -13,7 +13,9 @@ import (
 // RocksDB or in memory, and how much memory those in RocksDB may use.
 func Stores(s settings.Settings) state.Config {
 	m := divide(s)
-	return state.Config{Kind: state.Kind(s.Store), CacheBytes: m.cache, WriteBufferBytes: m.writeBuffer}
+	return state.Config{
+		Kind: state.Kind(s.Store), CacheBytes: m.cache, WriteBufferBytes: m.writeBuffer, WriteBackBytes: m.writeBack,
+	}
 }
 
 // Disk returns a guard of the disk of the data directory, with a health check

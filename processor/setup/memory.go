@@ -7,7 +7,6 @@ import (
 	"distributed-counter/process"
 	"distributed-counter/processor/pipeline"
 	"distributed-counter/processor/state"
-	"distributed-counter/processor/window"
 	"distributed-counter/settings"
 )
 
@@ -19,14 +18,15 @@ const (
 	// transactionOverhead is what the records of a transaction take in memory, as
 	// a multiple of the size of their keys and values. sumBytes is what one of
 	// PARTITION's sums takes in memory.
-	transactionOverhead = 4
+	transactionOverhead = 2
 	sumBytes            = 160
 
 	leastWriteBuffer, mostWriteBuffer = 128 << 10, 8 << 20
+	mostWriteBack                     = 48 << 20
 	leastFetch, mostFetch             = 32 << 10, 1 << 20
 	mostKeyFetch                      = 4 << 20
 	leastTransaction, mostTransaction = 64 << 10, 32 << 20
-	leastSums                         = 1 << 10
+	leastSums, mostSums               = 1 << 10, 1 << 15 // with more, each sum costs a cache miss
 )
 
 // memory is how a processor divides its memory, in bytes. One process may own all
@@ -42,13 +42,15 @@ const (
 //	1/8   idempotency keys, divided among the ingestion partitions
 //	1/8   records that were read, and wait for their tasks
 //	1/16  sums between two transactions, divided among the ingestion partitions
-//	1/8   transactions that are being written, divided among the repartition partitions
+//	1/16  transactions that are being written, divided among the repartition partitions
+//	1/16  recent publications that RocksDB does not have yet, divided likewise
 //	1/6   videos with unpublished likes
 //
 // What remains is for the program itself, and for Go's garbage collector. The
 // parts are seldom full at the same time.
 type memory struct {
 	cache, writeBuffer int
+	writeBack          int // of a store, which may have twice as much
 	keys               int // of an ingestion partition
 	limit              int64
 	pipeline           pipeline.Memory
@@ -69,14 +71,15 @@ func divide(s settings.Settings) memory {
 	m := memory{
 		cache:       total / 8,
 		writeBuffer: between(leastWriteBuffer, total/8/2/repartition, mostWriteBuffer),
+		writeBack:   min(total/16/2/max(repartition, 3), mostWriteBack), // handing it to RocksDB takes memory, too
 		keys:        max(total/8/ingestion, 64<<10),
 		pipeline: pipeline.Memory{
 			Fetches:     int64(total / 8),
 			Fetch:       int32(between(leastFetch, total/32/(ingestion+repartition), mostFetch)),
 			KeyFetch:    int32(between(leastFetch, total/32/ingestion, mostKeyFetch)),
-			Transaction: between(leastTransaction, total/8/transactionOverhead/repartition, mostTransaction),
+			Transaction: between(leastTransaction, total/16/transactionOverhead/repartition, mostTransaction),
 			Videos:      total / 6,
-			Sums:        between(leastSums, total/16/sumBytes/ingestion, window.MaxSum),
+			Sums:        between(leastSums, total/16/sumBytes/ingestion, mostSums),
 		},
 	}
 	if n := s.StoreCacheMiB; n > 0 {

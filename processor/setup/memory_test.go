@@ -23,7 +23,7 @@ func TestPartsFitIntoTheMemory(t *testing.T) {
 			}
 			m := divide(s)
 			inC := m.cache + 2*partitions*m.writeBuffer
-			inGo := partitions*(m.keys+m.pipeline.Sums*sumBytes+m.pipeline.Transaction*transactionOverhead) + int(m.pipeline.Fetches) + m.pipeline.Videos
+			inGo := partitions*(m.keys+2*m.writeBack+m.pipeline.Sums*sumBytes+m.pipeline.Transaction*transactionOverhead) + int(m.pipeline.Fetches) + m.pipeline.Videos
 			if total := mib << 20; inC+int(m.limit) > total || inGo > int(m.limit)*9/10 {
 				t.Errorf("%d MiB, %d partitions: the parts do not fit: %d MiB in C, and in Go %d MiB with a limit of %d MiB", mib, partitions, inC>>20, inGo>>20, m.limit>>20)
 			}

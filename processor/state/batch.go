@@ -3,6 +3,7 @@ package state
 import (
 	"encoding/binary"
 	"fmt"
+	"iter"
 	"math"
 
 	"distributed-counter/likes"
@@ -33,8 +34,13 @@ type WriteBatch struct {
 	records uint32     // in the body
 	oldest  likes.Pane // oldest pane of the added rows, if rows is true
 	rows    bool
+	follows bool        // Put or Erase was called
 	scratch []byte      // a key and its value
 	block   blockWriter // published rows that are not in rep yet
+	// single has the rows of Put that are not in rep yet, apart by pane. A changelog has long
+	// runs of ascending ids, and RocksDB inserts a key twice as fast next to the one before it.
+	single  [16][]byte
+	singles uint32
 
 	head         *Head // nil before SetHead and SetChangelog
 	keepPosition bool  // leave the stored position as it is
@@ -51,7 +57,10 @@ const (
 // Reset empties the batch.
 func (b *WriteBatch) Reset() {
 	b.block.reset()
-	*b = WriteBatch{rep: b.rep[:0], scratch: b.scratch[:0], block: b.block}
+	for i := range b.single {
+		b.single[i] = b.single[i][:0]
+	}
+	*b = WriteBatch{rep: b.rep[:0], scratch: b.scratch[:0], block: b.block, single: b.single}
 }
 
 // Videos returns how often Put and Publish were called since the batch was
@@ -59,7 +68,13 @@ func (b *WriteBatch) Reset() {
 func (b *WriteBatch) Videos() int { return b.videos }
 
 // Size returns the length of the encoded changes, in bytes.
-func (b *WriteBatch) Size() int { return len(b.rep) + len(b.block.key) + len(b.block.value) }
+func (b *WriteBatch) Size() int {
+	n := len(b.rep) + len(b.block.key) + len(b.block.value)
+	for _, run := range b.single {
+		n += len(run)
+	}
+	return n
+}
 
 // Publish stores the published state of a video, and its row in pane p, in
 // which it must have likes or unlikes. It is for the active task, which
@@ -73,6 +88,7 @@ func (b *WriteBatch) Publish(id string, v *window.Video, p likes.Pane) {
 		panic(fmt.Sprintf("state: video %q published after %q", id, b.block.last))
 	}
 	if !b.block.takes(p) {
+		b.endSingles() // a block replaces an earlier row with its key
 		b.endBlock()
 	}
 	b.block.add(p, id, v.At(p), v.TotalAt(p))
@@ -87,6 +103,7 @@ func (b *WriteBatch) Publish(id string, v *window.Video, p likes.Pane) {
 // all rows.
 func (b *WriteBatch) Put(id string, v *window.Video, since likes.Pane) {
 	b.video(id, v)
+	b.follows = true
 	for i := range likes.Pane(likes.LongestWindow) {
 		p := v.Newest - i
 		if p < since {
@@ -99,7 +116,9 @@ func (b *WriteBatch) Put(id string, v *window.Video, since likes.Pane) {
 		b.scratch = appendRowKey(b.scratch[:0], p, id)
 		n := len(b.scratch)
 		b.scratch = appendRow(b.scratch, c, v.TotalAt(p))
-		b.put(b.scratch[:n], b.scratch[n:])
+		run := &b.single[uint64(p)%uint64(len(b.single))]
+		*run = appendRecord(*run, recordPut, b.scratch[:n], b.scratch[n:])
+		b.singles++
 		b.has(p)
 	}
 }
@@ -109,6 +128,8 @@ func (b *WriteBatch) Put(id string, v *window.Video, since likes.Pane) {
 // Publish, because these share blocks with rows of other videos.
 func (b *WriteBatch) Erase(id string, before likes.Pane) {
 	b.open()
+	b.endSingles() // the deletions must come after them
+	b.follows = true
 	b.scratch = appendVideoKey(b.scratch[:0], id)
 	b.delete(b.scratch)
 	for i := range likes.Pane(likes.LongestWindow) { // older rows are deleted with their panes
@@ -150,6 +171,14 @@ func (b *WriteBatch) endBlock() {
 	}
 }
 
+// endSingles puts the rows of Put.
+func (b *WriteBatch) endSingles() {
+	for i, run := range b.single {
+		b.rep, b.single[i] = append(b.rep, run...), run[:0]
+	}
+	b.body, b.records, b.singles = len(b.rep), b.records+b.singles, 0
+}
+
 // SetHead sets the head that the store has once the batch is applied. It also
 // deletes the rows of panes that are older than the last ten published ones,
 // according to the position. If SetHead is called several times, the last call
@@ -167,6 +196,26 @@ func (b *WriteBatch) SetHead(h Head) {
 func (b *WriteBatch) SetChangelog(next int64, epoch int32) {
 	b.SetHead(Head{Changelog: next, Epoch: epoch})
 	b.keepPosition = true
+}
+
+// isPublication reports whether the batch has a position, and no other changes than those
+// of Publish.
+func (b *WriteBatch) isPublication() bool { return !b.follows && b.head != nil && b.head.HasPosition }
+
+// puts returns the keys and values of a publication, without those of its head.
+func (b *WriteBatch) puts() iter.Seq2[[]byte, []byte] {
+	b.open()
+	b.endBlock()
+	return func(yield func(key, value []byte) bool) {
+		for rest := b.rep[batchHeader:b.body]; len(rest) > 0; {
+			var key, value []byte
+			key, rest, _ = cutBytes(rest[1:])
+			value, rest, _ = cutBytes(rest)
+			if !yield(key, value) {
+				return
+			}
+		}
+	}
 }
 
 // open makes room for the header, and removes what seal added.
@@ -212,6 +261,7 @@ func (b *WriteBatch) seal(oldest likes.Pane) ([]byte, likes.Pane) {
 		panic("state: batch without a head")
 	}
 	b.open()
+	b.endSingles()
 	b.endBlock()
 	rep, n := b.rep, b.records+1
 	b.scratch = appendChangelog(b.scratch[:0], b.head.Changelog, b.head.Epoch)

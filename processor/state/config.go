@@ -19,6 +19,11 @@ type Config struct {
 	// Each open store has a buffer of its own: RocksDB can share one budget
 	// among stores, but not through its C interface as of 7.8.
 	WriteBufferBytes int
+	// WriteBackBytes is how much of its recent publications a store keeps in Go's memory
+	// before it hands them to RocksDB. While it does so, a second buffer of this size fills.
+	// Handing over takes three more copies, but only one store does it at a time. By default,
+	// a store keeps nothing.
+	WriteBackBytes int
 }
 
 // Kind is where the stores of a process are.

@@ -14,8 +14,9 @@
 // becomes visible at once, either all of it or nothing. After a crash the store
 // is as it was after one of its batches, perhaps an earlier one, and its [Head]
 // records which. The changes since then are read from the changelog again. They
-// are at most about twice [Config.WriteBufferBytes], because anything beyond
-// that is already on disk. [Store.Close] writes everything, so a clean restart
+// are at most about twice [Config.WriteBufferBytes] and four times
+// [Config.WriteBackBytes], because anything beyond that is already on disk.
+// [Store.Close] writes everything, so a clean restart
 // reads nothing again.
 //
 // A store is a copy. If it is damaged, or was written by another version of

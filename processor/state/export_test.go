@@ -57,6 +57,7 @@ func SkipRows(key, value []byte, after string) (int, error) {
 }
 
 var (
+	NewWriteBack  = newWriteBack
 	NewMemory     = newMemory
 	AppendRow     = appendRow
 	AppendNextRow = appendNextRow

@@ -125,3 +125,6 @@ func (m *memoryStore) List(after string, limit int) ([]window.Value, error) {
 	}
 	return list, nil
 }
+
+// Discard implements [Store]. It drops nothing.
+func (m *memoryStore) Discard() {}

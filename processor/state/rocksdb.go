@@ -82,6 +82,9 @@ func (r *rocksStore) Wipe() error {
 	return nil
 }
 
+// Discard implements [Store]. RocksDB's write buffers are small, so it drops nothing.
+func (r *rocksStore) Discard() {}
+
 // Close implements [Store].
 func (r *rocksStore) Close() error {
 	if r.db == nil {

@@ -41,7 +41,10 @@ func (f *rocksFolder) Open(partition int) (Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	return r, nil
+	if f.shared.writeBack == 0 {
+		return r, nil
+	}
+	return newWriteBack(r, f.shared.writeBack, &f.shared.writing)
 }
 
 // Destroy deletes the store of a partition, and its directory if nothing else

@@ -36,6 +36,8 @@ const (
 type rocksShared struct {
 	checking    sync.Mutex  // held while a store is read in full
 	interrupted atomic.Bool // reading a store in full must stop
+	writeBack   int         // Config.WriteBackBytes
+	writing     sync.Mutex  // held while a writeBack writes to RocksDB
 
 	cache   *grocksdb.Cache
 	table   *grocksdb.BlockBasedTableOptions
@@ -62,7 +64,7 @@ func newRocksShared(c Config) *rocksShared {
 		write: grocksdb.NewDefaultWriteOptions(),
 		flush: grocksdb.NewDefaultFlushOptions(),
 
-		closed: make(chan struct{}),
+		closed: make(chan struct{}), writeBack: c.WriteBackBytes,
 	}
 	keepSmall(s.closed)
 	s.write.DisableWAL(true)

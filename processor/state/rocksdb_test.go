@@ -29,6 +29,12 @@ func TestRocksDB(t *testing.T) {
 	statetest.Run(t, func(t testing.TB) statetest.Disk { return directory{shared, t.TempDir()} })
 }
 
+func TestRocksDBBehindWriteBack(t *testing.T) {
+	race.SkipSlow(t)
+	shared := newShared(t, state.Config{})
+	statetest.Run(t, func(t testing.TB) statetest.Disk { return behindWriteBack{directory{shared, t.TempDir()}, 40 << 10} })
+}
+
 func newShared(t testing.TB, c state.Config) *state.Shared {
 	s := state.NewShared(c)
 	t.Cleanup(s.Close)

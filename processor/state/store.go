@@ -28,6 +28,9 @@ type Store interface {
 	// Wipe deletes everything. After an error the store is closed, and what is
 	// left on disk is empty or damaged, never a part that looks complete.
 	Wipe() error
+	// Discard may drop the last batches, as a crash would, so that Close has less to
+	// write. Only Close may follow it.
+	Discard()
 	// Close writes to disk what is only in memory, and frees everything even if
 	// it returns an error. After it, all methods return errors.
 	Close() error

@@ -1,0 +1,189 @@
+package state
+
+import (
+	"bytes"
+	"encoding/binary"
+	"maps"
+	"slices"
+	"sort"
+	"unsafe"
+
+	"distributed-counter/likes"
+	"distributed-counter/processor/window"
+)
+
+// overlay is the sum of some publications: the newest state of their videos, their rows,
+// and the last head. Several goroutines may read it, once it no longer changes.
+type overlay struct {
+	videos    videoTable
+	panes     map[likes.Pane][]block // by key; the elements never change
+	rowBytes  int
+	firstKept likes.Pane // older panes have no rows, neither here nor on the disk
+	applied   int        // bytes of all videos that were applied, replaced ones included
+
+	position  []byte // encoded, since the caller may change the slices of its head
+	changelog int64
+	epoch     int32
+}
+
+// block is a block of rows.
+type block struct{ key, value []byte }
+
+func newOverlay() *overlay {
+	return &overlay{videos: newVideoTable(), panes: make(map[likes.Pane][]block), firstKept: likes.Never}
+}
+
+// size returns the memory that the overlay takes, in bytes.
+func (o *overlay) size() int { return o.videos.size() + o.rowBytes }
+
+// apply adds a batch, which must be a publication.
+func (o *overlay) apply(b *WriteBatch) {
+	ids, values := make([]string, 0, prefetched), make([][]byte, 0, prefetched)
+	putVideos := func() {
+		o.videos.prefetch(ids)
+		for i, id := range ids {
+			o.videos.put(id, values[i])
+			o.applied += len(id) + len(values[i])
+		}
+		ids, values = ids[:0], values[:0]
+	}
+	for key, value := range b.puts() {
+		if key[0] != tagVideo {
+			o.putBlock(block{bytes.Clone(key), bytes.Clone(value)})
+			continue
+		}
+		id := unsafe.String(&key[0], len(key))[1:] // the batch does not change meanwhile
+		if ids, values = append(ids, id), append(values, value); len(ids) == prefetched {
+			putVideos()
+		}
+	}
+	putVideos()
+	o.position, o.changelog, o.epoch = b.head.Position.Append(o.position[:0]), b.head.Changelog, b.head.Epoch
+	o.firstKept = b.head.FirstKept()
+	for p, blocks := range o.panes {
+		if p < o.firstKept {
+			for _, b := range blocks {
+				o.rowBytes -= len(b.key) + len(b.value)
+			}
+			delete(o.panes, p)
+		}
+	}
+}
+
+func (o *overlay) putBlock(b block) {
+	p := likes.Pane(binary.BigEndian.Uint64(b.key[1:]) ^ 1<<63)
+	blocks := o.panes[p]
+	i, found := slices.BinarySearchFunc(blocks, b, func(a, b block) int { return bytes.Compare(a.key, b.key) })
+	if i < len(blocks) {
+		blocks = slices.Clone(blocks) // rows that are being read stay as they were
+	}
+	if found {
+		o.rowBytes -= len(blocks[i].key) + len(blocks[i].value)
+		blocks = slices.Delete(blocks, i, i+1)
+	}
+	o.panes[p] = slices.Insert(blocks, i, b)
+	o.rowBytes += len(b.key) + len(b.value)
+}
+
+func (o *overlay) head() (Head, error) {
+	position, err := window.ParsePosition(o.position)
+	return Head{Position: position, HasPosition: true, Changelog: o.changelog, Epoch: o.epoch}, err
+}
+
+// batch returns the overlay as one batch. Its keys ascend, which halves the time that RocksDB
+// needs to insert them.
+func (o *overlay) batch() (*WriteBatch, error) {
+	b := &WriteBatch{rep: make([]byte, 0, o.size())}
+	b.open()
+	for _, p := range slices.Sorted(maps.Keys(o.panes)) {
+		for _, block := range o.panes[p] {
+			b.put(block.key, block.value)
+		}
+		b.has(p)
+	}
+	for id, value := range o.videos.ascending() {
+		b.scratch = append(append(b.scratch[:0], tagVideo), id...)
+		b.put(b.scratch, value)
+		b.videos++
+	}
+	head, err := o.head()
+	b.SetHead(head)
+	return b, err
+}
+
+// blockRows are the rows of some blocks of a pane.
+type blockRows struct {
+	blocks []block // those that are not begun yet
+	block  blockReader
+	err    error
+}
+
+func newBlockRows(blocks []block, after string) *blockRows {
+	n := sort.Search(len(blocks), func(i int) bool { return string(blocks[i].key[rowPrefix:]) > after })
+	r := &blockRows{blocks: blocks[n:]}
+	if n > 0 {
+		r.err = r.block.skip(blocks[n-1].key, blocks[n-1].value, after)
+	}
+	return r
+}
+
+func (r *blockRows) next() bool {
+	switch {
+	case r.err != nil:
+		return false
+	case r.block.more():
+		r.err = r.block.next()
+	case len(r.blocks) == 0:
+		return false
+	default:
+		r.err = r.block.begin(r.blocks[0].key, r.blocks[0].value)
+		r.blocks = r.blocks[1:]
+	}
+	return r.err == nil
+}
+
+// mergedRows are the rows that a pane has in an overlay, and those that it has below the
+// overlay. A row that is in both is returned once: the overlay may already be on the disk.
+type mergedRows struct {
+	older              window.Rows
+	newer              *blockRows
+	hasOlder, hasNewer bool // each is at a row
+	order              int  // of these rows: negative if the older is the current one, 0 if they are the same
+	closed             bool
+}
+
+func (r *mergedRows) Next() bool {
+	if r.closed {
+		return false
+	}
+	if r.order <= 0 {
+		r.hasOlder = r.older.Next()
+	}
+	if r.order >= 0 {
+		r.hasNewer = r.newer.next()
+	}
+	switch {
+	case !r.hasOlder:
+		r.order = 1
+	case !r.hasNewer:
+		r.order = -1
+	default:
+		r.order = bytes.Compare(r.older.Row().ID, r.newer.block.row.ID)
+	}
+	return r.hasOlder || r.hasNewer
+}
+
+func (r *mergedRows) Row() window.Row {
+	if r.order < 0 {
+		return r.older.Row()
+	}
+	return r.newer.block.row
+}
+
+func (r *mergedRows) Close() error {
+	r.closed = true
+	if err := r.older.Close(); err != nil {
+		return err
+	}
+	return r.newer.err
+}

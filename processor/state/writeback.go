@@ -1,0 +1,215 @@
+package state
+
+import (
+	"errors"
+	"fmt"
+	"sync"
+
+	"distributed-counter/likes"
+	"distributed-counter/processor/window"
+)
+
+// writeBack is a write-back buffer: a [Store] that keeps recent publications in memory, in front
+// of a store on disk. Most videos are published again soon, and the rows of a pane are deleted after ten
+// panes. So much of what is published never has to reach the disk, and the rest goes there in
+// large batches, sorted, while the task goes on.
+//
+// Each batch that the disk gets has all changes up to one head. So after a crash the store is
+// as it was after one of its batches, as it is without a writeBack.
+type writeBack struct {
+	disk  Store       // its Apply is called by another goroutine, while this one reads
+	limit int         // size at which recent is written, in bytes
+	turn  *sync.Mutex // held while a store of this process writes, which takes memory
+
+	recent  *overlay   // nil if nothing was published since the last write began
+	writing *overlay   // what is being written, or could not be; nil if there is none
+	written chan error // result of the write under way; nil if there is none
+	failed  error      // of a write; the store takes no more batches
+	bare    bool       // the disk has no videos, so none has to be looked up there
+	closed  bool
+
+	missing []int // buffers of Videos, for reuse
+	ids     []string
+	videos  []window.Video
+}
+
+// newWriteBack returns a writeBack in front of a store. After an error, it closes that store.
+func newWriteBack(disk Store, limit int, turn *sync.Mutex) (Store, error) {
+	first, err := disk.List("", 1)
+	if err != nil {
+		return nil, errors.Join(err, disk.Close())
+	}
+	return &writeBack{disk: disk, limit: limit, turn: turn, bare: len(first) == 0}, nil
+}
+
+// Apply implements [Store]. An error may also be that of writing earlier batches.
+func (w *writeBack) Apply(b *WriteBatch) error {
+	if w.closed || !b.isPublication() || w.hasDropped(b.head.FirstKept()) {
+		if err := w.drain(); err != nil {
+			return err
+		}
+		w.bare = w.bare && b.videos == 0
+		return w.disk.Apply(b)
+	}
+	select {
+	case err := <-w.written:
+		w.finish(err)
+	default:
+	}
+	if w.full() {
+		w.wait() // the disk is slower than the task
+		w.begin()
+	}
+	if w.failed != nil {
+		return w.failed
+	}
+	if w.recent == nil {
+		w.recent = newOverlay()
+	}
+	w.recent.apply(b)
+	if w.full() {
+		w.begin()
+	}
+	return nil
+}
+
+// full reports whether the recent publications have to be written: they take too much
+// memory, or too much of the changelog would have to be read again after a crash.
+func (w *writeBack) full() bool {
+	return w.recent != nil && (w.recent.size() >= w.limit || w.recent.applied >= 2*w.limit)
+}
+
+// begin begins to write the recent publications, unless earlier ones are not written yet.
+func (w *writeBack) begin() {
+	if w.recent == nil || w.writing != nil {
+		return
+	}
+	o, written := w.recent, make(chan error, 1)
+	w.recent, w.writing, w.written = nil, o, written
+	w.bare = w.bare && o.videos.used == 0
+	go func() {
+		w.turn.Lock()
+		defer w.turn.Unlock()
+		b, err := o.batch()
+		if err == nil {
+			err = w.disk.Apply(b)
+		}
+		written <- err
+	}()
+}
+
+// wait waits for the write under way, if there is one.
+func (w *writeBack) wait() {
+	if w.written != nil {
+		w.finish(<-w.written)
+	}
+}
+
+func (w *writeBack) finish(err error) {
+	w.written = nil
+	if w.failed = err; err == nil {
+		w.writing = nil
+	}
+}
+
+// drain writes everything to the disk.
+func (w *writeBack) drain() error {
+	w.wait()
+	w.begin()
+	w.wait()
+	return w.failed
+}
+
+// overlays returns what the disk may lack, the newest first. Either may be nil.
+func (w *writeBack) overlays() [2]*overlay { return [2]*overlay{w.recent, w.writing} }
+
+// hasDropped reports whether the rows of a pane are deleted, even if the disk still has them.
+func (w *writeBack) hasDropped(p likes.Pane) bool {
+	return w.recent != nil && p < w.recent.firstKept || w.writing != nil && p < w.writing.firstKept
+}
+
+// Head implements [Store].
+func (w *writeBack) Head() (Head, bool, error) {
+	for _, o := range w.overlays() {
+		if o != nil {
+			head, err := o.head()
+			return head, err == nil, err
+		}
+	}
+	return w.disk.Head()
+}
+
+// Videos implements [window.Table].
+func (w *writeBack) Videos(ids []string, videos []window.Video) (err error) {
+	if w.closed {
+		return fmt.Errorf("read videos: %w", errClosed)
+	}
+	w.missing, w.ids = w.missing[:0], w.ids[:0]
+	for i, id := range ids {
+		if i%prefetched == 0 && w.recent != nil {
+			w.recent.videos.prefetch(ids[i:min(i+prefetched, len(ids))])
+		}
+		var value []byte
+		for _, o := range w.overlays() {
+			if o != nil && value == nil {
+				value = o.videos.get(id)
+			}
+		}
+		if value == nil && !w.bare {
+			w.missing, w.ids = append(w.missing, i), append(w.ids, id)
+		} else if videos[i], err = parseVideo(id, value); err != nil {
+			return err
+		}
+	}
+	if len(w.ids) == 0 {
+		return nil
+	}
+	w.videos = append(w.videos[:0], make([]window.Video, len(w.ids))...)
+	err = w.disk.Videos(w.ids, w.videos)
+	for i, at := range w.missing {
+		videos[at] = w.videos[i]
+	}
+	clear(w.ids)
+	return err
+}
+
+// Pane implements [window.Table].
+func (w *writeBack) Pane(p likes.Pane, after string) window.Rows {
+	if w.hasDropped(p) {
+		return failedRows{} // none, and no error
+	}
+	rows := w.disk.Pane(p, after)
+	for _, o := range [...]*overlay{w.writing, w.recent} {
+		if o != nil && len(o.panes[p]) > 0 {
+			rows = &mergedRows{older: rows, newer: newBlockRows(o.panes[p], after)}
+		}
+	}
+	return rows
+}
+
+// List implements [Store].
+func (w *writeBack) List(after string, limit int) ([]window.Value, error) {
+	if err := w.drain(); err != nil {
+		return nil, err
+	}
+	return w.disk.List(after, limit)
+}
+
+// Wipe implements [Store].
+func (w *writeBack) Wipe() error {
+	w.wait()
+	w.recent, w.writing, w.failed, w.bare = nil, nil, nil, true
+	err := w.disk.Wipe()
+	w.closed = err != nil
+	return err
+}
+
+// Discard implements [Store].
+func (w *writeBack) Discard() { w.recent = nil }
+
+// Close implements [Store].
+func (w *writeBack) Close() error {
+	err := w.drain()
+	w.recent, w.writing, w.failed, w.closed = nil, nil, nil, true
+	return errors.Join(err, w.disk.Close())
+}
