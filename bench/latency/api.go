@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"io"
@@ -36,7 +37,11 @@ func newViewer(url string) *viewer {
 
 // like returns once the like is acknowledged.
 func (v *viewer) like(ctx context.Context, video string) error {
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, v.url+"/videos/"+video+"/likes", nil)
+	return v.post(ctx, "/videos/"+video+"/likes", nil)
+}
+
+func (v *viewer) post(ctx context.Context, path string, body []byte) error {
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, v.url+path, bytes.NewReader(body))
 	if err != nil {
 		return fmt.Errorf("like: %w", err)
 	}
@@ -92,47 +97,84 @@ func newProducer(broker string) (*kgo.Client, error) {
 	return cl, nil
 }
 
-// acknowledgements compares the API with a plain produce. Each client sends a
-// like, waits for its acknowledgement, and sends the next.
-func acknowledgements(ctx context.Context, o options, url string) error {
+// contestant is a way to send likes.
+type contestant struct {
+	name    string
+	pid     int   // of the process whose CPU time is measured
+	likes   int   // in a request
+	clients []int // with how many clients it is measured
+	send    func(ctx context.Context, n int) error
+}
+
+// batchLikes is the number of likes in a batch: as many as the API takes.
+const batchLikes = 500
+
+// acknowledgements compares the API with a plain produce and with a constant handler. Each
+// client sends a request, waits for its answer, and sends the next.
+func acknowledgements(ctx context.Context, o options, url string, pid int) error {
 	producer, err := newProducer(o.broker)
 	if err != nil {
 		return err
 	}
 	defer producer.Close()
-	v, videos := newViewer(url), ids(ofOthers, o.videos)
-	contestants := []struct {
-		name string
-		send func(ctx context.Context, video string) error
-	}{
-		{"plain produce", func(ctx context.Context, video string) error {
-			return producer.ProduceSync(ctx, &kgo.Record{Value: []byte(video)}).FirstErr()
-		}},
-		{"API", v.like},
+	floor, err := startConstant(ctx)
+	if err != nil {
+		return err
 	}
-	fmt.Printf("\nfrom sending a like to its acknowledgement, %d rounds of %v in turn\n", o.rounds, o.round)
-	fmt.Printf("%-8s %-14s %9s%s\n", "clients", "", "likes/s", program.Columns)
-	for _, clients := range []int{1, 200} {
-		times := make([]program.Times, len(contestants))
-		for round := range o.rounds + 1 {
-			for i, c := range contestants {
-				t, err := closedLoop(ctx, clients, o.round, func(ctx context.Context, n int) error {
-					return c.send(ctx, videos[n%len(videos)])
-				})
-				if err != nil {
-					return fmt.Errorf("%s, %d clients: %w", c.name, clients, err)
-				}
-				if round > 0 { // the first one warms up
-					times[i] = append(times[i], t...)
-				}
+	defer floor.stop()
+	api, videos := newViewer(url), ids(ofOthers, o.videos)
+	liking := func(v *viewer) func(context.Context, int) error {
+		return func(ctx context.Context, n int) error { return v.like(ctx, videos[n%len(videos)]) }
+	}
+	batch := []byte(`{"likes":[`)
+	for i := range batchLikes {
+		batch = fmt.Appendf(batch, `{"video":%q},`, videos[i%len(videos)])
+	}
+	batch = append(batch[:len(batch)-1], "]}"...)
+	contestants := []contestant{
+		{"plain produce", os.Getpid(), 1, []int{1, 200}, func(ctx context.Context, n int) error {
+			return producer.ProduceSync(ctx, &kgo.Record{Value: []byte(videos[n%len(videos)])}).FirstErr()
+		}},
+		{"constant", floor.cmd.Process.Pid, 1, []int{1, 200}, liking(newViewer(floor.url))},
+		{"API", pid, 1, []int{1, 200}, liking(api)},
+		{"API batches", pid, batchLikes, []int{1, 8}, func(ctx context.Context, _ int) error {
+			return api.post(ctx, "/likes", batch)
+		}},
+	}
+	fmt.Printf("\nfrom sending a request to its answer, %d rounds of %v in turn\n", o.rounds, o.round)
+	fmt.Printf("%-8s %-14s %9s %12s%s\n", "clients", "", "likes/s", "CPU µs/like", program.Columns)
+	for load := range 2 {
+		if err := compare(ctx, o, contestants, load); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// compare measures the contestants in turn, each with its first or its second number of clients.
+func compare(ctx context.Context, o options, contestants []contestant, load int) error {
+	times, cpu := make([]program.Times, len(contestants)), make([]time.Duration, len(contestants))
+	for round := range o.rounds + 1 {
+		for i, c := range contestants {
+			before := program.CPU(c.pid)
+			t, err := closedLoop(ctx, c.clients[load], o.round, c.send)
+			if err != nil {
+				return fmt.Errorf("%s, %d clients: %w", c.name, c.clients[load], err)
+			}
+			if round > 0 { // the first one warms up
+				times[i] = append(times[i], t...)
+				cpu[i] += program.CPU(c.pid) - before
 			}
 		}
-		for i, c := range contestants {
-			perSecond := float64(len(times[i])) / (time.Duration(o.rounds) * o.round).Seconds()
-			fmt.Printf("%-8d %-14s %9.0f%s\n", clients, c.name, perSecond, times[i].Row())
-			program.PrintLine(os.Stdout, fmt.Sprintf("Acknowledge/clients=%d/who=%s", clients, c.name),
-				append(times[i].Values(), program.Value{N: perSecond, Unit: "likes/s"})...)
-		}
+	}
+	for i, c := range contestants {
+		likes := float64(len(times[i]) * c.likes)
+		perSecond := likes / (time.Duration(o.rounds) * o.round).Seconds()
+		cost := float64(cpu[i].Microseconds()) / likes
+		fmt.Printf("%-8d %-14s %9.0f %12.1f%s\n", c.clients[load], c.name, perSecond, cost, times[i].Row())
+		program.PrintLine(os.Stdout, fmt.Sprintf("Acknowledge/clients=%d/who=%s", c.clients[load], c.name),
+			append(times[i].Values(), program.Value{N: perSecond, Unit: "likes/s"},
+				program.Value{N: cost, Unit: "cpu-µs/like"})...)
 	}
 	return nil
 }

@@ -1,7 +1,8 @@
 // Command latency measures how long people wait. While likes arrive at a steady
 // rate, it measures the time from the acknowledgement of a like to its running
 // count in video_likes_live. Then it measures how long an acknowledgement takes,
-// and compares that with a plain produce of the same record.
+// and what it costs, and compares that with a plain produce of the same record and
+// with a handler that answers a constant.
 // `make bench-latency` starts a broker for it and runs it.
 //
 // With -pane, it only measures how long a pane with many different videos takes
@@ -39,6 +40,7 @@ func main() {
 	flag.IntVar(&o.rounds, "rounds", 3, "rounds of the API and of a plain produce, in turn")
 	flag.DurationVar(&o.round, "round", 5*time.Second, "length of a round")
 	flag.IntVar(&o.many, "pane", 0, "publish a pane with this many videos, and measure how long that takes and what it delays")
+	flag.BoolVar(&o.constant, "constant", false, "answer requests with a constant (used by the benchmark itself)")
 	program.Main("bench latency", func(ctx context.Context) error { return run(ctx, o) })
 }
 
@@ -56,9 +58,13 @@ type options struct {
 	rounds    int
 	round     time.Duration
 	many      int
+	constant  bool
 }
 
 func run(ctx context.Context, o options) error {
+	if o.constant {
+		return serveConstant(ctx)
+	}
 	if flag.NArg() > 0 || o.probes < 1 || o.rate <= o.probes || o.videos < 2 || o.rounds < 1 {
 		return errors.New("usage: latency [flags], with -probes and -rounds at least 1, -rate above -probes, and -videos at least 2; see -h")
 	}
@@ -110,13 +116,17 @@ func measure(ctx context.Context, o options) (err error) {
 	if _, err := api.Ready(ctx); err != nil {
 		return err
 	}
+	began, before := time.Now(), program.CPU(processor.PID())
 	if err := runningCounts(ctx, o, "http://"+addr); err != nil {
 		return err
 	}
+	cores := (program.CPU(processor.PID()) - before).Seconds() / time.Since(began).Seconds()
+	fmt.Printf("the processor used %.3f cores\n", cores)
+	program.PrintLine(os.Stdout, "Processor", program.Value{N: cores, Unit: "cores"})
 	if err := stopProcessor(); err != nil { // the rest measures the API alone
 		return err
 	}
-	return acknowledgements(ctx, o, "http://"+addr)
+	return acknowledgements(ctx, o, "http://"+addr, api.PID())
 }
 
 // settings returns the processor's settings. With -pane, panes are shorter than by

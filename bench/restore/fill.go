@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/bench/program"
@@ -38,15 +39,32 @@ const countedWithin = 10 * time.Minute
 // counted. If they arrived while a processor ran, some would find their window
 // closed, count in a current window, and become final minutes later.
 func (c *counter) fill(ctx context.Context) error {
-	if err := c.whileRunning(ctx, func(*program.Program) error { return nil }); err != nil {
-		return fmt.Errorf("create the topics: %w", err)
+	if err := c.createIngestion(ctx); err != nil {
+		return err
 	}
 	if err := c.likeEach(ctx); err != nil {
 		return err
 	}
-	return c.whileRunning(ctx, func(p *program.Program) error {
+	filling := *c
+	filling.env = []string{"COUNTER_MEMORY_MIB=4096"} // otherwise so many videos would be counted in parts
+	return filling.whileRunning(ctx, func(p *program.Program) error {
 		return await(ctx, p, "likes_final_counts_total", windowsPerLike*c.videos)
 	})
+}
+
+// createIngestion creates the ingestion topic. If a processor did that, it might advance the
+// watermark to the present, and all likes would be late.
+func (c *counter) createIngestion(ctx context.Context) error {
+	cl, err := kgo.NewClient(kgo.SeedBrokers(c.broker))
+	if err != nil {
+		return err
+	}
+	defer cl.Close()
+	settings := map[string]*string{"message.timestamp.type": new("CreateTime")}
+	if _, err := kadm.NewClient(cl).CreateTopic(ctx, int32(c.parts), 1, settings, ingestion); err != nil {
+		return fmt.Errorf("create %s: %w", ingestion, err)
+	}
+	return nil
 }
 
 // whileRunning starts a processor, calls f once it is ready, and stops it.

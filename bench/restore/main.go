@@ -83,17 +83,18 @@ func measure(ctx context.Context, o options) error {
 // counter is a processor that is stopped and started again, with its topics.
 type counter struct {
 	options
-	data string // its data folder
-	log  string // file of its output
+	data string   // its data folder
+	log  string   // file of its output
+	env  []string // more settings
 }
 
 func (c *counter) start(ctx context.Context) (*program.Program, error) {
 	parts := fmt.Sprint(c.parts)
-	return program.Start(ctx, program.Config{Path: c.processor, Log: c.log, Env: []string{
+	return program.Start(ctx, program.Config{Path: c.processor, Log: c.log, Env: append([]string{
 		"KAFKA_BROKERS=" + c.broker, "COUNTER_DATA_DIR=" + c.data, "COUNTER_EVENT_TIME=create",
 		"COUNTER_LOG_FORMAT=json", "LOG_LEVEL=info",
 		"VIDEO_EVENTS_INGESTION_TOPIC_PARTITIONS=" + parts, "VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS=" + parts,
-	}})
+	}, c.env...)})
 }
 
 // restart starts the processor, with its stores or without any, and stops it

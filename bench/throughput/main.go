@@ -31,6 +31,7 @@ func main() {
 	flag.IntVar(&o.videos, "videos", 0, "different videos (0: the workload's own number)")
 	flag.DurationVar(&o.span, "span", 30*time.Minute, "event time over which the likes of a run are spread")
 	flag.IntVar(&o.runs, "runs", 3, "runs of each contestant, in turn")
+	flag.IntVar(&o.warm, "warm", 3, "runs that are not counted, for a broker that has just started")
 	flag.IntVar(&o.parts, "partitions", 3, "partitions of the ingestion topic and of the repartition topic")
 	flag.IntVar(&o.memory, "memory", 4096, "COUNTER_MEMORY_MIB of our processor; by default, speed is measured without a shortage")
 	flag.StringVar(&o.work, "work", "zipf,viral,flat,keyed", "workloads")
@@ -55,6 +56,7 @@ type options struct {
 	videos    int
 	span      time.Duration
 	runs      int
+	warm      int
 	parts     int
 	memory    int
 	work      string
@@ -82,7 +84,7 @@ func run(ctx context.Context, o options) error {
 	return measureAll(ctx, o)
 }
 
-// warmUp makes a run with our processor that is not counted. A broker that has just
+// warmUp makes runs with our processor that are not counted. A broker that has just
 // started compiles its own code for some seconds of CPU time. The first
 // contestant would pay for that, and a fast one would suffer most.
 func warmUp(ctx context.Context, o options) error {
@@ -91,11 +93,13 @@ func warmUp(ctx context.Context, o options) error {
 	if err != nil {
 		return err
 	}
-	r, err := measure(ctx, o, w, "ours", fmt.Sprintf("bench-warm-%d", os.Getpid()))
-	if err != nil {
-		return fmt.Errorf("warm up: %w", err)
+	for n := range o.warm {
+		r, err := measure(ctx, o, w, "ours", fmt.Sprintf("bench-warm-%d-%d", os.Getpid(), n))
+		if err != nil {
+			return fmt.Errorf("warm up: %w", err)
+		}
+		fmt.Printf("warm-up, not counted: %.0f likes/s\n", float64(r.likes)/r.took.Seconds())
 	}
-	fmt.Printf("warm-up, not counted: %.0f likes/s\n", float64(r.likes)/r.took.Seconds())
 	return nil
 }
 

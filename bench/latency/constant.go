@@ -1,0 +1,69 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"os"
+	"os/exec"
+)
+
+// The least that any API could cost is that of an HTTP server whose handler answers a constant.
+// It runs as a process of its own, so that its CPU time can be measured as the API's is.
+
+// constant is such a process.
+type constant struct {
+	url string
+	cmd *exec.Cmd
+}
+
+// startConstant starts this program again, with a listener for serveConstant.
+func startConstant(ctx context.Context) (*constant, error) {
+	self, err := os.Executable()
+	if err != nil {
+		return nil, err
+	}
+	l, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
+	if err != nil {
+		return nil, err
+	}
+	defer l.Close()
+	file, err := l.(*net.TCPListener).File()
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	cmd := exec.CommandContext(ctx, self, "-constant")
+	cmd.Stderr, cmd.ExtraFiles = os.Stderr, []*os.File{file}
+	if err := cmd.Start(); err != nil {
+		return nil, fmt.Errorf("start the constant handler: %w", err)
+	}
+	return &constant{"http://" + l.Addr().String(), cmd}, nil
+}
+
+func (c *constant) stop() {
+	_ = c.cmd.Process.Kill() // it keeps nothing
+	_ = c.cmd.Wait()
+}
+
+// serveConstant answers all requests on the listener that startConstant has passed.
+func serveConstant(ctx context.Context) error {
+	const firstExtraFile = 3
+	l, err := net.FileListener(os.NewFile(firstExtraFile, "listener"))
+	if err != nil {
+		return err
+	}
+	server := &http.Server{ReadHeaderTimeout: requestTimeout}
+	server.Handler = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "application/json; charset=utf-8")
+		_, _ = io.WriteString(w, `{"new video":"93f98662-8907-4f43-bb4c-280501481046"}`)
+	})
+	defer context.AfterFunc(ctx, func() { _ = server.Close() })()
+	if err := server.Serve(l); !errors.Is(err, http.ErrServerClosed) {
+		return err
+	}
+	return nil
+}
