@@ -38,7 +38,7 @@ func (w *worker) count(ctx context.Context, base *task) (err error) {
 		return err
 	}
 	c := &countRun{
-		countTask: t, leadership: r, gaps: make(gaps),
+		countTask: t, leadership: r, gaps: make(gaps), senders: make(busySenders),
 		counter:     window.NewCounter(r.position),
 		runningFrom: announceFrom, announcedAt: time.Now(), deleteTo: r.position.Replay,
 		allowance: allowance{perSecond: w.cfg.LiveBudget}, traced: tracedLikes{tracer: w.cfg.Tracer},
@@ -69,6 +69,7 @@ type countRun struct {
 	announced   bool      // of the methods announce and publish, announce was the last to begin a transaction
 	allUpTo     string    // announceAll has come as far as this video
 	allowance   allowance
+	senders     busySenders
 	traced      tracedLikes
 
 	txnDone  chan error    // result of the transaction under way; nil if there is none
@@ -182,6 +183,7 @@ func (c *countRun) fold() error {
 			continue
 		}
 		c.closeGap(rec)
+		c.senders.folded(folded.From, folded.Likes+folded.Unlikes > 0, c.fetchedAt)
 		c.traced.readBatch(rec)
 		sum.Likes += folded.Likes
 		sum.Late += folded.Late
@@ -282,10 +284,14 @@ func (c *countRun) write(ctx context.Context) error {
 	return c.announceAll(ctx)
 }
 
-// untilRunning returns how long running counts have to wait, so that no video gets two
-// of them within LiveInterval. After a pause, they do not have to wait.
+// untilRunning returns how long running counts have to wait: for the next LiveInterval, and then
+// for the sums that are on their way. After a pause, they do not have to wait.
 func (c *countRun) untilRunning() time.Duration {
-	return time.Until(c.takenAt.Add(c.w.cfg.LiveInterval))
+	now, interval := time.Now(), c.w.cfg.LiveInterval
+	if wait := nextBeat(c.takenAt, interval).Sub(now); wait > 0 {
+		return wait
+	}
+	return c.senders.wait(now, interval)
 }
 
 // announce begins a transaction with running counts if it is time for them.

@@ -126,7 +126,7 @@ func (r *partitionRun) read(ctx context.Context) (err error) {
 	defer timer.Stop()
 	for {
 		if r.txnDone == nil && (r.combiner.Dirty() || len(r.dead) > 0) {
-			if wait := time.Until(r.txnBegan.Add(r.w.cfg.CommitInterval)); wait <= 0 || r.full() {
+			if wait := time.Until(nextBeat(r.txnBegan, r.w.cfg.CommitInterval)); wait <= 0 || r.full() {
 				if err := r.hold(); err != nil {
 					return err
 				}

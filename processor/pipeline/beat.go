@@ -1,0 +1,47 @@
+package pipeline
+
+import "time"
+
+// A like waits twice on its way to a running count: for a transaction of PARTITION, and for one of
+// COUNT. If each task kept its own pace, these would be two waits of half an interval. So all tasks
+// follow the same beat: the clock is divided into intervals, and a task that keeps up begins
+// one transaction with sums or running counts in each. Tasks of PARTITION that have likes commit
+// together, as an interval begins. A task of COUNT follows as soon as it has their sums.
+//
+// Only speed depends on the beat. If clocks differ, a like waits as long as it would without it.
+
+// beatOf returns the beginning of the interval that contains t. Like t, the result follows the
+// monotonic clock, so no wait gets longer if the clock is set.
+func beatOf(t time.Time, interval time.Duration) time.Time {
+	return t.Add(-t.Sub(t.Truncate(interval)))
+}
+
+// nextBeat returns the beginning of the interval after the one that contains t.
+func nextBeat(t time.Time, interval time.Duration) time.Time {
+	return beatOf(t, interval).Add(interval)
+}
+
+// busySenders holds, for each ingestion partition whose last batch had likes, when a task of COUNT
+// folded that batch.
+type busySenders map[int]time.Time
+
+// folded notes a batch of an ingestion partition.
+func (b busySenders) folded(partition int, hadLikes bool, now time.Time) {
+	if hadLikes {
+		b[partition] = now
+	} else {
+		delete(b, partition)
+	}
+}
+
+// wait returns how long running counts should wait for more sums. A partition that sent likes in
+// the previous interval is expected to send more in the first half of this one.
+func (b busySenders) wait(now time.Time, interval time.Duration) time.Duration {
+	beat := beatOf(now, interval)
+	for _, at := range b {
+		if ago := beat.Sub(at); ago > 0 && ago <= interval {
+			return max(beat.Add(interval/2).Sub(now), 0)
+		}
+	}
+	return 0
+}
