@@ -3,24 +3,31 @@
 # Targets: processor, functions (the API), gateway (with the page), counter (for operators). VERSION and COMMIT become
 # labels, and what --version and likes_build_info report.
 #
-# An image has one program, which needs no library, and the certificates of public authorities. There is no shell.
+# An image has one program, which needs no library, the certificates of public authorities, and /sbom.cdx.json, which
+# lists what the program is made of. There is no shell.
 
 FROM --platform=$BUILDPLATFORM golang:1.26-bookworm AS source
 WORKDIR /source
 COPY go.mod go.sum ./
 RUN go mod download
 COPY . .
-RUN mkdir -p /empty/data
+RUN mkdir -p /empty/data /sbom/functions /sbom/gateway /sbom/counter /sbom/processor
+RUN --mount=type=cache,target=/root/.cache/go-build \
+    CGO_ENABLED=0 go build -trimpath -o /usr/local/bin/ ./deploy/sbom
 
 FROM source AS plain
 ARG TARGETARCH VERSION=development COMMIT=unknown
 RUN --mount=type=cache,target=/root/.cache/go-build \
     deploy/compile.sh linux/$TARGETARCH /out ./functions ./gateway ./counter
+RUN sbom -version "$VERSION" /out/functions >/sbom/functions/sbom.cdx.json && \
+    sbom -version "$VERSION" -page web /out/gateway >/sbom/gateway/sbom.cdx.json && \
+    sbom -version "$VERSION" /out/counter >/sbom/counter/sbom.cdx.json
 
 FROM source AS counting
 ARG TARGETARCH VERSION=development COMMIT=unknown
 RUN --mount=type=cache,target=/root/.cache/go-build \
     STORE=rocksdb deploy/compile.sh linux/$TARGETARCH /out ./processor
+RUN sbom -version "$VERSION" /out/processor dist/static/$TARGETARCH/*.deb >/sbom/processor/sbom.cdx.json
 
 FROM scratch AS base
 # For TLS to brokers whose certificates are signed by a public authority.
@@ -40,6 +47,7 @@ FROM base AS processor
 COPY --from=source --chown=10001:10001 /empty /
 ENV COUNTER_DATA_DIR=/data
 COPY --from=counting /out/processor /usr/local/bin/
+COPY --from=counting /sbom/processor/sbom.cdx.json /
 HEALTHCHECK --interval=5s --timeout=6s --start-period=30s --retries=3 CMD ["processor", "healthcheck"]
 ENTRYPOINT ["processor"]
 
@@ -47,6 +55,7 @@ FROM base AS functions
 # Load balancers get time to stop sending requests before the listener closes.
 ENV COUNTER_DRAIN=5s
 COPY --from=plain /out/functions /usr/local/bin/
+COPY --from=plain /sbom/functions/sbom.cdx.json /
 HEALTHCHECK --interval=5s --timeout=6s --start-period=30s --retries=3 CMD ["functions", "healthcheck"]
 EXPOSE 3000
 ENTRYPOINT ["functions"]
@@ -56,10 +65,12 @@ FROM base AS gateway
 COPY --from=source --chown=10001:10001 /empty /
 ENV COUNTER_DRAIN=5s COUNTER_GATEWAY_DIR=/data
 COPY --from=plain /out/gateway /usr/local/bin/
+COPY --from=plain /sbom/gateway/sbom.cdx.json /
 HEALTHCHECK --interval=5s --timeout=6s --start-period=30s --retries=3 CMD ["gateway", "healthcheck"]
 EXPOSE 8000
 ENTRYPOINT ["gateway"]
 
 FROM base AS counter
 COPY --from=plain /out/counter /usr/local/bin/
+COPY --from=plain /sbom/counter/sbom.cdx.json /
 ENTRYPOINT ["counter"]

@@ -1,0 +1,118 @@
+package main
+
+import (
+	"context"
+	"debug/buildinfo"
+	"encoding/base64"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// component is a part of a program, as CycloneDX describes it.
+type component struct {
+	Ref      string    `json:"bom-ref"`
+	Type     string    `json:"type"`
+	Name     string    `json:"name"`
+	Version  string    `json:"version"`
+	URL      string    `json:"purl,omitempty"` // by which scanners look up vulnerabilities
+	Hashes   []hash    `json:"hashes,omitempty"`
+	Licenses []license `json:"licenses,omitempty"`
+}
+
+type hash struct {
+	Algorithm string `json:"alg"`
+	Content   string `json:"content"`
+}
+
+type license struct {
+	Expression string `json:"expression"`
+}
+
+// hashes converts a checksum that is a prefix followed by base64. It returns nil for any other text.
+func hashes(algorithm, prefix, checksum string) []hash {
+	encoded, found := strings.CutPrefix(checksum, prefix)
+	sum, err := base64.StdEncoding.DecodeString(encoded)
+	if !found || err != nil {
+		return nil
+	}
+	return []hash{{algorithm, hex.EncodeToString(sum)}}
+}
+
+// goModules returns the modules that the linker has recorded in a program, and the standard library.
+func goModules(program string) ([]component, error) {
+	info, err := buildinfo.ReadFile(program)
+	if err != nil {
+		return nil, err
+	}
+	module := func(name, version, sum string) component {
+		return component{
+			Name: name, Version: version, Hashes: hashes("SHA-256", "h1:", sum),
+			URL: "pkg:golang/" + name + "@" + url.QueryEscape(version),
+		}
+	}
+	all := []component{module("stdlib", strings.TrimPrefix(info.GoVersion, "go"), "")}
+	for _, m := range info.Deps {
+		if m.Replace != nil {
+			m = m.Replace
+		}
+		all = append(all, module(m.Path, m.Version, m.Sum))
+	}
+	return all, nil
+}
+
+// debianSource returns the source package of a package: Debian tracks vulnerabilities by its name.
+func debianSource(file string) ([]component, error) {
+	const format = "--showformat=${source:Package} ${source:Version}"
+	cmd := exec.CommandContext(context.Background(), "dpkg-deb", "--show", format, file)
+	cmd.Stderr = os.Stderr
+	out, err := cmd.Output()
+	if err != nil {
+		return nil, fmt.Errorf("dpkg-deb: %w", err)
+	}
+	name, version, _ := strings.Cut(string(out), " ")
+	purl := "pkg:deb/debian/" + name + "@" + url.QueryEscape(version) + "?arch=source"
+	return []component{{Name: name, Version: version, URL: purl}}, nil
+}
+
+// npmPackages returns the packages that the built page names in its licenses, in the versions of its lock file.
+func npmPackages(folder string) ([]component, error) {
+	licenses, err := os.ReadFile(filepath.Join(folder, "dist", "licences.txt"))
+	if err != nil {
+		return nil, err
+	}
+	text, err := os.ReadFile(filepath.Join(folder, "package-lock.json"))
+	if err != nil {
+		return nil, err
+	}
+	var lock struct {
+		Packages map[string]struct{ Version, License, Integrity string }
+	}
+	if err := json.Unmarshal(text, &lock); err != nil {
+		return nil, fmt.Errorf("package-lock.json: %w", err)
+	}
+	shipped := strings.Split(string(licenses), "\n")
+	var all []component
+	for path, p := range lock.Packages {
+		parents := strings.Split(path, "node_modules/")
+		name := parents[len(parents)-1]
+		if name == "" || !slices.Contains(shipped, name) {
+			continue
+		}
+		c := component{
+			Name: name, Version: p.Version, Hashes: hashes("SHA-512", "sha512-", p.Integrity),
+			URL: "pkg:npm/" + strings.Replace(name, "@", "%40", 1) + "@" + url.QueryEscape(p.Version),
+		}
+		if p.License != "" {
+			c.Licenses = []license{{p.License}}
+		}
+		all = append(all, c)
+	}
+	return all, nil
+}

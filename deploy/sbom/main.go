@@ -1,0 +1,87 @@
+// Command sbom prints a software bill of materials in the format of CycloneDX 1.6:
+//
+//	sbom -version VERSION [-page web] FILE…
+//
+// A file is one of our programs, or a Debian package (.deb) whose libraries are linked
+// into them. Scanners find the Go modules of a program by themselves, but neither a static
+// library such as RocksDB nor the npm packages of the page. The same files yield the same
+// bytes.
+package main
+
+import (
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+)
+
+// product is the name of what the components are parts of.
+const product = "distributed-counter"
+
+func main() {
+	version := flag.String("version", "development", "the version of the programs")
+	page := flag.String("page", "", "the folder of the page, if the programs contain it")
+	flag.Parse()
+	if err := run(os.Stdout, *version, *page, flag.Args()); err != nil {
+		fmt.Fprintln(os.Stderr, "sbom:", err)
+		os.Exit(1)
+	}
+}
+
+func run(w io.Writer, version, page string, files []string) error {
+	if len(files) == 0 {
+		return errors.New("no files: name the programs, and the Debian packages that are linked into them")
+	}
+	var all []component
+	for _, file := range files {
+		find := goModules
+		if strings.HasSuffix(file, ".deb") {
+			find = debianSource
+		}
+		found, err := find(file)
+		if err != nil {
+			return fmt.Errorf("list the components of %s: %w", file, err)
+		}
+		all = append(all, found...)
+	}
+	if page != "" {
+		found, err := npmPackages(page)
+		if err != nil {
+			return fmt.Errorf("list the packages of the page in %s: %w", page, err)
+		}
+		all = append(all, found...)
+	}
+	return write(w, version, all)
+}
+
+// write prints the document, with each component once.
+func write(w io.Writer, version string, all []component) error {
+	byURL := make(map[string]component)
+	for _, c := range all {
+		c.Ref, c.Type = c.URL, "library"
+		byURL[c.URL] = c
+	}
+	urls := slices.Sorted(maps.Keys(byURL))
+	components := make([]component, len(urls))
+	for i, url := range urls {
+		components[i] = byURL[url]
+	}
+	whole := component{Ref: product, Type: "application", Name: product, Version: version}
+	type object = map[string]any
+	e := json.NewEncoder(w)
+	e.SetIndent("", " ")
+	return e.Encode(object{
+		"$schema":      "http://cyclonedx.org/schema/bom-1.6.schema.json",
+		"bomFormat":    "CycloneDX",
+		"specVersion":  "1.6",
+		"version":      1,
+		"metadata":     object{"component": whole},
+		"components":   components,
+		"dependencies": []object{{"ref": product, "dependsOn": urls}},
+	})
+}
