@@ -45,10 +45,9 @@ x-gateway: &gateway
   <<: *program
   image: distributed-counter/gateway
   build: {<<: *build, target: gateway}
-  mem_limit: 1g
+  mem_limit: 1g # near it, the gateway collects garbage more often, and so does the API
   environment:
     <<: *environment
-    GOMEMLIMIT: 900MiB # the garbage collector works harder before mem_limit is reached
     COUNTER_GATEWAY_ADDR: ":8000"
     COUNTER_GATEWAY_PEERS: gateway-1:8000,gateway-2:8000 # so that a load balancer can be put in front
     COUNTER_PAGE_API: ":${API_PORT:-3000}/dev"
@@ -121,7 +120,7 @@ services:
     image: distributed-counter/functions
     build: {<<: *build, target: functions}
     mem_limit: 512m
-    environment: {<<: *environment, COUNTER_API_ADDR: ":3000", GOMEMLIMIT: 450MiB}
+    environment: {<<: *environment, COUNTER_API_ADDR: ":3000"}
     ports: ["${API_PORT:-3000}:3000"]
 
   gateway-1:
