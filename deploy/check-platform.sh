@@ -1,31 +1,42 @@
 #!/usr/bin/env bash
 # Checks what would be deployed, without running it:  deploy/check-platform.sh [STEP…]
-#   sam         template.yaml, by sam validate --lint, by the output of AWS's translator and, if it is installed, by
-#               checkov
+#   sam         template.yaml, by sam validate --lint, and by the output of AWS's translator
+#   checkov     template.yaml, for risks; deploy/checkov.yaml has the exceptions. It fetches checkov once, 220 MB
 #   serverless  the plugin that runs the Lambda, and serverless.yml by the output of serverless package
 #   compose     docker-compose.yml and deploy/docker/three.yml, as docker compose reads them or, if that is
 #               missing, as its loader does
 #   kubernetes  deploy/kubernetes, as kustomize builds it, by schemas and against the programs
+#   types       deploy/kubernetes, decoded strictly into the Go types of Kubernetes. It compiles them once
 # All steps run, even if one fails. The exit status shows whether one did.
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 1
 . deploy/process.sh
 
-[ $# -gt 0 ] || set -- sam serverless compose kubernetes
-# risks does nothing if checkov is missing, since installing it would take minutes.
+[ $# -gt 0 ] || set -- sam checkov serverless compose kubernetes types
+
+# risks runs checkov. Other versions of it check by other rules.
 risks() {
-  command -v checkov >/dev/null || return 0
-  checkov --config-file deploy/checkov.yaml
+  local release=3.4.5
+  local folder=dist/tools/checkov-$release
+  if [ ! -e "$folder/complete" ]; then
+    say "fetching checkov $release into $folder, once"
+    deploy/deps.sh clients && python3 -m venv --clear "$folder" &&
+      "$folder/bin/pip" install --quiet --disable-pip-version-check --no-compile "checkov==$release" &&
+      touch "$folder/complete" || return
+  fi
+  "$folder/bin/checkov" --config-file deploy/checkov.yaml
 }
 
 failed=()
 for step in "$@"; do
   case $step in
-    sam) { deploy/sam.sh validate && deploy/sam.sh python deploy/template_test.py && risks; } || failed+=(sam) ;;
+    sam) { deploy/sam.sh validate && deploy/sam.sh python deploy/template_test.py; } || failed+=(sam) ;;
+    checkov) risks || failed+=(checkov) ;;
     serverless) deploy/serverless.sh test || failed+=(serverless) ;;
     compose) deploy/sam.sh python deploy/compose_test.py || failed+=(compose) ;;
     kubernetes) deploy/sam.sh python -m unittest discover --start-directory deploy --pattern 'kubernetes*_test.py' || failed+=(kubernetes) ;;
-    *) die "$step: expected sam, serverless, compose or kubernetes" ;;
+    types) deploy/sam.sh python deploy/decode_test.py || failed+=(types) ;;
+    *) die "$step: expected sam, checkov, serverless, compose, kubernetes or types" ;;
   esac
 done
 [ ${#failed[@]} = 0 ] || die "deploy/check-platform.sh: failed: ${failed[*]}"

@@ -1,5 +1,4 @@
-# What checkov checks of template.yaml, with the reason for each exception. deploy/check-platform.sh runs it if it is
-# installed (pip install checkov, 220 MB).
+# What checkov checks of template.yaml, with the reason for each exception:  deploy/check-platform.sh checkov
 file: [template.yaml]
 framework: [cloudformation]
 compact: true
