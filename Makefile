@@ -175,7 +175,7 @@ check-platform: ## check what would be deployed: template.yaml, serverless.yml, 
 	@deploy/check-platform.sh
 
 .PHONY: test-platform
-test-platform: ## the fleet in containers, likes by SAM, serverless offline and curl; needs Docker, sam and Node.js
+test-platform: ## check-platform, then the images, and the fleet in containers with the Lambda; needs Docker, sam and Node.js
 	@deploy/deps.sh go
 	@deploy/test-platform.sh
 

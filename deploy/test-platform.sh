@@ -2,8 +2,10 @@
 # Tests the whole deployment: a fleet of containers by compose, on ports, a network and volumes of its own, and likes
 # through all three entry points at once: the Lambda in SAM, the Lambda in serverless offline, and the API in a
 # container. In the middle, the process of a processor's container is killed with -9. The judge of make test-kafka reads
-# all topics from their first record on, recounts, and compares with what was acknowledged. The images and the two
-# gateways are checked too.
+# all topics from their first record on, recounts, and compares with what was acknowledged. The two gateways are checked too.
+# deploy/platform has the other checks: the images of both architectures, recorded events, an outage, and Prometheus.
+# Before all that, make check-platform runs, and so do the tests of what no container shows. The last lines list what this
+# machine could not try.
 #   LIKES  likes to send through each entry point (150)
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -21,7 +23,14 @@ likes=${LIKES:-150}
 settle=90 # seconds, for the last window of ten panes of two seconds, and a slow machine
 export FLEET=distributed-counter-test-$$ NETWORK=counter-test-$$ SUBNET=172.31.$(($$ % 256)).0/24 ENV_FILE=$dir/env BROKERS=1
 . deploy/docker/fleet.sh
-compose() { deploy/docker/compose.sh --progress quiet "$@"; }
+. deploy/platform/images.sh
+. deploy/platform/api.sh
+. deploy/platform/monitoring.sh
+compose() { deploy/docker/compose.sh --file "$dir/loopback.yml" --progress quiet "$@"; }
+echo 'networks: {main-net: {driver_opts: {com.docker.network.bridge.host_binding_ipv4: 127.0.0.1}}}' >"$dir/loopback.yml"
+
+untried=("AWS, a cluster of Kubernetes, and Grafana: see \"Not tried\" in docs/running.md")
+untried() { untried+=("$1"); }
 
 # take VARIABLE… sets each variable to a different free port.
 taken=()
@@ -34,7 +43,7 @@ take() {
     export "$name=$port"
   done
 }
-take KAFKA_PORT API_PORT GATEWAY_1_PORT GATEWAY_2_PORT sam_port offline_port lambda_port
+take KAFKA_PORT API_PORT GATEWAY_1_PORT GATEWAY_2_PORT PROMETHEUS_PORT sam_port offline_port lambda_port
 cat >"$ENV_FILE" <<'EOF'
 MODE=prod
 COUNTER_PANE=2s
@@ -47,19 +56,28 @@ cleanup() {
   if [ $status != 0 ]; then
     for name in sam offline; do [ ! -e "$RUN/$name.log" ] || { say "-- $name"; tail -5 "$RUN/$name.log"; }; done
     compose logs --tail 15 2>/dev/null || true
+    for name in $(docker ps --all --quiet --filter "label=emulated=$FLEET"); do docker logs --tail 15 "$name"; done
+    compose unpause kafka 2>/dev/null || true
   fi
-  compose down --volumes --timeout 30 >/dev/null 2>&1 || say "left behind: docker compose -p $FLEET down --volumes"
+  remove_emulated
+  compose --profile monitoring down --volumes --timeout 30 >/dev/null 2>&1 || say "left behind: docker compose -p $FLEET down --volumes"
   rm -rf "$dir"
 }
 trap cleanup EXIT
 
+# await MESSAGE COMMAND… repeats a command until it succeeds. After two minutes, it ends the test with the message.
+await() {
+  local begin=$SECONDS
+  until "${@:2}"; do
+    ((SECONDS - begin < 120)) || die "$1"
+    sleep 0.5
+  done
+}
+
 # door NAME URL waits until an entry point answers.
 door() {
   local begin=$SECONDS
-  until curl -sf --max-time 10 -o /dev/null "$2/videos/metadata"; do
-    ((SECONDS - begin < 120)) || die "$1 does not answer at $2"
-    sleep 0.5
-  done
+  await "$1 does not answer at $2" curl -sf --max-time 10 -o /dev/null "$2/videos/metadata"
   say "$1 answers at $2 after $((SECONDS - begin)) s"
 }
 
@@ -83,8 +101,11 @@ send() {
   done
 }
 
-labels="development unknown" # outside a git repository
-! git rev-parse --git-dir >/dev/null 2>&1 || labels="$(git describe --tags --always --dirty) $(git rev-parse HEAD)"
+# total GATEWAY-PORT VIDEO
+total() { curl -sf "http://localhost:$1/videos/${encoded[$2]:-$2}/likes" | sed -n 's/.*"total":\([0-9]*\).*/\1/p'; }
+
+# shows GATEWAY-PORT VIDEO TOTAL reports whether a gateway shows that total.
+shows() { [ "$(total "$1" "$2")" = "$3" ]; }
 
 # beside COMMAND [FLAG…] runs a shell command as root, with the processes of the engine's machine in sight. Our images have
 # no shell, so the command runs in Kafka's image. Flags are those of docker run.
@@ -94,30 +115,21 @@ beside() {
   docker run --rm --pid host --user 0 --entrypoint bash "${@:2}" "$(docker inspect --format '{{.Config.Image}}' "$broker")" -c "$1"
 }
 
-# image SERVICE checks a running container against what each image promises.
-image() {
-  local id got
-  id=$(fleet_containers "$FLEET" "$1" | sed q)
-  got=$(docker inspect --format '{{.Config.User}} {{.HostConfig.ReadonlyRootfs}} {{.State.Health.Status}} {{.Config.StopSignal}}' "$id")
-  [ "$got" = "10001:10001 true healthy SIGTERM" ] || die "$1: user, read-only root, health and stop signal are: $got"
-  got=$(docker inspect --format '{{index .Config.Labels "org.opencontainers.image.version"}} {{index .Config.Labels "org.opencontainers.image.revision"}}' "$id")
-  [ "$got" = "$labels" ] || die "$1: version and commit are: $got"
-  ! docker exec "$id" sh -c true 2>/dev/null >&2 || die "$1 has a shell"
-  got=$(docker inspect --format '{{.HostConfig.RestartPolicy.Name}} {{index .HostConfig.LogConfig.Config "max-size"}} {{gt .HostConfig.Memory 0}}' "$id")
-  [ "$got" = "unless-stopped 10m true" ] || die "$1: restart policy, bound of the log and whether memory is limited are: $got"
-  say "$1: not root, read-only root, healthy, back after a reboot, log and memory bounded, labeled $labels"
-}
-
 # volumes prints the engine's volumes.
 volumes() { docker volume ls --quiet | sort; }
 
 volumes >"$dir/volumes"
-command -v sam >/dev/null || deploy/sam.sh python -c pass # fetches sam, which may take longer than an entry point has to start
-say "building and starting the fleet"
+deploy/check-platform.sh # also fetches sam, which may take longer than an entry point has to start
+# The Lambda's metrics, log, secret and ids; alerts, dashboards, traces, and reading from the own zone.
+CGO_ENABLED=0 go test ./functions ./settings ./docs ./deploy/grafana ./standalone/stack \
+  -run 'Lambda(Metrics|Log|With|Counts)|RecordedEvents|KafkaSecret|KafkaRack|Alerts|Dashboards|Monitoring|InATrace'
+command -v "${PROMTOOL:-promtool}" >/dev/null || untried "the tests of the alerts, and the dashboards' queries: promtool is missing"
+
+say "building and starting the fleet, after $SECONDS s"
 deploy/lambda.sh "$(uname -m)" dist/sam-local/videos
 deploy/lambda.sh own dist/offline/videos
 go build -o dist/judge ./chaos/judge/cmd/judge
-compose build || die "the images could not be built"
+build_images
 compose up --detach --wait kafka || die "Kafka did not come up"
 
 # The judge must read all records, and processors delete repartition records that they no longer need: start it first.
@@ -130,13 +142,16 @@ exec 3>"$dir/end"
 
 compose up --detach --wait --wait-timeout 300 || die "the fleet did not come up"
 say "the fleet is up after $SECONDS s"
-for service in processor api gateway-1 gateway-2; do image $service; done
+for service in processor api gateway-1 gateway-2; do check_container $service; done
+compose --profile monitoring up --detach prometheus || die "Prometheus did not come up"
 
 process_start sam deploy/sam.sh --port "$sam_port" 3>&-
 process_start offline env "KAFKA_BROKERS=localhost:$KAFKA_PORT" deploy/serverless.sh --httpPort "$offline_port" --lambdaPort "$lambda_port" 3>&-
 door "the API in a container" "http://localhost:$API_PORT/dev"
 door "sam local start-api" "http://localhost:$sam_port"
 door "serverless offline" "http://localhost:$offline_port/dev"
+invoke_events
+check_prometheus
 
 say "sending $likes likes through each entry point"
 senders=()
@@ -176,10 +191,8 @@ exec 3>&-
 wait $judge && status=0 || status=$?
 cat "$dir/verdict"
 [ "$status" = 0 ] || die "not every like was counted exactly once: see above"
-compose run --build --rm counter audit || die "counter audit does not agree with the judge"
+compose run --rm counter audit || die "counter audit does not agree with the judge"
 
-# total GATEWAY-PORT VIDEO
-total() { curl -sf "http://localhost:$1/videos/${encoded[$2]:-$2}/likes" | sed -n 's/.*"total":\([0-9]*\).*/\1/p'; }
 for video in "${videos[@]}"; do
   want=$(grep -c " acknowledged $video\$" "$dir/answers")
   most=$((want + $(grep -c " unknown $video\$" "$dir/answers" || true)))
@@ -190,6 +203,9 @@ for video in "${videos[@]}"; do
 done
 for port in "$GATEWAY_1_PORT" "$GATEWAY_2_PORT"; do curl -sf "http://localhost:$port/" | grep -qi '<!doctype html>' || die "no page at $port"; done
 say "both gateways show the same totals, as acknowledged, and the page"
+
+outage "http://localhost:$API_PORT/dev" "http://localhost:$sam_port"
+for name in sam offline; do process_stop $name 20 >/dev/null; done
 
 begin=$SECONDS
 docker stop "$victim" >/dev/null
@@ -205,9 +221,11 @@ held=$(printf '%s\n' "${replicas[@]}" | sort | comm -12 - "$dir/folders" | wc -l
 [ "$held" = 3 ] || die "three processors have $held folders: $(paste -sd' ' "$dir/folders")"
 say "three processors by --scale, each with a folder of its own"
 
-for name in sam offline; do process_stop $name 20 >/dev/null; done
-compose down --volumes --timeout 30 || die "the fleet did not stop"
+count_emulated
+
+compose --profile monitoring down --volumes --timeout 30 || die "the fleet did not stop"
 left=$(docker ps --all --quiet --filter "label=com.docker.compose.project=$FLEET"; docker network ls --quiet --filter "name=$NETWORK"; volumes | comm -13 "$dir/volumes" -)
 [ -z "$left" ] || die "docker compose down left behind: $left"
 say "docker compose down left no container, network or volume behind"
+printf 'not tried: %s\n' "${untried[@]}"
 say "make test-platform: passed in $SECONDS s"

@@ -1,0 +1,45 @@
+# shellcheck shell=bash
+# The checks of the API's entry points, besides the load: sourced by deploy/test-platform.sh, never run.
+
+# invoke_events gives each recorded event to sam local invoke, and logs its like for the judge.
+invoke_events() {
+  local event sam=sam
+  command -v sam >/dev/null || sam=dist/sam/bin/sam
+  for event in functions/events/*.json; do
+    SAM_CLI_TELEMETRY=0 env -u KAFKA_BROKERS "$sam" local invoke --config-file "$PWD/samconfig.toml" \
+      --template-file dist/sam-local/videos.yaml --docker-network "$NETWORK" --event "$event" >"$dir/invoked" 2>&1 3>&- ||
+      die "sam local invoke failed for $event: $(cat "$dir/invoked")"
+    grep -qE '"statusCode": ?200' "$dir/invoked" || die "$event is not answered 200: $(cat "$dir/invoked")"
+    printf '%s acknowledged %s\n' "$(date +%s%3N)" "${videos[0]}" >>"$dir/answers.events"
+  done
+  say "sam local invoke: each of functions/events is answered 200"
+}
+
+# refuses URL reports whether a like is refused without a wait for Kafka. Only the answer shows that: how long it takes
+# depends on the machine.
+refuses() { [[ $(curl -s --max-time 15 -X POST "$1/videos/outage/likes") == *"Kafka has stored no likes for a while"* ]]; }
+
+# accepts URL reports whether a like is stored.
+accepts() { curl -sf --max-time 15 -o /dev/null -X POST "$1/videos/outage/likes"; }
+
+# healthy reports whether no container of the fleet is unhealthy. One that was halted is so until its next health check.
+healthy() {
+  local ids
+  mapfile -t ids < <(fleet_containers "$FLEET")
+  [[ $(docker inspect --format '{{json .State}}' "${ids[@]}") != *'"Status":"unhealthy"'* ]]
+}
+
+# outage URL… halts the broker. The entry points have to refuse likes at once, and to take likes again afterwards.
+outage() {
+  local url pid waiting=()
+  compose pause kafka
+  for url in "$@"; do
+    await "$url still waits for Kafka with each like" refuses "$url" &
+    waiting+=($!)
+  done
+  for pid in "${waiting[@]}"; do wait "$pid"; done
+  compose unpause kafka
+  for url in "$@"; do await "$url takes no likes after the outage" accepts "$url"; done
+  await "not all containers are healthy after the outage" healthy
+  say "while the broker was halted, likes were refused at once; now they are taken again"
+}

@@ -1,0 +1,30 @@
+# shellcheck shell=bash
+# The checks of the profile monitoring: sourced by deploy/test-platform.sh, never run.
+
+# query EXPRESSION prints the value of an expression of Prometheus that has a single one.
+query() {
+  curl -sf --max-time 15 --data-urlencode "query=$1" "http://localhost:$PROMETHEUS_PORT/api/v1/query" |
+    sed -n 's/.*"value":\[[0-9.]*,"\([^"]*\)"\].*/\1/p'
+}
+
+# is EXPRESSION VALUE reports whether an expression has that value.
+is() { [ "$(query "$1")" = "$2" ]; }
+
+# check_prometheus requires that Prometheus reads all programs and has all alerts.
+check_prometheus() {
+  local job service limit heap
+  await "Prometheus does not read two processors, the API and two gateways" is 'sum(up)' 5
+  is 'sum(up{job="processor"})' 2 || die "Prometheus does not find both processors"
+  [ "$(curl -sf "http://localhost:$PROMETHEUS_PORT/api/v1/rules" | grep -o '"type":"alerting"' | wc -l)" -eq \
+    "$(grep -c '^ *- alert:' deploy/prometheus/rules.yml)" ] || die "Prometheus does not have the alerts of rules.yml"
+  say "Prometheus reads all programs, and has all alerts"
+
+  for job in processor api gateway; do
+    service=$(fleet_containers "$FLEET" $job | sed q)
+    limit=$(docker inspect --format '{{.HostConfig.Memory}}' "$service")
+    heap="go_gc_gomemlimit_bytes{job=\"$job\"}"
+    is "min($heap) > bool $limit / 2" 1 && is "max($heap) < bool $limit" 1 ||
+      die "$job: the container may use $limit bytes, but Go's limit is $(query "max($heap)")"
+  done
+  say "the memory limit of each program follows that of its container"
+}
