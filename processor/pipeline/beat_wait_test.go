@@ -33,13 +33,13 @@ func TestALikeWaitsOnce(t *testing.T) {
 		seen, waited := 0, time.Duration(0)
 		for ctx.Err() == nil {
 			cl.PollFetches(ctx).EachRecord(func(r *kgo.Record) {
-				var i time.Duration
+				var i int
 				counts, err := likes.ParseRunningCounts(r.Value)
 				if _, bad := fmt.Sscan(string(r.Key), &i); err != nil || bad != nil {
 					t.Fatal(err, bad)
 				}
 				seen++
-				waited += counts.AsOf.Sub(began.Add(i * apart))
+				waited += counts.AsOf.Sub(began.Add(time.Duration(i) * apart))
 			})
 		}
 		if mean := waited / n; seen != n || mean > cfg.CommitInterval*6/10 {

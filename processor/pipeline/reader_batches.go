@@ -143,7 +143,8 @@ func (d *decoder) nextRecord(r *kgo.Record) bool {
 	r.Timestamp, r.Offset = time.UnixMilli(at), b.FirstOffset+int64(in.Varint())
 	r.Key = in.VarintBytes()
 	r.Value = in.VarintBytes()
-	r.Attrs, r.LeaderEpoch, r.ProducerID, r.ProducerEpoch = d.attrs, b.PartitionLeaderEpoch, b.ProducerID, b.ProducerEpoch
+	r.Attrs, r.LeaderEpoch = d.attrs, b.PartitionLeaderEpoch
+	r.ProducerID, r.ProducerEpoch = b.ProducerID, b.ProducerEpoch
 	r.Headers = nil
 	if n := int(in.VarintArrayLen()); n > 0 {
 		first := len(d.headers)

@@ -213,20 +213,25 @@ func (p *Producer) confirm(part *Partition, broker int32, resp *kmsg.ProduceResp
 			if err := kerr.ErrorForCode(answer.ErrorCode); err != nil {
 				return part.failed(err)
 			}
-			b := &part.batches[part.written]
-			part.written++
-			part.last = answer.BaseOffset + int64(b.records) - 1
-			for _, h := range p.hooks {
-				h.OnProduceBatchWritten(kgo.BrokerMetadata{NodeID: broker}, part.topic, part.number, kgo.ProduceBatchMetrics{
-					NumRecords: int(b.records), UncompressedBytes: b.plainSize,
-					CompressedBytes: len(b.bytes) - batchHeader, CompressionType: uint8(b.codec),
-				})
-			}
-			b.free()
+			p.stored(part, broker, answer.BaseOffset)
 			return nil
 		}
 	}
 	return part.failed(errNoAnswer)
+}
+
+// stored notes that a partition's next batch is stored at an offset.
+func (p *Producer) stored(part *Partition, broker int32, offset int64) {
+	b := &part.batches[part.written]
+	part.written++
+	part.last = offset + int64(b.records) - 1
+	for _, h := range p.hooks {
+		h.OnProduceBatchWritten(kgo.BrokerMetadata{NodeID: broker}, part.topic, part.number, kgo.ProduceBatchMetrics{
+			NumRecords: int(b.records), UncompressedBytes: b.plainSize,
+			CompressedBytes: len(b.bytes) - batchHeader, CompressionType: uint8(b.codec),
+		})
+	}
+	b.free()
 }
 
 // hooksOf returns the hooks that a client would call for a batch that it has written.
