@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/race"
@@ -61,6 +62,19 @@ func TestMoreVideosThanMemory(t *testing.T) {
 		}
 		if n := counters(t, cfg)["likes_parts_total"]; n < minutes {
 			t.Errorf("the topic was read again %v times, want at least %d: too few videos to fill the memory", n, minutes)
+		}
+		stop()
+
+		// The remedy: with more memory, the videos of a window are counted at once.
+		cfg.Memory.Videos, cfg.Metrics = 100*cfg.Memory.Videos, prometheus.NewRegistry()
+		stop = start(t, cfg)
+		for i := range videos {
+			cl.Produce(t.Context(), &kgo.Record{Topic: cfg.Topics.Ingestion, Value: fmt.Appendf(nil, "video %d", i)}, nil)
+		}
+		time.Sleep(20 * time.Second)
+		if c := counters(t, cfg); !health.ready() || c["likes_parts_total"] > 0 || c["likes_running_counts_total"] < videos {
+			t.Errorf("with more memory: health %v, %v parts, %v running counts; want all ready, no parts, and %d counts",
+				health.bad, c["likes_parts_total"], c["likes_running_counts_total"], videos)
 		}
 		stop()
 	})

@@ -286,7 +286,7 @@ func (t *countTask) takePosition(ctx context.Context, r *leadership, head state.
 	case head.HasPosition:
 		r.position = head.Position
 		if err == nil {
-			err = checkIdentity(r.position.Identity, t.countIdentity(), topics.Changelog, t.partition)
+			err = checkIdentity(r.position.Identity, t.countIdentity(), t.positionIn(topics.Changelog))
 		}
 		if err == nil {
 			err = t.w.checkCopy(ctx, &r.position)

@@ -81,6 +81,10 @@ func (t *countTask) reconcile(ctx context.Context, r *leadership, head state.Hea
 		t.differs = nil
 		return t.follow(ctx, r, new(state.Head))
 	}
+	store := fmt.Sprintf("the store count-%d", t.partition)
+	if err := checkIdentity(head.Position.Identity, t.countIdentity(), store); err != nil {
+		return err
+	}
 	if !leads {
 		return holdf("%s/%d has lost counts that this standby has: the processor that leads the partition writes them again if it has them, too (%v)", topic, t.partition, why)
 	}
@@ -220,7 +224,7 @@ const noStore = "this processor has no store of the partition"
 // partition, and may have a store of it. The argument states why this one cannot help.
 func (t *countTask) noPosition(why string) error {
 	topics := t.w.cfg.Topics
-	return stopf("%s/%d has lost its position, and %s: start another processor that has the folder count-%d in its COUNTER_DATA_DIR, it completes the topic and keeps all counts; if none has it, the totals are lost: stop all processors, delete the topics %s, %s, %s, %s and %s, and start the processors again: they count again what %s still has",
+	return stopf("%s/%d has lost its position, and %s: start another processor that has the folder count-%d in its COUNTER_DATA_DIR, it completes the topic and keeps all counts; if none has it, the totals are lost: stop all processors, delete that folder wherever it is, delete the topics %s, %s, %s, %s and %s, and start the processors again: they count again what %s still has",
 		topics.Changelog, t.partition, why, t.partition,
 		topics.Changelog, topics.Repartition, topics.Positions, topics.Live,
 		strings.Join(topics.Aggregations[:], ", "), topics.Ingestion)

@@ -75,6 +75,34 @@ func TestPartOfALostChangelog(t *testing.T) {
 	})
 }
 
+// The changelog is deleted, and the only store was partly brought up to date. The test
+// follows the last remedy in the processor's error. If the store stayed, the processor
+// would end with the same error again.
+func TestRemedyForPartOfAStore(t *testing.T) {
+	race.SkipSlow(t)
+	synctest.Test(t, func(t *testing.T) {
+		s := counted(t)
+		old, partition := s.cfg.Stores, int(s.partitionOf("cat"))
+		s.cfg.Stores = new(disks)
+		s.start()
+		time.Sleep(20 * time.Second)
+		s.stop()
+		catchUpInPart(t, old, s.cfg.Stores, partition)
+		s.cfg.Stores = old
+		topics := s.cfg.Topics
+		s.deleteTopic(topics.Changelog)
+		s.refuses("delete that folder wherever it is")
+		if err := old.Destroy(partition); err != nil {
+			t.Fatal(err)
+		}
+		all := []string{topics.Changelog, topics.Repartition, topics.Positions, topics.Live}
+		for _, topic := range append(all, topics.Aggregations[:]...) {
+			s.deleteTopic(topic)
+		}
+		s.goesOn()
+	})
+}
+
 // catchUpInPart copies the videos of a partition from a newer store to an older one, which
 // keeps its position, as after an interrupted restore.
 func catchUpInPart(t *testing.T, to, from pipeline.Stores, partition int) {

@@ -46,10 +46,18 @@ func ours(value []byte) bool { return len(value) > 0 && value[0] > 0 && value[0]
 // record, counts would be missing.
 func (t *task) passRecord(rec *kgo.Record, reason error) error {
 	if ours(rec.Value) {
-		return holdf("%s/%d holds a record at offset %d that this processor cannot read (%v): start the version that wrote it, or restore the topic", rec.Topic, rec.Partition, rec.Offset, reason)
+		return holdf("%s/%d holds a record at offset %d that this processor cannot read (%v): start the version that wrote it; if there is none, %s", rec.Topic, rec.Partition, rec.Offset, reason, t.rebuildRemedy(rec.Topic))
 	}
 	t.w.passOver(t.log, rec.Topic, rec.Offset, len(rec.Value), fmt.Errorf("no processor wrote it: %w", reason))
 	return nil
+}
+
+// rebuildRemedy returns the remedy for a topic of the processors that cannot be read.
+func (t *task) rebuildRemedy(topic string) string {
+	if topic == t.w.cfg.Topics.Changelog {
+		return "delete the topic, but only if processors have the stores of all its partitions: they write it again from these"
+	}
+	return "delete the topic: the processors rebuild it from the likes that the ingestion topic still has"
 }
 
 // passKey passes over a record whose key no processor uses.
@@ -62,7 +70,7 @@ func (t *task) passKey(rec *kgo.Record) {
 // the limits for decompression, and have the right numbers of records.
 func (t *task) passBatch(topic string, b *unreadableBatch) error {
 	if !b.intact {
-		return holdf("%s/%d is damaged at offset %d (%v): let another replica lead the partition, or restore the topic", topic, t.partition, b.first, b.reason)
+		return holdf("%s/%d is damaged at offset %d (%v): let another replica lead the partition; if there is none, %s", topic, t.partition, b.first, b.reason, t.rebuildRemedy(topic))
 	}
 	t.w.passOver(t.log, topic, b.first, len(b.bytes), fmt.Errorf("no processor wrote it: %w", b.reason))
 	return nil

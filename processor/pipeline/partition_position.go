@@ -83,7 +83,7 @@ func (t *partitionTask) checkPosition(
 	id := window.Identity{Group: t.w.cfg.Group, Pane: t.w.cfg.Pane, From: t.w.ids[topics.Ingestion],
 		To: t.w.ids[topics.Repartition]}
 	if found {
-		if err := checkIdentity(pos.Identity, id, topics.Positions, t.partition); err != nil {
+		if err := checkIdentity(pos.Identity, id, t.positionIn(topics.Positions)); err != nil {
 			return pos, nil, err
 		}
 		if pos.To == id.To && !pos.Resuming {

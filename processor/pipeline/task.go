@@ -296,16 +296,20 @@ func (t *task) readOn(
 
 // checkIdentity returns an error that ends the process if a position was written
 // by a processor with other settings. The ids of the topics may differ, since
-// topics can be deleted and created again.
-func checkIdentity(got, want window.Identity, topic string, partition int32) error {
-	at := fmt.Sprintf("the position in %s/%d", topic, partition)
+// topics can be deleted and created again. The argument at names the position.
+func checkIdentity(got, want window.Identity, at string) error {
 	switch {
 	case got.Group != want.Group:
-		return stopf("%s was written by group %q, but this processor is in group %q: set KAFKA_GROUP_ID_FOR_WORKER to %q, or give this processor topics of its own", at, got.Group, want.Group, got.Group)
+		return stopf("%s was written by group %q, but this processor is in group %q: set KAFKA_GROUP_ID_FOR_WORKER to %q, or give this processor topics and a COUNTER_DATA_DIR of its own", at, got.Group, want.Group, got.Group)
 	case got.Pane != want.Pane:
-		return stopf("%s counts in panes of %v, but this processor is set to %v: set COUNTER_PANE=%v, or give this processor topics of its own", at, got.Pane, want.Pane, got.Pane)
+		return stopf("%s counts in panes of %v, but this processor is set to %v: set COUNTER_PANE=%v, or give this processor topics and a COUNTER_DATA_DIR of its own", at, got.Pane, want.Pane, got.Pane)
 	}
 	return nil
+}
+
+// positionIn names the task's position in a topic, for checkIdentity.
+func (t *task) positionIn(topic string) string {
+	return fmt.Sprintf("the position in %s/%d", topic, t.partition)
 }
 
 // offset returns an offset of the task's partition of a topic. list is a function

@@ -1,0 +1,151 @@
+package pipeline_test
+
+import (
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/race"
+	"distributed-counter/likes"
+)
+
+// refuses starts a processor, and checks that it ends with an error that has a remedy.
+func (s *storage) refuses(remedy string) {
+	s.t.Helper()
+	s.start()
+	select {
+	case err := <-s.ended:
+		s.stopProcessor()
+		s.stopProcessor = nil
+		if err == nil || !strings.Contains(err.Error(), remedy) {
+			s.t.Fatalf("the processor ended with %v, want an error with %q", err, remedy)
+		}
+	case <-time.After(2 * time.Minute):
+		s.t.Fatalf("the processor still runs, want it to end with %q", remedy)
+	}
+}
+
+// counted returns a storage whose processor has counted seven likes of "cat", and has
+// stopped. Five of them are in a final count.
+func counted(t *testing.T) *storage {
+	s := newStorage(t)
+	s.start()
+	s.like("cat", 5)
+	time.Sleep(20 * time.Second)
+	s.like("cat", 2)
+	time.Sleep(time.Second)
+	s.stop()
+	return s
+}
+
+// goesOn checks that a processor adds three likes of "cat" to the seven of counted.
+func (s *storage) goesOn() {
+	s.t.Helper()
+	s.start()
+	s.like("cat", 3)
+	time.Sleep(time.Minute)
+	s.want("cat", 10)
+}
+
+// alter changes a setting of a topic.
+func (s *storage) alter(topic, key, value string) {
+	s.t.Helper()
+	change := []kadm.AlterConfig{{Op: kadm.SetConfig, Name: key, Value: &value}}
+	if _, err := kadm.NewClient(s.cl).AlterTopicConfigs(s.t.Context(), change, topic); err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+// A processor does not start, and names a setting. With that setting, it counts on.
+func TestRemediesBySetting(t *testing.T) {
+	race.SkipSlow(t)
+	for _, tc := range []struct {
+		remedy        string
+		cause, follow func(*storage)
+	}{
+		{"VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS is 2: set it to 3",
+			func(s *storage) { s.cfg.LogPartitions = 2 },
+			func(s *storage) { s.cfg.LogPartitions = 3 }},
+		{"set LIKES_1_MIN_AGGREGATION_TOPIC_PARTITIONS=1",
+			func(s *storage) { s.cfg.OutputPartitions[0] = 2 },
+			func(s *storage) { s.cfg.OutputPartitions[0] = 1 }},
+		{"lower COUNTER_REPLICATION",
+			func(s *storage) { s.deleteTopic(s.cfg.Topics.Dead); s.cfg.Replication = 3 },
+			func(s *storage) { s.cfg.Replication = 1 }},
+		{"set VIDEO_EVENTS_REPARTITIONED_TOPIC_NAME to another topic",
+			func(s *storage) { s.alter(s.cfg.Topics.Repartition, "retention.ms", "900000") },
+			func(s *storage) { s.cfg.Topics.Repartition = "other"; s.cfg.Topics = s.cfg.Topics.WithInternal() }},
+		{"set VIDEO_EVENTS_INGESTION_TOPIC_NAME to another topic",
+			func(s *storage) { s.alter(s.cfg.Topics.Positions, "retention.ms", "900000") },
+			func(s *storage) { s.cfg.Topics.Ingestion = "other"; s.cfg.Topics = s.cfg.Topics.WithInternal() }},
+		{"set VIDEO_LIKES_LIVE_TOPIC_NAME to another topic",
+			func(s *storage) { s.alter(s.cfg.Topics.Live, "cleanup.policy", "delete") },
+			func(s *storage) { s.cfg.Topics.Live = "other" }},
+	} {
+		t.Run(tc.remedy, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s := counted(t)
+				tc.cause(s)
+				s.refuses(tc.remedy)
+				tc.follow(s)
+				s.goesOn()
+			})
+		})
+	}
+}
+
+// A processor of another group gets topics of its own, but at first keeps the stores
+// of the old topics. It must not fill its new changelog from them.
+func TestRemedyOfOwnTopics(t *testing.T) {
+	race.SkipSlow(t)
+	synctest.Test(t, func(t *testing.T) {
+		s := counted(t)
+		first := s.cfg
+		s.cfg.Group = "other"
+		s.refuses("topics and a COUNTER_DATA_DIR of its own")
+		s.cfg.Topics = likes.Topics{
+			Ingestion: "likes", Repartition: "sums", Live: "running", Dead: "dead", Aggregations: [...]string{"1", "5", "10"},
+		}.WithInternal()
+		s.refuses("topics and a COUNTER_DATA_DIR of its own")
+		s.cfg.Stores = new(disks)
+		s.start()
+		s.like("cat", 1)
+		time.Sleep(30 * time.Second)
+		s.want("cat", 1)
+		s.stop()
+		s.cfg = first
+		s.goesOn()
+	})
+}
+
+// Another program writes a record that looks like one of a later version. It holds up
+// its partition until the topic is deleted, as the log advises.
+func TestRemedyForRecordOfNoVersion(t *testing.T) {
+	race.SkipSlow(t)
+	topics := likes.DefaultTopics()
+	for topic, key := range map[string]string{topics.Positions: "\x00p", topics.Repartition: "", topics.Changelog: "cat"} {
+		t.Run(topic, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s := counted(t)
+				for p := range int32(3) {
+					r := &kgo.Record{Topic: topic, Partition: p, Key: []byte(key), Value: []byte("\x07later")}
+					if err := s.cl.ProduceSync(t.Context(), r).FirstErr(); err != nil {
+						t.Fatal(err)
+					}
+				}
+				s.start()
+				if s.log.with("delete the topic") == 0 {
+					t.Fatal("no line of the log has the remedy")
+				}
+				s.deleteTopic(topic)
+				s.like("cat", 3)
+				time.Sleep(90 * time.Second)
+				s.want("cat", 10)
+			})
+		})
+	}
+}
