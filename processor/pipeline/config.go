@@ -103,6 +103,7 @@ type Config struct {
 	Tracer *trace.Tracer
 
 	throttle *throttle // a hook of all clients
+	lifetime kgo.Opt   // gives all clients a context: when it is done, their requests fail at once
 
 	Stores  Stores
 	Log     *slog.Logger
@@ -193,6 +194,9 @@ const (
 	handOverTimeout = time.Second
 	// stopTimeout bounds a clean stop.
 	stopTimeout = 10 * time.Second
+	// abandonAfter is how long a clean stop waits for Kafka. Then all requests fail, so
+	// that tasks have time to close their stores, even if brokers hang.
+	abandonAfter = stopTimeout - handOverTimeout
 	// lastCommitTimeout takes the place of commitTimeout during a hand-over. Otherwise a
 	// task could still wait for its last transaction when a clean stop has to be over.
 	lastCommitTimeout = stopTimeout - 2*handOverTimeout

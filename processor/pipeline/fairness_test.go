@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -24,6 +25,7 @@ type link struct {
 	*kfake.VirtualNetwork
 	request time.Duration // by which each request is delayed
 	bytes   int           // that all connections together can send per second; 0 sets no limit
+	hangs   atomic.Bool   // nothing arrives any more, but connections stay open
 
 	mu   sync.Mutex // guards free
 	free time.Time  // when everything sent so far has arrived
@@ -65,6 +67,9 @@ func (c *linkConn) deliver() {
 		select {
 		case b := <-c.sent:
 			time.Sleep(c.link.request + c.link.queue(len(b)))
+			if c.link.hangs.Load() {
+				continue
+			}
 			if _, err := c.Conn.Write(b); err != nil {
 				_ = c.Close()
 				return

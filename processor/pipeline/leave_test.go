@@ -74,6 +74,31 @@ func TestGroupHangsDuringHandOver(t *testing.T) {
 	})
 }
 
+// The brokers hang with their connections open, so each request waits for its timeout.
+// However long they have hung, a stop takes no longer than its bound, in fake time.
+func TestStopWhileBrokersHang(t *testing.T) {
+	race.SkipSlow(t)
+	for _, hung := range []time.Duration{0, 3 * time.Second, 8 * time.Second, 14 * time.Second, 45 * time.Second} {
+		t.Run(hung.String(), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s, link := slowStorage(t)
+				s.start()
+				s.like("cat", 7)
+				link.hangs.Store(true)
+				time.Sleep(hung)
+				began := time.Now()
+				s.stop()
+				if took := time.Since(began); took > 11*time.Second {
+					t.Errorf("the processor took %v to stop, want at most 11 s", took)
+				}
+				s.wantLine("tasks did not stop in time", 0)
+				link.hangs.Store(false)
+				s.goesOn()
+			})
+		})
+	}
+}
+
 // If topics are deleted, a processor begins anew, with the same metrics. Then its old
 // tasks must have no gauges, since other processors may lead their partitions.
 func TestStoppedTasksHaveNoGauges(t *testing.T) {

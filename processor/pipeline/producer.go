@@ -143,5 +143,8 @@ func (c *Config) clientOptions(part string) []kgo.Opt {
 	if c.throttle != nil {
 		opts = append(opts, kgo.WithHooks(c.throttle))
 	}
+	if c.lifetime != nil {
+		opts = append(opts, c.lifetime)
+	}
 	return append(opts, c.Client...)
 }

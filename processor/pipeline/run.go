@@ -44,6 +44,9 @@ func Run(ctx context.Context, cfg Config) error {
 
 // run does the work of Run until topics are replaced.
 func run(ctx context.Context, cfg Config, m *metrics, clock *brokerClock) error {
+	clients, abandon := context.WithCancel(context.WithoutCancel(ctx))
+	defer abandon()
+	cfg.lifetime = kgo.WithContext(clients)
 	w, err := newWorker(cfg, m, clock)
 	if err != nil {
 		return err
@@ -61,7 +64,7 @@ func run(ctx context.Context, cfg Config, m *metrics, clock *brokerClock) error 
 		return err
 	}
 	w.cfg.Health.Set("kafka", nil)
-	return w.work(ctx)
+	return w.work(ctx, abandon)
 }
 
 // worker is what the tasks of a processor share.
@@ -115,8 +118,8 @@ func newWorker(cfg Config, m *metrics, clock *brokerClock) (*worker, error) {
 }
 
 // work joins the groups, works until ctx is done or an error ends it, and leaves the
-// groups.
-func (w *worker) work(ctx context.Context) error {
+// groups. If that takes too long, it calls abandon, which ends all requests.
+func (w *worker) work(ctx context.Context, abandon func()) error {
 	var running sync.WaitGroup
 	live, stopReading := context.WithCancel(context.WithoutCancel(ctx))
 	defer running.Wait()
@@ -151,6 +154,10 @@ func (w *worker) work(ctx context.Context) error {
 		case err = <-fatal:
 		}
 	}
+	time.AfterFunc(abandonAfter, func() {
+		stopReading() // the reader would spin if it outlived its client
+		abandon()
+	})
 	stopWatching()
 	watching.Wait()
 	if err != nil {
