@@ -282,7 +282,7 @@ func (t *countTask) takePosition(ctx context.Context, r *leadership, head state.
 	start, end, err := t.w.bounds(ctx, topics.Repartition, t.partition)
 	switch {
 	case head.HasPosition && head.Position.Incomplete():
-		return stopf("%s/%d was being written again from the store of another processor, which has not finished: start that processor again with the same COUNTER_DATA_DIR, since this one does not have all counts", topics.Changelog, t.partition)
+		return t.unfinishedRewrite()
 	case head.HasPosition:
 		r.position = head.Position
 		if err == nil {

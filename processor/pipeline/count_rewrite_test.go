@@ -75,3 +75,66 @@ func TestChangelogRewrittenOverASlowLink(t *testing.T) {
 		s.wantCounts(videos)
 	})
 }
+
+// A processor stops while it writes a deleted changelog again. Another one has an older
+// store, which lacks videos that are in the changelog by now. If it completed the changelog,
+// the likes of these videos would be counted a second time. So it ends with two remedies,
+// and the test follows each.
+func TestOlderStoreCompletesNoChangelog(t *testing.T) {
+	race.SkipSlow(t)
+	for name, lost := range map[string]bool{"the first processor starts again": false, "its folder is lost": true} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s, link := slowStorage(t)
+				s.cfg.Memory.Transaction = 16 << 10
+				s.start()
+				s.likeEach([]string{"cat"}, 1)
+				s.stop()
+				older, newer := s.cfg.Stores, new(disks)
+				s.cfg.Stores = newer
+				videos := s.finalVideos(1000)
+				s.stop()
+				s.deleteTopic(s.cfg.Topics.Changelog)
+				s.interruptRewrite(link, s.partitionOf(videos[0]))
+				s.cfg.Stores = older
+				s.refuses("start that processor again with the same COUNTER_DATA_DIR; if that folder is lost")
+				if lost {
+					s.deleteTopic(s.cfg.Topics.Changelog)
+				} else {
+					s.cfg.Stores = newer
+				}
+				s.start()
+				time.Sleep(20 * time.Second)
+				s.stop()
+				s.cfg.Stores = new(disks) // only the changelog counts now
+				s.start()
+				s.likeEach(videos[:5], 1)
+				time.Sleep(2 * time.Minute) // the longest window closes
+				s.wantEach(videos[:5], 2)
+				s.wantEach(append(videos[5:], "cat"), 1)
+			})
+		})
+	}
+}
+
+// interruptRewrite starts a processor, and ends it when it has written only a part of
+// a partition of the changelog again.
+func (s *storage) interruptRewrite(l *link, partition int32) {
+	s.t.Helper()
+	l.bytes = slowBytes
+	time.AfterFunc(3*time.Second, func() { l.hangs.Store(true) })
+	s.start()
+	s.stop()
+	time.Sleep(time.Minute) // until the link has delivered everything
+	l.bytes = 0
+	l.hangs.Store(false)
+	incomplete := false
+	s.read(s.cfg.Topics.Changelog, func(r *kgo.Record) {
+		if pos, err := window.ParsePosition(r.Value); err == nil && r.Partition == partition {
+			incomplete = pos.Incomplete()
+		}
+	})
+	if !incomplete {
+		s.t.Fatal("the changelog does not end with an incomplete position")
+	}
+}
