@@ -113,10 +113,17 @@ func (r *trial) held(part string, within time.Duration) {
 	}
 }
 
-// recovers checks that counting goes on by itself once the cause has ended.
+// recovers checks that counting goes on by itself within ten seconds once the cause has
+// ended, and that the processor is ready soon after.
 func (r *trial) recovers() {
 	r.Helper()
-	time.Sleep(15 * time.Second)
+	before := counters(r.T, r.cfg)["likes_running_counts_total"]
+	r.like()
+	time.Sleep(10 * time.Second)
+	if n := counters(r.T, r.cfg)["likes_running_counts_total"] - before; n < 3 {
+		r.Errorf("%v running counts within ten seconds after the cause has ended, want one for each of 3 videos", n)
+	}
+	time.Sleep(5 * time.Second)
 	if !r.health.ready() {
 		r.Errorf("not ready after the cause has ended: %v", r.health.bad)
 	}
