@@ -39,3 +39,17 @@ func (m Memory) withDefaults() Memory {
 	m.Sums = cmp.Or(m.Sums, window.MaxSum)
 	return m
 }
+
+// measureMemory sets the gauges of what the processor holds.
+func (w *worker) measureMemory(members []*member) {
+	var videos int64
+	for _, m := range members {
+		m.mu.Lock()
+		for _, r := range m.running {
+			videos += r.task.videoBytes.Load()
+		}
+		m.mu.Unlock()
+	}
+	w.metrics.memory.WithLabelValues("videos").Set(float64(videos))
+	w.metrics.memory.WithLabelValues("fetches").Set(float64(w.reader.memory.held.Load()))
+}

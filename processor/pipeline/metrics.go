@@ -23,7 +23,7 @@ type metrics struct {
 	finalDelay                prometheus.Histogram
 	parts                     prometheus.Counter
 	throttled                 prometheus.Counter
-	heldUp                    *prometheus.GaugeVec
+	heldUp, memory            *prometheus.GaugeVec
 	tasks                     taskMetrics
 	peers                     *group.Metrics
 }
@@ -63,6 +63,8 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 		throttled: counter("throttled_seconds_total", "How long brokers have made this process wait because of a quota."),
 		heldUp: prometheus.NewGaugeVec(prometheus.GaugeOpts{Namespace: "likes", Name: "held_up_tasks",
 			Help: "Tasks that are not ready, by cause."}, []string{"stage", "cause"}),
+		memory: prometheus.NewGaugeVec(prometheus.GaugeOpts{Namespace: "likes", Name: "memory_bytes",
+			Help: "Memory of the videos with unpublished likes (part videos), and of records that wait for their tasks (part fetches)."}, []string{"part"}),
 		tasks: newTaskMetrics(),
 		peers: group.NewMetrics(),
 	}
@@ -74,7 +76,7 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 	for _, c := range append(m.peers.All(), m.read, m.dead, m.lost, m.truncated, m.ahead, m.repeated,
 		m.counted, m.late, m.unlikes, m.published,
 		m.announced, m.passedOver, m.skew, m.interrupted, m.transactions, m.commitSeconds, m.finalDelay,
-		m.throttled, m.heldUp, m.parts) {
+		m.throttled, m.heldUp, m.memory, m.parts) {
 		if err := r.Register(c); err != nil {
 			return nil, fmt.Errorf("register metrics: %w", err)
 		}

@@ -48,6 +48,8 @@ type task struct {
 	yields   atomic.Bool // another process takes over: the task ends at its next interruption
 	relieved atomic.Bool // the task has ended because another process took over
 
+	videoBytes atomic.Int64 // memory of COUNT's videos with unpublished likes
+
 	// differs is why COUNT's store does not fit the changelog, until that is mended.
 	// Meanwhile, other records may get the lost offsets, so a later check may find no
 	// difference.
@@ -111,6 +113,7 @@ func (t *task) run(ctx context.Context, ask func(context.Context) error) error {
 			err = t.stage.attempt(ctx, t)
 		}
 		t.working.Store(false)
+		t.videoBytes.Store(0)
 		if ctx.Err() != nil {
 			return nil
 		}

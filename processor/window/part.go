@@ -59,7 +59,12 @@ const (
 // Full reports whether the counter has reached its limit, or has published its
 // part. Then its [Counter.Successor] should take over.
 func (c *Counter) Full() bool {
-	return c.part.done || c.most > 0 && c.videos.byID.used*videoBytes+c.videos.long+c.counts*countBytes > c.most
+	return c.part.done || c.most > 0 && c.Memory() > c.most
+}
+
+// Memory returns how many bytes the counter's videos and their counts take.
+func (c *Counter) Memory() int {
+	return c.videos.byID.used*videoBytes + c.videos.long + c.counts*countBytes
 }
 
 // Successor returns a new counter that continues at the position of this one,
