@@ -160,7 +160,7 @@ func (w *world) lie(rng random) {
 	var once sync.Once
 	w.cluster.ControlKey(kmsg.SyncGroup.Int16(), func(kreq kmsg.Request) (kmsg.Response, error, bool) {
 		w.cluster.KeepControl()
-		if w.groupHonest.Load() {
+		if w.healed.Load() {
 			w.cluster.DropControl()
 			return nil, nil, false
 		}
@@ -209,7 +209,7 @@ func (w *world) suspect(rng random) {
 // processors, because a restart replaces a false assignment by a correct one.
 func (w *world) heal() {
 	w.note("no more faults")
-	w.groupHonest.Store(true)
+	w.healed.Store(true)
 	for _, h := range w.hosts {
 		if l := h.life(); l != nil {
 			l.wire.mu.Lock()

@@ -14,6 +14,7 @@ type stores struct{ l *life }
 var errKilled = errors.New("this process was killed")
 
 func (s stores) Open(p int) (state.Store, error) {
+	s.l.h.w.waitForDisk(writesPerOpen)
 	s.l.mu.Lock()
 	defer s.l.mu.Unlock()
 	if s.l.dead {
@@ -56,6 +57,7 @@ type store struct {
 }
 
 func (s *store) Apply(b *state.WriteBatch) error {
+	s.l.h.w.waitForDisk(1)
 	s.l.mu.Lock()
 	n, at := s.l.applies, s.l.atApply
 	s.l.applies++

@@ -68,6 +68,8 @@
 //   - strangers write into the topics of the processors, in transactions that stay
 //     open for a while and are then committed or aborted
 //   - the clocks of the broker and of the processors are wrong by up to a minute
+//   - memory is too small for the videos of a window, links are narrow, disks are slow
+//     or full, stores take long to open, or a stranger floods the ingestion topic
 //
 // After the faults, at most one of these things happens in a random world:
 //
@@ -99,11 +101,13 @@
 //	    within two seconds after a reader of committed records can have it; if its
 //	    gateway had a fault, within seven seconds after the end of the fault. While
 //	    it is connected, it misses no window of the last ten panes
-//	I8  is not used, and neither is I10
+//	I8  is not used
 //	I9  when something holds up counting, a processor reports within 30 seconds
 //	    that it is not ready, and why, and keeps reporting this until the hold-up ends.
 //	    At most 15 seconds later all processors are ready again. In calm times,
 //	    none stays unready for more than 5 seconds. No process exits by itself
+//	I10 the videos and the fetched records that a processor holds take at most twice
+//	    the memory that it has for them, by its metric likes_memory_bytes
 //	I11 in calm times a like is in a running count within a second, plus the delays
 //	    of the network, plus the time that processors need to write a running count
 //	    of every video within their budget. Final counts (I4) do not wait for running
@@ -120,9 +124,10 @@
 //
 // All goroutines of a world have the same fake time. A clock that is wrong is
 // always wrong by the same amount. kfake does not cut off the end of a partition
-// while it runs, elects no unclean leader, and has no quotas. The observer's
-// client would stop at a batch that cannot be read. These cases are tested in
-// processor/pipeline and, on Apache Kafka, in chaos.
+// while it runs, and elects no unclean leader. The observer's client would stop at a
+// batch that cannot be read. These cases are tested in processor/pipeline and, on
+// Apache Kafka, in chaos. All processes share one heap, so the memory that the kernel
+// sees is checked by the tests of package processor, and in chaos.
 //
 // # What a seed repeats
 //

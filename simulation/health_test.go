@@ -112,6 +112,9 @@ var holdUps = []holdUp{
 	{"no-permission", "AUTHORIZATION_FAILED", func(w *world) func() {
 		return w.cluster.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Produce}, Topic: w.topics.Live, Err: kerr.TopicAuthorizationFailed, Count: -1}).Remove
 	}},
+	{"quota", "throttled", func(w *world) func() {
+		return w.allWires(func(one *wire) { one.throttled.Store(true) }, func(one *wire) { one.throttled.Store(false) })
+	}},
 	{"broker-hangs", "kafka", func(w *world) func() { return w.allWires((*wire).hang, (*wire).resume) }},
 	{"broker-gone", "kafka", func(w *world) func() { return w.allWires((*wire).cut, (*wire).mend) }},
 }

@@ -84,7 +84,11 @@ func (h *host) start() *life {
 		cfg.Client = append(cfg.Client, h.w.plan.clockOptions()...)
 	}
 	cfg.Stores = stores{l}
-	cfg.Metrics = prometheus.NewRegistry()
+	metrics, memory := memoryMetric{prometheus.NewRegistry()}, h.w.memory()
+	cfg.Metrics, cfg.Memory = metrics, memory
+	if h.w.unbounded {
+		cfg.Memory.Videos = 0
+	}
 	cfg.Health = l.health
 	cfg.Log = h.w.logger(h.name)
 	h.run = l
@@ -94,6 +98,7 @@ func (h *host) start() *life {
 		err := pipeline.Run(ctx, cfg)
 		h.ended(l, err)
 	})
+	h.w.background.Go(func() { l.watchMemory(metrics, memory) })
 	return l
 }
 

@@ -22,6 +22,12 @@ func heldUp(name string) story {
 	}
 }
 
+// A processor names the quota that holds it up, and counts on once it is raised.
+func TestQuotaOnlyDelays(t *testing.T) {
+	t.Parallel()
+	heldUp("quota").run(t)
+}
+
 // The mistake: a processor that is held up reports that it is ready.
 func TestMutationReadyWhileHeldUp(t *testing.T) {
 	t.Parallel()

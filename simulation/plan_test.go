@@ -24,6 +24,8 @@ type plan struct {
 	burst                                             int
 	latency                                           time.Duration
 	skew, hostSkew                                    time.Duration
+	memory, bandwidth, flood                          int
+	diskDelay                                         time.Duration
 	gateways, viewers                                 int
 	interferences                                     []string // of an administrator, after the faults
 	holdUps                                           []string // after the interferences, one by one
@@ -59,6 +61,10 @@ func (p *plan) fields() []planField {
 		{"latency", &p.latency, "delay of a message, at most"},
 		{"skew", &p.skew, "how far the broker's clock is ahead of all others; if not 0s, the broker sets the likes' times"},
 		{"host-skew", &p.hostSkew, "how wrong the clock of a host is, at most; if not 0s, the broker sets the likes' times"},
+		{"memory", &p.memory, "bytes for the videos of open windows while faults strike; 0 is enough for all"},
+		{"bandwidth", &p.bandwidth, "bytes per second of a connection while faults strike; 0 sets no limit"},
+		{"disk-delay", &p.diskDelay, "how long a write to a store takes while faults strike; if not 0s, a disk also gets full"},
+		{"flood", &p.flood, "records that a stranger writes at once into the ingestion topic"},
 		{"gateways", &p.gateways, "gateways g1, g2, …, which have faults of their own"},
 		{"viewers", &p.viewers, "viewers that watch through the gateways"},
 		{"interferences", &p.interferences, "what an administrator does after the faults, one by one: " + strings.Join(interferenceNames(), " ")},
@@ -185,5 +191,6 @@ func randomPlan(seed uint64) plan {
 		p.skew, p.hostSkew = 0, 0 // otherwise the broker would give the copies new times
 	}
 	p.standbys = pick(r, []int{0, 1, 1, 1, 2})
+	p.scarcity(w.rand("scarcity", 0))
 	return p
 }

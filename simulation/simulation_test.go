@@ -159,10 +159,12 @@ func (w *world) runChaos() []string {
 	liking.Go(func() {
 		w.crowd.like(ctx, w.rand("crowd", 0), likePattern{every: w.plan.likeEvery, burst: w.plan.burst, odd: true})
 	})
-	var gateways sync.WaitGroup
-	gateways.Go(func() { w.injectGatewayFaults(w.plan.chaos) })
+	var others sync.WaitGroup
+	others.Go(func() { w.injectGatewayFaults(w.plan.chaos) })
+	others.Go(w.fillDisk)
+	others.Go(w.floodLikes)
 	w.injectFaults(w.plan.chaos)
-	gateways.Wait()
+	others.Wait()
 	w.heal()
 	for _, name := range w.plan.interferences {
 		w.interfere(name)
@@ -227,6 +229,8 @@ func wantAllFaults(t *testing.T, sum *counters) {
 		"clean stops", "members that joined or left", "members taken for dead", "dead letters", "likes without a response", "repeated likes that were not counted again", "likes taken back", "fences by another producer",
 		"partitions added", "slow readers", "strangers", "hold-ups", "worlds with a wrong clock", "likes in a running count in time", "interferences of an administrator", "likes that Kafka has lost", "gateways that were stopped",
 		"gateways that were killed", "faults of gateways", "values that viewers got in time", "windows that viewers did not miss", "times that the broker was away", "errors that the broker returned",
+		"looks at memory that holds videos", "looks at memory that holds fetches", "counts in several parts",
+		"frames on a narrow link", "waits for a slow disk", "floods",
 	} {
 		if sum.n[what] == 0 {
 			t.Errorf("no %s in any world: the worlds no longer test this", what)

@@ -8,6 +8,7 @@ import (
 	"net"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kbin"
@@ -20,8 +21,10 @@ import (
 // anything can go wrong at each request and each response, and data that a
 // process wrote before it gave up is still delivered, as on a real network.
 type wire struct {
-	net    *kfake.VirtualNetwork
-	mutate func(f *frame) // changes requests in flight; for mutation tests
+	net       *kfake.VirtualNetwork
+	mutate    func(f *frame)               // changes requests in flight; for mutation tests
+	transfer  func(f *frame) time.Duration // how long a frame takes because of its size
+	throttled atomic.Bool                  // the broker asks producers to pause
 
 	mu       sync.Mutex    // guards the rest
 	down     error         // error of new connections; nil if they work
@@ -83,6 +86,7 @@ type link struct {
 	w         *wire
 	near, far net.Conn // towards the process, towards the broker
 	once      sync.Once
+	produces  sync.Map // versions of the Produce requests that wait for a response, by correlation id
 
 	mu    sync.Mutex         // guards fired
 	fired map[int32]*trigger // triggers that wait for a response, by correlation id
@@ -186,6 +190,7 @@ func (l *link) wait(f *frame) bool {
 			time.Sleep(d)
 		}
 	}
+	time.Sleep(l.w.transfer(f))
 	for {
 		l.w.mu.Lock()
 		resumed := l.w.resumed
@@ -204,6 +209,9 @@ func (l *link) ask(f *frame) bool {
 	f.corr = int32(binary.BigEndian.Uint32(f.raw[8:]))
 	if n := int(int16(binary.BigEndian.Uint16(f.raw[12:]))); n > 0 {
 		f.client = string(f.raw[14 : 14+n])
+	}
+	if f.key == kmsg.Produce.Int16() {
+		l.produces.Store(f.corr, f.version)
 	}
 	t := l.w.triggerFor(f)
 	if t != nil && !t.after {
@@ -229,6 +237,9 @@ func (l *link) ask(f *frame) bool {
 // the connection.
 func (l *link) answer(f *frame) bool {
 	corr := int32(binary.BigEndian.Uint32(f.raw[4:]))
+	if version, ok := l.produces.LoadAndDelete(corr); ok && l.w.throttled.Load() {
+		throttle(f, version.(int16))
+	}
 	l.mu.Lock()
 	t := l.fired[corr]
 	l.mu.Unlock()

@@ -39,6 +39,7 @@ type world struct {
 	mutate     func(*life, *frame) // changes requests in flight; for mutation tests
 	mutateErr  func(error) error   // changes what processors report about their health; for mutation tests
 	ownClock   bool                // processors take their own clock for the broker's; for mutation tests
+	unbounded  bool                // processors have no limit for the memory of videos; for mutation tests
 	verbose    func(string)
 	calm       time.Time      // windows that end after it must be final in time; zero if that is not checked
 	finals     map[span]count // final counts, once judged
@@ -49,9 +50,9 @@ type world struct {
 	copied   bool  // the topics are copies, and processors must refuse them
 	logStart int64 // first offset of repartition partition 0 at the end
 
-	crowd       crowd
-	groupHonest atomic.Bool               // the group sends no more false assignments
-	calmSince   atomic.Pointer[time.Time] // since when all processors must be ready; nil if they need not be
+	crowd     crowd
+	healed    atomic.Bool               // the faults have ended: the group sends no false assignments, and nothing is scarce
+	calmSince atomic.Pointer[time.Time] // since when all processors must be ready; nil if they need not be
 
 	gateways      []*gatewayHost
 	viewers       []*viewer
@@ -124,7 +125,7 @@ func (w *world) close() {
 }
 
 func (w *world) newWire() *wire {
-	wire := &wire{net: &w.net, links: make(map[*link]bool)}
+	wire := &wire{net: &w.net, transfer: w.transferTime, links: make(map[*link]bool)}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.plan.latency > 0 {
@@ -233,6 +234,7 @@ func (l *logs) Handle(_ context.Context, r slog.Record) error {
 		{"restoring from nothing", "restores from nothing"},
 		{"PRODUCER_FENCED", "tasks that were fenced"},
 		{"INVALID_PRODUCER_EPOCH", "tasks that were fenced"},
+		{"counting them in several parts", "counts in several parts"},
 		{"task interrupted", "tasks that began again"},
 		{"a standby takes over stage=count", "standbys that took over"},
 		{"a standby takes over stage=partition", "standbys that took over an ingestion partition"},

@@ -1,0 +1,100 @@
+package simulation_test
+
+import (
+	"encoding/binary"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// Besides the faults that strike, a plan can make things scarce until the faults end:
+// memory, bandwidth, and the speed and the space of disks.
+
+// scarcity adds a scarcity or a flood to about every second plan. The kinds take turns, so
+// that a few seeds have all of them.
+func (p *plan) scarcity(r random) {
+	switch p.seed % 8 {
+	case 0:
+		if p.gateways == 0 && p.latency < 10*time.Millisecond && p.pane < time.Minute {
+			p.memory, p.videos, p.liveBudget = tightMemory, 300, 0
+			p.likeEvery, p.burst, p.chunkRecords = 100*time.Millisecond, 8, 0
+		}
+	case 3:
+		p.bandwidth = pick(r, []int{10 << 10, 100 << 10})
+	case 4:
+		p.diskDelay = pick(r, []time.Duration{50 * time.Millisecond, 500 * time.Millisecond})
+	case 5:
+		p.flood = 2000
+	}
+}
+
+// transferTime returns how long a frame takes because of its size.
+func (w *world) transferTime(f *frame) time.Duration {
+	if w.plan.bandwidth == 0 || w.healed.Load() {
+		return 0
+	}
+	w.counters.add("frames on a narrow link")
+	return time.Duration(len(f.raw)) * time.Second / time.Duration(w.plan.bandwidth)
+}
+
+// writesPerOpen is how many writes take as long as opening a big store.
+const writesPerOpen = 10
+
+// waitForDisk waits as long as the disk needs for some writes.
+func (w *world) waitForDisk(writes int) {
+	if w.plan.diskDelay > 0 && !w.healed.Load() {
+		w.counters.add("waits for a slow disk")
+		time.Sleep(time.Duration(writes) * w.plan.diskDelay)
+	}
+}
+
+// fillDisk makes the disk of a host full for a while, if disks are slow.
+func (w *world) fillDisk() {
+	if w.plan.diskDelay == 0 {
+		return
+	}
+	rng := w.rand("full disk", 0)
+	h := pick(rng, w.hosts[:2])
+	time.Sleep(rng.N(w.plan.chaos / 2))
+	w.note("the disk of %s is full", h.name)
+	h.full.Store(true)
+	time.Sleep(rng.N(w.plan.chaos / 2))
+	w.note("the disk of %s has space again", h.name)
+	h.full.Store(false)
+}
+
+// floodLikes lets a stranger write very many values that are not likes into the ingestion
+// topic, all at once.
+func (w *world) floodLikes() {
+	if w.plan.flood == 0 {
+		return
+	}
+	time.Sleep(w.rand("flood", 0).N(w.plan.chaos))
+	w.note("a stranger writes %d records at once", w.plan.flood)
+	w.counters.add("floods")
+	records := make([]*kgo.Record, w.plan.flood)
+	for i := range records {
+		records[i] = &kgo.Record{Topic: w.topics.Ingestion, Value: []byte(strangerValue)}
+	}
+	s := w.newStranger("flood", time.Minute)
+	s.end(s.write(records...) == nil)
+}
+
+// quotaPause is how long the broker asks a producer to wait while a quota holds it up. It
+// is longer than a transaction may take.
+const quotaPause = 15 * time.Second
+
+// throttle makes the response to a Produce request ask for a pause, as a broker does if a
+// client exceeds its quota. kfake has no quotas.
+func throttle(f *frame, version int16) {
+	resp := kmsg.NewPtrProduceResponse()
+	resp.SetVersion(version)
+	const header = 4 + 4 + 1 // length, correlation id, no tags
+	if err := resp.ReadFrom(f.raw[header:]); err != nil {
+		panic("simulation: cannot parse a response: " + err.Error())
+	}
+	resp.ThrottleMillis = int32(quotaPause.Milliseconds())
+	f.raw = resp.AppendTo(f.raw[:header:header])
+	binary.BigEndian.PutUint32(f.raw, uint32(len(f.raw)-4))
+}
