@@ -20,8 +20,8 @@
 // recount of the final counts finds each single like. The recount excuses likes
 // that Kafka has lost, and requires all others.
 //
-// Tests that take longer, such as an unclean election on three brokers, run only
-// with make test-kafka-long.
+// Tests that take longer, such as an unclean election on three brokers, or networks
+// that carry only one direction, run only with make test-kafka-long.
 //
 // The tests use only the system's programs, settings, topics and bytes on the
 // wire. They import none of the system's packages: a judge must not share the

@@ -19,7 +19,7 @@ import (
 )
 
 // broker is a Kafka of a test's own. All clients reach it through a proxy,
-// unless it is one of three brokers.
+// except in most tests with three brokers.
 type broker struct {
 	t       *testing.T
 	name    string // of its log

@@ -7,6 +7,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -14,23 +15,37 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+
+	"distributed-counter/chaos/proxy"
 )
 
 // startBrokers starts three brokers as processes of this machine, and returns
-// them once Kafka answers.
-func startBrokers(t *testing.T, dir string) []*broker {
+// them once Kafka answers. If proxied is true, each broker is behind a proxy.
+func startBrokers(t *testing.T, dir string, proxied bool) []*broker {
 	t.Helper()
 	const n = 3
-	port := freePorts(t, 2*n) // of the controllers, then of the brokers
+	port := freePorts(t, 3*n) // of the controllers, then of the brokers, then of the proxies
+	advertised := port + n
+	if proxied {
+		advertised += n
+	}
 	var all []*broker
 	var clients []string
 	for i := range n {
-		clients = append(clients, fmt.Sprintf("127.0.0.1:%d", port+n+i))
+		clients = append(clients, fmt.Sprintf("127.0.0.1:%d", advertised+i))
 		data := filepath.Join(dir, "kafka")
 		b := &broker{t: t, name: fmt.Sprintf("kafka-%d", i+1), dir: dir, data: data, env: []string{
 			"KAFKA_FOREGROUND=1", "KAFKA_HEAP=512m", "RUNNER=host", "BROKERS=3", fmt.Sprintf("KAFKA_NODE=%d", i+1),
 			fmt.Sprintf("KAFKA_PORT=%d", port+n), fmt.Sprintf("KAFKA_CONTROLLER_PORT=%d", port+n-1), "KAFKA_DATA=" + data,
+			fmt.Sprintf("KAFKA_ADVERTISED_PORT=%d", advertised),
 		}}
+		if proxied {
+			var err error
+			if b.network, err = proxy.Start(clients[i], fmt.Sprintf("127.0.0.1:%d", port+n+i)); err != nil {
+				t.Fatal(err)
+			}
+			t.Cleanup(b.network.Close)
+		}
 		if i > 0 {
 			b.data = fmt.Sprintf("%s-%d", data, i+1)
 		}
@@ -80,7 +95,7 @@ func freePorts(t *testing.T, n int) int {
 // topic. New likes get the offsets of the lost ones, and are counted, too.
 func TestUncleanElection(t *testing.T) {
 	needLong(t)
-	brokers := startBrokers(t, workDir(t))
+	brokers := startBrokers(t, workDir(t), false)
 	w := newTenant(t, brokers[0], build(t, nil, "./processor"), "COUNTER_REPLICATION=3")
 	w.begin()
 	w.assign(w.topics.Ingestion, 1, 2)
@@ -107,7 +122,7 @@ func TestUncleanElection(t *testing.T) {
 // has noticed.
 func TestHaltedBroker(t *testing.T) {
 	needLong(t)
-	brokers := startBrokers(t, workDir(t))
+	brokers := startBrokers(t, workDir(t), false)
 	w := newTenant(t, brokers[0], build(t, nil, "./processor", "./counter"), "COUNTER_REPLICATION=3")
 	w.begin()
 	for i, halt := range []time.Duration{5 * time.Second, 20 * time.Second, 40 * time.Second, 5 * time.Minute} {
@@ -129,7 +144,7 @@ func TestHaltedBroker(t *testing.T) {
 // lead.
 func TestDamagedReplica(t *testing.T) {
 	needLong(t)
-	brokers := startBrokers(t, workDir(t))
+	brokers := startBrokers(t, workDir(t), false)
 	w := newTenant(t, brokers[0], build(t, nil, "./processor", "./counter"), "COUNTER_REPLICATION=3")
 	w.pane = 10 * time.Second // long enough to damage the sums before they are published
 	w.begin()
@@ -192,7 +207,7 @@ func (w *world) assign(topic string, brokers ...int32) {
 	}
 	eventually(w.T, patience, "the partitions have moved", func() bool {
 		for _, p := range w.partitionsOf(topic) {
-			if len(p.Replicas) != len(brokers) || len(p.ISR) != len(brokers) {
+			if !slices.Equal(p.Replicas, brokers) || len(p.ISR) != len(brokers) {
 				return false
 			}
 		}

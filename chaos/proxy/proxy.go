@@ -21,6 +21,7 @@ type Proxy struct {
 	mu     sync.Mutex // guards the fields below
 	owners map[string]*owner
 	faults []*Fault
+	cuts   map[*cut]bool
 	late   Late
 }
 
@@ -43,7 +44,7 @@ func Start(listen, broker string) (*Proxy, error) {
 
 func serve(l net.Listener, broker string) *Proxy {
 	ctx, end := context.WithCancel(context.Background())
-	p := &Proxy{listener: l, broker: broker, end: end, owners: make(map[string]*owner)}
+	p := &Proxy{listener: l, broker: broker, end: end, owners: make(map[string]*owner), cuts: make(map[*cut]bool)}
 	p.open.Go(func() { p.accept(ctx) })
 	return p
 }
@@ -123,7 +124,7 @@ func (c *connection) requests(ctx context.Context) {
 		if err != nil {
 			return
 		}
-		if !c.p.request(ctx, &r) {
+		if !c.p.pass(ctx, r.client, Requests) || !c.p.request(ctx, &r) {
 			return
 		}
 		select {
@@ -145,7 +146,7 @@ func (c *connection) answers(ctx context.Context) {
 		}
 		select {
 		case r := <-c.pending:
-			if !c.p.answer(&r, frame) {
+			if !c.p.answer(&r, frame) || !c.p.pass(ctx, r.client, Answers) {
 				return
 			}
 		case <-ctx.Done():

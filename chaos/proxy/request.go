@@ -43,15 +43,15 @@ func parseRequest(frame []byte) (request, error) {
 		return request{}, errFrame
 	}
 	r := request{key: int16(binary.BigEndian.Uint16(frame[4:])), version: int16(binary.BigEndian.Uint16(frame[6:]))}
-	if r.key != produce && r.key != initID && r.key != endTxn {
-		return r, nil
-	}
 	body := frame[14:]
 	if n := int16(binary.BigEndian.Uint16(frame[12:])); n >= 0 {
 		if int(n) > len(body) {
 			return r, errFrame
 		}
 		r.client, body = string(body[:n]), body[n:]
+	}
+	if r.key != produce && r.key != initID && r.key != endTxn {
+		return r, nil
 	}
 	msg := kmsg.RequestForKey(r.key)
 	msg.SetVersion(r.version)

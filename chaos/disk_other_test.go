@@ -1,0 +1,5 @@
+//go:build unix && !linux
+
+package chaos_test
+
+func diskFull(t *tenant) { t.Skip("a small disk needs Linux") }

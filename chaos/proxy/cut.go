@@ -1,0 +1,61 @@
+package proxy
+
+import (
+	"context"
+	"strings"
+)
+
+// Direction is one way of a connection.
+type Direction int
+
+// The two directions.
+const (
+	Requests Direction = iota // from the client to the broker
+	Answers                   // from the broker to the client
+)
+
+// cut is a network that carries nothing in one direction.
+type cut struct {
+	client    string
+	direction Direction
+	mended    chan struct{}
+}
+
+// Cut stops one direction for all clients whose id contains a text, until mend is called.
+// Connections stay open, and what was sent meanwhile arrives afterwards, as with TCP.
+func (p *Proxy) Cut(client string, d Direction) (mend func()) {
+	c := &cut{client, d, make(chan struct{})}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.cuts[c] = true
+	return func() {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		delete(p.cuts, c)
+		close(c.mended)
+	}
+}
+
+// pass waits while a direction is cut for a client. It reports whether ctx lasted that
+// long.
+func (p *Proxy) pass(ctx context.Context, client string, d Direction) bool {
+	for c := p.cutOf(client, d); c != nil; c = p.cutOf(client, d) {
+		select {
+		case <-c.mended:
+		case <-ctx.Done():
+			return false
+		}
+	}
+	return true
+}
+
+func (p *Proxy) cutOf(client string, d Direction) *cut {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for c := range p.cuts {
+		if c.direction == d && strings.Contains(client, c.client) {
+			return c
+		}
+	}
+	return nil
+}
