@@ -4,11 +4,11 @@ package chaos_test
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"net"
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -20,7 +20,7 @@ import (
 )
 
 // startBrokers starts three brokers as processes of this machine, and returns
-// them once Kafka answers. If proxied is true, each broker is behind a proxy.
+// them once each answers. If proxied is true, each broker is behind a proxy.
 func startBrokers(t *testing.T, dir string, proxied bool) []*broker {
 	t.Helper()
 	const n = 3
@@ -52,30 +52,27 @@ func startBrokers(t *testing.T, dir string, proxied bool) []*broker {
 		all = append(all, b)
 	}
 	for _, b := range all {
-		b.client = strings.Join(clients, ",")
 		b.launch()
 		eventually(t, kafkaWithin, "the broker's folder is formatted", func() bool { // from it, the next broker takes the cluster's id
 			_, err := os.Stat(filepath.Join(b.data, "topics", "meta.properties"))
 			return err == nil
 		})
 	}
-	all[0].awaitAnswer()
+	for i, b := range all { // a topic that is created earlier would lack a copy in sync
+		b.client = clients[i]
+		b.awaitAnswer()
+		b.client = strings.Join(clients, ",")
+	}
 	return all
 }
 
-// freePorts returns the first of n successive ports that are not in use.
+// freePorts returns the first of n successive ports that are not in use. They are below
+// the ports that systems give to outgoing connections: a broker takes seconds to open its
+// own, and such a connection could take one meanwhile.
 func freePorts(t *testing.T, n int) int {
 	t.Helper()
 	for range 100 {
-		_, port, err := net.SplitHostPort(freeAddr(t))
-		if err != nil {
-			t.Fatal(err)
-		}
-		first, err := strconv.Atoi(port)
-		if err != nil {
-			t.Fatal(err)
-		}
-		free := 0
+		first, free := 20_000+rand.IntN(10_000), 0
 		for ; free < n; free++ {
 			l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", first+free))
 			if err != nil {
