@@ -25,6 +25,9 @@ func (m *member) report() {
 		}
 	}
 	held := make(map[string]int, len(causes)) // tasks by cause
+	if !m.joined {
+		held[holdUpOf(m.refused).cause]++ // without a group, there is no task to count
+	}
 	for _, t := range m.tasksOf() {
 		if t.stall.settle() {
 			t.log.Info("at work again")
@@ -46,9 +49,7 @@ func (m *member) report() {
 			t.log.Warn("counting is held up", "cause", h.cause, "err", trouble)
 		}
 	}
-	for _, cause := range causes {
-		m.w.metrics.heldUp.WithLabelValues(m.stage.name, cause).Set(float64(held[cause]))
-	}
+	m.w.metrics.setHeldUp(m.stage.name, held)
 	if len(held) == 0 {
 		m.logged.over()
 	}

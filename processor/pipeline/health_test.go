@@ -166,6 +166,9 @@ func TestKafkaIsAway(t *testing.T) {
 		r := newTrial(t)
 		r.away.Store(true)
 		r.held("kafka", 30*time.Second)
+		if counters(t, r.cfg)["likes_held_up_tasks"] == 0 {
+			t.Error("likes_held_up_tasks is 0 during the outage")
+		}
 		if n := r.log.with("Kafka does not answer"); n < 4 || n > 6 {
 			t.Errorf("%d lines about the outage in %v, want one a minute", n, patient)
 		}

@@ -62,7 +62,7 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 		parts:     counter("parts_total", "Times that the repartition topic was read again for another part of the videos, since memory has no room for all."),
 		throttled: counter("throttled_seconds_total", "How long brokers have made this process wait because of a quota."),
 		heldUp: prometheus.NewGaugeVec(prometheus.GaugeOpts{Namespace: "likes", Name: "held_up_tasks",
-			Help: "Tasks that are not ready, by cause."}, []string{"stage", "cause"}),
+			Help: "Tasks that are not ready, by cause. A stage that is not in its group counts as one."}, []string{"stage", "cause"}),
 		memory: prometheus.NewGaugeVec(prometheus.GaugeOpts{Namespace: "likes", Name: "memory_bytes",
 			Help: "Memory of the videos with unpublished likes (part videos), and of records that wait for their tasks (part fetches)."}, []string{"part"}),
 		tasks: newTaskMetrics(),
@@ -87,4 +87,11 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 func (m *metrics) committed(stage string, took time.Duration) {
 	m.transactions.WithLabelValues(stage).Inc()
 	m.commitSeconds.WithLabelValues(stage).Observe(took.Seconds())
+}
+
+// setHeldUp sets how many tasks of a stage each cause holds up.
+func (m *metrics) setHeldUp(stage string, held map[string]int) {
+	for _, cause := range causes {
+		m.heldUp.WithLabelValues(stage, cause).Set(float64(held[cause]))
+	}
 }

@@ -142,6 +142,9 @@ func TestPermissions(t *testing.T) {
 				if !said {
 					t.Errorf("%s is not ready for the reason %q, want a reason with %q at least once", tc.part, reason, tc.want)
 				}
+				if held := counters(t, cfg)["likes_held_up_tasks"]; (held > 0) != (tc.part != "") {
+					t.Errorf("likes_held_up_tasks is %v, and the part that is not ready is %q", held, tc.part)
+				}
 				got := 0
 				for line := range strings.Lines(log.all()) {
 					_, stage, task := strings.Cut(line, " stage=")

@@ -43,6 +43,9 @@ func (w *worker) openTopics(ctx context.Context) error {
 			logged[answer] = true
 		}
 		w.cfg.Health.Set("kafka", err)
+		for _, stage := range []string{stagePartition, stageCount} {
+			w.metrics.setHeldUp(stage, map[string]int{holdUpOf(err).cause: 1})
+		}
 		if !sleep(ctx, backoff) {
 			return nil
 		}
