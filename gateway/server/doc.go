@@ -62,4 +62,7 @@
 //	kafka       Kafka does not answer
 //	processors  likes wait to be counted, or no processor runs
 //	gateway     this gateway has not read all counts yet, for example after its start
+//
+// The acknowledgement of the event get_feed_state has the same payload. A client that sends this event every few
+// seconds notices a dead connection, which Socket.IO itself does only after more than a minute.
 package server

@@ -21,7 +21,8 @@ func TestEventsMatchTheReference(t *testing.T) {
 	}
 	messages := func(channel string) map[string]any {
 		all := maps.Clone(reference.Events()["channels"].(map[string]any)[channel].(map[string]any)["messages"].(map[string]any))
-		delete(all, "register_room") // clients send it
+		delete(all, "register_room") // clients send these two
+		delete(all, "get_feed_state")
 		return all
 	}
 	inWorld(t, func(w *world) {

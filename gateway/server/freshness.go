@@ -89,7 +89,9 @@ func (r *rooms) greet(s *socketio.Socket) {
 	s.Send(r.stateMessage())
 }
 
-func (r *rooms) stateMessage() socketio.Message {
+func (r *rooms) stateMessage() socketio.Message { return r.message("", stateEvent, r.state()) }
+
+func (r *rooms) state() feedState {
 	s := r.feed.State()
-	return r.message("", stateEvent, feedState{s.Stale, freshnessOf(s).AsOf, s.Reason})
+	return feedState{s.Stale, freshnessOf(s).AsOf, s.Reason}
 }

@@ -1,11 +1,16 @@
 package server_test
 
 import (
+	"context"
+	"errors"
 	"strings"
 	"testing"
 	"time"
 
 	"distributed-counter/gateway/server"
+	"distributed-counter/gateway/socketio/sockettest"
+	"distributed-counter/internal/reference"
+	"distributed-counter/internal/reference/conform"
 )
 
 // Each client gets feed_state when it connects, and again after each change.
@@ -28,6 +33,37 @@ func TestFeedStateComesAtOnceAndOnChange(t *testing.T) {
 		states = v.takeStates()
 		if len(states) == 0 || !strings.Contains(states[len(states)-1], `"stale":false`) {
 			t.Errorf("Kafka is there: feed_state %q, want the last one not to be stale", states)
+		}
+	})
+}
+
+// A client that requests the state gets what feed_state would have at that instant.
+func TestFeedStateOnRequest(t *testing.T) {
+	document, err := conform.New(reference.Events())
+	if err != nil {
+		t.Fatal(err)
+	}
+	inWorld(t, func(w *world) {
+		w.create()
+		g := w.gateway(nil)
+		defer g.stop()
+		for _, want := range []string{`"stale":false`, `"reason":"kafka"`} {
+			time.Sleep(2 * patience)
+			c, err := sockettest.Connect(context.Background(), g.options())
+			if err != nil {
+				t.Fatal(err)
+			}
+			event, err := c.ReadText()
+			state := strings.TrimSuffix(strings.TrimPrefix(event, `42["feed_state",`), "]")
+			err = errors.Join(err, c.SendText(`427["get_feed_state"]`))
+			got, failed := c.ReadText()
+			err = errors.Join(err, failed, document.Check(state, "components", "messages", "feed_state", "payload"))
+			if err != nil || got != "437["+state+"]" || !strings.Contains(got, want) {
+				t.Errorf("got %s and error %v, want the acknowledgement %s, with %s", got, err, state, want)
+			}
+			c.Close()
+			w.cut(true)
+			w.cluster.Close()
 		}
 	})
 }

@@ -65,6 +65,9 @@ func (r *rooms) Event(s *socketio.Socket, e socketio.Event) {
 			return
 		}
 		r.request(s, registration{e, list})
+	case "get_feed_state":
+		r.metrics.events.WithLabelValues("get_feed_state").Inc()
+		reply(e, r.state())
 	case "consume_1_min_aggregations", "consume_5_min_aggregations", "consume_10_min_aggregations":
 		// Clients written for the original program send these events. Here, a client gets all
 		// counts of its videos anyway.
@@ -75,7 +78,7 @@ func (r *rooms) Event(s *socketio.Socket, e socketio.Event) {
 	}
 }
 
-func reply(e socketio.Event, answer map[string]any) {
+func reply(e socketio.Event, answer any) {
 	if err := e.Ack(answer); err != nil {
 		panic("server: acknowledgement: " + err.Error()) // numbers and texts can be encoded
 	}
