@@ -7,6 +7,7 @@ import (
 	"mime"
 	"net/http"
 	"path"
+	"regexp"
 	"strings"
 
 	"distributed-counter/internal/content"
@@ -137,7 +138,7 @@ func (g *gateway) apiURL(r *http.Request) string {
 	if !strings.HasPrefix(g.cfg.APIURL, ":") {
 		return g.cfg.APIURL
 	}
-	base := baseURL(r)
+	base := origin(r)
 	if i := strings.LastIndexByte(base, ':'); i > strings.LastIndexByte(base, ']') &&
 		i > strings.LastIndexByte(base, '/') {
 		base = base[:i] // without the port
@@ -145,8 +146,16 @@ func (g *gateway) apiURL(r *http.Request) string {
 	return base + g.cfg.APIURL
 }
 
-// baseURL returns the URL of the gateway as the client sees it: a scheme and a host.
+// plainPrefix matches a path that may be written into a shell command or a page as it is.
+var plainPrefix = regexp.MustCompile(`^(/[A-Za-z0-9._~-]+)+$`)
+
+// baseURL returns the URL of the gateway as the client sees it. It has a path if a proxy serves the gateway below one.
 func baseURL(r *http.Request) string {
+	return origin(r) + plainPrefix.FindString(strings.TrimSuffix(r.Header.Get("X-Forwarded-Prefix"), "/"))
+}
+
+// origin returns the scheme and the host of the gateway as the client sees them.
+func origin(r *http.Request) string {
 	if r.TLS != nil || r.Header.Get("X-Forwarded-Proto") == "https" {
 		return "https://" + r.Host
 	}

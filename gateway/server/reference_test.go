@@ -188,3 +188,24 @@ func TestReferencePage(t *testing.T) {
 		}
 	})
 }
+
+// Behind a proxy that serves the gateway below a path, the addresses in the reference have that path. The API's do not.
+func TestReferenceBelowAPath(t *testing.T) {
+	inWorld(t, func(w *world) {
+		g := w.gateway(nil)
+		defer g.stop()
+		for prefix, base := range map[string]string{"/a/likes": "http://gateway/a/likes",
+			"/likes/": "http://gateway/likes", ".evil.example": "http://gateway", "/';id;'": "http://gateway"} {
+			for path, want := range map[string]string{
+				"/docs":              "curl &#39;" + base + "/videos/cat/likes&#39;",
+				"/docs/openapi.json": `"url":"` + base + `"`,
+				"/nothing":           "explained at " + base + "/docs;",
+				"/config.json":       `"api":"http://gateway:3000/dev"`,
+			} {
+				if _, body := g.get("GET", path, "X-Forwarded-Prefix", prefix); !strings.Contains(body, want) {
+					t.Errorf("%s below %s lacks %s", path, prefix, want)
+				}
+			}
+		}
+	})
+}
