@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -49,6 +50,25 @@ func TestCountsAreCopiedOnce(t *testing.T) {
 			}
 			k.copies(db, want)
 		})
+	}
+}
+
+// The export of docs/sql.md writes a Parquet file with all counts.
+func TestParquet(t *testing.T) {
+	file := inFile(t, "duckdb", "likes.duckdb")
+	db, err := open(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	k := newKafka(t)
+	k.write(kgo.TryCommit, k.final("cat", 0, 3, 3), k.final("cat", 1, 4, 7))
+	want := [][]string{{"cat", "1min", "3", "0", "3"}, {"cat", "1min", "4", "0", "7"}}
+	k.copies(db, want)
+	parquet := quote(filepath.Join(filepath.Dir(file), "likes.parquet"))
+	query := strings.Replace(allCounts, "FROM likes", "FROM "+parquet, 1)
+	got, err := db.run(t.Context(), "COPY likes TO "+parquet+"; "+query)
+	if diff := cmp.Diff(want, got); err != nil || diff != "" {
+		t.Errorf("error %v; counts in the file (-want +got):\n%s", err, diff)
 	}
 }
 
