@@ -32,6 +32,7 @@ const (
 type publisher struct {
 	client *kgo.Client
 	topics likes.Topics
+	last   [hot]int64 // the total that change has published last for each hot video
 }
 
 func newPublisher(o options) (*publisher, error) {
@@ -41,7 +42,7 @@ func newPublisher(o options) (*publisher, error) {
 	if err != nil {
 		return nil, fmt.Errorf("make Kafka client: %w", err)
 	}
-	return &publisher{client, likes.DefaultTopics()}, nil
+	return &publisher{client: client, topics: likes.DefaultTopics()}, nil
 }
 
 // videoID returns an id. As with real ids, neighbors in the topic are not neighbors in sorted order.
@@ -106,6 +107,9 @@ func (p *publisher) change(ctx context.Context, videos int) error {
 			if i%2 == 0 {
 				n %= hot
 			}
+			if n < hot {
+				p.last[n] = i
+			}
 			p.client.Produce(context.WithoutCancel(ctx), p.record(n, i), nil)
 		case <-ctx.Done():
 			ending, cancel := context.WithTimeout(context.WithoutCancel(ctx), flushTime)
@@ -120,6 +124,7 @@ type answers struct {
 	cold  program.Times // the counts of any video
 	warm  program.Times // the counts of a hot video
 	plain program.Times // the settings of the page: what a request without counts takes here
+	event program.Times // from the writing of a count until its event in a stream
 }
 
 // request sends requests for o.span. Half of them are for hot videos.

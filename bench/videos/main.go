@@ -1,6 +1,6 @@
 // Command videos measures a gateway with very many videos: how long it takes to start with an empty disk and with
-// the counts that it left there, its memory, and how fast it answers while counts change. `make bench-videos` starts a
-// broker for it and runs it.
+// the counts that it left there, its memory, and how fast it answers while counts change, at last with many open
+// streams of server-sent events. `make bench-videos` starts a broker for it and runs it.
 //
 // The command writes the running counts of the videos itself, as processors do. On a busy machine, look at the CPU time
 // of the gateway, and compare answers that have counts with answers that have none.
@@ -26,6 +26,7 @@ type options struct {
 	gateway string
 	dir     string
 	videos  int
+	streams int
 	memory  bool
 	span    time.Duration
 	profile string
@@ -37,6 +38,7 @@ func main() {
 	flag.StringVar(&o.gateway, "gateway", "dist/gateway", "the program to measure")
 	flag.StringVar(&o.dir, "dir", os.TempDir(), "folder for the gateway's counts and log during a run")
 	flag.IntVar(&o.videos, "videos", 10_000_000, "videos with counts")
+	flag.IntVar(&o.streams, "streams", 1000, "streams of server-sent events after the last start, of ten videos each")
 	flag.BoolVar(&o.memory, "memory", false, "keep all counts in memory, without COUNTER_GATEWAY_DIR")
 	flag.DurationVar(&o.span, "span", 15*time.Second, "how long requests are sent after each start")
 	flag.StringVar(&o.profile, "cpuprofile", "", "file for a CPU profile of the gateway, taken during the last requests")
@@ -44,7 +46,7 @@ func main() {
 }
 
 func run(ctx context.Context, o options) (err error) {
-	if flag.NArg() > 0 || o.videos < hot {
+	if flag.NArg() > 0 || o.videos < hot || o.streams < 0 {
 		return fmt.Errorf("usage: videos [flags], with -videos at least %d; see -h", hot)
 	}
 	dir, err := os.MkdirTemp(o.dir, "bench-videos-")
@@ -62,7 +64,7 @@ func run(ctx context.Context, o options) (err error) {
 	}
 	fmt.Printf("%-8s %8s %7s %11s %8s %11s   %s\n", "start", "ready s", "CPU s", "resident MB", "peak MB", "µs/request",
 		program.Columns)
-	for _, kind := range []string{"empty", "warm", "killed"} {
+	for _, kind := range []string{"empty", "warm", "killed", "streams"} {
 		if err := measure(ctx, o, p, dir, kind); err != nil {
 			return fmt.Errorf("start of kind %s: %w", kind, err)
 		}
@@ -98,11 +100,10 @@ func measure(ctx context.Context, o options, p *publisher, dir, kind string) (er
 		return err
 	}
 	starting := program.CPU(g.PID())
-	profile := ""
-	if kind == "killed" {
-		profile = o.profile
+	if kind != "streams" {
+		o.streams, o.profile = 0, ""
 	}
-	a, err := load(ctx, o, p, g, "http://"+addr, profile)
+	a, err := load(ctx, o, p, g, "http://"+addr)
 	if err != nil {
 		return err
 	}
@@ -114,6 +115,9 @@ func measure(ctx context.Context, o options, p *publisher, dir, kind string) (er
 		kind, took, starting.Seconds(), resident, peak, each, a.cold.Row())
 	fmt.Printf("%-58s   %s  one of %d videos\n", "", a.warm.Row(), hot)
 	fmt.Printf("%-58s   %s  no counts\n", "", a.plain.Row())
+	if o.streams > 0 {
+		fmt.Printf("%-58s   %s  %d events\n", "", a.event.Row(), len(a.event))
+	}
 	program.PrintLine(os.Stdout, "Videos/start="+kind,
 		program.Value{N: took, Unit: "ready-s"}, program.Value{N: starting.Seconds(), Unit: "start-CPU-s"},
 		program.Value{N: resident, Unit: "resident-MB"}, program.Value{N: each, Unit: "CPU-µs/request"},
@@ -122,15 +126,21 @@ func measure(ctx context.Context, o options, p *publisher, dir, kind string) (er
 	return nil
 }
 
-// load sends requests to a gateway while counts change. If profile names a file, load writes a CPU profile there.
-func load(ctx context.Context, o options, p *publisher, g *program.Program, url, profile string) (answers, error) {
+// load sends requests to a gateway while counts change, and streams follow them.
+func load(ctx context.Context, o options, p *publisher, g *program.Program, url string) (answers, error) {
+	following, err := openStreams(ctx, url, o.streams)
+	if err != nil {
+		return answers{}, err
+	}
 	loaded, cancel := context.WithCancel(ctx)
 	var others errgroup.Group
 	others.Go(func() error { return p.change(loaded, o.videos) })
-	if profile != "" {
-		others.Go(func() error { return g.Profile(ctx, o.span, profile) })
+	if o.profile != "" {
+		others.Go(func() error { return g.Profile(ctx, o.span, o.profile) })
 	}
 	a, err := request(ctx, url, o)
 	cancel()
-	return a, errors.Join(err, others.Wait())
+	failed := errors.Join(err, others.Wait())
+	a.event, err = following.end(&p.last)
+	return a, errors.Join(failed, err)
 }

@@ -1,0 +1,120 @@
+package main
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"time"
+
+	"distributed-counter/bench/program"
+	"distributed-counter/likes"
+)
+
+const (
+	perStream = 10 // hot videos that one stream follows
+	// streamsWithin is the time for all streams to bring the current counts, and later the last ones.
+	streamsWithin = 30 * time.Second
+)
+
+// streams are clients that follow hot videos by server-sent events.
+type streams struct {
+	close   context.CancelFunc
+	reading sync.WaitGroup
+
+	mu     sync.Mutex                // guards the rest
+	totals []map[likes.VideoID]int64 // the newest that each stream has brought
+	delays program.Times             // from the writing of a count until its event
+	err    error                     // why a stream has ended early
+}
+
+// openStreams opens n streams, and waits until each has brought the current counts.
+func openStreams(ctx context.Context, url string, n int) (*streams, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	s := &streams{close: cancel, totals: make([]map[likes.VideoID]int64, n)}
+	for k := range n {
+		s.totals[k] = make(map[likes.VideoID]int64)
+		s.reading.Go(func() {
+			if err := s.read(ctx, url, k); ctx.Err() == nil {
+				s.mu.Lock()
+				defer s.mu.Unlock()
+				s.err = err
+			}
+		})
+	}
+	if err := s.await(func(_ int, total int64) bool { return total > 0 }); err != nil {
+		s.close()
+		return nil, err
+	}
+	return s, nil
+}
+
+// followed returns the number of video i of stream k.
+func followed(k, i int) int { return (k*perStream + i) % hot }
+
+// read reads stream k until it ends, which is always an error.
+func (s *streams) read(ctx context.Context, url string, k int) error {
+	ids := make([]string, perStream)
+	for i := range ids {
+		ids[i] = string(videoID(followed(k, i)))
+	}
+	answer, err := program.Get(ctx, url+"/videos/likes/stream?ids="+strings.Join(ids, ","))
+	if err != nil {
+		return fmt.Errorf("open stream %d: %w", k, err)
+	}
+	defer answer.Body.Close()
+	var decoder likes.Decoder
+	lines := bufio.NewScanner(answer.Body)
+	for lines.Scan() {
+		if string(lines.Bytes()) != "event: live_counts" || !lines.Scan() {
+			continue
+		}
+		counts, err := decoder.RunningCounts(bytes.TrimPrefix(lines.Bytes(), []byte("data: ")))
+		if err != nil {
+			return fmt.Errorf("read stream %d: %w", k, err)
+		}
+		delay := time.Since(counts.AsOf)
+		s.mu.Lock()
+		if _, changed := s.totals[k][counts.Video]; changed {
+			s.delays = append(s.delays, delay)
+		}
+		s.totals[k][counts.Video] = counts.Total
+		s.mu.Unlock()
+	}
+	return errors.Join(fmt.Errorf("stream %d has ended, with the status %s", k, answer.Status), lines.Err())
+}
+
+// await waits until the function right accepts the total of each video of each stream.
+func (s *streams) await(right func(video int, total int64) bool) error {
+	for end := time.Now().Add(streamsWithin); ; time.Sleep(50 * time.Millisecond) {
+		wrong := 0
+		s.mu.Lock()
+		for k, totals := range s.totals {
+			for i := range perStream {
+				if video := followed(k, i); !right(video, totals[videoID(video)]) {
+					wrong++
+				}
+			}
+		}
+		err := s.err
+		s.mu.Unlock()
+		if err != nil || wrong == 0 {
+			return err
+		}
+		if time.Now().After(end) {
+			return fmt.Errorf("after %v, streams lack %d of the newest totals", streamsWithin, wrong)
+		}
+	}
+}
+
+// end waits until each stream has brought the last totals that were published, closes the streams, and returns the
+// delays of their events. A total of 0 in last stands for a video that has not changed.
+func (s *streams) end(last *[hot]int64) (program.Times, error) {
+	err := s.await(func(video int, total int64) bool { return last[video] == 0 || total == last[video] })
+	s.close()
+	s.reading.Wait()
+	return s.delays, err
+}
