@@ -1,16 +1,62 @@
 // client/src/heart.ts
 var e = typeof document > "u" ? void 0 : document, t = class {
+	works = !1;
+	#e;
+	#t;
+	#n;
+	#r;
+	#i;
+	constructor(e, t = 5e3) {
+		this.#e = e, this.#t = t;
+	}
+	get opened() {
+		return this.#i !== void 0;
+	}
+	update() {
+		this.#r ??= setTimeout(this.#a, 20);
+	}
+	open() {
+		if (this.#n?.close(), this.works = !1, this.pollLater(), typeof EventSource > "u") return !1;
+		let e = new EventSource(this.#e.url());
+		this.#n = e;
+		for (let [t, n] of Object.entries(this.#e.events)) e.addEventListener(t, ({ data: e }) => {
+			this.works = !0, n(JSON.parse(e));
+		});
+		return e.onerror = () => {
+			this.works && this.pollLater(Math.random() * 1e3), this.works = !1;
+		}, !0;
+	}
+	pollLater(e = this.#t * (1 + Math.random() / 2)) {
+		let t = Date.now() + e;
+		clearTimeout(this.#i), this.#i = setTimeout(() => {
+			this.pollLater(), (this.#n?.readyState === 2 || Date.now() > t + 5e3) && this.open(), this.#e.poll();
+		}, e);
+	}
+	#a = () => {
+		this.#r = void 0;
+		let t = this.#e.wanted();
+		if (e?.removeEventListener("visibilitychange", this.#a), t && e?.addEventListener("visibilitychange", this.#a), t && !e?.hidden) return this.#e.begin();
+		this.#n?.close(), this.#n = void 0, this.works = !1, clearTimeout(this.#i), this.#i = void 0, this.#e.end?.();
+	};
+}, n = class {
 	#e;
 	#t = /* @__PURE__ */ new Map();
-	#n = /* @__PURE__ */ new Set();
-	#r;
+	#n = new t({
+		wanted: () => this.#t.size > 0,
+		begin: () => this.#c(),
+		end: () => this.#l(),
+		url: () => this.#e.url([...this.#i]),
+		events: {
+			feed_state: (e) => this.#f(e),
+			live_counts: (e) => this.#u(e)
+		},
+		poll: () => void this.#d((e, { likes: t }) => !this.#n.works || !this.#i.has(e) || !t)
+	});
+	#r = /* @__PURE__ */ new Set();
 	#i = /* @__PURE__ */ new Set();
 	#a = !1;
-	#o = !1;
-	#s = -Infinity;
-	#c;
-	#l;
-	#u;
+	#o = -Infinity;
+	#s;
 	constructor(e) {
 		this.#e = e;
 	}
@@ -24,110 +70,89 @@ var e = typeof document > "u" ? void 0 : document, t = class {
 			};
 			this.#t.set(t, e), e.likes && !e.listeners.has(n) && n(e.likes), e.listeners.add(n);
 		}
-		return this.#d(), () => {
+		return this.#n.update(), () => {
 			for (let t of e) {
 				let e = this.#t.get(t);
 				e?.listeners.delete(n) && e.listeners.size === 0 && this.#t.delete(t);
 			}
-			this.#d();
+			this.#n.update();
 		};
 	}
-	#d() {
-		this.#c ??= setTimeout(this.#f, 20);
+	#c() {
+		let [e, t] = [[...this.#t.keys()], this.#r];
+		e.some((e) => !t.has(e)) && (this.#r = new Set(e), this.#i = new Set(this.#e.streamable(e)), this.#n.open()), this.#d((e, { likes: n }) => !t.has(e) || !n);
 	}
-	#f = () => {
-		this.#c = void 0;
-		let t = [...this.#t.keys()];
-		if (e?.removeEventListener("visibilitychange", this.#f), t.length > 0 && e?.addEventListener("visibilitychange", this.#f), t.length === 0 || e?.hidden) return this.#p();
-		let n = t.filter((e) => !this.#n.has(e) || !this.#t.get(e).likes);
-		n.length !== 0 && (n.some((e) => !this.#n.has(e)) && (this.#n = new Set(t), this.#m(t)), this.#g(n));
-	};
-	#p() {
-		this.#r?.close(), this.#r = void 0, this.#a = !1, this.#n = /* @__PURE__ */ new Set(), clearTimeout(this.#l), clearTimeout(this.#u), this.#u = void 0;
+	#l() {
+		this.#r = /* @__PURE__ */ new Set(), clearTimeout(this.#s), this.#s = void 0;
 	}
-	#m(e) {
-		if (this.#r?.close(), this.#a = !1, typeof EventSource > "u") return;
-		let t = this.#e.streamable(e), n = this.#e.open(t);
-		this.#r = n, this.#i = new Set(t);
-		let r = (e, t) => n.addEventListener(e, ({ data: e }) => {
-			this.#a = !0, t(JSON.parse(e));
-		});
-		r("feed_state", (e) => this.#_(e)), r("live_counts", (e) => {
-			this.#v(e.as_of);
-			let t = this.#t.get(e.video_uid);
-			t && (t.pushed = Date.now(), this.#y(t, {
-				id: e.video_uid,
-				total: e.total,
-				windows: e.windows,
-				stale: this.#o
-			}));
-		}), n.onerror = () => {
-			this.#a && this.#h(Math.random() * 1e3), this.#a = !1;
-		};
+	#u({ video_uid: e, total: t, windows: n, as_of: r }) {
+		this.#p(r);
+		let i = this.#t.get(e);
+		i && (i.pushed = Date.now(), this.#m(i, {
+			id: e,
+			total: t,
+			windows: n,
+			stale: this.#a
+		}));
 	}
-	#h(e = 5e3 * (1 + Math.random() / 2)) {
-		clearTimeout(this.#l), this.#l = setTimeout(() => {
-			let e = [...this.#t.keys()];
-			this.#r?.readyState === 2 && this.#m(e), this.#g(e.filter((e) => !this.#a || !this.#i.has(e) || !this.#t.get(e).likes));
-		}, e);
-	}
-	async #g(e) {
-		if (this.#h(), e.length === 0) return;
-		let t = Date.now();
+	async #d(e) {
+		let t = [...this.#t].flatMap(([t, n]) => e(t, n) ? [t] : []);
+		if (t.length === 0) return;
+		let n = Date.now();
 		try {
-			let { videos: n, ...r } = await this.#e.counts(e);
-			this.#_(r);
-			for (let { id: e, total: i, windows: a } of n) {
-				let n = this.#t.get(e);
-				if (!n || n.pushed >= t) continue;
+			let { videos: e, ...r } = await this.#e.counts(t);
+			this.#f(r);
+			for (let { id: t, total: i, windows: a } of e) {
+				let e = this.#t.get(t);
+				if (!e || e.pushed >= n) continue;
 				let o = {
 					"1min": a["1min"].running,
 					"5min": a["5min"].running,
 					"10min": a["10min"].running
 				};
-				this.#y(n, {
-					id: e,
+				this.#m(e, {
+					id: t,
 					total: i,
 					windows: o,
 					stale: r.stale
 				});
 			}
 		} catch {
-			this.#a || this.#_({
+			this.#n.works || this.#f({
 				stale: !0,
 				as_of: null
 			});
 		}
 	}
-	#_({ stale: e, as_of: t }) {
-		if (!e && t !== null && this.#v(t), e !== this.#o) {
-			this.#o = e;
-			for (let t of this.#t.values()) t.likes && this.#y(t, {
+	#f({ stale: e, as_of: t }) {
+		if (!e && t !== null && this.#p(t), e !== this.#a) {
+			this.#a = e;
+			for (let t of this.#t.values()) t.likes && this.#m(t, {
 				...t.likes,
 				stale: e
 			});
 		}
 	}
-	#v(e) {
-		this.#s = Math.max(this.#s, Date.parse(e) - Date.now());
+	#p(e) {
+		this.#o = Math.max(this.#o, Date.parse(e) - Date.now());
 	}
-	#y(e, t) {
-		let n = Object.entries(t.windows).map(([e, t]) => [e, this.#b(t)]), r = {
+	#m(e, t) {
+		let n = Object.entries(t.windows).map(([e, t]) => [e, this.#h(t)]), r = {
 			...t,
 			windows: Object.fromEntries(n)
 		};
-		if (this.#o || (this.#u ??= this.#x(r)), JSON.stringify(r) !== JSON.stringify(e.likes)) {
+		if (this.#a || (this.#s ??= this.#g(r)), JSON.stringify(r) !== JSON.stringify(e.likes)) {
 			e.likes = r;
 			for (let t of [...e.listeners]) t(r);
 		}
 	}
-	#b(e) {
+	#h(e) {
 		let [t, n, r] = [
 			Date.parse(e.start),
 			Date.parse(e.end),
-			Date.now() + this.#s
+			Date.now() + this.#o
 		];
-		if (this.#o || r < n) return e;
+		if (this.#a || r < n) return e;
 		let i = t + Math.floor((r - t) / (n - t)) * (n - t);
 		return {
 			count: 0,
@@ -135,14 +160,14 @@ var e = typeof document > "u" ? void 0 : document, t = class {
 			end: new Date(i + n - t).toISOString()
 		};
 	}
-	#x({ windows: e }) {
-		let t = Math.min(...Object.values(e).map(({ end: e }) => Date.parse(e))) - Date.now() - this.#s;
+	#g({ windows: e }) {
+		let t = Math.min(...Object.values(e).map(({ end: e }) => Date.parse(e))) - Date.now() - this.#o;
 		if (Number.isFinite(t)) return setTimeout(() => {
-			this.#u = void 0;
-			for (let e of this.#t.values()) e.likes && this.#y(e, e.likes);
+			this.#s = void 0;
+			for (let e of this.#t.values()) e.likes && this.#m(e, e.likes);
 		}, t + 1);
 	}
-}, n = 7e3, r = class {
+}, r = 7e3, i = class {
 	#e;
 	#t;
 	constructor(e = "", t = 200) {
@@ -150,7 +175,7 @@ var e = typeof document > "u" ? void 0 : document, t = class {
 	}
 	async counts(e) {
 		let t = [];
-		for (let n of this.groups(e)) t.push(await this.#n(`videos/likes?ids=${i(n)}`));
+		for (let n of this.groups(e)) t.push(await this.#n(`videos/likes?ids=${a(n)}`));
 		return {
 			videos: t.flatMap(({ videos: e }) => e),
 			as_of: t.map(({ as_of: e }) => e ?? "").sort()[0] || null,
@@ -182,7 +207,7 @@ var e = typeof document > "u" ? void 0 : document, t = class {
 		return `${this.#e}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
 	}
 	stream(e) {
-		return this.#r(`videos/likes/stream?ids=${i(e)}`);
+		return this.#r(`videos/likes/stream?ids=${a(e)}`);
 	}
 	trendingStream({ window: e, limit: t }) {
 		return this.#r("videos/trending/stream", {
@@ -192,114 +217,100 @@ var e = typeof document > "u" ? void 0 : document, t = class {
 		});
 	}
 	groups(e) {
-		let t = [], r = Infinity;
+		let t = [], n = Infinity;
 		for (let i of e) {
 			let e = encodeURIComponent(i).length + 1;
-			(r + e > n || t.at(-1).length === this.#t) && (t.push([]), r = 0), t.at(-1).push(i), r += e;
+			(n + e > r || t.at(-1).length === this.#t) && (t.push([]), n = 0), t.at(-1).push(i), n += e;
 		}
 		return t;
 	}
-}, i = (e) => e.map(encodeURIComponent).join(","), a = 20, o = 1e3, s = 5e3, c = 2, l = typeof document > "u" ? void 0 : document, u = class {
+}, a = (e) => e.map(encodeURIComponent).join(","), o = 1e3, s = class {
 	#e;
 	#t = /* @__PURE__ */ new Set();
-	#n;
+	#n = new t({
+		wanted: () => this.#t.size > 0,
+		begin: () => this.#i(),
+		end: () => this.#a(),
+		url: () => this.#e.url,
+		events: {
+			feed_state: ({ stale: e }) => this.#s(e),
+			trending: (e) => this.#c(e)
+		},
+		poll: () => void this.#o()
+	});
 	#r;
-	#i = !1;
-	#a;
-	#o;
 	constructor(e) {
 		this.#e = e;
 	}
 	follow(e) {
 		let t = (t) => e(t);
-		return this.#n && t(this.#n), this.#t.add(t), this.#s(), () => {
-			this.#t.delete(t), this.#s();
+		return this.#r && t(this.#r), this.#t.add(t), this.#n.update(), () => {
+			this.#t.delete(t), this.#n.update();
 		};
 	}
-	#s() {
-		this.#a ??= setTimeout(this.#c, a);
+	#i() {
+		this.#n.opened || this.#n.pollLater(this.#n.open() ? o : 0);
 	}
-	#c = () => {
-		this.#a = void 0;
-		let e = this.#t.size > 0;
-		if (l?.removeEventListener("visibilitychange", this.#c), e ? l?.addEventListener("visibilitychange", this.#c) : this.#n = void 0, !e || l?.hidden) return this.#l();
-		this.#o === void 0 && (this.#u(), this.#d(this.#r ? o : 0));
-	};
-	#l() {
-		this.#r?.close(), this.#r = void 0, this.#i = !1, clearTimeout(this.#o), this.#o = void 0;
+	#a() {
+		this.#t.size === 0 && (this.#r = void 0);
 	}
-	#u() {
-		if (typeof EventSource > "u") return;
-		let e = this.#e.open();
-		this.#r = e;
-		let t = (t, n) => e.addEventListener(t, ({ data: e }) => {
-			this.#i = !0, n(JSON.parse(e));
-		});
-		t("feed_state", ({ stale: e }) => this.#p(e)), t("trending", (e) => this.#m(e)), e.onerror = () => {
-			this.#i && this.#d(Math.random() * 1e3), this.#i = !1;
-		};
-	}
-	#d(e = s * (1 + Math.random() / 2)) {
-		clearTimeout(this.#o), this.#o = setTimeout(() => {
-			this.#d(), this.#r?.readyState === c && this.#u(), this.#i && this.#n || this.#f();
-		}, e);
-	}
-	async #f() {
-		let e = this.#n;
+	async #o() {
+		if (this.#n.works && this.#r) return;
+		let e = this.#r;
 		try {
 			let t = await this.#e.request();
-			this.#o === void 0 || this.#i && this.#n !== e || this.#m(t);
+			this.#n.opened && (!this.#n.works || this.#r === e) && this.#c(t);
 		} catch {
-			this.#i || this.#p(!0);
+			this.#n.works || this.#s(!0);
 		}
 	}
-	#p(e) {
-		this.#n && this.#m({
-			...this.#n,
+	#s(e) {
+		this.#r && this.#c({
+			...this.#r,
 			stale: e
 		});
 	}
-	#m({ now: e, last: t, stale: n }) {
+	#c({ now: e, last: t, stale: n }) {
 		let r = {
 			now: e,
 			last: t,
 			stale: n
 		};
-		if (JSON.stringify(r) !== JSON.stringify(this.#n)) {
-			this.#n = r;
+		if (JSON.stringify(r) !== JSON.stringify(this.#r)) {
+			this.#r = r;
 			for (let e of [...this.#t]) e(r);
 		}
 	}
-}, d = class extends r {
-	#e = new t({
+}, c = class extends i {
+	#e = new n({
 		counts: (e) => this.counts(e),
 		streamable: (e) => this.groups(e)[0] ?? [],
-		open: (e) => new EventSource(this.stream(e))
+		url: (e) => this.stream(e)
 	});
 	#t = /* @__PURE__ */ new Map();
 	follow(e, t) {
 		return this.#e.follow(e, t);
 	}
 	followTrending(e, t) {
-		let n = this.trendingStream(e), r = this.#t.get(n) ?? new u({
+		let n = this.trendingStream(e), r = this.#t.get(n) ?? new s({
 			request: () => this.trending(e),
-			open: () => new EventSource(n)
+			url: n
 		});
 		return this.#t.set(n, r), r.follow(t);
 	}
-}, f = "\n  :host { display: inline-flex; align-items: center; gap: 0.3em; font-variant-numeric: tabular-nums; white-space: nowrap }\n  :host([hidden]) { display: none }\n  :host([stale]) { opacity: 0.6 }\n  svg { width: 1.1em; height: 1.1em; fill: #d6336c }\n  i { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%) }", p = /* @__PURE__ */ new Map();
-function m(e) {
-	let t = p.get(e) ?? new d(e);
-	return p.set(e, t), t;
+}, l = "\n  :host { display: inline-flex; align-items: center; gap: 0.3em; font-variant-numeric: tabular-nums; white-space: nowrap }\n  :host([hidden]) { display: none }\n  :host([stale]) { opacity: 0.6 }\n  svg { width: 1.1em; height: 1.1em; fill: #d6336c }\n  i { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%) }", u = /* @__PURE__ */ new Map();
+function d(e) {
+	let t = u.get(e) ?? new c(e);
+	return u.set(e, t), t;
 }
-var h = globalThis.HTMLElement ?? Object, g = class e extends h {
+var f = globalThis.HTMLElement ?? Object, p = class e extends f {
 	static observedAttributes = ["video", "gateway"];
 	static gatewayOf = () => "";
 	#e;
 	connectedCallback() {
 		if (!this.shadowRoot) {
 			let e = new CSSStyleSheet();
-			e.replaceSync(f);
+			e.replaceSync(l);
 			let t = this.attachShadow({ mode: "open" });
 			t.adoptedStyleSheets = [e], t.innerHTML = "<svg part=\"heart\" viewBox=\"0 0 24 24\" aria-hidden=\"true\"><path d=\"M12 20.5S3.5 15.2 3.5 9.3C3.5 6.3 5.7 4.5 8 4.5c1.7 0 3.2 1 4 2.6.8-1.6 2.3-2.6 4-2.6 2.3 0 4.5 1.8 4.5 4.8 0 5.9-8.5 11.2-8.5 11.2z\"/></svg><span part=\"count\">–</span><i></i>";
 		}
@@ -315,11 +326,11 @@ var h = globalThis.HTMLElement ?? Object, g = class e extends h {
 		this.#e?.();
 		let [t, n] = this.shadowRoot.querySelectorAll("span, i");
 		t.textContent = "–";
-		let r = this.getAttribute("video"), i = m(this.getAttribute("gateway") ?? e.gatewayOf(this));
+		let r = this.getAttribute("video"), i = d(this.getAttribute("gateway") ?? e.gatewayOf(this));
 		this.#e = i.follow(r ? [r] : [], ({ total: e, stale: r }) => {
 			t.textContent = Math.max(0, e).toLocaleString(), n.textContent = e === 1 ? " like" : " likes", this.toggleAttribute("stale", r);
 		});
 	}
-}, _ = (e) => new URL(".", e).href;
-g.gatewayOf = (e) => _([...document.querySelectorAll("script[src]")].filter((t) => /\/like-counter\.js(\?|$)/.test(t.src) && t.compareDocumentPosition(e) === Node.DOCUMENT_POSITION_FOLLOWING).at(-1)?.src ?? import.meta.url), customElements.get("like-counter") || customElements.define("like-counter", g);
-export { d as LikeCounter };
+}, m = (e) => new URL(".", e).href;
+p.gatewayOf = (e) => m([...document.querySelectorAll("script[src]")].filter((t) => /\/like-counter\.js(\?|$)/.test(t.src) && t.compareDocumentPosition(e) === Node.DOCUMENT_POSITION_FOLLOWING).at(-1)?.src ?? import.meta.url), customElements.get("like-counter") || customElements.define("like-counter", p);
+export { c as LikeCounter };

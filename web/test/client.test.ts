@@ -129,6 +129,17 @@ test('without a stream counts are requested, and without an answer they are stal
   expect(newest.get('cat')!.stale).toBe(false)
 })
 
+test('after sleep the stream is opened again, since its connection may be dead', async () => {
+  const { newest } = follow('cat')
+  await vi.advanceTimersByTimeAsync(100)
+  FakeStream.all[0]!.like('cat', 7, 2)
+  gateway.total = 9
+  vi.setSystemTime(Date.now() + 10 * minute)
+  await vi.advanceTimersByTimeAsync(8000)
+  expect(FakeStream.all.map(({ readyState }) => readyState)).toEqual([FakeStream.CLOSED, 0])
+  expect(newest.get('cat')!.total).toBe(9)
+})
+
 test('in Node.js, which has no event streams, counts are requested', async () => {
   Reflect.deleteProperty(globalThis, 'EventSource')
   const { newest, stop } = follow('cat')

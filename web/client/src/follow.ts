@@ -1,4 +1,5 @@
 import type { Freshness, VideoCounts, WindowCount, WindowName } from './gateway.js'
+import { Stream } from './stream.js'
 
 /** The likes of a video now. total is below zero if more likes were taken back than sent. */
 export type Likes = {
@@ -17,33 +18,34 @@ type Source = {
   counts: (ids: readonly string[]) => Promise<Freshness & { videos: VideoCounts[] }>
   /** Returns as many of the ids as one stream can have. */
   streamable: (ids: readonly string[]) => readonly string[]
-  open: (ids: readonly string[]) => EventSource
+  /** Returns the URL of the stream of these videos. */
+  url: (ids: readonly string[]) => string
 }
 
 type Video = { likes: Likes | undefined; listeners: Set<Listener>; pushed: number }
 
-const gather = 20 // milliseconds: the parts of a page that start together share one stream
-const pollEvery = 5000 // milliseconds, and up to half as long again, so that clients do not all ask together
-
-const closed = 2 // EventSource.CLOSED, which Node.js does not have
-const page = typeof document === 'undefined' ? undefined : document
+type Pushed = { video_uid: string; total: number; windows: Likes['windows']; as_of: string }
 
 /**
  * Follows videos over one stream of server-sent events. Videos that are not in the stream, because there is no
- * stream or there are too many videos, are requested regularly. While the page is hidden, there are neither a
- * stream nor requests: over HTTP/1.1, a browser opens only six connections to a server, in all its tabs.
+ * stream or there are too many videos, are requested regularly.
  */
 export class Following {
   readonly #gateway: Source
   readonly #videos = new Map<string, Video>()
+  readonly #stream = new Stream({
+    wanted: () => this.#videos.size > 0,
+    begin: () => this.#begin(),
+    end: () => this.#end(),
+    url: () => this.#gateway.url([...this.#streamed]),
+    events: { feed_state: (state: Freshness) => this.#fresh(state), live_counts: (live: Pushed) => this.#pushed(live) },
+    // The stream never brings a video without likes. If the first request for it failed, it is requested again.
+    poll: () => void this.#poll((id, { likes }) => !this.#stream.works || !this.#streamed.has(id) || !likes),
+  })
   #known: ReadonlySet<string> = new Set() // the videos when the stream was opened
-  #stream: EventSource | undefined
   #streamed: ReadonlySet<string> = new Set()
-  #streams = false // whether the stream has brought anything since it was connected
   #stale = false
   #ahead = -Infinity // milliseconds to add to this computer's clock to get the gateway's time, or a little less
-  #begins: ReturnType<typeof setTimeout> | undefined
-  #polls: ReturnType<typeof setTimeout> | undefined
   #rolls: ReturnType<typeof setTimeout> | undefined
 
   constructor(gateway: Source) {
@@ -58,86 +60,43 @@ export class Following {
       if (video.likes && !video.listeners.has(called)) called(video.likes)
       video.listeners.add(called)
     }
-    this.#soon()
+    this.#stream.update()
     return () => {
       for (const id of ids) {
         const video = this.#videos.get(id)
         if (video?.listeners.delete(called) && video.listeners.size === 0) this.#videos.delete(id)
       }
-      this.#soon()
+      this.#stream.update()
     }
   }
 
-  #soon(): void {
-    this.#begins ??= setTimeout(this.#begin, gather)
-  }
-
-  readonly #begin = (): void => {
-    this.#begins = undefined
-    const ids = [...this.#videos.keys()]
-    page?.removeEventListener('visibilitychange', this.#begin)
-    if (ids.length > 0) page?.addEventListener('visibilitychange', this.#begin)
-    if (ids.length === 0 || page?.hidden) return this.#end()
-    const unknown = ids.filter((id) => !this.#known.has(id) || !this.#videos.get(id)!.likes)
-    if (unknown.length === 0) return
-    if (unknown.some((id) => !this.#known.has(id))) {
+  #begin(): void {
+    const [ids, known] = [[...this.#videos.keys()], this.#known]
+    if (ids.some((id) => !known.has(id))) {
       this.#known = new Set(ids)
-      this.#open(ids)
+      this.#streamed = new Set(this.#gateway.streamable(ids))
+      this.#stream.open()
     }
-    void this.#poll(unknown) // a stream brings no counts of videos without likes
+    void this.#poll((id, { likes }) => !known.has(id) || !likes) // a stream brings no counts of videos without likes
   }
 
   #end(): void {
-    this.#stream?.close()
-    this.#stream = undefined
-    this.#streams = false
     this.#known = new Set()
-    clearTimeout(this.#polls)
     clearTimeout(this.#rolls)
     this.#rolls = undefined
   }
 
-  #open(ids: readonly string[]): void {
-    this.#stream?.close()
-    this.#streams = false
-    if (typeof EventSource === 'undefined') return
-    const streamed = this.#gateway.streamable(ids)
-    const stream = this.#gateway.open(streamed)
-    this.#stream = stream
-    this.#streamed = new Set(streamed)
-    const on = <T>(event: string, read: (data: T) => void) =>
-      stream.addEventListener(event, ({ data }: MessageEvent<string>) => {
-        this.#streams = true
-        read(JSON.parse(data) as T)
-      })
-    on<Freshness>('feed_state', (state) => this.#fresh(state))
-    on<{ video_uid: string; total: number; windows: Likes['windows']; as_of: string }>('live_counts', (live) => {
-      this.#learn(live.as_of)
-      const video = this.#videos.get(live.video_uid)
-      if (!video) return
-      video.pushed = Date.now()
-      this.#change(video, { id: live.video_uid, total: live.total, windows: live.windows, stale: this.#stale })
-    })
-    stream.onerror = () => {
-      if (this.#streams) this.#later(Math.random() * 1000)
-      this.#streams = false
-    }
+  #pushed({ video_uid: id, total, windows, as_of }: Pushed): void {
+    this.#learn(as_of)
+    const video = this.#videos.get(id)
+    if (!video) return
+    video.pushed = Date.now()
+    this.#change(video, { id, total, windows, stale: this.#stale })
   }
 
-  /** Requests what the stream does not have, after a while. */
-  #later(wait = pollEvery * (1 + Math.random() / 2)): void {
-    clearTimeout(this.#polls)
-    this.#polls = setTimeout(() => {
-      const ids = [...this.#videos.keys()]
-      // A browser connects again by itself, but not after a refusal.
-      if (this.#stream?.readyState === closed) this.#open(ids)
-      // The stream never brings a video without likes. If the first request for it failed, it is requested again.
-      void this.#poll(ids.filter((id) => !this.#streams || !this.#streamed.has(id) || !this.#videos.get(id)!.likes))
-    }, wait)
-  }
-
-  async #poll(ids: readonly string[]): Promise<void> {
-    this.#later()
+  /** Requests the counts of the videos that the function needed selects. */
+  async #poll(needed: (id: string, video: Video) => boolean): Promise<void> {
+    const ids = [...this.#videos].flatMap(([id, video]) => (needed(id, video) ? [id] : []))
     if (ids.length === 0) return
     const asked = Date.now()
     try {
@@ -150,7 +109,7 @@ export class Following {
         this.#change(video, { id, total, windows, stale: state.stale })
       }
     } catch {
-      if (!this.#streams) this.#fresh({ stale: true, as_of: null })
+      if (!this.#stream.works) this.#fresh({ stale: true, as_of: null })
     }
   }
 

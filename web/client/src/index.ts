@@ -12,7 +12,7 @@ export class LikeCounter extends Gateway {
   readonly #following = new Following({
     counts: (ids) => this.counts(ids),
     streamable: (ids) => this.groups(ids)[0] ?? [],
-    open: (ids) => new EventSource(this.stream(ids)),
+    url: (ids) => this.stream(ids),
   })
   readonly #trending = new Map<string, FollowingTrending>() // by the URL of the stream
 
@@ -31,9 +31,7 @@ export class LikeCounter extends Gateway {
    */
   followTrending(of: TrendingQuery, changed: TrendingListener): () => void {
     const url = this.trendingStream(of)
-    const following =
-      this.#trending.get(url) ??
-      new FollowingTrending({ request: () => this.trending(of), open: () => new EventSource(url) })
+    const following = this.#trending.get(url) ?? new FollowingTrending({ request: () => this.trending(of), url })
     this.#trending.set(url, following)
     return following.follow(changed)
   }
