@@ -28,13 +28,16 @@ describe('never again', () => {
   test('the socket gives up after one failed try, with no sign of it', async ({ here }) => {
     const page = await here.open()
     let tries = 0
+    let shown = false
+    await page.route(/\/videos\/(likes|trending)/, (route) => route.abort()) // only the socket can bring counts
     await page.routeWebSocket(/socket\.io/, (socket) => {
       tries++
-      if (tries <= 3) void socket.close()
+      if (tries <= 3 || !shown) void socket.close()
       else socket.connectToServer()
     })
     await page.goto(here.origin)
     await eventually(() => lamps(page)).toContain('Not live, reconnecting')
+    shown = true
     await ready(page)
     expect(tries).toBeGreaterThan(3)
   })

@@ -1,5 +1,5 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { createServer, type Server } from 'node:http'
+import { createServer, request, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -133,6 +133,22 @@ export class Place {
     this.#sites.push(site)
     await new Promise<void>((done) => site.listen(0, '127.0.0.1', done))
     return `http://127.0.0.1:${(site.address() as AddressInfo).port}/`
+  }
+
+  /** Serves the gateway below a path, as a proxy that knows no WebSockets. Returns the address of that path. */
+  async proxy(path: string): Promise<string> {
+    const proxy = createServer((asked, answer) => {
+      if (!asked.url!.startsWith(`${path}/`) || asked.headers.upgrade) return void answer.writeHead(404).end()
+      const headers = { ...asked.headers, 'x-forwarded-prefix': path }
+      const passed = request(this.origin + asked.url!.slice(path.length), { method: asked.method!, headers }, (got) => {
+        got.pipe(answer.writeHead(got.statusCode!, got.headers))
+      })
+      asked.pipe(passed).on('error', () => answer.destroy())
+      answer.on('close', () => answer.writableFinished || passed.destroy())
+    })
+    this.#sites.push(proxy)
+    await new Promise<void>((done) => proxy.listen(0, '127.0.0.1', done))
+    return `http://127.0.0.1:${(proxy.address() as AddressInfo).port}${path}`
   }
 
   /** Sends likes to the API directly. */

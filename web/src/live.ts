@@ -1,5 +1,6 @@
 import { io, type Socket } from 'socket.io-client'
 import type { Clock } from './clock'
+import { Fallback } from './fallback'
 import { History } from './history'
 import { Pulse } from './pulse'
 import { readFeedState, readFinal, readLive, type Config, type FeedState, type Final, type Live } from './types'
@@ -9,11 +10,11 @@ import { nothingKnown, runOn, type Counts } from './windows'
 /**
  * Whether counts arrive. If not, `asOf` is the time up to which the known counts are correct, and
  * `why` is the reason, a sentence for people. Stale means that the connection is open, but brings nothing newer.
- * `hangs` is true if connecting again may help.
+ * `hangs` is true if connecting again may help. `requested` is true if counts are not pushed, but requested regularly.
  */
 export type Connection =
   | { is: 'connecting' }
-  | { is: 'live' }
+  | { is: 'live'; requested?: boolean }
   | { is: 'away' | 'stale'; asOf: number | undefined; why: string; hangs: boolean }
 
 /** Sentences on why the gateway's counts are stale, by the reason that it sends. */
@@ -21,6 +22,12 @@ const reasons: Readonly<Record<string, string>> = {
   kafka: 'The gateway gets no counts, because Kafka does not answer. They go on once it does.',
   processors: 'Likes wait to be counted, because the processors are away or behind. They are shown once they are counted.',
   gateway: 'The gateway has not read all counts yet, as after its start.',
+}
+
+/** Returns the connection to a gateway that answers, and has reported this state. */
+function reported(feed: FeedState | undefined, requested: boolean): Connection {
+  if (!feed?.stale) return { is: 'live', requested }
+  return { is: 'stale', asOf: feed.asOf, why: reasons[feed.reason ?? ''] ?? 'The gateway’s counts are behind.', hangs: false }
 }
 
 /** What is known of a video. leftAt is when the page stopped watching it, until its current counts have come again. */
@@ -32,6 +39,8 @@ export type Listener = { running?: (live: Live) => void; final?: (final: Final) 
 const drawEvery = 100 // milliseconds; faster changes could not be read
 const unseenAtOnce = 20 // the number of off-screen videos updated at a time, besides all on screen
 const answerIn = 10_000 // milliseconds until a missing acknowledgement is an error
+const probeEvery = 2000 // milliseconds between two requests for a sign of life over the socket
+const fallBackAfter = 3000 // milliseconds without a socket
 /** Polling is for networks that do not let WebSockets through. */
 const transports = { transports: ['websocket', 'polling'], tryAllTransports: true }
 const reconnect = { reconnectionDelay: 500, reconnectionDelayMax: 5000, timeout: 5000 }
@@ -39,11 +48,11 @@ const reconnect = { reconnectionDelay: 500, reconnectionDelayMax: 5000, timeout:
 /**
  * The counts, as the gateway pushes them. This class does not depend on what is drawn: components
  * observe a video's Store, and the method watch chooses the videos. If the connection is lost, the
- * class reconnects by itself, registers again, and receives what it missed.
+ * class reconnects by itself, registers again, and receives what it missed. Meanwhile, a Fallback gets the counts.
  */
 export class LiveCounts {
   readonly connection = new Store<Connection>({ is: 'connecting' })
-  /** The gateway's signs of life, including those over HTTP. */
+  /** The gateway's signs of life over the socket. Answers over HTTP do not count: they also come if the socket is dead. */
   readonly pulse = new Pulse()
   readonly #clock: Clock
   readonly #videos = new Map<string, Watched>()
@@ -52,6 +61,8 @@ export class LiveCounts {
   readonly #changed = new Set<string>() // since the last update, longest waiting first
   #config: Config
   #socket: Socket | undefined
+  #root = ''
+  #fallback: Fallback | undefined
   #watched: string[] = []
   #registered: Promise<boolean> = Promise.resolve(false)
   #link: { is: 'connecting' } | { is: 'live' } | { is: 'away'; why: string } = { is: 'connecting' }
@@ -59,6 +70,8 @@ export class LiveCounts {
   #lostAt: number | undefined
   #draw: ReturnType<typeof setTimeout> | undefined
   #again: ReturnType<typeof setTimeout> | undefined
+  #fallsBack: ReturnType<typeof setTimeout> | undefined
+  #probes: ReturnType<typeof setInterval> | undefined
 
   constructor(config: Config, clock: Clock) {
     this.#config = config
@@ -66,10 +79,13 @@ export class LiveCounts {
     this.pulse.silentSince.subscribe(() => this.#reckon())
   }
 
-  /** Connects to the gateway at this origin, and stays connected. */
-  connect(origin: string, path: string): void {
-    const socket = io(origin, { path, ...transports, ...reconnect })
+  /** Connects to the gateway at this address, which ends with a slash, and stays connected. */
+  connect(root: string): void {
+    const { origin, pathname } = new URL('socket.io/', root)
+    const socket = io(origin, { path: pathname, ...transports, ...reconnect })
     this.#socket = socket
+    this.#root = root
+    this.#probes ??= setInterval(() => this.#probe(), probeEvery)
     socket.on('connect', () => this.#register())
     socket.on('disconnect', (why) => {
       this.#away(why)
@@ -87,6 +103,7 @@ export class LiveCounts {
     this.#listen(socket)
     addEventListener('offline', () => socket.io.engine?.close())
     addEventListener('online', () => this.retry())
+    this.#reckon()
   }
 
   /** Connects now rather than in some seconds; reconnects if the gateway does not answer. */
@@ -103,6 +120,7 @@ export class LiveCounts {
     for (const v of this.#videos.values()) v.history = new History(this.#chartSpan())
     this.#socket?.off()
     this.#socket?.disconnect()
+    this.#endFallback()
     return true
   }
 
@@ -116,7 +134,10 @@ export class LiveCounts {
     const watched = new Set(list)
     for (const id of this.#watched) if (!watched.has(id)) this.#video(id).leftAt = this.#clock.now()
     this.#watched = list
-    return same || !this.#socket?.connected ? this.#registered : this.#register()
+    if (same) return this.#registered
+    if (this.#socket?.connected) void this.#register()
+    if (this.#fallback) this.#registered = this.#fallback.follow(list)
+    return this.#registered
   }
 
   of(id: string): Store<Counts> {
@@ -166,13 +187,7 @@ export class LiveCounts {
       () => {
         // The gateway sends the current counts of the rooms before its answer: show them before
         // "live".
-        for (const id of watched) {
-          const v = this.#video(id)
-          v.next = { ...v.next, told: true }
-          if (this.#watched.includes(id)) v.leftAt = undefined // it may have been left meanwhile
-          this.#changed.add(id)
-        }
-        this.#publish()
+        this.#told(watched)
         this.pulse.heard()
         this.#lostAt = undefined
         this.#link = { is: 'live' }
@@ -188,9 +203,31 @@ export class LiveCounts {
     return this.#registered
   }
 
+  /** Shows the counts of videos whose current counts have come. */
+  #told(ids: readonly string[]): void {
+    for (const id of ids) {
+      const v = this.#video(id)
+      v.next = { ...v.next, told: true }
+      if (this.#watched.includes(id)) v.leftAt = undefined // it may have been left meanwhile
+      this.#changed.add(id)
+    }
+    this.#publish()
+  }
+
+  /** Requests a sign of life. While counts are stale, the answer moves their time forward. */
+  #probe(): void {
+    if (document.hidden || !this.#socket?.connected) return
+    this.#socket.timeout(answerIn).emit('get_feed_state', (failure: Error | null, payload: unknown) => {
+      if (failure) return
+      this.pulse.heard()
+      const asOf = readFeedState(payload)?.asOf
+      if (this.#feed?.stale && asOf !== undefined && asOf > (this.#feed.asOf ?? 0)) this.#fed({ ...this.#feed, asOf })
+    })
+  }
+
   #away(why: string): void {
-    this.#registered = Promise.resolve(false)
-    if (this.#link.is === 'live') this.#lostAt ??= this.#asOf() ?? this.#clock.now()
+    if (!this.#fallback) this.#registered = Promise.resolve(false)
+    if (this.#link.is === 'live' && !this.#fallback?.way.get()) this.#lostAt ??= this.#asOf() ?? this.#clock.now()
     this.#link = { is: 'away', why }
     this.#feed = undefined // the next gateway has its own
     this.#reckon()
@@ -207,31 +244,51 @@ export class LiveCounts {
     this.#reckon()
   }
 
-  /** While counts are stale, moves their time forward to the asOf of another answer of the gateway. */
-  behind(asOf: number | undefined): void {
-    if (!this.#feed?.stale || asOf === undefined || asOf <= (this.#feed.asOf ?? 0)) return
-    this.#fed({ ...this.#feed, asOf })
-  }
-
-  /** Derives connection from the socket, the gateway's reports and its signs of life. */
+  /** Derives connection from the socket, the fallback, the gateway's reports and its signs of life. */
   #reckon(): void {
+    if (this.#link.is !== 'live' || this.pulse.silentSince.get() !== undefined) {
+      if (this.#socket) this.#fallsBack ??= setTimeout(() => this.#fallBack(), this.#link.is === 'live' ? 0 : fallBackAfter)
+    } else if (this.#endFallback()) {
+      void this.#register() // the fallback may have replaced counts of the socket by older ones
+    }
     const next = this.#now()
     if (JSON.stringify(next) !== JSON.stringify(this.connection.get())) this.connection.set(next)
   }
 
+  #fallBack(): void {
+    const fallback = new Fallback(this.#root, this.#config, {
+      running: (live) => this.#running(live),
+      final: (final) => this.#final(final),
+      told: (ids) => this.#told(ids),
+    })
+    fallback.way.subscribe(() => {
+      this.#lostAt = fallback.way.get() ? undefined : (this.#asOf() ?? fallback.heardAt + this.#clock.now() - Date.now())
+      this.#reckon()
+    })
+    this.#fallback = fallback
+    this.#registered = fallback.follow(this.#watched)
+  }
+
+  /** Ends the fallback, or the wait for it. Returns true if there was one. */
+  #endFallback(): boolean {
+    const fallback = this.#fallback
+    clearTimeout(this.#fallsBack)
+    this.#fallback = this.#fallsBack = undefined
+    fallback?.stop()
+    return fallback !== undefined
+  }
+
   #now(): Connection {
-    const feed = this.#feed?.stale ? this.#feed : undefined
+    const way = this.#fallback?.way.get()
+    if (way) return reported(way.feed, way.by === 'requests')
     if (this.#link.is === 'connecting') return this.#link
     if (this.#link.is === 'away') {
       return { is: 'away', asOf: this.#lostAt, why: `No connection to the gateway: ${this.#link.why}.`, hangs: true }
     }
     const silent = this.pulse.silentSince.get()
-    if (silent !== undefined) {
-      const asOf = feed ? feed.asOf : silent + this.#clock.now() - Date.now()
-      return { is: 'stale', asOf, why: 'The gateway does not answer.', hangs: true }
-    }
-    if (!feed) return this.#link
-    return { is: 'stale', asOf: feed.asOf, why: reasons[feed.reason ?? ''] ?? 'The gateway’s counts are behind.', hangs: false }
+    if (silent === undefined) return reported(this.#feed, false)
+    const asOf = this.#lostAt ?? (this.#feed?.stale ? this.#feed.asOf : silent + this.#clock.now() - Date.now())
+    return { is: 'stale', asOf, why: 'The gateway does not answer.', hangs: true }
   }
 
   #listen(socket: Socket): void {

@@ -13,9 +13,14 @@ export class Pulse {
   readonly silentSince = new Store<number | undefined>(undefined)
   #lastSignAt = Date.now()
   #lookedAt = Date.now()
+  #looks: ReturnType<typeof setInterval> | undefined
 
   start(): void {
-    setInterval(() => this.look(), lookEvery)
+    this.#looks = setInterval(() => this.look(), lookEvery)
+  }
+
+  stop(): void {
+    clearInterval(this.#looks)
   }
 
   /** Records that the server has answered or sent something. */

@@ -35,7 +35,7 @@ export class Services {
   readonly live = new LiveCounts(this.address.config.get(), this.clock)
   readonly api = new Api(this.address)
   readonly hearts = new Hearts((request) => this.api.like(request))
-  readonly trending = new Trending(this.address, this.live)
+  readonly trending = new Trending(this.address)
   /**
    * The videos: those of the list or, if the API has never answered, those being liked now, whose
    * titles are unknown. undefined until something is known.
@@ -136,7 +136,7 @@ export class Services {
   }
 
   #connect(): void {
-    this.live.connect(this.address.of('/'), new URL(this.address.of('socket.io/')).pathname)
+    this.live.connect(this.address.of('.'))
   }
 
   #configured(): void {

@@ -1,6 +1,5 @@
 import type { Address } from './address'
-import type { LiveCounts } from './live'
-import { readFeedState, readRankings, windowNames, type Rankings } from './types'
+import { readRankings, windowNames, type Rankings } from './types'
 import { Store } from './store'
 
 const askEvery = 2000
@@ -13,14 +12,11 @@ export class Trending {
   /** Whether the last request failed. */
   readonly failing = new Store(false)
   readonly #address: Address
-  readonly #live: LiveCounts
   #row = 0
   #timer: ReturnType<typeof setTimeout> | undefined
 
-  /** Each answer of the gateway is also reported to the LiveCounts, as a sign of life. */
-  constructor(address: Address, live: LiveCounts) {
+  constructor(address: Address) {
     this.#address = address
-    this.#live = live
   }
 
   /** Requests the windows of this row from now on. */
@@ -49,10 +45,6 @@ export class Trending {
   async #get(row: number): Promise<Rankings | undefined> {
     const url = this.#address.of(`videos/trending?window=${windowNames[row]}&limit=${limit}&of=both`)
     const answer = await fetch(url, { signal: AbortSignal.timeout(5 * askEvery) })
-    this.#live.pulse.heard()
-    if (!answer.ok) return undefined
-    const body: unknown = await answer.json()
-    this.#live.behind(readFeedState(body)?.asOf)
-    return readRankings(body)
+    return answer.ok ? readRankings(await answer.json()) : undefined
   }
 }

@@ -17,6 +17,7 @@ vi.mock('socket.io-client', () => {
 beforeEach(() => {
   vi.useFakeTimers({ now: Date.UTC(2026, 11, 21, 10) })
   vi.stubGlobal('addEventListener', () => undefined)
+  vi.stubGlobal('document', { hidden: true }) // no signs of life are requested
 })
 afterEach(() => {
   vi.useRealTimers()
@@ -35,7 +36,7 @@ function push(id: string, total: number): void {
 
 test('likes that came while a video was not watched are spread over that time', async () => {
   const live = new LiveCounts({ api: '', liveEvent: 'live_counts', windows, maxRooms: 200, generator: false }, new Clock())
-  live.connect('http://gateway.example', '/socket.io/')
+  live.connect('http://gateway.example/')
   const rates = () => live.historyOf('a').until(Date.now() + 10_000).map((bar) => bar.rate)
   const away = async () => {
     await live.watch(['b'])

@@ -71,7 +71,8 @@ export class Ledger {
     live.connection.subscribe(look)
     look() // the ledger begins with its page, when counts may be live already
     live.listen({
-      running: (l) => l.windows.forEach((w, row) => this.#counted(l.id, row, w, false)),
+      // A window without likes never gets a final count, so its line would wait forever.
+      running: (l) => l.windows.forEach((w, row) => w.count > 0 && this.#counted(l.id, row, w, false)),
       final: (f) => this.#counted(f.id, f.window, f, true),
     })
   }

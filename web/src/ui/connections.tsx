@@ -34,7 +34,7 @@ export function Connections() {
 function countsState(c: Connection): State {
   switch (c.is) {
     case 'live':
-      return { tone: 'good', word: 'Live' }
+      return { tone: 'good', word: c.requested ? 'Updated every 2 s' : 'Live' }
     case 'connecting':
       return { tone: 'waiting', word: 'Connecting' }
     case 'away':

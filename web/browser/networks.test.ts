@@ -1,0 +1,110 @@
+import type { Page } from 'playwright-core'
+import { expect } from 'vitest'
+import { asOf, eventually, finished, lamps, ready, total } from './sight'
+import { storiesWith } from './story'
+
+// Networks and proxies that let through only a part of what the page needs.
+
+const test = storiesWith(3)
+
+/** Refuses Socket.IO, over WebSocket and over polling, for as long as the function refused returns true. */
+async function refuseSocketIO(page: Page, refused = () => true): Promise<void> {
+  await page.routeWebSocket(/socket\.io/, (socket) => void (refused() ? socket.close() : socket.connectToServer()))
+  await page.route(/socket\.io/, (route) => (refused() ? route.fulfill({ status: 403 }) : route.continue()))
+}
+
+/** Records each text that the lamps show from now on. Returns a function that returns them. */
+async function watchLamps(page: Page): Promise<() => Promise<string[]>> {
+  const seen = await page.locator('.connections').evaluateHandle((lamps) => {
+    const texts = [lamps.textContent]
+    new MutationObserver(() => texts.push(lamps.textContent)).observe(lamps, { subtree: true, characterData: true, childList: true })
+    return texts
+  })
+  return () => seen.jsonValue()
+}
+
+test('without Socket.IO, counts come as server-sent events; a gateway that hangs is noticed', async ({ here }) => {
+  const first = here.ids[0]!
+  const page = await here.open()
+  await refuseSocketIO(page)
+  await page.goto(here.origin)
+  await ready(page)
+  await page.route(/videos\/likes\?/, (route) => route.abort()) // so that only an event can bring the likes
+  await here.like(first, 2)
+  await eventually(() => total(page, first)).toBe(2)
+  await page.unroute(/videos\/likes\?/)
+  here.gateway.freeze()
+  await eventually(() => lamps(page)).toMatch(asOf)
+  here.gateway.thaw()
+  await ready(page)
+})
+
+test('without Socket.IO and streams, counts are requested until Socket.IO is back', async ({ here }) => {
+  const first = here.ids[0]!
+  const page = await here.open()
+  let refused = true
+  await refuseSocketIO(page, () => refused)
+  await page.route(/\/stream\?/, (route) => route.fulfill({ status: 403 }))
+  await page.goto(here.origin)
+  await eventually(() => lamps(page)).toMatch(/^Updated every 2 s\s+Accepting likes$/)
+  await here.like(first, 1)
+  await eventually(() => total(page, first)).toBe(1)
+  await eventually(() => finished(page, first, 1)).toBe(1)
+  refused = false
+  await ready(page)
+  await page.route(/videos\/likes\?/, (route) => route.abort())
+  await here.like(first, 1)
+  await eventually(() => total(page, first)).toBe(2)
+})
+
+test('after sleep, the socket looks open but is dead: the page notices, and gets the likes that it missed', async ({ here }) => {
+  const first = here.ids[0]!
+  const page = await here.open()
+  let dead = false
+  await page.routeWebSocket(/socket\.io/, (socket) => {
+    const server = socket.connectToServer()
+    // Pings pass, so that Socket.IO does not notice by itself.
+    server.onMessage((message) => (dead && message !== '2') || socket.send(message))
+  })
+  await page.goto(here.origin)
+  await ready(page)
+  const shown = await watchLamps(page)
+  dead = true
+  await here.like(first, 3)
+  await page.clock.setSystemTime(Date.now() + 600_000)
+  await eventually(() => total(page, first)).toBe(3)
+  await ready(page)
+  expect((await shown()).join()).toMatch(asOf)
+})
+
+test('the page of a video that gets no likes stays live', async ({ here }) => {
+  const page = await here.open()
+  let answers = 0
+  page.on('websocket', (socket) => socket.on('framereceived', ({ payload }) => (answers += Number(/^43\d+\[\{"stale"/.test(String(payload))))))
+  await page.route(/\/videos\/(likes|trending)/, (route) => route.abort()) // there is no fallback
+  await page.goto(`${here.origin}/v/${here.ids[0]!}`)
+  await eventually(() => total(page, here.ids[0]!)).toBe(0)
+  await eventually(() => answers).toBeGreaterThan(3) // longer than the page waits for a sign of life
+  await eventually(() => lamps(page)).toMatch(/^Live\s/)
+})
+
+test('below a path of a proxy without WebSockets: all views, the element and the reference work', async ({ here }) => {
+  const first = here.ids[0]!
+  const root = await here.proxy('/staff/likes')
+  const page = await here.open()
+  const outside: string[] = []
+  page.on('request', (request) => [root, here.apiUrl].some((at) => request.url().startsWith(at)) || outside.push(request.url()))
+  await page.goto(`${root}/`)
+  await ready(page)
+  await here.like(first, 2)
+  await eventually(() => total(page, first)).toBe(2)
+  await page.goto(`${root}/v/${first}`)
+  await eventually(() => total(page, first)).toBe(2)
+  await here.like(first, 1)
+  expect(await page.getByRole('textbox', { name: 'Live count' }).inputValue()).toContain(`src="${root}/like-counter.js"`)
+  await page.getByRole('link', { name: 'all requests, events and topics' }).click()
+  await eventually(() => page.locator('body').innerText()).toContain(`curl '${root}/videos/cat/likes'`)
+  await page.goto(`${root}/generate`)
+  await ready(page)
+  expect(outside).toEqual([])
+})

@@ -1,0 +1,131 @@
+import { Gateway, type VideoCounts } from '../client/src/gateway'
+import { Stream } from '../client/src/stream'
+import { Pulse } from './pulse'
+import { Store } from './store'
+import { readFeedState, readFinal, readLive, windowNames, type Config, type FeedState, type Final, type Live } from './types'
+
+/** Receives what a Fallback gets from the gateway. */
+type Receiver = {
+  running: (live: Live) => void
+  final: (final: Final) => void
+  /** Is called once the current counts of these videos have been passed on. */
+  told: (ids: readonly string[]) => void
+}
+
+/** How counts arrive, and what the gateway reports about them. */
+export type Way = { by: 'events' | 'requests'; feed: FeedState | undefined }
+
+const pollEvery = 1500 // milliseconds, and up to half as long again: two polls fit into the patience of a Pulse
+
+/**
+ * Gets counts where Socket.IO does not get through: by server-sent events or, if a proxy holds those back too, by
+ * requests. A Fallback that was stopped cannot be used again.
+ */
+export class Fallback extends Gateway {
+  /** undefined until the gateway has answered, and while it does not. */
+  readonly way = new Store<Way | undefined>(undefined)
+  /** When the gateway last answered, by this computer's clock. */
+  heardAt = 0
+  readonly #receiver: Receiver
+  readonly #stream: Stream
+  readonly #pulse = new Pulse()
+  readonly #pushedAt = new Map<string, number>()
+  #ids: readonly string[] | undefined = [] // undefined once stopped
+  #streamed: readonly string[] = []
+  #told: ((told: boolean) => void)[] = [] // callers of follow that wait for an answer
+  #asking = false
+
+  constructor(url: string, config: Config, receiver: Receiver) {
+    super(url, config.maxRooms)
+    this.#receiver = receiver
+    const final = (payload: unknown) => this.#pushed(readFinal(payload), receiver.final)
+    const events = {
+      feed_state: (payload: unknown) => this.#heard(readFeedState(payload)),
+      [config.liveEvent]: (payload: unknown) => this.#pushed(readLive(payload), receiver.running),
+      ...Object.fromEntries(config.windows.map(({ event }) => [event, final])),
+    }
+    this.#stream = new Stream({
+      wanted: () => this.#ids !== undefined,
+      begin: () => this.#begin(),
+      end: () => this.#ids && this.way.set(undefined), // a hidden page misses counts
+      // A stream of counts needs a video. That of the rankings has feed_state, too.
+      url: () => (this.#streamed.length > 0 ? this.stream(this.#streamed) : this.trendingStream({ limit: 1 })),
+      events,
+      poll: () => void this.#poll(),
+    }, pollEvery)
+    this.#pulse.silentSince.subscribe(() => this.#pulse.silentSince.get() !== undefined && this.way.set(undefined))
+    this.#pulse.start()
+  }
+
+  /** Follows exactly these videos. Returns true once their current counts have come, false if they did not. */
+  follow(ids: readonly string[]): Promise<boolean> {
+    this.#ids = ids
+    this.#stream.update()
+    return new Promise((done) => this.#told.push(done))
+  }
+
+  stop(): void {
+    this.#ids = undefined
+    this.#stream.update()
+    this.#pulse.stop()
+    for (const done of this.#told.splice(0)) done(false)
+  }
+
+  #begin(): void {
+    this.#streamed = this.groups(this.#ids!)[0] ?? []
+    this.#pushedAt.clear()
+    this.#stream.open()
+    void this.#poll()
+  }
+
+  #pushed<T extends { id: string }>(counts: T | undefined, pass: (counts: T) => void): void {
+    if (!counts || !this.#ids) return
+    this.#pushedAt.set(counts.id, Date.now())
+    pass(counts)
+  }
+
+  /** Requests what the stream does not bring. If that is nothing, a request still shows that the gateway answers. */
+  async #poll(): Promise<void> {
+    const followed = this.#ids
+    if (!followed || this.#asking) return
+    const waiting = this.#told.splice(0)
+    const ids = this.#stream.works && waiting.length === 0 ? followed.slice(this.#streamed.length) : followed
+    const asked = Date.now()
+    this.#asking = true
+    const request = ids.length > 0 ? this.counts(ids) : this.trending({ limit: 1 }).then((state) => ({ ...state, videos: [] }))
+    const answer = await request.catch(() => undefined)
+    this.#asking = false
+    const told = answer !== undefined && this.#ids !== undefined
+    if (told) {
+      // What was pushed meanwhile is newer.
+      for (const counts of answer.videos) if ((this.#pushedAt.get(counts.id) ?? 0) < asked) this.#pass(counts)
+      this.#receiver.told(ids)
+      const feed = readFeedState(answer)
+      this.#heard(feed && { ...feed, reason: this.#stream.works ? this.way.get()?.feed?.reason : undefined })
+    } else if (this.#ids && (!this.#stream.works || waiting.length > 0)) {
+      this.#told.push(() => undefined) // the next poll requests all videos again
+      this.way.set(undefined)
+    }
+    for (const done of waiting) done(told)
+  }
+
+  /** Passes on the counts of an answer in the form of events. */
+  #pass({ id, total, windows }: VideoCounts): void {
+    for (const type of windowNames) {
+      const counts = windows[type].final
+      const final = counts && readFinal({ ...counts, id, type, window_start: counts.start, window_end: counts.end })
+      if (final) this.#receiver.final(final)
+    }
+    const running = Object.fromEntries(windowNames.map((name) => [name, windows[name].running]))
+    // An answer does not have the time at which its counts were written. The gateway's clock has passed this one.
+    const live = readLive({ video_uid: id, total, windows: running, as_of: windows['1min'].running.start })
+    if (live) this.#receiver.running(live)
+  }
+
+  #heard(feed: FeedState | undefined): void {
+    if (!this.#ids) return
+    this.heardAt = Date.now()
+    this.#pulse.heard()
+    this.way.set({ by: this.#stream.works ? 'events' : 'requests', feed })
+  }
+}
