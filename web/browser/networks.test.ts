@@ -101,6 +101,8 @@ test('below a path of a proxy without WebSockets: all views, the element and the
   await page.goto(`${root}/v/${first}`)
   await eventually(() => total(page, first)).toBe(2)
   await here.like(first, 1)
+  await eventually(() => page.locator('like-counter').evaluate((e) => e.shadowRoot?.textContent)).toBe('3 likes')
+  await eventually(() => page.locator('.share output').innerText()).toBe('3 likes')
   expect(await page.getByRole('textbox', { name: 'Live count' }).inputValue()).toContain(`src="${root}/like-counter.js"`)
   await page.getByRole('link', { name: 'all requests, events and topics' }).click()
   await eventually(() => page.locator('body').innerText()).toContain(`curl '${root}/videos/cat/likes'`)

@@ -12,7 +12,7 @@ const look = `
 const counters = new Map<string, LikeCounter>()
 
 /** Returns the LikeCounter that all elements of a gateway share. */
-function counterOf(gateway: string): LikeCounter {
+export function counterOf(gateway: string): LikeCounter {
   const counter = counters.get(gateway) ?? new LikeCounter(gateway)
   counters.set(gateway, counter)
   return counter

@@ -1,7 +1,11 @@
-import { useRef, useState, type ReactNode } from 'react'
+import { createElement, useRef, useState, type ReactNode } from 'react'
+import '../../client/src/element'
+import { counterOf } from '../../client/src/like-counter-element'
+import { LikeCounterContext, useLikes } from '../../client/src/react'
+import { number } from '../format'
 import { useServices } from '../services'
 
-/** Links to a video's page, and ways to show its likes elsewhere. */
+/** Links to a video's page, and ways to show its likes elsewhere. Each way is shown at work. */
 export function Share({ id }: { id: string }) {
   const { route, address } = useServices()
   // In Markdown, a parenthesis would end the address.
@@ -9,6 +13,7 @@ export function Share({ id }: { id: string }) {
   const badge = address.of(`videos/${segment}/badge.svg`)
   const script = `<script type="module" src="${address.of('like-counter.js')}"></script>`
   const attribute = id.replace(/&/g, '&amp;').replace(/"/g, '&quot;')
+  const gateway = address.of('.')
   return (
     <section className="share" aria-labelledby="share-title">
       <h2 id="share-title">Share</h2>
@@ -16,13 +21,27 @@ export function Share({ id }: { id: string }) {
         to this page
       </Copyable>
       <Copyable name="Live count" text={`${script}<like-counter video="${attribute}"></like-counter>`}>
-        for any web page
+        for any web page {createElement('like-counter', { video: id, gateway })}
+      </Copyable>
+      <Copyable name="Hook" text={`const [likes] = useLikes([${JSON.stringify(id)}])`}>
+        for React, from web/client
+        {/* The element's LikeCounter, so that the two share a stream. */}
+        <LikeCounterContext value={counterOf(gateway)}>
+          <Hooked id={id} />
+        </LikeCounterContext>
       </Copyable>
       <Copyable name="Badge" text={`![likes](${badge})`}>
         for a README <img src={badge} alt="" height="20" />
       </Copyable>
     </section>
   )
+}
+
+/** Shows what the hook useLikes returns. */
+function Hooked({ id }: { id: string }) {
+  const [likes] = useLikes([id])
+  const total = likes && Math.max(0, likes.total)
+  return <output aria-live="off">{`${number(total)} ${total === 1 ? 'like' : 'likes'}`}</output>
 }
 
 /** A text with a button that copies it. The element's children describe the text. */
