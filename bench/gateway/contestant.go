@@ -113,6 +113,8 @@ func (c *contestant) startReference(o options) error {
 	}
 	c.pid = command.Process.Pid
 	c.close = func() error {
+		// Records may still wait. Writing one to a process that has ended would raise SIGPIPE, and end the benchmark.
+		_ = in.Close()
 		_ = command.Process.Signal(syscall.SIGTERM) // it may have ended by itself
 		_ = command.Wait()                          // its exit status does not matter
 		return nil
