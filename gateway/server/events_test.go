@@ -1,6 +1,7 @@
 package server_test
 
 import (
+	"context"
 	"maps"
 	"slices"
 	"strings"
@@ -8,6 +9,7 @@ import (
 	"time"
 
 	"distributed-counter/gateway/server"
+	"distributed-counter/gateway/socketio/sockettest"
 	"distributed-counter/internal/reference"
 	"distributed-counter/internal/reference/conform"
 )
@@ -55,6 +57,9 @@ func TestEventsMatchTheReference(t *testing.T) {
 		for _, e := range append(events, v.got()...) {
 			check(socket, e.Name, string(e.Args[0]))
 		}
+		for list, name := range map[string]string{`{"rooms":["dog"]}`: "registered", `{}`: "error_message"} {
+			check(socket, name, acknowledgement(w, g.options(), `["register_room",`+list+`]`))
+		}
 		for _, state := range v.takeStates() {
 			check(socket, "feed_state", state)
 		}
@@ -76,4 +81,22 @@ func TestEventsMatchTheReference(t *testing.T) {
 			}
 		}
 	})
+}
+
+// acknowledgement sends an event as a new client, and returns the payload of its acknowledgement.
+func acknowledgement(w *world, o sockettest.Options, event string) string {
+	w.Helper()
+	c, err := sockettest.Connect(context.Background(), o)
+	if err != nil {
+		w.Fatal(err)
+	}
+	defer c.Close()
+	err = c.SendText("421" + event)
+	for text := ""; err == nil; text, err = c.ReadText() {
+		if payload, is := strings.CutPrefix(text, "431["); is {
+			return strings.TrimSuffix(payload, "]")
+		}
+	}
+	w.Fatalf("acknowledgement of %s: %v", event, err)
+	return ""
 }
