@@ -2,6 +2,7 @@ package pipeline_test
 
 import (
 	"context"
+	"encoding/json"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -9,6 +10,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/reference"
+	"distributed-counter/internal/reference/conform"
 	"distributed-counter/likes"
 	"distributed-counter/processor/pipeline"
 )
@@ -59,9 +62,30 @@ func TestHugeRecordHoldsNothingUp(t *testing.T) {
 		if letters["dead.offset"] != "0" || letters["dead.cut"] == "" {
 			t.Errorf("headers of the dead letters: %v, want one letter, of offset 0, that was cut", letters)
 		}
+		checkLetterHeaders(t, letters)
 		stop()
 		if err := <-done; err != nil {
 			t.Fatal(err)
 		}
 	})
+}
+
+// checkLetterHeaders checks that the reference describes exactly these headers of a dead letter. The record that
+// became the letter must have had no headers of its own.
+func checkLetterHeaders(t *testing.T, headers map[string]string) {
+	t.Helper()
+	events := reference.Events()
+	dead := events["components"].(map[string]any)["messages"].(map[string]any)["dead"].(map[string]any)
+	dead["headers"].(map[string]any)["additionalProperties"] = false
+	document, err := conform.New(events)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text, err := json.Marshal(headers)
+	if err == nil {
+		err = document.Check(string(text), "components", "messages", "dead", "headers")
+	}
+	if err != nil {
+		t.Errorf("headers of the dead letter: %v", err)
+	}
 }
