@@ -1,6 +1,6 @@
 import { expect } from 'vitest'
 import { axeFindings, shifts, watchShifts } from './checks'
-import { eventually, ready, running, total } from './sight'
+import { asOf, eventually, ready, running, total } from './sight'
 import { storiesWith } from './story'
 
 // The page of a video, /v/{id}.
@@ -92,4 +92,15 @@ test.for([[1920, 1080], [390, 844], [844, 390]] as const)('full screen, %d × %d
     const box = (await sheet.locator(part).boundingBox())!
     expect([box.x >= 0, box.y >= 0, box.x + box.width <= width, box.y + box.height <= height], part).toEqual([true, true, true, true])
   }
+})
+
+test('a full screen, which hides the lamps, shows as of when its counts are', async ({ here }) => {
+  const page = await here.visit({}, `v/${here.ids[0]!}`)
+  await eventually(() => total(page, here.ids[0]!)).toBe(0)
+  await page.getByRole('button', { name: 'Full screen' }).click()
+  const shown = () => page.locator('.video-sheet:fullscreen').innerText()
+  await here.gateway.stop()
+  await eventually(shown).toMatch(asOf)
+  await here.gateway.start()
+  await eventually(async () => asOf.test(await shown())).toBe(false)
 })

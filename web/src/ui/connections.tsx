@@ -31,6 +31,17 @@ export function Connections() {
   )
 }
 
+/** Shows as of when counts are, and why, unless they are live. It is for a full screen, which hides the lamps. */
+export function CountsTrouble() {
+  const { tone, word, why } = countsState(useStore(useServices().live.connection))
+  if (tone !== 'bad') return null
+  return (
+    <p className="counts-trouble">
+      <b>{word}.</b> {why}
+    </p>
+  )
+}
+
 function countsState(c: Connection): State {
   switch (c.is) {
     case 'live':

@@ -2,6 +2,7 @@ import { useEffect, useRef, type CSSProperties } from 'react'
 import { useStore, useTitle } from '../hooks'
 import { useServices } from '../services'
 import { number } from '../format'
+import { CountsTrouble } from './connections'
 import { useCounts } from './counts'
 import { LikeButton } from './like-button'
 import { PastChart } from './past-chart'
@@ -41,6 +42,7 @@ export function VideoPage({ id }: { id: string }) {
             <LikeButton id={id} title={title} />
           </div>
           <VideoNumbers id={id} />
+          <CountsTrouble />
         </div>
       </section>
       <PastChart id={id} />
