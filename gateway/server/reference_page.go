@@ -80,20 +80,20 @@ func readingRequests(base string) ([]shownRequest, error) {
 	return all, nil
 }
 
-const referenceStyle = `:root{color-scheme:light dark;--line:light-dark(#d8dce3,#333a46);--soft:light-dark(#f5f6f8,#1b1f27);
---dim:light-dark(#586070,#9aa4b5);--accent:light-dark(#b3261e,#ff8a80)}
+const referenceStyle = `:root{color-scheme:light dark;--line:light-dark(#d3ded9,#24312f);--soft:light-dark(#fafcfb,#121c1b);
+--dim:light-dark(#4c5e59,#9fb2ac);--accent:light-dark(#b8174f,#ff86a9)}
 *{box-sizing:border-box}
 body{font:16px/1.55 system-ui,sans-serif;max-width:56rem;margin:0 auto;padding:2rem 1rem 5rem;
-background:light-dark(#fff,#12151b);color:light-dark(#1a1d23,#e8ebf0)}
+background:light-dark(#eaf0ed,#0b1312);color:light-dark(#13211e,#e6efec)}
 h1{font-size:1.9rem;margin:0 0 .5rem}
 h2{margin:3.5rem 0 .5rem;padding-top:1rem;border-top:1px solid var(--line)}
 h3{margin:2.2rem 0 .3rem;font:600 1rem/1.5 ui-monospace,monospace;overflow-wrap:anywhere}
 h3 b{color:var(--accent)}
 p{margin:.4rem 0}
-nav a{margin-right:1.2rem}
+nav a{margin-right:1.2rem;white-space:nowrap}
 a{color:inherit;text-decoration-color:var(--accent);text-underline-offset:.2em}
 code,pre{font:14px/1.5 ui-monospace,monospace}
-pre{overflow:auto;margin:.7rem 0;padding:.8rem 1rem}
+pre{white-space:pre-wrap;overflow-wrap:anywhere;margin:.7rem 0;padding:.8rem 1rem}
 pre{background:var(--soft);border:1px solid var(--line);border-radius:8px}
 dl{display:grid;grid-template-columns:minmax(min-content,auto) 1fr;gap:.3rem 1.2rem;margin:.7rem 0}
 dt{font:14px/1.7 ui-monospace,monospace}

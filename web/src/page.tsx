@@ -36,7 +36,7 @@ export function Page() {
       <footer className="foot">
         <p>
           The same counts for programs: <a href={address.of('docs')}>all requests, events and topics</a>.{' '}
-          <a href={address.of('licences.txt')}>Licences of fonts and libraries</a>
+          <a href={address.of('licences.txt')}>Licenses of fonts and libraries</a>
         </p>
       </footer>
       <Announcer />

@@ -1,3 +1,4 @@
+import { number } from '../format'
 import { useStore } from '../hooks'
 import { useServices } from '../services'
 import { ViewLink } from './view-link'
@@ -25,7 +26,7 @@ export function Shown() {
             −
           </button>
           <span>
-            <b>{n}</b> of {of} shown
+            <b>{n}</b> of {number(of)} shown
           </span>
           <button type="button" onClick={() => show(n + 1)} disabled={n >= most} aria-label="Show one video more">
             +
