@@ -159,7 +159,7 @@ soak: deps ## DURATION on a real Kafka at 1,000 likes/s: are memory, goroutines 
 test-clients: deps ## third-party Socket.IO clients, from their registries, against a real gateway
 	@deploy/deps.sh clients
 	@gateway/clients/run
-	$(GO) test ./gateway/server -run 'TestClients(Of|Beside)The' -count 1 -timeout 10m -args -clients
+	$(GO) test ./gateway/server -run 'TestClients(Of|ComparedWith)The' -count 1 -timeout 10m -args -clients
 
 .PHONY: test-web
 test-web: build ## the page: unit tests, then Chromium against the real programs: two or three minutes
