@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"net"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kgo"
 	"golang.org/x/sync/errgroup"
 
 	"distributed-counter/admin"
@@ -21,6 +23,7 @@ import (
 	"distributed-counter/processor/setup"
 	"distributed-counter/processor/state"
 	"distributed-counter/settings"
+	"distributed-counter/standalone/broker"
 	"distributed-counter/web"
 )
 
@@ -34,6 +37,8 @@ type Config struct {
 	// Free returns the free bytes on the disk of the data directory. If nil, the
 	// system's figure is used.
 	Free func(dir string) (uint64, error)
+	// SegmentBytes is that of [broker.Config]. With less, the broker cleans more often.
+	SegmentBytes int64
 }
 
 // Place holds the addresses of a running stack.
@@ -73,29 +78,33 @@ func Run(ctx context.Context, cfg Config) (err error) {
 		return err
 	}
 	defer on.close()
-	broker, err := openBroker(on.kafka, s.DataDir, guard.Err, p.Log)
+	kafka, err := broker.Open(on.kafka, broker.Config{
+		Dir: filepath.Join(s.DataDir, "kafka"), Space: guard.Err, Log: p.Log, SegmentBytes: cfg.SegmentBytes,
+	})
 	if err != nil {
 		return err
 	}
-	defer broker.close()
-	useEmbedded(p, broker)
-	return cfg.run(ctx, on, dir, guard)
+	defer kafka.Close()
+	useEmbedded(p, kafka)
+	return cfg.run(ctx, on, kafka, dir, guard)
 }
 
 // useEmbedded makes all parts use the embedded broker: a single one, without TLS
 // and SASL.
-func useEmbedded(p *process.Process, b *broker) {
+func useEmbedded(p *process.Process, b *broker.Broker) {
 	s := &p.Settings
 	if !s.BrokersAreEmbedded() {
 		p.Log.Warn("everything runs on the embedded broker: the setting is ignored", "name", "KAFKA_BROKERS", "brokers", s.Brokers)
 	}
-	s.Brokers, s.Replication = b.addrs(), 1
-	p.Kafka = p.Observe
+	s.Brokers, s.Replication = []string{b.Addr()}, 1
+	// The broker closes all connections when it cleans. Clients would take the end of a
+	// new one for a sign that SASL is missing, and give up.
+	p.Kafka = append(slices.Clone(p.Observe), kgo.AlwaysRetryEOF())
 }
 
 // run runs the parts and returns when all have stopped. The broker is closed after
 // that, so that they can finish open transactions.
-func (c *Config) run(ctx context.Context, on *ports, dir *state.Dir, guard *disk.Guard) error {
+func (c *Config) run(ctx context.Context, on *ports, kafka *broker.Broker, dir *state.Dir, guard *disk.Guard) error {
 	p := c.Process
 	apiConfig, err := apisetup.Config(p.Settings, p.Log)
 	if err != nil {
@@ -123,6 +132,16 @@ func (c *Config) run(ctx context.Context, on *ports, dir *state.Dir, guard *disk
 	p.Opened()
 	parts, ctx := errgroup.WithContext(ctx)
 	parts.Go(func() error { guard.Run(ctx); return nil })
+	parts.Go(func() error {
+		// A cleaning closes all connections, which would fail the start. And after a long
+		// pause it could delete likes that the processor has not read yet.
+		select {
+		case <-ready:
+			return kafka.Run(ctx, p.Settings.Pane)
+		case <-ctx.Done():
+			return nil
+		}
+	})
 	parts.Go(func() error { return pipeline.Run(ctx, counter) })
 	parts.Go(func() error {
 		defer likes.Close()

@@ -77,6 +77,7 @@ func startConfig(t *testing.T, s settings.Settings, log *slog.Logger, cfg stack.
 		case <-place.Ready:
 			return place, stop
 		case err := <-ended:
+			ended <- nil // for stop
 			t.Fatalf("the stack has ended: %v", err)
 		}
 	}

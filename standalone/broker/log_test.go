@@ -1,4 +1,4 @@
-package stack_test
+package broker
 
 import (
 	"bytes"
@@ -12,8 +12,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/twmb/franz-go/pkg/kfake"
-
-	"distributed-counter/standalone/stack"
 )
 
 // If the broker fails for every record, there is one line per kind and topic, and
@@ -21,13 +19,13 @@ import (
 func TestBrokerLogIsBounded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var out bytes.Buffer
-		log := stack.NewBrokerLog(slog.New(slog.NewTextHandler(&out, &slog.HandlerOptions{
+		log := &brokerLog{log: slog.New(slog.NewTextHandler(&out, &slog.HandlerOptions{
 			ReplaceAttr: func(_ []string, a slog.Attr) slog.Attr {
 				if a.Key == slog.TimeKey {
 					return slog.Attr{}
 				}
 				return a
-			}})))
+			}}))}
 		full := errors.New("full")
 		write := func() {
 			for range 1000 {

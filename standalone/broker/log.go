@@ -1,4 +1,4 @@
-package stack
+package broker
 
 import (
 	"context"
@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -16,7 +17,8 @@ import (
 // second. So brokerLog logs warnings and errors of one kind and topic at most
 // once per repeatAfter.
 type brokerLog struct {
-	log *slog.Logger
+	log    *slog.Logger
+	errors atomic.Int64 // how many there were, logged or not
 
 	mu    sync.Mutex // guards kinds
 	kinds map[string]*repeated
@@ -42,6 +44,7 @@ func (b *brokerLog) Logf(level kfake.LogLevel, format string, args ...any) {
 	switch {
 	case level == kfake.LogLevelError:
 		to = slog.LevelError
+		b.errors.Add(1)
 	case level == kfake.LogLevelWarn && !strings.Contains(format, " slow"):
 		to = slog.LevelWarn
 	}

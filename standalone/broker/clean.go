@@ -1,0 +1,226 @@
+package broker
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+)
+
+const (
+	// preparedDir holds new segments until they replace the old ones.
+	preparedDir = "prepared"
+	// dueSegments is the growth after which a cleaning is due, in segments. Each
+	// cleaning restarts kfake, so cleanings should be rare.
+	dueSegments = 8
+)
+
+// cleaner bounds the data in a folder.
+type cleaner struct {
+	dir          string
+	segmentBytes int64
+	sizes        map[string]int64 // of the partitions after the last cleaning, by folder
+	sealed       map[string]bool  // the files that were complete then, and so need no packing
+	seen         []*partition     // what the cleaning under way began with
+}
+
+func newCleaner(dir string, segmentBytes int64) *cleaner {
+	return &cleaner{dir: dir, segmentBytes: segmentBytes}
+}
+
+// due reports whether the data has grown enough for a cleaning. Compaction writes all
+// that it keeps again, so the growth must also be as large as that.
+func (c *cleaner) due(parts []*partition) bool {
+	var grown, kept int64
+	for _, p := range parts {
+		grown += max(0, p.size()-c.sizes[p.dir])
+		if p.topic.compacted() {
+			kept += c.sizes[p.dir]
+		}
+	}
+	return grown >= max(dueSegments*c.segmentBytes, kept)
+}
+
+// replacement is a new segment that can take the place of old ones.
+type replacement struct {
+	partition *partition
+	path      string
+	old       []segment
+	// rest is the position in the last old segment from which batches have yet to be
+	// copied to the new one, or -1. There is at least one such batch.
+	rest int64
+	// abortedBelow is the offset below which aborted transactions were left out.
+	abortedBelow int64
+}
+
+// deleter deletes the records of a partition below an offset.
+type deleter func(topic string, partition int32, below int64) error
+
+// prepare deletes what has expired, and writes new segments. kfake may run meanwhile,
+// since it only appends to its files or deletes them.
+func (c *cleaner) prepare(ctx context.Context, parts []*partition, now time.Time, del deleter) ([]*replacement, error) {
+	c.seen = parts
+	// Deleting comes first: it needs no space.
+	for _, p := range parts {
+		if err := unlessMissing(expire(p, now, del)); err != nil {
+			return nil, err
+		}
+	}
+	prepared := filepath.Join(c.dir, preparedDir)
+	if err := errors.Join(os.RemoveAll(prepared), os.Mkdir(prepared, 0o755)); err != nil {
+		return nil, err
+	}
+	var ready []*replacement
+	files := 0
+	for _, p := range parts {
+		for _, old := range c.candidates(p) {
+			if err := ctx.Err(); err != nil {
+				return nil, err
+			}
+			files++
+			path := filepath.Join(prepared, fmt.Sprint(files, segmentSuffix))
+			r, rewrite := &replacement{partition: p, path: path, old: old, rest: -1}, pack
+			if p.topic.compacted() {
+				rewrite = func(r *replacement) (bool, error) { return compact(r, now) }
+			}
+			if worth, err := rewrite(r); unlessMissing(err) != nil {
+				return nil, err
+			} else if err == nil && worth {
+				ready = append(ready, r)
+			}
+		}
+	}
+	return ready, nil
+}
+
+// candidates returns the segments to rewrite. Each element becomes one new segment.
+func (c *cleaner) candidates(p *partition) (all [][]segment) {
+	if len(p.segments) == 0 {
+		return nil
+	}
+	if p.topic.compacted() && p.size() > c.sizes[p.dir] {
+		return [][]segment{p.segments}
+	}
+	// In a topic without retention, clients delete the records themselves, and soon.
+	if _, bounded := p.topic.retention(); bounded {
+		for _, s := range p.segments[:len(p.segments)-1] {
+			if s.size >= c.segmentBytes && !c.sealed[p.topic.ID+s.path] {
+				all = append(all, []segment{s})
+			}
+		}
+	}
+	return all
+}
+
+// expire deletes the oldest segments of a partition if their retention is over, but
+// never the last one. A record with a time in the future does not keep its segment.
+func expire(p *partition, now time.Time, del deleter) error {
+	retention, bounded := p.topic.retention()
+	expired := 0
+	for ; bounded && expired < len(p.segments)-1; expired++ {
+		s, newest := p.segments[expired], int64(math.MinInt64)
+		_, err := s.scan(0, func(b *batch, _ int64) error {
+			newest = max(newest, b.MaxTimestamp)
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+		if min(newest, s.modified.UnixMilli()) > now.UnixMilli()-retention {
+			break
+		}
+	}
+	if expired == 0 {
+		return nil
+	}
+	p.segments = p.segments[expired:]
+	// This fails only if a client has deleted the topic or these records meanwhile.
+	_ = del(p.topic.Name, p.number, p.segments[0].base)
+	return nil
+}
+
+// replace puts new segments in the place of the old ones. kfake must have stopped. A
+// replacement is left out if a client has deleted its topic or its records meanwhile.
+func (c *cleaner) replace(ready []*replacement) error {
+	parts, err := readPartitions(c.dir)
+	if err != nil {
+		return err
+	}
+	for _, r := range ready {
+		i := slices.IndexFunc(parts, func(p *partition) bool {
+			return p.topic.ID == r.partition.topic.ID && p.number == r.partition.number
+		})
+		if i < 0 {
+			continue
+		}
+		present := parts[i].segments
+		if at := slices.IndexFunc(present, func(s segment) bool { return s.base == r.old[0].base }); at >= 0 {
+			r.old = present[at:min(at+len(r.old), len(present))] // the last one may have grown
+			if err := r.install(); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// install replaces the old segments. The renaming of the new segment decides: after it,
+// [recoverData] would write the index again and remove the other old segments.
+func (r *replacement) install() error {
+	if r.rest >= 0 {
+		last := r.old[len(r.old)-1]
+		err := appendSegment(r.path, func(write func(*batch) error) error {
+			end, err := last.scan(r.rest, func(b *batch, _ int64) error { return write(b) })
+			if err == nil && (end == r.rest || end < last.size) {
+				err = last.damaged(end)
+			}
+			return err
+		})
+		if err != nil {
+			return err
+		}
+	}
+	if err := os.Rename(r.path, r.old[0].path); err != nil {
+		return err
+	}
+	if err := os.Rename(indexOf(r.path), indexOf(r.old[0].path)); err != nil {
+		return err
+	}
+	for _, s := range r.old[1:] {
+		if err := s.remove(); err != nil {
+			return err
+		}
+	}
+	return updateSnapshot(r.partition.dir, r.abortedBelow)
+}
+
+func (s segment) damaged(at int64) error {
+	return fmt.Errorf("%s is damaged at byte %d: the next start cuts it off there", s.path, at)
+}
+
+// done notes the state after a cleaning.
+func (c *cleaner) done() error {
+	parts, err := readPartitions(c.dir)
+	if err != nil {
+		return err
+	}
+	c.sizes, c.sealed = make(map[string]int64), make(map[string]bool)
+	for _, p := range parts {
+		c.sizes[p.dir] = p.size()
+	}
+	for _, p := range c.seen {
+		for _, s := range p.segments[:max(0, len(p.segments)-1)] {
+			c.sealed[p.topic.ID+s.path] = true
+		}
+	}
+	return nil
+}
+
+// discard removes new segments that were not used.
+func (c *cleaner) discard() {
+	_ = os.RemoveAll(filepath.Join(c.dir, preparedDir)) // the next cleaning tries again
+}

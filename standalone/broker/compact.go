@@ -1,0 +1,168 @@
+package broker
+
+import (
+	"errors"
+	"maps"
+	"slices"
+	"time"
+)
+
+// compact writes the newest committed record of each key, as Kafka's cleaner does:
+// offsets stay, and a transaction keeps its marker for as long as it has a record. It
+// reports whether there was anything to compact.
+//
+// It stops at the last point but one at which no transaction was open. The last such
+// point can be the end for readers of committed records, and they recognize the end by
+// the record or marker before it.
+func compact(r *replacement, now time.Time) (worth bool, err error) {
+	tombstones := r.partition.topic.millis("delete.retention.ms", defaultTombstones)
+	s := survey{
+		oldTombstones: now.UnixMilli() - tombstones, newest: make(map[string]int64), open: make(map[int64]*outcome),
+	}
+	old, last := r.old, *r
+	for i, segment := range old {
+		end, err := segment.scan(0, func(b *batch, at int64) error {
+			if s.settle() {
+				*r = last
+				last.old, last.rest, last.abortedBelow = old[:i+1], at, b.FirstOffset
+			}
+			s.add(b)
+			return nil
+		})
+		if err != nil {
+			return false, err
+		}
+		if end < segment.size && i < len(old)-1 { // kfake may be writing to the last one
+			return false, segment.damaged(end)
+		}
+	}
+	if r.rest < 0 || r.rest == 0 && len(r.old) == 1 {
+		return false, nil
+	}
+	kept := append(slices.Collect(maps.Values(s.newest)), s.unreadable...)
+	slices.Sort(kept)
+	return true, appendSegment(r.path, func(write func(*batch) error) error {
+		f := filter{kept: kept, unmarked: make(map[int64]bool), write: write}
+		for i, segment := range r.old {
+			if i == len(r.old)-1 {
+				segment.size = r.rest
+			}
+			end, err := segment.scan(0, func(b *batch, _ int64) error { return f.add(b) })
+			if err == nil && end < segment.size {
+				err = segment.damaged(end)
+			}
+			if err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// survey finds the records that compaction keeps.
+type survey struct {
+	oldTombstones int64 // a tombstone before this time is dropped
+	newest        map[string]int64
+	unreadable    []int64 // offsets of batches; they stay, for readers to report
+	open          map[int64]*outcome
+	pending       []candidate // since the last time that no transaction was open
+}
+
+// outcome is how a transaction has ended.
+type outcome struct{ aborted bool }
+
+type candidate struct {
+	key        string
+	offset     int64
+	drop       bool // an old tombstone
+	unreadable bool
+	outcome    *outcome // nil outside of transactions
+}
+
+func (s *survey) add(b *batch) {
+	if b.isMarker() {
+		if o := s.open[b.ProducerID]; o != nil {
+			o.aborted = !b.commits()
+			delete(s.open, b.ProducerID)
+		}
+		return
+	}
+	var o *outcome
+	if b.inTransaction() {
+		if o = s.open[b.ProducerID]; o == nil {
+			o = new(outcome)
+			s.open[b.ProducerID] = o
+		}
+	}
+	before := len(s.pending)
+	err := b.each(func(r record) {
+		drop := r.tombstone && r.timestamp < s.oldTombstones
+		s.pending = append(s.pending, candidate{key: string(r.key), offset: r.offset, drop: drop, outcome: o})
+	})
+	if err != nil {
+		s.pending = append(s.pending[:before], candidate{offset: b.FirstOffset, unreadable: true, outcome: o})
+	}
+}
+
+// settle reports whether no transaction is open. Only then do the pending records
+// replace older ones: until then, readers of committed records cannot see them all.
+func (s *survey) settle() bool {
+	if len(s.open) > 0 {
+		return false
+	}
+	for _, c := range s.pending {
+		switch {
+		case c.outcome != nil && c.outcome.aborted:
+		case c.unreadable:
+			s.unreadable = append(s.unreadable, c.offset)
+		case c.drop:
+			delete(s.newest, c.key)
+		default:
+			s.newest[c.key] = c.offset
+		}
+	}
+	s.pending = s.pending[:0]
+	return true
+}
+
+// filter writes the records with certain offsets, and their markers.
+type filter struct {
+	kept     []int64        // the offsets that are yet to come, in order
+	unmarked map[int64]bool // producers with a written record whose marker is yet to come
+	write    func(*batch) error
+	begun    bool
+}
+
+func (f *filter) add(b *batch) error {
+	first := !f.begun
+	f.begun = true
+	n, _ := slices.BinarySearch(f.kept, b.end())
+	kept := f.kept[:n]
+	f.kept = f.kept[n:]
+	switch {
+	case b.isMarker() && f.unmarked[b.ProducerID]:
+		delete(f.unmarked, b.ProducerID)
+		return f.write(b)
+	case n == 0 && first:
+		// After a kill, kfake takes the first batch for the start of the partition. If
+		// that moved, readers would believe that records were deleted.
+		empty := plainBatch(b.FirstOffset, b.PartitionLeaderEpoch)
+		return f.write(&empty)
+	case n == 0:
+		return nil
+	}
+	if b.inTransaction() {
+		f.unmarked[b.ProducerID] = true
+	}
+	rest := *b
+	rest.Attributes, rest.NumRecords, rest.Records = b.Attributes&^codecBits, 0, nil
+	err := b.each(func(r record) {
+		if _, found := slices.BinarySearch(kept, r.offset); found {
+			rest.add(r)
+		}
+	})
+	if errors.Is(err, errUnreadable) || rest.NumRecords == b.NumRecords {
+		return f.write(b)
+	}
+	return f.write(&rest)
+}

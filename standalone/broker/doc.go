@@ -1,0 +1,20 @@
+// Package broker is the Kafka broker that is embedded in `make run`: franz-go's
+// kfake with its data on disk, and with two things that kfake lacks.
+//
+// A transaction survives kill -9 as a whole or not at all. kfake ends a transaction
+// with one write per partition. So the decision to commit is written first, and the
+// next start ends all open transactions accordingly (recover.go).
+//
+// The data is bounded. kfake's own cleaner can lose committed records, and stays
+// off. This package deletes segments whose retention is over, compacts the compacted
+// topics, and compresses the others (clean.go). It prepares new files while kfake
+// runs, and then restarts kfake on them. Clients see their connections close, and
+// repeat their requests.
+//
+// Like Kafka, the broker writes each batch to a file before it answers, and does not
+// wait for the disk. But there is no second copy, so a power failure may lose the last
+// seconds, and then a part of a transaction, too.
+//
+// Callers need not care about any of this. The package depends on the layout of
+// kfake's files, which only files.go and state.go know. Decision 35 has the reasons.
+package broker

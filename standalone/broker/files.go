@@ -1,0 +1,186 @@
+package broker
+
+import (
+	"bufio"
+	"cmp"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"io"
+	"io/fs"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// partition is the folder of a partition, as it was when it was listed.
+type partition struct {
+	topic    *topic
+	number   int32
+	dir      string
+	segments []segment // by offset
+}
+
+// segment is a file of batches. Beside it is its index, with an entry for each batch.
+type segment struct {
+	path     string
+	base     int64 // no batch of it has a lower offset
+	size     int64
+	modified time.Time
+}
+
+const (
+	segmentSuffix = ".dat"
+	indexSuffix   = ".idx"
+	// bufferBytes is the size of the buffers for reading and writing segments.
+	bufferBytes = 256 << 10
+)
+
+func indexOf(segment string) string { return strings.TrimSuffix(segment, segmentSuffix) + indexSuffix }
+
+// readPartitions lists the partitions of all topics. kfake may run meanwhile.
+func readPartitions(dir string) ([]*partition, error) {
+	topics, err := readTopics(dir)
+	if err != nil {
+		return nil, err
+	}
+	var all []*partition
+	for _, t := range topics {
+		for n := range t.Partitions {
+			name := fmt.Sprintf("%s-%d", url.PathEscape(t.Name), n)
+			p := &partition{topic: t, number: n, dir: filepath.Join(dir, "partitions", name)}
+			if err := p.list(); err != nil {
+				return nil, err
+			}
+			all = append(all, p)
+		}
+	}
+	return all, nil
+}
+
+func (p *partition) list() error {
+	entries, err := os.ReadDir(p.dir)
+	if err != nil {
+		return unlessMissing(err) // the folder comes with the first record
+	}
+	for _, e := range entries {
+		name, found := strings.CutSuffix(e.Name(), segmentSuffix)
+		base, err := strconv.ParseInt(name, 10, 64)
+		if !found || err != nil {
+			continue
+		}
+		path := filepath.Join(p.dir, e.Name())
+		info, err := os.Stat(path)
+		if err == nil {
+			p.segments = append(p.segments, segment{path, base, info.Size(), info.ModTime()})
+		} else if unlessMissing(err) != nil {
+			return err
+		}
+	}
+	slices.SortFunc(p.segments, func(a, b segment) int { return cmp.Compare(a.base, b.base) })
+	return nil
+}
+
+func (p *partition) size() (size int64) {
+	for _, s := range p.segments {
+		size += s.size
+	}
+	return size
+}
+
+func unlessMissing(err error) error {
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	return err
+}
+
+func (s segment) remove() error {
+	return errors.Join(unlessMissing(os.Remove(indexOf(s.path))), os.Remove(s.path))
+}
+
+// scan calls a function for each batch from a position in the file up to s.size, with
+// the batch's position. The batch is valid only during the call. scan ends before the
+// first batch that is incomplete or damaged, and returns the position at which it ended.
+func (s segment) scan(at int64, f func(b *batch, at int64) error) (int64, error) {
+	file, err := os.Open(s.path)
+	if err != nil {
+		return at, err
+	}
+	defer file.Close()
+	in := bufio.NewReaderSize(io.NewSectionReader(file, at, s.size-at), bufferBytes)
+	var raw []byte
+	var b batch
+	for s.size-at >= headerBytes {
+		head, err := in.Peek(lengthEnd)
+		if err != nil {
+			return at, fmt.Errorf("read %s: %w", s.path, err)
+		}
+		size := lengthEnd + int64(binary.BigEndian.Uint32(head[lengthEnd-4:]))
+		if size < headerBytes || size > s.size-at {
+			break
+		}
+		raw = slices.Grow(raw[:0], int(size))[:size]
+		if _, err := io.ReadFull(in, raw); err != nil {
+			return at, fmt.Errorf("read %s: %w", s.path, err)
+		}
+		if !b.decode(raw) {
+			break
+		}
+		if err := f(&b, at); err != nil {
+			return at, err
+		}
+		at += size
+	}
+	return at, nil
+}
+
+// appendIndex appends the entry of a batch to an index: a version, a checksum, the
+// leader epoch, a time that kfake computes again, and whether a transaction wrote it.
+func appendIndex(index []byte, b *batch) []byte {
+	var entry [15]byte
+	entry[0] = formatVersion
+	binary.LittleEndian.PutUint32(entry[2:], uint32(b.PartitionLeaderEpoch))
+	if b.inTransaction() {
+		entry[14] = 1
+	}
+	index = append(index, entry[:]...)
+	added := index[len(index)-len(entry):]
+	added[1] = byte(crc32.Checksum(added[2:], castagnoli))
+	return index
+}
+
+// appendSegment appends the batches that fill passes to its argument to a segment and
+// its index. It creates the files if necessary, and waits until the disk has the batches.
+func appendSegment(path string, fill func(write func(*batch) error) error) error {
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	out := bufio.NewWriterSize(file, bufferBytes)
+	var raw, index []byte
+	err = fill(func(b *batch) error {
+		raw, index = b.encode(raw[:0]), appendIndex(index, b)
+		_, err := out.Write(raw)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return errors.Join(out.Flush(), file.Sync(), appendFile(indexOf(path), index))
+}
+
+func appendFile(path string, data []byte) error {
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
+	if err != nil {
+		return err
+	}
+	_, err = file.Write(data)
+	return errors.Join(err, file.Close())
+}

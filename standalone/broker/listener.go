@@ -1,0 +1,99 @@
+package broker
+
+import (
+	"errors"
+	"net"
+	"sync"
+	"time"
+)
+
+// listener outlives the instances of kfake. A client that connects during a restart
+// waits for the next instance, and is not refused.
+type listener struct {
+	inner  net.Listener
+	addr   net.Addr
+	conns  chan net.Conn
+	closed chan struct{}
+}
+
+// acceptPause is the time before the next attempt to accept a connection, if one has
+// failed: the process may be out of file descriptors for a moment.
+const acceptPause = 100 * time.Millisecond
+
+// listen accepts connections until the listener is closed. The broker sends its
+// address to clients, so a listener on all addresses gets the loopback address.
+func listen(inner net.Listener) *listener {
+	l := &listener{inner: inner, addr: inner.Addr(), conns: make(chan net.Conn), closed: make(chan struct{})}
+	if a, ok := l.addr.(*net.TCPAddr); ok && a.IP.IsUnspecified() {
+		l.addr = &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: a.Port}
+	}
+	go l.accept()
+	return l
+}
+
+func (l *listener) accept() {
+	for {
+		conn, err := l.inner.Accept()
+		if errors.Is(err, net.ErrClosed) {
+			return
+		}
+		if err != nil {
+			time.Sleep(acceptPause)
+			continue
+		}
+		select {
+		case l.conns <- conn:
+		case <-l.closed:
+			conn.Close()
+			return
+		}
+	}
+}
+
+func (l *listener) close() {
+	close(l.closed)
+	l.inner.Close()
+}
+
+// instanceListener is the listener of one instance of kfake.
+type instanceListener struct {
+	shared *listener
+	own    net.Conn      // the broker's own connection to the instance
+	first  net.Conn      // the other end of own, until it is accepted
+	open   chan struct{} // closed when clients may come
+	closed chan struct{}
+	once   sync.Once
+}
+
+func (l *listener) forInstance() *instanceListener {
+	own, first := net.Pipe()
+	return &instanceListener{shared: l, own: own, first: first, open: make(chan struct{}), closed: make(chan struct{})}
+}
+
+// Accept implements [net.Listener]. Only one goroutine may call it.
+func (l *instanceListener) Accept() (net.Conn, error) {
+	if conn := l.first; conn != nil {
+		l.first = nil
+		return conn, nil
+	}
+	select {
+	case <-l.open:
+	case <-l.closed:
+		return nil, net.ErrClosed
+	}
+	select {
+	case conn := <-l.shared.conns:
+		return conn, nil
+	case <-l.closed:
+		return nil, net.ErrClosed
+	}
+}
+
+// Close implements [net.Listener]. The shared listener stays open.
+func (l *instanceListener) Close() error {
+	l.once.Do(func() { close(l.closed) })
+	return nil
+}
+
+// Addr implements [net.Listener].
+func (l *instanceListener) Addr() net.Addr { return l.shared.addr }

@@ -1,0 +1,135 @@
+package broker
+
+import (
+	"encoding/binary"
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"time"
+)
+
+// decisionFile holds the producer whose transaction is being committed.
+const decisionFile = "committing"
+
+// decision is the one write that commits a transaction, as PREPARE_COMMIT is in Kafka.
+// kfake ends one transaction at a time, so one entry is enough.
+//
+// The decision is written before kfake checks the request. That does no harm: kfake
+// refuses a commit only if the producer has no open transaction with that epoch.
+type decision struct {
+	file    *os.File
+	commits producer // noProducer if no commit is under way
+}
+
+const decisionBytes = 8 + 2
+
+func openDecision(path string) (*decision, error) {
+	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o644)
+	if err != nil {
+		return nil, err
+	}
+	d := &decision{file, noProducer}
+	var data [decisionBytes]byte
+	switch _, err := file.ReadAt(data[:], 0); {
+	case err == nil:
+		d.commits = producer{int64(binary.BigEndian.Uint64(data[:])), int16(binary.BigEndian.Uint16(data[8:]))}
+	case !errors.Is(err, io.EOF):
+		file.Close()
+		return nil, err
+	}
+	return d, nil
+}
+
+func (d *decision) set(p producer) error {
+	if p == d.commits {
+		return nil
+	}
+	data := binary.BigEndian.AppendUint16(binary.BigEndian.AppendUint64(nil, uint64(p.id)), uint16(p.epoch))
+	if _, err := d.file.WriteAt(data, 0); err != nil {
+		return err
+	}
+	d.commits = p
+	return nil
+}
+
+// recoverData repairs what a kill may have left, and ends all open transactions: the
+// decided one is committed, and the others are aborted. kfake must not run. If
+// recoverData is killed itself, the next call does the rest.
+func recoverData(dir string, d *decision) error {
+	parts, err := readPartitions(dir)
+	if err != nil {
+		return err
+	}
+	err = errors.Join(
+		cutTornEntry(filepath.Join(dir, producersFile)),
+		cutTornEntry(filepath.Join(dir, groupsFile)),
+		// kfake would open the transactions again that are listed there.
+		unlessMissing(os.Remove(filepath.Join(dir, sessionFile))),
+		os.RemoveAll(filepath.Join(dir, preparedDir)),
+	)
+	if err != nil {
+		return err
+	}
+	for _, p := range parts {
+		if err := recoverPartition(dir, p, d.commits); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func recoverPartition(dir string, p *partition, committed producer) error {
+	var (
+		open        = make(map[int64]producer)
+		last        string // the newest segment
+		end         int64
+		leaderEpoch int32
+	)
+	for _, s := range p.segments {
+		if s.base < end { // a cleaning was killed before it could remove what it had replaced
+			if err := s.remove(); err != nil {
+				return err
+			}
+			continue
+		}
+		// A batch and its entry in the index are two writes. Without the entry, kfake
+		// would take the records of an open transaction for committed.
+		var index []byte
+		intact, err := s.scan(0, func(b *batch, _ int64) error {
+			index, end, leaderEpoch = appendIndex(index, b), b.end(), b.PartitionLeaderEpoch
+			if b.inTransaction() {
+				open[b.ProducerID] = producer{b.ProducerID, b.ProducerEpoch}
+			} else if b.isMarker() {
+				delete(open, b.ProducerID)
+			}
+			return nil
+		})
+		switch {
+		case err != nil:
+		case intact == 0:
+			err = s.remove()
+		case intact < s.size:
+			err = os.Truncate(s.path, intact)
+		}
+		if err == nil && intact > 0 {
+			last, err = s.path, os.WriteFile(indexOf(s.path), index, 0o644)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	// kfake would abort these transactions without a marker. Clients would then drop
+	// later records of their producers, and the next commit would include them.
+	for _, owner := range open {
+		if err := fence(dir, owner, owner == committed); err != nil {
+			return err
+		}
+		b := marker(end, leaderEpoch, owner, owner == committed, time.Now())
+		if err := appendSegment(last, func(write func(*batch) error) error { return write(&b) }); err != nil {
+			return err
+		}
+		end = b.end()
+	}
+	return nil
+}

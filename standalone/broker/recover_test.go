@@ -1,0 +1,145 @@
+package broker
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
+)
+
+// width is the number of partitions to which each transaction of these tests writes.
+const width = 3
+
+// begin begins a transaction, and writes a value to some partitions.
+func (b *testBroker) begin(cl *kgo.Client, value string, partitions int32) {
+	b.t.Helper()
+	must(b.t, cl.BeginTransaction())
+	for p := range partitions {
+		b.produce(cl, &kgo.Record{Topic: "facts", Partition: p, Value: []byte(value)})
+	}
+}
+
+func (b *testBroker) commit(value string) {
+	b.t.Helper()
+	cl := b.client(kgo.TransactionalID("writer"))
+	b.begin(cl, value, width)
+	must(b.t, cl.EndTransaction(b.t.Context(), kgo.TryCommit))
+}
+
+// mustHave fails the test unless each partition has exactly these committed values.
+func (b *testBroker) mustHave(want ...string) {
+	b.t.Helper()
+	for p := range int32(width) {
+		if got := values(b.committed("facts", p)); !slices.Equal(got, want) {
+			b.t.Errorf("partition %d has %q, want %q", p, got, want)
+		}
+	}
+}
+
+// goesOn checks a broker after a kill, after one more commit, and after another kill.
+func goesOn(t *testing.T, dir string, want ...string) {
+	t.Helper()
+	b := open(t, dir)
+	b.mustHave(want...)
+	b.commit("next")
+	b.mustHave(append(want, "next")...)
+	open(t, b.killed()).mustHave(append(want, "next")...)
+}
+
+func segmentOf(dir string, partition int) string {
+	return filepath.Join(dir, "partitions", fmt.Sprint("facts-", partition), "0.dat")
+}
+
+func sizeOf(t *testing.T, path string) int64 {
+	t.Helper()
+	info, err := os.Stat(path)
+	must(t, err)
+	return info.Size()
+}
+
+// A commit is a write of the decision, two writes per partition, and a write to the
+// producers file. A kill after any of them, or within one, leaves all of the transaction.
+func TestKillDuringCommit(t *testing.T) {
+	t.Parallel()
+	b := open(t, t.TempDir())
+	b.create("facts", width)
+	b.commit("first")
+	cl := b.client(kgo.TransactionalID("writer"))
+	b.begin(cl, "second", width)
+	before := b.killed()
+	must(t, cl.EndTransaction(t.Context(), kgo.TryCommit))
+	after := b.killed()
+
+	var writes []string
+	for p := range width {
+		writes = append(writes, segmentOf("", p), indexOf(segmentOf("", p)))
+	}
+	writes = append(writes, producersFile)
+	for done := range writes {
+		for _, torn := range []int64{0, 7} {
+			t.Run(fmt.Sprintf("%d writes and %d bytes", done, torn), func(t *testing.T) {
+				t.Parallel()
+				dir, more := copyOf(t, after), torn
+				for _, file := range writes[done:] {
+					must(t, os.Truncate(filepath.Join(dir, file), sizeOf(t, filepath.Join(before, file))+more))
+					more = 0
+				}
+				goesOn(t, dir, "first", "second")
+			})
+		}
+	}
+}
+
+// A kill before the decision leaves nothing of the transaction, even if the index lacks
+// its records, and even if an older client has committed with the same epoch before.
+func TestKillBeforeCommit(t *testing.T) {
+	t.Parallel()
+	for name, versions := range map[string]*kversion.Versions{"new client": kversion.Stable(), "old client": kversion.V3_7_0()} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			b := open(t, t.TempDir())
+			b.create("facts", width)
+			cl := b.client(kgo.TransactionalID("writer"), kgo.MaxVersions(versions))
+			b.begin(cl, "first", width)
+			must(t, cl.EndTransaction(t.Context(), kgo.TryCommit))
+			indexed := sizeOf(t, indexOf(segmentOf(b.cfg.Dir, 1)))
+			b.begin(cl, "second", 2)
+			dir := b.killed()
+			must(t, os.Truncate(indexOf(segmentOf(dir, 1)), indexed))
+			goesOn(t, dir, "first")
+
+			b.close()
+			goesOn(t, b.cfg.Dir, "first")
+		})
+	}
+}
+
+// A producer in another process outlives the broker. It must not be told that the
+// transaction which the start has aborted is committed.
+func TestProducerIsFencedAfterKill(t *testing.T) {
+	t.Parallel()
+	b := open(t, t.TempDir())
+	b.create("facts", width)
+	cl := b.client(kgo.TransactionalID("writer"))
+	b.begin(cl, "first", width)
+	must(t, cl.EndTransaction(t.Context(), kgo.TryCommit))
+	b.begin(cl, "second", width)
+	req := kmsg.NewPtrEndTxnRequest()
+	req.TransactionalID, req.Commit = "writer", true
+	var err error
+	req.ProducerID, req.ProducerEpoch, err = cl.ProducerID(t.Context())
+	must(t, err)
+
+	b = open(t, b.killed())
+	resp, err := req.RequestWith(t.Context(), b.client())
+	must(t, err)
+	if resp.ErrorCode == 0 {
+		t.Error("the commit of an aborted transaction succeeded")
+	}
+	b.mustHave("first")
+}

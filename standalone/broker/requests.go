@@ -1,0 +1,71 @@
+package broker
+
+import (
+	"errors"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+var errStopping = errors.New("the broker stops")
+
+// inspect sees each request before kfake does, one at a time. If it returns a response
+// or an error, kfake does not carry out the request. An error closes the connection.
+func (b *Broker) inspect(in *instance, req kmsg.Request) (kmsg.Response, error) {
+	if in.stopping.Load() {
+		return nil, errStopping
+	}
+	var err error
+	switch req := req.(type) {
+	case *kmsg.ProduceRequest:
+		if full := b.cfg.Space(); full != nil && req.Acks != 0 {
+			return refusal(req, full), nil
+		}
+		// Older clients keep their epoch, so these records may begin the next transaction.
+		err = b.decision.set(noProducer)
+	case *kmsg.EndTxnRequest:
+		if req.Commit {
+			err = b.decision.set(producer{req.ProducerID, req.ProducerEpoch})
+		}
+	case *kmsg.DeleteRecordsRequest:
+		keepLast(in.cluster, req)
+	}
+	if err != nil {
+		in.log.Logf(kfake.LogLevelError, "cannot write the decision to commit: %v", err)
+	}
+	return nil, err
+}
+
+// keepLast changes a request so that it spares the last record of each partition.
+// Without any record, the partition would begin at offset 0 after a restart.
+func keepLast(cluster *kfake.Cluster, req *kmsg.DeleteRecordsRequest) {
+	for _, t := range req.Topics {
+		for i, p := range t.Partitions {
+			info := cluster.PartitionInfo(t.Topic, p.Partition)
+			if info != nil && (p.Offset == -1 || p.Offset == info.HighWatermark) {
+				t.Partitions[i].Offset = max(info.LogStartOffset, info.HighWatermark-1)
+			}
+		}
+	}
+}
+
+// refusal returns the answer to a produce request that is refused. Clients do not
+// retry after its error code, so that the API answers 503 at once and not after its
+// deadline.
+func refusal(req *kmsg.ProduceRequest, why error) kmsg.Response {
+	resp := req.ResponseKind().(*kmsg.ProduceResponse)
+	text := why.Error()
+	for _, t := range req.Topics {
+		topic := kmsg.NewProduceResponseTopic()
+		topic.Topic, topic.TopicID = t.Topic, t.TopicID
+		for _, p := range t.Partitions {
+			partition := kmsg.NewProduceResponseTopicPartition()
+			partition.Partition = p.Partition
+			partition.ErrorCode, partition.ErrorMessage = kerr.PolicyViolation.Code, &text
+			topic.Partitions = append(topic.Partitions, partition)
+		}
+		resp.Topics = append(resp.Topics, topic)
+	}
+	return resp
+}

@@ -1,0 +1,151 @@
+package broker
+
+import (
+	"encoding/binary"
+	"encoding/json"
+	"fmt"
+	"hash/crc32"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// kfake's files, apart from the segments.
+const (
+	formatVersion = 1 // of all files
+	topicsFile    = "topics.json"
+	producersFile = "pids.log"
+	groupsFile    = "groups.log"
+	sessionFile   = "session_state.json" // members of groups and open transactions, from a stop to the next start
+	snapshotFile  = "snapshot.json"      // of a partition at a stop; kfake ignores it if the segments differ
+)
+
+// topic is an entry of the topics file.
+type topic struct {
+	Name       string
+	ID         string
+	Partitions int32
+	Configs    map[string]string
+}
+
+// Kafka's defaults.
+const (
+	defaultRetention  = 7 * 24 * time.Hour
+	defaultTombstones = 24 * time.Hour
+)
+
+func readTopics(dir string) ([]*topic, error) {
+	path := filepath.Join(dir, topicsFile)
+	data, err := os.ReadFile(path)
+	if err != nil {
+		return nil, unlessMissing(err)
+	}
+	var file struct {
+		Version int
+		Topics  []*topic
+	}
+	if err := json.Unmarshal(data, &file); err != nil {
+		return nil, fmt.Errorf("read %s: %w", path, err)
+	}
+	if file.Version != formatVersion {
+		return nil, fmt.Errorf("read %s: its version is %d, not %d", path, file.Version, formatVersion)
+	}
+	return file.Topics, nil
+}
+
+func (t *topic) compacted() bool { return strings.Contains(t.Configs["cleanup.policy"], "compact") }
+
+// retention returns how long the topic keeps a record, and whether there is such a bound.
+func (t *topic) retention() (ms int64, bounded bool) {
+	ms = t.millis("retention.ms", defaultRetention)
+	return ms, ms >= 0 && !t.compacted()
+}
+
+func (t *topic) millis(setting string, otherwise time.Duration) int64 {
+	if ms, err := strconv.ParseInt(t.Configs[setting], 10, 64); err == nil {
+		return ms
+	}
+	return otherwise.Milliseconds()
+}
+
+// An entry of the producers file or the groups file has a length, a checksum, a
+// version, and JSON. The length and the checksum cover the last two.
+const entryHeadBytes = 8
+
+// cutTornEntry removes an incomplete entry from the end of a file. kfake would append
+// to it, and could not read those entries again.
+func cutTornEntry(path string) error {
+	data, err := os.ReadFile(path)
+	if err != nil {
+		return unlessMissing(err)
+	}
+	rest := data
+	for len(rest) >= entryHeadBytes {
+		end := entryHeadBytes + int64(binary.LittleEndian.Uint32(rest))
+		if end == entryHeadBytes || end > int64(len(rest)) ||
+			binary.LittleEndian.Uint32(rest[4:]) != crc32.Checksum(rest[entryHeadBytes:end], castagnoli) {
+			break
+		}
+		rest = rest[end:]
+	}
+	return os.Truncate(path, int64(len(data)-len(rest)))
+}
+
+// fence notes in the producers file that a transaction has ended, and raises the epoch.
+// Otherwise a producer in another process could go on with that transaction.
+func fence(dir string, p producer, committed bool) error {
+	body := binary.LittleEndian.AppendUint16(nil, formatVersion)
+	body = fmt.Appendf(body, `{"type":"endtx","pid":%d,"epoch":%d,"commit":%t}`, p.id, p.epoch+1, committed)
+	entry := binary.LittleEndian.AppendUint32(nil, uint32(len(body)))
+	entry = binary.LittleEndian.AppendUint32(entry, crc32.Checksum(body, castagnoli))
+	return appendFile(filepath.Join(dir, producersFile), append(entry, body...))
+}
+
+// updateSnapshot makes the snapshot of a partition describe its present segments, so
+// that kfake takes it and open transactions go on. The aborted transactions below an
+// offset have been removed: a client that heard of one would wait for its marker, and
+// drop all that the producer wrote later.
+func updateSnapshot(dir string, abortedBelow int64) error {
+	type abortedTransaction struct {
+		Producer int64 `json:"producer_id"`
+		First    int64 `json:"first_offset"`
+		Last     int64 `json:"last_offset"`
+	}
+	path := filepath.Join(dir, snapshotFile)
+	data, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	var fields map[string]json.RawMessage
+	if err := json.Unmarshal(data, &fields); err != nil {
+		return fmt.Errorf("read %s: %w", path, err)
+	}
+	var aborted []abortedTransaction
+	if list, there := fields["aborted_txns"]; there {
+		if err := json.Unmarshal(list, &aborted); err != nil {
+			return fmt.Errorf("read %s: %w", path, err)
+		}
+	}
+	p := partition{dir: dir}
+	if err := p.list(); err != nil {
+		return err
+	}
+	var segments []map[string]int64
+	for _, s := range p.segments {
+		segments = append(segments, map[string]int64{"base_offset": s.base, "size": s.size})
+	}
+	snapshot := make(map[string]any)
+	for name, value := range fields {
+		snapshot[name] = value
+	}
+	snapshot["segments"] = segments
+	removed := func(a abortedTransaction) bool { return a.Last < abortedBelow }
+	snapshot["aborted_txns"] = slices.DeleteFunc(aborted, removed)
+	if data, err = json.Marshal(snapshot); err != nil {
+		return err
+	}
+	return os.WriteFile(path, data, 0o644) // kfake ignores an incomplete snapshot
+}

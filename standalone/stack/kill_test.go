@@ -1,0 +1,178 @@
+package stack_test
+
+import (
+	"bufio"
+	"bytes"
+	"flag"
+	"fmt"
+	"log/slog"
+	"math/rand/v2"
+	"net/http"
+	"os"
+	"os/exec"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"distributed-counter/likes"
+	"distributed-counter/standalone/stack"
+)
+
+var (
+	kills  = flag.Int("kills", 3, "how often TestKill kills the stack")
+	victim = flag.String("victim", "", "the data `folder` of a stack that runs until TestKill kills it")
+)
+
+// With segments this small, the broker cleans about once a second.
+const smallSegments = 8 << 10
+
+// The process is killed again and again, while likes arrive and the broker cleans its
+// data. Clients repeat each like with its key until it is acknowledged. In the end, each
+// like is in one window of each length.
+func TestKill(t *testing.T) {
+	if *victim != "" {
+		runVictim(t)
+		return
+	}
+	t.Parallel()
+	dir := t.TempDir()
+	const videos = 8
+	var api atomic.Pointer[string]
+	var sent [videos]uint64
+	stop := make(chan struct{})
+	var sending sync.WaitGroup
+	for v := range videos {
+		sending.Go(func() {
+			for t.Context().Err() == nil {
+				if addr := api.Load(); addr != nil && likeWithKey(*addr, fmt.Sprint("video", v), sent[v]) {
+					sent[v]++
+					select {
+					case <-stop:
+						return
+					default:
+					}
+				}
+				time.Sleep(20 * time.Millisecond)
+			}
+		})
+	}
+	t.Cleanup(sending.Wait)
+	for range *kills {
+		// Some kills come during the start, and the others after a cleaning.
+		lines, kill := startVictim(t, dir)
+		if random := rand.N(time.Second); *kills > 3 && random < 100*time.Millisecond {
+			time.Sleep(random)
+		} else {
+			addr := await(t, lines, "api=")
+			api.Store(&addr)
+			await(t, lines, "pause=")
+			time.Sleep(random)
+		}
+		api.Store(nil)
+		kill()
+	}
+	place, _ := start(t, small(t, dir))
+	api.Store(&place.API)
+	close(stop)
+	sending.Wait()
+
+	c := read(t, place, func(c *counts) bool {
+		for v, n := range sent {
+			if id := fmt.Sprint("video", v); !all(id, n)(c) || c.live[likes.VideoID(id)] < int64(n) {
+				return false
+			}
+		}
+		return true
+	})
+	for v, n := range sent {
+		id := likes.VideoID(fmt.Sprint("video", v))
+		if c.totals[id] != int64(n) || c.live[id] != int64(n) {
+			t.Errorf("total of %s: %d in final counts, %d in running counts, want %d", id, c.totals[id], c.live[id], n)
+		}
+		for _, w := range likes.Windows {
+			if got := c.sums[w.Name+" "+string(id)]; got != n {
+				t.Errorf("likes of %s in windows of %s: %d, want %d", id, w.Name, got, n)
+			}
+		}
+	}
+	t.Logf("%d kills; likes per video: %d", *kills, sent)
+}
+
+// likeWithKey sends a like, and reports whether it is acknowledged.
+func likeWithKey(api, id string, key uint64) bool {
+	req, _ := http.NewRequest("POST", "http://"+api+"/videos/"+id+"/likes", nil)
+	req.Header.Set("Idempotency-Key", fmt.Sprintf(`"%d"`, key))
+	resp, err := (&http.Client{Timeout: 10 * time.Second}).Do(req)
+	if err != nil {
+		return false
+	}
+	resp.Body.Close()
+	return resp.StatusCode == 200
+}
+
+// startVictim starts this test as a process that runs a stack. It returns the lines of
+// its log that [await] waits for, and logs its warnings.
+func startVictim(t *testing.T, dir string) (_ <-chan []byte, kill func()) {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run", "^TestKill$", "-victim", dir)
+	out, err := cmd.StdoutPipe()
+	cmd.Stderr = cmd.Stdout
+	if err == nil {
+		_, err = cmd.StdinPipe() // the process ends when this one does
+	}
+	if err == nil {
+		err = cmd.Start()
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	lines := make(chan []byte, 100)
+	var reading sync.WaitGroup
+	reading.Go(func() {
+		defer close(lines)
+		for s := bufio.NewScanner(out); s.Scan(); {
+			switch line := s.Bytes(); {
+			case bytes.Contains(line, []byte("msg=ready api=")), bytes.Contains(line, []byte("cleaned the embedded")):
+				select {
+				case lines <- bytes.Clone(line):
+				default:
+				}
+			case !bytes.Contains(line, []byte("level=DEBUG")) && !bytes.Contains(line, []byte("level=INFO")):
+				t.Logf("%s", line)
+			}
+		}
+	})
+	kill = sync.OnceFunc(func() {
+		cmd.Process.Kill()
+		reading.Wait()
+		cmd.Wait()
+	})
+	t.Cleanup(kill)
+	return lines, kill
+}
+
+// await returns what follows a text in the next line that has the text.
+func await(t *testing.T, lines <-chan []byte, text string) string {
+	t.Helper()
+	for timeout := time.After(2 * time.Minute); ; {
+		select {
+		case line, running := <-lines:
+			if !running {
+				t.Fatal("the stack has ended by itself")
+			}
+			if _, rest, found := bytes.Cut(line, []byte(text)); found {
+				return string(rest)
+			}
+		case <-timeout:
+			t.Fatalf("the stack has not logged %q", text)
+		}
+	}
+}
+
+func runVictim(t *testing.T) {
+	log := slog.New(slog.NewTextHandler(os.Stdout, &slog.HandlerOptions{Level: slog.LevelDebug}))
+	place, _ := startConfig(t, small(t, *victim), log, stack.Config{SegmentBytes: smallSegments})
+	log.Info("ready", "api", place.API)
+	os.Stdin.Read(make([]byte, 1))
+}
