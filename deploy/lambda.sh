@@ -10,6 +10,7 @@
 # With VERSIONS=on, each build is deployed as a version of its own, even if only parameters have changed. By default the
 # template's parts between "[versions" and "versions]" are left out: with them, sam would keep the old parameters until
 # there is new code.
+# VERSION and COMMIT are what bootstrap --version prints.
 # The same sources and the same Go yield the same bytes, in any folder.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -29,7 +30,8 @@ folder=${2:-dist/videos}
 # leaves out the protocol of a retired runtime.
 mkdir -p "$folder"
 CGO_ENABLED=0 GOOS=$system GOARCH=$goarch GOFLAGS='' \
-  go build -buildvcs=false -tags lambda.norpc -trimpath -ldflags '-s -w' -o "$folder/bootstrap" ./functions
+  go build -buildvcs=false -tags lambda.norpc -trimpath \
+  -ldflags "-s -w -X main.version=${VERSION:-development} -X main.commit=${COMMIT:-unknown}" -o "$folder/bootstrap" ./functions
 go run github.com/aws/aws-lambda-go/cmd/build-lambda-zip -o "$folder.zip" "$folder/bootstrap" 2>&1 |
   sed '/ wrote /d' >&2
 case ${VERSIONS:-off} in

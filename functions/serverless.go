@@ -5,10 +5,19 @@ package main
 import (
 	"fmt"
 	"os"
+	"runtime"
 )
 
-// serve prints an error: the build for Lambda has no server.
+// version and commit are set by the linker: see deploy/lambda.sh.
+var version, commit = "development", "unknown"
+
+// serve prints the version if that is asked for, and otherwise an error: the build for
+// Lambda has no server.
 func serve() {
+	if len(os.Args) == 2 && (os.Args[1] == "--version" || os.Args[1] == "-version") {
+		fmt.Printf("functions %s (commit %s, %s)\n", version, commit, runtime.Version())
+		return
+	}
 	fmt.Fprintln(os.Stderr, "functions: this build runs in Lambda only, and AWS_LAMBDA_RUNTIME_API is not set: build without the tag lambda.norpc for a server")
 	os.Exit(1)
 }
