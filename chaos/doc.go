@@ -21,7 +21,9 @@
 // that Kafka has lost, and requires all others.
 //
 // Tests that take longer, such as an unclean election on three brokers, or networks
-// that carry only one direction, run only with make test-kafka-long.
+// that carry only one direction, run only with make test-kafka-long. Among them are
+// upgrades under load (make test-upgrade): of the fleet, from the last release and back
+// to it, and of the brokers.
 //
 // The tests use only the system's programs, settings, topics and bytes on the
 // wire. They import none of the system's packages: a judge must not share the

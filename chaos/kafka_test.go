@@ -85,10 +85,7 @@ func (b *broker) start() {
 
 func (b *broker) launch() {
 	b.t.Helper()
-	env := b.env
-	if version := os.Getenv("KAFKA_VERSION"); version != "" {
-		env = append(env, "KAFKA_VERSION="+version)
-	}
+	env := append([]string{"KAFKA_VERSION=" + os.Getenv("KAFKA_VERSION")}, b.env...) // the last value counts
 	b.process = start(b.t, program{name: b.name, dir: b.dir, env: env, path: filepath.Join(root(b.t), "deploy", "kafka", "start.sh")})
 }
 

@@ -20,8 +20,9 @@ import (
 )
 
 // startBrokers starts three brokers as processes of this machine, and returns
-// them once each answers. If proxied is true, each broker is behind a proxy.
-func startBrokers(t *testing.T, dir string, proxied bool) []*broker {
+// them once each answers. If proxied is true, each broker is behind a proxy. The script
+// that starts a broker also gets the variables in env.
+func startBrokers(t *testing.T, dir string, proxied bool, env ...string) []*broker {
 	t.Helper()
 	const n = 3
 	port := freePorts(t, 3*n) // of the controllers, then of the brokers, then of the proxies
@@ -46,6 +47,7 @@ func startBrokers(t *testing.T, dir string, proxied bool) []*broker {
 			}
 			t.Cleanup(b.network.Close)
 		}
+		b.env = append(b.env, env...)
 		if i > 0 {
 			b.data = fmt.Sprintf("%s-%d", data, i+1)
 		}

@@ -1,0 +1,175 @@
+//go:build unix
+
+package chaos_test
+
+import (
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// beforeReleases is the commit that stands for the last release while no tag exists.
+const beforeReleases = "0644cbd33d00f6758f1dd3ea8fc0c063c0575854"
+
+// lastRelease returns the tag of the newest release before the present commit, or else
+// beforeReleases.
+func lastRelease(t *testing.T) string {
+	t.Helper()
+	tags, err := exec.Command("git", "tag", "--list", "v[0-9]*", "--merged", "HEAD", "--no-contains", "HEAD", "--sort=-version:refname").Output()
+	if err != nil {
+		t.Fatalf("list the tags: %v: this test needs a clone of the repository", err)
+	}
+	for tag := range strings.FieldsSeq(string(tags)) {
+		if !strings.Contains(tag, "-") { // not a pre-release
+			return tag
+		}
+	}
+	return beforeReleases
+}
+
+// buildRelease builds programs from the sources of a tag or commit, and returns their
+// folder.
+func buildRelease(t *testing.T, release string, programs ...string) string {
+	t.Helper()
+	source, bin := t.TempDir(), t.TempDir()
+	const script = `set -e -o pipefail; git archive "$1" | tar -x -C "$2"; cd "$2"; shift 2; GOFLAGS= deploy/go.sh go build -buildvcs=false -o "$@"`
+	cmd := exec.Command("bash", append([]string{"-c", script, "build", release, source, bin + "/"}, programs...)...)
+	cmd.Dir = root(t)
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("build %s: %v: in a shallow clone, run git fetch --unshallow --tags first\n%s", release, err, out)
+	}
+	return bin
+}
+
+// TestUpgrade begins with a fleet of the last release. Under load it replaces one
+// process after the other by this version, and then by the last release again. Each
+// version goes on with the other's stores, and restores lost ones from what the other
+// has written. The judge recounts, and so do the audits of both versions.
+func TestUpgrade(t *testing.T) {
+	s := shortSetup(needLong(t))
+	release := lastRelease(t)
+	present, last := programs(t, nil), buildRelease(t, release, "./processor", "./functions", "./counter")
+	s.bin = present
+	w := newWorld(t, s)
+	w.bin = last // from now on, each process that starts is of this version
+	w.replaceAPI()
+	w.addProcessors(3)
+	w.startLoad()
+	time.Sleep(3 * pane)
+	for _, step := range []struct{ name, bin string }{{"this version", present}, {release, last}} {
+		w.bin = step.bin
+		for i, p := range w.processors {
+			w.Logf("%v is replaced by %s", p, step.name)
+			if err := p.terminate(15 * time.Second); err != nil {
+				w.Fatalf("after SIGTERM %v ended with %v\n%s", p, err, p.tail(20))
+			}
+			if i == 1 {
+				p.data = filepath.Join(t.TempDir(), "empty")
+			}
+			p.start()
+			w.settle()
+			w.pause(pane, 2*pane) // both versions publish side by side
+		}
+		w.replaceAPI()
+		w.checkLoad()
+	}
+	w.calm()
+	time.Sleep(3 * pane)
+	w.checkProcesses()
+	w.mustHold()
+	w.bin = present
+	w.mustBeExact()
+}
+
+func (w *world) replaceAPI() {
+	w.Helper()
+	w.api.kill()
+	w.startAPI()
+}
+
+// TestBrokerUpgrade upgrades three brokers one after the other, from the oldest Kafka
+// that works to the newest, and then raises the cluster's features, which changes
+// the protocol of transactions. Two processors count meanwhile, and are not restarted.
+func TestBrokerUpgrade(t *testing.T) {
+	needLong(t)
+	brokers := startBrokers(t, workDir(t), false, "KAFKA_VERSION="+oldestKafka)
+	w := newTenant(t, brokers[0], build(t, nil, "./processor", "./counter"), "COUNTER_REPLICATION=3")
+	w.begin()
+	second := w.addProcessor()
+	likeUntil := func(what string, is func() bool) {
+		t.Helper()
+		eventually(t, patience, what, func() bool {
+			w.like(4)
+			time.Sleep(200 * time.Millisecond)
+			return is()
+		})
+		w.count(10)
+	}
+	likeUntil("the second processor is ready", second.ready)
+	for _, b := range brokers {
+		t.Logf("%s is upgraded", b.name)
+		b.process.exitExpected = true
+		b.process.signal(syscall.SIGTERM)
+		likeUntil("the broker has stopped", func() bool { return !b.process.running() })
+		b.env = append(b.env, "KAFKA_VERSION=") // the newest
+		b.launch()
+		likeUntil("all replicas are in sync", w.inSync)
+	}
+	likeUntil("the features are raised", w.raiseFeatures)
+	w.count(100)
+	likeUntil("the second processor is ready", second.ready)
+	w.awaitReady()
+	w.mustBeExact()
+}
+
+// oldestKafka is the oldest version of Kafka that the counter was tried on.
+const oldestKafka = "3.9.2"
+
+// inSync reports whether each partition has three replicas that are in sync.
+func (w *world) inSync() bool {
+	topics, err := w.admin.ListTopicsWithInternal(w.Context())
+	all := err == nil
+	topics.EachPartition(func(p kadm.PartitionDetail) { all = all && len(p.ISR) == 3 })
+	return all
+}
+
+// raiseFeatures asks Kafka to use the newest metadata and transactions that it supports,
+// and reports whether it already does.
+func (w *world) raiseFeatures() (raised bool) {
+	w.Helper()
+	cl := w.dial()
+	defer cl.Close()
+	versions, err := kmsg.NewPtrApiVersionsRequest().RequestWith(w.Context(), cl)
+	if err != nil {
+		return false
+	}
+	for _, name := range []string{"metadata.version", "transaction.version"} {
+		i := slices.IndexFunc(versions.SupportedFeatures, func(f kmsg.ApiVersionsResponseSupportedFeature) bool { return f.Name == name })
+		if i < 0 {
+			w.Fatalf("the broker does not support the feature %s", name)
+		}
+		newest := versions.SupportedFeatures[i].MaxVersion
+		if slices.ContainsFunc(versions.FinalizedFeatures, func(f kmsg.ApiVersionsResponseFinalizedFeature) bool {
+			return f.Name == name && f.MaxVersionLevel == newest
+		}) {
+			continue
+		}
+		req := kmsg.NewPtrUpdateFeaturesRequest()
+		req.FeatureUpdates = []kmsg.UpdateFeaturesRequestFeatureUpdate{{Feature: name, MaxVersionLevel: newest, UpgradeType: 1}}
+		resp, err := req.RequestWith(w.Context(), cl)
+		if err == nil {
+			err = kerr.ErrorForCode(resp.ErrorCode)
+		}
+		w.Logf("raise %s to %d: %v", name, newest, err)
+		return false
+	}
+	return true
+}
