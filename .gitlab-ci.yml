@@ -1,5 +1,5 @@
 # Checks every change, and makes a release of each tag such as v1.2.3. It does the same as
-# .github/workflows/ci.yml, except that it builds no images.
+# .github/workflows/ci.yml.
 default:
   image: golang:1.26-bookworm
 
@@ -21,12 +21,29 @@ vulnerabilities:
   timeout: 20m
   script: [make check-security]
 
+upgrade:
+  stage: check
+  timeout: 30m
+  rules: [{if: $CI_COMMIT_TAG =~ /^v\d/}, {if: $CI_PIPELINE_SOURCE == "schedule"}]
+  variables: {GIT_DEPTH: 0} # with the last release
+  script:
+    - apt-get update -qq && apt-get install -y -qq --no-install-recommends default-jre-headless maven
+    - make test-upgrade
+
 build:
   stage: build
   timeout: 1h
   rules: [{if: $CI_COMMIT_TAG =~ /^v\d/}]
-  script: [make release STORE=rocksdb "VERSION=$CI_COMMIT_TAG"]
+  script: [make release test-release STORE=rocksdb "VERSION=$CI_COMMIT_TAG"]
   artifacts: {paths: [dist/release]}
+
+images:
+  stage: release
+  rules: [{if: $CI_COMMIT_TAG =~ /^v\d/}]
+  script:
+    - apt-get update -qq && apt-get install -y -qq --no-install-recommends skopeo
+    - echo "$CI_REGISTRY_PASSWORD" | skopeo login "$CI_REGISTRY" --username "$CI_REGISTRY_USER" --password-stdin
+    - deploy/push-images.sh "$CI_COMMIT_TAG" "$CI_REGISTRY_IMAGE"
 
 release:
   stage: release

@@ -151,6 +151,10 @@ test-kafka-long: deps ## test-kafka in full, on the oldest and the newest Kafka 
 	KAFKA_VERSION=4.1.1 $(GO) test ./chaos -count 1 -timeout 0 -v -args -kafka -long
 	KAFKA_VERSION= $(GO) test ./chaos -count 1 -timeout 0 -v -args -kafka -long
 
+.PHONY: test-upgrade
+test-upgrade: deps ## under load: from the last release to this checkout and back; from the oldest Kafka to the newest
+	$(GO) test ./chaos -run 'Upgrade$$' -count 1 -timeout 20m -v -args -kafka -long
+
 .PHONY: soak
 soak: deps ## DURATION on a real Kafka at 1,000 likes/s: are memory, goroutines and disk flat?
 	$(GO) test ./chaos -run TestSoak -count 1 -timeout 0 -v -args -soak $(DURATION) -keep $(CURDIR)/data/soak
@@ -271,9 +275,13 @@ build-lambda: ## dist/videos/bootstrap, videos.zip and videos.yaml: what Lambda 
 	@deploy/lambda.sh $(if $(filter own,$(ARCH)),$$(uname -m),$(ARCH))
 
 .PHONY: release
-release: ## VERSION, built from the last commit for Linux, macOS, Windows and Lambda:  make release VERSION=v1.2.3
+release: ## VERSION, built from the last commit for Linux, macOS, Windows, containers and Lambda:  make release VERSION=v1.2.3
 	@deploy/deps.sh go
 	@deploy/release.sh "$(strip $(VERSION))"
+
+.PHONY: test-release
+test-release: ## run what make release has built for Linux, the other architecture under emulation
+	@deploy/test-release.sh "$(strip $(VERSION))"
 
 .PHONY: clean
 clean: ## remove everything built or fetched: dist/

@@ -2,6 +2,7 @@
 # Makes a release of the last commit:  deploy/release.sh v1.2.3
 # It creates dist/release/v1.2.3 with
 #   distributed-counter-v1.2.3-SYSTEM-ARCHITECTURE.tar.gz  all programs, with the licenses of everything in them
+#   image-v1.2.3-PROGRAM.tar                               a container image for both architectures, as an OCI layout
 #   lambda-v1.2.3-ARCHITECTURE.zip                         the API as a Lambda function
 #   sbom.cdx.json                                          what the programs are made of
 #   notes.md                                               the changes, from CHANGELOG.md
@@ -23,6 +24,8 @@ if [ "$store" = auto ]; then
   store=memory
   ! grep -qs '^VERSION_CODENAME=bookworm$' /etc/os-release || store=rocksdb
 fi
+authorities=/usr/share/ca-certificates/mozilla
+[ -d $authorities ] || die "$authorities is missing: the images need Debian's package ca-certificates"
 need_node
 commit=$(git rev-parse HEAD)
 repository=$PWD out=$PWD/dist/release/$version tools=$PWD/dist/tools
@@ -93,6 +96,25 @@ pack() {
   git -C "$repository" archive --format "$2" --prefix "${1##*/}/" "${files[@]}" --output "$out/${1##*/}.$2" "$commit" LICENSE CHANGELOG.md
 }
 
+# image_files ARCHITECTURE collects the files of the images, in a folder for each stage from which the Dockerfile copies.
+image_files() {
+  local root=$work/image/$1 built=$work/distributed-counter-$version-linux-$1 stage program parts
+  mkdir -p "$root"/source/{empty/data,etc/ssl/certs} "$root/licenses"
+  # Not this machine's bundle, to which its owner may have added authorities.
+  (LC_ALL=C && cat "$authorities"/*.crt) >"$root/source/etc/ssl/certs/ca-certificates.crt"
+  for stage in plain counting everything; do ln -s built "$root/$stage"; done
+  for program in "${programs[@]#./}"; do
+    parts=("$built/$program")
+    case $program in gateway | standalone) parts=(-page web "${parts[@]}") ;; esac
+    case $program/$store in processor/rocksdb | standalone/rocksdb) parts+=("dist/static/$1"/*.deb) ;; esac
+    mkdir -p "$root/built/sbom/$program"
+    go run ./deploy/sbom -version "$version" "${parts[@]}" >"$root/built/sbom/$program/sbom.cdx.json"
+  done
+  ln -s "$built" "$root/built/out"
+  cp LICENSE "$root/licenses"
+  cat "$work/licenses" <(printf '== ca-certificates\n\n') /usr/share/doc/ca-certificates/copyright >"$root/licenses/LICENSES-OF-OTHERS.txt"
+}
+
 # notes SECTION prints a section of CHANGELOG.md, such as 1.2.3 or Unreleased.
 notes() {
   awk -v version="$1" '/^## / { on = $2 == version; next } on' CHANGELOG.md | sed '/./,$!d'
@@ -111,6 +133,10 @@ for folder in "${folders[@]}"; do
   cp deploy/release.txt "$folder/README.txt"
   case $folder in *-windows-*) pack "$folder" zip ;; *) pack "$folder" tar.gz ;; esac
 done
+say "making the images"
+for architecture in amd64 arm64; do image_files $architecture; done
+go run ./deploy/image -dockerfile deploy/docker/Dockerfile -files "$work/image" -version "$version" -commit "$commit" \
+  -time "$(git -C "$repository" log -1 --format=%ct "$commit")" -out "$out/image-$version-" "${programs[@]#./}"
 for architecture in arm64 x86_64; do
   deploy/lambda.sh $architecture "$work/lambda/videos"
   cp "$work/lambda/videos.zip" "$out/lambda-$version-$architecture.zip"
@@ -127,7 +153,7 @@ for program in "$work"/distributed-counter-"$version"-{linux,windows}-amd64/{fun
   boms+=("$work/bom.${#boms[@]}")
   "$tools/cyclonedx-gomod-$gomod" bin -json -noserial -notimestamp -short-purls -std -version "$version" -output "${boms[-1]}" "$program"
 done
-libraries >"$work/libraries"
+{ libraries && dpkg-query --show --showformat '${source:Package} ${source:Version}\n' ca-certificates; } >"$work/libraries"
 "$node" deploy/sbom.js "$version" "$work/libraries" "${boms[@]}" >"$out/sbom.cdx.json"
 
 changes=$(notes "${version#v}")

@@ -32,12 +32,23 @@ jobs:
         with: {persist-credentials: false}
       - run: make check-security
 
+  upgrade:
+    if: startsWith(github.ref, 'refs/tags/v') || github.event_name == 'schedule'
+    runs-on: ubuntu-24.04
+    container: golang:1.26-bookworm
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with: {persist-credentials: false, fetch-depth: 0} # with the last release
+      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends default-jre-headless maven
+      - run: make test-upgrade
+
   release:
     if: startsWith(github.ref, 'refs/tags/v')
-    needs: [check, vulnerabilities]
+    needs: [check, vulnerabilities, upgrade]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
-    permissions: {contents: write}
+    permissions: {contents: write, packages: write}
     env: {VERSION: "${{ github.ref_name }}", GH_TOKEN: "${{ github.token }}"}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
@@ -45,24 +56,7 @@ jobs:
       - run: >-
           docker run --rm --volume "$PWD:/source" --workdir /source
           --env GIT_CONFIG_COUNT --env GIT_CONFIG_KEY_0 --env GIT_CONFIG_VALUE_0
-          golang:1.26-bookworm make release STORE=rocksdb "VERSION=$VERSION"
+          golang:1.26-bookworm make release test-release STORE=rocksdb "VERSION=$VERSION"
+      - run: skopeo login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+      - run: deploy/push-images.sh "$VERSION" "ghcr.io/${GITHUB_REPOSITORY,,}"
       - run: gh release create "$VERSION" --verify-tag --title "$VERSION" --notes-file "dist/release/$VERSION/notes.md" "dist/release/$VERSION"/*
-
-  images:
-    if: startsWith(github.ref, 'refs/tags/v')
-    needs: [check, vulnerabilities]
-    runs-on: ubuntu-24.04
-    timeout-minutes: 60
-    permissions: {contents: read, packages: write}
-    strategy: {matrix: {program: [processor, functions, gateway, counter]}}
-    env: {VERSION: "${{ github.ref_name }}", PROGRAM: "${{ matrix.program }}", GH_TOKEN: "${{ github.token }}"}
-    steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with: {persist-credentials: false}
-      - run: docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
-      - run: docker buildx create --use
-      - run: >-
-          docker buildx build --push --sbom true --platform linux/amd64,linux/arm64
-          --file deploy/docker/Dockerfile --target "$PROGRAM"
-          --build-arg "VERSION=$VERSION" --build-arg "COMMIT=$GITHUB_SHA"
-          --tag "ghcr.io/${GITHUB_REPOSITORY,,}/$PROGRAM:$VERSION" .

@@ -1,7 +1,8 @@
 # Images of the programs: docker compose build, or docker build -f deploy/docker/Dockerfile --target processor .
 # (It needs BuildKit, which keeps what was compiled before, and compiles for another --platform without emulating it.)
-# Targets: processor, functions (the API), gateway (with the page), counter (for operators). VERSION and COMMIT become
-# labels, and what --version and likes_build_info report.
+# Targets: processor, functions (the API), gateway (with the page), counter (for operators), standalone (everything in
+# one process). VERSION and COMMIT become labels, and what --version and likes_build_info report.
+# For releases, deploy/image makes the same images without Docker: it reads the stages from "base" on.
 #
 # An image has one program, which needs no library, the certificates of public authorities, and /sbom.cdx.json, which
 # lists what the program is made of. There is no shell.
@@ -11,7 +12,7 @@ WORKDIR /source
 COPY go.mod go.sum ./
 RUN go mod download
 COPY . .
-RUN mkdir -p /empty/data /sbom/functions /sbom/gateway /sbom/counter /sbom/processor
+RUN mkdir -p /empty/data /sbom/functions /sbom/gateway /sbom/counter /sbom/processor /sbom/standalone
 RUN --mount=type=cache,target=/root/.cache/go-build \
     CGO_ENABLED=0 go build -trimpath -o /usr/local/bin/ ./deploy/sbom
 
@@ -28,6 +29,12 @@ ARG TARGETARCH VERSION=development COMMIT=unknown
 RUN --mount=type=cache,target=/root/.cache/go-build \
     STORE=rocksdb deploy/compile.sh linux/$TARGETARCH /out ./processor
 RUN sbom -version "$VERSION" /out/processor dist/static/$TARGETARCH/*.deb >/sbom/processor/sbom.cdx.json
+
+FROM counting AS everything
+ARG TARGETARCH VERSION=development COMMIT=unknown
+RUN --mount=type=cache,target=/root/.cache/go-build \
+    STORE=rocksdb deploy/compile.sh linux/$TARGETARCH /out ./standalone
+RUN sbom -version "$VERSION" -page web /out/standalone dist/static/$TARGETARCH/*.deb >/sbom/standalone/sbom.cdx.json
 
 FROM scratch AS base
 # For TLS to brokers whose certificates are signed by a public authority.
@@ -74,3 +81,12 @@ FROM base AS counter
 COPY --from=plain /out/counter /usr/local/bin/
 COPY --from=plain /sbom/counter/sbom.cdx.json /
 ENTRYPOINT ["counter"]
+
+FROM base AS standalone
+COPY --from=source --chown=10001:10001 /empty /
+ENV COUNTER_DATA_DIR=/data
+COPY --from=everything /out/standalone /usr/local/bin/
+COPY --from=everything /sbom/standalone/sbom.cdx.json /
+HEALTHCHECK --interval=5s --timeout=6s --start-period=30s --retries=3 CMD ["standalone", "healthcheck"]
+EXPOSE 3000 8000
+ENTRYPOINT ["standalone"]

@@ -1,0 +1,99 @@
+#!/usr/bin/env bash
+# Runs what deploy/release.sh has built for Linux:  deploy/test-release.sh v1.2.3
+# Programs for the other architecture run under emulation. For both architectures:
+#   - each program and the Lambda function print the version
+#   - each image can be read by another tool, and has the program of the archive
+#   - standalone counts likes without anything of this machine, is killed, and goes on with the same total
+# It installs qemu-user-static, skopeo, curl and unzip if they are missing.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+. deploy/process.sh
+. deploy/apt.sh
+
+version=${1:-}
+release=$PWD/dist/release/$version
+[ -e "$release/SHA256SUMS" ] || die "there is no release $version: make release test-release VERSION=v1.2.3"
+if ! type -P qemu-aarch64-static skopeo curl unzip >/dev/null; then
+  is_debian && become_root || die "qemu-user-static, skopeo, curl and unzip are needed: install them"
+  apt_update
+  apt_install qemu-user-static skopeo curl unzip
+fi
+RUN=$(mktemp -d)
+trap 'process_stop standalone 0 >/dev/null; rm -rf "$RUN"' EXIT
+patience=120 # seconds
+
+# eventually WHAT COMMAND… waits until a command succeeds.
+eventually() {
+  local what=$1 end=$((SECONDS + patience))
+  shift
+  until "$@"; do
+    process_pid standalone >/dev/null && ((SECONDS < end)) || { tail -20 "$RUN/standalone.log" >&2; die "not true: $what"; }
+    sleep 0.2
+  done
+}
+
+# start_standalone starts the program on free ports, and sets api and page to its addresses.
+start_standalone() {
+  process_start standalone env -i COUNTER_{API,GATEWAY,ADMIN,KAFKA}_ADDR=127.0.0.1:0 "COUNTER_DATA_DIR=$RUN/data-$architecture" \
+    COUNTER_PANE=1s COUNTER_LOG_FORMAT=json "${emulator[@]}" "$folder/standalone"
+  eventually "standalone is ready" grep -qs '"msg":"ready"' "$RUN/standalone.log"
+  api=$(sed -n 's/.*"msg":"starting".*"api":"\([^"]*\)".*/\1/p' "$RUN/standalone.log")
+  page=$(sed -n 's/.*"msg":"ready".*"open":"\([^"]*\)".*/\1/p' "$RUN/standalone.log")
+}
+
+like() { curl -fsS -o /dev/null --retry 10 -X POST -H "Idempotency-Key: \"$1\"" "$api/videos/cat/likes"; }
+has_total() { [[ $(curl -s "${page%/}/videos/cat/likes") == *"\"total\":$1,"* ]]; }
+has_finals() { # the final counts add up to this
+  curl -s "${page%/}/videos/cat/likes/history?window=1min&format=csv" | awk -F , -v want="$1" '
+    NR == 1 { for (i = 1; i <= NF; i++) if ($i == "count") column = i }
+    NR > 1 { sum += $column }
+    END { exit sum != want }'
+}
+
+# prints_version PROGRAM
+prints_version() {
+  [[ $("${emulator[@]}" "$1" --version) == *"$version"* ]] || die "$1 --version does not print $version"
+}
+
+# check_image PROGRAM
+check_image() {
+  local copy=$RUN/image-$architecture-$1 blob
+  skopeo copy --quiet --insecure-policy --override-arch "$architecture" "oci-archive:$release/image-$version-$1.tar" "dir:$copy"
+  mkdir "$copy/root"
+  for blob in "$copy"/*; do
+    ! gzip -t "$blob" 2>/dev/null || tar -xzf "$blob" -C "$copy/root" --no-same-owner
+  done
+  cmp "$copy/root/usr/local/bin/$1" "$folder/$1"
+  [ -x "$copy/root/usr/local/bin/$1" ] && [ -s "$copy/root/etc/ssl/certs/ca-certificates.crt" ] || die "the image of $1 is incomplete"
+  rm -r "$copy"
+}
+
+(cd "$release" && sha256sum --check --quiet SHA256SUMS)
+for pair in amd64:x86_64 arm64:aarch64; do
+  architecture=${pair%:*} emulator=()
+  [ "${pair#*:}" = "$(uname -m)" ] || emulator=("$(type -P "qemu-${pair#*:}-static")")
+  folder=$RUN/distributed-counter-$version-linux-$architecture
+  tar -xzf "$release/${folder##*/}.tar.gz" -C "$RUN"
+  for program in functions gateway counter processor standalone; do
+    prints_version "$folder/$program"
+    check_image $program
+  done
+  unzip -q "$release/lambda-$version-${architecture/amd64/x86_64}.zip" -d "$folder"
+  prints_version "$folder/bootstrap"
+
+  start_standalone
+  for key in 1 2 3; do like $key; done
+  eventually "three likes are in final counts" has_finals 3
+  like 4
+  kill -KILL "$(process_pid standalone)"
+  wait 2>/dev/null
+  start_standalone
+  for key in 4 5; do like $key; done
+  eventually "five likes are in final counts" has_finals 5
+  eventually "the total is 5" has_total 5
+  if grep -q 'RocksDB' "$release/notes.md"; then
+    [ -n "$(find "$RUN/data-$architecture" -name 'OPTIONS-*')" ] || die "standalone has no store in RocksDB"
+  fi
+  process_stop standalone 30 >/dev/null
+  say "linux/$architecture${emulator:+, emulated}: all programs run, and likes are counted once through kill -9"
+done
