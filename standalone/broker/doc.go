@@ -16,5 +16,5 @@
 // seconds, and then a part of a transaction, too.
 //
 // Callers need not care about any of this. The package depends on the layout of
-// kfake's files, which only files.go and state.go know. Decision 35 has the reasons.
+// kfake's files, which only files.go and state.go know. Decision 33 has the reasons.
 package broker
