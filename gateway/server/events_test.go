@@ -3,6 +3,7 @@ package server_test
 import (
 	"context"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -23,8 +24,10 @@ func TestEventsMatchTheReference(t *testing.T) {
 	}
 	messages := func(channel string) map[string]any {
 		all := maps.Clone(reference.Events()["channels"].(map[string]any)[channel].(map[string]any)["messages"].(map[string]any))
-		delete(all, "register_room") // clients send these two
-		delete(all, "get_feed_state")
+		for name := range clientEvents() {
+			delete(all, name)
+		}
+		delete(all, "consumed") // see TestClientEventsMatchTheReference
 		return all
 	}
 	inWorld(t, func(w *world) {
@@ -81,6 +84,49 @@ func TestEventsMatchTheReference(t *testing.T) {
 			}
 		}
 	})
+}
+
+// The gateway handles exactly those events of clients that /docs/events.json describes, and acknowledges each
+// in the described form.
+func TestClientEventsMatchTheReference(t *testing.T) {
+	document, err := conform.New(reference.Events())
+	if err != nil {
+		t.Fatal(err)
+	}
+	var handled []string
+	for _, names := range inSource(t, "rooms.go", `(?m)^\tcase "(.+)":$`) {
+		handled = append(handled, strings.Split(names, `", "`)...)
+	}
+	slices.Sort(handled)
+	if described := slices.Sorted(maps.Keys(clientEvents())); !slices.Equal(handled, described) {
+		t.Fatalf("the gateway handles %v, the reference describes %v", handled, described)
+	}
+	inWorld(t, func(w *world) {
+		w.create()
+		g := w.gateway(nil)
+		defer g.stop()
+		for name, reply := range clientEvents() {
+			payload := acknowledgement(w, g.options(), `["`+name+`",{"rooms":["cat"]}]`)
+			if err := document.Check(payload, "components", "messages", reply, "payload"); err != nil {
+				t.Errorf("acknowledgement %s of %s: %v", payload, name, err)
+			}
+		}
+	})
+}
+
+// clientEvents returns the events that the reference lets clients send, each with the name of its first reply.
+func clientEvents() map[string]string {
+	type object = map[string]any
+	name := func(ref any) string { return path.Base(ref.(object)["$ref"].(string)) }
+	replies := make(map[string]string)
+	for _, operation := range reference.Events()["operations"].(object) {
+		if o := operation.(object); o["action"] == "receive" && name(o["channel"]) == "socketio" {
+			for _, message := range o["messages"].([]any) {
+				replies[name(message)] = name(o["reply"].(object)["messages"].([]any)[0])
+			}
+		}
+	}
+	return replies
 }
 
 // acknowledgement sends an event as a new client, and returns the payload of its acknowledgement.

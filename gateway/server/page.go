@@ -109,23 +109,27 @@ func (p *page) serve(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
+// pageConfig is the response to GET /config.json.
+type pageConfig struct {
+	API       string       `json:"api"` // a URL to which the page appends "/videos/…"
+	Live      string       `json:"live_event"`
+	Windows   []pageWindow `json:"windows"`
+	MaxRooms  int          `json:"max_rooms"`
+	Generator bool         `json:"generator,omitempty"` // whether there is a page at /generate
+}
+
+type pageWindow struct {
+	Name  string `json:"name"`
+	Event string `json:"event"` // of its final counts
+	Ms    int64  `json:"ms"`
+}
+
 // serveConfig answers with the settings that the page needs.
 func (g *gateway) serveConfig(w http.ResponseWriter, r *http.Request) error {
-	type window struct {
-		Name  string `json:"name"`
-		Event string `json:"event"` // of its final counts
-		Ms    int64  `json:"ms"`
-	}
-	config := struct {
-		API       string   `json:"api"` // a URL to which the page appends "/videos/…"
-		Live      string   `json:"live_event"`
-		Windows   []window `json:"windows"`
-		MaxRooms  int      `json:"max_rooms"`
-		Generator bool     `json:"generator,omitempty"` // whether there is a page at /generate
-	}{API: g.apiURL(r), Live: liveEvent, MaxRooms: g.cfg.MaxRooms, Generator: g.cfg.Generator}
+	config := pageConfig{API: g.apiURL(r), Live: liveEvent, MaxRooms: g.cfg.MaxRooms, Generator: g.cfg.Generator}
 	for i, l := range likes.Windows {
 		config.Windows = append(config.Windows,
-			window{l.Name, g.cfg.EventNames[i], int64(l.Panes) * g.cfg.Pane.Milliseconds()})
+			pageWindow{l.Name, g.cfg.EventNames[i], int64(l.Panes) * g.cfg.Pane.Milliseconds()})
 	}
 	body := encode(config)
 	writeTagged(w, r, body, body)

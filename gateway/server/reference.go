@@ -21,7 +21,7 @@ var freshnessHeaders = map[string]any{
 }
 
 // openAPI returns a description of all requests in the form of OpenAPI 3.1. Requests to the gateway, at the
-// URL base, are described by the variable routes. The others go to the API, at the URL api.
+// URL base, are described by routes and ownRoutes. The others go to the API, at the URL api.
 func openAPI(base, api string) map[string]any {
 	type object = map[string]any
 	errorContent := object{"application/problem+json": object{"schema": schemaOf(reflect.TypeFor[problemDetails]())}}
@@ -41,15 +41,7 @@ func openAPI(base, api string) map[string]any {
 			parameters = append(parameters, object{"name": p.Name, "in": "query", "required": p.required,
 				"example": p.example, "description": p.Text, "schema": schema})
 		}
-		answers := make(object)
-		if route.example != nil {
-			answers["application/json"] = object{"schema": schemaOf(reflect.TypeOf(route.example)),
-				"example": route.example}
-		}
-		if route.other != "" {
-			answers[route.other] = object{"schema": object{"type": "string"}, "example": route.sample}
-		}
-		counts := object{"description": "The counts.", "content": answers}
+		counts := object{"description": "The counts.", "content": route.content()}
 		responses := object{
 			"200": counts,
 			"400": object{"description": "The request is wrong; detail explains why.", "content": errorContent},
@@ -70,6 +62,14 @@ func openAPI(base, api string) map[string]any {
 		}
 		paths[route.path] = object{"get": object{"operationId": route.name, "summary": route.summary,
 			"parameters": parameters, "responses": responses}}
+	}
+	for _, route := range ownRoutes {
+		responses := object{"200": object{"description": "The answer.", "content": route.content()}}
+		if route.example != nil {
+			responses["304"] = object{"description": "The client has this answer, by the entity tag in If-None-Match."}
+		}
+		paths[route.path] = object{"get": object{"operationId": route.name, "summary": route.summary,
+			"responses": responses}}
 	}
 	writing := reference.API()
 	for path, item := range writing["paths"].(object) {
@@ -93,6 +93,19 @@ func openAPI(base, api string) map[string]any {
 		"paths":      paths,
 		"components": writing["components"],
 	}
+}
+
+// content returns the forms of a route's response 200, by media type.
+func (r route) content() map[string]any {
+	type object = map[string]any
+	forms := make(object)
+	if r.example != nil {
+		forms["application/json"] = object{"schema": schemaOf(reflect.TypeOf(r.example)), "example": r.example}
+	}
+	if r.other != "" {
+		forms[r.other] = object{"schema": object{"type": "string"}, "example": r.sample}
+	}
+	return forms
 }
 
 // schemaOf returns the JSON Schema for values of a type as package encoding/json encodes

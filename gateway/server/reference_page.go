@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"html"
 	"net/http"
+	"slices"
 	"strings"
 
 	"distributed-counter/internal/content"
@@ -55,7 +56,7 @@ func writingRequests(api string) []shownRequest {
 // readingRequests returns the requests to the gateway at a URL.
 func readingRequests(base string) ([]shownRequest, error) {
 	var all []shownRequest
-	for _, route := range routes {
+	for _, route := range slices.Concat(routes, ownRoutes) {
 		shown := shownRequest{Method: http.MethodGet, Path: route.path, Summary: route.summary, Example: route.sample,
 			Curl: "curl '" + base + strings.ReplaceAll(route.path, "{id}", "cat")}
 		if route.stream {

@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/url"
+	"os"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -42,6 +44,12 @@ func TestResponsesMatchTheReference(t *testing.T) {
 		}](w, text)
 		if reference.OpenAPI != "3.1.0" || reference.Servers[0].URL != "http://gateway" || len(reference.Paths) < 5 {
 			t.Fatalf("got %.300s, want OpenAPI 3.1 of http://gateway with at least five paths", text)
+		}
+		// The paths of the read API come from the same table as the reference. The others are in a switch.
+		for _, path := range inSource(t, "http.go", `case path == "([^"]+)"`) {
+			if _, is := reference.Paths[path]; !is && !strings.HasPrefix(path, "/docs") {
+				t.Errorf("%s is served, but not described", path)
+			}
 		}
 		check := func(path, query string, get operation) {
 			method := "GET"
@@ -103,6 +111,23 @@ func TestResponsesMatchTheReference(t *testing.T) {
 			}
 		}
 	})
+}
+
+// inSource returns what the group of a pattern matches in a file of this package. The test fails without a match.
+func inSource(t *testing.T, file, pattern string) []string {
+	t.Helper()
+	source, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var found []string
+	for _, match := range regexp.MustCompile(pattern).FindAllStringSubmatch(string(source), -1) {
+		found = append(found, match[1])
+	}
+	if found == nil {
+		t.Fatalf("nothing in %s matches %s: adapt the pattern", file, pattern)
+	}
+	return found
 }
 
 // conforms returns an error unless a value has the form that a schema describes. It knows only the kinds of
@@ -176,6 +201,7 @@ func TestReferencePage(t *testing.T) {
 		resp, body := g.get("GET", "/docs")
 		for _, want := range []string{"<b>GET</b> /videos/{id}/likes", "<b>GET</b> /videos/likes/stream", "curl &#39;http://gateway/videos/likes?ids=cat,dog&#39;", "curl -N &#39;http://gateway/videos/likes/stream?ids=cat,dog&#39;",
 			"curl -N &#39;http://gateway/videos/trending/stream&#39;",
+			"<b>GET</b> /config.json", "<b>GET</b> /replica", "consume_5_min_aggregations",
 			"COUNTER_GATEWAY_ROOMS", "curl -X POST http://gateway:3000/dev/videos/cat/likes", "video_aggregations_1", "read_committed",
 			`href="docs/openapi.json"`, `href="docs/events.json"`} {
 			if !strings.Contains(body, want) {

@@ -98,6 +98,26 @@ var routes = []route{
 	},
 }
 
+// ownRoutes describes the resources that are about the gateway itself. They have no counts, and they answer
+// before the gateway is ready. The method resource matches their paths.
+var ownRoutes = []route{
+	{
+		path: "/config.json", name: "config",
+		summary: "The settings that the page needs: the URL of the API, the name of the event with running counts, " +
+			"the event and the length in milliseconds of each window, and how many videos a client may watch. " +
+			"generator is left out unless there is a like generator at /generate.",
+		example: pageConfig{API: "http://localhost:3000/dev", Live: liveEvent, MaxRooms: 200, Generator: true,
+			Windows: []pageWindow{{"1min", "live_aggregations_1", 60_000}, {"5min", "live_aggregations_5", 300_000},
+				{"10min", "live_aggregations_10", 600_000}}},
+	},
+	{
+		path: "/replica", name: "replica",
+		summary: "The name of this gateway, chosen at random when it starts. The ids of its Socket.IO sessions begin " +
+			"with the name. Other gateways request it to find the owner of a session; clients do not need it.",
+		other: "text/plain", sample: "kqzmwhtb",
+	},
+}
+
 // routeOf returns the route of a path, and the segment that stands for the id. Both path and segment are still
 // percent-encoded.
 func routeOf(path string) (found *route, id string) {
