@@ -189,3 +189,15 @@ test('a slow network: nothing is counted twice, and the page shows what it waits
   await network.send('Network.emulateNetworkConditions', { offline: false, latency: 0, downloadThroughput: -1, uploadThroughput: -1 })
   await ready(page)
 })
+
+test('reasons are in plain words, not in those of a library or of the browser', async ({ here }) => {
+  const page = await here.open()
+  await page.routeWebSocket(/socket\.io/, (socket) => void socket.close())
+  await page.route(/socket\.io|\/videos\/(likes|trending)|\/history/, (route) => route.abort())
+  await page.goto(`${here.origin}/v/${here.ids[0]!}`)
+  const why = () => page.locator('.trouble span').first().innerText()
+  await eventually(why).toBe('No connection to the gateway: it is not running, or the network does not reach it.')
+  await eventually(() => page.locator('main').innerText()).toContain('The past is not known: the gateway does not answer.')
+  await page.context().setOffline(true)
+  await eventually(why).toBe('No connection to the gateway: this device is offline.')
+})

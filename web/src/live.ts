@@ -65,7 +65,7 @@ export class LiveCounts {
   #fallback: Fallback | undefined
   #watched: string[] = []
   #registered: Promise<boolean> = Promise.resolve(false)
-  #link: { is: 'connecting' } | { is: 'live' } | { is: 'away'; why: string } = { is: 'connecting' }
+  #link: { is: 'connecting' } | { is: 'live' } | { is: 'away' } = { is: 'connecting' }
   #feed: FeedState | undefined
   #lostAt: number | undefined
   #draw: ReturnType<typeof setTimeout> | undefined
@@ -88,12 +88,12 @@ export class LiveCounts {
     this.#probes ??= setInterval(() => this.#probe(), probeEvery)
     socket.on('connect', () => this.#register())
     socket.on('disconnect', (why) => {
-      this.#away(why)
+      this.#away()
       // The library does not reconnect after the server has disconnected, as a restarting gateway does.
       if (why === 'io server disconnect') this.#again = setTimeout(() => socket.connect(), reconnect.reconnectionDelay)
     })
-    socket.on('connect_error', (error) => {
-      this.#away(error.message)
+    socket.on('connect_error', () => {
+      this.#away()
       if (!socket.active) this.#again = setTimeout(() => socket.connect(), reconnect.reconnectionDelayMax)
     })
     socket.on('error_message', (problem: unknown) => console.warn('gateway:', problem))
@@ -101,7 +101,10 @@ export class LiveCounts {
     socket.onAny(() => this.pulse.heard())
     socket.io.on('ping', () => this.pulse.heard())
     this.#listen(socket)
-    addEventListener('offline', () => socket.io.engine?.close())
+    addEventListener('offline', () => {
+      socket.io.engine?.close()
+      this.#reckon()
+    })
     addEventListener('online', () => this.retry())
     this.#reckon()
   }
@@ -225,10 +228,10 @@ export class LiveCounts {
     })
   }
 
-  #away(why: string): void {
+  #away(): void {
     if (!this.#fallback) this.#registered = Promise.resolve(false)
     if (this.#link.is === 'live' && !this.#fallback?.way.get()) this.#lostAt ??= this.#asOf() ?? this.#clock.now()
-    this.#link = { is: 'away', why }
+    this.#link = { is: 'away' }
     this.#feed = undefined // the next gateway has its own
     this.#reckon()
   }
@@ -283,7 +286,9 @@ export class LiveCounts {
     if (way) return reported(way.feed, way.by === 'requests')
     if (this.#link.is === 'connecting') return this.#link
     if (this.#link.is === 'away') {
-      return { is: 'away', asOf: this.#lostAt, why: `No connection to the gateway: ${this.#link.why}.`, hangs: true }
+      // The library's reasons, such as "xhr poll error", name a transport and not the cause.
+      const cause = navigator.onLine ? 'it is not running, or the network does not reach it' : 'this device is offline'
+      return { is: 'away', asOf: this.#lostAt, why: `No connection to the gateway: ${cause}.`, hangs: true }
     }
     const silent = this.pulse.silentSince.get()
     if (silent === undefined) return reported(this.#feed, false)

@@ -66,7 +66,11 @@ function useHistory(id: string, row: number, n: number, newest: number | undefin
   return state.history && state.history.window !== window ? {} : state
 }
 
-const unknown = ({ message }: Error) => ({ trouble: `The past is not known: ${message.replace('like counter: ', '')}.` })
+/** Explains a failed request. Only the gateway's own reasons are shown: a browser's read like "Failed to fetch". */
+function unknown({ message }: Error): { trouble: string } {
+  const why = /^like counter: (.*)/.exec(message)?.[1] ?? 'the gateway does not answer'
+  return { trouble: `The past is not known: ${why}.` }
+}
 
 function since(history: History | undefined, shown: readonly Slot[]): string | undefined {
   const at = history ? Date.parse(history.complete_since) : 0
