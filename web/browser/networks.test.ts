@@ -39,6 +39,37 @@ test('without Socket.IO, counts come as server-sent events; a gateway that hangs
   await ready(page)
 })
 
+test('a stream that dies without a sign is noticed, and replaced', async ({ here }) => {
+  const first = here.ids[0]!
+  const page = await here.open()
+  await refuseSocketIO(page)
+  await page.addInitScript(() => {
+    // The event "cut" makes the open streams deaf. They still look open.
+    window.EventSource = class extends EventSource {
+      constructor(url: string | URL) {
+        super(url)
+        const events = ['feed_state', 'live_counts', 'live_aggregations_1', 'live_aggregations_5', 'live_aggregations_10']
+        let cut = false
+        window.addEventListener('cut', () => (cut = true))
+        for (const event of events) this.addEventListener(event, (e) => cut && e.stopImmediatePropagation())
+      }
+    }
+  })
+  await page.goto(here.origin)
+  await ready(page)
+  await here.like(first, 1)
+  await eventually(() => total(page, first)).toBe(1)
+  const shown = await watchLamps(page)
+  await page.evaluate(() => dispatchEvent(new Event('cut')))
+  await here.like(first, 2)
+  await eventually(() => total(page, first)).toBe(3)
+  await ready(page)
+  expect((await shown()).join()).toContain('Updated every 2 s')
+  await page.route(/videos\/likes\?/, (route) => route.abort()) // so that only an event can bring the like
+  await here.like(first, 1)
+  await eventually(() => total(page, first)).toBe(4)
+})
+
 test('without Socket.IO and streams, counts are requested until Socket.IO is back', async ({ here }) => {
   const first = here.ids[0]!
   const page = await here.open()

@@ -16,10 +16,12 @@ type Receiver = {
 export type Way = { by: 'events' | 'requests'; feed: FeedState | undefined }
 
 const pollEvery = 1500 // milliseconds, and up to half as long again: two polls fit into the patience of a Pulse
+const pushedIn = 1000 // milliseconds in which a living stream brings what a request has shown
 
 /**
  * Gets counts where Socket.IO does not get through: by server-sent events or, if a proxy holds those back too, by
- * requests. A Fallback that was stopped cannot be used again.
+ * requests. A dead stream looks like a quiet one, so its counts are requested, too, and compared. A Fallback that was
+ * stopped cannot be used again.
  */
 export class Fallback extends Gateway {
   /** undefined until the gateway has answered, and while it does not. */
@@ -30,6 +32,8 @@ export class Fallback extends Gateway {
   readonly #stream: Stream
   readonly #pulse = new Pulse()
   readonly #pushedAt = new Map<string, number>()
+  readonly #totals = new Map<string, number>() // the last that were passed on
+  readonly #finalUntil = new Map<string, number>() // the end of the newest final count that was passed on
   #ids: readonly string[] | undefined = [] // undefined once stopped
   #streamed: readonly string[] = []
   #told: ((told: boolean) => void)[] = [] // callers of follow that wait for an answer
@@ -38,10 +42,10 @@ export class Fallback extends Gateway {
   constructor(url: string, config: Config, receiver: Receiver) {
     super(url, config.maxRooms)
     this.#receiver = receiver
-    const final = (payload: unknown) => this.#pushed(readFinal(payload), receiver.final)
+    const final = (payload: unknown) => this.#pushed(readFinal(payload), this.#final)
     const events = {
       feed_state: (payload: unknown) => this.#heard(readFeedState(payload)),
-      [config.liveEvent]: (payload: unknown) => this.#pushed(readLive(payload), receiver.running),
+      [config.liveEvent]: (payload: unknown) => this.#pushed(readLive(payload), this.#running),
       ...Object.fromEntries(config.windows.map(({ event }) => [event, final])),
     }
     this.#stream = new Stream({
@@ -73,7 +77,7 @@ export class Fallback extends Gateway {
 
   #begin(): void {
     this.#streamed = this.groups(this.#ids!)[0] ?? []
-    this.#pushedAt.clear()
+    for (const known of [this.#pushedAt, this.#totals, this.#finalUntil]) known.clear()
     this.#stream.open()
     void this.#poll()
   }
@@ -84,12 +88,22 @@ export class Fallback extends Gateway {
     pass(counts)
   }
 
-  /** Requests what the stream does not bring. If that is nothing, a request still shows that the gateway answers. */
+  readonly #running = (live: Live): void => {
+    this.#totals.set(live.id, live.total)
+    this.#receiver.running(live)
+  }
+
+  readonly #final = (final: Final): void => {
+    this.#finalUntil.set(final.id, Math.max(final.end, this.#finalUntil.get(final.id) ?? 0))
+    this.#receiver.final(final)
+  }
+
+  /** Requests the counts. If no video is followed, a request still shows that the gateway answers. */
   async #poll(): Promise<void> {
-    const followed = this.#ids
-    if (!followed || this.#asking) return
+    const ids = this.#ids
+    if (!ids || this.#asking) return
     const waiting = this.#told.splice(0)
-    const ids = this.#stream.works && waiting.length === 0 ? followed.slice(this.#streamed.length) : followed
+    const streamed = this.#stream.works && waiting.length === 0 ? this.#streamed.length : 0 // the first of ids
     const asked = Date.now()
     this.#asking = true
     const request = ids.length > 0 ? this.counts(ids) : this.trending({ limit: 1 }).then((state) => ({ ...state, videos: [] }))
@@ -97,9 +111,9 @@ export class Fallback extends Gateway {
     this.#asking = false
     const told = answer !== undefined && this.#ids !== undefined
     if (told) {
-      // What was pushed meanwhile is newer.
-      for (const counts of answer.videos) if ((this.#pushedAt.get(counts.id) ?? 0) < asked) this.#pass(counts)
-      this.#receiver.told(ids)
+      for (const counts of this.#notPushed(answer.videos.slice(streamed), asked)) this.#pass(counts)
+      this.#receiver.told(ids.slice(streamed))
+      if (streamed > 0) setTimeout(() => ids === this.#ids && this.#compare(answer.videos.slice(0, streamed), asked), pushedIn)
       const feed = readFeedState(answer)
       this.#heard(feed && { ...feed, reason: this.#stream.works ? this.way.get()?.feed?.reason : undefined })
     } else if (this.#ids && (!this.#stream.works || waiting.length > 0)) {
@@ -109,17 +123,35 @@ export class Fallback extends Gateway {
     for (const done of waiting) done(told)
   }
 
+  /** Returns the counts of the videos without an event since the request. What was pushed meanwhile is newer. */
+  #notPushed(videos: readonly VideoCounts[], asked: number): VideoCounts[] {
+    return videos.filter(({ id }) => (this.#pushedAt.get(id) ?? 0) < asked)
+  }
+
+  /** Replaces the stream if an answer has counts that the stream should have brought. */
+  #compare(videos: readonly VideoCounts[], asked: number): void {
+    const missed = this.#notPushed(videos, asked).filter(({ id, total, windows }) => {
+      const ends = windowNames.flatMap((name) => windows[name].final?.end ?? [])
+      return total !== (this.#totals.get(id) ?? 0) || ends.some((end) => Date.parse(end) > (this.#finalUntil.get(id) ?? 0))
+    })
+    if (missed.length === 0 || !this.#stream.works) return
+    for (const counts of missed) this.#pass(counts)
+    this.#stream.open()
+    const way = this.way.get()
+    if (way) this.way.set({ ...way, by: 'requests' })
+  }
+
   /** Passes on the counts of an answer in the form of events. */
   #pass({ id, total, windows }: VideoCounts): void {
     for (const type of windowNames) {
       const counts = windows[type].final
       const final = counts && readFinal({ ...counts, id, type, window_start: counts.start, window_end: counts.end })
-      if (final) this.#receiver.final(final)
+      if (final) this.#final(final)
     }
     const running = Object.fromEntries(windowNames.map((name) => [name, windows[name].running]))
     // An answer does not have the time at which its counts were written. The gateway's clock has passed this one.
     const live = readLive({ video_uid: id, total, windows: running, as_of: windows['1min'].running.start })
-    if (live) this.#receiver.running(live)
+    if (live) this.#running(live)
   }
 
   #heard(feed: FeedState | undefined): void {
