@@ -10,7 +10,7 @@ import { LiveCounts } from './live'
 import { recall, remember } from './storage'
 import { Route } from './route'
 import { Trending } from './trending'
-import { newestRanking, type Video } from './types'
+import type { Video } from './types'
 import { Store } from './store'
 import { plain } from './format'
 
@@ -35,12 +35,12 @@ export class Services {
   readonly live = new LiveCounts(this.address.config.get(), this.clock)
   readonly api = new Api(this.address)
   readonly hearts = new Hearts((request) => this.api.like(request))
-  readonly trending = new Trending(this.address)
   /**
    * The videos: those of the list or, if the API has never answered, those being liked now, whose
    * titles are unknown. undefined until something is known.
    */
   readonly videos = new Store<readonly Video[] | undefined>(undefined)
+  readonly trending = new Trending(this.videos, () => this.gateway())
   /** The videos that the search finds, in the chosen order. */
   readonly listing = new Listing(this.videos, () => this.gateway())
   /** How many videos the user wants to see at a time. The method shown returns how many are shown. */
@@ -67,7 +67,7 @@ export class Services {
     this.listing.order.subscribe(() => this.first.set(0))
     for (const each of [this.listing.videos, this.listing.view]) each.subscribe(() => void this.watch())
     this.api.videos.subscribe(() => this.#listed())
-    this.trending.rankings.subscribe(() => this.#listed())
+    this.trending.list.subscribe(() => this.#listed())
     this.api.health.subscribe(() => this.#listed())
     this.wanted.subscribe(() => void this.watch())
     this.first.subscribe(() => void this.watch())
@@ -128,7 +128,8 @@ export class Services {
     const listed = this.api.videos.get()
     // Until the API's first answer or failure, its list may still come.
     if (listed === undefined && this.api.health.get().is === 'connecting') return
-    const liked = newestRanking(this.trending.rankings.get())?.videos.map(({ id }) => ({ id, title: id }))
+    const list = this.trending.list.get()
+    const liked = list && 'window' in list ? list.videos.map(({ id }) => ({ id, title: id })) : undefined
     const videos = listed ?? (liked && liked.length > 0 ? liked : this.videos.get())
     if (videos === undefined || JSON.stringify(videos) === JSON.stringify(this.videos.get())) return
     this.videos.set(videos)

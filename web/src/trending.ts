@@ -1,22 +1,38 @@
-import type { Address } from './address'
-import { readRankings, windowNames, type Rankings } from './types'
+import type { Gateway } from '../client/src/gateway'
+import { newestRanking, readRankings, windowNames, type Ranked, type Trending as Ranking, type Video } from './types'
 import { Store } from './store'
 
 const askEvery = 2000
-const limit = 6
+const totalsEvery = 60_000 // milliseconds; while no window has likes, totals can only fall
+export const places = 6
 
-/** The most liked videos of the current and of the last window, requested regularly while the page is visible. */
+/** The videos with the highest totals. `among` is the number of videos that were compared. */
+export type AllTime = { videos: Ranked[]; among: number }
+
+/** The most liked videos, requested regularly while the page is visible. */
 export class Trending {
-  /** The last answer; undefined before the first one. */
-  readonly rankings = new Store<Rankings | undefined>(undefined)
+  /**
+   * The first of these that has likes: the current or the last window of the chosen length, those of the longer
+   * lengths, all time. `row` is the chosen length. It is undefined before the first answer.
+   */
+  readonly list = new Store<((Ranking | AllTime) & { row: number }) | undefined>(undefined)
   /** Whether the last request failed. */
   readonly failing = new Store(false)
-  readonly #address: Address
+  readonly #listed: Store<readonly Video[] | undefined>
+  readonly #gateway: () => Gateway
   #row = 0
+  #turn = 0 // only the answer to the newest request counts
+  #ranked: readonly Ranked[] = [] // of the last window that had likes; they need not be listed
+  #allTime: { list: AllTime; at: number } | undefined
   #timer: ReturnType<typeof setTimeout> | undefined
 
-  constructor(address: Address) {
-    this.#address = address
+  constructor(listed: Store<readonly Video[] | undefined>, gateway: () => Gateway) {
+    this.#listed = listed
+    this.#gateway = gateway
+    listed.subscribe(() => {
+      this.#allTime = undefined
+      if (this.#timer !== undefined) this.#next(0)
+    })
   }
 
   /** Requests the windows of this row from now on. */
@@ -26,25 +42,43 @@ export class Trending {
   }
 
   #next(wait: number): void {
+    const turn = ++this.#turn
     clearTimeout(this.#timer)
-    this.#timer = setTimeout(() => void this.#ask(), wait)
+    this.#timer = setTimeout(() => void this.#ask(turn), wait)
   }
 
-  async #ask(): Promise<void> {
-    if (!document.hidden) {
-      const row = this.#row
-      const rankings = await this.#get(row).catch(() => undefined)
-      if (row === this.#row) {
-        this.failing.set(rankings === undefined)
-        if (rankings) this.rankings.set(rankings)
-      }
-    }
+  async #ask(turn: number): Promise<void> {
+    if (document.hidden) return this.#next(askEvery)
+    const row = this.#row
+    const list = await this.#get(row).catch(() => undefined)
+    if (turn !== this.#turn) return
     this.#next(askEvery)
+    this.failing.set(list === undefined)
+    if (list) this.list.set({ ...list, row })
   }
 
-  async #get(row: number): Promise<Rankings | undefined> {
-    const url = this.#address.of(`videos/trending?window=${windowNames[row]}&limit=${limit}&of=both`)
-    const answer = await fetch(url, { signal: AbortSignal.timeout(5 * askEvery) })
-    return answer.ok ? readRankings(await answer.json()) : undefined
+  async #get(row: number): Promise<Ranking | AllTime | undefined> {
+    for (const window of windowNames.slice(row)) {
+      const rankings = readRankings(await this.#gateway().trending({ window, limit: places }))
+      if (!rankings) return undefined
+      const ranking = newestRanking(rankings)
+      if (!ranking) continue
+      this.#ranked = ranking.videos
+      this.#allTime = undefined
+      return ranking
+    }
+    return this.#totals()
+  }
+
+  /** Ranks the videos that the page knows by their totals. The gateway has no such ranking. */
+  async #totals(): Promise<AllTime> {
+    if (this.#allTime && Date.now() - this.#allTime.at < totalsEvery) return this.#allTime.list
+    const listed = this.#listed.get()
+    const ids = [...new Set([...(listed ?? []), ...this.#ranked].map(({ id }) => id))]
+    const { videos } = await this.#gateway().counts(ids)
+    const liked = videos.filter(({ total }) => total > 0).sort((a, b) => b.total - a.total)
+    const list = { videos: liked.slice(0, places).map(({ id, total }) => ({ id, count: total, total })), among: ids.length }
+    if (listed === this.#listed.get()) this.#allTime = { list, at: Date.now() }
+    return list
   }
 }

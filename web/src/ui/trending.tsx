@@ -1,56 +1,61 @@
 import { useEffect, useState, type CSSProperties } from 'react'
 import { useStore } from '../hooks'
 import { useServices } from '../services'
-import { net, newestRanking, type Ranked } from '../types'
+import { places } from '../trending'
+import { net, type Ranked } from '../types'
 import { windowAt, type Counts } from '../windows'
 import { bounds, length, number } from '../format'
 import { Choice } from './choice'
 import { useCountsTime } from './now'
 import { VideoLink } from './view-link'
 
-const places = 6
-
-/** The most liked videos of the current window or, until it has likes, of the last one. */
+/** The most liked videos of the current window or, until it has likes, of the last one, a longer one, or all time. */
 export function Trending() {
   const services = useServices()
   const { trending, address, videos, live } = services
   const { windows } = useStore(address.config)
   const [row, setRow] = useState(2)
-  const rankings = useStore(trending.rankings)
+  const list = useStore(trending.list)
   const known = useStore(videos)
   const failing = useStore(trending.failing)
   const { at: now } = useCountsTime(true)
   useEffect(() => trending.start(row), [trending, row])
 
-  const current = windowAt(now, windows[row]!.ms)
-  const list = rankings?.now.window === row ? newestRanking(rankings) : undefined
-  const running = list !== undefined && list.end > now
+  const ranking = list && 'window' in list ? list : undefined
+  const running = ranking !== undefined && ranking.end > now
+  const shownRow = ranking?.window ?? row
   // Pushed counts are newer than the list: use them, so that the list is never behind the cards. They are
   // of the current window, so none belongs in the list of a window that is over.
   const pushedUntil = running ? now : Infinity
   const ranked = (list?.videos ?? [])
-    .map((v) => ({ ...v, count: Math.max(v.count, pushed(live.newest(v.id), row, pushedUntil)) }))
+    .map((v) => ({ ...v, count: Math.max(v.count, pushed(live.newest(v.id), shownRow, pushedUntil)) }))
     .sort((a, b) => b.count - a.count)
   const most = ranked[0]?.count ?? 1
+  let period = `in the window ${bounds(windowAt(now, windows[row]!.ms))}`
+  if (ranking && ranking.window !== ranking.row) period = `in a longer window, ${bounds(ranking)}`
+  else if (ranking) period = `${running ? 'in the window' : 'in the last window,'} ${bounds(ranking)}`
+  else if (ranked.length > 0) period = 'of all time; no recent likes'
+  const compared = list !== undefined && 'among' in list && list.among > 0
+  const none = compared ? 'None of these videos has a like yet.' : 'No recent likes.'
   return (
     <aside className="trending" aria-labelledby="trending-title">
       <div className="heading">
         <h2 id="trending-title">Most liked</h2>
         <Choice name="Window" options={windows.map((w) => length(w.ms))} chosen={row} choose={setRow} />
       </div>
-      <p className="quiet">{list && !running ? <>in the last window, {bounds(list)}</> : <>in the window {bounds(current)}</>}</p>
+      <p className="quiet">{period}</p>
       {/* The full height from the start, so that nothing below moves when a window begins. */}
       <div className="ranks" style={{ '--places': Math.min(places, Math.max(known?.length ?? 0, 1)) } as CSSProperties}>
         {ranked.length > 0 ? (
           <ol>
             {ranked.map((v, place) => (
               // A place keeps its position; only the video in it changes.
-              <Rank key={place} ranked={v} row={row} now={pushedUntil} most={most} title={services.titleOf(v.id)} />
+              <Rank key={place} ranked={v} row={shownRow} now={pushedUntil} most={most} title={services.titleOf(v.id)} />
             ))}
           </ol>
         ) : (
           <p className="quiet">
-            {failing ? 'The gateway does not answer at the moment.' : 'No likes in this window yet.'}
+            {failing ? 'The gateway does not answer at the moment.' : list && none}
           </p>
         )}
       </div>

@@ -1,0 +1,24 @@
+import { eventually, ready } from './sight'
+import { storiesWith } from './story'
+
+// The gateway ranks the likes of all places, so this file has a world, and a single test, of its own.
+const test = storiesWith(3)
+
+test('the most liked videos fall back on a longer window, and then on all time', async ({ here }) => {
+  const page = await here.visit()
+  const shown = async () => (await page.locator('.trending').innerText()).replace(/\s+/g, ' ')
+  await ready(page)
+  await eventually(shown).toContain('None of these videos has a like yet.')
+  await page.locator('.trending .choice label').first().click()
+  await here.like(here.ids[0]!, 1)
+  await here.like(here.ids[1]!, 3)
+  await eventually(shown).toMatch(/in a longer window, \S+.* Faust rocks \d/)
+  const allTime = /of all time; no recent likes Faust rocks 3 Stream processing made simple 1$/
+  await eventually(shown).toMatch(allTime)
+  await page.reload() // a new visitor has seen no window with likes
+  await eventually(shown).toMatch(allTime)
+  await eventually(async () => {
+    await here.like(here.ids[2]!, 1) // the window may end before the page requests it
+    return shown()
+  }).toMatch(/in the (last )?window.* How to create distributed counter \d+$/)
+})
