@@ -59,8 +59,10 @@ test('the chart shows the likes of past windows, and works with the keyboard', a
   await eventually(() => page.locator('.plot-read').innerText()).toMatch(/^4 likes, [\d:–]+\s*the most$/)
   const chart = page.getByRole('slider', { name: 'Window' })
   await chart.focus()
-  await page.keyboard.press('End')
-  expect(await chart.getAttribute('aria-valuetext')).toMatch(/^0 likes, .*, not final$/)
+  await eventually(async () => {
+    await page.keyboard.press('End') // the window with the likes may still be the chart's last one
+    return chart.getAttribute('aria-valuetext')
+  }).toMatch(/^0 likes, .*, not final$/)
   // The chart comes from the gateway: a page that opens later has the same past.
   await page.reload()
   await page.getByRole('radio', { name: '2 min' }).check()
