@@ -102,7 +102,7 @@ type contestant struct {
 	name    string
 	pid     int   // of the process whose CPU time is measured
 	likes   int   // in a request
-	clients []int // with how many clients it is measured
+	clients []int // the numbers of clients to measure with
 	send    func(ctx context.Context, n int) error
 }
 

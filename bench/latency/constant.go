@@ -11,8 +11,8 @@ import (
 	"os/exec"
 )
 
-// The least that any API could cost is that of an HTTP server whose handler answers a constant.
-// It runs as a process of its own, so that its CPU time can be measured as the API's is.
+// No API can cost less than an HTTP server whose handler returns a constant response. That server
+// runs in its own process, so that its CPU time is measured in the same way as the API's.
 
 // constant is such a process.
 type constant struct {

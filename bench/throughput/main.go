@@ -84,7 +84,7 @@ func run(ctx context.Context, o options) error {
 	return measureAll(ctx, o)
 }
 
-// warmUp makes runs with our processor that are not counted. A broker that has just
+// warmUp runs our processor and discards the results. A broker that has just
 // started compiles its own code for some seconds of CPU time. The first
 // contestant would pay for that, and a fast one would suffer most.
 func warmUp(ctx context.Context, o options) error {

@@ -1,6 +1,6 @@
 // Command videos measures a gateway with very many videos: how long it takes to start with an empty disk and with
-// the counts that it left there, its memory, and how fast it answers while counts change, at last with many open
-// streams of server-sent events. `make bench-videos` starts a broker for it and runs it.
+// the counts that it left there, its memory, and how fast it answers while counts change. The last run adds many
+// open streams of server-sent events. `make bench-videos` starts a broker for it and runs it.
 //
 // The command writes the running counts of the videos itself, as processors do. On a busy machine, look at the CPU time
 // of the gateway, and compare answers that have counts with answers that have none.

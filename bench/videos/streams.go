@@ -16,7 +16,7 @@ import (
 
 const (
 	perStream = 10 // hot videos that one stream follows
-	// streamsWithin is the time for all streams to bring the current counts, and later the last ones.
+	// streamsWithin is how long all streams may take to deliver the current counts, and later the last ones.
 	streamsWithin = 30 * time.Second
 )
 
@@ -26,12 +26,12 @@ type streams struct {
 	reading sync.WaitGroup
 
 	mu     sync.Mutex                // guards the rest
-	totals []map[likes.VideoID]int64 // the newest that each stream has brought
+	totals []map[likes.VideoID]int64 // the newest that each stream has delivered
 	delays program.Times             // from the writing of a count until its event
 	err    error                     // why a stream has ended early
 }
 
-// openStreams opens n streams, and waits until each has brought the current counts.
+// openStreams opens n streams, and waits until each has delivered the current counts.
 func openStreams(ctx context.Context, url string, n int) (*streams, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	s := &streams{close: cancel, totals: make([]map[likes.VideoID]int64, n)}
@@ -110,7 +110,7 @@ func (s *streams) await(right func(video int, total int64) bool) error {
 	}
 }
 
-// end waits until each stream has brought the last totals that were published, closes the streams, and returns the
+// end waits until each stream has delivered the last totals that were published, closes the streams, and returns the
 // delays of their events. A total of 0 in last stands for a video that has not changed.
 func (s *streams) end(last *[hot]int64) (program.Times, error) {
 	err := s.await(func(video int, total int64) bool { return last[video] == 0 || total == last[video] })

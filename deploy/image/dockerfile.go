@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// stage is what a stage of a Dockerfile that runs no command makes of an empty image.
+// stage is a Dockerfile stage that starts from an empty image and runs no command.
 type stage struct {
 	config config
 	copies []copying
@@ -33,7 +33,7 @@ type healthcheck struct {
 	Retries                        int
 }
 
-// copying is an instruction COPY.
+// copying is a COPY instruction.
 type copying struct {
 	from     string // a stage
 	source   string

@@ -60,7 +60,7 @@ func main() {
 	}
 }
 
-// object is an object of JSON. Its members are written in the order of their names.
+// object is a JSON object. Its members are written in the order of their names.
 type object = map[string]any
 
 const mediaType = "application/vnd.oci.image."

@@ -21,7 +21,7 @@ type component struct {
 	Type     string    `json:"type"`
 	Name     string    `json:"name"`
 	Version  string    `json:"version"`
-	URL      string    `json:"purl,omitempty"` // by which scanners look up vulnerabilities
+	URL      string    `json:"purl,omitempty"` // scanners use it to look up vulnerabilities
 	Hashes   []hash    `json:"hashes,omitempty"`
 	Licenses []license `json:"licenses,omitempty"`
 }

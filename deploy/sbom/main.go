@@ -20,7 +20,7 @@ import (
 	"strings"
 )
 
-// product is the name of what the components are parts of.
+// product is the name of the software that the components belong to.
 const product = "distributed-counter"
 
 func main() {

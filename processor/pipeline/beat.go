@@ -21,8 +21,8 @@ func nextBeat(t time.Time, interval time.Duration) time.Time {
 	return beatOf(t, interval).Add(interval)
 }
 
-// busySenders holds, for each ingestion partition whose last batch had likes, when a task of COUNT
-// folded that batch.
+// busySenders maps each ingestion partition whose last batch had likes to the time when a COUNT
+// task folded that batch.
 type busySenders map[int]time.Time
 
 // folded notes a batch of an ingestion partition.

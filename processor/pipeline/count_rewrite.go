@@ -89,8 +89,8 @@ func (t *countTask) reconcile(ctx context.Context, r *leadership, head state.Hea
 		return holdf("%s/%d has lost counts that this standby has: the processor that leads the partition writes them again if it has them, too (%v)", topic, t.partition, why)
 	}
 	if found && last.Incomplete() && behind(&head.Position, &last) {
-		// The changelog has counts from a newer store, also of videos that this one lacks.
-		// From the position of this store, their likes would be added to them again.
+		// The changelog has counts from a newer store, including videos that this store lacks. A
+		// replay from this store's position would count their likes again.
 		return t.unfinishedRewrite()
 	}
 	if !found || last.Incomplete() {
@@ -221,8 +221,8 @@ func (t *countTask) rewrite(
 	return written, t.takePosition(ctx, r, head)
 }
 
-// unfinishedRewrite returns the error that ends the process if another processor began to
-// write the changelog again, and this one does not have all the counts that it had.
+// unfinishedRewrite returns the error that ends the process if another processor began to rewrite
+// the changelog, and this processor lacks some of that processor's counts.
 func (t *countTask) unfinishedRewrite() error {
 	return stopf("%s/%d was being written again from the store of another processor, which has not finished, and this one does not have all counts: start that processor again with the same COUNTER_DATA_DIR; if that folder is lost, stop all processors, delete the topic %[1]s, and start them again: they write it again from the stores that are left",
 		t.w.cfg.Topics.Changelog, t.partition)

@@ -109,8 +109,8 @@ func (p *producer) add(records ...*kgo.Record) {
 	}
 }
 
-// locate sets Offset and LeaderEpoch of a record that has been committed, as the last one of
-// its partition. The true epoch may be a later one: see [transaction.Partition.Last].
+// locate sets Offset and LeaderEpoch of a committed record, which must be the last one of its
+// partition. The true epoch may be a later one: see [transaction.Partition.Last].
 func (p *producer) locate(last *kgo.Record) {
 	last.Offset, last.LeaderEpoch = p.records.To(last.Topic, last.Partition).Last()
 }

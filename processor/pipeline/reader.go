@@ -27,8 +27,7 @@ type reader struct {
 	inZone bool           // the client reads from the replicas in its own zone, which single requests cannot
 	done   chan struct{}  // closed once run has closed the client
 	around sync.WaitGroup // goroutines that run readAround or readBacklog
-	// leftToClient has the time at which a partition last had something that readBacklog
-	// could not read.
+	// leftToClient maps a partition to the last time that readBacklog could not read it.
 	leftToClient sync.Map
 
 	mu    sync.Mutex                  // guards the next three

@@ -14,7 +14,7 @@ import (
 // transactions, damaged batches, and all errors.
 
 const (
-	// backlogFrom is how many offsets behind a partition must be for single requests.
+	// backlogFrom is how many offsets a partition must be behind before single requests read it.
 	backlogFrom = 50_000
 	// backlogAhead is how many responses may wait for the task.
 	backlogAhead = 2
@@ -22,8 +22,8 @@ const (
 	backlogPause = time.Minute
 )
 
-// subscribeBriefly is subscribe for a task that needs the records of a fetch only until it takes
-// the next one. Their keys and values stay valid.
+// subscribeBriefly is like subscribe, but the records of a fetch are valid only until the task
+// takes the next fetch. Their keys and values stay valid.
 func (r *reader) subscribeBriefly(topic string, partition int32, from kgo.Offset) *subscription {
 	return r.open(topic, partition, from, true)
 }

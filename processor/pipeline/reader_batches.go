@@ -72,7 +72,7 @@ func cutPlain(response []byte, from int64) plainBatches {
 // decodedRecords is how many records are decoded at a time. They stay in the CPU's cache.
 const decodedRecords = 512
 
-// decoder decodes plain batches into records that it uses again.
+// decoder decodes plain batches into records that it reuses.
 type decoder struct {
 	batches plainBatches     // those that are not begun yet
 	batch   kmsg.RecordBatch // Records and NumRecords are what is left of it

@@ -50,7 +50,7 @@ const (
 // parts are seldom full at the same time.
 type memory struct {
 	cache, writeBuffer int
-	writeBack          int // of a store, which may have twice as much
+	writeBack          int // size of a write-back buffer; a store may have two
 	keys               int // of an ingestion partition
 	limit              int64
 	pipeline           pipeline.Memory

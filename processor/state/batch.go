@@ -37,7 +37,7 @@ type WriteBatch struct {
 	follows bool        // Put or Erase was called
 	scratch []byte      // a key and its value
 	block   blockWriter // published rows that are not in rep yet
-	// single has the rows of Put that are not in rep yet, apart by pane. A changelog has long
+	// single has the rows of Put that are not in rep yet, grouped by pane. A changelog has long
 	// runs of ascending ids, and RocksDB inserts a key twice as fast next to the one before it.
 	single  [16][]byte
 	singles uint32
@@ -171,7 +171,7 @@ func (b *WriteBatch) endBlock() {
 	}
 }
 
-// endSingles puts the rows of Put.
+// endSingles moves the rows that Put has collected into rep.
 func (b *WriteBatch) endSingles() {
 	for i, run := range b.single {
 		b.rep, b.single[i] = append(b.rep, run...), run[:0]

@@ -12,7 +12,7 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// overlay is the sum of some publications: the newest state of their videos, their rows,
+// overlay is the combined result of several publications: the newest state of their videos, their rows,
 // and the last head. Several goroutines may read it, once it no longer changes.
 type overlay struct {
 	videos    videoTable
@@ -147,8 +147,8 @@ func (r *blockRows) next() bool {
 type mergedRows struct {
 	older              window.Rows
 	newer              *blockRows
-	hasOlder, hasNewer bool // each is at a row
-	order              int  // of these rows: negative if the older is the current one, 0 if they are the same
+	hasOlder, hasNewer bool // whether older and newer have a current row
+	order              int  // compares those rows: negative if older's comes first, 0 if they are the same
 	closed             bool
 }
 

@@ -36,8 +36,8 @@ const entryHead = 5
 const (
 	pageBytes  = 32 << 10
 	leastSlots = 1 << 8
-	// spareValue is the room that an entry has for its value to grow, in bytes. A video
-	// that is liked in another pane needs one more.
+	// spareValue is the room that an entry has for its value to grow, in bytes. A video needs one
+	// more byte when it is liked in another pane.
 	spareValue = 4
 )
 

@@ -14,8 +14,8 @@ import (
 // panes. So much of what is published never has to reach the disk, and the rest goes there in
 // large batches, sorted, while the task goes on.
 //
-// Each batch that the disk gets has all changes up to one head. So after a crash the store is
-// as it was after one of its batches, as it is without a writeBack.
+// Each batch that the disk gets has all changes up to one head. So a crash takes the store back to
+// the state after one of its batches, just as it would without a writeBack.
 type writeBack struct {
 	disk  Store       // its Apply is called by another goroutine, while this one reads
 	limit int         // size at which recent is written, in bytes
@@ -120,7 +120,7 @@ func (w *writeBack) drain() error {
 	return w.failed
 }
 
-// overlays returns what the disk may lack, the newest first. Either may be nil.
+// overlays returns the two overlays that may not be on disk yet, the newer first. Either may be nil.
 func (w *writeBack) overlays() [2]*overlay { return [2]*overlay{w.recent, w.writing} }
 
 // hasDropped reports whether the rows of a pane are deleted, even if the disk still has them.

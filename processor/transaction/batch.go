@@ -105,7 +105,7 @@ func (b *batch) move(n int) {
 	b.bytes = larger
 }
 
-// free gives the batch's memory away.
+// free returns the batch's memory to its pool.
 func (b *batch) free() {
 	if old := b.bytes; old != nil {
 		buffers[bits.Len(uint(cap(old)-1))].Put(&old)

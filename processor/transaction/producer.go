@@ -201,7 +201,7 @@ func (p *Producer) findCoordinator(ctx context.Context) error {
 	return nil
 }
 
-// upTo is a request of at most a version.
+// upTo is a request with a cap on its protocol version.
 type upTo struct {
 	kmsg.Request
 	version int16

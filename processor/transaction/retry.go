@@ -30,7 +30,7 @@ type progress struct{ error }
 func (p progress) Unwrap() error { return p.error }
 
 // retry calls try until it succeeds, fails for good, or ctx is done. In the last case, the
-// error also wraps the failure that was being retried, unless the last try has got further.
+// error also wraps the failure that was being retried, unless the last try made progress.
 func retry(ctx context.Context, try func() error) error {
 	var before error
 	var unknownSince time.Time
@@ -59,7 +59,7 @@ func retry(ctx context.Context, try func() error) error {
 	}
 }
 
-// retriable reports whether another try may succeed. That is so after all failures of a connection.
+// retriable reports whether another try may succeed. Every connection failure is retriable.
 func retriable(err error) bool {
 	if answer, ok := errors.AsType[*kerr.Error](err); ok {
 		return answer == kerr.ConcurrentTransactions ||

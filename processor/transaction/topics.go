@@ -14,7 +14,7 @@ import (
 type topics struct {
 	cl     *kgo.Client
 	byName map[string]*topic
-	asked  time.Time // zero if a broker has refused a write since
+	asked  time.Time // when the leaders were looked up; zero after a broker has refused a write
 }
 
 type topic struct {
@@ -26,13 +26,13 @@ type leader struct {
 	broker, epoch int32
 }
 
-// topicsFor is how long leaders are taken to be the same without asking. A broker
+// topicsFor is how long the producer caches the leaders. A broker
 // refuses a write if it no longer leads, but not if it leads again in a later epoch.
 const topicsFor = 10 * time.Second
 
 // errReplaced is the error for a topic that has another id than before. What a task
 // writes depends on what it wrote earlier, so its producer must not go on in the new topic.
-// Brokers before Kafka 4.1 take writes by name: there, the producer finds out within topicsFor.
+// Brokers before Kafka 4.1 identify a write's topic by name. With them, the producer finds out within topicsFor.
 var errReplaced = fmt.Errorf("the topic was deleted and created again: %w", kerr.UnknownTopicID)
 
 // locate makes sure that the leaders of the partitions are known.

@@ -16,7 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// WriteError is the reason why a partition has not taken its records.
+// WriteError is the error of a partition that has refused its records.
 type WriteError struct {
 	Topic     string
 	Partition int32

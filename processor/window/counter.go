@@ -190,7 +190,7 @@ func (c *Counter) pane(number likes.Pane, offset int64) *pane {
 	return p
 }
 
-// Apply notes that a chunk was committed, and empties the chunk but for its position.
+// Apply notes that a chunk was committed, and empties the chunk except for its position.
 func (c *Counter) Apply(chunk *Chunk) {
 	for i := range chunk.Panes {
 		p := &chunk.Panes[i]

@@ -42,7 +42,7 @@ func (s *tallies) expect(b *Batch) iter.Seq[*hashedDelta] {
 	}
 }
 
-// prefetchByHash loads the first slot of each hash, and what a like changes of its tally.
+// prefetchByHash loads the first slot of each hash, and the part of its tally that a like changes.
 func (s *tallies) prefetchByHash(group []hashedDelta) {
 	slots := s.byID.slots
 	mask, sum := uint64(len(slots)-1), uint64(0)
@@ -57,7 +57,7 @@ func (s *tallies) prefetchByHash(group []hashedDelta) {
 	s.loaded = sum
 }
 
-// prefetch loads all of some tallies.
+// prefetch loads every part of the given tallies.
 func (s *tallies) prefetch(videos []*tally) {
 	sum := uint64(0)
 	for _, t := range videos {

@@ -7,7 +7,7 @@ import (
 	"distributed-counter/likes"
 )
 
-// chunkMemory is the memory of a chunk that has been applied, for another chunk. A chunk may
+// chunkMemory is the memory of an applied chunk, kept for reuse by the next one. A chunk may
 // take megabytes, and allocating them would take longer than filling them.
 type chunkMemory struct {
 	panes   []ChunkPane // their slices are reused, too
@@ -40,7 +40,7 @@ func (p *Chunk) addPane(number likes.Pane, videos int) *ChunkPane {
 // sparePanes bounds the panes whose memory is kept. Each may be as large as a whole chunk.
 const sparePanes = 2
 
-// recycle empties a chunk but for its position, and keeps its memory for the next one.
+// recycle empties a chunk except for its position, and keeps its memory for the next one.
 func (c *Counter) recycle(p *Chunk) {
 	if m := p.memory; m != nil {
 		clear(m.last)

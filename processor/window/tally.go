@@ -101,7 +101,7 @@ type tallies struct {
 	long   int      // bytes of ids that do not fit into their tallies
 	slab   []tally
 	loaded uint64   // see prefetch.go
-	free   []*tally // forgotten, for other videos; at most as many as idle ones
+	free   []*tally // forgotten tallies, kept for reuse; at most as many as idle ones
 }
 
 // slabTallies is the number of tallies that are allocated at once. They are

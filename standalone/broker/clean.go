@@ -32,8 +32,8 @@ func newCleaner(dir string, segmentBytes int64) *cleaner {
 	return &cleaner{dir: dir, segmentBytes: segmentBytes}
 }
 
-// due reports whether the data has grown enough for a cleaning. Compaction writes all
-// that it keeps again, so the growth must also be as large as that.
+// due reports whether the data has grown enough for a cleaning. Compaction rewrites all the data
+// that it keeps, so the growth must also be at least the size of that data.
 func (c *cleaner) due(parts []*partition) bool {
 	var grown, kept int64
 	for _, p := range parts {
@@ -168,7 +168,7 @@ func (c *cleaner) replace(ready []*replacement) error {
 	return nil
 }
 
-// install replaces the old segments. The renaming of the new segment decides: after it,
+// install replaces the old segments. Renaming the new segment is the commit point: after it,
 // [recoverData] would write the index again and remove the other old segments.
 func (r *replacement) install() error {
 	if r.rest >= 0 {

@@ -11,9 +11,9 @@ import (
 // offsets stay, and a transaction keeps its marker for as long as it has a record. It
 // reports whether there was anything to compact.
 //
-// It stops at the last point but one at which no transaction was open. The last such
-// point can be the end for readers of committed records, and they recognize the end by
-// the record or marker before it.
+// It stops at the second-to-last point at which no transaction was open. The last such point can be
+// the last stable offset, and readers need the record or marker before that offset to see that they
+// have reached it.
 func compact(r *replacement, now time.Time) (worth bool, err error) {
 	tombstones := r.partition.topic.millis("delete.retention.ms", defaultTombstones)
 	s := survey{

@@ -155,8 +155,8 @@ func appendIndex(index []byte, b *batch) []byte {
 	return index
 }
 
-// appendSegment appends the batches that fill passes to its argument to a segment and
-// its index. It creates the files if necessary, and waits until the disk has the batches.
+// appendSegment appends batches to a segment and its index. It calls fill with a function that
+// writes one batch. It creates the files if necessary, and waits until the disk has the batches.
 func appendSegment(path string, fill func(write func(*batch) error) error) error {
 	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
 	if err != nil {

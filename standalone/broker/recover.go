@@ -64,7 +64,7 @@ func recoverData(dir string, d *decision) error {
 	err = errors.Join(
 		cutTornEntry(filepath.Join(dir, producersFile)),
 		cutTornEntry(filepath.Join(dir, groupsFile)),
-		// kfake would open the transactions again that are listed there.
+		// kfake would reopen the transactions that this file lists.
 		unlessMissing(os.Remove(filepath.Join(dir, sessionFile))),
 		os.RemoveAll(filepath.Join(dir, preparedDir)),
 	)
@@ -94,7 +94,7 @@ func recoverPartition(dir string, p *partition, committed producer) error {
 			continue
 		}
 		// A batch and its entry in the index are two writes. Without the entry, kfake
-		// would take the records of an open transaction for committed.
+		// would treat the records of an open transaction as committed.
 		var index []byte
 		intact, err := s.scan(0, func(b *batch, _ int64) error {
 			index, end, leaderEpoch = appendIndex(index, b), b.end(), b.PartitionLeaderEpoch

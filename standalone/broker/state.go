@@ -75,8 +75,8 @@ func (t *topic) millis(setting string, otherwise time.Duration) int64 {
 // version, and JSON. The length and the checksum cover the last two.
 const entryHeadBytes = 8
 
-// cutTornEntry removes an incomplete entry from the end of a file. kfake would append
-// to it, and could not read those entries again.
+// cutTornEntry removes an incomplete entry from the end of a file. Otherwise kfake would append new
+// entries after it, and could never read them.
 func cutTornEntry(path string) error {
 	data, err := os.ReadFile(path)
 	if err != nil {
@@ -104,10 +104,10 @@ func fence(dir string, p producer, committed bool) error {
 	return appendFile(filepath.Join(dir, producersFile), append(entry, body...))
 }
 
-// updateSnapshot makes the snapshot of a partition describe its present segments, so
-// that kfake takes it and open transactions go on. The aborted transactions below an
-// offset have been removed: a client that heard of one would wait for its marker, and
-// drop all that the producer wrote later.
+// updateSnapshot makes the snapshot of a partition describe its present segments, so that kfake
+// accepts it and open transactions go on. The aborted transactions below an offset have been
+// removed: a client that still found one listed would wait for its marker, and drop all that the producer
+// wrote later.
 func updateSnapshot(dir string, abortedBelow int64) error {
 	type abortedTransaction struct {
 		Producer int64 `json:"producer_id"`

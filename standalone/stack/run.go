@@ -37,7 +37,7 @@ type Config struct {
 	// Free returns the free bytes on the disk of the data directory. If nil, the
 	// system's figure is used.
 	Free func(dir string) (uint64, error)
-	// SegmentBytes is that of [broker.Config]. With less, the broker cleans more often.
+	// SegmentBytes is passed to [broker.Config]. With a smaller value, the broker cleans more often.
 	SegmentBytes int64
 }
 
@@ -97,8 +97,8 @@ func useEmbedded(p *process.Process, b *broker.Broker) {
 		p.Log.Warn("everything runs on the embedded broker: the setting is ignored", "name", "KAFKA_BROKERS", "brokers", s.Brokers)
 	}
 	s.Brokers, s.Replication = []string{b.Addr()}, 1
-	// The broker closes all connections when it cleans. Clients would take the end of a
-	// new one for a sign that SASL is missing, and give up.
+	// The broker closes all connections when it cleans. If a new connection closed, clients would
+	// take that as a sign that SASL is missing, and give up.
 	p.Kafka = append(slices.Clone(p.Observe), kgo.AlwaysRetryEOF())
 }
 
