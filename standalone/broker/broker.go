@@ -152,6 +152,12 @@ type instance struct {
 }
 
 func (b *Broker) start() (err error) {
+	if err := restartTimeouts(b.cfg.Dir); err != nil {
+		// The disk may be full. Without the file, no transaction goes on.
+		if failed := recoverData(b.cfg.Dir, b.decision); failed != nil {
+			return errors.Join(err, failed)
+		}
+	}
 	in := &instance{log: &brokerLog{log: b.cfg.Log.With("from", "embedded broker")}, listener: b.listener.forInstance()}
 	in.cluster, err = kfake.NewCluster(
 		kfake.NumBrokers(1),

@@ -55,7 +55,7 @@ func must(t *testing.T, err error) {
 func (b *testBroker) client(opts ...kgo.Opt) *kgo.Client {
 	b.t.Helper()
 	cl, err := kgo.NewClient(append(opts, kgo.SeedBrokers(b.Addr()), kgo.RecordPartitioner(kgo.ManualPartitioner()),
-		kgo.ProducerLinger(0), kgo.MetadataMinAge(10*time.Millisecond),
+		kgo.AlwaysRetryEOF(), kgo.ProducerLinger(0), kgo.MetadataMinAge(10*time.Millisecond),
 		kgo.RetryBackoffFn(func(int) time.Duration { return 10 * time.Millisecond }))...)
 	must(b.t, err)
 	b.t.Cleanup(cl.Close)
@@ -137,5 +137,30 @@ func TestOffsetsGoOnAfterAllIsDeleted(t *testing.T) {
 		if got := open(t, b.killed()).running.cluster.PartitionInfo("facts", 0).HighWatermark; got != 3 {
 			t.Errorf("after deleting below %d and a kill, the partition ends at %d, want 3", below, got)
 		}
+	}
+}
+
+// A transaction whose timeout passes during a restart commits all of its records, or none.
+func TestTimeoutDuringARestart(t *testing.T) {
+	t.Parallel()
+	b := open(t, t.TempDir())
+	b.create("facts", 1)
+	const timeout = time.Second
+	cl := b.client(kgo.TransactionalID("writer"), kgo.TransactionTimeout(timeout))
+	must(t, cl.BeginTransaction())
+	b.produce(cl, &kgo.Record{Topic: "facts", Value: []byte("before")})
+	b.stop()
+	time.Sleep(timeout)
+	must(t, b.start())
+	err := cl.ProduceSync(t.Context(), &kgo.Record{Topic: "facts", Value: []byte("after")}).FirstErr()
+	if err == nil {
+		err = cl.EndTransaction(t.Context(), kgo.TryCommit)
+	}
+	want := 2
+	if err != nil { // on a busy machine, the timeout may pass while the broker runs
+		want = 0
+	}
+	if got := values(b.committed("facts", 0)); len(got) != want {
+		t.Errorf("committed: %q, after a commit with the error %v", got, err)
 	}
 }

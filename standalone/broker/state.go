@@ -1,6 +1,7 @@
 package broker
 
 import (
+	"bytes"
 	"encoding/binary"
 	"encoding/json"
 	"fmt"
@@ -148,4 +149,20 @@ func updateSnapshot(dir string, abortedBelow int64) error {
 		return err
 	}
 	return os.WriteFile(path, data, 0o644) // kfake ignores an incomplete snapshot
+}
+
+// restartTimeouts gives each open transaction its whole timeout again. If a timeout passes while
+// kfake is stopped, kfake aborts the transaction at its start, but does not fence the producer. The
+// producer could then commit the rest of its records, without those that were aborted.
+func restartTimeouts(dir string) error {
+	path := filepath.Join(dir, sessionFile)
+	data, err := os.ReadFile(path)
+	if err != nil {
+		return unlessMissing(err)
+	}
+	data = bytes.ReplaceAll(data, []byte(`"txStart":"`), []byte(`"ignored":"`))
+	if err := os.WriteFile(path+".new", data, 0o644); err != nil {
+		return err
+	}
+	return os.Rename(path+".new", path)
 }
