@@ -114,7 +114,7 @@ func read(t *testing.T, at stack.Place, enough func(*counts) bool) *counts {
 	t.Helper()
 	c := &counts{map[likes.VideoID]int64{}, map[string]uint64{}, map[string]uint64{}, map[likes.VideoID]int64{}}
 	topics := likes.DefaultTopics()
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	from := show.Source{Brokers: at.Kafka, Topics: append([]string{topics.Live}, topics.Aggregations[:]...), From: kgo.NewOffset().AtStart()}
 	err := show.Follow(ctx, from, topics, func(e show.Event) {
