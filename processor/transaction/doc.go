@@ -2,7 +2,7 @@
 // none.
 //
 // A processor has all records of a transaction at hand before it begins, and
-// there may be a hundred thousand of them. So [Records] encodes each record
+// there may be tens of thousands of them. So [Records] encodes each record
 // straight into the batch that the broker will store, without an object or a
 // callback per record, and [Producer.Commit] sends the batches and ends the
 // transaction in one call:
