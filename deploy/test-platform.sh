@@ -111,7 +111,7 @@ shows() { [ "$(total "$1" "$2")" = "$3" ]; }
 # no shell, so the command runs in Kafka's image. Flags are those of docker run.
 beside() {
   local broker
-  broker=$(fleet_containers "$FLEET" kafka | sed q)
+  broker=$(fleet_containers "$FLEET" kafka | sed -n 1p)
   docker run --rm --pid host --user 0 --entrypoint bash "${@:2}" "$(docker inspect --format '{{.Config.Image}}' "$broker")" -c "$1"
 }
 
@@ -160,7 +160,7 @@ send sam "http://localhost:$sam_port" & senders+=($!)
 send offline "http://localhost:$offline_port/dev" & senders+=($!)
 
 sleep 5
-victim=$(fleet_containers "$FLEET" processor | sed q)
+victim=$(fleet_containers "$FLEET" processor | sed -n 1p)
 replica=$(docker inspect --format '{{slice .Name 1}}' "$victim")
 pid=$(docker inspect --format '{{.State.Pid}}' "$victim")
 # Not by docker kill: Docker would not restart the container after that.

@@ -84,7 +84,7 @@ prepare() {
     -Dorg.slf4j.simpleLogger.log.kafka.server.KafkaRaftServer=info)
   if [ ! -e "$folder/topics/meta.properties" ]; then
     # All brokers share the cluster's id: a broker that lost its disk takes the id from another broker's folder.
-    id=$({ cat "$data"/topics/meta.properties "$data"-*/topics/meta.properties 2>/dev/null || true; } | sed -n 's/^cluster.id=//p' | sed q)
+    id=$({ cat "$data"/topics/meta.properties "$data"-*/topics/meta.properties 2>/dev/null || true; } | sed -n 's/^cluster.id=//p' | sed -n 1p)
     [ -n "$id" ] || id=$(head -c 16 /dev/urandom | base64 | tr '+/' 'ab' | tr -d '=')
     "${java[@]}" kafka.tools.StorageTool format -t "$id" -c "$folder/server.properties" >"$folder/format.log" 2>&1 ||
       { tail -5 "$folder/format.log" >&2; die "Kafka could not format $folder/topics: see above"; }

@@ -36,7 +36,7 @@ check_image() {
 # check_container SERVICE checks a running container.
 check_container() {
   local id got
-  id=$(fleet_containers "$FLEET" "$1" | sed q)
+  id=$(fleet_containers "$FLEET" "$1" | sed -n 1p)
   got=$(docker inspect --format '{{.Config.User}} {{.HostConfig.ReadonlyRootfs}} {{.State.Health.Status}} {{.Config.StopSignal}}' "$id")
   [ "$got" = "10001:10001 true healthy SIGTERM" ] || die "$1: user, read-only root, health and stop signal are: $got"
   got=$(docker inspect --format '{{.HostConfig.RestartPolicy.Name}} {{index .HostConfig.LogConfig.Config "max-size"}} {{gt .HostConfig.Memory 0}}' "$id")

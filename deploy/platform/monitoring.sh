@@ -20,7 +20,7 @@ check_prometheus() {
   say "Prometheus reads all programs, and has all alerts"
 
   for job in processor api gateway; do
-    service=$(fleet_containers "$FLEET" $job | sed q)
+    service=$(fleet_containers "$FLEET" $job | sed -n 1p)
     limit=$(docker inspect --format '{{.HostConfig.Memory}}' "$service")
     heap="go_gc_gomemlimit_bytes{job=\"$job\"}"
     is "min($heap) > bool $limit / 2" 1 && is "max($heap) < bool $limit" 1 ||
