@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -14,20 +13,6 @@ import (
 
 	"distributed-counter/counter/audit"
 )
-
-// tamper changes one record that a processor hands to its client, as a mistake
-// in the processor would.
-type tamper struct {
-	topic  string
-	change func(*kgo.Record) bool // reports whether it changed the record
-	done   atomic.Bool
-}
-
-func (m *tamper) OnProduceRecordBuffered(r *kgo.Record) {
-	if r.Topic == m.topic && !m.done.Load() && m.change(r) {
-		m.done.Store(true)
-	}
-}
 
 // replace returns a change that increases a member of the cat's first final
 // count.
@@ -56,9 +41,9 @@ func TestAudit(t *testing.T) {
 		want   audit.Kind // "" if nothing is wrong
 	}{
 		{name: "no mistake"},
-		{name: "a final count changed by one", tamper: &tamper{topic: finals, change: replace("count", 1)}, want: audit.TooMany},
-		{name: "a total that is off", tamper: &tamper{topic: finals, change: replace("total", 1)}, want: audit.TotalOff},
-		{name: "a lost record", tamper: &tamper{topic: finals, change: func(r *kgo.Record) bool {
+		{name: "a final count changed by one", tamper: &tamper{change: replace("count", 1)}, want: audit.TooMany},
+		{name: "a total that is off", tamper: &tamper{change: replace("total", 1)}, want: audit.TotalOff},
+		{name: "a lost record", tamper: &tamper{change: func(r *kgo.Record) bool {
 			lost := string(r.Key) == "cat"
 			if lost { // the record becomes one of another video
 				r.Value = bytes.Replace(r.Value, []byte(`"cat"`), []byte(`"dog"`), 1)
@@ -69,11 +54,11 @@ func TestAudit(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
-			var hooks []kgo.Opt
+			var options []kgo.Opt
 			if tc.tamper != nil {
-				hooks = append(hooks, kgo.WithHooks(tc.tamper))
+				options = append(options, kgo.Dialer(tc.tamper.dial))
 			}
-			s := startStackWith(t, hooks)
+			s := startStackWith(t, options)
 			s.produce("video_clicks_ingestion", "not a like\n")
 			if tc.want == "" {
 				const gzip, snappy = 1, 2

@@ -1,0 +1,83 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"encoding/binary"
+	"hash/crc32"
+	"net"
+	"sync/atomic"
+
+	"github.com/twmb/franz-go/pkg/kbin"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// tamper changes one final count of a minute on its way from a processor to Kafka, as a
+// mistake in the processor would.
+type tamper struct {
+	change func(*kgo.Record) bool // reports whether it changed the record's value
+	done   atomic.Bool
+}
+
+var ofAMinute = []byte(`{"type":"1min"`)
+
+func (m *tamper) dial(ctx context.Context, network, addr string) (net.Conn, error) {
+	conn, err := new(net.Dialer).DialContext(ctx, network, addr)
+	return tampered{conn, m}, err
+}
+
+type tampered struct {
+	net.Conn
+	*tamper
+}
+
+// Write gets one whole request from the client.
+func (c tampered) Write(request []byte) (int, error) {
+	r := kbin.Reader{Src: request}
+	_, key, version, _, _ := r.Int32(), r.Int16(), r.Int16(), r.Int32(), r.NullableString()
+	if key != kmsg.Produce.Int16() || !bytes.Contains(request, ofAMinute) {
+		return c.Conn.Write(request)
+	}
+	r.Int8() // no tags
+	produce := kmsg.ProduceRequest{Version: version}
+	if err := produce.ReadFrom(r.Src); err != nil {
+		return 0, err
+	}
+	for _, topic := range produce.Topics {
+		for i := range topic.Partitions {
+			topic.Partitions[i].Records = c.batch(topic.Partitions[i].Records)
+		}
+	}
+	changed := produce.AppendTo(bytes.Clone(request[:len(request)-len(r.Src)]))
+	binary.BigEndian.PutUint32(changed, uint32(len(changed)-4))
+	_, err := c.Conn.Write(changed)
+	return len(request), err
+}
+
+// batch returns a batch of records, changed if it has the right record.
+func (m *tamper) batch(raw []byte) []byte {
+	var b kmsg.RecordBatch
+	if b.ReadFrom(raw) != nil || !bytes.Contains(b.Records, ofAMinute) {
+		return raw
+	}
+	var records []byte
+	for rest := b.Records; len(rest) > 0; {
+		length, n := binary.Varint(rest)
+		var r kmsg.Record
+		if r.ReadFrom(rest[:n+int(length)]) != nil {
+			return raw
+		}
+		rest = rest[n+int(length):]
+		if seen := (kgo.Record{Key: r.Key, Value: r.Value}); m.change(&seen) && m.done.CompareAndSwap(false, true) {
+			r.Length += int32(len(seen.Value) - len(r.Value))
+			r.Value = seen.Value
+		}
+		records = r.AppendTo(records)
+	}
+	b.Length += int32(len(records) - len(b.Records))
+	b.Records = records
+	raw = b.AppendTo(nil)
+	binary.BigEndian.PutUint32(raw[17:], crc32.Checksum(raw[21:], crc32.MakeTable(crc32.Castagnoli)))
+	return raw
+}
