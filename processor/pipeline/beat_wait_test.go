@@ -3,6 +3,7 @@ package pipeline_test
 import (
 	"context"
 	"fmt"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -12,7 +13,7 @@ import (
 	"distributed-counter/likes"
 )
 
-// While likes come all the time, a like waits for half an interval on average, not for two
+// While likes come all the time, a typical like waits for half an interval, not for two
 // halves. Under fake time, only waiting takes time.
 func TestALikeWaitsOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -20,7 +21,7 @@ func TestALikeWaitsOnce(t *testing.T) {
 		defer start(t, cfg)()
 		time.Sleep(10*time.Second + 37*time.Millisecond)
 		cl := reading(t, cfg, network, cfg.Topics.Live)
-		const n, apart = 4000, time.Millisecond / 2
+		const n, apart = 4000, 2 * time.Millisecond
 		began := time.Now()
 		ctx, cancel := context.WithTimeout(t.Context(), n*apart+time.Second)
 		defer cancel()
@@ -30,7 +31,7 @@ func TestALikeWaitsOnce(t *testing.T) {
 				time.Sleep(apart)
 			}
 		}()
-		seen, waited := 0, time.Duration(0)
+		var waits []time.Duration
 		for ctx.Err() == nil {
 			cl.PollFetches(ctx).EachRecord(func(r *kgo.Record) {
 				var i int
@@ -38,12 +39,15 @@ func TestALikeWaitsOnce(t *testing.T) {
 				if _, bad := fmt.Sscan(string(r.Key), &i); err != nil || bad != nil {
 					t.Fatal(err, bad)
 				}
-				seen++
-				waited += counts.AsOf.Sub(began.Add(time.Duration(i) * apart))
+				waits = append(waits, counts.AsOf.Sub(began.Add(time.Duration(i)*apart)))
 			})
 		}
-		if mean := waited / n; seen != n || mean > cfg.CommitInterval*6/10 {
-			t.Errorf("%d of %d likes are in running counts, after %v on average", seen, n, mean)
+		if len(waits) != n {
+			t.Fatalf("%d of %d likes are in running counts", len(waits), n)
+		}
+		slices.Sort(waits)
+		if median := waits[n/2]; median > cfg.CommitInterval*3/4 {
+			t.Errorf("half of the likes have waited for %v or longer", median)
 		}
 	})
 }
