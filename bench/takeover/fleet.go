@@ -18,6 +18,7 @@ import (
 
 // The values of the flag -events: what happens to the processors, or to a broker.
 const (
+	none    = "none"
 	kill    = "kill"
 	stop    = "stop"
 	restart = "restart"
@@ -26,12 +27,13 @@ const (
 	broker  = "broker"
 )
 
-var allEvents = []string{kill, stop, restart, freeze, cut, broker}
+var allEvents = []string{none, kill, stop, restart, freeze, cut, broker}
 
 // fleet is the processors.
 type fleet struct {
 	options
 	dir     string
+	env     []string           // more settings
 	running []*program.Program // nil for one that has ended
 }
 
@@ -41,10 +43,10 @@ func (f *fleet) start(ctx context.Context, i int) error {
 	name := filepath.Join(f.dir, fmt.Sprint(i))
 	cfg := program.Config{
 		Path: f.processor, Log: name + ".log",
-		Env: []string{
+		Env: append([]string{
 			"KAFKA_BROKERS=" + f.broker, "COUNTER_DATA_DIR=" + name,
 			fmt.Sprintf("COUNTER_REPLICATION=%d", len(f.brokers())),
-		},
+		}, f.env...),
 	}
 	if f.hosts {
 		cfg.Namespace, cfg.Host = host(i), fmt.Sprintf("198.18.77.%d", i+1)
@@ -74,6 +76,8 @@ func (f *fleet) strike(ctx context.Context, event string) (undo func() error, er
 	i := rand.IntN(f.processors)
 	startAgain := func() error { return f.start(ctx, i) }
 	switch event {
+	case none:
+		return func() error { return nil }, nil
 	case kill:
 		p := f.running[i]
 		f.running[i] = nil
@@ -111,6 +115,16 @@ func (f *fleet) restartAll(ctx context.Context) error {
 func ip(args ...string) error {
 	if out, err := exec.Command("ip", args...).CombinedOutput(); err != nil {
 		return fmt.Errorf("ip %s: %w: %s", strings.Join(args, " "), err, out)
+	}
+	return nil
+}
+
+// startAll starts the processors, one after the other.
+func (f *fleet) startAll(ctx context.Context) error {
+	for i := range f.running {
+		if err := f.start(ctx, i); err != nil {
+			return err
+		}
 	}
 	return nil
 }

@@ -33,8 +33,8 @@ func main() {
 	flag.IntVar(&o.processors, "processors", 3, "processors that share the work")
 	flag.IntVar(&o.rate, "rate", 2000, "likes per second")
 	flag.IntVar(&o.trials, "trials", 20, "trials of each kind, in turn")
-	flag.StringVar(&o.events, "events", "kill,stop,restart,freeze",
-		"what happens: kill, stop and freeze are SIGKILL, SIGTERM and SIGSTOP to a processor; "+
+	flag.StringVar(&o.events, "events", "none,kill,stop,restart,freeze",
+		"what happens: none measures the usual silence; kill, stop and freeze are SIGKILL, SIGTERM and SIGSTOP to a processor; "+
 			"restart restarts all, one after the other; cut drops a processor's packets, and needs -hosts; "+
 			"broker kills the broker that coordinates the group, and needs BROKERS=3")
 	flag.BoolVar(&o.hosts, "hosts", false,
@@ -42,6 +42,8 @@ func main() {
 	flag.DurationVar(&o.watch, "watch", 10*time.Second, "length of a trial, longer than the session of a group")
 	flag.DurationVar(&o.settle, "settle", 8*time.Second,
 		"time before each trial and after each return, in which processors get their partitions")
+	flag.DurationVar(&o.cost, "cost", 0,
+		"instead of events, measure the CPU of active tasks, of standbys and of a spare processor, each for this long")
 	flag.StringVar(&o.peers, "peers", "", "folder with probes.sh, which measures Kafka Streams after kill -9")
 	flag.IntVar(&o.peerTrials, "peer-trials", 1, "how often probes.sh runs")
 	program.Main("bench takeover", func(ctx context.Context) error { return run(ctx, o) })
@@ -59,6 +61,7 @@ type options struct {
 	hosts      bool
 	watch      time.Duration
 	settle     time.Duration
+	cost       time.Duration
 	peers      string
 	peerTrials int
 }
@@ -71,6 +74,8 @@ func (o *options) check(events []string) error {
 			"and -events of %s; see -h", strings.Join(allEvents, ", "))
 	case slices.Contains(events, cut) && !o.hosts:
 		return errors.New("to cut off a processor, run it on a machine of its own: add -hosts")
+	case o.hosts && o.cost > 0:
+		return errors.New("-cost starts more processors than there are hosts: leave out -hosts")
 	case o.hosts && o.processors > 3:
 		return errors.New("there are three hosts: set -processors to 2 or 3")
 	case slices.Contains(events, broker) && len(o.brokers()) < 3:
@@ -91,6 +96,9 @@ func run(ctx context.Context, o options) (err error) {
 		return fmt.Errorf("make a folder: %w", err)
 	}
 	defer func() { _ = os.RemoveAll(dir) }() // the results matter more
+	if o.cost > 0 {
+		return measureCost(ctx, o, dir)
+	}
 	f := &fleet{options: o, dir: dir, running: make([]*program.Program, o.processors)}
 	if err := measure(ctx, f, events); err != nil {
 		return errors.Join(err, f.stop())
@@ -103,10 +111,8 @@ func run(ctx context.Context, o options) (err error) {
 
 // measure runs all trials, and prints their results.
 func measure(ctx context.Context, f *fleet, events []string) error {
-	for i := range f.running {
-		if err := f.start(ctx, i); err != nil {
-			return err
-		}
+	if err := f.startAll(ctx); err != nil {
+		return err
 	}
 	counting, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
@@ -155,7 +161,7 @@ func measure(ctx context.Context, f *fleet, events []string) error {
 		fmt.Printf("%-28s%s %13d\n", event, ended[event].Row(), late[event])
 		windows := program.Value{N: float64(late[event]), Unit: "late-windows"}
 		program.PrintLine(os.Stdout, "Takeover/event="+event, append(ended[event].Values(), windows)...)
-		if event != restart {
+		if event != restart && event != none {
 			fmt.Printf("%-28s%s\n", "  its return", back[event].Row())
 			program.PrintLine(os.Stdout, "Return/event="+event, back[event].Values()...)
 		}

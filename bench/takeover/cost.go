@@ -1,0 +1,77 @@
+//go:build unix
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+
+	"distributed-counter/bench/program"
+)
+
+// measureCost prints the CPU that active tasks, their standbys and a spare processor use.
+//
+// A processor has tasks of both kinds, so the cost of standbys is the difference between a fleet
+// with standbys and one without. A third fleet has more processors than there are partitions. Its
+// least busy processor has no partition.
+func measureCost(ctx context.Context, o options, dir string) error {
+	without, err := coresOfFleet(ctx, o, dir, o.processors, 0)
+	if err != nil {
+		return err
+	}
+	with, err := coresOfFleet(ctx, o, dir, o.processors, 1)
+	if err != nil {
+		return err
+	}
+	crowded, err := coresOfFleet(ctx, o, dir, 2*partitions+1, 0)
+	if err != nil {
+		return err
+	}
+	active, standbys, spare := sum(without), sum(with)-sum(without), slices.Min(crowded)
+	fmt.Printf("%d processors, %d likes/s; CPU in %% of a core\n", o.processors, o.rate)
+	fmt.Printf("%-32s%6.2f\n", "all active tasks", 100*active)
+	fmt.Printf("%-32s%6.2f\n", "all standbys", 100*standbys)
+	fmt.Printf("%-32s%6.2f\n", "a processor without partitions", 100*spare)
+	program.PrintLine(os.Stdout, "Cost", program.Value{N: active, Unit: "active-cores"},
+		program.Value{N: standbys, Unit: "standby-cores"}, program.Value{N: spare, Unit: "spare-cores"})
+	return nil
+}
+
+// coresOfFleet starts a fleet, sends it likes, and returns the share of a core that each processor
+// has used.
+func coresOfFleet(ctx context.Context, o options, dir string, processors, standbys int) (cores []float64, err error) {
+	f := &fleet{
+		options: o, dir: dir, running: make([]*program.Program, processors),
+		env: []string{fmt.Sprintf("COUNTER_STANDBYS=%d", standbys)},
+	}
+	defer func() { err = errors.Join(err, f.stop()) }()
+	if err := f.startAll(ctx); err != nil {
+		return nil, err
+	}
+	sending, fail := context.WithCancelCause(ctx)
+	defer fail(nil)
+	go func() { fail(sendLikes(sending, o.brokers(), newSilence().videos, o.rate)) }()
+	if err := sleep(sending, o.settle); err != nil {
+		return nil, err
+	}
+	for _, p := range f.running {
+		cores = append(cores, -program.CPU(p.PID()).Seconds()/o.cost.Seconds())
+	}
+	if err := sleep(sending, o.cost); err != nil {
+		return nil, err
+	}
+	for i, p := range f.running {
+		cores[i] += program.CPU(p.PID()).Seconds() / o.cost.Seconds()
+	}
+	return cores, nil
+}
+
+func sum(values []float64) (total float64) {
+	for _, v := range values {
+		total += v
+	}
+	return total
+}
