@@ -48,8 +48,13 @@ func (a *API) serveLike(w http.ResponseWriter, r *http.Request, escapedID string
 		return unavailable(failed[0].err, key != nil)
 	}
 	w.Header().Set("Cache-Control", "no-store")
-	writeJSON(w, r, http.StatusOK, jsonType, map[string]likes.VideoID{"new video": id})
+	writeJSON(w, r, http.StatusOK, jsonType, likeAnswer{id})
 	return nil
+}
+
+// likeAnswer is the body of a 200 for one like.
+type likeAnswer struct {
+	Video likes.VideoID `json:"new video"`
 }
 
 // send produces records and returns those that Kafka has not confirmed. If it returns
@@ -137,25 +142,26 @@ func parseID(escaped string) (likes.VideoID, error) {
 	return id, nil
 }
 
+var errLikeTooLarge = error(problem{status: http.StatusRequestEntityTooLarge,
+	detail: fmt.Sprintf("the body of a like is ignored: send none, or at most %d bytes", maxBody)})
+
 // readBody reads and discards a body of up to [maxBody] bytes, since a connection can
 // be reused only once a request has been read completely. Content and type are
 // ignored: navigator.sendBeacon sends any type, and some tools send a type without a
 // body. Requiring a type would not keep other sites from sending likes for their
 // visitors: browsers send forms and texts to other origins without a preflight.
 func readBody(w http.ResponseWriter, r *http.Request) error {
-	tooLarge := problem{status: http.StatusRequestEntityTooLarge,
-		detail: fmt.Sprintf("the body of a like is ignored: send none, or at most %d bytes", maxBody)}
 	if r.ContentLength > maxBody {
-		return tooLarge
+		return errLikeTooLarge
 	}
-	if r.Body == nil {
+	if r.Body == nil || r.Body == http.NoBody {
 		return nil
 	}
 	_, err := io.Copy(io.Discard, http.MaxBytesReader(w, r.Body, maxBody))
 	var limit *http.MaxBytesError
 	switch {
 	case errors.As(err, &limit):
-		return tooLarge
+		return errLikeTooLarge
 	case err != nil:
 		return problem{status: http.StatusBadRequest, detail: "the body ended early: send all of it, or none"}
 	}

@@ -10,6 +10,13 @@ import (
 	"distributed-counter/internal/trace"
 )
 
+// The headers of a trace context, spelled as net/http stores them. With another spelling, each
+// look-up would allocate.
+var (
+	parentHeader = http.CanonicalHeaderKey(trace.Header)
+	stateHeader  = http.CanonicalHeaderKey(trace.StateHeader)
+)
+
 // spanKey is the key of a request's span in its context.
 type spanKey struct{}
 
@@ -19,7 +26,7 @@ func (a *API) traceRequest(r *http.Request, res resource) (*http.Request, *trace
 	if a.tracer == nil || res.route == "" || r.Method == http.MethodOptions {
 		return r, nil
 	}
-	parent, recorded := a.tracer.Begin(r.Header.Get(trace.Header))
+	parent, recorded := a.tracer.Begin(r.Header.Get(parentHeader))
 	if !recorded {
 		return r, nil
 	}
@@ -32,7 +39,7 @@ func (a *API) traceRequest(r *http.Request, res resource) (*http.Request, *trace
 // of a batch, so that the trace goes on in the topic. It starts the span for storing the likes.
 // Without a tracer, the context is that of the client, and the span is nil.
 func (a *API) traceLike(r *http.Request, record *kgo.Record) (span *trace.Span) {
-	context := r.Header.Get(trace.Header)
+	context := r.Header.Get(parentHeader)
 	if a.tracer != nil {
 		request, _ := r.Context().Value(spanKey{}).(*trace.Span)
 		if request == nil {
@@ -50,6 +57,6 @@ func (a *API) traceLike(r *http.Request, record *kgo.Record) (span *trace.Span) 
 		}
 	}
 	add(trace.Header, context)
-	add(trace.StateHeader, r.Header.Get(trace.StateHeader))
+	add(trace.StateHeader, r.Header.Get(stateHeader))
 	return span
 }
