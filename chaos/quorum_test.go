@@ -148,9 +148,14 @@ func TestDamagedReplica(t *testing.T) {
 	w.pane = 10 * time.Second // long enough to damage the sums before they are published
 	w.begin()
 	w.assign(w.topics.Repartition, 2, 1, 3)
+	// A processor does not read sums again once it has published them. So the likes come early in a pane.
+	time.Sleep(time.Until(time.Now().Truncate(w.pane).Add(w.pane)))
 	w.like(20)
 	w.awaitAllRunning()
 	w.processor.kill()
+	if unpublished, _ := w.recount(); len(unpublished) < 20 {
+		t.Fatalf("the machine is too slow for this test: %d of 20 likes were published before the kill", 20-len(unpublished))
+	}
 	brokers[1].damage(w.topics.Repartition)
 	began := time.Now()
 	w.processor.start()
