@@ -79,8 +79,8 @@ func (l *batchLimits) set(topic string, limit int32) {
 	l.byTopic[topic] = limit
 }
 
-// learnLimits reads the topics' configurations. If that fails, the limits stay as
-// the refusals have lowered them.
+// learnLimits reads the topics' configurations. If that fails, limits that
+// were lowered after a refusal stay low.
 func (w *worker) learnLimits(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()

@@ -3,15 +3,17 @@ package pipeline
 import "time"
 
 // A like waits twice on its way to a running count: for a transaction of PARTITION, and for one of
-// COUNT. If each task kept its own pace, these would be two waits of half an interval. So all tasks
-// follow the same beat: the clock is divided into intervals, and a task that keeps up begins
-// one transaction with sums or running counts in each. Tasks of PARTITION that have likes commit
-// together, as an interval begins. A task of COUNT follows as soon as it has their sums.
+// COUNT. If each task kept its own pace, the like would wait half an interval
+// each time, on average. So all tasks follow the same beat: time is divided
+// into intervals. In each interval, a task that keeps up begins one transaction
+// with sums or running counts. Tasks of PARTITION that have likes commit together,
+// at the start of an interval. A task of COUNT follows as soon as it has their sums.
 //
-// Only speed depends on the beat. If clocks differ, a like waits as long as it would without it.
+// Only speed depends on the beat. If the processors' clocks differ, a like
+// waits as long as it would without a beat.
 
 // beatOf returns the beginning of the interval that contains t. Like t, the result follows the
-// monotonic clock, so no wait gets longer if the clock is set.
+// monotonic clock, so setting the system clock makes no wait longer.
 func beatOf(t time.Time, interval time.Duration) time.Time {
 	return t.Add(-t.Sub(t.Truncate(interval)))
 }
@@ -25,7 +27,7 @@ func nextBeat(t time.Time, interval time.Duration) time.Time {
 // task folded that batch.
 type busySenders map[int]time.Time
 
-// folded notes a batch of an ingestion partition.
+// folded notes that a batch from an ingestion partition was folded.
 func (b busySenders) folded(partition int, hadLikes bool, now time.Time) {
 	if hadLikes {
 		b[partition] = now
@@ -35,7 +37,7 @@ func (b busySenders) folded(partition int, hadLikes bool, now time.Time) {
 }
 
 // wait returns how long running counts should wait for more sums. A partition that sent likes in
-// the previous interval is expected to send more in the first half of this one.
+// the previous interval is expected to send more in the first half of the current interval.
 func (b busySenders) wait(now time.Time, interval time.Duration) time.Duration {
 	beat := beatOf(now, interval)
 	for _, at := range b {

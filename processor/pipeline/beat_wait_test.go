@@ -13,8 +13,8 @@ import (
 	"distributed-counter/likes"
 )
 
-// While likes come all the time, a typical like waits for half an interval, not for two
-// halves. Under fake time, only waiting takes time.
+// Under a steady stream of likes, a typical like waits half an interval in total, not half an
+// interval in each stage. Under fake time, work takes no time, so the test measures only waiting.
 func TestALikeWaitsOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cfg, network := broker(t)

@@ -6,8 +6,8 @@ import (
 	"distributed-counter/processor/transaction"
 )
 
-// compressWithin is how far a task may be behind, beyond Grace and IdleAfter, and still compress. In a
-// backlog, all CPU time goes to catching up.
+// A task stops compressing when it lags by more than Grace + IdleAfter +
+// compressWithin. In a backlog, it needs all CPU time to catch up.
 const compressWithin = time.Minute
 
 // compress compresses what a task writes to a partition of an internal topic, unless the task is

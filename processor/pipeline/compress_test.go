@@ -21,7 +21,7 @@ func TestOnlyInternalTopicsAreCompressed(t *testing.T) {
 	cl := reading(t, cfg, network, topics.Positions, topics.Repartition, topics.Changelog, topics.Live, topics.Aggregations[0])
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
-	for cl.PollFetches(ctx).NumRecords() == 0 && ctx.Err() == nil { // then the topics exist
+	for cl.PollFetches(ctx).NumRecords() == 0 && ctx.Err() == nil { // the first record shows that the topics exist
 	}
 	const videos = 1000
 	for i := range videos {

@@ -67,8 +67,8 @@ type Config struct {
 	// and for how long.
 	Keys window.KeyConfig
 
-	// Compress makes tasks compress the repartition topic and the changelog. It is not a
-	// setting: tests under fake time leave it off, since franz-go's zstd fails there.
+	// Compress makes tasks compress the repartition topic and the changelog. It is not
+	// a setting: only tests leave it off, since franz-go's zstd fails under fake time.
 	Compress bool
 
 	// Memory bounds what the processor holds.
@@ -103,7 +103,7 @@ type Config struct {
 	Tracer *trace.Tracer
 
 	throttle *throttle // a hook of all clients
-	lifetime kgo.Opt   // gives all clients a context: when it is done, their requests fail at once
+	lifetime kgo.Opt   // gives all clients a context; once that is done, their requests fail at once
 
 	Stores  Stores
 	Log     *slog.Logger

@@ -77,10 +77,10 @@ type countRun struct {
 	last     *kgo.Record   // the chunk's position record
 	txnBegan time.Time     // when the transaction began
 	batch    state.WriteBatch
-	value    []byte // memory for the value of a record
+	value    []byte // reused buffer for the value of a record
 
 	gaps      gaps
-	deleteTo  int64     // the position's Replay at the last deletion; the next deletion goes up to there
+	deleteTo  int64     // the position's Replay at the last deletion; the next deletion ends there
 	deletedAt time.Time // when the last deletion was
 }
 
@@ -285,7 +285,8 @@ func (c *countRun) write(ctx context.Context) error {
 }
 
 // untilRunning returns how long running counts have to wait: for the next LiveInterval, and then
-// for the sums that are on their way. After a pause, they do not have to wait.
+// for the sums that are on their way. After a time without likes, running
+// counts do not wait at all.
 func (c *countRun) untilRunning() time.Duration {
 	now, interval := time.Now(), c.w.cfg.LiveInterval
 	if wait := nextBeat(c.takenAt, interval).Sub(now); wait > 0 {

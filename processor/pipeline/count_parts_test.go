@@ -65,7 +65,7 @@ func TestMoreVideosThanMemory(t *testing.T) {
 		}
 		stop()
 
-		// The remedy: with more memory, the videos of a window are counted at once.
+		// The remedy: with more memory, all videos of a window are counted in one part.
 		cfg.Memory.Videos, cfg.Metrics = 100*cfg.Memory.Videos, prometheus.NewRegistry()
 		stop = start(t, cfg)
 		for i := range videos {

@@ -21,30 +21,31 @@ var errStoreDiffers = errors.New("the store and the changelog differ")
 
 // fits returns errStoreDiffers if a position in the changelog shows that the
 // store was not built from this changelog. The last record that a store has
-// applied is a position, unless a restore was interrupted. This position is read
-// again for the check, unless compaction has removed it.
+// applied is a position, unless a restore was interrupted. A restore reads
+// this position again for the check, unless compaction has removed it.
 func fits(head *state.Head, offset int64, pos *window.Position) error {
 	if pos.Incomplete() && head.HasPosition && !head.Position.Incomplete() && !behind(&head.Position, pos) {
-		return fmt.Errorf("%w: the changelog was being written again from a store", errStoreDiffers)
+		return fmt.Errorf("%w: a processor has begun to rewrite the changelog from its store", errStoreDiffers)
 	}
 	same := pos.Published == head.Position.Published && pos.Cursor == head.Position.Cursor
 	if !head.HasPosition || same || offset >= head.Changelog && !behind(pos, &head.Position) {
 		return nil
 	}
-	return fmt.Errorf("%w: position at offset %d", errStoreDiffers, offset)
+	return fmt.Errorf("%w: the position at offset %d does not fit the store", errStoreDiffers, offset)
 }
 
-// behind reports whether less is published as of position a than as of b.
+// behind reports whether position a has published less than position b.
 func behind(a, b *window.Position) bool {
 	return a.Published < b.Published || a.Published == b.Published && a.Cursor < b.Cursor
 }
 
-// reconcile goes on with a store that differs from the changelog. If the store has more,
-// it is the only proof of what was published, and of the totals: the changelog is
-// completed from it. If another processor has published since, the changelog has more,
-// and the store is restored from nothing. So is a store that was only partly brought up
-// to date: it has newer counts than its position shows. A standby writes nothing to
-// Kafka: it keeps a store that has more until it leads, or until the changelog has more.
+// reconcile handles a store that differs from the changelog. If the store is ahead, it is the
+// only copy of the totals and of what was published, so reconcile completes the changelog
+// from the store. If another processor has published since, the changelog is ahead,
+// and the store is restored from nothing. The same happens to a store that was only
+// partly brought up to date, since it has newer counts than its position shows. A
+// standby writes nothing to Kafka. If its store is ahead, the standby keeps the
+// store until it becomes the active task, or until the changelog is ahead.
 func (t *countTask) reconcile(ctx context.Context, r *leadership, head state.Head) error {
 	topic, why := t.w.cfg.Topics.Changelog, t.differs
 	leads := t.leads()
@@ -54,7 +55,7 @@ func (t *countTask) reconcile(ctx context.Context, r *leadership, head state.Hea
 			return err
 		}
 		r.setProducer(producer)
-		// The barrier shows the brokers' clock.
+		// Read the barrier back: its timestamp shows the brokers' clock.
 		none := func(*kgo.Record) error { return nil }
 		if err := t.readTo(ctx, barrier, kgo.NewOffset().At(barrier.Offset), none); err != nil {
 			return err
@@ -70,7 +71,7 @@ func (t *countTask) reconcile(ctx context.Context, r *leadership, head state.Hea
 			return err
 		}
 		if wipe && !found {
-			return t.noPosition("the store of this processor is not up to date")
+			return t.noPosition("this processor's store of the partition is not up to date")
 		}
 	}
 	if wipe {
@@ -86,7 +87,7 @@ func (t *countTask) reconcile(ctx context.Context, r *leadership, head state.Hea
 		return err
 	}
 	if !leads {
-		return holdf("%s/%d has lost counts that this standby has: the processor that leads the partition writes them again if it has them, too (%v)", topic, t.partition, why)
+		return holdf("%s/%d has lost counts that are still in this standby's store: the processor that leads the partition will write them again if its own store has them (%v)", topic, t.partition, why)
 	}
 	if found && last.Incomplete() && behind(&head.Position, &last) {
 		// The changelog has counts from a newer store, including videos that this store lacks. A
@@ -102,8 +103,8 @@ func (t *countTask) reconcile(ctx context.Context, r *leadership, head state.Hea
 	return t.complete(ctx, r, head, last.Published, why)
 }
 
-// isPartial reports whether a store was only partly brought up to date. Then it was filled
-// from an incomplete changelog, or has newer counts than its position shows.
+// isPartial reports whether a store was only partly brought up to date. Such a store
+// was filled from an incomplete changelog, or has newer counts than its position shows.
 func isPartial(ctx context.Context, store state.Store, pos *window.Position) (bool, error) {
 	if pos.Incomplete() {
 		return true, nil
@@ -127,8 +128,8 @@ func isPartial(ctx context.Context, store state.Store, pos *window.Position) (bo
 	return false, nil
 }
 
-// rewriteAll handles a changelog that has lost its end while this task led, and
-// has since got records of later transactions. No restore would notice that, so
+// rewriteAll handles a changelog that has lost its end while this task led, and has
+// since received records of later transactions. No restore would notice the loss, so
 // all videos are written again. rewriteAll always returns an error, so that the
 // task begins again.
 func (c *countRun) rewriteAll(ctx context.Context) error {
@@ -136,18 +137,18 @@ func (c *countRun) rewriteAll(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	lost := errors.New("offsets of the changelog went back")
+	lost := errors.New("the offsets of the changelog went backward")
 	if err := c.complete(ctx, c.leadership, head, likes.Never, lost); err != nil {
 		return err
 	}
 	return lost
 }
 
-// complete logs that the changelog has lost counts. It writes again all videos
+// complete logs that the changelog has lost counts. It rewrites all videos
 // that have counts in the given pane or in a later one.
 func (t *countTask) complete(ctx context.Context, r *leadership, head state.Head, since likes.Pane, why error) error {
 	topic := t.w.cfg.Topics.Changelog
-	t.log.Error("the changelog has lost counts that were published: writing them again from the store, all counts are kept; find out whether a broker lost its disk, or the topic was deleted",
+	t.log.Error("the changelog has lost counts that were published: writing them again from the store, so all counts are kept; find out whether a broker lost its disk or the topic was deleted",
 		"topic", topic, "err", why)
 	written, err := t.rewrite(ctx, r, head, since)
 	if err != nil {
@@ -160,7 +161,7 @@ func (t *countTask) complete(ctx context.Context, r *leadership, head state.Head
 // rewrite copies videos from the store to the changelog: all that have counts
 // in the given pane or in a later one. Then it writes the store's position. If
 // that takes several transactions, all but the last one write an incomplete
-// position, so that no other processor starts from a part of the counts.
+// position, so that no other processor starts from incomplete counts.
 func (t *countTask) rewrite(
 	ctx context.Context, r *leadership, head state.Head, since likes.Pane,
 ) (written int, err error) {
@@ -224,7 +225,7 @@ func (t *countTask) rewrite(
 // unfinishedRewrite returns the error that ends the process if another processor began to rewrite
 // the changelog, and this processor lacks some of that processor's counts.
 func (t *countTask) unfinishedRewrite() error {
-	return stopf("%s/%d was being written again from the store of another processor, which has not finished, and this one does not have all counts: start that processor again with the same COUNTER_DATA_DIR; if that folder is lost, stop all processors, delete the topic %[1]s, and start them again: they write it again from the stores that are left",
+	return stopf("%s/%d is incomplete because another processor did not finish rewriting it: start that processor again with the same COUNTER_DATA_DIR; if that folder is lost, stop all processors, delete the topic %[1]s, and start the processors again to rebuild the topic from the remaining stores",
 		t.w.cfg.Topics.Changelog, t.partition)
 }
 
@@ -232,11 +233,12 @@ func (t *countTask) unfinishedRewrite() error {
 const noStore = "this processor has no store of the partition"
 
 // noPosition returns the error that ends the process if the changelog has no
-// position although something was published. Then another processor gets the
-// partition, and may have a store of it. The argument states why this one cannot help.
+// position although something was published. Once this process has ended, the
+// partition goes to another processor, which may have a store of it. The
+// argument explains why this processor cannot repair the changelog.
 func (t *countTask) noPosition(why string) error {
 	topics := t.w.cfg.Topics
-	return stopf("%s/%d has lost its position, and %s: start another processor that has the folder count-%d in its COUNTER_DATA_DIR, it completes the topic and keeps all counts; if none has it, the totals are lost: stop all processors, delete that folder wherever it is, delete the topics %s, %s, %s, %s and %s, and start the processors again: they count again what %s still has",
+	return stopf("%s/%d has lost its position, and %s: to keep all counts, start another processor that has the folder count-%d in its COUNTER_DATA_DIR; if no other processor has that folder, the totals are lost: stop all processors, delete every copy of that folder, delete the topics %s, %s, %s, %s and %s, and start the processors again to recount the likes that are still in %s",
 		topics.Changelog, t.partition, why, t.partition,
 		topics.Changelog, topics.Repartition, topics.Positions, topics.Live,
 		strings.Join(topics.Aggregations[:], ", "), topics.Ingestion)

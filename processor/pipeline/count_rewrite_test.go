@@ -76,10 +76,11 @@ func TestChangelogRewrittenOverASlowLink(t *testing.T) {
 	})
 }
 
-// A processor stops while it writes a deleted changelog again. Another one has an older
-// store, which lacks videos that are in the changelog by now. If it completed the changelog,
-// the likes of these videos would be counted a second time. So it ends with two remedies,
-// and the test follows each.
+// A processor stops while it rewrites a deleted changelog. A second processor
+// has an older store, which lacks videos that are in the changelog by now. If
+// the second processor completed the changelog, the likes of these videos
+// would be counted a second time. So it ends with an error that offers two
+// remedies, and the test follows each.
 func TestOlderStoreCompletesNoChangelog(t *testing.T) {
 	race.SkipSlow(t)
 	for name, lost := range map[string]bool{"the first processor starts again": false, "its folder is lost": true} {
@@ -106,7 +107,7 @@ func TestOlderStoreCompletesNoChangelog(t *testing.T) {
 				s.start()
 				time.Sleep(20 * time.Second)
 				s.stop()
-				s.cfg.Stores = new(disks) // only the changelog counts now
+				s.cfg.Stores = new(disks) // without stores, all counts must come from the changelog
 				s.start()
 				s.likeEach(videos[:5], 1)
 				time.Sleep(2 * time.Minute) // the longest window closes
@@ -117,8 +118,8 @@ func TestOlderStoreCompletesNoChangelog(t *testing.T) {
 	}
 }
 
-// interruptRewrite starts a processor, and ends it when it has written only a part of
-// a partition of the changelog again.
+// interruptRewrite starts a processor, and stops it in the middle of
+// rewriting a changelog partition.
 func (s *storage) interruptRewrite(l *link, partition int32) {
 	s.t.Helper()
 	l.bytes = slowBytes

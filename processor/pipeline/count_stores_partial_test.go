@@ -76,7 +76,7 @@ func TestPartOfALostChangelog(t *testing.T) {
 }
 
 // The changelog is deleted, and the only store was partly brought up to date. The test
-// follows the last remedy in the processor's error. If the store stayed, the processor
+// follows the last remedy in the processor's error. If the store were not deleted, the processor
 // would end with the same error again.
 func TestRemedyForPartOfAStore(t *testing.T) {
 	race.SkipSlow(t)
@@ -91,7 +91,7 @@ func TestRemedyForPartOfAStore(t *testing.T) {
 		s.cfg.Stores = old
 		topics := s.cfg.Topics
 		s.deleteTopic(topics.Changelog)
-		s.refuses("delete that folder wherever it is")
+		s.refuses("delete every copy of that folder")
 		if err := old.Destroy(partition); err != nil {
 			t.Fatal(err)
 		}

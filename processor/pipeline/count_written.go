@@ -19,10 +19,10 @@ import (
 //
 // Only a changelog partition that got a new leader can have lost its end, and
 // each record has the epoch of its leader. So before it leads, a task looks at the
-// topics of final counts only if its changelog partition has got a new leader
-// since the last position, has no position, or differs from the store.
+// topics of final counts only if its changelog partition has changed its
+// leader since the last position, has no position, or differs from the store.
 
-// checkEnd handles a changelog that has got a new leader since its last position.
+// checkEnd handles a changelog that has changed its leader since its last position.
 // If the changelog has lost later positions, checkEnd writes the position again,
 // and adds how far final counts were written.
 func (t *countTask) checkEnd(ctx context.Context, r *leadership, head *state.Head) error {
@@ -66,7 +66,7 @@ const (
 
 // lastFinals finds some of the last final counts that this task or a
 // predecessor has written to a partition of a window's topic, at least one if
-// there is any. It calls the function see for each, with the last pane of the
+// there are any. It calls the function see for each, with the last pane of the
 // window, and the video. The search goes backwards from the partition's end, and
 // has to go far only if few of the last final counts come from the task's partition.
 func (t *countTask) lastFinals(ctx context.Context, win int, partition int32, see func(likes.Pane, string)) error {

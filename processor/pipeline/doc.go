@@ -36,14 +36,15 @@
 //
 //   - per process: Run; watch, which lists end offsets once a second;
 //     watchTopics and watchIdentity, which look for topics that were changed or
-//     deleted; the reader, which polls for all tasks; one for each partition that
-//     the reader's client cannot read at the moment, or that is far behind; up to maxJobs background
-//     jobs; the connections to other processors, in package group
+//     deleted; the reader, which polls for all tasks; a goroutine for each
+//     partition that is far behind, or that the reader's client cannot read at the
+//     moment; up to maxJobs background jobs; the connections to other processors,
+//     in package group
 //   - per stage: member.run, which commits offsets, and the group callbacks of
 //     the client
 //   - per task: task.run; while a transaction is under way, a second goroutine
-//     that commits it; in COUNT, one while the store writes its recent publications to
-//     disk; in PARTITION, some that read old idempotency keys, and
+//     that commits it; in COUNT, a goroutine that writes the store's write-back buffer
+//     to disk; in PARTITION, goroutines that read old idempotency keys, and
 //     now and then a short-lived one that looks at the brokers' clock; in
 //     development, another one that creates likes
 //

@@ -24,7 +24,7 @@ import (
 type link struct {
 	*kfake.VirtualNetwork
 	request time.Duration // by which each request is delayed
-	bytes   int           // that all connections together can send per second; 0 sets no limit
+	bytes   int           // how many bytes all connections together can send per second; 0 sets no limit
 	hangs   atomic.Bool   // nothing arrives any more, but connections stay open
 
 	mu   sync.Mutex // guards free
@@ -142,7 +142,7 @@ func start(t *testing.T, cfg pipeline.Config) (stop func()) {
 }
 
 // In each second, 50 videos get likes, but each of three partitions may send only ten
-// running counts, and a transaction takes longer than the interval between these.
+// running counts, and a transaction takes longer than LiveInterval.
 // Still, every window closes on time, and running counts go on all the while.
 func TestFinalCountsDoNotStarve(t *testing.T) {
 	race.SkipSlow(t)

@@ -10,7 +10,7 @@ import (
 )
 
 // logForeign is the least time between two log lines about data that was passed
-// over, since there may be a lot of it. The metric counts all of it.
+// over, since there may be a lot of such data. The metric counts every occurrence.
 const logForeign = time.Second
 
 // foreignData limits the log lines about data that was passed over.
@@ -37,27 +37,27 @@ const holdPause = 10 * time.Second
 // formats begin with.
 const maxVersion = 7
 
-// ours reports whether a value that cannot be parsed may nevertheless be from a
-// processor: from a later version of it, for example.
+// ours reports whether a value that cannot be parsed may still have been
+// written by a processor, for example by a later version.
 func ours(value []byte) bool { return len(value) > 0 && value[0] > 0 && value[0] <= maxVersion }
 
 // passRecord passes over a record of a topic that only processors should write.
-// But if a processor may have written it, the error is a [holdError]: without the
-// record, counts would be missing.
+// But if a processor may have written the record, passRecord returns a
+// [holdError]: without the record, counts would be missing.
 func (t *task) passRecord(rec *kgo.Record, reason error) error {
 	if ours(rec.Value) {
-		return holdf("%s/%d holds a record at offset %d that this processor cannot read (%v): start the version that wrote it; if there is none, %s", rec.Topic, rec.Partition, rec.Offset, reason, t.rebuildRemedy(rec.Topic))
+		return holdf("%s/%d holds a record at offset %d that this processor cannot read (%v): start the version that wrote it; if no version of the processor wrote the record, %s", rec.Topic, rec.Partition, rec.Offset, reason, t.rebuildRemedy(rec.Topic))
 	}
 	t.w.passOver(t.log, rec.Topic, rec.Offset, len(rec.Value), fmt.Errorf("no processor wrote it: %w", reason))
 	return nil
 }
 
-// rebuildRemedy returns the remedy for a topic of the processors that cannot be read.
+// rebuildRemedy returns what an operator should do if an internal topic cannot be read.
 func (t *task) rebuildRemedy(topic string) string {
 	if topic == t.w.cfg.Topics.Changelog {
-		return "delete the topic, but only if processors have the stores of all its partitions: they write it again from these"
+		return "make sure that every partition of the topic has a store on some processor, and only then delete the topic: the processors rebuild it from their stores"
 	}
-	return "delete the topic: the processors rebuild it from the likes that the ingestion topic still has"
+	return "delete the topic: the processors rebuild it from the likes that are still in the ingestion topic"
 }
 
 // passKey passes over a record whose key no processor uses.
@@ -66,18 +66,18 @@ func (t *task) passKey(rec *kgo.Record) {
 }
 
 // passBatch does the same as passRecord for a batch that cannot be read. If the
-// batch is intact, no processor wrote it: the batches of processors are far below
-// the limits for decompression, and have the right numbers of records.
+// batch is intact, no processor wrote it: a processor's batches stay far below the
+// limits for decompression, and their headers state the right number of records.
 func (t *task) passBatch(topic string, b *unreadableBatch) error {
 	if !b.intact {
-		return holdf("%s/%d is damaged at offset %d (%v): let another replica lead the partition; if there is none, %s", topic, t.partition, b.first, b.reason, t.rebuildRemedy(topic))
+		return holdf("%s/%d is damaged at offset %d (%v): let another replica lead the partition; if there is no other replica, %s", topic, t.partition, b.first, b.reason, t.rebuildRemedy(topic))
 	}
 	t.w.passOver(t.log, topic, b.first, len(b.bytes), fmt.Errorf("no processor wrote it: %w", b.reason))
 	return nil
 }
 
-// passOver counts and logs what was passed over at an offset because it cannot be
-// read, or because no processor wrote it.
+// passOver counts and logs the data at an offset that a task skips, because
+// the data cannot be read or no processor wrote it.
 func (w *worker) passOver(log *slog.Logger, topic string, offset int64, size int, reason error) {
 	w.metrics.passedOver.WithLabelValues(topic).Inc()
 	w.foreign.mu.Lock()
@@ -86,5 +86,5 @@ func (w *worker) passOver(log *slog.Logger, topic string, offset int64, size int
 		return
 	}
 	w.foreign.logged = time.Now()
-	log.Warn("passed over data that no processor wrote, or that cannot be read", "topic", topic, "offset", offset, "bytes", size, "err", reason)
+	log.Warn("passed over data that cannot be read or was not written by a processor", "topic", topic, "offset", offset, "bytes", size, "err", reason)
 }

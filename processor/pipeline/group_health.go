@@ -26,7 +26,7 @@ func (m *member) report() {
 	}
 	held := make(map[string]int, len(causes)) // tasks by cause
 	if !m.joined {
-		held[holdUpOf(m.refused).cause]++ // without a group, there is no task to count
+		held[holdUpOf(m.refused).cause]++ // a stage outside its group has no tasks, and counts as one
 	}
 	for _, t := range m.tasksOf() {
 		if t.stall.settle() {

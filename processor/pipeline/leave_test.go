@@ -75,7 +75,7 @@ func TestGroupHangsDuringHandOver(t *testing.T) {
 }
 
 // The brokers hang with their connections open, so each request waits for its timeout.
-// However long they have hung, a stop takes no longer than its bound, in fake time.
+// No matter how long the brokers have hung, the processor stops within its time limit.
 func TestStopWhileBrokersHang(t *testing.T) {
 	race.SkipSlow(t)
 	for _, hung := range []time.Duration{0, 3 * time.Second, 8 * time.Second, 14 * time.Second, 45 * time.Second} {

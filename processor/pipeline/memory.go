@@ -40,7 +40,7 @@ func (m Memory) withDefaults() Memory {
 	return m
 }
 
-// measureMemory sets the gauges of what the processor holds.
+// measureMemory updates the gauges of the memory that videos and fetched records take.
 func (w *worker) measureMemory(members []*member) {
 	var videos int64
 	for _, m := range members {

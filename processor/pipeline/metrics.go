@@ -59,12 +59,12 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 		finalDelay: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Namespace: "likes", Name: "final_count_delay_seconds",
 			Help: "Time from the end of a window to the commit of its final counts.", Buckets: prometheus.ExponentialBuckets(1, 2, 16)}),
-		parts:     counter("parts_total", "Times that the repartition topic was read again for another part of the videos, since memory has no room for all."),
+		parts:     counter("parts_total", "Times that the repartition topic was read again for another part of the videos, since not all videos fit into memory."),
 		throttled: counter("throttled_seconds_total", "How long brokers have made this process wait because of a quota."),
 		heldUp: prometheus.NewGaugeVec(prometheus.GaugeOpts{Namespace: "likes", Name: "held_up_tasks",
-			Help: "Tasks that are not ready, by cause. A stage that is not in its group counts as one."}, []string{"stage", "cause"}),
+			Help: "Tasks that are not ready, by cause. A stage that has not joined its group counts as one task."}, []string{"stage", "cause"}),
 		memory: prometheus.NewGaugeVec(prometheus.GaugeOpts{Namespace: "likes", Name: "memory_bytes",
-			Help: "Memory of the videos with unpublished likes (part videos), and of records that wait for their tasks (part fetches)."}, []string{"part"}),
+			Help: "Memory taken by videos with unpublished likes (part=videos), and by fetched records that wait for their tasks (part=fetches)."}, []string{"part"}),
 		tasks: newTaskMetrics(),
 		peers: group.NewMetrics(),
 	}
@@ -89,7 +89,7 @@ func (m *metrics) committed(stage string, took time.Duration) {
 	m.commitSeconds.WithLabelValues(stage).Observe(took.Seconds())
 }
 
-// setHeldUp sets how many tasks of a stage each cause holds up.
+// setHeldUp sets the number of a stage's held-up tasks for each cause.
 func (m *metrics) setHeldUp(stage string, held map[string]int) {
 	for _, cause := range causes {
 		m.heldUp.WithLabelValues(stage, cause).Set(float64(held[cause]))

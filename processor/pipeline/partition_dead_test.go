@@ -70,8 +70,8 @@ func TestHugeRecordHoldsNothingUp(t *testing.T) {
 	})
 }
 
-// checkLetterHeaders checks that the reference describes exactly these headers of a dead letter. The record that
-// became the letter must have had no headers of its own.
+// checkLetterHeaders checks that the given headers of a dead letter are exactly those that
+// the API reference describes. The original record must have had no headers of its own.
 func checkLetterHeaders(t *testing.T, headers map[string]string) {
 	t.Helper()
 	events := reference.Events()

@@ -22,7 +22,7 @@ type producer struct {
 	limits *batchLimits
 	most   func(topic string) int32 // size of the largest batch, in bytes
 	yields func() bool              // reports whether another process takes over from the task
-	// records is what the next transaction writes, or the one under way.
+	// records holds the records of the transaction under way, or else of the next one.
 	records transaction.Records
 }
 
@@ -74,8 +74,8 @@ func (p *producer) close() { p.cl.Close() }
 // dropped, and with it all state that assumes the commit.
 var errNotCommitted = errors.New("transaction not committed")
 
-// begin returns the records of the next transaction, which are empty. The caller
-// adds to them, and calls end. Both must wait until the previous transaction has ended.
+// begin returns an empty set of records for the next transaction. The caller adds records,
+// and then calls end. begin must not be called before the previous transaction has ended.
 func (p *producer) begin() *transaction.Records {
 	p.records.Reset(time.Now(), p.most)
 	return &p.records
@@ -102,15 +102,16 @@ func (p *producer) end(ctx context.Context) error {
 	return fmt.Errorf("%w: %w", errNotCommitted, err)
 }
 
-// add adds records to those of the next transaction.
+// add adds records to the next transaction.
 func (p *producer) add(records ...*kgo.Record) {
 	for _, r := range records {
 		p.records.To(r.Topic, r.Partition).AddRecord(r)
 	}
 }
 
-// locate sets Offset and LeaderEpoch of a committed record, which must be the last one of its
-// partition. The true epoch may be a later one: see [transaction.Partition.Last].
+// locate sets Offset and LeaderEpoch of a committed record, which must be the
+// last record that the transaction wrote to its partition. The record's true
+// epoch may be later than LeaderEpoch: see [transaction.Partition.Last].
 func (p *producer) locate(last *kgo.Record) {
 	last.Offset, last.LeaderEpoch = p.records.To(last.Topic, last.Partition).Last()
 }

@@ -24,7 +24,7 @@ type reader struct {
 	single *kgo.Client // for single requests, which must not wait behind the other client's fetches
 	memory *readerMemory
 	fetch  int32          // bytes of a partition to request at a time
-	inZone bool           // the client reads from the replicas in its own zone, which single requests cannot
+	inZone bool           // the client reads from replicas in its own zone; single requests cannot do that
 	done   chan struct{}  // closed once run has closed the client
 	around sync.WaitGroup // goroutines that run readAround or readBacklog
 	// leftToClient maps a partition to the last time that readBacklog could not read it.

@@ -7,10 +7,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// The client makes an object of each record that it fetches, four times as large as a like. In
-// a backlog, these objects cost more than counting. So a partition that is far behind is read
-// with single requests. Their batches wait as they are, and are decoded into the same few records
-// again and again. Whatever is not simple is left to the client: compression, aborted
+// For each record that it fetches, the client allocates an object four times as large
+// as a like. In a backlog, these objects cost more than the counting itself. So a
+// partition that is far behind is read with single requests instead. The fetched
+// batches stay encoded until the task takes them, and are then decoded into a few
+// reused records. All special cases are left to the client: compression, aborted
 // transactions, damaged batches, and all errors.
 
 const (
@@ -22,8 +23,8 @@ const (
 	backlogPause = time.Minute
 )
 
-// subscribeBriefly is like subscribe, but the records of a fetch are valid only until the task
-// takes the next fetch. Their keys and values stay valid.
+// subscribeBriefly is like subscribe, but the records of a fetch are valid only until
+// the task takes the next fetch. The bytes of their keys and values stay valid.
 func (r *reader) subscribeBriefly(topic string, partition int32, from kgo.Offset) *subscription {
 	return r.open(topic, partition, from, true)
 }
@@ -44,8 +45,8 @@ func (s *subscription) farBehind(p *kgo.FetchPartition) bool {
 // leaveToClient keeps single requests from reading the partition for a while, in any subscription.
 func (s *subscription) leaveToClient() { s.r.leftToClient.Store(s.at, time.Now()) }
 
-// readBacklog reads a partition with single requests up to its end, and then gives it back to
-// the client.
+// readBacklog reads a partition to its end with single requests, and then
+// gives the partition back to the client.
 func (s *subscription) readBacklog(ctx context.Context) {
 	s.mu.Lock()
 	next, epoch := s.next, s.epoch
@@ -68,7 +69,8 @@ func (s *subscription) readBacklog(ctx context.Context) {
 	s.readOn(next)
 }
 
-// fetchPlain returns the batches from an offset on, and the last stable offset.
+// fetchPlain fetches plain batches, starting at the offset next. It also
+// returns the last stable offset.
 func (s *subscription) fetchPlain(ctx context.Context, leader source, next int64) (plainBatches, int64, error) {
 	got, err := s.requests().fetch(ctx, leader, next, s.r.fetch)
 	if err != nil {
@@ -85,7 +87,7 @@ func (s *subscription) fetchPlain(ctx context.Context, leader source, next int64
 func (s *subscription) decode() fetched {
 	records, err := s.decoder.next(s.at)
 	if err != nil {
-		s.leaveToClient() // in the task's next attempt
+		s.leaveToClient() // takes effect in the task's next attempt
 	}
 	if s.decoder.more() || len(s.queue) > 0 {
 		s.signal()

@@ -14,8 +14,9 @@ import (
 	"distributed-counter/internal/race"
 )
 
-// A backlog is read with single requests. Whatever is in its middle, each like counts once, and so
-// does a like that comes after the partition has gone back to the client.
+// A backlog is read with single requests. Each like counts once, no matter
+// what kind of batch is in the middle of the backlog. A like that arrives
+// after the client has taken the partition back also counts once.
 func TestBacklog(t *testing.T) {
 	race.SkipSlow(t)
 	const half = 60_000
@@ -93,7 +94,7 @@ func TestBacklog(t *testing.T) {
 					t.Errorf("%v likes were counted, want %v", got, want)
 				}
 				if single.Load() < 10 {
-					t.Errorf("%d single requests, want that they read the first half", single.Load())
+					t.Errorf("%d single requests, want at least 10 for the first half of the backlog", single.Load())
 				}
 			})
 		})

@@ -22,8 +22,8 @@ const (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// errNotSimple is the error of a response that is left to the client.
-var errNotSimple = errors.New("needs the client")
+// errNotSimple is the error for a response that only the client can decode.
+var errNotSimple = errors.New("only the Kafka client can decode this response")
 
 // cutBatch returns the first batch of a response, and the bytes that follow it. Both
 // are nil if the batch is not whole.
@@ -56,7 +56,7 @@ type plainBatches struct {
 	epoch      int32 // leader epoch of the last batch
 }
 
-// cutPlain returns the plain batches with which a response begins.
+// cutPlain returns the plain batches at the start of a response.
 func cutPlain(response []byte, from int64) plainBatches {
 	p := plainBatches{from: from, next: from}
 	var b kmsg.RecordBatch
@@ -69,13 +69,14 @@ func cutPlain(response []byte, from int64) plainBatches {
 	return p
 }
 
-// decodedRecords is how many records are decoded at a time. They stay in the CPU's cache.
+// decodedRecords is how many records are decoded at a time. This many records
+// fit into the CPU's cache.
 const decodedRecords = 512
 
 // decoder decodes plain batches into records that it reuses.
 type decoder struct {
-	batches plainBatches     // those that are not begun yet
-	batch   kmsg.RecordBatch // Records and NumRecords are what is left of it
+	batches plainBatches     // the batches after the current one
+	batch   kmsg.RecordBatch // the current batch; Records and NumRecords cover only its undecoded rest
 	attrs   kgo.RecordAttrs
 
 	records []*kgo.Record
@@ -87,8 +88,8 @@ func (d *decoder) more() bool { return d.batch.NumRecords > 0 || len(d.batches.b
 
 var errRecordCut = errors.New("a batch has a record that cannot be read")
 
-// next returns the next records, which are valid until the next call. After an error, there are
-// no more.
+// next returns the next records, which are valid until the next call. After
+// an error, the decoder has no more records.
 func (d *decoder) next(at topicPartition) ([]*kgo.Record, error) {
 	if d.records == nil {
 		all := make([]kgo.Record, decodedRecords)
@@ -121,14 +122,14 @@ func (d *decoder) nextBatch() {
 	var raw []byte
 	raw, d.batches.bytes = cutBatch(d.batches.bytes)
 	b := &d.batch
-	_ = b.ReadFrom(raw) // cutPlain has read it
+	_ = b.ReadFrom(raw) // cannot fail: cutPlain has parsed this batch before
 	d.attrs = kgo.NewRecordAttrs(kgo.RecordAttrsOpts{
 		TimestampType: int8(b.Attributes & attrAppendTime),
 		Transactional: b.Attributes&attrTransactional != 0, Control: b.Attributes&attrControl != 0,
 	})
 }
 
-// nextRecord decodes the next record of the batch, and reports whether it is whole.
+// nextRecord decodes the next record of the batch, and reports whether the record is complete.
 func (d *decoder) nextRecord(r *kgo.Record) bool {
 	b := &d.batch
 	rest := kbin.Reader{Src: b.Records}
@@ -149,7 +150,7 @@ func (d *decoder) nextRecord(r *kgo.Record) bool {
 	if n := int(in.VarintArrayLen()); n > 0 {
 		first := len(d.headers)
 		for range n {
-			name := in.UnsafeVarintString() // the response never changes
+			name := in.UnsafeVarintString() // safe, since the bytes of the response never change
 			d.headers = append(d.headers, kgo.RecordHeader{Key: name, Value: in.VarintBytes()})
 		}
 		r.Headers = d.headers[first:len(d.headers):len(d.headers)]

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// rawBatch returns a batch with a right checksum, whatever its records are.
+// rawBatch returns a batch with a correct checksum, even if its records are malformed.
 func rawBatch(first int64, attributes int16, n int32, records []byte) []byte {
 	b := kmsg.RecordBatch{
 		FirstOffset: first, Length: int32(49 + len(records)), PartitionLeaderEpoch: int32(first), Magic: 2,
@@ -40,8 +40,8 @@ func describe(r *kgo.Record) string {
 		r.Timestamp.UnixMilli(), r.Key, r.Value, r.Headers, r.ProducerID)
 }
 
-// A decoder returns the records that the client returns. If the client cannot read all of them, the
-// decoder fails, and has returned no others.
+// A decoder returns the same records as the client. If the client cannot read all
+// records, the decoder fails too, and returns no wrong record before it fails.
 func FuzzDecoder(f *testing.F) {
 	f.Add(rawRecords(3), int32(3), int16(0), uint8(0))
 	f.Add(rawRecords(700), int32(700), int16(attrAppendTime|attrTransactional), uint8(12))

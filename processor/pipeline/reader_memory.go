@@ -47,7 +47,7 @@ type readerMemory struct {
 }
 
 func newReaderMemory(most int64) (*readerMemory, error) {
-	// A client is the only way to the library's bounded decompressor.
+	// The library offers its bounded decompressor only through a client.
 	cl, err := kgo.NewClient(kgo.MaxDecompressBatchBytes(maxBatchInflated))
 	if err != nil {
 		return nil, fmt.Errorf("create decompressor: %w", err)

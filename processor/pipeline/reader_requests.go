@@ -100,8 +100,8 @@ func (r requests) fetch(
 	t := kmsg.NewFetchRequestTopic()
 	t.Topic, t.TopicID, t.Partitions = r.at.topic, from.topic, []kmsg.FetchRequestTopicPartition{p}
 	req := kmsg.NewPtrFetchRequest()
-	// Only the partition has a limit. If a response reaches the limit of the request, the embedded
-	// broker leaves out the list of aborted transactions.
+	// Limit the size for the partition, not for the whole request: if a response reaches
+	// the request's limit, the embedded broker leaves out the list of aborted transactions.
 	req.MaxBytes, req.IsolationLevel, req.Topics = math.MaxInt32, 1, []kmsg.FetchRequestTopic{t}
 	answer, err := r.cl.Broker(from.broker).RetriableRequest(ctx, req)
 	if err != nil {

@@ -26,7 +26,7 @@ type subscription struct {
 
 	mu      sync.Mutex // guards the rest; never held together with the reader's mu
 	queue   []fetched
-	decoder decoder // has what is left of the batches that the task has taken
+	decoder decoder // holds the undecoded rest of the batches that the task has taken
 	next    int64   // the offset after the last record that was pushed
 	epoch   int32   // leader epoch of that record, or window.NoEpoch
 	taken   int64   // memory of the fetch that the task has
@@ -82,7 +82,7 @@ func (s *subscription) push(f fetched) {
 
 func (s *subscription) signal() { wake(s.ready) }
 
-// wake puts a value into a channel, unless it has one.
+// wake sends on a channel, unless the channel is full.
 func wake(c chan<- struct{}) {
 	select {
 	case c <- struct{}{}:
@@ -90,8 +90,8 @@ func wake(c chan<- struct{}) {
 	}
 }
 
-// take returns the oldest fetch that waits, or an empty one. Like processed, it
-// also releases the previous fetch.
+// take returns the oldest fetch that waits, or an empty one. Like the method
+// processed, it also releases the previous fetch.
 func (s *subscription) take() fetched {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -39,7 +39,7 @@ const (
 )
 
 // startAround takes a partition from the client, and starts readAround or readBacklog. The
-// polling goroutine calls it between two polls, or after a poll that brought the partition.
+// polling goroutine calls it between two polls, or after a poll that returned this partition.
 func (r *reader) startAround(ctx context.Context, s *subscription, read func(context.Context)) {
 	if s.around {
 		return

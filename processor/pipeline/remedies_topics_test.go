@@ -13,7 +13,7 @@ import (
 	"distributed-counter/likes"
 )
 
-// refuses starts a processor, and checks that it ends with an error that has a remedy.
+// refuses starts a processor, and checks that it ends with an error that contains the given remedy.
 func (s *storage) refuses(remedy string) {
 	s.t.Helper()
 	s.start()
@@ -42,7 +42,8 @@ func counted(t *testing.T) *storage {
 	return s
 }
 
-// goesOn checks that a processor adds three likes of "cat" to the seven of counted.
+// goesOn starts a processor, and checks that it adds three likes of "cat" to
+// the seven that the function counted has sent.
 func (s *storage) goesOn() {
 	s.t.Helper()
 	s.start()
@@ -60,7 +61,8 @@ func (s *storage) alter(topic, key, value string) {
 	}
 }
 
-// A processor does not start, and names a setting. With that setting, it counts on.
+// A processor refuses to start, and its error names a setting. Once that
+// setting is changed, the processor continues to count.
 func TestRemediesBySetting(t *testing.T) {
 	race.SkipSlow(t)
 	for _, tc := range []struct {
@@ -99,7 +101,7 @@ func TestRemediesBySetting(t *testing.T) {
 }
 
 // A processor of another group gets topics of its own, but at first keeps the stores
-// of the old topics. It must not fill its new changelog from them.
+// of the old topics. It must not fill its new changelog from these stores.
 func TestRemedyOfOwnTopics(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -122,8 +124,8 @@ func TestRemedyOfOwnTopics(t *testing.T) {
 	})
 }
 
-// Another program writes a record that looks like one of a later version. It holds up
-// its partition until the topic is deleted, as the log advises.
+// Another program writes a record that seems to come from a later version of the processor.
+// The record holds up its partition until the topic is deleted, as the log advises.
 func TestRemedyForRecordOfNoVersion(t *testing.T) {
 	race.SkipSlow(t)
 	topics := likes.DefaultTopics()

@@ -38,7 +38,7 @@ func Run(ctx context.Context, cfg Config) error {
 		if ctx.Err() != nil {
 			return nil
 		}
-		cfg.Log.Error("topics were deleted while in use: creating those that are missing, and going on with what the others have", "topics", replaced.topics)
+		cfg.Log.Error("topics were deleted while in use: creating the missing topics, and continuing with the data in the remaining ones", "topics", replaced.topics)
 	}
 }
 

@@ -37,10 +37,10 @@ type stallDetector struct {
 	known bool       // whether the field next was ever set
 	next  int64      // next offset of the stage's topic: to commit in PARTITION, to fold in COUNT
 
-	// done is the instant up to which everything has happened that was due. In
+	// done is the instant up to which all work that was due has been done. In
 	// PARTITION all likes that were in the topic then are summed and committed;
-	// in COUNT all batches that were there are folded, all windows are published
-	// that should have closed, and all running counts are sent that were due.
+	// in COUNT all batches that were there are folded, all windows that should
+	// have closed are published, and all running counts that were due are sent.
 	done   time.Time
 	judged bool      // upTo was called; before that, done is when the task was assigned
 	waits  *upstream // the ingestion partition that COUNT waits for; nil if it waits for none
@@ -113,7 +113,7 @@ func (d *stallDetector) resume(next int64) (failing bool) {
 	return d.failed != nil
 }
 
-// result notes that something was committed that had been due.
+// result notes that work that was due has been committed.
 func (d *stallDetector) result() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -126,8 +126,8 @@ func (d *stallDetector) hasResult() {
 	d.failures, d.failed, d.results, d.stuck = 0, nil, true, 0
 }
 
-// upTo notes that everything has happened that was due before an instant, and
-// which ingestion partition the task waits for, if any. If the instant is at
+// upTo notes that all work that was due before an instant is done, and which
+// ingestion partition the task waits for, if any. If the instant is at
 // least settledAfter later than the restore, that counts as a result, too.
 func (d *stallDetector) upTo(done time.Time, waits *upstream) {
 	d.mu.Lock()
@@ -213,7 +213,7 @@ func (d *stallDetector) problem() error {
 	return fmt.Errorf("is %v behind%s", late.Round(time.Second), d.restoring)
 }
 
-// late reports whether something is missing that was due lateAfter ago.
+// late reports whether work that was due lateAfter ago is still not done.
 func (d *stallDetector) late() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()

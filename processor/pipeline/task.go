@@ -299,7 +299,8 @@ func (t *task) readOn(
 
 // checkIdentity returns an error that ends the process if a position was written
 // by a processor with other settings. The ids of the topics may differ, since
-// topics can be deleted and created again. The argument at names the position.
+// topics can be deleted and created again. The parameter at describes where
+// the position was found, for the text of the error.
 func checkIdentity(got, want window.Identity, at string) error {
 	switch {
 	case got.Group != want.Group:

@@ -23,5 +23,5 @@ func (w *worker) checkResize(ctx context.Context) error {
 	case err != nil:
 		return fmt.Errorf("list topic %s: %w", topic, err)
 	}
-	return stopf("topic %s exists: the counts are being moved to another number of partitions, or that was interrupted: start this processor when \"counter resize --partitions N\" has finished; to go back, run it with the previous N", topic)
+	return stopf("topic %s exists: the counts are being moved to another number of partitions, or such a move was interrupted: start this processor when \"counter resize --partitions N\" has finished; to undo the move, run that command with the previous N", topic)
 }

@@ -97,7 +97,8 @@ func (t *tracedLikes) writeBatches(batches []*kgo.Record, partitions, largest in
 	t.waiting = nil
 }
 
-// writeRunning returns the headers for the running counts of a video, nil if no like of it is traced.
+// writeRunning returns the headers for the running counts of a video, or nil
+// if none of its likes is traced.
 func (t *tracedLikes) writeRunning(video string) (headers []kgo.RecordHeader) {
 	if len(t.waiting) == 0 {
 		return nil

@@ -111,7 +111,7 @@ func (w *worker) servePartitions(ctx context.Context, l *look, growth *reminder)
 		w.ingestionPartitions.Store(int32(want))
 		growth.over()
 	} else if ctx.Err() == nil && growth.due() {
-		w.cfg.Log.Warn("the ingestion topic has grown, its new partitions wait for the topic of positions: grant this user Alter on that topic, or add partitions to it", "err", err)
+		w.cfg.Log.Warn("the ingestion topic has grown, and its new partitions wait for the topic of positions: grant this user Alter on that topic, or add partitions to it", "err", err)
 	}
 }
 
