@@ -35,18 +35,18 @@ type batch struct {
 	records       int32
 	first, newest int64 // timestamps, in ms
 	codec         kgo.CompressionCodecType
-	plainSize     int // of the records before compression, in bytes
+	plainSize     int // size of the records before compression, in bytes
 }
 
 const (
 	batchHeader   = 61
 	lengthFrom    = 12 // the length covers all bytes from here on
-	checksumFrom  = 21 // and so does the checksum, from here on
+	checksumFrom  = 21 // the checksum covers all bytes from here on
 	transactional = 0b1_0000
 )
 
-// begin returns the batch's bytes with the beginning of another record. The caller
-// appends the key, the value and the headers, which have size bytes.
+// begin appends the start of a new record to the batch's bytes, and returns the result. The
+// caller appends the key, the value and the headers, which together must take size bytes.
 func (b *batch) begin(size int, at int64) []byte {
 	delta, offset := at-b.first, int64(b.records)
 	b.records++
@@ -78,7 +78,7 @@ func (b *batch) seal(id identity, sequence int32) {
 // buffers holds the memory of batches that are no longer needed: buffers[i] has
 // buffers of 2^i bytes. Allocating a buffer takes longer than filling it, since the
 // kernel has to map the memory and the runtime has to clear it. The garbage collector empties
-// the pools, so a task keeps nothing of a large transaction.
+// the pools, so a large transaction does not hold on to memory.
 var buffers [bits.UintSize]sync.Pool
 
 // leastBuffer is the size of the smallest buffer, in bytes.
@@ -113,6 +113,6 @@ func (b *batch) free() {
 	}
 }
 
-// abandon leaves the batch's memory to the garbage collector, since a request that was
-// given up may still read it.
+// abandon leaves the batch's memory to the garbage collector, since a
+// canceled request may still read it.
 func (b *batch) abandon() { b.bytes = nil }

@@ -7,10 +7,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// NewZstd returns a compressor for records that hold little but ids. It is safe for concurrent use.
+// NewZstd returns a compressor for records that consist mostly of ids. It is
+// safe for concurrent use.
 //
-// Random ids have few different characters, but no repeated text. So lz4 does not make them
-// smaller, and zstd has to be asked to encode characters even if it finds no repetition.
+// Random ids use a small alphabet, but contain no repeated text. So lz4 does not make them
+// smaller, and zstd needs an option to apply entropy coding even where it finds no repetition.
 func NewZstd() (kgo.Compressor, error) {
 	e, err := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithAllLitEntropyCompression(true),
 		zstd.WithWindowSize(64<<10), zstd.WithEncoderCRC(false)) // the batch has a checksum
@@ -25,11 +26,11 @@ func (z zstdCompressor) Compress(
 	return z.encoder.EncodeAll(src, dst.AvailableBuffer()), kgo.CodecZstd
 }
 
-// leastCompressed is the size from which records are compressed, in bytes. Compression has a
-// fixed cost for each batch, in the broker and in each reader, too.
+// leastCompressed is the size of the smallest batch that is compressed, in bytes. Each
+// compressed batch has a fixed cost for the producer, the broker and every reader.
 const leastCompressed = 1 << 10
 
-// compress compresses the records, unless c is nil or they would not get smaller.
+// compress compresses the records, unless c is nil or compression would not pay off.
 func (b *batch) compress(c kgo.Compressor) {
 	plain := b.bytes[batchHeader:]
 	if b.plainSize = len(plain); c == nil || len(plain) < leastCompressed {

@@ -1,8 +1,8 @@
 // Package transaction writes records to Kafka in transactions: all of them or
 // none.
 //
-// A processor has all records of a transaction at hand before it begins, and
-// there may be tens of thousands of them. So [Records] encodes each record
+// A processor knows all records of a transaction in advance, and there may be
+// tens of thousands of them. So [Records] encodes each record
 // straight into the batch that the broker will store, without an object or a
 // callback per record, and [Producer.Commit] sends the batches and ends the
 // transaction in one call:
@@ -19,8 +19,8 @@
 //	}
 //
 // Callers need not care about coordinators, leaders, sequence numbers, retries, or
-// which version of Kafka's transactions the brokers have. Connections, TLS, SASL and
-// quotas are the business of the franz-go client that carries the requests.
+// which version of Kafka's transactions the brokers have. The franz-go client
+// that carries the requests handles connections, TLS, SASL and quotas.
 //
 // The package never aborts a transaction, and never recovers a producer: the next
 // fence does both. See docs/decisions/0029 for the reasons, and these sources for the

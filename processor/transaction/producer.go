@@ -26,17 +26,17 @@ type Producer struct {
 	cl  *kgo.Client
 	cfg Config
 	id  identity
-	// implicit is true if the brokers have the transactions of KIP-890. Then a write
+	// implicit is true if the brokers support the transactions of KIP-890. Then a write
 	// adds its partition to the transaction, and each transaction has a new epoch.
 	implicit    bool
 	coordinator int32 // noBroker if it must be looked up
 	topics      topics
-	sequences   map[topicPartition]int32 // of the next record, in this epoch
+	sequences   map[topicPartition]int32 // sequence number of each partition's next record in this epoch
 	hooks       []kgo.HookProduceBatchWritten
-	failed      error // of a transaction; there can be no more after it
+	failed      error // error of a failed transaction; no other may follow it
 }
 
-// identity is how the brokers know a producer.
+// identity is the id and the epoch by which the brokers know a producer.
 type identity struct {
 	producer int64
 	epoch    int16
@@ -53,7 +53,7 @@ const noBroker = -1
 // transaction of an earlier producer is aborted, and all later requests of that
 // producer fail. Fence tries until ctx is done, unless Kafka refuses for good.
 //
-// The producer sends its requests with cl, and calls those hooks of cl that are a
+// The producer sends its requests with cl, and calls the hooks of cl that implement
 // [kgo.HookProduceBatchWritten]. Brokers answer the requests of a connection in order,
 // so producers that share a client wait for each other.
 func Fence(ctx context.Context, cl *kgo.Client, cfg Config) (*Producer, error) {
@@ -62,7 +62,7 @@ func Fence(ctx context.Context, cl *kgo.Client, cfg Config) (*Producer, error) {
 		topics: topics{cl: cl, byName: make(map[string]*topic)}, sequences: make(map[topicPartition]int32),
 	}
 	if err := retry(ctx, func() error { return p.findVersion(ctx) }); err != nil {
-		return nil, fmt.Errorf("ask for the version of transactions: %w", err)
+		return nil, fmt.Errorf("ask which transaction version the brokers support: %w", err)
 	}
 	req := kmsg.NewPtrInitProducerIDRequest()
 	req.TransactionalID, req.TransactionTimeoutMillis = &cfg.ID, int32(cfg.Timeout.Milliseconds())
@@ -77,7 +77,7 @@ func Fence(ctx context.Context, cl *kgo.Client, cfg Config) (*Producer, error) {
 	return p, nil
 }
 
-// findVersion finds out whether the brokers have the transactions of KIP-890.
+// findVersion finds out whether the brokers support the transactions of KIP-890.
 func (p *Producer) findVersion(ctx context.Context) error {
 	resp, err := askAny(ctx, func(ctx context.Context) (*kmsg.ApiVersionsResponse, error) {
 		return kmsg.NewPtrApiVersionsRequest().RequestWith(ctx, p.cl)
@@ -141,7 +141,8 @@ func (p *Producer) add(ctx context.Context, partitions []*Partition) error {
 	})
 }
 
-// end commits the transaction. Kafka answers a repeated request as it did the first.
+// end commits the transaction. Retrying is safe: Kafka gives a repeated
+// request the same answer as the first.
 func (p *Producer) end(ctx context.Context) error {
 	req := kmsg.NewPtrEndTxnRequest()
 	req.TransactionalID, req.ProducerID, req.ProducerEpoch, req.Commit = p.cfg.ID, p.id.producer, p.id.epoch, true

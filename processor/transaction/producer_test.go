@@ -74,7 +74,7 @@ func (w *world) client(opts ...kgo.Opt) *kgo.Client {
 	return cl
 }
 
-// lossy is a connection that breaks instead of delivering an answer, if the world says so.
+// lossy is a connection that breaks instead of delivering an answer, while world.lose is positive.
 type lossy struct {
 	net.Conn
 	w *world
@@ -155,7 +155,7 @@ func (w *world) want(n int) {
 	}
 }
 
-// Lost answers, new leaders, new coordinators and errors that pass do not fail a transaction,
+// Lost answers, new leaders, new coordinators and temporary errors do not fail a transaction,
 // and no record is written twice.
 func TestCommitsOnceThroughFaults(t *testing.T) {
 	run(t, func(w *world) {
@@ -168,7 +168,7 @@ func TestCommitsOnceThroughFaults(t *testing.T) {
 			switch random.IntN(6) {
 			case 0:
 				w.lose.Store(1 + random.Int32N(3))
-			case 1: // the records are stored, and the answer to the end is lost
+			case 1: // the records are stored, and the answer to EndTxn is lost
 				w.cluster.ControlKey(kmsg.EndTxn.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
 					w.cluster.DropControl()
 					w.lose.Store(1)
@@ -198,7 +198,7 @@ func TestFenceEndsTheOldProducer(t *testing.T) {
 		w.mustCommit(old, 0, 5)
 		next := w.fence()
 		if err := w.commit(old, 100, 105); !errors.Is(err, kerr.ProducerFenced) && !errors.Is(err, kerr.InvalidProducerEpoch) {
-			w.Errorf("commit of the old producer: %v, want that it is fenced", err)
+			w.Errorf("commit of the old producer: %v, want a fencing error", err)
 		}
 		w.mustCommit(next, 5, 10)
 		w.want(10)
@@ -238,7 +238,7 @@ func TestDeletedTopicFailsTheTransaction(t *testing.T) {
 			if err != nil {
 				w.Fatal(err)
 			}
-			time.Sleep(time.Minute) // old brokers take no topic ids in writes, so only a look-up finds out
+			time.Sleep(time.Minute) // writes to old brokers have no topic id, so only a look-up notices the change
 			err = w.commit(p, 1, 2)
 			if !errors.Is(err, kerr.UnknownTopicID) && !errors.Is(err, kerr.UnknownTopicOrPartition) ||
 				errors.Is(err, context.DeadlineExceeded) {
@@ -265,7 +265,8 @@ func TestHooksSeeEachBatch(t *testing.T) {
 	})
 }
 
-// A producer looks up its leaders now and then, at any broker. If that broker hangs, it asks another.
+// A producer looks up its leaders now and then, at any broker. If that broker
+// hangs, the producer asks another one.
 func TestHangingBrokerDoesNotFailALookUp(t *testing.T) {
 	run(t, func(w *world) {
 		p := w.fence()
@@ -282,7 +283,7 @@ func TestHangingBrokerDoesNotFailALookUp(t *testing.T) {
 		began := time.Now()
 		w.mustCommit(p, 1, 2)
 		if took := time.Since(began); !hung || took >= 5*time.Second {
-			w.Errorf("a look-up has hung: %v; the commit has waited for %v", hung, took)
+			w.Errorf("a look-up hung: %v, want true; the commit took %v, want less than 5s", hung, took)
 		}
 		w.want(2)
 	})

@@ -17,7 +17,7 @@ type Records struct {
 	bytes      int
 }
 
-// Reset drops all records. Those that are added from now on have the timestamp now,
+// Reset drops all records. Records that are added later get the argument now as their timestamp,
 // unless they have their own. limit returns the size of the largest batch that a topic
 // accepts, in bytes. A record that is larger gets a batch of its own.
 func (r *Records) Reset(now time.Time, limit func(topic string) int32) {
@@ -37,7 +37,8 @@ func (r *Records) Len() int { return r.records }
 func (r *Records) Size() int { return r.bytes }
 
 // To returns the records for a partition. The result is valid until the next Reset.
-// To searches all partitions of the transaction: keep the result to add many records.
+// Each call searches all partitions of the transaction, so callers that add
+// many records should keep the result.
 func (r *Records) To(topic string, partition int32) *Partition {
 	for _, p := range r.partitions {
 		if p.number == partition && p.topic == topic {
@@ -49,7 +50,8 @@ func (r *Records) To(topic string, partition int32) *Partition {
 	return p
 }
 
-// mostBatch bounds a batch of several records, in bytes. It is a power of two, as the buffers are.
+// mostBatch is the largest size of a batch with more than one record, in
+// bytes. It is a power of two, like the sizes of the buffers.
 const mostBatch = 256 << 10
 
 // Partition holds the records that a transaction writes to one partition.
@@ -64,12 +66,12 @@ type Partition struct {
 	written int   // how many of the batches Kafka has confirmed
 	last    int64 // offset of the last confirmed record
 	sent    bool
-	epoch   int32 // of the leader to which the first batch was sent
+	epoch   int32 // epoch of the leader to which the first batch was sent
 }
 
-// Last returns the offset of the partition's last record once the transaction has
-// committed, and a leader epoch. Brokers do not return the epoch in which they write a
-// record, so this is the epoch that the producer knew before. The true epoch is the
+// Last returns the offset and the leader epoch of the partition's last record, once
+// the transaction has committed. Brokers do not return the epoch in which they write a
+// record, so Last returns the epoch that the producer knew before the write. The true epoch is the
 // same or a later one.
 func (p *Partition) Last() (offset int64, epoch int32) { return p.last, p.epoch }
 
@@ -121,7 +123,7 @@ func (p *Partition) room(size int, at int64) *batch {
 	}
 	b := batch{first: at, newest: at}
 	if len(p.batches) > 0 {
-		size = max(size, p.limit-batchHeader) // the one before it was full, so this one may be, too
+		size = max(size, p.limit-batchHeader) // the previous batch filled up, so this one may, too
 	}
 	b.grow(batchHeader + size)
 	b.bytes = b.bytes[:batchHeader]
@@ -140,7 +142,7 @@ func appendBytes(dst, b []byte) []byte {
 	return append(appendVarint(dst, int64(len(b))), b...)
 }
 
-// bytesLen returns the size of n bytes and their length.
+// bytesLen returns the encoded size of n bytes, including their length prefix.
 func bytesLen(n int) int { return varintLen(int64(n)) + n }
 
 func zigzag(n int64) uint64 { return uint64(n<<1) ^ uint64(n>>63) }

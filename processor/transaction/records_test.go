@@ -55,7 +55,7 @@ func decode(t *testing.T, p *Partition, limit int) (all []decoded) {
 	return all
 }
 
-// Whatever is added, and however small the batches are, a consumer reads the same.
+// A consumer reads exactly the records that were added, however small the batches are.
 func FuzzRecords(f *testing.F) {
 	zstd, err := NewZstd()
 	if err != nil {
@@ -67,7 +67,7 @@ func FuzzRecords(f *testing.F) {
 	f.Fuzz(func(t *testing.T, key, value []byte, later int32, n uint8, limit uint16) {
 		now := time.UnixMilli(1_800_000_000_000)
 		var records Records
-		for _, compressor := range []kgo.Compressor{nil, zstd} { // the second time with the memory of the first
+		for _, compressor := range []kgo.Compressor{nil, zstd} { // the second round reuses the memory of the first
 			records.Reset(now, func(string) int32 { return int32(limit) })
 			records.To("counts", 1).Compress(compressor)
 			var want []decoded
@@ -98,8 +98,8 @@ func FuzzRecords(f *testing.F) {
 	})
 }
 
-// BenchmarkCompress compresses what the internal topics hold: random UUIDs with small numbers. The
-// first size is that of PARTITION's batches at 5,000 likes a second.
+// BenchmarkCompress compresses what the internal topics hold: random UUIDs with small
+// numbers. The smaller case matches PARTITION's batches at 5,000 likes a second.
 func BenchmarkCompress(b *testing.B) {
 	lz4, err1 := kgo.DefaultCompressor(kgo.Lz4Compression())
 	zstd, err2 := kgo.DefaultCompressor(kgo.ZstdCompression())

@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	// The pause between two tries doubles from leastPause to mostPause. The first is
-	// short: a coordinator needs only milliseconds to finish the transaction before.
+	// The pause between two tries doubles from leastPause to mostPause. The first pause
+	// is short: a coordinator needs only milliseconds to finish the previous transaction.
 	leastPause = 5 * time.Millisecond
 	mostPause  = 250 * time.Millisecond
 	// unknownFor is how long a topic may be unknown. Brokers learn of a new topic within

@@ -10,15 +10,15 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// topics holds what a producer knows of the topics that it has written.
+// topics holds what a producer knows about the topics that it writes to.
 type topics struct {
 	cl     *kgo.Client
 	byName map[string]*topic
-	asked  time.Time // when the leaders were looked up; zero after a broker has refused a write
+	asked  time.Time // when the leaders were looked up; zero forces a new look-up
 }
 
 type topic struct {
-	id      [16]byte // zero if the brokers have no ids
+	id      [16]byte // zero if the brokers do not support topic ids
 	leaders map[int32]leader
 }
 
@@ -26,13 +26,15 @@ type leader struct {
 	broker, epoch int32
 }
 
-// topicsFor is how long the producer caches the leaders. A broker
-// refuses a write if it no longer leads, but not if it leads again in a later epoch.
+// topicsFor is how long the producer caches the leaders. The cache must
+// expire: a broker refuses a write if it no longer leads the partition, but
+// accepts the write if it leads again in a later epoch.
 const topicsFor = 10 * time.Second
 
-// errReplaced is the error for a topic that has another id than before. What a task
+// errReplaced is the error for a topic whose id has changed. What a task
 // writes depends on what it wrote earlier, so its producer must not go on in the new topic.
-// Brokers before Kafka 4.1 identify a write's topic by name. With them, the producer finds out within topicsFor.
+// Brokers before Kafka 4.1 identify a write's topic by name. With these
+// brokers, the producer notices the new id within topicsFor.
 var errReplaced = fmt.Errorf("the topic was deleted and created again: %w", kerr.UnknownTopicID)
 
 // locate makes sure that the leaders of the partitions are known.
@@ -60,7 +62,7 @@ func (t *topics) locate(ctx context.Context, partitions []*Partition) error {
 		return fmt.Errorf("find the leaders: %w", err)
 	}
 	for _, other := range t.byName {
-		clear(other.leaders) // those of other topics are looked up when they are needed
+		clear(other.leaders) // the leaders of other topics are looked up when they are needed
 	}
 	t.asked = time.Now()
 	failed := make(map[string]error)

@@ -29,11 +29,13 @@ func (e *WriteError) Unwrap() error { return e.Err }
 func (p *Partition) failed(err error) error { return &WriteError{p.topic, p.number, err} }
 
 const (
-	// mostRequest bounds the batches of a request, in bytes, unless it has only one.
+	// mostRequest bounds the total size of a request's batches, in bytes. A
+	// single batch may exceed it.
 	mostRequest = 500 << 10
 	// replicationTimeout is how long a leader waits for its followers before it answers.
 	replicationTimeout = 10 * time.Second
-	// lastByName is the newest version of a produce request that has names of topics, not ids.
+	// lastByName is the newest version of a produce request that identifies
+	// topics by name, not by id.
 	lastByName = 12
 )
 
@@ -98,13 +100,13 @@ func (p *Producer) seal(part *Partition) {
 		b := &part.batches[i]
 		b.compress(part.compressor)
 		b.seal(p.id, next)
-		next = (next + b.records) & math.MaxInt32 // 0 follows the greatest
+		next = (next + b.records) & math.MaxInt32 // sequence numbers wrap around to 0
 	}
 	p.sequences[at] = next
 }
 
-// writeToLeaders writes to all leaders at the same time. If several fail, it prefers
-// an error that is not retriable.
+// writeToLeaders writes to all leaders at the same time. If several writes
+// fail, it prefers to return an error that is not retriable.
 func (p *Producer) writeToLeaders(ctx context.Context, open []*Partition) error {
 	byBroker := make(map[int32][]*Partition, 1)
 	for _, part := range open {
@@ -188,7 +190,7 @@ func (p *Producer) request(partitions []*Partition) (kmsg.Request, []*Partition)
 	return produceUpTo{req, version}, partitions
 }
 
-// produceUpTo is like upTo, and keeps the request's timeout visible to the client.
+// produceUpTo is like upTo, but keeps the request's timeout visible to the client.
 type produceUpTo struct {
 	*kmsg.ProduceRequest
 	version int16
@@ -196,9 +198,10 @@ type produceUpTo struct {
 
 func (r produceUpTo) MaxVersion() int16 { return r.version }
 
-var errNoAnswer = errors.New("the broker's answer lacks the partition")
+var errNoAnswer = errors.New("the broker's response does not include the partition")
 
-// confirm notes that a partition's next batch is written, or returns why it is not.
+// confirm notes that a partition's next batch is written, or returns the
+// reason why the write failed.
 func (p *Producer) confirm(part *Partition, broker int32, resp *kmsg.ProduceResponse) error {
 	id := p.topics.byName[part.topic].id
 	for _, t := range resp.Topics {
