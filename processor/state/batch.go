@@ -37,8 +37,9 @@ type WriteBatch struct {
 	follows bool        // Put or Erase was called
 	scratch []byte      // a key and its value
 	block   blockWriter // published rows that are not in rep yet
-	// single has the rows of Put that are not in rep yet, grouped by pane. A changelog has long
-	// runs of ascending ids, and RocksDB inserts a key twice as fast next to the one before it.
+	// single holds the rows from Put that are not in rep yet, grouped by
+	// pane. A changelog has long runs of ascending ids, and RocksDB inserts a
+	// key twice as fast if the key is adjacent to the previous one.
 	single  [16][]byte
 	singles uint32
 
@@ -97,8 +98,8 @@ func (b *WriteBatch) Publish(id string, v *window.Video, p likes.Pane) {
 
 // Put stores the published state of a video, and its rows from a given pane on,
 // each row as a block of its own. The video must have been published. It is for
-// a [Follower], whose store may lack earlier panes. The given pane must be so late
-// that rows which the store has from Publish are left out. Rows of panes that
+// a [Follower], whose store may lack earlier panes. The given pane must be late enough
+// to leave out the rows that the store already has from Publish. Rows of panes that
 // are not kept may be left out, too. If the given pane is [likes.Never], Put stores
 // all rows.
 func (b *WriteBatch) Put(id string, v *window.Video, since likes.Pane) {
@@ -128,7 +129,7 @@ func (b *WriteBatch) Put(id string, v *window.Video, since likes.Pane) {
 // Publish, because these share blocks with rows of other videos.
 func (b *WriteBatch) Erase(id string, before likes.Pane) {
 	b.open()
-	b.endSingles() // the deletions must come after them
+	b.endSingles() // the deletions must come after these rows
 	b.follows = true
 	b.scratch = appendVideoKey(b.scratch[:0], id)
 	b.delete(b.scratch)
@@ -198,8 +199,7 @@ func (b *WriteBatch) SetChangelog(next int64, epoch int32) {
 	b.keepPosition = true
 }
 
-// isPublication reports whether the batch has a position, and no other changes than those
-// of Publish.
+// isPublication reports whether the batch has a position, and all of its changes come from Publish.
 func (b *WriteBatch) isPublication() bool { return !b.follows && b.head != nil && b.head.HasPosition }
 
 // puts returns the keys and values of a publication, without those of its head.

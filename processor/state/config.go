@@ -19,10 +19,10 @@ type Config struct {
 	// Each open store has a buffer of its own: RocksDB can share one budget
 	// among stores, but not through its C interface as of 7.8.
 	WriteBufferBytes int
-	// WriteBackBytes is how much of its recent publications a store keeps in Go's memory
-	// before it hands them to RocksDB. While it does so, a second buffer of this size fills.
-	// Handing over takes three more copies, but only one store does it at a time. By default,
-	// a store keeps nothing.
+	// WriteBackBytes is the size of the write-back buffer, in which a store keeps its
+	// recent publications in Go's memory. While a full buffer is written to RocksDB, a
+	// second buffer of this size fills. The write needs three more copies of the buffer,
+	// but only one store writes at a time. By default, a store has no write-back buffer.
 	WriteBackBytes int
 }
 

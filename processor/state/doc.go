@@ -13,8 +13,8 @@
 // Kafka is the write-ahead log, so RocksDB keeps none of its own. A write batch
 // becomes visible at once, either all of it or nothing. After a crash the store
 // is as it was after one of its batches, perhaps an earlier one, and its [Head]
-// records which. The changes since then are read from the changelog again. They
-// are at most about twice [Config.WriteBufferBytes] and four times
+// records which. The changes since then are read from the changelog again.
+// Their size is at most about twice [Config.WriteBufferBytes] plus four times
 // [Config.WriteBackBytes], because anything beyond that is already on disk.
 // [Store.Close] writes everything, so a clean restart
 // reads nothing again.

@@ -9,8 +9,8 @@ import (
 
 // memoryStore is a [Store] without files: the counterpart of RocksDB, for
 // simulations and for programs without RocksDB. It applies the same encoded write
-// batches. The cost of a change grows with the logarithm of the store's size. A
-// video takes about 110 bytes, and a row that Put adds takes as much again.
+// batches. The cost of a change grows with the logarithm of the store's size.
+// A video takes about 110 bytes, and so does each row that Put adds.
 type memoryStore struct {
 	disk   *Disk
 	oldest likes.Pane // no older pane has rows

@@ -16,9 +16,9 @@ import (
 // and the last head. Several goroutines may read it, once it no longer changes.
 type overlay struct {
 	videos    videoTable
-	panes     map[likes.Pane][]block // by key; the elements never change
+	panes     map[likes.Pane][]block // each sorted by key; the elements never change
 	rowBytes  int
-	firstKept likes.Pane // older panes have no rows, neither here nor on the disk
+	firstKept likes.Pane // the rows of older panes count as deleted, here and on disk
 	applied   int        // bytes of all videos that were applied, replaced ones included
 
 	position  []byte // encoded, since the caller may change the slices of its head
@@ -113,7 +113,7 @@ func (o *overlay) batch() (*WriteBatch, error) {
 
 // blockRows are the rows of some blocks of a pane.
 type blockRows struct {
-	blocks []block // those that are not begun yet
+	blocks []block // the blocks after the current one
 	block  blockReader
 	err    error
 }
@@ -142,7 +142,7 @@ func (r *blockRows) next() bool {
 	return r.err == nil
 }
 
-// mergedRows are the rows that a pane has in an overlay, and those that it has below the
+// mergedRows merges a pane's rows in an overlay with its older rows, on disk or in an earlier
 // overlay. A row that is in both is returned once: the overlay may already be on the disk.
 type mergedRows struct {
 	older              window.Rows

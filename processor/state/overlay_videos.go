@@ -14,16 +14,16 @@ import (
 // pointer that the garbage collector would have to follow.
 type videoTable struct {
 	seed   maphash.Seed
-	slots  []videoSlot // a power of two, at most three quarters of them in use
+	slots  []videoSlot // the length is a power of two; at most three quarters are in use
 	used   int
-	pages  [][]byte // of entries; only the last has room for more
-	loaded uint32   // keeps the compiler from dropping the loads of prefetch
+	pages  [][]byte // hold the entries; only the last page has room for more
+	loaded uint32   // written by prefetch, so that the compiler does not drop its loads
 }
 
 // videoSlot is free if it is zero.
 type videoSlot struct {
 	hash uint32 // never 0; its low bits are the first slot to try
-	at   uint32 // the entry's page times pageBytes, plus its place in the page
+	at   uint32 // the entry's page times pageBytes, plus its offset in the page
 }
 
 // entryHead is the size of what precedes the id and the value in an entry:
@@ -48,7 +48,7 @@ func newVideoTable() videoTable {
 // size returns the memory that the table takes, in bytes.
 func (t *videoTable) size() int { return 8*len(t.slots) + pageBytes*len(t.pages) }
 
-// entry returns the entry of a slot, and what follows it in its page.
+// entry returns the bytes from the start of a slot's entry to the end of its page.
 func (t *videoTable) entry(s videoSlot) []byte { return t.pages[s.at/pageBytes][s.at%pageBytes:] }
 
 func idOf(entry []byte) []byte { return entry[entryHead:][:entry[0]] }
@@ -69,11 +69,11 @@ func (t *videoTable) find(hash uint32, id string) *videoSlot {
 
 func (t *videoTable) hash(id string) uint32 { return uint32(maphash.String(t.seed, id)) | 1<<31 }
 
-// prefetched is how many ids prefetch takes.
+// prefetched is the largest number of ids in one call of prefetch.
 const prefetched = 64
 
-// prefetch loads the slots and entries of some ids into the CPU's cache. These loads do not wait
-// for each other, as those of get and put would.
+// prefetch loads the slots and entries of some ids into the CPU's cache.
+// These loads overlap, whereas the loads in get and put wait for each other.
 func (t *videoTable) prefetch(ids []string) {
 	var hashes [prefetched]uint32
 	for i, id := range ids {
@@ -118,7 +118,7 @@ func (t *videoTable) put(id string, value []byte) {
 	copy(valueOf(entry), value)
 }
 
-// newEntry adds an entry with room for a value, and returns where it is.
+// newEntry adds an entry with room for a value, and returns its location.
 func (t *videoTable) newEntry(id string, room int) uint32 {
 	size, last := entryHead+len(id)+room, len(t.pages)-1
 	if last < 0 || len(t.pages[last])+size > pageBytes {

@@ -82,7 +82,7 @@ func (r *rocksStore) Wipe() error {
 	return nil
 }
 
-// Discard implements [Store]. RocksDB's write buffers are small, so it drops nothing.
+// Discard implements [Store]. It drops nothing, since RocksDB's write buffers are small.
 func (r *rocksStore) Discard() {}
 
 // Close implements [Store].

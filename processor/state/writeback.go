@@ -11,24 +11,24 @@ import (
 
 // writeBack is a write-back buffer: a [Store] that keeps recent publications in memory, in front
 // of a store on disk. Most videos are published again soon, and the rows of a pane are deleted after ten
-// panes. So much of what is published never has to reach the disk, and the rest goes there in
-// large batches, sorted, while the task goes on.
+// panes. Therefore, much of the published data never has to reach the disk.
+// The rest is written in the background, in large sorted batches.
 //
 // Each batch that the disk gets has all changes up to one head. So a crash takes the store back to
 // the state after one of its batches, just as it would without a writeBack.
 type writeBack struct {
-	disk  Store       // its Apply is called by another goroutine, while this one reads
+	disk  Store       // a background goroutine calls its Apply while the task reads
 	limit int         // size at which recent is written, in bytes
-	turn  *sync.Mutex // held while a store of this process writes, which takes memory
+	turn  *sync.Mutex // lets one store of this process write at a time, since a write takes memory
 
 	recent  *overlay   // nil if nothing was published since the last write began
-	writing *overlay   // what is being written, or could not be; nil if there is none
+	writing *overlay   // the overlay that is being written, or whose write failed; otherwise nil
 	written chan error // result of the write under way; nil if there is none
-	failed  error      // of a write; the store takes no more batches
+	failed  error      // error of a failed write; after it, the store accepts no more batches
 	bare    bool       // the disk has no videos, so none has to be looked up there
 	closed  bool
 
-	missing []int // buffers of Videos, for reuse
+	missing []int // this field and the next two are buffers that Videos reuses
 	ids     []string
 	videos  []window.Video
 }
@@ -42,7 +42,7 @@ func newWriteBack(disk Store, limit int, turn *sync.Mutex) (Store, error) {
 	return &writeBack{disk: disk, limit: limit, turn: turn, bare: len(first) == 0}, nil
 }
 
-// Apply implements [Store]. An error may also be that of writing earlier batches.
+// Apply implements [Store]. It may also return the error from writing an earlier batch.
 func (w *writeBack) Apply(b *WriteBatch) error {
 	if w.closed || !b.isPublication() || w.hasDropped(b.head.FirstKept()) {
 		if err := w.drain(); err != nil {
@@ -79,7 +79,7 @@ func (w *writeBack) full() bool {
 	return w.recent != nil && (w.recent.size() >= w.limit || w.recent.applied >= 2*w.limit)
 }
 
-// begin begins to write the recent publications, unless earlier ones are not written yet.
+// begin starts writing the recent publications, but only if all earlier ones have been written.
 func (w *writeBack) begin() {
 	if w.recent == nil || w.writing != nil {
 		return
@@ -176,7 +176,7 @@ func (w *writeBack) Videos(ids []string, videos []window.Video) (err error) {
 // Pane implements [window.Table].
 func (w *writeBack) Pane(p likes.Pane, after string) window.Rows {
 	if w.hasDropped(p) {
-		return failedRows{} // none, and no error
+		return failedRows{} // no rows, and no error
 	}
 	rows := w.disk.Pane(p, after)
 	for _, o := range [...]*overlay{w.writing, w.recent} {

@@ -16,7 +16,7 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// behindWriteBack is a statetest.Disk whose stores keep some bytes of publications in memory.
+// behindWriteBack is a statetest.Disk whose stores have a write-back buffer of limit bytes.
 type behindWriteBack struct {
 	statetest.Disk
 	limit int
@@ -30,7 +30,8 @@ func (d behindWriteBack) Open() (state.Store, error) {
 	return state.NewWriteBack(s, d.limit, new(sync.Mutex))
 }
 
-// With the first limit each publication is written at once, with the second none before the end.
+// With the small limit, each publication is written at once. With the large
+// limit, publications stay in memory until the store is listed or closed.
 func TestWriteBack(t *testing.T) {
 	race.SkipSlow(t)
 	for _, limit := range []int{1, 64 << 20} {
@@ -40,7 +41,8 @@ func TestWriteBack(t *testing.T) {
 	}
 }
 
-// slowStore is a store whose writes wait until they are let through, and then until they may return.
+// slowStore is a store whose Apply waits for the channel step twice: before
+// it writes, and before it returns.
 type slowStore struct {
 	state.Store
 	step chan error
@@ -118,8 +120,8 @@ func openDisk(t *testing.T) state.Store {
 	return s
 }
 
-// Before, during and after a write, a writeBack reads as a store without one. What a crash would
-// leave is always the state after one of the batches.
+// Before, during and after a write, a writeBack returns the same content as a plain
+// store. A crash would always leave the disk in the state after one of the batches.
 func TestWriteBackHidesItsWrites(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		plain, disk := openDisk(t), slowStore{openDisk(t), make(chan error)}
@@ -146,7 +148,7 @@ func TestWriteBackHidesItsWrites(t *testing.T) {
 				t.Fatalf("after %d batches and %d steps of the disk, the content is wrong", p.chunk, steps)
 			}
 			if head, _, _ := disk.Head(); !slices.Equal(p.content(t, disk), history[head.Changelog]) {
-				t.Fatalf("the disk has the head of batch %d, but another content", head.Changelog)
+				t.Fatalf("the disk has the head of batch %d, but different content", head.Changelog)
 			}
 		}
 		if steps < 4 || steps > 40 {
@@ -159,7 +161,7 @@ func TestWriteBackHidesItsWrites(t *testing.T) {
 	})
 }
 
-// After a write has failed, the store still has all that it took, and takes nothing more.
+// After a write has failed, the store still has every batch that it accepted, and accepts no more.
 func TestWriteBackReportsAFailedWrite(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		plain, disk := openDisk(t), slowStore{openDisk(t), make(chan error)}
@@ -186,7 +188,7 @@ func TestWriteBackReportsAFailedWrite(t *testing.T) {
 	})
 }
 
-// A store that is closed because its disk is nearly full must not fill the rest of it.
+// A store that is closed because its disk is nearly full must not use up the remaining space.
 func TestDiscardLeavesTheDiskAsItIs(t *testing.T) {
 	disk := behindWriteBack{memoryDisk{new(state.Disk)}, 64 << 20}
 	p := newPublisher()
