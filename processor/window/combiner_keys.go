@@ -74,7 +74,7 @@ type OldKey struct {
 	hash       keyHash
 }
 
-// KeyHasher returns what makes the OldKeys for this Combiner.
+// KeyHasher returns the hasher that makes OldKeys for this Combiner.
 func (c *Combiner) KeyHasher() KeyHasher { return c.keySet().hasher }
 
 // OldKey returns the key of the record with that offset, event time in milliseconds,
@@ -97,8 +97,8 @@ func (c *Combiner) Remember(keys []OldKey) {
 			s.touch(some[i].hash)
 		}
 		for i := range some {
-			// A time in the future was corrected before the record was added, but still
-			// stands in the record.
+			// A time in the future was corrected before the record was added,
+			// but the record still has the original time.
 			s.add(some[i].hash, some[i].offset, min(some[i].at, c.newest))
 		}
 	}

@@ -57,7 +57,7 @@ type Counter struct {
 	asked   []*tally // lookUp's buffers, for reuse
 	ids     []string
 	answers []Video
-	spare   *chunkMemory // of the last chunk that was applied; nil while a chunk has it
+	spare   *chunkMemory // memory of the last applied chunk; nil while a new chunk uses it
 }
 
 // NewCounter returns a Counter that starts to fold at pos.Replay.
@@ -113,7 +113,7 @@ func (c *Counter) DuePanes() int { return c.panes.search(c.progress.Frontier) }
 
 // FoldResult is what one call of Fold counted.
 type FoldResult struct {
-	From    int    // the ingestion partition that has sent the batch
+	From    int    // the ingestion partition that the batch came from
 	Likes   uint64 // likes counted, without those that were published before
 	Late    uint64 // how many of Likes count in a later pane than their own
 	Unlikes uint64 // likes taken back, without those that were published before

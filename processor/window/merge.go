@@ -38,8 +38,8 @@ type earlierPane struct {
 	ok   bool
 }
 
-// lookup is the number of videos that are looked up in the table at once. Their tallies
-// stay in the CPU's cache until they are published.
+// lookup is the number of videos that are looked up in the table at once. It is
+// small enough that their tallies stay in the CPU's cache until they are published.
 const lookup = 256
 
 func (c *Counter) newMerge(chunk *Chunk, published Table, p likes.Pane, after string) *merge {

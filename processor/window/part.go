@@ -49,8 +49,8 @@ func (c *Counter) Limit(bytes int) {
 	c.videos.forget()
 }
 
-// What the counter's structures take, in bytes: a video with its places in the
-// index and in the queues, and a count of it in a pane.
+// The sizes of the counter's structures, in bytes: a video with its entries
+// in the index and in the queues, and a video's count in one pane.
 const (
 	videoBytes = int(unsafe.Sizeof(tally{})) + 4*int(unsafe.Sizeof(indexSlot{})) + 16
 	countBytes = int(unsafe.Sizeof(paneCount{})) + 16

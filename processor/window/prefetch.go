@@ -6,10 +6,10 @@ import (
 	"distributed-counter/likes"
 )
 
-// With many videos, the first use of a slot of the index, or of a part of a tally, is a cache
-// miss. Code that does the real work waits for one miss after the other. The loops in this file
-// only load what that code will need. No load waits for another one, so the CPU has many of
-// them under way at the same time. The loops store the sum of what they load, since the compiler
+// With many videos, the first access to an index slot or to a part of a tally is a cache
+// miss. The counting code would wait for these misses one at a time. So the loops in this
+// file load in advance what that code will need. Their loads are independent, and the CPU
+// can overlap many of them. The loops store the sum of what they load, since the compiler
 // would otherwise drop the loads.
 
 // hashedDelta is a delta with the hash of its id.
@@ -18,7 +18,8 @@ type hashedDelta struct {
 	hash uint64
 }
 
-// expect returns the deltas of a batch. It prefetches the tallies of some deltas at a time.
+// expect returns the deltas of a batch. It takes them in small groups, and
+// prefetches the tallies of each group.
 func (s *tallies) expect(b *Batch) iter.Seq[*hashedDelta] {
 	return func(yield func(*hashedDelta) bool) {
 		var buffer [64]hashedDelta
@@ -42,7 +43,8 @@ func (s *tallies) expect(b *Batch) iter.Seq[*hashedDelta] {
 	}
 }
 
-// prefetchByHash loads the first slot of each hash, and the part of its tally that a like changes.
+// prefetchByHash loads the first slot of each hash, and those fields of the
+// slot's tally that a like changes.
 func (s *tallies) prefetchByHash(group []hashedDelta) {
 	slots := s.byID.slots
 	mask, sum := uint64(len(slots)-1), uint64(0)

@@ -30,7 +30,7 @@ type IngestionProgress struct {
 // back, and then continues its chain.
 const gone = math.MaxInt64
 
-// Progress is what COUNT's decisions depend on: the progress of all ingestion
+// Progress holds everything that COUNT's decisions depend on: the progress of all ingestion
 // partitions, and the frontier that results from it. It is a value: once it is
 // part of a [Position] or of a pane, it is never changed in place.
 type Progress struct {

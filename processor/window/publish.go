@@ -10,7 +10,7 @@ import (
 // Chunk is what one transaction of a publication writes, all of it or nothing.
 // Panes that are due at the same time are published in one chunk if they fit, a
 // large pane in several. A chunk is a plan: the counter does not change until Apply.
-// Only its position may be used after Apply, since later chunks use its memory.
+// After Apply, only the chunk's position may be used, since later chunks reuse its memory.
 type Chunk struct {
 	// Panes has what is published of each pane, in ascending order. It is empty if
 	// the chunk is a position alone.

@@ -25,7 +25,7 @@ func (c *Counter) newChunk() *Chunk {
 	return &Chunk{Panes: m.panes[:0], Running: m.running[:0], last: m.last, memory: m}
 }
 
-// addPane adds a pane to the chunk, with room for some videos.
+// addPane adds a pane to the chunk, with room for the given number of videos.
 func (p *Chunk) addPane(number likes.Pane, videos int) *ChunkPane {
 	p.Panes = slices.Grow(p.Panes, 1)[:len(p.Panes)+1]
 	p.Running = slices.Grow(p.Running, videos)
@@ -37,7 +37,8 @@ func (p *Chunk) addPane(number likes.Pane, videos int) *ChunkPane {
 	return pane
 }
 
-// sparePanes bounds the panes whose memory is kept. Each may be as large as a whole chunk.
+// sparePanes bounds the number of panes whose memory is kept. Each pane may
+// be as large as a whole chunk.
 const sparePanes = 2
 
 // recycle empties a chunk except for its position, and keeps its memory for the next one.
@@ -51,9 +52,9 @@ func (c *Counter) recycle(p *Chunk) {
 	*p = Chunk{Position: p.Position}
 }
 
-// keep returns a copy of an id that is valid until the chunk is applied. The originals are
-// scattered over the heap, so each use of one would be a cache miss. The copies are adjacent.
+// keep returns a copy of an id. The copy is valid until the chunk is applied. The original ids
+// are scattered over the heap, so each access would be a cache miss. The copies are adjacent.
 func (m *chunkMemory) keep(id string) string {
-	m.ids = append(m.ids, id...) // if this moves them, earlier ids keep the old bytes
+	m.ids = append(m.ids, id...) // if append reallocates, earlier copies still point to the old array
 	return unsafe.String(&m.ids[len(m.ids)-len(id)], len(id))
 }

@@ -132,7 +132,7 @@ type delta struct {
 	Count
 }
 
-// settle checks that all old partitions have published and read equally far, and
+// settle checks that all old partitions have published and read up to the same point, and
 // sets begin, end and carrier.
 func (r *resize) settle(from []*Unpublished) error {
 	first := from[0].counter

@@ -30,7 +30,7 @@ type Resumption struct {
 //
 // Some repartition partitions may be behind others. Then the task reads from
 // the earliest place on, and a [Combiner] with the returned resumptions sends
-// each partition only what it lacks. If all are equally far, there are no
+// each partition only what it lacks. If all have the same progress, there are no
 // resumptions. The position has the earliest of all epochs, too. So a client that
 // begins to read there finds out if Kafka has lost records that any repartition
 // partition has.

@@ -101,7 +101,7 @@ type tallies struct {
 	long   int      // bytes of ids that do not fit into their tallies
 	slab   []tally
 	loaded uint64   // see prefetch.go
-	free   []*tally // forgotten tallies, kept for reuse; at most as many as idle ones
+	free   []*tally // forgotten tallies, kept for reuse; the field most bounds their number
 }
 
 // slabTallies is the number of tallies that are allocated at once. They are
@@ -120,7 +120,7 @@ func (s *tallies) get(hash uint64, id []byte) *tally {
 		own = bytes.Clone(id)
 		s.long += len(id)
 	}
-	t.id = unsafe.String(&own[0], len(own)) // these bytes stay until the tally is forgotten
+	t.id = unsafe.String(&own[0], len(own)) // these bytes do not change until the tally is forgotten
 	t.panes = t.few[:0]
 	s.byID.insert(hash, t)
 	return t
@@ -131,7 +131,7 @@ func (s *tallies) newTally() *tally {
 	if n := len(s.free); n > 0 {
 		t := s.free[n-1]
 		s.free[n-1], s.free = nil, s.free[:n-1]
-		t.known = 0 // t.queued stays, since the queues may still have the tally
+		t.known = 0 // t.queued stays, since the tally may still be in the queues
 		return t
 	}
 	if len(s.slab) == 0 {
