@@ -117,7 +117,7 @@ func (g *Guard) look() error {
 	if err != nil {
 		if !g.blind {
 			g.blind = true
-			g.cfg.Log.Warn("cannot measure free disk space, a full disk is noticed only when a write fails", "dir", g.cfg.Dir, "err", err)
+			g.cfg.Log.Warn("cannot measure free disk space: a full disk is noticed only when a write fails", "dir", g.cfg.Dir, "err", err)
 		}
 		free = g.cfg.Reserve * 2
 	} else {

@@ -55,7 +55,7 @@ func (s store) Wipe() error { return s.guard.note(s.Store.Wipe(), s.times) }
 
 func (s store) Close() error {
 	if s.guard.Err() != nil {
-		s.Discard() // buffered changes might not fit into the reserve, and the changelog has them
+		s.Discard() // buffered changes might not fit into the reserve; they are safe in the changelog
 	}
 	return s.guard.note(s.Store.Close(), s.times)
 }

@@ -63,7 +63,7 @@ type duties struct {
 //     Once the old leader has to give the partition up, no member leads it until
 //     the next assignment, so that two members never lead it at the same time.
 //   - Each partition has as many followers as the argument standbys states, if
-//     so many other members can follow it. If the partition has to move, its next
+//     enough other members can follow it. If the partition has to move, its next
 //     leader follows it, too, if it can.
 func assign(members []candidate, partitions, standbys int) []duties {
 	a := &assignment{
@@ -206,7 +206,7 @@ func (a *assignment) shares() []int {
 // move is a partition that could move to another member.
 type move struct {
 	partition, to int
-	copy          Copy // that the other member has
+	copy          Copy // the other member's copy
 	// free means that the partition can move at once: its leader is gone, and the other
 	// member has as good a copy as any, or cannot follow partitions.
 	free bool

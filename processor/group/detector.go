@@ -5,9 +5,9 @@ import "time"
 const (
 	// removalInterval is the shortest time between two removals by this process.
 	removalInterval = time.Second
-	// trustFor is how long a process is trusted after it was removed, but has
-	// joined again: it was alive, and only its connections are bad. In this time,
-	// it is removed again only if there are more signs of its death than before.
+	// trustFor is how long a process is trusted after it was removed and has joined
+	// again. Such a process was alive, and only its connections are bad. During this
+	// time, it is removed again only if there are more signs of its death than before.
 	// The process that had removed it also needs more signs than before to remove
 	// any other.
 	trustFor = time.Minute

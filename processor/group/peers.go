@@ -216,8 +216,8 @@ func (p *Peers) unreachable(began time.Time, l *link, err error) bool {
 	peer := p.detector.peers[l.peer]
 	if peer != nil && !peer.reached && now.Sub(l.since) > warnAfter && !p.warned {
 		p.warned = true
-		p.log.Warn("cannot connect to another processor: if none can, its death is noticed only after COUNTER_SESSION_TIMEOUT; "+
-			"open the port, or set COUNTER_PEER_ADDR there", "addr", l.addr, "err", err)
+		p.log.Warn("cannot connect to another processor: if no peer can reach it, its death is noticed only after COUNTER_SESSION_TIMEOUT; "+
+			"open the port, or set COUNTER_PEER_ADDR on that processor", "addr", l.addr, "err", err)
 	}
 	return p.detector.unreachable(began, now, l.peer, isVacant(err))
 }

@@ -46,8 +46,8 @@ var (
 	errProtocol     = errors.New("not in the protocol of processors")
 )
 
-// notice states that a member joins a group again, or has left it, and the
-// generation in which it has been a member until then.
+// notice is the message that a member is joining a group again, or has left
+// it. It has the last generation in which the member took part.
 type notice struct {
 	group      string
 	generation int32

@@ -26,7 +26,7 @@ const (
 	leastFetch, mostFetch             = 32 << 10, 1 << 20
 	mostKeyFetch                      = 4 << 20
 	leastTransaction, mostTransaction = 64 << 10, 32 << 20
-	leastSums, mostSums               = 1 << 10, 1 << 15 // with more, each sum costs a cache miss
+	leastSums, mostSums               = 1 << 10, 1 << 15 // beyond mostSums, each sum costs a cache miss
 )
 
 // memory is how a processor divides its memory, in bytes. One process may own all
@@ -71,7 +71,7 @@ func divide(s settings.Settings) memory {
 	m := memory{
 		cache:       total / 8,
 		writeBuffer: between(leastWriteBuffer, total/8/2/repartition, mostWriteBuffer),
-		writeBack:   min(total/16/2/max(repartition, 3), mostWriteBack), // handing it to RocksDB takes memory, too
+		writeBack:   min(total/16/2/max(repartition, 3), mostWriteBack), // a write to RocksDB needs extra memory
 		keys:        max(total/8/ingestion, 64<<10),
 		pipeline: pipeline.Memory{
 			Fetches:     int64(total / 8),
