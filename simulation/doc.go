@@ -107,7 +107,7 @@
 //	    At most 15 seconds later all processors are ready again. In calm times,
 //	    none stays unready for more than 5 seconds. No process exits by itself
 //	I10 the videos and the fetched records that a processor holds take at most twice
-//	    the memory that it has for them, by its metric likes_memory_bytes
+//	    their memory limits, according to its metric likes_memory_bytes
 //	I11 in calm times a like is in a running count within a second, plus the delays
 //	    of the network, plus the time that processors need to write a running count
 //	    of every video within their budget. Final counts (I4) do not wait for running
@@ -126,8 +126,8 @@
 // always wrong by the same amount. kfake does not cut off the end of a partition
 // while it runs, and elects no unclean leader. The observer's client would stop at a
 // batch that cannot be read. These cases are tested in processor/pipeline and, on
-// Apache Kafka, in chaos. All processes share one heap, so the memory that the kernel
-// sees is checked by the tests of package processor, and in chaos.
+// Apache Kafka, in chaos. All processes share one heap, so a world cannot measure
+// the resident memory of a processor. The tests in processor and in chaos do that.
 //
 // # What a seed repeats
 //

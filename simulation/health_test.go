@@ -77,7 +77,7 @@ func (h *health) trouble() string {
 	return strings.Join(all, "; ")
 }
 
-// isStopping reports whether the process has got the signal to stop, or has
+// isStopping reports whether the process has received the signal to stop, or has
 // ended.
 func (l *life) isStopping() bool {
 	l.mu.Lock()

@@ -56,7 +56,7 @@ type life struct {
 
 	mu      sync.Mutex     // guards the rest
 	dead    bool           // ended or killed: its stores fail
-	stop    bool           // has got the signal to stop
+	stop    bool           // has received the signal to stop
 	open    map[int]*store // stores that the processor has open
 	applies int
 	atApply func(n int) // called before and after each Apply of a store: with 0 and 1, then with 2 and 3, and so on
@@ -126,7 +126,7 @@ func (h *host) ended(l *life, err error) {
 	case err != nil:
 		h.w.addViolation("I9: %s stopped: %v", h.name, err)
 	case !stop:
-		h.w.addViolation("%s stopped, although it had got no signal", h.name)
+		h.w.addViolation("%s stopped, although it had received no signal", h.name)
 	}
 }
 

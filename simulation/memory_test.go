@@ -15,15 +15,15 @@ import (
 // world has far fewer likes.
 const (
 	fetchMemory = 1 << 20
-	// videoMemory is enough for all videos of a world. tightMemory is for some eighty.
+	// videoMemory is enough for all videos of a world. tightMemory is enough for about eighty.
 	videoMemory, tightMemory = 1 << 20, 32 << 10
-	// tightSums is how many sums a batch has at most if memory is tight. A task notices
-	// that its memory is full only after a whole batch.
+	// tightSums bounds the sums in a batch while memory is tight, because a
+	// task checks its memory only after a whole batch.
 	tightSums = 16
 )
 
-// memory returns the memory of a processor that starts now. Running counts wait while it
-// is too small, so the limit of the plan holds only while faults strike.
+// memory returns the memory of a processor that starts now. Running counts wait
+// while memory is too small, so the plan's limit applies only while faults strike.
 func (w *world) memory() pipeline.Memory {
 	m := pipeline.Memory{Fetches: fetchMemory, Fetch: fetchMemory / 32, Videos: videoMemory}
 	if w.plan.memory > 0 && !w.healed.Load() {
@@ -32,11 +32,11 @@ func (w *world) memory() pipeline.Memory {
 	return m
 }
 
-// memoryMetric is a registry that takes only the metric of memory. Gathering all metrics
+// memoryMetric is a registry that accepts only the metric likes_memory_bytes. Gathering all metrics
 // every second would make long worlds slow.
 type memoryMetric struct{ *prometheus.Registry }
 
-// Register implements [prometheus.Registerer] for collectors of one metric.
+// Register implements [prometheus.Registerer] for collectors that each describe one metric.
 func (r memoryMetric) Register(c prometheus.Collector) error {
 	described := make(chan *prometheus.Desc, 1)
 	c.Describe(described)
@@ -64,7 +64,7 @@ func (l *life) watchMemory(metrics memoryMetric, most pipeline.Memory) {
 				return
 			}
 			if held > 0 {
-				w.counters.add("looks at memory that holds " + part)
+				w.counters.add("measurements of memory taken by " + part)
 			}
 		}
 	}
@@ -85,7 +85,7 @@ func (r memoryMetric) held() map[string]int64 {
 	return held
 }
 
-// The mistake: a processor holds all videos of an open window, however many they are.
+// The mistake: a processor holds all videos of an open window, however many there are.
 func TestMutationUnboundedVideos(t *testing.T) {
 	t.Parallel()
 	p := quiet()

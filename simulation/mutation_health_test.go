@@ -22,7 +22,7 @@ func heldUp(name string) story {
 	}
 }
 
-// A processor names the quota that holds it up, and counts on once it is raised.
+// A processor names the quota that holds it up, and continues to count once the quota is raised.
 func TestQuotaOnlyDelays(t *testing.T) {
 	t.Parallel()
 	heldUp("quota").run(t)

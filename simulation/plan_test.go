@@ -61,9 +61,9 @@ func (p *plan) fields() []planField {
 		{"latency", &p.latency, "delay of a message, at most"},
 		{"skew", &p.skew, "how far the broker's clock is ahead of all others; if not 0s, the broker sets the likes' times"},
 		{"host-skew", &p.hostSkew, "how wrong the clock of a host is, at most; if not 0s, the broker sets the likes' times"},
-		{"memory", &p.memory, "bytes for the videos of open windows while faults strike; 0 is enough for all"},
+		{"memory", &p.memory, "bytes of memory for the videos of open windows while faults strike; 0 means room for all videos"},
 		{"bandwidth", &p.bandwidth, "bytes per second of a connection while faults strike; 0 sets no limit"},
-		{"disk-delay", &p.diskDelay, "how long a write to a store takes while faults strike; if not 0s, a disk also gets full"},
+		{"disk-delay", &p.diskDelay, "how long a write to a store takes while faults strike; if not 0s, one disk is also full for a while"},
 		{"flood", &p.flood, "records that a stranger writes at once into the ingestion topic"},
 		{"gateways", &p.gateways, "gateways g1, g2, …, which have faults of their own"},
 		{"viewers", &p.viewers, "viewers that watch through the gateways"},
@@ -75,7 +75,7 @@ func (p *plan) fields() []planField {
 }
 
 // String returns the plan as a text that parsePlan reads: a line for each
-// field, with its meaning behind a #.
+// field, with its meaning after a #.
 func (p plan) String() string {
 	var b strings.Builder
 	for _, f := range p.fields() {

@@ -8,11 +8,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// Besides the faults that strike, a plan can make things scarce until the faults end:
-// memory, bandwidth, and the speed and the space of disks.
+// In addition to its faults, a plan can make a resource scarce until the
+// faults end: memory, bandwidth, disk speed or disk space.
 
-// scarcity adds a scarcity or a flood to about every second plan. The kinds take turns, so
-// that a few seeds have all of them.
+// scarcity adds a scarcity or a flood to about half of the plans. The kinds
+// rotate with the seed, so that a few consecutive seeds cover all of them.
 func (p *plan) scarcity(r random) {
 	switch p.seed % 8 {
 	case 0:
@@ -38,10 +38,10 @@ func (w *world) transferTime(f *frame) time.Duration {
 	return time.Duration(len(f.raw)) * time.Second / time.Duration(w.plan.bandwidth)
 }
 
-// writesPerOpen is how many writes take as long as opening a big store.
+// writesPerOpen is the time to open a big store, as a multiple of the time of one write.
 const writesPerOpen = 10
 
-// waitForDisk waits as long as the disk needs for some writes.
+// waitForDisk waits as long as the disk needs for the given number of writes.
 func (w *world) waitForDisk(writes int) {
 	if w.plan.diskDelay > 0 && !w.healed.Load() {
 		w.counters.add("waits for a slow disk")
@@ -64,8 +64,7 @@ func (w *world) fillDisk() {
 	h.full.Store(false)
 }
 
-// floodLikes lets a stranger write very many values that are not likes into the ingestion
-// topic, all at once.
+// floodLikes lets a stranger flood the ingestion topic with values that are not likes.
 func (w *world) floodLikes() {
 	if w.plan.flood == 0 {
 		return

@@ -263,7 +263,7 @@ func TestShrinkOfARealWorld(t *testing.T) {
 	if len(verdict) == 0 {
 		t.Fatal("a wrong count was not noticed")
 	}
-	// Some thirty runs are enough. A bound on the time would fail on a busy machine.
+	// About thirty runs are enough. A bound on the time would fail on a busy machine.
 	small, smallVerdict, w := shrinkSeed(t, p, verdict, func(runs int) bool { return runs < 100 }, offByOne)
 	if w == nil || invariant(smallVerdict) != invariant(verdict) {
 		t.Fatalf("the plan did not fail again: %v", smallVerdict)

@@ -19,7 +19,7 @@ var (
 	seeds    = flag.Int("seeds", 0, "how many random worlds to run; 0 runs 16, or one with -race or -short")
 	onlySeed = flag.Uint64("seed", 0, "run only the random world of this seed; with -v, also print its story")
 	planFile = flag.String("plan", "testdata/small.plan", "the file whose world TestPlan runs")
-	// Two minutes are enough for some fifty worlds.
+	// Two minutes are enough for about fifty worlds.
 	shrinkFor = flag.Duration("shrink", 2*time.Minute, "how long to look for a smaller plan when a seed fails")
 )
 
@@ -229,7 +229,7 @@ func wantAllFaults(t *testing.T, sum *counters) {
 		"clean stops", "members that joined or left", "members taken for dead", "dead letters", "likes without a response", "repeated likes that were not counted again", "likes taken back", "fences by another producer",
 		"partitions added", "slow readers", "strangers", "hold-ups", "worlds with a wrong clock", "likes in a running count in time", "interferences of an administrator", "likes that Kafka has lost", "gateways that were stopped",
 		"gateways that were killed", "faults of gateways", "values that viewers got in time", "windows that viewers did not miss", "times that the broker was away", "errors that the broker returned",
-		"looks at memory that holds videos", "looks at memory that holds fetches", "counts in several parts",
+		"measurements of memory taken by videos", "measurements of memory taken by fetches", "counts in several parts",
 		"frames on a narrow link", "waits for a slow disk", "floods",
 	} {
 		if sum.n[what] == 0 {
