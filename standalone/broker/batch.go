@@ -17,8 +17,8 @@ type batch struct{ kmsg.RecordBatch }
 
 // The layout of a batch.
 const (
-	lengthEnd   = 12 // the length counts the bytes after it
-	checksumEnd = 21 // so does the checksum
+	lengthEnd   = 12 // the length field counts the bytes from here on
+	checksumEnd = 21 // the checksum covers the bytes from here on
 	headerBytes = 61
 
 	codecBits        = 0x07
@@ -32,7 +32,7 @@ var (
 	errUnreadable = errors.New("the records of a batch cannot be read")
 )
 
-// producer is a producer of transactions.
+// producer identifies a transactional producer.
 type producer struct {
 	id    int64
 	epoch int16
@@ -40,7 +40,7 @@ type producer struct {
 
 var noProducer = producer{-1, -1}
 
-// plainBatch returns a batch without records that belongs to no producer.
+// plainBatch returns an empty batch that belongs to no producer.
 func plainBatch(offset int64, leaderEpoch int32) batch {
 	return batch{kmsg.RecordBatch{
 		FirstOffset: offset, PartitionLeaderEpoch: leaderEpoch, Magic: 2, FirstTimestamp: -1, MaxTimestamp: -1,
@@ -71,7 +71,7 @@ func (b *batch) inTransaction() bool { return b.Attributes&transactionalBit != 0
 // commits reports whether a marker commits its transaction.
 func (b *batch) commits() bool {
 	var key kmsg.ControlRecordKey
-	err := b.each(func(r record) { _ = key.ReadFrom(r.key) }) // an unreadable key aborts
+	err := b.each(func(r record) { _ = key.ReadFrom(r.key) }) // an unreadable key counts as an abort
 	return err == nil && key.Type == kmsg.ControlRecordKeyTypeCommit
 }
 
@@ -88,7 +88,8 @@ func newRecord(offset, timestamp int64, key, value []byte) record {
 	return record{offset, timestamp, key, value == nil, kbin.AppendVarint(content, 0)}
 }
 
-// each calls a function for each record. If it fails, it may have done so for some.
+// each calls f for each record. If each returns an error, it may already have called f
+// for some records.
 func (b *batch) each(f func(record)) error {
 	data, err := decompressor.Decompress(b.Records, kgo.CompressionCodecType(b.Attributes&codecBits))
 	if err != nil {
@@ -97,7 +98,7 @@ func (b *batch) each(f func(record)) error {
 	all := kbin.Reader{Src: data}
 	for range b.NumRecords {
 		one := kbin.Reader{Src: all.VarintBytes()}
-		one.Int8() // attributes, of which there are none
+		one.Int8() // the record's attributes, which are unused
 		r := record{timestamp: b.FirstTimestamp + one.Varlong()}
 		r.offset = b.FirstOffset + int64(one.Varint())
 		r.content = one.Src

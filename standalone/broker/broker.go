@@ -17,16 +17,17 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// Config configures a [Broker]. All fields but SegmentBytes must be set.
+// Config configures a [Broker]. All fields except SegmentBytes must be set.
 type Config struct {
-	// Dir is the folder of the data. Only one broker at a time may use it.
+	// Dir is the folder that holds the data. Only one broker at a time may use it.
 	Dir string
-	// Space returns an error while the disk is full. Then the broker refuses records.
+	// Space returns an error while the disk is full. The broker refuses records during
+	// that time.
 	Space func() error
 	Log   *slog.Logger
-	// SegmentBytes is the size at which a partition begins a new file, unless its
-	// topic has a setting for that; 0 means 8 MiB. A cleaning is due when the data has
-	// grown by eight times as much.
+	// SegmentBytes is the size at which a partition begins a new segment file, unless
+	// its topic sets another size; 0 means 8 MiB. A cleaning is due when the data has
+	// grown by at least eight times this size.
 	SegmentBytes int64
 }
 
@@ -41,20 +42,20 @@ type Broker struct {
 
 const (
 	defaultSegmentBytes = 8 << 20
-	// noCleaner is the pause before kfake's cleaner runs, longer than any process
-	// lives. That cleaner deletes a value that an open transaction replaces, and deletes
-	// old files before it writes new ones.
+	// noCleaner turns off kfake's cleaner, by delaying it for longer than any process
+	// lives. That cleaner can lose data: it deletes a key's value even if the newer
+	// value is not committed yet, and it deletes old files before it writes new ones.
 	noCleaner = 100 * 365 * 24 * time.Hour
 )
 
-// Open starts a broker on a listener. It closes the listener if it fails, and so does
-// [Broker.Close].
+// Open starts a broker on a listener. If Open fails, it closes the listener; otherwise
+// [Broker.Close] does.
 func Open(l net.Listener, cfg Config) (*Broker, error) {
 	cfg.SegmentBytes = cmp.Or(cfg.SegmentBytes, defaultSegmentBytes)
 	b := &Broker{cfg: cfg, listener: listen(l), cleaner: newCleaner(cfg.Dir, cfg.SegmentBytes)}
 	if err := b.open(); err != nil {
 		b.Close()
-		return nil, fmt.Errorf("start the embedded broker on %s: %w: move that folder away to start from nothing, or set COUNTER_DATA_DIR to another", cfg.Dir, err)
+		return nil, fmt.Errorf("start the embedded broker on %s: %w: move that folder away to start without data, or set COUNTER_DATA_DIR to another folder", cfg.Dir, err)
 	}
 	return b, nil
 }
@@ -87,8 +88,9 @@ func (b *Broker) Close() {
 	}
 }
 
-// Run bounds the data until ctx ends: at each interval it cleans, if that is due. It
-// returns an error only if the broker does not serve any more.
+// Run keeps the size of the data bounded until ctx ends. Once per interval, it cleans
+// the data if a cleaning is due. It returns an error only if the broker has stopped
+// serving.
 func (b *Broker) Run(ctx context.Context, interval time.Duration) error {
 	tick := time.NewTicker(interval)
 	defer tick.Stop()
@@ -128,8 +130,9 @@ func (b *Broker) clean(ctx context.Context, now time.Time) error {
 	return b.cleaner.done()
 }
 
-// restart stops kfake, puts the new files in place, and starts kfake again. Groups and
-// open transactions go on. If a step fails, the data is recovered as after a crash.
+// restart stops kfake, puts the new files in place, and starts kfake again. Consumer
+// groups and open transactions survive the restart. If a step fails, the data is
+// recovered as after a crash.
 func (b *Broker) restart(ready []*replacement) error {
 	err := errors.New("kfake could not save its state")
 	if b.stop() {
@@ -143,7 +146,7 @@ func (b *Broker) restart(ready []*replacement) error {
 	return errors.Join(err, b.start())
 }
 
-// instance is kfake from one start to its stop.
+// instance is one run of kfake, from its start to its stop.
 type instance struct {
 	cluster  *kfake.Cluster
 	log      *brokerLog
@@ -153,7 +156,8 @@ type instance struct {
 
 func (b *Broker) start() (err error) {
 	if err := restartTimeouts(b.cfg.Dir); err != nil {
-		// The disk may be full. Without the file, no transaction goes on.
+		// The disk may be full. Recovery removes the session file and ends all open
+		// transactions.
 		if failed := recoverData(b.cfg.Dir, b.decision); failed != nil {
 			return errors.Join(err, failed)
 		}
@@ -178,16 +182,17 @@ func (b *Broker) start() (err error) {
 		resp, err := b.inspect(in, req)
 		return resp, err, resp != nil || err != nil
 	})
-	close(in.listener.open) // no request may come before the control
+	close(in.listener.open) // only now, so that inspect sees every request
 	b.running = in
 	return nil
 }
 
-// stop stops kfake, and reports whether it has saved its state.
+// stop stops kfake, and reports whether kfake saved its state.
 //
-// kfake can save its state while it waits for a control function, and then still
-// carries out the request. So all requests are refused first. kfake takes one request
-// at a time: once it has refused one of ours, it has finished all that it let pass.
+// If kfake is closed while a request is in a control function, it may save its state
+// first and carry out the request afterward. So stop makes the control function refuse
+// all requests, and then sends one itself. kfake handles one request at a time: once
+// this request is refused, all earlier ones have finished.
 func (b *Broker) stop() (saved bool) {
 	in := b.running
 	b.running = nil

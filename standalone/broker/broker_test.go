@@ -78,7 +78,8 @@ func (b *testBroker) produce(cl *kgo.Client, records ...*kgo.Record) {
 	must(b.t, cl.ProduceSync(b.t.Context(), records...).FirstErr())
 }
 
-// killed returns a folder with what kill -9 would leave now. No request may be under way.
+// killed returns a copy of the data, as kill -9 would leave it now. No request may be
+// under way.
 func (b *testBroker) killed() string {
 	b.t.Helper()
 	return copyOf(b.t, b.cfg.Dir)
@@ -161,6 +162,6 @@ func TestTimeoutDuringARestart(t *testing.T) {
 		want = 0
 	}
 	if got := values(b.committed("facts", 0)); len(got) != want {
-		t.Errorf("committed: %q, after a commit with the error %v", got, err)
+		t.Errorf("committed: %q, after a commit that returned the error %v", got, err)
 	}
 }

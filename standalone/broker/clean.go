@@ -19,13 +19,13 @@ const (
 	dueSegments = 8
 )
 
-// cleaner bounds the data in a folder.
+// cleaner keeps the size of the data in a folder bounded.
 type cleaner struct {
 	dir          string
 	segmentBytes int64
 	sizes        map[string]int64 // of the partitions after the last cleaning, by folder
-	sealed       map[string]bool  // the files that were complete then, and so need no packing
-	seen         []*partition     // what the cleaning under way began with
+	sealed       map[string]bool  // segments that were complete at the last cleaning, and need no more packing
+	seen         []*partition     // the partitions as they were when the current cleaning began
 }
 
 func newCleaner(dir string, segmentBytes int64) *cleaner {
@@ -50,8 +50,9 @@ type replacement struct {
 	partition *partition
 	path      string
 	old       []segment
-	// rest is the position in the last old segment from which batches have yet to be
-	// copied to the new one, or -1. There is at least one such batch.
+	// rest is a position in the last old segment. The batches from there on, at least
+	// one, must still be copied to the new segment. It is -1 if nothing is left to
+	// copy.
 	rest int64
 	// abortedBelow is the offset below which aborted transactions were left out.
 	abortedBelow int64
@@ -61,7 +62,7 @@ type replacement struct {
 type deleter func(topic string, partition int32, below int64) error
 
 // prepare deletes what has expired, and writes new segments. kfake may run meanwhile,
-// since it only appends to its files or deletes them.
+// since kfake only appends to its files or deletes them.
 func (c *cleaner) prepare(ctx context.Context, parts []*partition, now time.Time, del deleter) ([]*replacement, error) {
 	c.seen = parts
 	// Deleting comes first: it needs no space.
@@ -97,7 +98,7 @@ func (c *cleaner) prepare(ctx context.Context, parts []*partition, now time.Time
 	return ready, nil
 }
 
-// candidates returns the segments to rewrite. Each element becomes one new segment.
+// candidates returns the segments to rewrite. Each inner slice becomes one new segment.
 func (c *cleaner) candidates(p *partition) (all [][]segment) {
 	if len(p.segments) == 0 {
 		return nil
@@ -105,7 +106,8 @@ func (c *cleaner) candidates(p *partition) (all [][]segment) {
 	if p.topic.compacted() && p.size() > c.sizes[p.dir] {
 		return [][]segment{p.segments}
 	}
-	// In a topic without retention, clients delete the records themselves, and soon.
+	// In a topic without retention, clients soon delete the records themselves, so
+	// packing would not pay.
 	if _, bounded := p.topic.retention(); bounded {
 		for _, s := range p.segments[:len(p.segments)-1] {
 			if s.size >= c.segmentBytes && !c.sealed[p.topic.ID+s.path] {
@@ -116,8 +118,9 @@ func (c *cleaner) candidates(p *partition) (all [][]segment) {
 	return all
 }
 
-// expire deletes the oldest segments of a partition if their retention is over, but
-// never the last one. A record with a time in the future does not keep its segment.
+// expire deletes the oldest segments of a partition once they have expired, but never
+// the last segment. A record with a timestamp in the future does not keep its segment
+// from expiring.
 func expire(p *partition, now time.Time, del deleter) error {
 	retention, bounded := p.topic.retention()
 	expired := 0
@@ -143,7 +146,7 @@ func expire(p *partition, now time.Time, del deleter) error {
 	return nil
 }
 
-// replace puts new segments in the place of the old ones. kfake must have stopped. A
+// replace replaces old segments with the new ones. kfake must have stopped. A
 // replacement is left out if a client has deleted its topic or its records meanwhile.
 func (c *cleaner) replace(ready []*replacement) error {
 	parts, err := readPartitions(c.dir)
@@ -168,8 +171,9 @@ func (c *cleaner) replace(ready []*replacement) error {
 	return nil
 }
 
-// install replaces the old segments. Renaming the new segment is the commit point: after it,
-// [recoverData] would write the index again and remove the other old segments.
+// install replaces the old segments. Renaming the new segment is the commit point: if the
+// process is killed after that, [recoverData] rebuilds the index and removes the other old
+// segments.
 func (r *replacement) install() error {
 	if r.rest >= 0 {
 		last := r.old[len(r.old)-1]
@@ -199,10 +203,10 @@ func (r *replacement) install() error {
 }
 
 func (s segment) damaged(at int64) error {
-	return fmt.Errorf("%s is damaged at byte %d: the next start cuts it off there", s.path, at)
+	return fmt.Errorf("%s is damaged at byte %d: the next start will truncate the file there", s.path, at)
 }
 
-// done notes the state after a cleaning.
+// done records the partitions' sizes and complete segments after a cleaning.
 func (c *cleaner) done() error {
 	parts, err := readPartitions(c.dir)
 	if err != nil {

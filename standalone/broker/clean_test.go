@@ -17,7 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// cleanNow cleans, whether or not that is due.
+// cleanNow cleans the data, even if no cleaning is due.
 func (b *testBroker) cleanNow(now time.Time) {
 	b.t.Helper()
 	b.cleaner.sizes = map[string]int64{}
@@ -46,8 +46,8 @@ func table(records []*kgo.Record) map[string]string {
 }
 
 // Two producers commit and abort, a third writes without transactions, and the broker
-// cleans at random times, also within transactions. Readers get what they would get
-// without cleaning, also after a kill.
+// cleans at random times, even during transactions. Readers get what they would get
+// without cleaning, even after a kill.
 func TestCompactionKeepsTheNewestCommittedValues(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(4) {
@@ -152,12 +152,12 @@ func TestKillDuringCleaning(t *testing.T) {
 }
 
 // Producers write while the broker restarts again and again. Packing
-// keeps each record with its offset, time and headers, and no record is there twice.
+// keeps each record with its offset, time and headers, and duplicates none.
 func TestPackingWhileClientsWrite(t *testing.T) {
 	t.Parallel()
 	b := open(t, t.TempDir())
 	b.create("facts", 1)
-	// Without a bound, each slow cleaning would leave more to the next one.
+	// Without a bound, each slow cleaning would leave more work for the next one.
 	const perRestart = 300
 	var allowed atomic.Int64
 	allowed.Store(perRestart)
@@ -260,7 +260,7 @@ func TestRetention(t *testing.T) {
 	}
 }
 
-// What was prepared for a topic does not get into another one of the same name.
+// Segments that were prepared for a topic do not end up in a new topic with the same name.
 func TestTopicIsCreatedAgainDuringCleaning(t *testing.T) {
 	t.Parallel()
 	b := open(t, t.TempDir())

@@ -8,12 +8,12 @@ import (
 )
 
 // compact writes the newest committed record of each key, as Kafka's cleaner does:
-// offsets stay, and a transaction keeps its marker for as long as it has a record. It
-// reports whether there was anything to compact.
+// offsets do not change, and a transaction keeps its marker as long as any of its
+// records is kept. compact reports whether there was anything to compact.
 //
 // It stops at the second-to-last point at which no transaction was open. The last such point can be
-// the last stable offset, and readers need the record or marker before that offset to see that they
-// have reached it.
+// the last stable offset, and readers need the record or marker just before that offset to see that
+// they have reached the end.
 func compact(r *replacement, now time.Time) (worth bool, err error) {
 	tombstones := r.partition.topic.millis("delete.retention.ms", defaultTombstones)
 	s := survey{
@@ -63,9 +63,9 @@ func compact(r *replacement, now time.Time) (worth bool, err error) {
 type survey struct {
 	oldTombstones int64 // a tombstone before this time is dropped
 	newest        map[string]int64
-	unreadable    []int64 // offsets of batches; they stay, for readers to report
+	unreadable    []int64 // offsets of unreadable batches, which are kept so that readers can report them
 	open          map[int64]*outcome
-	pending       []candidate // since the last time that no transaction was open
+	pending       []candidate // records read since the last point with no open transaction
 }
 
 // outcome is how a transaction has ended.
@@ -104,8 +104,9 @@ func (s *survey) add(b *batch) {
 	}
 }
 
-// settle reports whether no transaction is open. Only then do the pending records
-// replace older ones: until then, readers of committed records cannot see them all.
+// settle lets the pending records replace older ones, and reports whether it did. It
+// does nothing while a transaction is open, because readers of committed records cannot
+// see all pending records yet.
 func (s *survey) settle() bool {
 	if len(s.open) > 0 {
 		return false
@@ -125,10 +126,10 @@ func (s *survey) settle() bool {
 	return true
 }
 
-// filter writes the records with certain offsets, and their markers.
+// filter writes the records that are kept, and the markers of their transactions.
 type filter struct {
-	kept     []int64        // the offsets that are yet to come, in order
-	unmarked map[int64]bool // producers with a written record whose marker is yet to come
+	kept     []int64        // offsets of the records that are still to be written, in order
+	unmarked map[int64]bool // producers whose records were written, but not yet their marker
 	write    func(*batch) error
 	begun    bool
 }
@@ -144,8 +145,8 @@ func (f *filter) add(b *batch) error {
 		delete(f.unmarked, b.ProducerID)
 		return f.write(b)
 	case n == 0 && first:
-		// After a kill, kfake takes the first batch for the start of the partition. If
-		// that moved, readers would believe that records were deleted.
+		// After a kill, kfake assumes that the partition starts at its first batch. If
+		// the start moved, readers would believe that records were deleted.
 		empty := plainBatch(b.FirstOffset, b.PartitionLeaderEpoch)
 		return f.write(&empty)
 	case n == 0:

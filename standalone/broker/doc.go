@@ -2,18 +2,19 @@
 // kfake with its data on disk, and with two things that kfake lacks.
 //
 // A transaction survives kill -9 as a whole or not at all. kfake ends a transaction
-// with one write per partition. So the decision to commit is written first, and the
-// next start ends all open transactions accordingly (recover.go).
+// with one write per partition. So this package first writes down the decision to
+// commit. After a kill, the next start commits that transaction and aborts all other
+// open ones (recover.go).
 //
-// The data is bounded. kfake's own cleaner can lose committed records, and stays
-// off. This package deletes segments whose retention is over, compacts the compacted
-// topics, and compresses the others (clean.go). It prepares new files while kfake
-// runs, and then restarts kfake on them. Clients see their connections close, and
-// repeat their requests.
+// The data is bounded. kfake's own cleaner can lose committed records, so it is turned
+// off. Instead, this package deletes expired segments, compacts the compacted topics,
+// and compresses the others (clean.go). A cleaning prepares new files while kfake runs, and
+// then restarts kfake on them. Clients see their connections close, and repeat their
+// requests.
 //
 // Like Kafka, the broker writes each batch to a file before it answers, and does not
 // wait for the disk. But there is no second copy, so a power failure may lose the last
-// seconds, and then a part of a transaction, too.
+// seconds, and may leave a transaction incomplete.
 //
 // Callers need not care about any of this. The package depends on the layout of
 // kfake's files, which only files.go and state.go know. Decision 33 has the reasons.

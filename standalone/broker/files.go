@@ -29,7 +29,7 @@ type partition struct {
 // segment is a file of batches. Beside it is its index, with an entry for each batch.
 type segment struct {
 	path     string
-	base     int64 // no batch of it has a lower offset
+	base     int64 // no batch in the segment has a lower offset
 	size     int64
 	modified time.Time
 }
@@ -66,7 +66,7 @@ func readPartitions(dir string) ([]*partition, error) {
 func (p *partition) list() error {
 	entries, err := os.ReadDir(p.dir)
 	if err != nil {
-		return unlessMissing(err) // the folder comes with the first record
+		return unlessMissing(err) // kfake creates the folder with the first record
 	}
 	for _, e := range entries {
 		name, found := strings.CutSuffix(e.Name(), segmentSuffix)
@@ -104,9 +104,9 @@ func (s segment) remove() error {
 	return errors.Join(unlessMissing(os.Remove(indexOf(s.path))), os.Remove(s.path))
 }
 
-// scan calls a function for each batch from a position in the file up to s.size, with
-// the batch's position. The batch is valid only during the call. scan ends before the
-// first batch that is incomplete or damaged, and returns the position at which it ended.
+// scan reads the file from the given position up to s.size, and calls f with each batch
+// and its position. The batch is valid only during the call. scan stops before the first
+// batch that is incomplete or damaged, and returns the position at which it stopped.
 func (s segment) scan(at int64, f func(b *batch, at int64) error) (int64, error) {
 	file, err := os.Open(s.path)
 	if err != nil {
@@ -141,7 +141,8 @@ func (s segment) scan(at int64, f func(b *batch, at int64) error) (int64, error)
 }
 
 // appendIndex appends the entry of a batch to an index: a version, a checksum, the
-// leader epoch, a time that kfake computes again, and whether a transaction wrote it.
+// leader epoch, a timestamp that kfake recomputes, and whether the batch is part of a
+// transaction.
 func appendIndex(index []byte, b *batch) []byte {
 	var entry [15]byte
 	entry[0] = formatVersion
@@ -156,7 +157,7 @@ func appendIndex(index []byte, b *batch) []byte {
 }
 
 // appendSegment appends batches to a segment and its index. It calls fill with a function that
-// writes one batch. It creates the files if necessary, and waits until the disk has the batches.
+// writes one batch. appendSegment creates the files if necessary, and syncs the segment to disk.
 func appendSegment(path string, fill func(write func(*batch) error) error) error {
 	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
 	if err != nil {

@@ -7,8 +7,9 @@ import (
 	"time"
 )
 
-// listener outlives the instances of kfake. A client that connects during a restart
-// waits for the next instance, and is not refused.
+// listener accepts the connections of clients, and stays open while kfake restarts. A
+// client that connects during a restart waits for the next instance, and is not
+// refused.
 type listener struct {
 	inner  net.Listener
 	addr   net.Addr
@@ -16,8 +17,8 @@ type listener struct {
 	closed chan struct{}
 }
 
-// acceptPause is the time before the next attempt to accept a connection, if one has
-// failed: the process may be out of file descriptors for a moment.
+// acceptPause is the pause after a failed attempt to accept a connection: the process
+// may be out of file descriptors for a moment.
 const acceptPause = 100 * time.Millisecond
 
 // listen accepts connections until the listener is closed. The broker sends its
@@ -60,7 +61,7 @@ type instanceListener struct {
 	shared *listener
 	own    net.Conn      // the broker's own connection to the instance
 	first  net.Conn      // the other end of own, until it is accepted
-	open   chan struct{} // closed when clients may come
+	open   chan struct{} // closed once the instance is ready for clients
 	closed chan struct{}
 	once   sync.Once
 }

@@ -18,7 +18,7 @@ import (
 // once per repeatAfter.
 type brokerLog struct {
 	log    *slog.Logger
-	errors atomic.Int64 // how many there were, logged or not
+	errors atomic.Int64 // the number of errors, logged or not
 
 	mu    sync.Mutex // guards kinds
 	kinds map[string]*repeated
@@ -38,8 +38,8 @@ const (
 
 // Logf implements [kfake.Logger].
 func (b *brokerLog) Logf(level kfake.LogLevel, format string, args ...any) {
-	// The broker warns of each transaction over 5 ms as slow. Such warnings are only
-	// debug messages here.
+	// The broker warns about every transaction that takes more than 5 ms. Such warnings
+	// are only debug messages here.
 	to := slog.LevelDebug
 	switch {
 	case level == kfake.LogLevelError:
@@ -66,8 +66,8 @@ func (b *brokerLog) Logf(level kfake.LogLevel, format string, args ...any) {
 }
 
 // due reports whether a message should be logged, and returns how many of its kind
-// were skipped before it. If the first argument of a message is a text, it is the
-// topic or the file, and a part of the kind.
+// were skipped before it. If the first argument of a message is a string, it names a
+// topic or a file, and counts as part of the kind.
 func (b *brokerLog) due(format string, args []any) (skipped int, due bool) {
 	kind := format
 	if len(args) > 0 {

@@ -15,10 +15,10 @@ var compressor = sync.OnceValues(func() (kgo.Compressor, error) {
 	return kgo.DefaultCompressor(kgo.ZstdCompression())
 })
 
-// pack writes the records of a segment with the same offsets and times, but in fewer
-// batches and compressed. It reports whether that saves space.
+// pack rewrites a segment as fewer, compressed batches. The records keep their offsets
+// and timestamps. pack reports whether that saves space.
 //
-// The API writes a batch for nearly each like. kfake keeps 72 bytes in memory for each
+// The API writes a batch for almost every like. kfake keeps 72 bytes in memory for each
 // batch, and reads all files at each start: a day of such batches would take gigabytes.
 func pack(r *replacement) (worth bool, err error) {
 	zstd, err := compressor()
@@ -47,7 +47,8 @@ func pack(r *replacement) (worth bool, err error) {
 	return info.Size() < old.size, nil
 }
 
-// packer joins successive batches that belong to no transaction, and compresses all.
+// packer joins successive batches that belong to no transaction, and compresses every
+// batch.
 type packer struct {
 	zstd       kgo.Compressor
 	out        func(*batch) error

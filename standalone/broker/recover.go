@@ -12,8 +12,9 @@ import (
 // decisionFile holds the producer whose transaction is being committed.
 const decisionFile = "committing"
 
-// decision is the one write that commits a transaction, as PREPARE_COMMIT is in Kafka.
-// kfake ends one transaction at a time, so one entry is enough.
+// decision records which transaction is being committed. Writing it is the commit
+// point, like PREPARE_COMMIT in Kafka. kfake ends one transaction at a time, so one
+// entry is enough.
 //
 // The decision is written before kfake checks the request. That does no harm: kfake
 // refuses a commit only if the producer has no open transaction with that epoch.
@@ -53,9 +54,9 @@ func (d *decision) set(p producer) error {
 	return nil
 }
 
-// recoverData repairs what a kill may have left, and ends all open transactions: the
-// decided one is committed, and the others are aborted. kfake must not run. If
-// recoverData is killed itself, the next call does the rest.
+// recoverData repairs what a kill may have left, and ends all open transactions: it
+// commits the one that the decision names, and aborts the others. kfake must not be
+// running. If the process is killed during recoverData, the next call does the rest.
 func recoverData(dir string, d *decision) error {
 	parts, err := readPartitions(dir)
 	if err != nil {
@@ -87,7 +88,7 @@ func recoverPartition(dir string, p *partition, committed producer) error {
 		leaderEpoch int32
 	)
 	for _, s := range p.segments {
-		if s.base < end { // a cleaning was killed before it could remove what it had replaced
+		if s.base < end { // a cleaning replaced this segment, but was killed before removing it
 			if err := s.remove(); err != nil {
 				return err
 			}

@@ -62,8 +62,9 @@ func sizeOf(t *testing.T, path string) int64 {
 	return info.Size()
 }
 
-// A commit is a write of the decision, two writes per partition, and a write to the
-// producers file. A kill after any of them, or within one, leaves all of the transaction.
+// A commit consists of a write of the decision, two writes per partition, and a write to
+// the producers file. Once the decision is written, the whole transaction survives a kill
+// between or during the other writes.
 func TestKillDuringCommit(t *testing.T) {
 	t.Parallel()
 	b := open(t, t.TempDir())
@@ -119,8 +120,8 @@ func TestKillBeforeCommit(t *testing.T) {
 	}
 }
 
-// A producer in another process outlives the broker. It must not be told that the
-// transaction which the start has aborted is committed.
+// A producer in another process outlives the broker. The restart aborts the producer's
+// transaction, so its commit must fail.
 func TestProducerIsFencedAfterKill(t *testing.T) {
 	t.Parallel()
 	b := open(t, t.TempDir())

@@ -8,9 +8,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-var errStopping = errors.New("the broker stops")
+var errStopping = errors.New("the broker is stopping")
 
-// inspect sees each request before kfake does, one at a time. If it returns a response
+// inspect sees each request before kfake does, one at a time. If inspect returns a response
 // or an error, kfake does not carry out the request. An error closes the connection.
 func (b *Broker) inspect(in *instance, req kmsg.Request) (kmsg.Response, error) {
 	if in.stopping.Load() {
@@ -22,7 +22,8 @@ func (b *Broker) inspect(in *instance, req kmsg.Request) (kmsg.Response, error) 
 		if full := b.cfg.Space(); full != nil && req.Acks != 0 {
 			return refusal(req, full), nil
 		}
-		// Older clients keep their epoch, so these records may begin the next transaction.
+		// Clear the decision: older clients keep their epoch after a commit, so it would
+		// otherwise apply to their next transaction, which these records may begin.
 		err = b.decision.set(noProducer)
 	case *kmsg.EndTxnRequest:
 		if req.Commit {
@@ -51,8 +52,8 @@ func keepLast(cluster *kfake.Cluster, req *kmsg.DeleteRecordsRequest) {
 }
 
 // refusal returns the answer to a produce request that is refused. Clients do not
-// retry after its error code, so that the API answers 503 at once and not after its
-// deadline.
+// retry after this error code, so the API answers 503 at once instead of waiting for
+// its deadline.
 func refusal(req *kmsg.ProduceRequest, why error) kmsg.Response {
 	resp := req.ResponseKind().(*kmsg.ProduceResponse)
 	text := why.Error()

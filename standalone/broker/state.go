@@ -20,8 +20,8 @@ const (
 	topicsFile    = "topics.json"
 	producersFile = "pids.log"
 	groupsFile    = "groups.log"
-	sessionFile   = "session_state.json" // members of groups and open transactions, from a stop to the next start
-	snapshotFile  = "snapshot.json"      // of a partition at a stop; kfake ignores it if the segments differ
+	sessionFile   = "session_state.json" // keeps group members and open transactions across a restart
+	snapshotFile  = "snapshot.json"      // a partition's state at a stop; ignored if the segments differ
 )
 
 // topic is an entry of the topics file.
@@ -73,7 +73,7 @@ func (t *topic) millis(setting string, otherwise time.Duration) int64 {
 }
 
 // An entry of the producers file or the groups file has a length, a checksum, a
-// version, and JSON. The length and the checksum cover the last two.
+// version, and JSON. The length and the checksum cover the version and the JSON.
 const entryHeadBytes = 8
 
 // cutTornEntry removes an incomplete entry from the end of a file. Otherwise kfake would append new
@@ -105,10 +105,10 @@ func fence(dir string, p producer, committed bool) error {
 	return appendFile(filepath.Join(dir, producersFile), append(entry, body...))
 }
 
-// updateSnapshot makes the snapshot of a partition describe its present segments, so that kfake
-// accepts it and open transactions go on. The aborted transactions below an offset have been
-// removed: a client that still found one listed would wait for its marker, and drop all that the producer
-// wrote later.
+// updateSnapshot makes the snapshot of a partition describe its current segments, so that kfake accepts
+// the snapshot and open transactions continue. It also drops the aborted transactions below abortedBelow
+// from the snapshot, since compaction has removed them. If one were still listed, a client would wait for
+// its marker, and drop everything that its producer wrote later.
 func updateSnapshot(dir string, abortedBelow int64) error {
 	type abortedTransaction struct {
 		Producer int64 `json:"producer_id"`
@@ -152,7 +152,7 @@ func updateSnapshot(dir string, abortedBelow int64) error {
 }
 
 // restartTimeouts gives each open transaction its whole timeout again. If a timeout passes while
-// kfake is stopped, kfake aborts the transaction at its start, but does not fence the producer. The
+// kfake is stopped, kfake aborts the transaction on starting up, but does not fence the producer. The
 // producer could then commit the rest of its records, without those that were aborted.
 func restartTimeouts(dir string) error {
 	path := filepath.Join(dir, sessionFile)

@@ -17,7 +17,7 @@ import (
 
 var days = flag.Int("days", 0, "how many days TestFastForward covers; 0 skips it")
 
-// The traffic of the fast-forward.
+// The traffic that TestFastForward simulates.
 const (
 	likesPerSecond   = 100
 	videos           = 1000
@@ -25,13 +25,14 @@ const (
 	commitsPerSecond = 10 // of each task
 )
 
-// TestFastForward measures the broker after days of 100 likes a second. Nobody can wait
-// for that, so the test writes the files that the programs would make kfake write, and
-// cleans them by its own clock. At the end of each day it starts the broker on them as
-// after a kill, and then restarts it as a cleaning does.
+// TestFastForward measures the broker after days of 100 likes a second. That would take
+// too long in real time, so the test writes kfake's files itself, and cleans them by a
+// simulated clock. At the end of each day it starts the broker on them as after a kill,
+// and then restarts it as a cleaning does.
 //
-// Each like and each final count is written. Sums, running counts and the changelog are
-// written only in the last hour of each day: nothing older stays of them anyway.
+// The test writes every like and every final count. Sums, running counts and the
+// changelog are written only in the last hour of each day: older ones would be deleted
+// or compacted anyway.
 func TestFastForward(t *testing.T) {
 	if *days == 0 {
 		t.Skip("takes minutes: go test ./standalone/broker -run FastForward -v -timeout 0 -days 9")
@@ -75,7 +76,7 @@ type forward struct {
 	encoder likes.Encoder
 }
 
-// partitionLog is the end of a partition.
+// partitionLog holds the batches of a partition that are not in a file yet.
 type partitionLog struct {
 	end        int64
 	from       int64 // the first offset that is not in a file yet
@@ -191,8 +192,8 @@ func (f *forward) minute(everything bool) {
 	}
 }
 
-// clean appends what was written to the files, and cleans if that is due. It returns the
-// size of all files before the cleaning.
+// clean appends what was written to the files, and cleans them if a cleaning is due. It
+// returns the size of all files before the cleaning.
 func (f *forward) clean() (size int64) {
 	parts, err := readPartitions(f.dir)
 	must(f.t, err)
@@ -259,7 +260,7 @@ func (f *forward) start() (start, pause time.Duration, memory uint64) {
 		}
 	}
 	if day := int64(24 * 60 * 60 * likesPerSecond); kept < day || kept > day*5/4 {
-		f.t.Errorf("%d likes are kept, want the %d of a day, and few more", kept, day)
+		f.t.Errorf("%d likes are kept, want the %d of a day, and at most a quarter more", kept, day)
 	}
 	return start, pause, stats.HeapAlloc
 }

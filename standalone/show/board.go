@@ -29,8 +29,8 @@ func (b *board) Update(l *likes.RunningCounts) {
 	v := b.videos[l.Video]
 	if v == nil {
 		v = new(video)
-		// If all likes of the video are in the longest window, the video is
-		// new, and had none before.
+		// If all likes of the video are in the longest window, the video is new: it had
+		// no likes before.
 		if l.Windows[len(l.Windows)-1].Net() == l.Total {
 			v.speed.add(l.AsOf.Add(-time.Second), 0)
 		}
@@ -62,8 +62,7 @@ type video struct {
 }
 
 // count returns the count of a window at an instant: likes less unlikes, never
-// negative. It is 0 once the window has ended: no running counts are written for
-// that.
+// negative. It is 0 once the window has ended: no record is written to reset the count.
 func (v *video) count(window int, now time.Time) uint64 {
 	if w := v.Windows[window]; now.Before(w.End) {
 		return uint64(max(0, w.Net()))

@@ -62,7 +62,7 @@ type column struct {
 
 // Bounds of the column with the names.
 const (
-	minName = 10 // before it gets narrower, a column of numbers is left out
+	minName = 10 // a column of numbers is left out before the names get narrower
 	maxName = 40
 )
 

@@ -25,7 +25,7 @@ type tailLine struct {
 	text string
 }
 
-// maxTail is the most lines that a Tail keeps. It drops the oldest.
+// maxTail is the maximum number of lines that a Tail keeps. It drops the oldest.
 const maxTail = 200
 
 // NewTail returns a Tail for a writer that must not be written to before End.

@@ -111,15 +111,15 @@ func likeWithKey(api, id string, key uint64) bool {
 	return resp.StatusCode == 200
 }
 
-// startVictim starts this test as a process that runs a stack. It returns the lines of
-// its log that [await] waits for, and logs its warnings.
+// startVictim starts this test as a process that runs a stack. It returns the log lines
+// that [await] waits for, and passes the process's warnings to the test's log.
 func startVictim(t *testing.T, dir string) (_ <-chan []byte, kill func()) {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run", "^TestKill$", "-victim", dir)
 	out, err := cmd.StdoutPipe()
 	cmd.Stderr = cmd.Stdout
 	if err == nil {
-		_, err = cmd.StdinPipe() // the process ends when this one does
+		_, err = cmd.StdinPipe() // so that the child process ends when the test's process does
 	}
 	if err == nil {
 		err = cmd.Start()
@@ -152,7 +152,7 @@ func startVictim(t *testing.T, dir string) (_ <-chan []byte, kill func()) {
 	return lines, kill
 }
 
-// await returns what follows a text in the next line that has the text.
+// await waits for a line that contains text, and returns the rest of that line.
 func await(t *testing.T, lines <-chan []byte, text string) string {
 	t.Helper()
 	for timeout := time.After(2 * time.Minute); ; {

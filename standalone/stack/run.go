@@ -97,8 +97,8 @@ func useEmbedded(p *process.Process, b *broker.Broker) {
 		p.Log.Warn("everything runs on the embedded broker: the setting is ignored", "name", "KAFKA_BROKERS", "brokers", s.Brokers)
 	}
 	s.Brokers, s.Replication = []string{b.Addr()}, 1
-	// The broker closes all connections when it cleans. If a new connection closed, clients would
-	// take that as a sign that SASL is missing, and give up.
+	// The broker closes all connections when it cleans. Without AlwaysRetryEOF, a client whose
+	// new connection is closed would assume that SASL is missing, and give up.
 	p.Kafka = append(slices.Clone(p.Observe), kgo.AlwaysRetryEOF())
 }
 
@@ -133,8 +133,9 @@ func (c *Config) run(ctx context.Context, on *ports, kafka *broker.Broker, dir *
 	parts, ctx := errgroup.WithContext(ctx)
 	parts.Go(func() error { guard.Run(ctx); return nil })
 	parts.Go(func() error {
-		// A cleaning closes all connections, which would fail the start. And after a long
-		// pause it could delete likes that the processor has not read yet.
+		// Cleaning waits until the stack is ready. A cleaning closes all connections,
+		// which would make the start fail. After a long downtime, it could also delete
+		// likes that the processor has not read yet.
 		select {
 		case <-ready:
 			return kafka.Run(ctx, p.Settings.Pane)

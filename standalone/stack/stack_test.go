@@ -77,7 +77,7 @@ func startConfig(t *testing.T, s settings.Settings, log *slog.Logger, cfg stack.
 		case <-place.Ready:
 			return place, stop
 		case err := <-ended:
-			ended <- nil // for stop
+			ended <- nil // stop waits for a value, too
 			t.Fatalf("the stack has ended: %v", err)
 		}
 	}
@@ -140,7 +140,7 @@ func read(t *testing.T, at stack.Place, enough func(*counts) bool) *counts {
 		t.Fatal(err)
 	}
 	if !enough(c) {
-		t.Fatalf("the topics lack the expected counts after 20 s: %+v", c)
+		t.Fatalf("the topics lack the expected counts after two minutes: %+v", c)
 	}
 	return c
 }
