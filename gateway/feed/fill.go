@@ -56,7 +56,7 @@ func (f *Feed) fillHistory(ctx context.Context) {
 }
 
 // readPast reads what is left of the past with a client of its own, since a client can read a
-// partition only at one place.
+// partition at only one offset at a time.
 func (f *Feed) readPast(ctx context.Context) error {
 	client, err := kgo.NewClient(f.options()...)
 	if err != nil {
@@ -190,7 +190,7 @@ func (f *Feed) takePast(s *span, records []*kgo.Record) error {
 	return nil
 }
 
-// resetPast forgets the past, because the feed begins with other records: with those at the offsets f.next. From there
+// resetPast forgets the past, because the feed now begins with the records at the offsets f.next. From there
 // on, the topics have the counts of all windows that end after the time begin. saved describes the history in the
 // store, if there is one; then only what that history lacks is read.
 func (f *Feed) resetPast(begin time.Time, saved *savedHistory) {

@@ -7,7 +7,7 @@ type filter struct{ bits []uint64 }
 // have billions of offsets, but records of only a few videos.
 const maxFilter = 64 << 20
 
-// newFilter returns a filter for up to n hashes. It reports one in thirty hashes that were never added, and more if
+// newFilter returns a filter for up to n hashes. Its rate of false positives is one in thirty, or higher if
 // maxFilter leaves less than a byte for each.
 func newFilter(n int64) *filter { return &filter{make([]uint64, min(n, maxFilter)/8+1)} }
 

@@ -110,8 +110,8 @@ func (f *freshness) add(l sample) {
 	}
 }
 
-// answeredOnly notes that Kafka answered. A call without a sample means that no
-// processor has created the topics yet.
+// answeredOnly notes that Kafka answered. Kafka answers without yielding a sample as
+// long as no processor has created the topics.
 func (f *freshness) answeredOnly(at time.Time) {
 	if f.began.IsZero() {
 		f.began = at
@@ -159,8 +159,8 @@ func earlier(a, b time.Time) time.Time {
 
 const (
 	// maxPoints bounds the points of a tracker, however long its reader stands still.
-	// Beyond it, one point is dropped for each new one: neither the oldest nor one of
-	// the newest, but the one whose neighbors are closest together.
+	// Beyond this bound, each new point displaces the point whose neighbors are closest
+	// together. The oldest point and the newest ones are never dropped.
 	maxPoints = 64
 	newest    = 8
 )

@@ -59,8 +59,8 @@ func (h *history) saved(written bool) {
 	h.saving = nil
 }
 
-// clearDropped deletes rows from the store: those of the periods that were dropped since an earlier save. A crash may
-// undo that, so it always begins with the first period.
+// clearDropped deletes rows from the store: those of the periods that were dropped since an earlier save. A crash
+// may undo a deletion, so clearDropped always begins with the first period.
 func (h *history) clearDropped(before, now *savedHistory) error {
 	for i := range likes.Windows {
 		if before.Dropped[i] == now.Dropped[i] {

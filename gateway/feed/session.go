@@ -111,7 +111,7 @@ func (f *Feed) poll(ctx context.Context, client *kgo.Client, until map[partition
 		}
 		fetches.EachError(func(topic string, n int32, err error) {
 			if lost := (*kgo.ErrDataLoss)(nil); errors.As(err, &lost) { // then the client has reset the offset
-				f.cfg.Log.Warn("Kafka has lost counts: reading what is in their place", "err", err)
+				f.cfg.Log.Warn("Kafka has lost counts: reading the records that have replaced them", "err", err)
 			} else if !f.passOver(ctx, client, partition{topic, n}) {
 				failed = fmt.Errorf("read %s/%d: %w", topic, n, err)
 			}

@@ -14,8 +14,8 @@ import (
 type Store interface {
 	// Get returns the value of a key, or nil if there is none.
 	Get(key []byte) ([]byte, error)
-	// Write applies all rows at once. A crash may undo the last calls: each as a whole, and never a
-	// call without all later ones.
+	// Write applies all rows at once. A crash may undo the last calls. It undoes each call as a
+	// whole, together with all later calls.
 	Write(rows []Row) error
 	// Clear deletes all rows with keys from begin to end, exclusive. A crash may undo that, too.
 	Clear(begin, end []byte) error
@@ -165,7 +165,8 @@ func (f *Feed) resume(p plan) (bool, error) {
 	if next == nil {
 		return false, f.clearStore()
 	}
-	// An earlier history on disk would get no new counts now, and a later start would take it for complete.
+	// An earlier history on disk would get no new counts now, and a later start would mistake it for a
+	// complete one.
 	if f.cfg.HistoryBytes == 0 {
 		if err := f.cfg.Store.Clear([]byte{historyKey}, []byte{historyKey + 1}); err != nil {
 			return false, fmt.Errorf("clear the history on disk: %w", err)

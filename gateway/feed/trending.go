@@ -22,7 +22,7 @@ const maxKept = 2 * MaxTrending
 type Ranking struct {
 	Start, End time.Time
 	Videos     []Ranked // most likes first, then by id; at most MaxTrending, or maxKept in a board
-	more       bool     // in a board: there are videos behind the last one
+	more       bool     // in a board: more videos rank below the last one
 }
 
 // Ranked is a video in a ranking.

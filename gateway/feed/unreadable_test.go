@@ -12,7 +12,7 @@ import (
 	"distributed-counter/gateway/feed"
 )
 
-// A batch that nobody can read does not hold up the counts behind it.
+// A batch that nobody can read does not hold up the counts after it.
 func TestUnreadableBatch(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()
@@ -29,7 +29,7 @@ func TestUnreadableBatch(t *testing.T) {
 	})
 }
 
-// If a gateway stops after a batch that nobody can read, it starts again behind the batch, even if
+// If a gateway stops after a batch that nobody can read, it resumes past the batch, even if
 // a new leader had written the batch.
 func TestUnreadableBatchOfAnotherEpoch(t *testing.T) {
 	inWorld(t, func(w *world) {

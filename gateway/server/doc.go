@@ -63,6 +63,6 @@
 //	processors  likes wait to be counted, or no processor runs
 //	gateway     this gateway has not read all counts yet, for example after its start
 //
-// The acknowledgement of the event get_feed_state has the same payload. A client that sends this event every few
-// seconds notices a dead connection, which Socket.IO itself does only after more than a minute.
+// The acknowledgement of the event get_feed_state has the same payload. A client can send this event every few
+// seconds to detect a dead connection. Socket.IO itself needs more than a minute for that.
 package server

@@ -86,7 +86,7 @@ func TestEventsMatchTheReference(t *testing.T) {
 	})
 }
 
-// The gateway handles exactly those events of clients that /docs/events.json describes, and acknowledges each
+// The gateway handles exactly the client events that /docs/events.json describes, and acknowledges each
 // in the described form.
 func TestClientEventsMatchTheReference(t *testing.T) {
 	document, err := conform.New(reference.Events())
@@ -114,7 +114,7 @@ func TestClientEventsMatchTheReference(t *testing.T) {
 	})
 }
 
-// clientEvents returns the events that the reference lets clients send, each with the name of its first reply.
+// clientEvents returns the client events in the reference, each with the name of its first reply.
 func clientEvents() map[string]string {
 	type object = map[string]any
 	name := func(ref any) string { return path.Base(ref.(object)["$ref"].(string)) }

@@ -37,7 +37,8 @@ func TestFeedStateComesAtOnceAndOnChange(t *testing.T) {
 	})
 }
 
-// A client that requests the state gets what feed_state would have at that instant.
+// A client that requests the state gets the same payload that feed_state would carry at
+// that instant.
 func TestFeedStateOnRequest(t *testing.T) {
 	document, err := conform.New(reference.Events())
 	if err != nil {

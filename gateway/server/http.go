@@ -110,8 +110,7 @@ func serveNoClient(http.ResponseWriter, *http.Request) error {
 }
 
 // checked returns a handler that refuses malformed queries, and passes all other requests to serve.
-// Without it, net/url would drop the malformed parts, and the response would be that to a different
-// request.
+// Without it, net/url would drop the malformed parts, and the gateway would answer a different request.
 func checked(serve func(http.ResponseWriter, *http.Request) error) func(http.ResponseWriter, *http.Request) error {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		if _, err := url.ParseQuery(r.URL.RawQuery); err != nil {

@@ -120,7 +120,7 @@ type pageConfig struct {
 
 type pageWindow struct {
 	Name  string `json:"name"`
-	Event string `json:"event"` // of its final counts
+	Event string `json:"event"` // the event with the window's final counts
 	Ms    int64  `json:"ms"`
 }
 
@@ -150,10 +150,12 @@ func (g *gateway) apiURL(r *http.Request) string {
 	return base + g.cfg.APIURL
 }
 
-// plainPrefix matches a path that may be written into a shell command or a page as it is.
+// plainPrefix matches a path that is safe to write into a shell command or a page without
+// escaping.
 var plainPrefix = regexp.MustCompile(`^(/[A-Za-z0-9._~-]+)+$`)
 
-// baseURL returns the URL of the gateway as the client sees it. It has a path if a proxy serves the gateway below one.
+// baseURL returns the URL of the gateway as the client sees it. If a proxy serves the gateway under a path prefix,
+// the URL includes that prefix.
 func baseURL(r *http.Request) string {
 	return origin(r) + plainPrefix.FindString(strings.TrimSuffix(r.Header.Get("X-Forwarded-Prefix"), "/"))
 }

@@ -50,7 +50,7 @@ func openAPI(base, api string) map[string]any {
 		}
 		if !route.stream {
 			counts["headers"] = freshnessHeaders
-			responses["304"] = object{"description": "The client has the newest counts, by the entity tag in If-None-Match.",
+			responses["304"] = object{"description": "The client already has the newest counts: their entity tag is in If-None-Match.",
 				"headers": freshnessHeaders}
 		}
 		if route.name == "history" {
@@ -66,7 +66,7 @@ func openAPI(base, api string) map[string]any {
 	for _, route := range ownRoutes {
 		responses := object{"200": object{"description": "The answer.", "content": route.content()}}
 		if route.example != nil {
-			responses["304"] = object{"description": "The client has this answer, by the entity tag in If-None-Match."}
+			responses["304"] = object{"description": "The client already has this answer: its entity tag is in If-None-Match."}
 		}
 		paths[route.path] = object{"get": object{"operationId": route.name, "summary": route.summary,
 			"responses": responses}}
@@ -95,7 +95,7 @@ func openAPI(base, api string) map[string]any {
 	}
 }
 
-// content returns the forms of a route's response 200, by media type.
+// content describes the body of the route's 200 response, for each media type.
 func (r route) content() map[string]any {
 	type object = map[string]any
 	forms := make(object)

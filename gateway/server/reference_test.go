@@ -45,7 +45,8 @@ func TestResponsesMatchTheReference(t *testing.T) {
 		if reference.OpenAPI != "3.1.0" || reference.Servers[0].URL != "http://gateway" || len(reference.Paths) < 5 {
 			t.Fatalf("got %.300s, want OpenAPI 3.1 of http://gateway with at least five paths", text)
 		}
-		// The paths of the read API come from the same table as the reference. The others are in a switch.
+		// The paths of the read API come from the same table as the reference. The other paths are the
+		// cases of a switch in http.go.
 		for _, path := range inSource(t, "http.go", `case path == "([^"]+)"`) {
 			if _, is := reference.Paths[path]; !is && !strings.HasPrefix(path, "/docs") {
 				t.Errorf("%s is served, but not described", path)
@@ -113,7 +114,8 @@ func TestResponsesMatchTheReference(t *testing.T) {
 	})
 }
 
-// inSource returns what the group of a pattern matches in a file of this package. The test fails without a match.
+// inSource returns the first submatch of each match of a pattern in a file of this package. It fails the test if
+// nothing matches.
 func inSource(t *testing.T, file, pattern string) []string {
 	t.Helper()
 	source, err := os.ReadFile(file)
@@ -215,7 +217,8 @@ func TestReferencePage(t *testing.T) {
 	})
 }
 
-// Behind a proxy that serves the gateway below a path, the addresses in the reference have that path. The API's do not.
+// Behind a proxy that serves the gateway under a path prefix, the gateway's URLs in the reference include that
+// prefix. The API's URLs do not.
 func TestReferenceBelowAPath(t *testing.T) {
 	inWorld(t, func(w *world) {
 		g := w.gateway(nil)

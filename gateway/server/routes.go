@@ -8,8 +8,8 @@ import (
 	"distributed-counter/likes"
 )
 
-// route is a resource of the read API. The variable routes serves both to match requests and
-// to make the reference at /docs, so the reference lacks no resource.
+// route is a resource of the read API. The variable routes is used both to match requests
+// and to generate the reference at /docs, so the reference lacks no resource.
 type route struct {
 	path    string // with {id} for a video id
 	name    string // in metrics
@@ -99,13 +99,13 @@ var routes = []route{
 }
 
 // ownRoutes describes the resources that are about the gateway itself. They have no counts, and they answer
-// before the gateway is ready. The method resource matches their paths.
+// before the gateway is ready. Their paths are matched in [gateway.resource].
 var ownRoutes = []route{
 	{
 		path: "/config.json", name: "config",
 		summary: "The settings that the page needs: the URL of the API, the name of the event with running counts, " +
 			"the event and the length in milliseconds of each window, and how many videos a client may watch. " +
-			"generator is left out unless there is a like generator at /generate.",
+			"The member generator is left out unless there is a like generator at /generate.",
 		example: pageConfig{API: "http://localhost:3000/dev", Live: liveEvent, MaxRooms: 200, Generator: true,
 			Windows: []pageWindow{{"1min", "live_aggregations_1", 60_000}, {"5min", "live_aggregations_5", 300_000},
 				{"10min", "live_aggregations_10", 600_000}}},

@@ -22,14 +22,14 @@ import (
 	"distributed-counter/gateway/feed"
 )
 
-// flushEvery is the time after which the next change also starts a flush, which writes to disk what is in memory
-// only. This bounds how much has to be read again after a crash.
+// flushEvery is the time after which the next change also starts a flush, which writes to disk the changes that
+// are only in memory. This bounds how much has to be read again after a crash.
 const flushEvery = time.Minute
 
 // ErrFull is the error of Open and Write while there is too little space on the disk.
 var ErrFull = errors.New("the disk is full: free space, or set COUNTER_GATEWAY_DIR to a folder on another disk")
 
-// closeTimeout is how long Close tries to write what is in memory only.
+// closeTimeout is how long Close tries to write the changes that are only in memory.
 const closeTimeout = 10 * time.Second
 
 // maxMemTable bounds the memory for changes between two flushes. Pebble refuses 4 GiB.
@@ -215,7 +215,7 @@ func (s *Store) space() error {
 	if err == nil && usage.AvailBytes < s.cfg.ReserveBytes {
 		return ErrFull
 	}
-	return nil // where the space is unknown, too
+	return nil // also if the free space is unknown
 }
 
 // Close writes everything to disk, if the disk takes it, and releases the folder.
@@ -257,7 +257,7 @@ func (s *Store) end(why string) {
 	if f, err := s.cfg.fs.Create(s.damaged(), vfs.WriteCategoryUnspecified); err == nil {
 		_ = errors.Join(f.Sync(), f.Close())
 	}
-	s.cfg.Log.Error("the counts on disk are damaged: start the gateway again, and it reads all from Kafka", "dir", s.cfg.Dir, "err", why)
+	s.cfg.Log.Error("the counts on disk are damaged: start the gateway again, and it will read all counts from Kafka", "dir", s.cfg.Dir, "err", why)
 	os.Exit(1)
 }
 

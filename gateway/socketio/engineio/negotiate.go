@@ -18,10 +18,10 @@ const (
 // deflate is the only extension that the server accepts.
 const deflate = "permessage-deflate"
 
-// negotiable returns a handshake that contains only offers to which the library's answer is
-// correct. The library accepts any offer of permessage-deflate, ignores its parameters, and
-// always answers that neither side keeps its context. A client whose parameter is ignored
-// must fail the connection (RFC 7692, section 7.1), so such offers are removed.
+// negotiable returns a handshake that contains only offers that the library answers
+// correctly. The library accepts any offer of permessage-deflate, ignores its parameters,
+// and always answers that neither side keeps its context. A client whose parameter is
+// ignored must fail the connection (RFC 7692, section 7.1), so such offers are removed.
 func negotiable(r *http.Request) *http.Request {
 	offered := r.Header.Values(extensionsHeader)
 	if len(offered) == 0 {
@@ -37,8 +37,8 @@ func negotiable(r *http.Request) *http.Request {
 	return r
 }
 
-// acceptable reports whether an offer is one of permessage-deflate to which the library's
-// answer is correct.
+// acceptable reports whether an offer is for permessage-deflate, and the library would
+// answer it correctly.
 func acceptable(offer string) bool {
 	parts := splitQuoted(offer, ';')
 	if strings.TrimSpace(parts[0]) != deflate {

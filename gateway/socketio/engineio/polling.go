@@ -44,7 +44,7 @@ func (s *Session) servePoll(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	s.poll = wake
-	early := !s.probing // it came before the upgrade, if there will be one
+	early := !s.probing // this GET came before any upgrade
 	s.mu.Unlock()
 
 	s.await(w, r, early)

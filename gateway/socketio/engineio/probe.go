@@ -98,8 +98,8 @@ func (s *Session) handOver(l *link) bool {
 	return s.adopt(l)
 }
 
-// adopt makes l the session's transport, and reports whether it did: not if the session has
-// ended, or a POST is being read.
+// adopt makes l the session's transport, and reports whether it did. It fails if the
+// session has ended, or if a POST is being read.
 func (s *Session) adopt(l *link) bool {
 	l.wire.SetReadDeadline(time.Time{})
 	s.mu.Lock()
@@ -112,7 +112,7 @@ func (s *Session) adopt(l *link) bool {
 	if !s.out.empty() {
 		s.deliver()
 	}
-	s.server.running.Done() // for the Add in claim; there is another one for the goroutine that reads
+	s.server.running.Done() // matches the Add in claim; the reading goroutine has its own
 	return true
 }
 

@@ -8,8 +8,8 @@ import (
 )
 
 // sendNow writes as many bytes of p as the kernel accepts without waiting, and returns their
-// number. It returns 0 after an error. The call takes some microseconds, so it skips the
-// notice to the scheduler that a system call begins.
+// number. It returns 0 after an error. The call takes some microseconds, so it does not
+// notify the scheduler of the system call.
 func sendNow(fd int, p []byte) int {
 	n, _, failed := syscall.RawSyscall6(syscall.SYS_SENDTO,
 		uintptr(fd), uintptr(unsafe.Pointer(unsafe.SliceData(p))), uintptr(len(p)),
