@@ -140,7 +140,7 @@ func auditLines(r *audit.Report, s terminal.Screen) []string {
 		{r.Repeated, "records that were sent again with their key"},
 		{r.Unchecked, "records with keys, of videos that were not audited: if they repeat a like, they are in the sum of likes, too"},
 		{r.Dead, "records that are not likes"},
-		{r.PassedOver, "records in batches that cannot be read: look into the dead-letter topic"},
+		{r.PassedOver, "records in batches that cannot be read: see the dead-letter topic"},
 		{int64(r.Erased), "videos that an operator has erased: they were not compared"},
 		{r.Foreign, "records in the topics of final counts that are not final counts"},
 	} {

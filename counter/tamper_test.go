@@ -13,8 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// tamper changes one final count of a minute on its way from a processor to Kafka, as a
-// mistake in the processor would.
+// tamper changes one final count of a 1min window on its way from a processor to Kafka,
+// as a mistake in the processor would.
 type tamper struct {
 	change func(*kgo.Record) bool // reports whether it changed the record's value
 	done   atomic.Bool
@@ -32,7 +32,7 @@ type tampered struct {
 	*tamper
 }
 
-// Write gets one whole request from the client.
+// Write implements net.Conn. The client passes one whole request per call.
 func (c tampered) Write(request []byte) (int, error) {
 	r := kbin.Reader{Src: request}
 	_, key, version, _, _ := r.Int32(), r.Int16(), r.Int16(), r.Int32(), r.NullableString()
@@ -55,7 +55,7 @@ func (c tampered) Write(request []byte) (int, error) {
 	return len(request), err
 }
 
-// batch returns a batch of records, changed if it has the right record.
+// batch returns the encoded batch, after changing the first record that m.change accepts.
 func (m *tamper) batch(raw []byte) []byte {
 	var b kmsg.RecordBatch
 	if b.ReadFrom(raw) != nil || !bytes.Contains(b.Records, ofAMinute) {

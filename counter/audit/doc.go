@@ -29,8 +29,9 @@
 //
 // If producers set the times of likes, a time may be ahead of the processors' clocks.
 // Such a like is counted in the pane of those clocks, which may be an earlier one than
-// its own. So each video then has one balance for all panes. Just after the audited time
-// begins or ends, nothing shows on which side a like was counted. Both are accepted.
+// its own. So each video then has one balance for all panes. If a like's time is just
+// after the beginning or the end of the audited time, the like may have been counted on
+// either side of that boundary. The audit accepts both.
 //
 // Likes and final counts are read side by side, in the order of their times. So most
 // balances soon reach zero, and are then forgotten. Idempotency keys are forgotten after

@@ -11,7 +11,7 @@ import (
 // rule as [record.Keys].
 type keys struct {
 	newest int64 // greatest time of a record, in ms
-	swept  int64 // what newest was when old keys were last forgotten
+	swept  int64 // the value of newest when old keys were last forgotten
 	seen   map[keyHash]int64
 }
 
@@ -20,8 +20,8 @@ type keys struct {
 type keyHash struct{ video, key uint64 }
 
 const (
-	// The greatest number of keys in memory is keysPerVideo times the greatest
-	// number of videos. A key takes some 40 bytes.
+	// The maximum number of keys in memory is keysPerVideo times the maximum number of
+	// videos. A key takes some 40 bytes.
 	keysPerVideo = 2
 	// sweeps is how often old keys are forgotten within the time for which keys matter.
 	sweeps = 4

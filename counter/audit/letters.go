@@ -60,9 +60,9 @@ func (l *letters) passedOver() []reader.Range {
 	return l.batches
 }
 
-// unreadable takes in a batch that cannot be read here. If it is of the ingestion
-// topic, its dead letter is missing: batches that have a dead letter are not read
-// at all.
+// unreadable takes in a batch that cannot be read here. If the batch is in the
+// ingestion topic, its dead letter is missing: batches that have a dead letter are not
+// read at all.
 func (r *recount) unreadable(batch *reader.UnreadableError) {
 	if batch.Topic == r.plan.ingestion[0].Topic && batch.From < r.low[batch.Partition] {
 		r.ledger.sums.PassedOver += batch.To - batch.From

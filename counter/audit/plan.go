@@ -75,7 +75,7 @@ func (p *plan) begin(pane int64) {
 	p.earlier = true
 }
 
-// kept leaves out the panes of which retention has deleted any record.
+// kept leaves out the panes that have lost any record to retention.
 func (a *auditor) kept(ctx context.Context, c *cut, p *plan) error {
 	ranges := append([]reader.Range(nil), p.ingestion...)
 	for _, finals := range p.finals {

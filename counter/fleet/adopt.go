@@ -139,7 +139,7 @@ func (f *Fleet) planAdoption(
 		plan.Restamped = plan.Restamped || c.Key == "message.timestamp.type" && c.MaybeValue() == "LogAppendTime"
 	}
 	// The watermarks begin before all likes, so that each like that is read again counts
-	// in its own pane: for that pane it is known whether the like is published.
+	// in its own pane. Only that pane shows whether the like is already published.
 	var at window.Progress
 	for p := range int32(len(listed[t.Ingestion].Partitions)) {
 		next := offsets[t.Ingestion][p].Offset

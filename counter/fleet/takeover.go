@@ -21,8 +21,8 @@ const (
 
 // takeOver writes records, all of them or none, with the transactional id of the
 // COUNT task that owns a repartition partition. If the task runs, it is fenced, reads
-// these records, and goes on. To get the records, takeOver calls the given function
-// when the task can commit nothing more, and again at each new attempt.
+// these records, and goes on. takeOver gets the records from the given function, which
+// it calls in each attempt, once the task is fenced.
 func (f *Fleet) takeOver(ctx context.Context, partition int32, records func() ([]*kgo.Record, error)) error {
 	id := fmt.Sprintf("%s/%d", f.cfg.Topics.Changelog, partition)
 	var err error

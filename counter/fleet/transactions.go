@@ -89,7 +89,7 @@ func (f *Fleet) producers(ctx context.Context, of kadm.TopicsSet) (kadm.Describe
 	}
 }
 
-// abortsWithin is more than what a broker takes to abort a transaction after its
+// abortsWithin is longer than a broker needs to abort a transaction after its
 // timeout.
 const abortsWithin = 5 * time.Second
 
@@ -179,8 +179,8 @@ func (f *Fleet) Abort(ctx context.Context, t *Transaction) error {
 		topics.Add(p.Topic, p.Partition)
 	}
 	if t.ID != "" {
-		// The coordinator then ends the transaction, as when the producer starts
-		// again.
+		// Fencing makes the coordinator end the transaction, as a restart of the
+		// producer would.
 		if err := f.Fence(ctx, t.ID); err != nil {
 			return err
 		}
@@ -224,7 +224,7 @@ func (f *Fleet) isOpen(ctx context.Context, t *Transaction, in kadm.TopicsSet) (
 }
 
 // patience bounds the wait for the end of an open transaction. While topics were being
-// deleted, Kafka was seen to take 34 s to write it.
+// deleted, Kafka was seen to take 34 s to write the end marker.
 const patience = time.Minute
 
 // Fence requests a producer id under a transactional id, as a successor of its

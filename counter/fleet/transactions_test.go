@@ -13,7 +13,7 @@ import (
 	"distributed-counter/likes"
 )
 
-// A transaction can stay open in a partition although its coordinator takes it for
+// A transaction can stay open in a partition although its coordinator considers it
 // complete. Then a new producer with its transactional id does not end it.
 func TestAbortHangingTransaction(t *testing.T) {
 	topics := likes.DefaultTopics()
@@ -48,7 +48,7 @@ func TestAbortHangingTransaction(t *testing.T) {
 	if err := f.Abort(t.Context(), &open[0]); err != nil {
 		t.Fatal(err)
 	}
-	// The end marker makes what lies behind the transaction readable.
+	// The end marker makes the records after the transaction readable.
 	admin, at := kadm.NewClient(cl), open[0].Partitions[0]
 	end, err := admin.ListEndOffsets(t.Context(), at.Topic)
 	if err != nil {

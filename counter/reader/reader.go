@@ -31,7 +31,7 @@ type Range struct {
 }
 
 // UnreadableError is the error for a batch that nobody can read: it is damaged,
-// or too large once it is decompressed. What is behind it can be read.
+// or too large once it is decompressed. The records after it can be read.
 type UnreadableError struct {
 	Range // From and To of the batch
 	Err   error
@@ -68,7 +68,7 @@ func Open(kafka []kgo.Opt, brokers []string, r Range) *Reader {
 		kgo.ClientID("distributed-counter-operator"),
 		kgo.ConsumeResetOffset(kgo.NoResetOffset()),
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()),
-		kgo.KeepControlRecords(), // or nothing would show that the end is reached
+		kgo.KeepControlRecords(), // otherwise the reader could miss the end of the range
 		kgo.FetchMaxBytes(fetchBytes), kgo.FetchMaxPartitionBytes(fetchBytes),
 		kgo.FetchMaxWait(500 * time.Millisecond),
 		kgo.MaxDecompressBatchBytes(batchBytes),
@@ -78,8 +78,8 @@ func Open(kafka []kgo.Opt, brokers []string, r Range) *Reader {
 
 // Next returns the next records of the range in order, at least one, or io.EOF
 // after the last. Aborted records and the ends of transactions are left out. An
-// [UnreadableError] does not end the range: the next call returns what is behind
-// the batch.
+// [UnreadableError] does not end the range: the next call returns the records after the
+// batch.
 func (r *Reader) Next(ctx context.Context) ([]*kgo.Record, error) {
 	for {
 		if gaps := r.r.Without; len(gaps) > 0 && r.next >= gaps[0].From {
@@ -144,7 +144,7 @@ func (r *Reader) poll(ctx context.Context) (records []*kgo.Record, err error) {
 }
 
 // passOver returns the error for the records that could not be read. If they
-// are a batch that nobody can read, it moves the reader behind the batch.
+// are a batch that nobody can read, it moves the reader past the batch.
 func (r *Reader) passOver(ctx context.Context, err error) error {
 	var answer *kerr.Error
 	silent := errors.Is(err, context.DeadlineExceeded)

@@ -50,8 +50,8 @@ func (r *Resizer) size(j *journal) int {
 }
 
 // readJournal returns the journal of the copy, and whether the copy is complete. The
-// journal is nil if it was not written, or if nothing depends on the copy any more. Only
-// with the lock is the result sure to include the newest records.
+// journal is nil if it was not written, or if nothing depends on the copy any more.
+// Without the lock, the result may lack the newest records.
 func (r *Resizer) readJournal(ctx context.Context, l *lock) (j *journal, complete bool, err error) {
 	span, err := r.journalRange(ctx, l)
 	if err != nil {

@@ -8,9 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// lock lets only one command at a time change something: the last one that took the
-// lock. It is a transactional id. A command that has lost it finds out when it writes
-// into the journal again.
+// lock is a transactional id. Only the command that took it last may change anything. A
+// command that has lost the lock finds out at its next write to the journal.
 type lock struct {
 	cl    *kgo.Client
 	topic string

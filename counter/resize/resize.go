@@ -63,8 +63,7 @@ func (r *Resizer) options(opts ...kgo.Opt) []kgo.Opt {
 // requestTimeout bounds how long Kafka may take for a request.
 const requestTimeout = 10 * time.Second
 
-// Plan finds out what has to be done to get from the present to the given number of
-// partitions.
+// Plan finds out what has to be done to reach the given number of partitions.
 func (r *Resizer) Plan(ctx context.Context, partitions int) (*Plan, error) {
 	return r.plan(ctx, nil, partitions)
 }
@@ -89,7 +88,8 @@ func (r *Resizer) Run(ctx context.Context, p *Plan) error {
 		return err
 	}
 	defer l.close()
-	// The plan may be old, and what it wants to delete may now be the only copy.
+	// The plan may be old, and the topic that it would delete may now hold the only
+	// copy of the counts.
 	now, err := r.plan(ctx, l, p.To)
 	if err != nil {
 		return err

@@ -153,7 +153,7 @@ func (c *counter) resize(n int) (cuts int) {
 			if !errors.Is(err, window.ErrUnsettled) {
 				c.Fatalf("resize to %d partitions: %v", n, err)
 			}
-			c.start()() // as the message asks for
+			c.start()() // as the error message advises
 		}
 	}
 }

@@ -85,8 +85,8 @@ func (r *Resizer) createTopic(ctx context.Context, name string, t topic) (window
 
 // remove writes a mark, and then deletes topics, some of which may be gone already. The
 // mark proves that no other command has taken the lock since the topics were listed, and
-// the topics are deleted by their identities. So even a command that was suspended for
-// long deletes nothing that another command has created or needs.
+// the topics are deleted by their identities. So even a command that was suspended for a
+// long time deletes nothing that another command has created or needs.
 //
 // If remove has no permission to delete the first topic, it deletes none. It returns when the
 // topics are no longer listed: processors refuse to start while they see the copy, and the next
