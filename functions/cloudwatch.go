@@ -17,9 +17,9 @@ const (
 )
 
 // cloudWatch writes metrics to the log, in the embedded metric format, from which
-// CloudWatch takes them. It sums the likes of several requests, since a line for each
-// would cost more than the request. What remains is written with a later request, or
-// when Lambda ends the instance.
+// CloudWatch takes them. It sums the likes of several requests, since a line per
+// request would cost more than the request itself. What remains is written with a later
+// request, or when Lambda ends the instance.
 type cloudWatch struct {
 	out      io.Writer
 	function string

@@ -54,9 +54,9 @@ func (a *API) serveBatch(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// readBatch returns the body of a batch. Its capacity is taken from a.bodies, also if
-// there is an error, and the caller gives it back. A body takes memory only as it
-// arrives, so that slow clients do not keep others out.
+// readBatch returns the body of a batch. The body's capacity is taken from a.bodies,
+// even if there is an error, and the caller must give it back. A body takes memory only
+// as it arrives, so that slow clients do not keep others out.
 func (a *API) readBatch(w http.ResponseWriter, r *http.Request) (body []byte, err error) {
 	tooLarge := problem{status: http.StatusRequestEntityTooLarge,
 		detail: fmt.Sprintf("a batch has at most %d likes and %d bytes: send several batches", maxBatch, maxBatchBody)}

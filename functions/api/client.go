@@ -43,7 +43,7 @@ func (p *producer) newClient() (*kgo.Client, error) {
 		kgo.RequestTimeoutOverhead(quarter),
 		kgo.DialTimeout(quarter),
 		kgo.RetryBackoffFn(func(tries int) time.Duration { return backoff(tries, quarter) }),
-		// Soon find new partitions, and a topic that is created later.
+		// Find new partitions quickly, and also a topic that is created later.
 		kgo.MetadataMinAge(max(quarter/4, 10*time.Millisecond)),
 		kgo.MetadataMaxAge(10 * time.Second),
 		kgo.DisableClientMetrics(), // do not send metrics to the brokers
@@ -69,8 +69,8 @@ func (p *producer) newClient() (*kgo.Client, error) {
 // lasts. When a like misses its deadline, its batch is dropped, and Kafka may then refuse
 // the requests behind it (OUT_OF_ORDER_SEQUENCE_NUMBER), or never answer them.
 //
-// A fast broker takes more likes in this way, too, since batches are fuller:
-// docs/performance.md.
+// One request at a time also lets a fast broker take more likes, since batches are
+// fuller: see docs/performance.md.
 func oneInFlight() *kversion.Versions {
 	const produce, version = 0, 3 // the oldest version that Kafka 4 takes
 	v := kversion.Stable()

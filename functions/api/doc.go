@@ -29,8 +29,9 @@
 // batch, "unconfirmed" has the indexes of the likes that are not confirmed; the others
 // are stored.
 //
-// A key stands for one like of one video. It is remembered by the processors, for
-// COUNTER_DEDUPE_WINDOW, so it holds across restarts and for all APIs.
+// A key stands for one like of one video. The processors remember it for
+// COUNTER_DEDUPE_WINDOW, so it works across restarts and across all instances of the
+// API.
 //
 // Without Kafka, the API still starts and serves the list of videos. It recovers from
 // outages without a restart. The same handler runs in a Lambda and in a server.

@@ -18,11 +18,11 @@ import (
 // Nothing runs in the background, since Lambda freezes a process between requests.
 const (
 	// failuresInRow is the number of failed requests in a row after which further ones are
-	// refused at once. As long as the last stored like is less than half a deadline ago,
-	// none is refused: perhaps only one partition has no leader.
+	// refused at once. If a like was stored less than half a deadline ago, no request is
+	// refused: perhaps only one partition has no leader.
 	failuresInRow = 3
 	// mostProbes is the greatest number of probes at the same time. There are several,
-	// since one may meet the only partition without a leader.
+	// since a single probe might hit the only partition without a leader.
 	mostProbes = 8
 	// probePause is the time from a probe's failure to the next probe.
 	probePause = time.Second
