@@ -153,7 +153,8 @@ func (t *Tracer) Close() {
 
 // Flush sends the spans that wait, unless the collector has just failed. It returns when they are
 // sent, or when ctx is done. A Lambda calls Flush before it answers, since it may be frozen
-// afterwards. If the collector does not answer, only one call waits for each request, not all calls.
+// afterwards. If the collector does not answer, only one call waits for each failing request; the
+// other calls do not wait.
 func (t *Tracer) Flush(ctx context.Context) {
 	if t == nil || t.slow.Load() && len(t.sending) > 0 {
 		return

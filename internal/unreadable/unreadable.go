@@ -1,4 +1,4 @@
-// Package unreadable finds the way around batches of records that nobody can read:
+// Package unreadable finds the way past batches of records that nobody can read:
 // they are damaged, not compressed as they state, or too large once they are
 // decompressed.
 //
@@ -46,7 +46,7 @@ func Behind(ctx context.Context, cl *kgo.Client, topic string, partition int32, 
 	}
 	resp, ok := answer.(*kmsg.FetchResponse)
 	if !ok || len(resp.Topics) == 0 || len(resp.Topics[0].Partitions) == 0 {
-		return next, fmt.Errorf("fetch a batch of %s/%d: the answer has nothing of the partition", topic, partition)
+		return next, fmt.Errorf("fetch a batch of %s/%d: the answer does not include the partition", topic, partition)
 	}
 	got := &resp.Topics[0].Partitions[0]
 	decompressor, ok := cl.OptValue(kgo.WithDecompressor).(kgo.Decompressor)
