@@ -146,7 +146,7 @@ func (s *scanner) time(last *stamp) time.Time {
 	return t
 }
 
-// maxDigits is the greatest number of digits with which every number fits into an int64.
+// maxDigits is the greatest number of digits that always fits into an int64.
 const maxDigits = 18
 
 func (s *scanner) unsigned() uint64 {

@@ -132,7 +132,7 @@ func appendString(dst []byte, s string) []byte {
 func plain(s string) int {
 	const ones = 0x0101010101010101
 	n := 0
-	for ; n+8 <= len(s); n += 8 { // eight bytes at a time, as long as all are plain
+	for ; n+8 <= len(s); n += 8 { // eight bytes at a time, until one of them is not plain
 		b := binary.LittleEndian.Uint64([]byte(s[n : n+8]))
 		if (b|(b-' '*ones)|((b^'"'*ones)-ones)|((b^'\\'*ones)-ones))&(0x80*ones) != 0 {
 			break

@@ -72,10 +72,9 @@ func (p *Process) AdminAddr() string {
 	return p.admin.Addr().String()
 }
 
-// Opened logs the address of health and metrics, and from then on the process is
-// ready if its parts are. A [Program]'s Run calls it once the parts have checks,
-// and everything that can fail at the start is open. So a failed start prints
-// only its error.
+// Opened logs the address of health and metrics. From then on, the process is ready if
+// its parts are. A [Program]'s Run calls Opened once it has added the parts' checks and
+// opened everything that can fail. That way, a failed start prints only its error.
 func (p *Process) Opened() {
 	p.starting.Remove()
 	p.Log.Info("health and metrics", "url", "http://"+p.AdminAddr()+"/metrics")
