@@ -124,7 +124,7 @@ func topicRows() []setting {
 			integer(func(s *Settings) *int { return &s.Partitions.Aggregations[2] }, 1, 1000)),
 		row("VIDEO_LIKES_LIVE_TOPIC_NAME", "video_likes_live", "processor, gateway", "the topic of running counts; it has as many partitions as the repartition topic",
 			topic(func(s *Settings) *string { return &s.Topics.Live }, longest)),
-		row("VIDEO_CLICKS_DEAD_TOPIC_NAME", "video_clicks_dead", processor, "the dead-letter topic, with records of the ingestion topic that are not likes, and with what could be had of batches that cannot be read",
+		row("VIDEO_CLICKS_DEAD_TOPIC_NAME", "video_clicks_dead", processor, "the dead-letter topic, with records of the ingestion topic that are not likes, and with whatever could be fetched of unreadable batches",
 			topic(func(s *Settings) *string { return &s.Topics.Dead }, longest)),
 		row("ONE_MINUTE_AGGREGATIONS_EVENT_NAME", "live_aggregations_1", gateway, "the Socket.IO event with final counts of windows of one pane",
 			text(func(s *Settings) *string { return &s.EventNames[0] }, 100)),

@@ -13,7 +13,7 @@ func timeRows() []setting {
 		row("COUNTER_COMMIT_INTERVAL", "100ms", processor, "the time between two transactions that move likes from the ingestion topic to the repartition topic",
 			duration(func(s *Settings) *time.Duration { return &s.CommitInterval }, 10*time.Millisecond,
 				5*time.Second)),
-		row("COUNTER_LIVE_INTERVAL", "100ms", processor, "the time between two running counts of a video that is liked all the time; they come soonest if this equals COUNTER_COMMIT_INTERVAL",
+		row("COUNTER_LIVE_INTERVAL", "100ms", processor, "the time between two running counts of a video that is liked all the time; running counts have the least delay if this equals COUNTER_COMMIT_INTERVAL",
 			duration(func(s *Settings) *time.Duration { return &s.LiveInterval }, 10*time.Millisecond, time.Minute)),
 		row("COUNTER_LIVE_BUDGET", "5000", processor, "the most running counts that are published per second for each repartition partition; if more are waiting, half of the published ones are those of the busiest videos, and half are those that have waited longest",
 			integer(func(s *Settings) *int { return &s.LiveBudget }, 1, 1_000_000)),
