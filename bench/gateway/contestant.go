@@ -97,7 +97,7 @@ func (c *contestant) startReference(o options) error {
 		return err
 	}
 	// Records wait here if the reference does not read them at once, as they would
-	// in a topic: a slow server does not get less to do.
+	// in a topic. So a slow server has to handle as many records as a fast one.
 	const most = 1 << 17 // records; more than any run has, at the usual rates
 	lines := make(chan []byte, most)
 	go func() {
@@ -113,7 +113,8 @@ func (c *contestant) startReference(o options) error {
 	}
 	c.pid = command.Process.Pid
 	c.close = func() error {
-		// Records may still wait. Writing one to a process that has ended would raise SIGPIPE, and end the benchmark.
+		// Close the pipe first, since records may still be queued. Writing one to a process that has ended would
+		// raise SIGPIPE, and end the benchmark.
 		_ = in.Close()
 		_ = command.Process.Signal(syscall.SIGTERM) // it may have ended by itself
 		_ = command.Wait()                          // its exit status does not matter

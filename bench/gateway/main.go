@@ -108,7 +108,7 @@ func run(ctx context.Context, o options) error {
 }
 
 // applyHostileDefaults sets -viewers and -rate to hostileViewers and hostileRate if
-// -hostile is set. A flag that the command line has keeps its value.
+// -hostile is set. A flag that was given on the command line keeps its value.
 func (o *options) applyHostileDefaults() {
 	if !o.hostile {
 		return

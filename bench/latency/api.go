@@ -101,12 +101,12 @@ func newProducer(broker string) (*kgo.Client, error) {
 type contestant struct {
 	name    string
 	pid     int   // of the process whose CPU time is measured
-	likes   int   // in a request
+	likes   int   // per request
 	clients []int // the numbers of clients to measure with
 	send    func(ctx context.Context, n int) error
 }
 
-// batchLikes is the number of likes in a batch: as many as the API takes.
+// batchLikes is the number of likes in a batch, which is the most that the API accepts.
 const batchLikes = 500
 
 // acknowledgements compares the API with a plain produce and with a constant handler. Each
@@ -151,7 +151,7 @@ func acknowledgements(ctx context.Context, o options, url string, pid int) error
 	return nil
 }
 
-// compare measures the contestants in turn, each with its first or its second number of clients.
+// compare measures the contestants in turn. The argument load is an index into the field clients of each.
 func compare(ctx context.Context, o options, contestants []contestant, load int) error {
 	times, cpu := make([]program.Times, len(contestants)), make([]time.Duration, len(contestants))
 	for round := range o.rounds + 1 {
@@ -161,7 +161,7 @@ func compare(ctx context.Context, o options, contestants []contestant, load int)
 			if err != nil {
 				return fmt.Errorf("%s, %d clients: %w", c.name, c.clients[load], err)
 			}
-			if round > 0 { // the first one warms up
+			if round > 0 { // the first round is a warm-up
 				times[i] = append(times[i], t...)
 				cpu[i] += program.CPU(c.pid) - before
 			}

@@ -14,7 +14,7 @@ import (
 // No API can cost less than an HTTP server whose handler returns a constant response. That server
 // runs in its own process, so that its CPU time is measured in the same way as the API's.
 
-// constant is such a process.
+// constant is the process that runs the server with the constant response.
 type constant struct {
 	url string
 	cmd *exec.Cmd
@@ -45,7 +45,7 @@ func startConstant(ctx context.Context) (*constant, error) {
 }
 
 func (c *constant) stop() {
-	_ = c.cmd.Process.Kill() // it keeps nothing
+	_ = c.cmd.Process.Kill() // it has no state to save
 	_ = c.cmd.Wait()
 }
 

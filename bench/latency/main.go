@@ -1,8 +1,8 @@
 // Command latency measures how long people wait. While likes arrive at a steady
 // rate, it measures the time from the acknowledgement of a like to its running
 // count in video_likes_live. Then it measures how long an acknowledgement takes,
-// and what it costs, and compares that with a plain produce of the same record and
-// with a handler that answers a constant.
+// and how much CPU it costs. For comparison, it measures a plain produce of the same
+// record, and a handler that returns a constant response.
 // `make bench-latency` starts a broker for it and runs it.
 //
 // With -pane, it only measures how long a pane with many different videos takes
@@ -40,7 +40,7 @@ func main() {
 	flag.IntVar(&o.rounds, "rounds", 3, "rounds of the API and of a plain produce, in turn")
 	flag.DurationVar(&o.round, "round", 5*time.Second, "length of a round")
 	flag.IntVar(&o.many, "pane", 0, "publish a pane with this many videos, and measure how long that takes and what it delays")
-	flag.BoolVar(&o.constant, "constant", false, "answer requests with a constant (used by the benchmark itself)")
+	flag.BoolVar(&o.constant, "constant", false, "serve a constant response (used by the benchmark itself)")
 	program.Main("bench latency", func(ctx context.Context) error { return run(ctx, o) })
 }
 

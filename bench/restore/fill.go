@@ -52,8 +52,8 @@ func (c *counter) fill(ctx context.Context) error {
 	})
 }
 
-// createIngestion creates the ingestion topic. If a processor did that, it might advance the
-// watermark to the present, and all likes would be late.
+// createIngestion creates the ingestion topic. If a processor were started to create it, that
+// processor might advance the watermark to the present, and all likes would be late.
 func (c *counter) createIngestion(ctx context.Context) error {
 	cl, err := kgo.NewClient(kgo.SeedBrokers(c.broker))
 	if err != nil {

@@ -85,7 +85,7 @@ type counter struct {
 	options
 	data string   // its data folder
 	log  string   // file of its output
-	env  []string // more settings
+	env  []string // additional settings
 }
 
 func (c *counter) start(ctx context.Context) (*program.Program, error) {

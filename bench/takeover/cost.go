@@ -14,9 +14,9 @@ import (
 
 // measureCost prints the CPU that active tasks, their standbys and a spare processor use.
 //
-// A processor has tasks of both kinds, so the cost of standbys is the difference between a fleet
-// with standbys and one without. A third fleet has more processors than there are partitions. Its
-// least busy processor has no partition.
+// A processor runs both active and standby tasks, so the cost of standbys is the difference between
+// a fleet with standbys and one without. A third fleet has more processors than there are
+// partitions, so its least busy processor has no partition.
 func measureCost(ctx context.Context, o options, dir string) error {
 	without, err := coresOfFleet(ctx, o, dir, o.processors, 0)
 	if err != nil {

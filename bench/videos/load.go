@@ -32,7 +32,7 @@ const (
 type publisher struct {
 	client *kgo.Client
 	topics likes.Topics
-	last   [hot]int64 // the total that change has published last for each hot video
+	last   [hot]int64 // for each hot video, the last total that the method change published
 }
 
 func newPublisher(o options) (*publisher, error) {
@@ -119,11 +119,11 @@ func (p *publisher) change(ctx context.Context, videos int) error {
 	}
 }
 
-// answers has how long answers took, by what was requested.
+// answers holds the response times, by kind of request.
 type answers struct {
 	cold  program.Times // the counts of any video
 	warm  program.Times // the counts of a hot video
-	plain program.Times // the settings of the page: what a request without counts takes here
+	plain program.Times // the settings of the page, as a baseline that reads no counts
 	event program.Times // from the writing of a count until its event in a stream
 }
 

@@ -38,7 +38,7 @@ func main() {
 	flag.StringVar(&o.gateway, "gateway", "dist/gateway", "the program to measure")
 	flag.StringVar(&o.dir, "dir", os.TempDir(), "folder for the gateway's counts and log during a run")
 	flag.IntVar(&o.videos, "videos", 10_000_000, "videos with counts")
-	flag.IntVar(&o.streams, "streams", 1000, "streams of server-sent events after the last start, of ten videos each")
+	flag.IntVar(&o.streams, "streams", 1000, "streams of server-sent events to open in the last run; each has ten videos")
 	flag.BoolVar(&o.memory, "memory", false, "keep all counts in memory, without COUNTER_GATEWAY_DIR")
 	flag.DurationVar(&o.span, "span", 15*time.Second, "how long requests are sent after each start")
 	flag.StringVar(&o.profile, "cpuprofile", "", "file for a CPU profile of the gateway, taken during the last requests")
@@ -126,7 +126,7 @@ func measure(ctx context.Context, o options, p *publisher, dir, kind string) (er
 	return nil
 }
 
-// load sends requests to a gateway while counts change, and streams follow them.
+// load sends requests to a gateway. Meanwhile counts change, and streams follow the changes.
 func load(ctx context.Context, o options, p *publisher, g *program.Program, url string) (answers, error) {
 	following, err := openStreams(ctx, url, o.streams)
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 
 const (
 	perStream = 10 // hot videos that one stream follows
-	// streamsWithin is how long all streams may take to deliver the current counts, and later the last ones.
+	// streamsWithin bounds each wait for the streams: for their first counts, and later for their last ones.
 	streamsWithin = 30 * time.Second
 )
 
@@ -26,7 +26,7 @@ type streams struct {
 	reading sync.WaitGroup
 
 	mu     sync.Mutex                // guards the rest
-	totals []map[likes.VideoID]int64 // the newest that each stream has delivered
+	totals []map[likes.VideoID]int64 // by stream: the newest totals that it has delivered
 	delays program.Times             // from the writing of a count until its event
 	err    error                     // why a stream has ended early
 }
@@ -52,10 +52,10 @@ func openStreams(ctx context.Context, url string, n int) (*streams, error) {
 	return s, nil
 }
 
-// followed returns the number of video i of stream k.
+// followed returns the index of the i-th hot video that stream k follows.
 func followed(k, i int) int { return (k*perStream + i) % hot }
 
-// read reads stream k until it ends, which is always an error.
+// read reads stream k until it ends. It always returns an error.
 func (s *streams) read(ctx context.Context, url string, k int) error {
 	ids := make([]string, perStream)
 	for i := range ids {
@@ -87,7 +87,7 @@ func (s *streams) read(ctx context.Context, url string, k int) error {
 	return errors.Join(fmt.Errorf("stream %d has ended, with the status %s", k, answer.Status), lines.Err())
 }
 
-// await waits until the function right accepts the total of each video of each stream.
+// await waits until the predicate holds for the total of every video in every stream.
 func (s *streams) await(right func(video int, total int64) bool) error {
 	for end := time.Now().Add(streamsWithin); ; time.Sleep(50 * time.Millisecond) {
 		wrong := 0
@@ -105,7 +105,7 @@ func (s *streams) await(right func(video int, total int64) bool) error {
 			return err
 		}
 		if time.Now().After(end) {
-			return fmt.Errorf("after %v, streams lack %d of the newest totals", streamsWithin, wrong)
+			return fmt.Errorf("after %v, the streams have still not delivered %d of the newest totals", streamsWithin, wrong)
 		}
 	}
 }

@@ -16,7 +16,7 @@ import (
 // them.
 type Report struct {
 	Kind    string `json:"kind"`
-	Reason  string `json:"reason"`  // by which the gateway counts the clients that it drops
+	Reason  string `json:"reason"`  // the label under which the gateway counts dropped clients
 	Clients int    `json:"clients"` // at a time, at most
 
 	Connected int         `json:"connected"`

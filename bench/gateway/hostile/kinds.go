@@ -11,13 +11,13 @@ import (
 // kind is one way to be hostile.
 type kind struct {
 	name   string
-	reason string // by which the gateway counts the clients that it drops; "" if it counts none
+	reason string // the label under which the gateway counts dropped clients; "" if it counts none
 	from   string // the address they come from
 	// clients is how many are connected at a time, at most. Those that were dropped or
 	// have left are replaced; connects is the most new connections per second.
 	clients  int
 	connects int
-	stays    time.Duration // after which a client leaves silently; 0: it stays
+	stays    time.Duration // the time until a client leaves silently; 0: it never leaves
 
 	receive   int    // bytes of the socket's receive buffer; 0: the system's default
 	upgrades  bool   // connects as a WebSocket
