@@ -15,7 +15,7 @@ import (
 // manyVideos is enough for a pane to take more than one transaction per
 // repartition partition. Each partition has a third of the videos. Each video has a
 // final count, a changelog record and, in most cases, a running count. A transaction
-// holds about a hundred thousand records, at most.
+// holds about 25,000 records at most.
 const manyVideos = 250_000
 
 // testChunks kills a leader between two chunks of a publication and, at the same

@@ -9,7 +9,7 @@ import (
 )
 
 // diskFull gives the processor a small disk, and fills it to the last byte. The processor
-// waits for space, and does so again after a kill.
+// must wait for space, both at first and after it is killed and restarted.
 func diskFull(t *tenant) {
 	t.stop()
 	disk := t.processor.data
@@ -29,7 +29,7 @@ func diskFull(t *tenant) {
 
 	began, ballast := time.Now(), filepath.Join(disk, "ballast")
 	if err := os.WriteFile(ballast, make([]byte, 64<<20), 0o644); !errors.Is(err, syscall.ENOSPC) {
-		t.Fatalf("fill the disk: error %v, want that no space is left", err)
+		t.Fatalf("fill the disk: error %v, want ENOSPC", err)
 	}
 	t.like(20)
 	t.awaitHoldUp(began, "disk", "is full")

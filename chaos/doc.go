@@ -20,10 +20,10 @@
 // recount of the final counts finds each single like. The recount excuses likes
 // that Kafka has lost, and requires all others.
 //
-// Tests that take longer, such as an unclean election on three brokers, or networks
-// that carry only one direction, run only with make test-kafka-long. Among them are
-// upgrades under load (make test-upgrade): of the fleet, from the last release and back
-// to it, and of the brokers.
+// Longer tests run only with make test-kafka-long. They include an unclean election on
+// three brokers, and networks that pass data in one direction only. Two of them, which
+// make test-upgrade also runs, upgrade under load. One upgrades the fleet from the last
+// release and downgrades it again; the other upgrades the brokers.
 //
 // The tests use only the system's programs, settings, topics and bytes on the
 // wire. They import none of the system's packages: a judge must not share the

@@ -85,7 +85,7 @@ func (b *broker) start() {
 
 func (b *broker) launch() {
 	b.t.Helper()
-	env := append([]string{"KAFKA_VERSION=" + os.Getenv("KAFKA_VERSION")}, b.env...) // the last value counts
+	env := append([]string{"KAFKA_VERSION=" + os.Getenv("KAFKA_VERSION")}, b.env...) // a KAFKA_VERSION in b.env wins
 	b.process = start(b.t, program{name: b.name, dir: b.dir, env: env, path: filepath.Join(root(b.t), "deploy", "kafka", "start.sh")})
 }
 

@@ -12,9 +12,9 @@ import (
 	"distributed-counter/chaos/proxy"
 )
 
-// TestHoldUpsOnThreeBrokers holds up counters whose topics have three copies: by networks
-// that carry only one direction, a full disk, a quota, small limits, open transactions,
-// and leaders that move.
+// TestHoldUpsOnThreeBrokers checks that counters whose topics have three copies survive these
+// hold-ups: a network that passes data in one direction only, a full disk, a quota, small
+// limits, open transactions, and changes of leader.
 func TestHoldUpsOnThreeBrokers(t *testing.T) {
 	needLong(t)
 	bin := build(t, nil, "./processor", "./counter")
@@ -37,10 +37,10 @@ func TestHoldUpsOnThreeBrokers(t *testing.T) {
 }
 
 // cutOneWay returns a function that cuts one direction between the processor and all
-// brokers, until the processor has reported it.
+// brokers, until the processor reports the hold-up.
 func cutOneWay(brokers []*broker, d proxy.Direction) func(t *tenant) {
 	return func(t *tenant) {
-		t.like(20) // the cut strikes while they are counted
+		t.like(20) // the cut begins while these likes are being counted
 		began := time.Now()
 		var mends []func()
 		for _, b := range brokers {
@@ -55,8 +55,8 @@ func cutOneWay(brokers []*broker, d proxy.Direction) func(t *tenant) {
 	}
 }
 
-// leadersMoved gives all partitions of the counter's state a new leader, twice, while
-// likes are counted.
+// leadersMoved twice changes the leader of every partition that holds the counter's state,
+// while likes are counted.
 func leadersMoved(t *tenant) {
 	for _, brokers := range [][]int32{{2, 3, 1}, {3, 1, 2}} {
 		for _, topic := range []string{t.topics.Ingestion, t.topics.Positions, t.topics.Repartition, t.topics.Changelog} {

@@ -55,12 +55,12 @@ func startBrokers(t *testing.T, dir string, proxied bool, env ...string) []*brok
 	}
 	for _, b := range all {
 		b.launch()
-		eventually(t, kafkaWithin, "the broker's folder is formatted", func() bool { // from it, the next broker takes the cluster's id
+		eventually(t, kafkaWithin, "the broker's folder is formatted", func() bool { // the next broker needs its cluster id
 			_, err := os.Stat(filepath.Join(b.data, "topics", "meta.properties"))
 			return err == nil
 		})
 	}
-	for i, b := range all { // a topic that is created earlier would lack a copy in sync
+	for i, b := range all { // a topic created before all brokers answer would lack an in-sync replica
 		b.client = clients[i]
 		b.awaitAnswer()
 		b.client = strings.Join(clients, ",")
@@ -69,8 +69,8 @@ func startBrokers(t *testing.T, dir string, proxied bool, env ...string) []*brok
 }
 
 // freePorts returns the first of n successive ports that are not in use. They are below
-// the ports that systems give to outgoing connections: a broker takes seconds to open its
-// own, and such a connection could take one meanwhile.
+// the range that systems use for outgoing connections. A broker takes seconds to start
+// listening, and otherwise such a connection could take its port meanwhile.
 func freePorts(t *testing.T, n int) int {
 	t.Helper()
 	for range 100 {

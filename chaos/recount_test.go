@@ -12,8 +12,8 @@ import (
 	"distributed-counter/chaos/record"
 )
 
-// recount reads the one-pane final counts. It returns the likes that are not
-// counted, without those that need not be, and all mistakes: a like that counts twice,
+// recount reads the one-pane final counts. It returns the likes that should be
+// counted but are not. It also returns all mistakes: a like that counts twice,
 // two records for a video and a window, a total that is not the sum.
 func (t *tenant) recount() (missing, wrong []string) {
 	t.Helper()

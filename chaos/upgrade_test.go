@@ -49,10 +49,10 @@ func buildRelease(t *testing.T, release string, programs ...string) string {
 	return bin
 }
 
-// TestUpgrade begins with a fleet of the last release. Under load it replaces one
-// process after the other by this version, and then by the last release again. Each
-// version goes on with the other's stores, and restores lost ones from what the other
-// has written. The judge recounts, and so do the audits of both versions.
+// TestUpgrade begins with a fleet of the last release. Under load, it upgrades the
+// processes to this version one by one, and then downgrades them again. Each version
+// must use the other's stores, and restore a lost store from the other's changelog.
+// The judge recounts, and so do the audits of both versions.
 func TestUpgrade(t *testing.T) {
 	s := shortSetup(needLong(t))
 	release := lastRelease(t)
@@ -95,9 +95,9 @@ func (w *world) replaceAPI() {
 	w.startAPI()
 }
 
-// TestBrokerUpgrade upgrades three brokers one after the other, from the oldest Kafka
-// that works to the newest, and then raises the cluster's features, which changes
-// the protocol of transactions. Two processors count meanwhile, and are not restarted.
+// TestBrokerUpgrade upgrades three brokers one after the other, from the oldest working
+// Kafka version to the newest. Then it raises the cluster's feature levels, which changes
+// the transaction protocol. Two processors count meanwhile, and are not restarted.
 func TestBrokerUpgrade(t *testing.T) {
 	needLong(t)
 	brokers := startBrokers(t, workDir(t), false, "KAFKA_VERSION="+oldestKafka)
@@ -141,8 +141,8 @@ func (w *world) inSync() bool {
 	return all
 }
 
-// raiseFeatures asks Kafka to use the newest metadata and transactions that it supports,
-// and reports whether it already does.
+// raiseFeatures asks Kafka to raise metadata.version and transaction.version to the highest
+// levels that it supports. It reports whether both were already at those levels.
 func (w *world) raiseFeatures() (raised bool) {
 	w.Helper()
 	cl := w.dial()

@@ -208,16 +208,16 @@ func ids(seed uint64, n int) []string {
 	return all
 }
 
-// explain logs the end of the API's log if the test has failed: whatever the test waited
-// for in vain, refused likes can be the cause.
+// explain logs the end of the API's log if the test has failed, because refused likes can
+// be the cause of any timeout in a test.
 func (w *world) explain() {
 	if w.Failed() && w.api != nil {
 		w.Logf("the API:\n%s", w.api.tail(60))
 	}
 }
 
-// checkLoad fails the test if likes are no longer acknowledged: what happens
-// then proves nothing.
+// checkLoad fails the test if likes are no longer acknowledged. Without likes, the
+// test would prove nothing.
 func (w *world) checkLoad() {
 	w.Helper()
 	eventually(w.T, 10*time.Second, "a like was acknowledged within the last second", func() bool {

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// Direction is one way of a connection.
+// Direction is the direction in which data flows on a connection.
 type Direction int
 
 // The two directions.
@@ -14,15 +14,15 @@ const (
 	Answers                   // from the broker to the client
 )
 
-// cut is a network that carries nothing in one direction.
+// cut is a network fault that blocks one direction.
 type cut struct {
 	client    string
 	direction Direction
 	mended    chan struct{}
 }
 
-// Cut stops one direction for all clients whose id contains a text, until mend is called.
-// Connections stay open, and what was sent meanwhile arrives afterwards, as with TCP.
+// Cut blocks direction d for all clients whose id contains the given string, until mend is called.
+// Connections stay open, and data that was sent meanwhile arrives afterwards, as with TCP.
 func (p *Proxy) Cut(client string, d Direction) (mend func()) {
 	c := &cut{client, d, make(chan struct{})}
 	p.mu.Lock()
