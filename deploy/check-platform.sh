@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # Checks what would be deployed, without running it:  deploy/check-platform.sh [STEP…]
 #   sam         template.yaml, by sam validate --lint, and by the output of AWS's translator
-#   checkov     template.yaml, for risks; deploy/checkov.yaml has the exceptions. It fetches checkov once, 220 MB
+#   checkov     template.yaml, for security risks; deploy/checkov.yaml has the exceptions. Fetches 220 MB once
 #   serverless  the plugin that runs the Lambda, and serverless.yml by the output of serverless package
 #   compose     docker-compose.yml and deploy/docker/three.yml, as docker compose reads them or, if that is
 #               missing, as its loader does
 #   kubernetes  deploy/kubernetes, as kustomize builds it, by schemas and against the programs
-#   types       deploy/kubernetes, decoded strictly into the Go types of Kubernetes. It compiles them once
+#   types       deploy/kubernetes, decoded strictly into the Go types of Kubernetes. Compiles these types once
 # All steps run, even if one fails. The exit status shows whether one did.
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 1
@@ -14,7 +14,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 1
 
 [ $# -gt 0 ] || set -- sam checkov serverless compose kubernetes types
 
-# risks runs checkov. Other versions of it check by other rules.
+# risks runs checkov. The version is pinned, because the rules differ between versions.
 risks() {
   local release=3.4.5
   local folder=dist/tools/checkov-$release

@@ -1,4 +1,4 @@
-# What checkov checks of template.yaml, with the reason for each exception:  deploy/check-platform.sh checkov
+# The checks that checkov runs on template.yaml, with the reason for each exception:  deploy/check-platform.sh checkov
 file: [template.yaml]
 framework: [cloudformation]
 compact: true

@@ -75,7 +75,7 @@ class Compose(unittest.TestCase):
                 self.assertLessEqual(size(service["logging"]["options"]["max-size"]), 64 << 20)
                 self.assertLessEqual(int(service["logging"]["options"]["max-file"]), 5)
                 variables = environment(service)
-                if name.startswith(("processor", "api", "gateway")):  # they follow mem_limit by themselves
+                if name.startswith(("processor", "api", "gateway")):  # they derive Go's memory limit from mem_limit
                     self.assertTrue(size(service["mem_limit"]) and "GOMEMLIMIT" not in variables)
                     continue
                 heap = variables.get("GOMEMLIMIT") or variables["KAFKA_HEAP_OPTS"].split("-Xmx")[1]

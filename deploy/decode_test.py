@@ -11,7 +11,7 @@ OPERATORS = ("strimzi.io/", "keda.sh/", "monitoring.coreos.com/")  # kubernetes_
 
 
 def refusal(resources):
-    """Returns why Kubernetes would not decode the resources, or nothing."""
+    """Returns why Kubernetes would refuse the resources, or None if it would accept them."""
     text = "\n".join(map(json.dumps, resources))
     result = subprocess.run(["go", "run", "."], cwd=FOLDER / "decode", input=text, stderr=subprocess.PIPE, text=True)
     return result.stderr if result.returncode else None

@@ -10,7 +10,7 @@
 # With VERSIONS=on, each build is deployed as a version of its own, even if only parameters have changed. By default the
 # template's parts between "[versions" and "versions]" are left out: with them, sam would keep the old parameters until
 # there is new code.
-# VERSION and COMMIT are what bootstrap --version prints.
+# bootstrap --version prints VERSION and COMMIT.
 # The same sources and the same Go yield the same bytes, in any folder.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."

@@ -96,11 +96,11 @@ pack() {
   git -C "$repository" archive --format "$2" --prefix "${1##*/}/" "${files[@]}" --output "$out/${1##*/}.$2" "$commit" LICENSE CHANGELOG.md
 }
 
-# image_files ARCHITECTURE collects the files of the images, in a folder for each stage from which the Dockerfile copies.
+# image_files ARCHITECTURE collects the files of the images. Each stage that the Dockerfile copies from gets a folder.
 image_files() {
   local root=$work/image/$1 built=$work/distributed-counter-$version-linux-$1 stage program parts
   mkdir -p "$root"/source/{empty/data,etc/ssl/certs} "$root/licenses"
-  # Not this machine's bundle, to which its owner may have added authorities.
+  # Do not use this machine's certificate bundle: its owner may have added authorities.
   (LC_ALL=C && cat "$authorities"/*.crt) >"$root/source/etc/ssl/certs/ca-certificates.crt"
   for stage in plain counting everything; do ln -s built "$root/$stage"; done
   for program in "${programs[@]#./}"; do

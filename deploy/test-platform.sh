@@ -4,8 +4,8 @@
 # container. In the middle, the process of a processor's container is killed with -9. The judge of make test-kafka reads
 # all topics from their first record on, recounts, and compares with what was acknowledged. The two gateways are checked too.
 # deploy/platform has the other checks: the images of both architectures, recorded events, an outage, and Prometheus.
-# Before all that, make check-platform runs, and so do the tests of what no container shows. The last lines list what this
-# machine could not try.
+# The script first runs make check-platform, and the Go tests of features that the containers do not exercise. At the
+# end, it lists the checks that this machine could not run.
 #   LIKES  likes to send through each entry point (150)
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -107,7 +107,7 @@ total() { curl -sf "http://localhost:$1/videos/${encoded[$2]:-$2}/likes" | sed -
 # shows GATEWAY-PORT VIDEO TOTAL reports whether a gateway shows that total.
 shows() { [ "$(total "$1" "$2")" = "$3" ]; }
 
-# beside COMMAND [FLAG…] runs a shell command as root, with the processes of the engine's machine in sight. Our images have
+# beside COMMAND [FLAG…] runs a shell command as root, in the process namespace of the engine's machine. Our images have
 # no shell, so the command runs in Kafka's image. Flags are those of docker run.
 beside() {
   local broker
@@ -119,8 +119,9 @@ beside() {
 volumes() { docker volume ls --quiet | sort; }
 
 volumes >"$dir/volumes"
-deploy/check-platform.sh # also fetches sam, which may take longer than an entry point has to start
-# The Lambda's metrics, log, secret and ids; alerts, dashboards, traces, and reading from the own zone.
+deploy/check-platform.sh # also fetches sam now; later, the download could exceed the wait for an entry point
+# These tests cover the Lambda's metrics, log, secret and ids, as well as alerts, dashboards, traces, and reading from a
+# broker in the same zone.
 CGO_ENABLED=0 go test ./functions ./settings ./docs ./deploy/grafana ./standalone/stack \
   -run 'Lambda(Metrics|Log|With|Counts)|RecordedEvents|KafkaSecret|KafkaRack|Alerts|Dashboards|Monitoring|InATrace'
 command -v "${PROMTOOL:-promtool}" >/dev/null || untried "the tests of the alerts, and the dashboards' queries: promtool is missing"

@@ -2,8 +2,8 @@
 # Runs what deploy/release.sh has built for Linux:  deploy/test-release.sh v1.2.3
 # Programs for the other architecture run under emulation. For both architectures:
 #   - each program and the Lambda function print the version
-#   - each image can be read by another tool, and has the program of the archive
-#   - standalone counts likes without anything of this machine, is killed, and goes on with the same total
+#   - skopeo can read each image, and the image has the same program as the release's archive
+#   - standalone counts likes in an empty environment, and has the same total after kill -9 and a restart
 # It installs qemu-user-static, skopeo, curl and unzip if they are missing.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -27,7 +27,7 @@ eventually() {
   local what=$1 end=$((SECONDS + patience))
   shift
   until "$@"; do
-    process_pid standalone >/dev/null && ((SECONDS < end)) || { tail -20 "$RUN/standalone.log" >&2; die "not true: $what"; }
+    process_pid standalone >/dev/null && ((SECONDS < end)) || { tail -20 "$RUN/standalone.log" >&2; die "standalone ended, or time ran out, before this was true: $what"; }
     sleep 0.2
   done
 }
@@ -43,7 +43,7 @@ start_standalone() {
 
 like() { curl -fsS -o /dev/null --retry 10 -X POST -H "Idempotency-Key: \"$1\"" "$api/videos/cat/likes"; }
 has_total() { [[ $(curl -s "${page%/}/videos/cat/likes") == *"\"total\":$1,"* ]]; }
-has_finals() { # the final counts add up to this
+has_finals() { # reports whether the final counts add up to $1
   curl -s "${page%/}/videos/cat/likes/history?window=1min&format=csv" | awk -F , -v want="$1" '
     NR == 1 { for (i = 1; i <= NF; i++) if ($i == "count") column = i }
     NR > 1 { sum += $column }
@@ -95,5 +95,5 @@ for pair in amd64:x86_64 arm64:aarch64; do
     [ -n "$(find "$RUN/data-$architecture" -name 'OPTIONS-*')" ] || die "standalone has no store in RocksDB"
   fi
   process_stop standalone 30 >/dev/null
-  say "linux/$architecture${emulator:+, emulated}: all programs run, and likes are counted once through kill -9"
+  say "linux/$architecture${emulator:+, emulated}: all programs run, and likes are counted once despite kill -9"
 done

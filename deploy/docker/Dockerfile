@@ -1,11 +1,11 @@
 # Images of the programs: docker compose build, or docker build -f deploy/docker/Dockerfile --target processor .
 # (It needs BuildKit, which keeps what was compiled before, and compiles for another --platform without emulating it.)
 # Targets: processor, functions (the API), gateway (with the page), counter (for operators), standalone (everything in
-# one process). VERSION and COMMIT become labels, and what --version and likes_build_info report.
-# For releases, deploy/image makes the same images without Docker: it reads the stages from "base" on.
+# one process). VERSION and COMMIT become labels; --version and likes_build_info report them, too.
+# For releases, deploy/image makes the same images without Docker: it reads the stage "base" and all later ones.
 #
-# An image has one program, which needs no library, the certificates of public authorities, and /sbom.cdx.json, which
-# lists what the program is made of. There is no shell.
+# An image has three things: one statically linked program, the certificates of public authorities, and /sbom.cdx.json,
+# which lists the program's components. There is no shell.
 
 FROM --platform=$BUILDPLATFORM golang:1.26-bookworm AS source
 WORKDIR /source

@@ -27,7 +27,7 @@ var fleet = dashboard{
 				text:  "How old the counts are that viewers see, at the gateway that is furthest behind. Two or three seconds are normal. Otherwise `counter status` shows whether brokers or processors are away, or a backlog is being counted.",
 				lines: []line{{query: `max(likes_gateway_staleness_seconds)`}}},
 			{title: "Free disk", width: 3, kind: number, unit: "bytes", warn: 5 << 30, alarm: 1 << 30,
-				text:  "Of the processor that has the least. Delete what is not needed before the disk is full: below `COUNTER_DISK_RESERVE_MIB`, counting waits.",
+				text:  "Shows the processor that has the least free space. Delete what is not needed before the disk is full: below `COUNTER_DISK_RESERVE_MIB`, counting waits.",
 				lines: []line{{query: `min(likes_disk_free_bytes)`}}},
 			{title: "Running", width: 6, kind: numbers, unit: "short", warn: 1, alarm: 0.5,
 				text: "Programs that Prometheus reaches. If one is missing, start it again: no count is lost.",
@@ -56,12 +56,12 @@ var fleet = dashboard{
 				text:  "For how long likes of an ingestion partition have not been summed. Less than five seconds are normal. No window can close before the partition with the oldest watermark goes on: `counter status` shows its processor.",
 				lines: []line{{name: "ingestion partition {{partition}}", query: `max by (partition) (likes_watermark_age_seconds{stage="partition"})`}}},
 			{title: "Oldest window", width: 8, unit: "s", alarm: 180,
-				text:  "For each repartition partition, how long ago its oldest open window began. Saw teeth of 10 to 70 seconds are normal. If a line keeps rising, `count` in `/readyz` of its processor names the ingestion partition that it waits for.",
+				text:  "For each repartition partition, how long ago its oldest open window began. A sawtooth between 10 and 70 seconds is normal. If a line keeps rising, `count` in `/readyz` of its processor names the ingestion partition that it waits for.",
 				lines: []line{{name: "partition {{partition}}", query: `max by (partition) (likes_watermark_age_seconds{stage="count"})`}}},
 		}},
 		{heading: "Likes", height: 7, panels: []panel{
 			{title: "Likes per second", width: 8, unit: "short",
-				text: "Likes that the API sent to Kafka, and likes that processors summed. The lines should lie on each other. Likes that other programs write into the topic are only summed. A like with a `count` is a single like here.",
+				text: "Likes that the API sent to Kafka, and likes that processors summed. The two lines should coincide. Likes that other programs write into the topic are only summed. A like with a `count` is a single like here.",
 				lines: []line{
 					{name: "accepted", color: "blue",
 						query: `sum(rate(kafka_produce_records_total{topic="video_clicks_ingestion"}[$__rate_interval]))`},
@@ -86,7 +86,7 @@ var fleet = dashboard{
 				text:  "The share of time for which brokers make a processor wait. Normal is 0. Raise the quota of its user or client ids.",
 				lines: []line{{name: "{{instance}}", query: `sum by (instance) (rate(likes_throttled_seconds_total[$__rate_interval]))`}}},
 			{title: "Length of transactions", width: 8, unit: "s",
-				text: "99 of 100 are shorter. Half a second or less is normal. If it grows, the brokers are slow: look at their disks and CPU.",
+				text: "The 99th percentile. Half a second or less is normal. If it grows, the brokers are slow: look at their disks and CPU.",
 				lines: []line{
 					{name: "sums", color: "blue", query: quantile(0.99, `likes_transaction_duration_seconds`, `$__rate_interval`, `stage="partition"`)},
 					{name: "counts", color: "purple", query: quantile(0.99, `likes_transaction_duration_seconds`, `$__rate_interval`, `stage="count"`)}}},

@@ -16,7 +16,7 @@ type stage struct {
 	copies []copying
 }
 
-// config is how an image is run, in the format of OCI. Healthcheck is Docker's addition.
+// config describes how an image is run, in the OCI format. Healthcheck is Docker's addition.
 type config struct {
 	User         string              `json:",omitempty"`
 	ExposedPorts map[string]struct{} `json:",omitempty"`
@@ -41,8 +41,8 @@ type copying struct {
 	uid, gid int
 }
 
-// readStage returns a stage of a Dockerfile. Only the instructions that our images use
-// are known. Any other one is an error, so that no image silently differs from Docker's.
+// readStage returns a stage of a Dockerfile. It supports only the instructions that our
+// images use. Any other is an error, so that no image silently differs from Docker's.
 func readStage(dockerfile, name string, args map[string]string) (*stage, error) {
 	if name == "scratch" {
 		return &stage{config: config{ExposedPorts: map[string]struct{}{}, Labels: map[string]string{}}}, nil
@@ -65,12 +65,12 @@ func readStage(dockerfile, name string, args map[string]string) (*stage, error) 
 		}
 	}
 	if s == nil {
-		return nil, fmt.Errorf("there is no stage %s that is made from scratch", name)
+		return nil, fmt.Errorf("the Dockerfile has no stage %s that derives from the image scratch", name)
 	}
 	return s, nil
 }
 
-var errUnknown = errors.New("deploy/image does not know this: add it there")
+var errUnknown = errors.New("unsupported instruction or option: add it to deploy/image")
 
 func (s *stage) apply(instruction string, words []string) error {
 	c := &s.config

@@ -22,7 +22,7 @@ func ourDockerfile(t *testing.T) string {
 	return string(text)
 }
 
-// A change of the Dockerfile that this command cannot follow fails here, not at a release.
+// If the Dockerfile uses something that this command does not support, this test fails, rather than a release.
 func TestEachProgramHasAStage(t *testing.T) {
 	for _, name := range []string{"functions", "gateway", "counter", "processor", "standalone"} {
 		s, err := readStage(ourDockerfile(t), name, map[string]string{"VERSION": "v1.2.3"})
@@ -36,7 +36,7 @@ func TestEachProgramHasAStage(t *testing.T) {
 		}
 	}
 	if _, err := readStage("FROM scratch AS a\nRUN true\n", "a", nil); err == nil {
-		t.Error("an unknown instruction is no error")
+		t.Error("readStage accepted an unknown instruction, want an error")
 	}
 }
 

@@ -2,7 +2,7 @@
 // an archive of an OCI layout, with all architectures. The same files yield the same bytes.
 //
 // The Dockerfile stays the only description of the images: this command reads its last
-// stages, which only copy files and set how they run. It takes the files from a folder
+// stages, which only copy files and configure the image. It takes the files from a folder
 // ARCHITECTURE/STAGE, and adds ARCHITECTURE/licenses. deploy/release.sh fills the folders.
 package main
 
@@ -26,7 +26,7 @@ import (
 	"time"
 )
 
-// release is what all images have in common.
+// release holds the inputs that all images share.
 type release struct {
 	dockerfile      string // its text
 	files           string
@@ -37,11 +37,11 @@ type release struct {
 func main() {
 	var r release
 	dockerfile := flag.String("dockerfile", "", "the Dockerfile")
-	flag.StringVar(&r.files, "files", "", "the folder with a folder for each architecture")
+	flag.StringVar(&r.files, "files", "", "the folder of the files to copy, with a subfolder for each architecture")
 	flag.StringVar(&r.version, "version", "", "the version, which is also the tag")
 	flag.StringVar(&r.commit, "commit", "", "the commit")
 	seconds := flag.Int64("time", 0, "the time of the images and their files, in seconds since 1970")
-	out := flag.String("out", "", "what comes before STAGE.tar in the paths of the images")
+	out := flag.String("out", "", "the prefix of the output paths; each image is written to PREFIX + STAGE.tar")
 	flag.Parse()
 	text, err := os.ReadFile(*dockerfile)
 	r.dockerfile, r.time = string(text), time.Unix(*seconds, 0).UTC()
@@ -76,7 +76,7 @@ func (l layout) add(kind string, data []byte) object {
 }
 
 func encode(o object) []byte {
-	data, _ := json.Marshal(o) // it has nothing that cannot be encoded
+	data, _ := json.Marshal(o) // cannot fail: all values can be encoded
 	return data
 }
 
@@ -125,7 +125,7 @@ func (r *release) write(w io.Writer, name string) error {
 }
 
 // layer returns the files of a stage as a compressed archive, and the digest of the
-// archive itself.
+// uncompressed archive.
 func (r *release) layer(s *stage, files string) (data []byte, digest string, err error) {
 	var compressed bytes.Buffer
 	zip, sum := gzip.NewWriter(&compressed), sha256.New()
@@ -133,7 +133,7 @@ func (r *release) layer(s *stage, files string) (data []byte, digest string, err
 	for _, c := range s.copies {
 		source := filepath.Join(files, c.from, c.source)
 		err := filepath.WalkDir(source, func(file string, d fs.DirEntry, err error) error {
-			if err != nil || file == source && d.IsDir() { // of a folder, only the content is copied
+			if err != nil || file == source && d.IsDir() { // COPY copies a folder's contents, not the folder
 				return err
 			}
 			name := filepath.ToSlash(strings.TrimPrefix(file, source))
@@ -173,8 +173,8 @@ func (r *release) archive(w io.Writer) *archive {
 	return &archive{w: tar.NewWriter(w), time: r.time, written: map[string]bool{"./": true}}
 }
 
-// add adds a file, or a folder if the name ends with a slash. Missing folders above it
-// belong to root.
+// add adds a file, or a folder if the name ends with a slash. It also adds missing
+// parent folders, with root as their owner.
 func (a *archive) add(h tar.Header, content []byte) {
 	if parent := path.Dir(path.Clean(h.Name)) + "/"; !a.written[parent] {
 		a.add(tar.Header{Name: parent, Mode: 0o755}, nil)

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The checks of the API's entry points, besides the load: sourced by deploy/test-platform.sh, never run.
+# The checks of the API's entry points, other than the load test: sourced by deploy/test-platform.sh, never run.
 
 # invoke_events gives each recorded event to sam local invoke, and logs its like for the judge.
 invoke_events() {
@@ -15,14 +15,15 @@ invoke_events() {
   say "sam local invoke: each of functions/events is answered 200"
 }
 
-# refuses URL reports whether a like is refused without a wait for Kafka. Only the answer shows that: how long it takes
-# depends on the machine.
+# refuses URL reports whether a like is refused without a wait for Kafka. It checks the text of the answer, because the
+# response time depends on the machine.
 refuses() { [[ $(curl -s --max-time 15 -X POST "$1/videos/outage/likes") == *"Kafka has stored no likes for a while"* ]]; }
 
 # accepts URL reports whether a like is stored.
 accepts() { curl -sf --max-time 15 -o /dev/null -X POST "$1/videos/outage/likes"; }
 
-# healthy reports whether no container of the fleet is unhealthy. One that was halted is so until its next health check.
+# healthy reports whether no container of the fleet is unhealthy. A container that was paused stays unhealthy until its
+# next health check.
 healthy() {
   local ids
   mapfile -t ids < <(fleet_containers "$FLEET")
@@ -34,7 +35,7 @@ outage() {
   local url pid waiting=()
   compose pause kafka
   for url in "$@"; do
-    await "$url still waits for Kafka with each like" refuses "$url" &
+    await "$url still waits for Kafka instead of refusing likes at once" refuses "$url" &
     waiting+=($!)
   done
   for pid in "${waiting[@]}"; do wait "$pid"; done

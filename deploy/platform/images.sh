@@ -3,7 +3,7 @@
 
 programs=(processor functions gateway counter)
 declare -A largest=([processor]=40 [functions]=25 [gateway]=25 [counter]=25) # MB, unpacked
-# What a scanner would miss if the bill of materials did not have it.
+# Components that a scanner can find only in the bill of materials.
 declare -A contains=([processor]=pkg:deb/debian/rocksdb@ [gateway]=pkg:npm/react@)
 
 version=development commit=unknown # outside a git repository
@@ -11,7 +11,7 @@ if git rev-parse --git-dir >/dev/null 2>&1; then version=$(git describe --tags -
 own=$(docker version --format '{{.Server.Arch}}')
 case $own in amd64) other=arm64 emulator=qemu-aarch64-static ;; *) other=amd64 emulator=qemu-x86_64-static ;; esac
 
-# check_image IMAGE PROGRAM ARCHITECTURE checks an image against what each image promises.
+# check_image IMAGE PROGRAM ARCHITECTURE checks the user, labels, size, program and bill of materials of an image.
 check_image() {
   local got size id part
   got=$(docker image inspect --format '{{.Architecture}} {{.Config.User}}' "$1")
@@ -25,7 +25,7 @@ check_image() {
   size=$(wc -c <"$dir/image.tar") # some engines report the size of compressed layers
   ((size < largest[$2] * 1000000)) || die "$1 has $size bytes, and must stay below ${largest[$2]} MB"
   got=$(tar -tf "$dir/image.tar" | grep 'bin/.' | paste -sd' ')
-  [ "$got" = "usr/local/bin/$2" ] || die "$1 has the programs: $got"
+  [ "$got" = "usr/local/bin/$2" ] || die "$1 should have $2 as its only program, but has: $got"
   tar -xOf "$dir/image.tar" sbom.cdx.json >"$dir/sbom"
   for part in pkg:golang/stdlib@ pkg:golang/github.com/twmb/franz-go@ ${contains[$2]:-} "\"$version\""; do
     grep -qF "$part" "$dir/sbom" || die "$1: the bill of materials lacks $part"
@@ -40,7 +40,7 @@ check_container() {
   got=$(docker inspect --format '{{.Config.User}} {{.HostConfig.ReadonlyRootfs}} {{.State.Health.Status}} {{.Config.StopSignal}}' "$id")
   [ "$got" = "10001:10001 true healthy SIGTERM" ] || die "$1: user, read-only root, health and stop signal are: $got"
   got=$(docker inspect --format '{{.HostConfig.RestartPolicy.Name}} {{index .HostConfig.LogConfig.Config "max-size"}} {{gt .HostConfig.Memory 0}}' "$id")
-  [ "$got" = "unless-stopped 10m true" ] || die "$1: restart policy, bound of the log and whether memory is limited are: $got"
+  [ "$got" = "unless-stopped 10m true" ] || die "$1: restart policy, log size and \"has a memory limit\" are: $got"
   say "$1: not root, read-only root, healthy, back after a reboot, log and memory bounded"
 }
 
@@ -77,8 +77,8 @@ remove_emulated() {
   for id in $(docker ps --all --quiet --filter "label=emulated=$FLEET"); do docker rm --force "$id" >/dev/null; done
 }
 
-# count_emulated lets the images of the other architecture replace the fleet's programs, and count a like. The emulator is
-# the engine's own, or else that of this machine.
+# count_emulated replaces the fleet's programs with the images of the other architecture, and checks that they count a
+# like. It uses the Docker engine's emulator or, if there is none, this machine's.
 count_emulated() {
   local qemu="" video=${videos[0]} want
   if ! emulated counter --rm -- --version >/dev/null 2>&1; then
@@ -99,5 +99,5 @@ count_emulated() {
   await "the gateway for $other does not show a total of $want" shows "$GATEWAY_1_PORT" "$video" "$want"
   emulated counter --rm -- audit || die "counter audit for $other has findings"
   remove_emulated
-  say "the images for $other have taken, counted in RocksDB, shown and audited a like, in an emulator"
+  say "in an emulator, the images for $other accepted a like, counted it in RocksDB, showed it and audited it"
 }

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
-# The checks of the profile monitoring: sourced by deploy/test-platform.sh, never run.
+# The checks of the compose profile "monitoring": sourced by deploy/test-platform.sh, never run.
 
-# query EXPRESSION prints the value of an expression of Prometheus that has a single one.
+# query EXPRESSION prints the value of a Prometheus expression. The expression must have a single result.
 query() {
   curl -sf --max-time 15 --data-urlencode "query=$1" "http://localhost:$PROMETHEUS_PORT/api/v1/query" |
     sed -n 's/.*"value":\[[0-9.]*,"\([^"]*\)"\].*/\1/p'
@@ -10,7 +10,8 @@ query() {
 # is EXPRESSION VALUE reports whether an expression has that value.
 is() { [ "$(query "$1")" = "$2" ]; }
 
-# check_prometheus requires that Prometheus reads all programs and has all alerts.
+# check_prometheus checks that Prometheus scrapes all programs and has all alerts, and that each program's memory limit
+# follows that of its container.
 check_prometheus() {
   local job service limit heap
   await "Prometheus does not read two processors, the API and two gateways" is 'sum(up)' 5

@@ -35,7 +35,7 @@ type license struct {
 	Expression string `json:"expression"`
 }
 
-// hashes converts a checksum that is a prefix followed by base64. It returns nil for any other text.
+// hashes converts a checksum to hexadecimal. It returns nil unless the checksum is the prefix followed by base64.
 func hashes(algorithm, prefix, checksum string) []hash {
 	encoded, found := strings.CutPrefix(checksum, prefix)
 	sum, err := base64.StdEncoding.DecodeString(encoded)
@@ -67,7 +67,7 @@ func goModules(program string) ([]component, error) {
 	return all, nil
 }
 
-// debianSource returns the source package of a package: Debian tracks vulnerabilities by its name.
+// debianSource returns the source package of a .deb file, because Debian tracks vulnerabilities by source package.
 func debianSource(file string) ([]component, error) {
 	const format = "--showformat=${source:Package} ${source:Version}"
 	cmd := exec.CommandContext(context.Background(), "dpkg-deb", "--show", format, file)
@@ -81,7 +81,7 @@ func debianSource(file string) ([]component, error) {
 	return []component{{Name: name, Version: version, URL: purl}}, nil
 }
 
-// npmPackages returns the packages that the built page names in its licenses, in the versions of its lock file.
+// npmPackages returns the packages that dist/licences.txt lists, with their versions from package-lock.json.
 func npmPackages(folder string) ([]component, error) {
 	licenses, err := os.ReadFile(filepath.Join(folder, "dist", "licences.txt"))
 	if err != nil {

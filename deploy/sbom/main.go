@@ -2,10 +2,10 @@
 //
 //	sbom -version VERSION [-page web] FILE…
 //
-// A file is one of our programs, or a Debian package (.deb) whose libraries are linked
-// into them. Scanners find the Go modules of a program by themselves, but neither a static
-// library such as RocksDB nor the npm packages of the page. The same files yield the same
-// bytes.
+// Each FILE is one of our programs, or a Debian package (.deb) whose libraries are linked
+// into them. Scanners find the Go modules of a program by themselves, but they miss static
+// libraries such as RocksDB, and the npm packages of the page. The same files yield the
+// same bytes.
 package main
 
 import (

@@ -54,7 +54,7 @@ func TestProgramsAndPage(t *testing.T) {
 		t.Errorf("a tool that only builds the page is listed: %+v", got)
 	}
 	if !slices.IsSortedFunc(all, func(a, b component) int { return strings.Compare(a.URL, b.URL) }) {
-		t.Error("the components are not sorted, so the same files may yield other bytes")
+		t.Error("the components are not sorted, so the same files may yield different output")
 	}
 }
 
@@ -83,7 +83,7 @@ func TestDebianPackage(t *testing.T) {
 	}
 }
 
-// A list that lacks a part would pass for complete.
+// An unreadable file must be an error. Otherwise an incomplete list would look complete.
 func TestUnreadableFileIsAnError(t *testing.T) {
 	var out bytes.Buffer
 	if err := run(&out, "v1.2.3", "", []string{"main.go"}); err == nil || out.Len() > 0 {

@@ -1,7 +1,7 @@
 // Command decode decodes resources strictly into the Go types of Kubernetes, as its API
-// server does. That finds what a schema lets through, such as the quantity 512Mx. It reads
-// one JSON object after the other from standard input, and exits with status 1 if one is
-// refused.
+// server does. That finds mistakes that a schema misses, such as the quantity 512Mx. The
+// command reads a sequence of JSON objects from standard input, and exits with status 1 if
+// any of them is invalid.
 //
 // It is a module of its own, so that the programs do not depend on Kubernetes.
 package main

@@ -1,4 +1,4 @@
-// A program with one module besides its own. The linker records no modules in a test's program.
+// This program has one dependency. The test needs it, because the linker records no modules in a test binary.
 package main
 
 import _ "github.com/google/go-cmp/cmp"
