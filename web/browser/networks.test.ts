@@ -7,7 +7,7 @@ import { storiesWith } from './story'
 
 const test = storiesWith(3)
 
-/** Refuses Socket.IO, over WebSocket and over polling, for as long as the function refused returns true. */
+/** Refuses Socket.IO, over WebSocket and over polling, for as long as `refused` returns true. */
 async function refuseSocketIO(page: Page, refused = () => true): Promise<void> {
   await page.routeWebSocket(/socket\.io/, (socket) => void (refused() ? socket.close() : socket.connectToServer()))
   await page.route(/socket\.io/, (route) => (refused() ? route.fulfill({ status: 403 }) : route.continue()))
@@ -44,7 +44,7 @@ test('a stream that dies without a sign is noticed, and replaced', async ({ here
   const page = await here.open()
   await refuseSocketIO(page)
   await page.addInitScript(() => {
-    // The event "cut" makes the open streams deaf. They still look open.
+    // After the event "cut", the open streams drop all their events. They still look open.
     window.EventSource = class extends EventSource {
       constructor(url: string | URL) {
         super(url)

@@ -1,7 +1,7 @@
 import { eventually, ready } from './sight'
 import { storiesWith } from './story'
 
-// The gateway ranks the likes of all places, so this file has a world, and a single test, of its own.
+// The gateway ranks the likes of all tests that share a world. So this test needs a file, and a world, of its own.
 const test = storiesWith(3)
 
 test('the most liked videos fall back on a longer window, and then on all time', async ({ here }) => {

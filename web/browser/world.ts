@@ -135,7 +135,7 @@ export class Place {
     return `http://127.0.0.1:${(site.address() as AddressInfo).port}/`
   }
 
-  /** Serves the gateway below a path, as a proxy that knows no WebSockets. Returns the address of that path. */
+  /** Serves the gateway below a path, through a proxy without WebSockets. Returns the address of that path. */
   async proxy(path: string): Promise<string> {
     const proxy = createServer((asked, answer) => {
       if (!asked.url!.startsWith(`${path}/`) || asked.headers.upgrade) return void answer.writeHead(404).end()

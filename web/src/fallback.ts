@@ -4,7 +4,7 @@ import { Pulse } from './pulse'
 import { Store } from './store'
 import { readFeedState, readFinal, readLive, windowNames, type Config, type FeedState, type Final, type Live } from './types'
 
-/** Receives what a Fallback gets from the gateway. */
+/** Receives the counts that a Fallback gets from the gateway. */
 type Receiver = {
   running: (live: Live) => void
   final: (final: Final) => void
@@ -15,16 +15,16 @@ type Receiver = {
 /** How counts arrive, and what the gateway reports about them. */
 export type Way = { by: 'events' | 'requests'; feed: FeedState | undefined }
 
-const pollEvery = 1500 // milliseconds, and up to half as long again: two polls fit into the patience of a Pulse
-const pushedIn = 1000 // milliseconds in which a living stream brings what a request has shown
+const pollEvery = 1500 // milliseconds, plus up to 50 %: two polls fit into the timeout of a Pulse
+const pushedIn = 1000 // milliseconds within which a working stream delivers the counts that a request returned
 
 /**
- * Gets counts where Socket.IO does not get through: by server-sent events or, if a proxy holds those back too, by
- * requests. A dead stream looks like a quiet one, so its counts are requested, too, and compared. A Fallback that was
- * stopped cannot be used again.
+ * Gets counts if Socket.IO is blocked: by server-sent events or, if a proxy holds those back too, by requests. A dead
+ * stream looks like a quiet one, so a Fallback always requests the counts as well, and compares them with those of
+ * the stream. A Fallback that was stopped cannot be used again.
  */
 export class Fallback extends Gateway {
-  /** undefined until the gateway has answered, and while it does not. */
+  /** How counts arrive. It is undefined before the gateway's first answer, and while the gateway does not answer. */
   readonly way = new Store<Way | undefined>(undefined)
   /** When the gateway last answered, by this computer's clock. */
   heardAt = 0
@@ -32,7 +32,7 @@ export class Fallback extends Gateway {
   readonly #stream: Stream
   readonly #pulse = new Pulse()
   readonly #pushedAt = new Map<string, number>()
-  readonly #totals = new Map<string, number>() // the last that were passed on
+  readonly #totals = new Map<string, number>() // by video: the last total that was passed on
   readonly #finalUntil = new Map<string, number>() // the end of the newest final count that was passed on
   #ids: readonly string[] | undefined = [] // undefined once stopped
   #streamed: readonly string[] = []
@@ -52,7 +52,7 @@ export class Fallback extends Gateway {
       wanted: () => this.#ids !== undefined,
       begin: () => this.#begin(),
       end: () => this.#ids && this.way.set(undefined), // a hidden page misses counts
-      // A stream of counts needs a video. That of the rankings has feed_state, too.
+      // A stream of counts needs at least one video. Without any, use the stream of rankings: it also sends feed_state.
       url: () => (this.#streamed.length > 0 ? this.stream(this.#streamed) : this.trendingStream({ limit: 1 })),
       events,
       poll: () => void this.#poll(),
@@ -103,7 +103,7 @@ export class Fallback extends Gateway {
     const ids = this.#ids
     if (!ids || this.#asking) return
     const waiting = this.#told.splice(0)
-    const streamed = this.#stream.works && waiting.length === 0 ? this.#streamed.length : 0 // the first of ids
+    const streamed = this.#stream.works && waiting.length === 0 ? this.#streamed.length : 0 // leading ids in the stream
     const asked = Date.now()
     this.#asking = true
     const request = ids.length > 0 ? this.counts(ids) : this.trending({ limit: 1 }).then((state) => ({ ...state, videos: [] }))
@@ -123,7 +123,7 @@ export class Fallback extends Gateway {
     for (const done of waiting) done(told)
   }
 
-  /** Returns the counts of the videos without an event since the request. What was pushed meanwhile is newer. */
+  /** Leaves out the videos that have had an event since the request, because the counts in that event are newer. */
   #notPushed(videos: readonly VideoCounts[], asked: number): VideoCounts[] {
     return videos.filter(({ id }) => (this.#pushedAt.get(id) ?? 0) < asked)
   }
@@ -149,7 +149,8 @@ export class Fallback extends Gateway {
       if (final) this.#final(final)
     }
     const running = Object.fromEntries(windowNames.map((name) => [name, windows[name].running]))
-    // An answer does not have the time at which its counts were written. The gateway's clock has passed this one.
+    // An answer lacks the time at which its counts were written. The start of the current window is a lower bound
+    // for the gateway's clock, so use that.
     const live = readLive({ video_uid: id, total, windows: running, as_of: windows['1min'].running.start })
     if (live) this.#running(live)
   }

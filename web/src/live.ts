@@ -24,13 +24,13 @@ const reasons: Readonly<Record<string, string>> = {
   gateway: 'The gateway has not read all counts yet, as after its start.',
 }
 
-/** Returns the connection to a gateway that answers, and has reported this state. */
+/** Returns the Connection for a gateway that answers and has reported the given state. */
 function reported(feed: FeedState | undefined, requested: boolean): Connection {
   if (!feed?.stale) return { is: 'live', requested }
   return { is: 'stale', asOf: feed.asOf, why: reasons[feed.reason ?? ''] ?? 'The gateway’s counts are behind.', hangs: false }
 }
 
-/** What is known of a video. leftAt is when the page stopped watching it, until its current counts have come again. */
+/** The state of a video. leftAt is when the page stopped watching it; it is cleared once current counts arrive. */
 type Watched = { counts: Store<Counts>; history: History; next: Counts; leftAt?: number | undefined }
 
 /** Receives every count as it arrives, not only the newest. */
@@ -40,7 +40,7 @@ const drawEvery = 100 // milliseconds; faster changes could not be read
 const unseenAtOnce = 20 // the number of off-screen videos updated at a time, besides all on screen
 const answerIn = 10_000 // milliseconds until a missing acknowledgement is an error
 const probeEvery = 2000 // milliseconds between two requests for a sign of life over the socket
-const fallBackAfter = 3000 // milliseconds without a socket
+const fallBackAfter = 3000 // milliseconds without a socket until the fallback starts
 /** Polling is for networks that do not let WebSockets through. */
 const transports = { transports: ['websocket', 'polling'], tryAllTransports: true }
 const reconnect = { reconnectionDelay: 500, reconnectionDelayMax: 5000, timeout: 5000 }
@@ -52,7 +52,7 @@ const reconnect = { reconnectionDelay: 500, reconnectionDelayMax: 5000, timeout:
  */
 export class LiveCounts {
   readonly connection = new Store<Connection>({ is: 'connecting' })
-  /** The gateway's signs of life over the socket. Answers over HTTP do not count: they also come if the socket is dead. */
+  /** The gateway's signs of life over the socket. HTTP answers do not count: they arrive even if the socket is dead. */
   readonly pulse = new Pulse()
   readonly #clock: Clock
   readonly #videos = new Map<string, Watched>()
@@ -206,18 +206,18 @@ export class LiveCounts {
     return this.#registered
   }
 
-  /** Shows the counts of videos whose current counts have come. */
+  /** Marks the counts of these videos as current, and shows them. */
   #told(ids: readonly string[]): void {
     for (const id of ids) {
       const v = this.#video(id)
       v.next = { ...v.next, told: true }
-      if (this.#watched.includes(id)) v.leftAt = undefined // it may have been left meanwhile
+      if (this.#watched.includes(id)) v.leftAt = undefined // the page may have stopped watching it meanwhile
       this.#changed.add(id)
     }
     this.#publish()
   }
 
-  /** Requests a sign of life. While counts are stale, the answer moves their time forward. */
+  /** Requests a sign of life. While counts are stale, the answer also updates their asOf. */
   #probe(): void {
     if (document.hidden || !this.#socket?.connected) return
     this.#socket.timeout(answerIn).emit('get_feed_state', (failure: Error | null, payload: unknown) => {
@@ -252,7 +252,7 @@ export class LiveCounts {
     if (this.#link.is !== 'live' || this.pulse.silentSince.get() !== undefined) {
       if (this.#socket) this.#fallsBack ??= setTimeout(() => this.#fallBack(), this.#link.is === 'live' ? 0 : fallBackAfter)
     } else if (this.#endFallback()) {
-      void this.#register() // the fallback may have replaced counts of the socket by older ones
+      void this.#register() // the fallback may have overwritten the socket's counts with older ones
     }
     const next = this.#now()
     if (JSON.stringify(next) !== JSON.stringify(this.connection.get())) this.connection.set(next)
@@ -272,7 +272,7 @@ export class LiveCounts {
     this.#registered = fallback.follow(this.#watched)
   }
 
-  /** Ends the fallback, or the wait for it. Returns true if there was one. */
+  /** Stops the fallback, or cancels its start. Returns true if a fallback was running. */
   #endFallback(): boolean {
     const fallback = this.#fallback
     clearTimeout(this.#fallsBack)

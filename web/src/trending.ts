@@ -12,8 +12,8 @@ export type AllTime = { videos: Ranked[]; among: number }
 /** The most liked videos, requested regularly while the page is visible. */
 export class Trending {
   /**
-   * The first of these that has likes: the current or the last window of the chosen length, those of the longer
-   * lengths, all time. `row` is the chosen length. It is undefined before the first answer.
+   * The first ranking that has likes, in this order: the current and the last window of the chosen length, the same
+   * for each longer length, and all time. `row` is the chosen length. The list is undefined before the first answer.
    */
   readonly list = new Store<((Ranking | AllTime) & { row: number }) | undefined>(undefined)
   /** Whether the last request failed. */
@@ -22,7 +22,7 @@ export class Trending {
   readonly #gateway: () => Gateway
   #row = 0
   #turn = 0 // only the answer to the newest request counts
-  #ranked: readonly Ranked[] = [] // of the last window that had likes; they need not be listed
+  #ranked: readonly Ranked[] = [] // of the last window that had likes; the API's list may lack them
   #allTime: { list: AllTime; at: number } | undefined
   #timer: ReturnType<typeof setTimeout> | undefined
 

@@ -39,7 +39,7 @@ export class Following {
     end: () => this.#end(),
     url: () => this.#gateway.url([...this.#streamed]),
     events: { feed_state: (state: Freshness) => this.#fresh(state), live_counts: (live: Pushed) => this.#pushed(live) },
-    // The stream never brings a video without likes. If the first request for it failed, it is requested again.
+    // The stream sends nothing for a video without likes. So poll such a video, too, if its first request failed.
     poll: () => void this.#poll((id, { likes }) => !this.#stream.works || !this.#streamed.has(id) || !likes),
   })
   #known: ReadonlySet<string> = new Set() // the videos when the stream was opened
@@ -94,7 +94,7 @@ export class Following {
     this.#change(video, { id, total, windows, stale: this.#stale })
   }
 
-  /** Requests the counts of the videos that the function needed selects. */
+  /** Requests the counts of the videos for which `needed` returns true. */
   async #poll(needed: (id: string, video: Video) => boolean): Promise<void> {
     const ids = [...this.#videos].flatMap(([id, video]) => (needed(id, video) ? [id] : []))
     if (ids.length === 0) return

@@ -1,31 +1,31 @@
-/** What a Stream needs of the class that uses it. */
+/** The callbacks that a Stream needs from its user. */
 export type Reader = {
   /** Reports whether anything is followed. */
   wanted: () => boolean
-  /** Is called after update, and when the page is shown again, unless nothing is wanted or the page is hidden. */
+  /** Is called after Stream.update and when the page becomes visible, if `wanted` is true and the page is visible. */
   begin: () => void
-  /** Is called in place of begin if nothing is wanted or the page is hidden. The stream is closed by then. */
+  /** Is called instead of `begin` if `wanted` is false or the page is hidden. The stream is closed by then. */
   end?: () => void
   /** Returns the URL of the stream. */
   url: () => string
-  /** Has a function for each kind of event, which receives the parsed data. */
+  /** The handlers, by event name. Each receives the event's parsed data. */
   events: Record<string, (data: never) => void>
-  /** Requests what the stream does not bring. It is called regularly, also while the stream works. */
+  /** Requests the data that the stream does not deliver. It is called regularly, even while the stream works. */
   poll: () => void
 }
 
-const gather = 20 // milliseconds: parts of a page that start together, or leave and come back, share one stream
-const sleptAfter = 5000 // milliseconds by which a timer is late if the computer has slept
+const gather = 20 // milliseconds to collect updates, so that components that mount together share one stream
+const sleptAfter = 5000 // milliseconds; if a timer is later than this, the computer has slept
 
 const closed = 2 // EventSource.CLOSED, which Node.js does not have
 const page = typeof document === 'undefined' ? undefined : document
 
 /**
- * Keeps a stream of server-sent events open, and lets its reader poll. While the page is hidden, there are neither
- * a stream nor polls: over HTTP/1.1, a browser opens only six connections to a server, in all its tabs.
+ * Keeps a stream of server-sent events open, and lets its reader poll. While the page is hidden, the stream is
+ * closed and polling stops, because over HTTP/1.1 all tabs of a browser share six connections to a server.
  */
 export class Stream {
-  /** Whether the stream has brought anything since it was connected. */
+  /** Whether the stream has delivered an event since it connected. */
   works = false
   readonly #reader: Reader
   readonly #pollEvery: number
@@ -33,23 +33,23 @@ export class Stream {
   #begins: ReturnType<typeof setTimeout> | undefined
   #polls: ReturnType<typeof setTimeout> | undefined
 
-  /** Polls are pollEvery milliseconds apart, or up to half as long again, so that clients do not all ask together. */
+  /** Polls are 1 to 1.5 times pollEvery milliseconds apart, at random, so that clients do not all ask together. */
   constructor(reader: Reader, pollEvery = 5000) {
     this.#reader = reader
     this.#pollEvery = pollEvery
   }
 
-  /** Whether the method open was called since the last end. */
+  /** Whether `open` was called since the stream last ended. */
   get opened(): boolean {
     return this.#polls !== undefined
   }
 
-  /** Begins or ends soon, since what is wanted has changed. */
+  /** Schedules a call of the reader's `begin` or `end`. Call it when the reader follows something else. */
   update(): void {
     this.#begins ??= setTimeout(this.#begin, gather)
   }
 
-  /** Opens the stream in place of the one before. Returns false if there are no event streams, as in Node.js. */
+  /** Opens a new stream, and closes the previous one. Returns false if EventSource is missing, as in Node.js. */
   open(): boolean {
     this.#source?.close()
     this.works = false

@@ -31,7 +31,7 @@ export function Connections() {
   )
 }
 
-/** Shows as of when counts are, and why, unless they are live. It is for a full screen, which hides the lamps. */
+/** Shows how old the counts are, and why, unless they are live. It replaces the lamps, which a full screen hides. */
 export function CountsTrouble() {
   const { tone, word, why } = countsState(useStore(useServices().live.connection))
   if (tone !== 'bad') return null

@@ -66,7 +66,7 @@ function useHistory(id: string, row: number, n: number, newest: number | undefin
   return state.history && state.history.window !== window ? {} : state
 }
 
-/** Explains a failed request. Only the gateway's own reasons are shown: a browser's read like "Failed to fetch". */
+/** Explains a failed request. It shows the gateway's reasons, but not the browser's, such as "Failed to fetch". */
 function unknown({ message }: Error): { trouble: string } {
   const why = /^like counter: (.*)/.exec(message)?.[1] ?? 'the gateway does not answer'
   return { trouble: `The past is not known: ${why}.` }

@@ -5,7 +5,7 @@ import { LikeCounterContext, useLikes } from '../../client/src/react'
 import { number } from '../format'
 import { useServices } from '../services'
 
-/** Links to a video's page, and ways to show its likes elsewhere. Each way is shown at work. */
+/** Links to a video's page, and ways to show its likes elsewhere. Each way comes with a live example. */
 export function Share({ id }: { id: string }) {
   const { route, address } = useServices()
   // In Markdown, a parenthesis would end the address.
@@ -25,7 +25,7 @@ export function Share({ id }: { id: string }) {
       </Copyable>
       <Copyable name="Hook" text={`const [likes] = useLikes([${JSON.stringify(id)}])`}>
         for React, from web/client
-        {/* The element's LikeCounter, so that the two share a stream. */}
+        {/* Use the element's LikeCounter, so that the hook and the element share a stream. */}
         <LikeCounterContext value={counterOf(gateway)}>
           <Hooked id={id} />
         </LikeCounterContext>

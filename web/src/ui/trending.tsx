@@ -9,7 +9,7 @@ import { Choice } from './choice'
 import { useCountsTime } from './now'
 import { VideoLink } from './view-link'
 
-/** The most liked videos of the current window or, until it has likes, of the last one, a longer one, or all time. */
+/** The most liked videos of the current window. If it has no likes: of the last window, a longer one, or all time. */
 export function Trending() {
   const services = useServices()
   const { trending, address, videos, live } = services
