@@ -25,7 +25,7 @@ upgrade:
   stage: check
   timeout: 30m
   rules: [{if: $CI_COMMIT_TAG =~ /^v\d/}, {if: $CI_PIPELINE_SOURCE == "schedule"}]
-  variables: {GIT_DEPTH: 0} # with the last release
+  variables: {GIT_DEPTH: 0} # the test builds the last release from the history
   script:
     - apt-get update -qq && apt-get install -y -qq --no-install-recommends default-jre-headless maven
     - make test-upgrade

@@ -152,7 +152,7 @@ test-kafka-long: deps ## test-kafka in full, on the oldest and the newest Kafka 
 	KAFKA_VERSION= $(GO) test ./chaos -count 1 -timeout 0 -v -args -kafka -long
 
 .PHONY: test-upgrade
-test-upgrade: deps ## under load: from the last release to this checkout and back; from the oldest Kafka to the newest
+test-upgrade: deps ## upgrades under load: the last release to this checkout and back, and the oldest Kafka to the newest
 	$(GO) test ./chaos -run 'Upgrade$$' -count 1 -timeout 20m -v -args -kafka -long
 
 .PHONY: soak
@@ -280,7 +280,7 @@ release: ## VERSION, built from the last commit for Linux, macOS, Windows, conta
 	@deploy/release.sh "$(strip $(VERSION))"
 
 .PHONY: test-release
-test-release: ## run what make release has built for Linux, the other architecture under emulation
+test-release: ## run the Linux programs of make release; those for the other architecture run in an emulator
 	@deploy/test-release.sh "$(strip $(VERSION))"
 
 .PHONY: clean

@@ -45,7 +45,7 @@ x-gateway: &gateway
   <<: *program
   image: distributed-counter/gateway
   build: {<<: *build, target: gateway}
-  mem_limit: 1g # near it, the gateway collects garbage more often, and so does the API
+  mem_limit: 1g # near its limit, a gateway or an API collects garbage more often
   environment:
     <<: *environment
     COUNTER_GATEWAY_ADDR: ":8000"

@@ -10,7 +10,7 @@ params:
   default:
     architecture: arm64 # x86_64 with make build-lambda ARCH=x86_64
     runtime: provided.al2 # AWS creates new functions on it until January 31, 2027; the same bootstrap runs on provided.al2023
-    memorySize: 256 # MB; the function's share of a processor grows with it
+    memorySize: 256 # MB; more memory also gives the function more CPU
     timeout: 10 # seconds; a like is answered after COUNTER_API_DEADLINE (4s) at the latest
     # How many instances of the function may run at the same time. They are reserved from the account's limit;
     # 0 reserves none, which is needed if that limit is 10, as in a new account. The bound protects the brokers.

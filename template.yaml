@@ -81,7 +81,7 @@ Parameters:
     Default: 256
     MinValue: 128
     MaxValue: 10240
-    Description: MB; the function's share of a processor grows with it.
+    Description: MB; more memory also gives the function more CPU.
   Timeout:
     Type: Number
     Default: 10
@@ -113,7 +113,7 @@ Parameters:
       if Concurrency is 0. Then the API answers 429. With a higher value Lambda would refuse requests, and the API would
       answer 500.
 
-  # What follows costs money, and is off by default.
+  # The features below cost money, and are off by default.
   RequestsPerAddress:
     Type: Number
     Default: 0

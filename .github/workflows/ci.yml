@@ -3,7 +3,7 @@ name: CI
 on:
   push: {branches: [main], tags: ["v*"]}
   pull_request:
-  schedule: [{cron: "23 4 * * 1"}] # for vulnerabilities that became known
+  schedule: [{cron: "23 4 * * 1"}] # finds newly published vulnerabilities
 permissions: {contents: read}
 
 env:
@@ -39,7 +39,7 @@ jobs:
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with: {persist-credentials: false, fetch-depth: 0} # with the last release
+        with: {persist-credentials: false, fetch-depth: 0} # the test builds the last release from the history
       - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends default-jre-headless maven
       - run: make test-upgrade
 
