@@ -92,3 +92,23 @@ func TestPlainBatchesEndAtWhatIsNotSimple(t *testing.T) {
 		}
 	}
 }
+
+// A response is decoded in several steps. Its memory counts until the task has processed the last records.
+func TestResponseCountsUntilItIsDecoded(t *testing.T) {
+	const n = 2*decodedRecords + 1
+	batches := cutPlain(rawBatch(0, 0, n, rawRecords(n)), 0)
+	size := int64(len(batches.bytes))
+	memory, err := newReaderMemory(1 << 20)
+	if err != nil {
+		t.Fatal(err)
+	}
+	memory.held.Add(size)
+	s := &subscription{r: &reader{memory: memory}, queue: []fetched{{batches: batches, memory: size}}}
+	for step, want := range []int64{size, size, 0} {
+		s.take()
+		s.processed()
+		if got := memory.held.Load(); got != want {
+			t.Errorf("after step %d, %d bytes are held, want %d", step+1, got, want)
+		}
+	}
+}

@@ -95,10 +95,10 @@ func wake(c chan<- struct{}) {
 func (s *subscription) take() fetched {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.release()
 	if s.decoder.more() {
 		return s.decode()
 	}
+	s.release()
 	if len(s.queue) == 0 {
 		return fetched{}
 	}
@@ -120,11 +120,14 @@ func (s *subscription) take() fetched {
 	return f
 }
 
-// processed notes that the task no longer needs the last fetch.
+// processed notes that the task no longer needs the last records. The memory of their fetch is
+// released once all of the fetch is decoded.
 func (s *subscription) processed() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.release()
+	if !s.decoder.more() {
+		s.release()
+	}
 }
 
 // release releases the memory of the last fetch. The caller holds mu.
