@@ -225,7 +225,7 @@ func (t *countTask) rewrite(
 // unfinishedRewrite returns the error that ends the process if another processor began to rewrite
 // the changelog, and this processor lacks some of that processor's counts.
 func (t *countTask) unfinishedRewrite() error {
-	return stopf("%s/%d is incomplete because another processor did not finish rewriting it: start that processor again with the same COUNTER_DATA_DIR; if that folder is lost, stop all processors, delete the topic %[1]s, and start the processors again to rebuild the topic from the remaining stores",
+	return stopf("%s/%d is incomplete because another processor did not finish rewriting it: start that processor again with the same COUNTER_DATA_DIR; if that folder is lost, stop all processors, delete the topic %[1]s, and start the processors again to rebuild the topic from the remaining stores; a partition of which no processor has a store then loses its totals",
 		t.w.cfg.Topics.Changelog, t.partition)
 }
 
