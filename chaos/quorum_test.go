@@ -147,7 +147,7 @@ func TestDamagedReplica(t *testing.T) {
 	w := newTenant(t, brokers[0], build(t, nil, "./processor", "./counter"), "COUNTER_REPLICATION=3")
 	w.pane = 10 * time.Second // long enough to damage the sums before they are published
 	w.begin()
-	w.assign(w.topics.Repartition, 2, 1, 3)
+	w.assign(w.topics.Repartition, 1, 2, 3) // the processor reads from the first broker, which is in its zone
 	// A processor does not read sums again once it has published them. So the likes come early in a pane.
 	time.Sleep(time.Until(time.Now().Truncate(w.pane).Add(w.pane)))
 	w.like(20)
@@ -156,11 +156,11 @@ func TestDamagedReplica(t *testing.T) {
 	if unpublished, _ := w.recount(); len(unpublished) < 20 {
 		t.Fatalf("the machine is too slow for this test: %d of 20 likes were published before the kill", 20-len(unpublished))
 	}
-	brokers[1].damage(w.topics.Repartition)
+	brokers[0].damage(w.topics.Repartition)
 	began := time.Now()
 	w.processor.start()
 	w.awaitHoldUp(began, w.topics.Repartition, "is damaged", "let another replica lead")
-	brokers[1].kill()
+	brokers[0].kill()
 	w.awaitCounts()
 	w.awaitReady()
 	w.count(10)
