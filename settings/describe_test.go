@@ -65,7 +65,7 @@ func TestHelpHasEverySetting(t *testing.T) {
 	}
 }
 
-// A file is not a terminal, so auto writes JSON to it.
+// A file is not a terminal, so the format "auto" writes JSON to it.
 func TestLoggerFormat(t *testing.T) {
 	for _, tc := range []struct {
 		format string

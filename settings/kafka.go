@@ -20,8 +20,8 @@ import (
 )
 
 // KafkaOptions returns the options with which a Kafka client connects and
-// authenticates to the brokers: TLS, SASL and the client's rack as the settings
-// have them, and without TLS a dialer that reaches localhost even if that name does
+// authenticates to the brokers. They set TLS, SASL and the client's rack according to the
+// settings. If TLS is off, they also set a dialer that reaches localhost even if that name does
 // not resolve.
 //
 // It reads the file of COUNTER_KAFKA_TLS_CA and, for aws-msk-iam, the variables
@@ -56,7 +56,7 @@ func (s Settings) KafkaOptions() ([]kgo.Opt, error) {
 }
 
 // embeddedBroker returns the default of KAFKA_BROKERS: the address of the embedded
-// broker. If that broker listens on a free port, other programs cannot know the port.
+// broker. If that broker's port is 0, the system chooses a free port, which other programs cannot know.
 // The default is then localhost:9094, where a broker usually listens.
 func embeddedBroker(s *Settings) string {
 	if _, port, err := net.SplitHostPort(s.KafkaAddr); err == nil && strings.Trim(port, "0") == "" {

@@ -96,8 +96,8 @@ func TestKafkaOptions(t *testing.T) {
 	}
 }
 
-// Each fetch has the rack of the client, so that a broker can refer the client
-// to a copy nearby.
+// Each fetch request carries the client's rack, so that a broker can
+// refer the client to a replica nearby.
 func TestKafkaRack(t *testing.T) {
 	kafka, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "likes"))
 	if err != nil {

@@ -36,8 +36,8 @@ func (s setting) also(names ...string) setting { s.Aliases = names; return s }
 // hidden keeps the value out of errors and logs.
 func (s setting) hidden() setting { s.secret = true; return s }
 
-// follows makes the default depend on other settings: the function derived computes
-// it, and words is its description.
+// follows makes the default depend on other settings. The argument 'derived'
+// computes the default, and the argument 'words' describes it for the documentation.
 func (s setting) follows(words string, derived func(*Settings) string) setting {
 	s.Default, s.derived = words, derived
 	return s
@@ -156,7 +156,7 @@ func address(field func(*Settings) *string) kind {
 	}
 }
 
-// orOff also accepts "off", and calls disable for it.
+// orOff returns a kind that accepts "off" as well as the values of k. For "off", it calls disable.
 func orOff(k kind, disable func(*Settings)) kind {
 	return kind{
 		accepts: "off, or " + k.accepts,
@@ -183,8 +183,8 @@ func hostPort(v string, lowest int) (host string, err error) {
 	return host, nil
 }
 
-// brokers accepts a comma-separated list as franz-go does, and also the form of
-// Faust: semicolons, and kafka:// before an address.
+// brokers accepts a comma-separated list as franz-go does, and also the form that the
+// Python library Faust uses: semicolons between addresses, and kafka:// before an address.
 func brokers(field func(*Settings) *[]string) kind {
 	return kind{
 		accepts: "a list such as localhost:9094 or kafka://one:9092,two:9092",

@@ -6,8 +6,8 @@ import (
 	"net"
 )
 
-// Listen listens on addr. name is the setting that addr comes from. An error is
-// one line, which names this setting as the one to change. The caller closes
+// Listen listens on addr. name is the setting that addr comes from. If Listen fails,
+// its error is one line that tells the user to change this setting. The caller closes
 // the listener.
 func Listen(name, addr string) (net.Listener, error) {
 	l, err := onLoopback(addr, func(addr string) (net.Listener, error) { return net.Listen("tcp", addr) })

@@ -15,9 +15,9 @@ const prefix = "COUNTER_"
 // occurs more than once, its last value counts. Load reads nothing else.
 //
 // The error joins all faults, one line each: values that are not accepted, and
-// unknown names that begin with COUNTER_. If there are no such faults, the error has
-// the values that do not fit together. If there is an error, the settings must not be
-// used; the notes may be logged.
+// unknown names that begin with COUNTER_. If there are no such faults, Load
+// checks whether the values fit together, and the error lists the conflicts.
+// After an error, the caller must not use the settings, but may log the notes.
 func Load(environ []string) (Settings, []Note, error) {
 	l := loader{env: parse(environ), known: map[string]bool{}}
 	for _, row := range table() {
@@ -127,9 +127,9 @@ func (l *loader) ofService(name string) bool {
 	return false
 }
 
-// nearest suggests the known name with the fewest edits, which helps more than a
-// list of fifty. Among equals it prefers the longest common beginning, since
-// typing mistakes are rare there.
+// nearest suggests the known name with the fewest edits, which helps more
+// than a list of fifty names. In a tie, it prefers the name with the longest
+// common prefix, since typing mistakes are rare at the start of a name.
 func (l *loader) nearest(name string) string {
 	best, least := "", 4 // a name that differs by 4 edits or more is not a misspelling
 	for known := range l.known {

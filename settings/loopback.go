@@ -34,8 +34,8 @@ const (
 
 // LoopbackDialer returns an option with which a Kafka client reaches a broker
 // at localhost even if that name does not resolve. It is for connections
-// without TLS. timeout bounds an attempt to connect, in place of [kgo.DialTimeout],
-// which has no effect together with this option.
+// without TLS. The argument timeout bounds an attempt to connect.
+// [kgo.DialTimeout] has no effect if this option is used.
 func LoopbackDialer(timeout time.Duration) kgo.Opt {
 	dialer := &net.Dialer{Timeout: timeout}
 	return kgo.Dialer(func(ctx context.Context, network, addr string) (net.Conn, error) {

@@ -17,7 +17,7 @@ import (
 const (
 	secretPatience = 2 * time.Second // how long to try to read a secret while the extension starts
 	secretPause    = 20 * time.Millisecond
-	maxSecret      = 256 << 10 // bytes of an answer; AWS allows 64 KiB for the secret in it
+	maxSecret      = 256 << 10 // limit of a response, in bytes; AWS allows 64 KiB for the secret itself
 )
 
 // errNotStarted means that the extension is not ready yet: it starts at the same time as
@@ -38,7 +38,7 @@ type credentials struct{ Username, Password string }
 
 // readSecret returns the members username and password of a secret in AWS Secrets
 // Manager. It asks the AWS Parameters and Secrets extension, which runs beside a Lambda
-// and caches the secret. The Kafka client calls it for each new connection, so that a new
+// and caches the secret. The Kafka client calls readSecret for each new connection, so that a new
 // password needs no restart.
 func readSecret(ctx context.Context, id string) (credentials, error) {
 	ctx, cancel := context.WithTimeout(ctx, secretPatience)
@@ -90,7 +90,7 @@ func requestSecret(ctx context.Context, id string) (c credentials, err error) {
 		err = json.Unmarshal([]byte(answer.SecretString), &c)
 	}
 	if err != nil || c.Username == "" || c.Password == "" {
-		// without err, which may quote the secret
+		// Leave out err, because it may quote the secret.
 		return credentials{}, errors.New(`expected {"username":"…","password":"…"} in it`)
 	}
 	return c, nil

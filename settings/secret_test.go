@@ -79,7 +79,7 @@ func TestKafkaSecret(t *testing.T) {
 	}
 }
 
-// An error about a secret has its name, never its text.
+// An error about a secret contains the secret's name, but never its content.
 func TestKafkaSecretErrors(t *testing.T) {
 	for _, tc := range []struct{ id, secret, want string }{
 		{secretID, `{"password":"hush"}`, `expected {"username"`},

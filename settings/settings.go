@@ -16,15 +16,15 @@ type Settings struct {
 
 	Brokers []string // host:port each, at least one
 
-	KafkaTLS      bool   // this and the next six: see KafkaOptions
+	KafkaTLS      bool   // for this field and the next six, see KafkaOptions
 	KafkaTLSCA    string // a PEM file; empty: the authorities that the system trusts
 	KafkaSASL     string // "none", "plain", "scram-sha-256", "scram-sha-512" or "aws-msk-iam"
 	KafkaUser     string // for SASL, with KafkaPassword
 	KafkaPassword string
-	KafkaSecret   string // of AWS Secrets Manager, instead of KafkaUser and KafkaPassword
-	KafkaRack     string // of this process, as in the brokers' broker.rack; empty: not known
+	KafkaSecret   string // a secret in AWS Secrets Manager, used instead of KafkaUser and KafkaPassword
+	KafkaRack     string // the zone of this process, as in the brokers' broker.rack; empty: not known
 
-	Replication int    // of topics that a processor creates; from 3 on, min.insync.replicas is 2
+	Replication int    // replicas of each topic that a processor creates; with 3 or more, min.insync.replicas is 2
 	Group       string // the group of the partition stage; the count stage appends "-count"
 
 	Topics     likes.Topics // with the internal names
@@ -35,22 +35,22 @@ type Settings struct {
 	GatewayAddr string
 	AdminAddr   string
 	KafkaAddr   string // of the embedded broker
-	PeerAddr    string // of a processor, for other processors; or "off"
-	Standbys    int    // of each partition
+	PeerAddr    string // where other processors connect to this one, or "off"
+	Standbys    int    // number of standby tasks for each partition
 
 	Drain time.Duration // from SIGTERM until listeners close
 
 	DataDir             string // relative to the working directory or absolute
 	Store               string // "auto", "rocksdb" or "memory"
-	MemoryMiB           int    // of a processor; 0: the limit of its container, or 512
+	MemoryMiB           int    // memory of a processor; 0: the limit of its container, or 512 if there is none
 	StoreCacheMiB       int    // RocksDB's cache, shared by all stores of a process; 0: a share of the memory
 	StoreWriteBufferMiB int    // RocksDB's write buffer, for each store; 0: a share of the memory
 	DiskReserveMiB      int    // with less free space, nothing is written to DataDir and GatewayDir
 
 	Pane               time.Duration // length of the shortest window, whole milliseconds
 	Grace              time.Duration // how long after its end a window stays open
-	SessionTimeout     time.Duration // after which a silent processor loses its partitions
-	TransactionTimeout time.Duration // after which a broker aborts an open transaction
+	SessionTimeout     time.Duration // a processor that is silent for this long loses its partitions
+	TransactionTimeout time.Duration // a broker aborts a transaction that is open for this long
 	IdleAfter          time.Duration // how far the watermark of an idle partition stays behind the clock
 	CommitInterval     time.Duration // between transactions of the partition stage
 	LiveInterval       time.Duration // between running counts of one video
@@ -58,30 +58,30 @@ type Settings struct {
 	EventTime          string        // "append" or "create": the timestamps of the ingestion topic
 	IngestionRetention time.Duration // of the ingestion topic
 	DedupeWindow       time.Duration // how long an idempotency key is remembered
-	DedupeMiB          int           // for the keys of one ingestion partition; 0: a share of the memory
+	DedupeMiB          int           // memory for the keys of one ingestion partition; 0: a share of MemoryMiB
 	DevInterval        time.Duration // between two likes of MODE=dev
 
-	APIDeadline    time.Duration // from a request to its answer; below Grace
-	APIOrigins     []string      // for CORS, besides pages on the API's own host; "*" alone allows all
+	APIDeadline    time.Duration // longest time from a request to its answer; shorter than Grace
+	APIOrigins     []string      // origins that CORS allows, besides the API's own host; "*" alone allows all
 	APIStages      []string      // optional path prefixes
 	APIInFlight    int           // likes that may wait for Kafka in one process; more are answered 429
 	APIConnections int           // open connections of one API
 	APIPerAddress  int           // open connections of one address; 0 sets no bound
 	VideosFile     string        // a JSON list of videos; empty: the built-in list
 
-	EventNames [len(likes.Windows)]string // of the gateway's final counts, by row of likes.Windows
+	EventNames [len(likes.Windows)]string // the gateway's Socket.IO events for final counts, by row of likes.Windows
 
-	GatewayOrigins       []string // whose pages may read counts; "*" allows all; empty allows only the gateway's own
+	GatewayOrigins       []string // origins whose pages may read counts; "*": all; empty: only the gateway's own
 	GatewayRooms         int      // videos that one client may watch
-	GatewayClients       int      // of one gateway
+	GatewayClients       int      // the most clients of one gateway
 	GatewayPerAddress    int      // clients of one address; 0 sets no bound
 	GatewayMaxPayload    int      // bytes in one message of a client
 	GatewayHistoryMiB    int      // for the final counts of past windows, in memory or in GatewayDir
-	GatewayDir           string   // for counts; empty: all are in memory
+	GatewayDir           string   // the folder for counts; empty: all counts stay in memory
 	GatewayCacheMiB      int      // memory for what is in GatewayDir
 	GatewayPeers         []string // addresses of all gateways behind one balancer; empty: requests are not passed on
-	GatewayAddressHeader string   // its last entry is the client's address; empty: the connection's address is used
-	PageAPI              string   // to which the page sends likes: a URL, or ":port/path" on the page's own host
+	GatewayAddressHeader string   // header whose last entry is the client's address; empty: use the connection's
+	PageAPI              string   // where the page sends likes: a URL, or ":port/path" on the page's own host
 
 	Traces Traces // see Tracer
 }

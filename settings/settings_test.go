@@ -43,8 +43,8 @@ func TestDefaults(t *testing.T) {
 	}
 }
 
-// Every name, aliases too, changes the settings if its value is not the
-// default, unless Load notes that the name is ignored.
+// Setting any name or alias to a value other than its default changes the
+// settings. The exceptions are the ignored names: for these, Load returns a note.
 func TestEveryNameIsRead(t *testing.T) {
 	defaults, _, err := settings.Load(nil)
 	if err != nil {
@@ -203,7 +203,7 @@ func TestFaults(t *testing.T) {
 	}
 }
 
-// For Services whose names begin with counter, Kubernetes sets variables that begin with
+// For Services whose names begin with "counter", Kubernetes sets variables that begin with
 // COUNTER_. Programs start nevertheless, and a misspelled setting is still found.
 func TestVariablesOfKubernetes(t *testing.T) {
 	var env []string

@@ -44,7 +44,7 @@ func table() []setting {
 	return append(rows, originalRows()...)
 }
 
-// later returns no default: the program computes the default when it starts.
+// later returns an empty default. It is for settings whose default the program computes itself when it starts.
 func later(*Settings) string { return "" }
 
 func processRows() []setting {
@@ -82,7 +82,7 @@ func processRows() []setting {
 			text(func(s *Settings) *string { return &s.DataDir }, 4096)),
 		row("COUNTER_STORE", "auto", processor, "where state is kept: with rocksdb, in the data directory; with memory, it is rebuilt from Kafka at each start; auto is rocksdb, or memory if the program was built without RocksDB",
 			oneOf(func(s *Settings, v string) { s.Store = v }, "auto", "rocksdb", "memory")),
-		row("COUNTER_MEMORY_MIB", "", processor, "the memory of a processor; each part that can grow has a share of it, and waits or works in several passes when its share is full",
+		row("COUNTER_MEMORY_MIB", "", processor, "the most memory that a processor may use; it is divided among buffers, caches and open windows. When a share is full, the processor waits or works in several passes",
 			integer(func(s *Settings) *int { return &s.MemoryMiB }, 256, 1<<20)).
 			follows("the memory limit of its container, or 512 where there is none", later),
 		row("COUNTER_STORE_CACHE_MIB", "", processor, "the size of RocksDB's cache, which all stores of a processor share; it fills over hours and stays full",
@@ -98,7 +98,7 @@ func processRows() []setting {
 
 func topicRows() []setting {
 	const (
-		suffixed = 249 - len("-changelog") // the internal topics have the name with a suffix
+		suffixed = 249 - len("-changelog") // an internal topic is named after this topic, plus a suffix
 		longest  = 249
 	)
 	return []setting{

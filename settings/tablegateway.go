@@ -26,7 +26,7 @@ func gatewayRows() []setting {
 			text(func(s *Settings) *string { return &s.GatewayDir }, 4096)),
 		row("COUNTER_GATEWAY_CACHE_MIB", "64", gatewayAlone, "the memory for counts that were recently read from COUNTER_GATEWAY_DIR or written there",
 			integer(func(s *Settings) *int { return &s.GatewayCacheMiB }, 8, 64<<10)),
-		row("COUNTER_GATEWAY_ADDRESS_HEADER", "", gateway, "the header whose last entry is the client's address, such as X-Forwarded-For, behind a proxy that always sets it; without the setting, the connection's address counts",
+		row("COUNTER_GATEWAY_ADDRESS_HEADER", "", gateway, "the name of a header, such as X-Forwarded-For, whose last entry is the client's address. Set this only behind a proxy that always sets the header. By default, the address of the connection is used",
 			header(func(s *Settings) *string { return &s.GatewayAddressHeader })),
 		row("COUNTER_GATEWAY_PEERS", "", gateway, "the addresses of all gateways behind one balancer, this one included, or one name for all of them: gateways pass requests of polling clients on to each other; not needed if the balancer is sticky, or if clients use WebSocket only",
 			peers(func(s *Settings) *[]string { return &s.GatewayPeers })),

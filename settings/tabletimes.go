@@ -17,7 +17,7 @@ func timeRows() []setting {
 			duration(func(s *Settings) *time.Duration { return &s.LiveInterval }, 10*time.Millisecond, time.Minute)),
 		row("COUNTER_LIVE_BUDGET", "5000", processor, "the most running counts that are published per second for each repartition partition; if more are waiting, half of the published ones are those of the busiest videos, and half are those that have waited longest",
 			integer(func(s *Settings) *int { return &s.LiveBudget }, 1, 1_000_000)),
-		row("COUNTER_EVENT_TIME", "append", processor, "which timestamps likes have, if the processor creates the ingestion topic: with append, the time at which the broker stores a like; with create, the time that the producer sets (for backfills by trusted producers), which may be up to half of COUNTER_INGESTION_RETENTION ago",
+		row("COUNTER_EVENT_TIME", "append", processor, "the kind of timestamp that likes get, if a processor creates the ingestion topic. With 'append', the broker sets the time when it stores a like. With 'create', the producer sets the time, which may be up to half of COUNTER_INGESTION_RETENTION in the past; this is for backfills by trusted producers",
 			oneOf(func(s *Settings, v string) { s.EventTime = v }, "append", "create")),
 		row("COUNTER_INGESTION_RETENTION", "24h", processor, "how long the ingestion topic keeps likes: if all processors are down for longer, likes are lost",
 			duration(func(s *Settings) *time.Duration { return &s.IngestionRetention }, time.Minute, 366*24*time.Hour)),

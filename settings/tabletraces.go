@@ -28,8 +28,9 @@ func traceRows() []setting {
 	}
 }
 
-// collector accepts the address of a collector that takes OTLP over HTTP. Port 4317 of a collector takes
-// gRPC: requests over HTTP would fail there, without a reason that helps. An address with a password is
+// collector accepts the address of a collector that takes OTLP over HTTP.
+// It refuses port 4317, which is for gRPC: requests over HTTP would fail
+// there without a helpful error. An address with a password is
 // refused, since the address is logged.
 func collector(field func(*Settings) *string) kind {
 	return kind{

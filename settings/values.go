@@ -4,14 +4,14 @@ package settings
 type Value struct {
 	Name  string
 	Value string
-	// From is the variable that has the value, which may be another name of
-	// the setting; empty if the value is the default.
+	// From is the name of the variable that supplied the value: the
+	// setting's name or an alias. It is empty if the value is the default.
 	From string
 }
 
 // Values returns the values of all settings, except those that are accepted
-// and ignored, in the order in which -h prints them. What [Load] does not
-// accept is returned as it is. Passwords and other secrets are hidden.
+// and ignored, in the order in which -h prints them. A value that [Load]
+// would refuse is returned unchanged. Passwords and other secrets are hidden.
 func Values(environ []string) []Value {
 	l := loader{env: parse(environ), known: map[string]bool{}}
 	var all []Value

@@ -16,17 +16,17 @@ import (
 
 // guard adds AWS_MSK_IAM to a broker that does not support it. On each connection
 // it answers the SASL requests itself, and passes all others on to the broker.
-// Until admit has accepted a token, the guard passes on only requests for the API
+// Until the function admit has accepted a token, the guard passes on only requests for the API
 // versions, and closes the connection at any other request.
 type guard struct {
 	admit   func(token []byte) (key string, err error)
 	session time.Duration // lifetime of a session, sent to the client; zero: unlimited
 
 	mu       sync.Mutex // guards admitted
-	admitted [][]string // keys by connection, in the order of their first token
+	admitted [][]string // access keys by connection; connections are in the order of their first token
 }
 
-// keys returns the access keys of all accepted tokens, a text per connection.
+// keys returns the access keys of all accepted tokens, as one string per connection.
 func (g *guard) keys() []string {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -59,7 +59,7 @@ type guardedConn struct {
 	net.Conn
 	guard  *guard
 	in     *io.PipeReader
-	number int // of its row in admitted; -1 before there is one
+	number int // its index in guard.admitted; -1 until a token is accepted
 }
 
 func (c *guardedConn) Read(b []byte) (int, error) { return c.in.Read(b) }

@@ -29,14 +29,14 @@ const (
 	credentialsMargin = 5 * time.Minute
 )
 
-// Mechanism returns the SASL mechanism AWS_MSK_IAM for a function, a container or
-// a machine with a role. Each connection signs a token of its own with the
-// current credentials, and a new one before the broker ends its session. A
+// Mechanism returns the SASL mechanism AWS_MSK_IAM for a Lambda function, a container
+// or a machine that has an AWS role. Each connection signs a token of its own with the
+// current credentials, and signs a new token before the broker ends its session. A
 // connection waits at most 5 s for credentials.
 //
 // Mechanism reads the variables that AWS sets, and returns an error if they
 // name a source of credentials that is not supported. franz-go takes the region
-// from the names of the brokers or, if it is not in them, from AWS_REGION or
+// from the host names of the brokers. If these contain no region, it takes the region from AWS_REGION or
 // AWS_DEFAULT_REGION.
 func Mechanism() (sasl.Mechanism, error) {
 	provider, err := awsCredentials()
@@ -56,8 +56,8 @@ func Mechanism() (sasl.Mechanism, error) {
 	}), nil
 }
 
-// awsCredentials returns the source of credentials that the environment names, in
-// the order of the AWS SDKs. It supports only the sources that servers use: the
+// awsCredentials returns the source of credentials that the environment names. It checks the
+// sources in the same order as the AWS SDKs. It supports only the sources that servers use: the
 // SDK's complete chain would make the Lambda a fifth larger.
 func awsCredentials() (aws.CredentialsProvider, error) {
 	key, secret := os.Getenv("AWS_ACCESS_KEY_ID"), os.Getenv("AWS_SECRET_ACCESS_KEY")
@@ -85,15 +85,15 @@ func containerCredentials(endpoint string) aws.CredentialsProvider {
 		o.AuthorizationToken = os.Getenv("AWS_CONTAINER_AUTHORIZATION_TOKEN")
 		if file := os.Getenv("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE"); file != "" {
 			o.AuthorizationTokenProvider = endpointcreds.TokenProviderFunc(func() (string, error) {
-				text, err := os.ReadFile(file) // each time, since AWS replaces it
+				text, err := os.ReadFile(file) // read each time, since AWS replaces the file
 				return string(text), err
 			})
 		}
 	})
 }
 
-// isLocal reports whether secrets may be sent to an address: over TLS, or without
-// it to this machine and to the fixed addresses of ECS and EKS.
+// isLocal reports whether secrets may be sent to an address. Any https address is allowed.
+// Plain http is allowed only to this machine and to the fixed addresses of ECS and EKS.
 func isLocal(endpoint string) bool {
 	u, err := url.Parse(endpoint)
 	if err != nil || u.Scheme == "https" {

@@ -108,8 +108,8 @@ func iamBroker(t *testing.T, g *guard) (kafka *kfake.Cluster, ca string) {
 	return kafka, ca
 }
 
-// iamClient returns a client with the options that programs use. Of the AWS
-// variables, only AWS_REGION and those of environ are set.
+// iamClient returns a client with the options that programs use. The
+// only AWS variables that are set are AWS_REGION and those in environ.
 func iamClient(t *testing.T, kafka *kfake.Cluster, ca string, environ map[string]string) *kgo.Client {
 	t.Helper()
 	for _, name := range []string{"AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN", "AWS_WEB_IDENTITY_TOKEN_FILE",
@@ -228,8 +228,8 @@ func TestMechanism(t *testing.T) {
 }
 
 // A session is renewed on the same connection before the broker closes it, with
-// the newest credentials. A session of one second is shorter than the client's
-// margin, so the client renews it before each request.
+// the newest credentials. A session of one second is shorter than the safety margin that the
+// client keeps before a session ends, so the client renews the session before each request.
 func TestSessionIsRenewed(t *testing.T) {
 	for _, tc := range []struct {
 		name      string
