@@ -143,8 +143,8 @@ func freeAddr(t *testing.T) string {
 	return l.Addr().String()
 }
 
-// value returns a metric of a process, summed over its labels, and 0 until the
-// process answers.
+// value returns a metric of a process, summed over its labels. It returns 0 if the
+// process does not answer yet.
 func value(t *testing.T, admin, name string) int {
 	t.Helper()
 	resp, err := http.Get("http://" + admin + "/metrics")

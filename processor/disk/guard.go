@@ -36,9 +36,9 @@ const (
 	// refusalHolds is how long a disk counts as full after it has refused a
 	// write although it seemed to have space, as a disk with quotas does.
 	refusalHolds = 5 * time.Second
-	// calm is how long a disk must have had space to be trusted again. If it is full
-	// again sooner, it counts as full for at least minHold, and for twice as long each
-	// further time, up to maxHold. Otherwise stores could be opened and closed again and
+	// calm is how long a disk must have had space before it is trusted again. If it fills
+	// up again sooner, it counts as full for at least minHold. Each further time, this
+	// duration doubles, up to maxHold. Without the wait, stores could be opened and closed again and
 	// again: opening them fills the disk, closing them frees the space, and each round
 	// costs a restore and two log lines.
 	calm    = 2 * time.Minute
@@ -57,13 +57,13 @@ type Guard struct {
 	times   int           // how often the disk has become full
 	since   time.Time     // when the disk last became full
 	cleared time.Time     // when the disk last had space again
-	hold    time.Duration // how long the disk counts as full once it has become full, at least
+	hold    time.Duration // the minimum time for which the disk counts as full once it has become full
 	refusal error         // error of the last write that failed for lack of space
-	until   time.Time     // when refusal no longer counts
-	blind   bool          // whether it was logged that free space is unknown
+	until   time.Time     // the refused write makes the disk count as full until this time
+	blind   bool          // the warning that free space cannot be measured has been logged
 }
 
-// New returns a Guard. Its Check is not ready until the first look.
+// New returns a Guard. Its Check is not ready until [Guard.Err] has first measured the free space.
 func New(cfg Config) (*Guard, error) {
 	if cfg.Free == nil {
 		cfg.Free = Free
@@ -94,7 +94,7 @@ func (g *Guard) Run(ctx context.Context) {
 // Err looks at the disk and returns nil if there is space to write. Otherwise
 // the error wraps [state.ErrNoSpace] and states in one line what to do. A
 // disk that is full counts as full until 1.25 times the reserve is free: otherwise
-// each start of a store could fill it again.
+// opening a store could fill the disk again each time.
 func (g *Guard) Err() error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -172,8 +172,8 @@ func (g *Guard) set(full error) {
 	}
 }
 
-// note returns err, the result of a write to a store. times is what timesFull
-// returned before the store was opened. If the write failed for lack of space
+// note returns err, the result of a write to a store. The argument times is how often
+// the disk had become full before the store was opened. If the write failed for lack of space
 // although the disk seems to have space, note makes the disk count as full for a
 // while. If the disk became full after the store was opened, the error may be an
 // old one, and note ignores it.

@@ -60,8 +60,8 @@ func (w *world) lines() (messages []string) {
 	return messages
 }
 
-// want checks the error of the guard, the health and the metric. full is how
-// the error begins, or "" if the disk has space.
+// want checks the error of the guard, the health and the metric. The argument full
+// is the expected beginning of the error, or "" if the disk should have space.
 func (w *world) want(t *testing.T, full string) {
 	t.Helper()
 	err := w.guard.Err()
@@ -112,8 +112,8 @@ func testGuard(t *testing.T) {
 }
 
 // Closing stores frees the space that opening them takes. If the disk is full
-// whenever stores are open, they are opened ever less often, in the end once a
-// minute.
+// whenever stores are open, the guard lets them open less and less often, and in
+// the end only once a minute.
 func TestGuardDoesNotFlap(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 1<<30)

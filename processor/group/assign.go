@@ -5,21 +5,21 @@ import (
 	"slices"
 )
 
-// Copy grades the copy that a member has of a partition's state, if the member does
-// not lead the partition. A greater value means a better copy.
+// Copy grades a member's copy of the state of a partition that the member does not
+// lead. A greater value means a better copy.
 type Copy byte
 
 const (
 	NoCopy  Copy = iota
 	Behind       // the member follows the partition, but has not caught up yet
-	Kept         // the member does not follow the partition, but has done so, or has led it
+	Kept         // the member does not follow the partition, but has followed or led it before
 	Current      // the member follows the partition, and can lead it at once
 )
 
 // toFollow returns how much a copy is worth when a member is chosen to follow a
-// partition. In this choice, a member that is catching up comes before a member
-// that would first have to begin to follow: otherwise each assignment could
-// choose the other of the two, and neither would ever be current.
+// partition. In this choice, a copy that is catching up ([Behind]) is worth more than
+// an idle one ([Kept]). Otherwise successive assignments could alternate between the
+// two members, and neither copy would ever become current.
 func (c Copy) toFollow() int {
 	switch c {
 	case Behind:
@@ -40,8 +40,8 @@ type Followed struct {
 // candidate is a member, as seen by the member that assigns the partitions.
 type candidate struct {
 	owned      []int32
-	generation int32 // in which it got these partitions
-	follows    bool  // it can follow partitions
+	generation int32 // the generation in which the member got the partitions that it owns
+	follows    bool  // whether the member can follow partitions
 	copies     map[int32]Copy
 }
 
@@ -62,9 +62,9 @@ type duties struct {
 //     a current copy. A next leader that cannot follow partitions needs no copy.
 //     Once the old leader has to give the partition up, no member leads it until
 //     the next assignment, so that two members never lead it at the same time.
-//   - Each partition has as many followers as the argument standbys states, if
-//     enough other members can follow it. If the partition has to move, its next
-//     leader follows it, too, if it can.
+//   - The parameter standbys is the number of followers of each partition; there are
+//     fewer if too few members can follow. If a partition has to move and its next
+//     leader can follow partitions, that member is an additional follower.
 func assign(members []candidate, partitions, standbys int) []duties {
 	a := &assignment{
 		members: members, standbys: standbys, duties: make([]duties, len(members)),
@@ -207,8 +207,8 @@ func (a *assignment) shares() []int {
 type move struct {
 	partition, to int
 	copy          Copy // the other member's copy
-	// free means that the partition can move at once: its leader is gone, and the other
-	// member has as good a copy as any, or cannot follow partitions.
+	// free means that the partition can move at once. That requires that its leader is gone,
+	// and that the other member either has as good a copy as any or cannot follow partitions.
 	free bool
 }
 
@@ -229,8 +229,8 @@ func (a *assignment) canFollow(member int) bool { return a.standbys > 0 && a.mem
 
 // chooseStandbys chooses the members that follow a partition: the member that
 // the partition moves to, if any, and as many others as there should be
-// standbys. The best copies are kept up to date, unless their members follow
-// many partitions already.
+// standbys. It prefers the members with the best copies, but a member that already
+// follows its share of the partitions comes last.
 func (a *assignment) chooseStandbys(partition int) {
 	heir := a.heir[partition]
 	if heir != nobody && a.canFollow(heir) {

@@ -140,7 +140,7 @@ type plan []kmsg.SyncGroupRequestGroupAssignment
 func (p plan) IntoSyncAssignment() []kmsg.SyncGroupRequestGroupAssignment { return p }
 
 // fallback is the client's cooperative-sticky balancer. A group uses this balancer
-// while some of its members know no other. Then no member learns the addresses of
+// while some of its members support only this one. Then no member learns the addresses of
 // the others, and none follows a partition.
 type fallback struct {
 	kgo.GroupBalancer

@@ -7,13 +7,13 @@ const (
 	removalInterval = time.Second
 	// trustFor is how long a process is trusted after it was removed and has joined
 	// again. Such a process was alive, and only its connections are bad. During this
-	// time, it is removed again only if there are more signs of its death than before.
-	// The process that had removed it also needs more signs than before to remove
-	// any other.
+	// time, it is removed again only if there are more signs of its death than at its
+	// last removal. The process that removed it by mistake needs more signs than at that
+	// removal to remove any other peer, too.
 	trustFor = time.Minute
 	// maxDelay is the longest normal delay of a heartbeat. After a longer delay,
 	// this process seems to lack CPU time, and peers on the same machine may lack
-	// it, too. So for slowFor, this process takes no peer's silence for death.
+	// it, too. So for the duration slowFor, silence alone does not make a peer count as dead.
 	maxDelay = 100 * time.Millisecond
 	slowFor  = 10 * time.Second
 )
@@ -23,19 +23,19 @@ const (
 // or a wrong address removes nobody.
 type detector struct {
 	peers    map[ID]*peer
-	removed  time.Time // when this process last had a peer removed
-	mistaken mistake   // the last peer that this process had removed, and that came back
+	removed  time.Time // when this process last asked Kafka to remove a peer
+	mistaken mistake   // the last time that a peer came back after this process had removed it
 	slow     time.Time // when this process last sent a heartbeat late
 }
 
-// mistake is a process that came back: it had been taken for dead, but was alive.
+// mistake records that a process came back: it had been taken for dead, but was alive.
 type mistake struct {
 	at    time.Time
 	signs int // how many signs of death there had been
 }
 
-// covers reports whether a process with the given number of signs of death may be
-// alive as well: the mistake was recent, and there had been at least as many signs.
+// covers reports whether a removal based on the given number of signs of death could
+// repeat the mistake m. That is the case if m is recent and was based on at least as many signs.
 func (m mistake) covers(now time.Time, signs int) bool {
 	return now.Sub(m.at) < trustFor && signs <= m.signs
 }
@@ -48,10 +48,10 @@ type peer struct {
 	absent  time.Time         // since when it has been in no group; zero while it is in one
 
 	reached  bool // a connection has worked
-	lost     bool // that connection has broken, and there is no other yet
+	lost     bool // that connection has broken, and there is no new one yet
 	closed   bool // the lost connection was closed from the other side, as the kernel does for a dead process
 	signs    int  // signs of its death at the last attempt to reach it
-	removed  bool // by this process
+	removed  bool // this process has removed the peer
 	returned mistake
 }
 
@@ -68,7 +68,7 @@ func (d *detector) update(now time.Time, group string, members []Member) {
 		if id, known := p.before[group]; known && id != m.MemberID {
 			signs := p.signs
 			if p.returned.covers(now, signs) {
-				signs = p.returned.signs // a process comes back to one group after the other
+				signs = p.returned.signs // keep the number noted when the process came back to its other group
 			}
 			p.returned, p.signs = mistake{now, signs}, 0
 			if p.removed {
@@ -132,9 +132,9 @@ func (d *detector) left(id ID) {
 }
 
 // unreachable notes that an attempt to connect to a peer has failed, and when
-// the attempt began. vacant means that the peer no longer listens at its
-// address: another process does, or none. unreachable reports whether the peer
-// is dead and has to be removed now.
+// the attempt began. It reports whether the peer is dead and has to be removed
+// now. The parameter vacant is true if the connection was refused, or if another
+// process answered at the peer's address.
 func (d *detector) unreachable(began, now time.Time, id ID, vacant bool) bool {
 	p := d.peers[id]
 	if p == nil || !p.lost || len(p.members) == 0 {
@@ -161,7 +161,7 @@ func (d *detector) unreachable(began, now time.Time, id ID, vacant bool) bool {
 		}
 	}
 	// A process that loses most peers at once is more likely to be cut off itself.
-	// Then nothing answers at all. So if most peers are lost, a peer is removed only
+	// Such a process sees only silence. So if most peers are lost, a peer is removed only
 	// with a sign of death: one sign is enough if no other peer is lost, otherwise
 	// both are needed.
 	if 2*lost > reached && (p.signs == 0 || p.signs == 1 && lost > 1) {

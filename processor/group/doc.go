@@ -3,7 +3,7 @@
 // the dead member to the others at once.
 //
 // Kafka notices that a member is dead only when the member's session has timed
-// out: after six seconds, unless COUNTER_SESSION_TIMEOUT is set. Counts need not
+// out: after six seconds by default (COUNTER_SESSION_TIMEOUT). A takeover need not
 // wait for the timeout, since a fence decides which process may write. So
 // processors watch each other. Each has a TCP connection to every other one, or
 // to four of them in a group of more than 32, with a heartbeat five times a
@@ -20,13 +20,13 @@
 // in a group. Addresses travel through Kafka: each member joins with its
 // address, and the assignment of its partitions comes with the addresses of the
 // members that it has to watch. Members of a version without this package can be
-// in the same group. While the group has such members, the session timeout alone
-// shows that a member is dead.
+// in the same group. While the group has such members, a dead member is noticed only
+// when its session times out.
 //
 // As few partitions as possible move. [Membership.Follow] lets a member also
 // follow partitions that others lead: it keeps a copy of the state of these
-// partitions. A partition leaves a living member only when the member that gets
-// it has a current copy, or cannot follow partitions.
+// partitions. A partition leaves a living member only when its next leader has a
+// current copy. The exception is a next leader that cannot follow partitions.
 //
 // The detector has no clock and no I/O. Its caller reports what happened to the
 // connections, and the detector decides which process is dead.

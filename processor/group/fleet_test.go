@@ -172,8 +172,8 @@ func TestDeadProcessesAreRemoved(t *testing.T) {
 
 // On a bad network, processes suspect others that are alive. But few are
 // removed: for a while after a process has come back from its removal, more signs
-// of death are needed to remove it again, and the process that had removed it needs
-// more signs to remove any other.
+// of death than the first time are needed to remove it again. The process that
+// removed it needs those additional signs to remove any other peer, too.
 func TestFalseSuspicionsAreFew(t *testing.T) {
 	for _, tt := range []struct {
 		name   string
@@ -213,7 +213,7 @@ func TestFalseSuspicionsAreFew(t *testing.T) {
 	}
 }
 
-// A process that loses most others is cut off itself, and must not remove them
+// A process that loses most of its peers is cut off itself, and must not remove them
 // one by one.
 func TestProcessThatIsCutOffRemovesNone(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -11,16 +11,16 @@ import (
 )
 
 // redialInterval is the time between two attempts to connect to a peer. When a
-// connection breaks, the next attempt is made at once, unless this connection
-// and the one before both lasted less than redialInterval.
+// connection breaks, the next attempt is made at once. But if the last two
+// connections each lasted less than redialInterval, the attempt waits as well.
 const redialInterval = time.Second
 
 const (
 	// maxNotices bounds the notices that wait for a connection.
 	maxNotices = 8
 	// warnAfter is the time without a connection to a new peer after which this
-	// process logs a warning. It is longer than the default session timeout, after
-	// which a dead peer is no longer a member.
+	// process logs a warning. It is longer than the default session timeout, so a
+	// dead peer leaves the group before it can cause the warning.
 	warnAfter = 15 * time.Second
 )
 
@@ -30,7 +30,7 @@ type link struct {
 	addr    string
 	stop    context.CancelFunc
 	since   time.Time   // when this process began to watch the peer, or was last connected to it
-	notices chan notice // for the peer; dropped while the channel is full
+	notices chan notice // notices to send to the peer; new ones are dropped while the channel is full
 }
 
 // watch keeps a peer connected until ctx is done, and removes it from its groups
@@ -108,7 +108,7 @@ func (p *Peers) talk(ctx context.Context, l *link, conn net.Conn) error {
 }
 
 // send sends heartbeats and notices until ctx is done. A peer that does not read
-// them does not answer either, which talk notices.
+// them does not answer either, and then the read in [Peers.talk] times out.
 func (p *Peers) send(ctx context.Context, l *link, conn net.Conn) {
 	beat, last := time.NewTicker(heartbeatInterval), time.Now()
 	defer beat.Stop()
@@ -126,7 +126,7 @@ func (p *Peers) send(ctx context.Context, l *link, conn net.Conn) {
 			last = now
 		}
 		if _, err := conn.Write(message); err != nil {
-			<-ctx.Done() // talk finds out why the connection has ended
+			<-ctx.Done() // the read in Peers.talk reports why the connection has ended
 			return
 		}
 	}
@@ -148,7 +148,7 @@ func isClosed(err error) bool {
 }
 
 // isVacant reports whether the error of an attempt to connect shows that the peer
-// no longer listens at its address: another process does, or none.
+// no longer listens at its address: the connection was refused, or another process answered.
 func isVacant(err error) bool {
 	return errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, wsaConnRefused) || errors.Is(err, errOtherProcess)
 }

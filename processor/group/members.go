@@ -19,7 +19,7 @@ func newID() (id ID) {
 
 // Member is a group member that others can connect to.
 type Member struct {
-	MemberID string // the group's name for it
+	MemberID string // the id that Kafka's coordinator gave the member
 	ID       ID
 	Addr     string // host:port
 }
@@ -29,8 +29,8 @@ const (
 	// all others.
 	mostPeers = 32
 	// A larger group forms a ring, in the order of the IDs. Each member watches
-	// the ringSide members before it and the ringSide members after it, and so is
-	// watched by four others.
+	// its nearest neighbors on both sides; ringSide is their number on each side. So
+	// each member is watched by four others.
 	ringSide = 2
 )
 
@@ -67,7 +67,7 @@ func neighbors(sorted []Member, of ID) []Member {
 // copies.
 const version = 1
 
-// longest bounds the length of a string, in bytes.
+// longest is the maximum length of a string, in bytes.
 const longest = 1 << 10
 
 var errEncoding = errors.New("not in a known encoding")
@@ -133,7 +133,7 @@ func eachPartition(b []byte, see func(partition int32, about byte)) bool {
 	return true
 }
 
-// appendMembers appends the members that another member watches.
+// appendMembers appends the list of the members that the receiver of an assignment has to watch.
 func appendMembers(b []byte, members []Member) []byte {
 	b = binary.BigEndian.AppendUint16(append(b, version), uint16(len(members)))
 	for _, m := range members {

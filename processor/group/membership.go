@@ -16,7 +16,7 @@ const (
 	// removalTimeout bounds the request that removes a dead member.
 	removalTimeout = 5 * time.Second
 	// mostRejoins bounds how often a member joins again within rejoinSpan because of
-	// a peer's notice. Beyond that, it learns from Kafka that the group is rebalancing.
+	// a peer's notice. Beyond that limit, the member ignores notices and waits until Kafka reports the rebalance.
 	mostRejoins = 20
 	rejoinSpan  = 10 * time.Second
 )
@@ -29,7 +29,7 @@ type Membership struct {
 	copies   func() map[int32]Copy // nil if this member cannot follow partitions
 
 	mu       sync.Mutex  // guards the rest
-	cl       *kgo.Client // nil until Use
+	cl       *kgo.Client // nil until [Membership.Use] is called
 	joining  bool
 	missed   int32      // the newest generation of a notice that came while joining, or -1
 	followed []Followed // according to the last assignment
@@ -38,9 +38,9 @@ type Membership struct {
 }
 
 // Follow lets this member follow partitions that others lead. If this member
-// assigns the partitions, standbys is how many other members should follow each
-// of them. copies returns the partitions of which this process has a copy; it
-// is called whenever the member joins the group, and must not wait. Follow must
+// assigns the partitions, the parameter standbys is how many members should follow each
+// partition. The function copies returns the partitions of which this process has a copy; it
+// is called whenever the member joins the group, and must not block. Follow must
 // be called before Balancers.
 func (m *Membership) Follow(standbys int, copies func() map[int32]Copy) {
 	m.standbys, m.copies = standbys, copies
@@ -89,7 +89,7 @@ func (m *Membership) joined(members []Member, followed []Followed) {
 	m.mu.Unlock()
 	m.peers.update(m.group, members)
 	if missed >= 0 {
-		go m.follow(missed) // the client, which calls this method, may hold a lock that follow needs
+		go m.follow(missed) // the client, which calls this method, may hold a lock that m.follow needs
 	}
 }
 
@@ -119,8 +119,8 @@ func (m *Membership) Leave(ctx context.Context) error {
 	return nil
 }
 
-// follow joins the group again because a peer joins or leaves it, unless that was
-// in an older generation.
+// follow joins the group again because a peer has sent notice that it joins or leaves.
+// A notice from a generation older than this member's is ignored.
 func (m *Membership) follow(generation int32) {
 	if m.behind(generation) {
 		m.Rejoin()
@@ -149,9 +149,9 @@ func (m *Membership) behind(generation int32) bool {
 	return m.rejoins <= mostRejoins
 }
 
-// Rejoin joins the group again, unless that is under way, so that the partitions are
-// assigned again: a member may have gone, or this process may have a current copy of
-// another partition now.
+// Rejoin joins the group again, so that the partitions are assigned again. That is needed
+// when a member has gone, or when this process has a current copy of one more partition.
+// Rejoin does nothing if the member is already joining.
 func (m *Membership) Rejoin() {
 	m.mu.Lock()
 	cl, joining := m.cl, m.joining
@@ -175,7 +175,7 @@ func (m *Membership) remove(ctx context.Context, memberID string) error {
 	member := kmsg.NewLeaveGroupRequestMember()
 	member.MemberID, member.Reason = memberID, &why
 	req := kmsg.NewPtrLeaveGroupRequest()
-	req.Group, req.MemberID = m.group, memberID // the latter for old brokers
+	req.Group, req.MemberID = m.group, memberID // old brokers read req.MemberID instead of req.Members
 	req.Members = append(req.Members, member)
 	resp, err := req.RequestWith(ctx, cl)
 	if err == nil {

@@ -194,9 +194,9 @@ func TestMemberThatLeavesIsNotRemoved(t *testing.T) {
 	}
 }
 
-// A member may get its assignment, and leave, while another one still waits for the
-// same assignment. Once the other one has the assignment, it joins again. (In this
-// test, Kafka does not inform it that the first one has left.)
+// Member b may get its assignment, and leave, while member a still waits for the
+// same assignment. Once member a has the assignment, it joins again. (In this
+// test, Kafka does not inform member a that member b has left.)
 func TestPeerLeavesWhileAMemberJoins(t *testing.T) {
 	cluster := newCluster(t)
 	a, b := start(t, cluster), start(t, cluster)
@@ -218,7 +218,7 @@ func TestPeerLeavesWhileAMemberJoins(t *testing.T) {
 }
 
 // During an upgrade, some members know only the client's own protocol. The
-// group uses that protocol until the last of them has left.
+// group uses that protocol until the last of those members has left.
 func TestMembersOfTwoVersionsShareAGroup(t *testing.T) {
 	cluster := newCluster(t)
 	old := start(t, cluster, kgo.CooperativeStickyBalancer())

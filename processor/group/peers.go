@@ -9,19 +9,19 @@ import (
 	"time"
 )
 
-// Off is a value of the field Addr of [Config]: the process neither listens nor watches
-// others.
+// Off is the value of [Config.Addr] with which the process neither listens for other
+// processors nor watches them.
 const Off = "off"
 
 // Config configures the connections to other processors.
 type Config struct {
-	// Addr is the address to listen at, host:port. Without a host, Host is used. With port 0, the system
-	// chooses a free one. With Off or "", this process neither listens nor watches others.
+	// Addr is the address to listen at, host:port. If its host is empty, the field Host is used. With port 0,
+	// the system chooses a free port. With Off or "", this process neither listens nor watches others.
 	Addr string
 	// Host is the address from which this machine reaches Kafka. Other processors
-	// connect to it, unless Addr names another one.
+	// connect to this address if Addr names no specific host.
 	Host string
-	// Network is TCP if nil. Tests use others.
+	// Network is TCP if nil. Tests use simulated networks.
 	Network Network
 	Log     *slog.Logger
 	Metrics *Metrics
@@ -46,8 +46,8 @@ type Peers struct {
 	metrics  *Metrics
 	listener net.Listener // nil if this process does not listen
 	network  Network
-	running  sync.WaitGroup // links
-	serving  sync.WaitGroup // served connections, and what accepts them
+	running  sync.WaitGroup // the goroutines that watch peers
+	serving  sync.WaitGroup // the goroutines that accept and serve connections
 
 	mu       sync.Mutex // guards the rest
 	closed   bool
@@ -109,8 +109,8 @@ func (p *Peers) Join(group string) *Membership {
 	return m
 }
 
-// Close ends all connections. The others conclude that this process has left
-// its groups, so it must have left them before.
+// Close ends all connections. The peers conclude that this process has left
+// its groups, so the caller must leave the groups first.
 func (p *Peers) Close() {
 	p.mu.Lock()
 	p.closed = true
@@ -185,8 +185,8 @@ func (p *Peers) beat(last, now time.Time) {
 	p.detector.beat(last, now)
 }
 
-// ended handles the end of a connection. A peer that has left needs no watching,
-// and the groups need not wait until Kafka informs their members.
+// ended handles the end of a connection. A peer that has said goodbye is not suspected
+// of being dead. This process joins the peer's groups again at once, without waiting for Kafka.
 func (p *Peers) ended(id ID, why error) {
 	p.mu.Lock()
 	if errors.Is(why, errLeft) {
@@ -248,8 +248,8 @@ func (p *Peers) remove(ctx context.Context, id ID) {
 			err := m.remove(ctx, memberID)
 			switch {
 			case err == nil:
-				// Other peers may have removed it too, and by now the group may
-				// have rebalanced.
+				// Join again only if the dead peer is still listed: another process may have
+				// removed it too, and the group may have rebalanced already.
 				if p.memberships(id)[m] == memberID {
 					m.Rejoin()
 				}

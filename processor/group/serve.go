@@ -37,7 +37,7 @@ func (p *Peers) serve(l net.Listener, addr string) {
 			}
 			p.serving.Go(func() {
 				defer p.dismiss(conn)
-				_ = p.answer(conn) // the peer connects again
+				_ = p.answer(conn) // after an error, the peer connects again
 			})
 		}
 	})
@@ -59,7 +59,7 @@ func (p *Peers) stopServing() {
 	p.mu.Lock()
 	for conn := range p.served {
 		conn.SetWriteDeadline(deadline)
-		_, _ = conn.Write([]byte{goodbye}) // without it, they would check whether this process is dead
+		_, _ = conn.Write([]byte{goodbye}) // without a goodbye, the peer would suspect that this process is dead
 	}
 	p.mu.Unlock()
 	select {

@@ -19,9 +19,9 @@ import (
 // connection. Both use the lower of the two versions. Then messages follow,
 // each with its kind in front:
 //
-//	heartbeat   1                                                     is answered by the same
+//	heartbeat   1                                                     answered with a heartbeat
 //	notice      2 | generation (4) | length of the group's name (1) | the name
-//	goodbye     3                                                     from the process that is watched
+//	goodbye     3                                                     sent by the process that is watched
 const (
 	heartbeat = 1
 	joining   = 2
@@ -47,7 +47,7 @@ var (
 )
 
 // notice is the message that a member is joining a group again, or has left
-// it. It has the last generation in which the member took part.
+// the group. The notice carries the last generation in which the member took part.
 type notice struct {
 	group      string
 	generation int32
@@ -58,7 +58,7 @@ func (n notice) append(b []byte) []byte {
 	return append(append(b, byte(len(n.group))), n.group...)
 }
 
-// readNotice reads a notice without its kind.
+// readNotice reads a notice whose first byte, the kind, has already been read.
 func readNotice(r io.Reader) (n notice, err error) {
 	var head [5]byte
 	if _, err := io.ReadFull(r, head[:]); err != nil {

@@ -70,9 +70,9 @@ func TestBackfillDuringLiveLikes(t *testing.T) {
 	})
 }
 
-// If a topic keeps the producers' timestamps, Kafka goes by these when it deletes old
-// records. So it must refuse a like so old that it would be deleted before it is
-// counted.
+// If a topic keeps the producers' timestamps, Kafka uses them to decide which records to
+// delete. So the topic must refuse very old likes, which could be deleted before they
+// are counted.
 func TestRetentionLeavesTimeToCount(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cfg, _, cluster := controlled(t)

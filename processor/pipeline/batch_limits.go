@@ -20,8 +20,8 @@ type batchLimits struct {
 // leastBatch is the lowest limit that refusals lead to, in bytes.
 const leastBatch = 4 << 10
 
-// of returns the size of the largest batch to send to a topic, in bytes. That is
-// the parameter most, unless the topic is known to accept less.
+// of returns the size of the largest batch to send to a topic, in bytes: the caller's
+// own limit, or the topic's limit if that is known and lower.
 func (l *batchLimits) of(topic string, most int32) int32 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -49,8 +49,8 @@ func (l *batchLimits) outdated() bool {
 
 // learn takes the limits from the topics' configurations. If a topic has refused a
 // batch since the last call, learn takes its configured limit only if that is lower
-// than the limit before the refusal. Otherwise the broker that returned the
-// configuration may not know yet that it has changed.
+// than the limit before the refusal. A limit that is not lower may be out of date:
+// the broker that returned it may not know of the change yet.
 func (l *batchLimits) learn(configs kadm.ResourceConfigs) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -10,8 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// A change of the brokers' clock is accepted at once, unless it is a jump ahead:
-// a watermark cannot be taken back.
+// A change of the brokers' clock is accepted at once. The exception is a jump ahead,
+// which has to last a while first, since a watermark cannot be taken back.
 func TestBrokerClock(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var c brokerClock

@@ -11,7 +11,7 @@ import (
 const compressWithin = time.Minute
 
 // compress compresses what a task writes to a partition of an internal topic, unless the task is
-// behind. The parameter reached is the task's progress in event time. The public topics
+// behind. The task's progress in event time is passed in reached. The public topics
 // are never compressed, since some clients in other languages lack the codecs.
 func (w *worker) compress(p *transaction.Partition, reached time.Time) {
 	if w.cfg.Compress && time.Since(w.clock.toOurs(reached)) <= w.cfg.Grace+w.cfg.IdleAfter+compressWithin {

@@ -31,8 +31,8 @@ type Config struct {
 	// operators' command. May be empty.
 	AdminAddr string
 	// PeerAddr is where other processors connect to this one, host:port, as in
-	// group.Config. So they notice at once when this process dies. group.Off, or "",
-	// switches the connections off.
+	// [group.Config]. Through these connections, they notice at once when this process
+	// dies. The value [group.Off] or "" switches the connections off.
 	PeerAddr string
 	// PeerNetwork replaces TCP between processors, in tests. May be nil.
 	PeerNetwork group.Network
@@ -41,10 +41,10 @@ type Config struct {
 	Standbys int
 
 	Topics              likes.Topics
-	IngestionPartitions int                     // of a new ingestion topic; an existing one may have more
-	LogPartitions       int                     // of the repartition topic; only "counter resize" changes it
-	OutputPartitions    [len(likes.Windows)]int // of the aggregation topics
-	Replication         int                     // of all topics; with 3 or more, min.insync.replicas is 2
+	IngestionPartitions int                     // partitions of a new ingestion topic; an existing topic may have more
+	LogPartitions       int                     // partitions of the repartition topic; only "counter resize" changes it
+	OutputPartitions    [len(likes.Windows)]int // partitions of each aggregation topic
+	Replication         int                     // replicas of each topic; with 3 or more, min.insync.replicas is 2
 	IngestionRetention  time.Duration
 	// CreateTime lets the ingestion topic keep its producers' timestamps
 	// instead of the broker's.
@@ -53,8 +53,8 @@ type Config struct {
 	Pane           time.Duration // length of a pane, whole milliseconds
 	Grace          time.Duration // how long after a pane's end its likes may come
 	IdleAfter      time.Duration // how far a watermark trails the clock once its partition has been read to the end
-	CommitInterval time.Duration // between two transactions of PARTITION
-	LiveInterval   time.Duration // between two transactions with running counts, on average
+	CommitInterval time.Duration // time between two transactions of PARTITION
+	LiveInterval   time.Duration // average time between two transactions with running counts
 	LiveBudget     int           // running counts per second and partition, at most
 
 	// SessionTimeout is the time without a heartbeat after which the group gives a
@@ -95,8 +95,8 @@ type Config struct {
 
 	// Hold, if set, is called before each attempt of a task and before it writes likes
 	// or counts. While its error wraps state.ErrNoSpace, the task waits. Hold is
-	// needed if a broker shares its disk with this process. Otherwise only the
-	// writes of Stores depend on the disk.
+	// needed only if a broker shares its disk with this process, since a full disk
+	// then stops the writes to Kafka as well as the writes of Stores.
 	Hold func() error
 
 	// Tracer records traces of likes. May be nil.
@@ -172,8 +172,8 @@ func (c *Config) validate() error {
 	return nil
 }
 
-// Bounds that need no setting. For transactionTimeout and sessionTimeout, Config
-// may have other values.
+// These bounds need no setting. [Config] can override transactionTimeout and
+// sessionTimeout.
 const (
 	// transactionTimeout matters only for a transaction whose owner is gone and
 	// has not been fenced.
@@ -188,9 +188,9 @@ const (
 	// fetch without any. A starting task waits that long at worst, since a fetch
 	// under way does not include its partition.
 	fetchWait = 200 * time.Millisecond
-	// handOverTimeout is how long a task goes on working after the group has given its
-	// partition to another process, or after SIGTERM, unless its successor fences it
-	// earlier. If no other process is there to succeed it, it stops at once.
+	// handOverTimeout bounds how long a task goes on working after SIGTERM, or after the
+	// group has given its partition to another process. The task stops earlier if its
+	// successor fences it, and at once if no other process is there to succeed it.
 	handOverTimeout = time.Second
 	// stopTimeout bounds a clean stop.
 	stopTimeout = 10 * time.Second
@@ -219,9 +219,9 @@ const (
 	keepSums = time.Hour
 	// maxDuePanes is the number of due panes at which COUNT stops folding until it has
 	// published some. So a backlog of hours waits in Kafka, not in memory. A new leader
-	// publishes nothing until it has folded as far as its predecessor may have come.
-	// Otherwise its running counts could be lower than those of its predecessor. It
-	// waits no longer once maxDuePanes panes are due, since its predecessor stopped
+	// publishes nothing until it has folded everything that its predecessor may have folded.
+	// Otherwise its running counts could be lower than those of its predecessor. But it
+	// publishes as soon as maxDuePanes panes are due, since its predecessor stopped
 	// folding there, too.
 	maxDuePanes = 3
 	// minBackoff and maxBackoff bound the time between two attempts of a task,

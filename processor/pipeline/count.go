@@ -59,15 +59,15 @@ type countRun struct {
 
 	folded      int64     // all batches before this offset are folded
 	rest        fetched   // what remains of the last fetch, not yet folded
-	fetchedAt   time.Time // when records were last folded, or the method suspect was last called
+	fetchedAt   time.Time // when records were last folded, or [subscription.suspect] was last called
 	runningFrom int64     // running counts are sent only once everything before this offset is folded
-	inParts     bool      // the counter holds a part of the videos, or did and has not caught up since
+	inParts     bool      // the counter holds only a part of the videos, or is still catching up after doing so
 	takenAt     time.Time // when running counts were last taken from the counter
 	announcedAt time.Time // the last instant at which running counts were sent, or none were waiting
 	caughtUpAt  endOffset // the partition's end that folding has to reach next
 	caughtUpTo  time.Time // everything that was in the partition at this instant is folded
-	announced   bool      // of the methods announce and publish, announce was the last to begin a transaction
-	allUpTo     string    // announceAll has come as far as this video
+	announced   bool      // running counts were sent more recently than a chunk, so a chunk has the next turn
+	allUpTo     string    // id of the last video that [countRun.announceAll] has sent
 	allowance   allowance
 	senders     busySenders
 	traced      tracedLikes
@@ -107,7 +107,7 @@ func (c *countRun) lead(ctx context.Context) error {
 		}
 		ready := c.batches.ready
 		if c.full() || c.counter.Full() {
-			ready = nil // until a pane is published, or the transaction under way is done
+			ready = nil // fold nothing until a pane is published, or the transaction under way is done
 		}
 		select {
 		case <-ctx.Done():
@@ -141,11 +141,11 @@ func (c *countRun) lead(ctx context.Context) error {
 	}
 }
 
-// full reports whether so many panes are due that publishing goes first.
+// full reports whether so many panes are due that folding has to wait for a publication.
 func (c *countRun) full() bool { return c.counter.DuePanes() >= maxDuePanes }
 
-// fold folds what remains of the last fetch of the repartition topic, or else
-// the next fetch, until enough panes are due.
+// fold folds what remains of the last fetch of the repartition topic or, if nothing
+// remains, the next fetch. It stops early if maxDuePanes panes are due or the counter is full.
 func (c *countRun) fold() error {
 	c.fetchedAt = time.Now()
 	topic := c.w.cfg.Topics.Repartition
@@ -248,7 +248,7 @@ func (c *countRun) judge() {
 
 // deletedUnread handles a repartition topic that no longer has the next record.
 // A successor that has fenced us may have published the likes of that record,
-// and then deleted the record: then nothing is wrong. If we still lead, the next
+// and then deleted the record. In that case nothing is wrong. If we still lead, the next
 // attempt asks the PARTITION tasks for what is missing.
 func (c *countRun) deletedUnread(ctx context.Context) error {
 	if err := c.finish(ctx); err != nil {
@@ -318,7 +318,7 @@ func (c *countRun) announce(ctx context.Context) error {
 // due.
 func (c *countRun) publish(ctx context.Context) error {
 	if c.folded < c.runningFrom && !c.full() {
-		return nil // a publication has running counts, too, and they would be too low
+		return nil // a publication includes running counts, which would still be too low
 	}
 	chunk, err := c.counter.Plan(c.store, min(cmp.Or(c.w.cfg.PartRecords, partRecords), c.size.records()))
 	if err != nil || chunk == nil {

@@ -3,8 +3,8 @@ package pipeline
 import "time"
 
 // allowance is how many running counts may be sent now. It grows by perSecond
-// in each second, but never beyond perSecond. So slow transactions carry more
-// running counts each, and the rate stays the same.
+// in each second, but never beyond perSecond. So if transactions get slower, each one
+// carries more running counts, and the rate stays the same.
 type allowance struct {
 	perSecond int
 	left      float64

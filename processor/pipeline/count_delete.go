@@ -19,10 +19,10 @@ import (
 // repartition topic keeps each record for a while after its likes were published.
 
 // tidy deletes old records of the repartition partition that no replay needs any more,
-// at most once in the length of a pane. It deletes only up to what was the replay
-// offset at the previous deletion. The current replay offset can be the partition's
-// end, if there is nothing to publish: deletion up to there could take the newest
-// records from other readers.
+// at most once per pane length. It deletes only up to the replay offset of the previous
+// deletion, not up to the current one. If there is nothing to publish, the current
+// replay offset can be the partition's end, and deleting up to there could remove the
+// newest records before other readers have read them.
 func (c *countRun) tidy(ctx context.Context) {
 	if time.Since(c.deletedAt) < c.w.cfg.Pane {
 		return

@@ -14,9 +14,9 @@ import (
 )
 
 // checkEpoch returns errStoreDiffers if the changelog has lost records that the store
-// has. The leader epoch of the last record in the store shows that (KIP-320), even if
+// has. The leader epoch of the store's last record reveals such a loss (KIP-320), even if
 // the changelog has since grown beyond its old end. A store of an earlier version has
-// no epoch, and is checked by its position only, see fits.
+// no epoch, so only its position is checked: see [fits].
 func (t *countTask) checkEpoch(ctx context.Context, head *state.Head) error {
 	if head.Changelog == 0 || head.Epoch == window.NoEpoch {
 		return nil
@@ -26,9 +26,9 @@ func (t *countTask) checkEpoch(ctx context.Context, head *state.Head) error {
 	if err != nil || end < 0 || end >= head.Changelog {
 		return err
 	}
-	// If the partition got a new leader just before a task wrote the last record that
-	// the store has, the task knew only the previous epoch. Then the record is still in
-	// the changelog.
+	// The store's epoch may just be out of date: if the partition got a new leader right
+	// before a task wrote the store's last record, the task knew only the previous epoch.
+	// In that case the record is still in the changelog, so look for it.
 	same, err := t.hasPosition(ctx, head)
 	if err != nil || same {
 		return err

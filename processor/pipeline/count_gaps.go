@@ -10,18 +10,19 @@ import (
 )
 
 // A batch that does not continue the chain of its ingestion partition shows that
-// Kafka has lost records: either earlier batches, or positions of the PARTITION
-// task, which then repeats likes that the repartition partition has already.
+// Kafka has lost records. Either earlier batches are lost, or positions of the PARTITION
+// task are. In the second case, the task repeats likes that it has already sent.
 // COUNT passes over such a batch, and asks the PARTITION task to resume at the
 // end of the chain in the repartition partition. So likes that are missing are
 // sent again.
 
 const (
-	// gapPatience is how long a chain must have been broken before the task is
-	// asked: after a restart, the batches that mend the chain follow at once.
+	// gapPatience is how long a chain must have been broken before the PARTITION task is
+	// asked to resume. After a restart, no request is needed: the batches that mend the chain follow at once.
 	gapPatience = 2 * time.Second
 	// askAgain is the time between the first two requests. It doubles each time, up to
-	// askMost: a request interrupts the task, which may need more time than that to send what is missing.
+	// askMost, because each request interrupts the task, and the task may need longer than
+	// one pause to send what is missing.
 	askAgain = 10 * time.Second
 	askMost  = 10 * time.Minute
 )
@@ -80,7 +81,7 @@ func (c *countRun) askForGaps(ctx context.Context) {
 	}
 }
 
-// ask writes the request with the transactional id of the PARTITION task. This
+// ask writes a request to resume, using the transactional id of the PARTITION task. This
 // fences the task, which then begins again.
 func (c *countRun) ask(ctx context.Context, ingestion int) error {
 	topic := c.w.cfg.Topics.Positions

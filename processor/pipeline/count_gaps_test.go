@@ -35,7 +35,7 @@ func TestResumeThatTakesLong(t *testing.T) {
 
 // The program that this one replaces has counted the first likes of the ingestion
 // topic. After the processors have taken over, Kafka loses their first sums. The likes
-// in these sums are read again, but not those that the other program has counted.
+// in these sums are read again; the likes that the other program has counted are not.
 func TestFirstBatchesLostAfterATakeover(t *testing.T) {
 	race.SkipSlow(t)
 	topics := likes.DefaultTopics()

@@ -37,7 +37,7 @@ func (c *countRun) nextPart() {
 }
 
 // leaveParts ends the counting in parts once the counter holds all videos again,
-// and has folded as far as any part before it.
+// and has folded at least as far as the counters of all earlier parts.
 func (c *countRun) leaveParts() {
 	if c.inParts && !c.counter.Partial() && c.folded >= c.runningFrom {
 		c.inParts = false

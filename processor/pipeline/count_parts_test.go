@@ -81,7 +81,7 @@ func TestMoreVideosThanMemory(t *testing.T) {
 }
 
 // A part of the videos is read to the end long before its pane is due. The process
-// does not take the task for stuck while it waits.
+// does not consider the task stuck while the task waits for the pane.
 func TestPartWaitsForItsPane(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cfg, network := broker(t)

@@ -24,7 +24,7 @@ type changelogRepair struct {
 	// is true if that record is foreign, and false if it was made by
 	// [schema.NoCounts].
 	videos  map[string]bool
-	records []*kgo.Record // what mends the changelog, and is not written yet
+	records []*kgo.Record // records that will mend the changelog, and are not written yet
 	mended  []*kgo.Record // records of the transaction under way, if it mends the changelog
 }
 
@@ -36,9 +36,9 @@ func (r *changelogRepair) add(video []byte, foreign bool) {
 }
 
 // checkChangelog looks for foreign and for lost records in the changelog after a
-// transaction, given the last record that the transaction wrote there, and the
-// number of records that it wrote there. The offsets show whether any records
-// are foreign or lost: each record takes one offset, and so does the mark that
+// transaction. Its arguments are the transaction's last changelog record, and the
+// number of its changelog records. The offsets show whether any records
+// are foreign or lost: each record takes one offset, and so does the marker that
 // ended the previous transaction.
 func (c *countRun) checkChangelog(ctx context.Context, last *kgo.Record, records int) error {
 	from := c.repair.written + 1
@@ -66,9 +66,9 @@ func (c *countRun) checkChangelog(ctx context.Context, last *kgo.Record, records
 
 // mend repairs a changelog in which foreign records have replaced the counts of
 // videos: it begins a transaction that writes these counts again, or as many of
-// them as commit in good time. Nothing else is written until all of them are
-// back: until then, each restore, and each "counter resize", would find the foreign
-// records.
+// them as can be committed in good time. Nothing else is written until all these
+// counts are back, because meanwhile a restore or a "counter resize" would find the
+// foreign records.
 func (c *countRun) mend(ctx context.Context) error {
 	if len(c.repair.videos) > 0 {
 		if err := c.lookUpReplaced(); err != nil {

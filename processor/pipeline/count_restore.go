@@ -15,8 +15,8 @@ import (
 )
 
 // leadership holds the results of a restore, with which a COUNT task can lead:
-// a producer that has fenced all earlier ones, the store, which is up to date
-// with the changelog, and the position.
+// the position, a producer that has fenced all earlier ones, and a store that is
+// up to date with the changelog.
 type leadership struct {
 	producer *producer
 	store    state.Store
@@ -116,14 +116,14 @@ func (t *countTask) openStore() (state.Store, state.Head, error) {
 var errErased = errors.New("videos were erased after the store was filled")
 
 // restoreBatch is the number of changelog records that are applied to the store
-// at once, unless Config.PartRecords sets a smaller one. When the changelog is
-// written again, as many videos are read from the store at once.
+// at once, unless Config.PartRecords is smaller. It is also the number of videos
+// that are read from the store at once when the changelog is rewritten.
 const restoreBatch = 10_000
 
 // follow applies the changelog to the store, from where the store left off. While
 // the task is a standby, follow applies whatever is committed. Then it fences the
-// transactional id, and applies everything up to the barrier. A standby keeps head
-// up to date with the store, since restore may need head after an error. If the
+// transactional id, and applies everything up to the barrier. A standby keeps *head
+// up to date with the store, since [countTask.restore] may need it after an error. If the
 // changelog has lost records that the store has, follow notes that in t.differs.
 func (t *countTask) follow(ctx context.Context, r *leadership, head *state.Head) (err error) {
 	defer func() {
@@ -139,7 +139,7 @@ func (t *countTask) follow(ctx context.Context, r *leadership, head *state.Head)
 	if err := t.checkEpoch(ctx, head); err != nil {
 		return err
 	}
-	from := kgo.NewOffset().At(head.Changelog - 1) // the last record that the store has, for the check in fits
+	from := kgo.NewOffset().At(head.Changelog - 1) // read the store's last record again, so that fits can check it
 	if head.Changelog == 0 {
 		from = kgo.NewOffset().AtStart()
 	}
@@ -217,8 +217,8 @@ func (t *countTask) newFollower(
 	return state.Follow(r.store, *head, since, limit), nil
 }
 
-// see applies one changelog record, unless the store had it before the restore.
-// It skips foreign records.
+// see applies one changelog record to the store. It skips foreign records, and
+// records that the store had before the restore.
 func (t *countTask) see(r *leadership, rec *kgo.Record, had *state.Head, f *state.Follower) error {
 	next := rec.Offset + 1
 	if string(rec.Key) == string(positionKey) {

@@ -43,8 +43,9 @@ func behind(a, b *window.Position) bool {
 // only copy of the totals and of what was published, so reconcile completes the changelog
 // from the store. If another processor has published since, the changelog is ahead,
 // and the store is restored from nothing. The same happens to a store that was only
-// partly brought up to date, since it has newer counts than its position shows. A
-// standby writes nothing to Kafka. If its store is ahead, the standby keeps the
+// partly brought up to date, since it has newer counts than its position shows.
+//
+// A standby writes nothing to Kafka. If its store is ahead, the standby keeps the
 // store until it becomes the active task, or until the changelog is ahead.
 func (t *countTask) reconcile(ctx context.Context, r *leadership, head state.Head) error {
 	topic, why := t.w.cfg.Topics.Changelog, t.differs
@@ -229,7 +230,7 @@ func (t *countTask) unfinishedRewrite() error {
 		t.w.cfg.Topics.Changelog, t.partition)
 }
 
-// noStore is an argument of noPosition.
+// noStore is the usual reason that is passed to [countTask.noPosition].
 const noStore = "this processor has no store of the partition"
 
 // noPosition returns the error that ends the process if the changelog has no

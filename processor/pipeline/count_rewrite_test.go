@@ -12,7 +12,7 @@ import (
 )
 
 // slowBytes is the speed of a slow link, in bytes per second. At this speed, one
-// transaction is too short to write the counts of 2,000 videos to the changelog.
+// transaction does not have enough time to write the counts of 2,000 videos to the changelog.
 const slowBytes = 5 << 10
 
 // slowStorage returns a storage, and the link that its processor uses, which has
@@ -25,8 +25,8 @@ func slowStorage(t *testing.T) (*storage, *link) {
 	return s, l
 }
 
-// finalVideos starts a processor, and returns n videos of one repartition partition
-// that have final counts.
+// finalVideos starts a processor, likes n videos of one repartition partition, waits
+// until they have final counts, and returns their ids.
 func (s *storage) finalVideos(n int) []string {
 	s.t.Helper()
 	s.start()
@@ -80,7 +80,7 @@ func TestChangelogRewrittenOverASlowLink(t *testing.T) {
 // has an older store, which lacks videos that are in the changelog by now. If
 // the second processor completed the changelog, the likes of these videos
 // would be counted a second time. So it ends with an error that offers two
-// remedies, and the test follows each.
+// remedies, and the test tries both.
 func TestOlderStoreCompletesNoChangelog(t *testing.T) {
 	race.SkipSlow(t)
 	for name, lost := range map[string]bool{"the first processor starts again": false, "its folder is lost": true} {

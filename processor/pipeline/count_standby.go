@@ -14,7 +14,7 @@ import (
 type standby struct {
 	next    atomic.Int64 // offset after the last record that was read
 	current atomic.Bool  // the task has the state of the active task, except for the changes of the last moment
-	// ends has the topic's end, from member.watch.
+	// ends receives the topic's end offset from [member.watch].
 	ends chan endOffset
 	keys knownKeys // in PARTITION; only the task's own goroutine uses them
 }
@@ -26,12 +26,12 @@ func (t *countTask) standBy(
 	ctx context.Context, r *leadership, sub *subscription, head *state.Head, f *state.Follower,
 ) (err error) {
 	began := time.Now()
-	readAt := began // when something was last read, or the method suspect was last called
+	readAt := began // when something was last read, or sub.suspect was last called
 	t.log.Info("following the changelog as a standby", "from", head.Changelog)
 	defer t.standby.current.Store(false)
 	for {
 		if err := t.hold(); err != nil {
-			return err // closes the store until there is space
+			return err // the caller closes the store, which stays closed until the disk has space
 		}
 		select {
 		case <-t.lead:

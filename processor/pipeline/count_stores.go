@@ -13,7 +13,7 @@ import (
 type storeUse struct {
 	mu     sync.Mutex          // guards using and unused; held while a store is deleted
 	using  map[int32]int       // number of tasks, by repartition partition
-	unused map[int32]time.Time // since when
+	unused map[int32]time.Time // since when each store has had no task
 
 	known atomic.Pointer[[]int32] // partitions that have a store, for callers that must not wait for mu
 }
@@ -58,8 +58,8 @@ func (s *storeUse) find(partitions []int) {
 }
 
 // deleteUnused deletes stores that have been unused for long enough. It deletes
-// none unless this process has joined its groups: after an outage its partitions
-// may come back to it, and their stores save a restore.
+// nothing while this process is outside its groups: after an outage, the process may
+// get its partitions back, and keeping their stores then saves a restore.
 func (s *storeUse) deleteUnused(w *worker, joined bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -46,7 +46,7 @@ func TestPartOfAnotherChangelog(t *testing.T) {
 
 // A processor with an old store was stopped while it caught up: the store has newer counts
 // than its position shows. Then the changelog loses its end. What is missing must not be
-// written from that store, since these counts would be added again.
+// written from that store, since a replay from its position would add the newer likes again.
 func TestPartOfALostChangelog(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -103,8 +103,8 @@ func TestRemedyForPartOfAStore(t *testing.T) {
 	})
 }
 
-// catchUpInPart copies the videos of a partition from a newer store to an older one, which
-// keeps its position, as after an interrupted restore.
+// catchUpInPart copies the videos of a partition from a newer store to an older one. The
+// older store keeps its position, as it would after an interrupted restore.
 func catchUpInPart(t *testing.T, to, from pipeline.Stores, partition int) {
 	t.Helper()
 	open := func(s pipeline.Stores) (state.Store, state.Head) {

@@ -15,16 +15,16 @@ import (
 // Final counts are committed together with a position in the changelog. Kafka can
 // lose that position and keep the final counts. Then their likes are counted
 // again, since the changelog needs the totals, but the final counts are not
-// written again. The ends of their topics show how far they were written.
+// written again. The last records of the aggregation topics show which final counts exist.
 //
 // Only a changelog partition that got a new leader can have lost its end, and
 // each record has the epoch of its leader. So before it leads, a task looks at the
-// topics of final counts only if its changelog partition has changed its
-// leader since the last position, has no position, or differs from the store.
+// topics of final counts only if its changelog partition has no position, differs
+// from the store, or got a new leader after the last position was written.
 
 // checkEnd handles a changelog that has changed its leader since its last position.
 // If the changelog has lost later positions, checkEnd writes the position again,
-// and adds how far final counts were written.
+// now with a note of which final counts are already in their topics.
 func (t *countTask) checkEnd(ctx context.Context, r *leadership, head *state.Head) error {
 	r.position = head.Position
 	ahead, err := t.skipWritten(ctx, &r.position)
@@ -64,10 +64,10 @@ const (
 	clocksAgree = 10 * time.Minute
 )
 
-// lastFinals finds some of the last final counts that this task or a
-// predecessor has written to a partition of a window's topic, at least one if
-// there are any. It calls the function see for each, with the last pane of the
-// window, and the video. The search goes backwards from the partition's end, and
+// lastFinals finds the newest final counts that this task or a predecessor has
+// written to a partition of a window's topic. If there are any, it finds at least
+// one. For each, it calls the callback with the window's last pane and the video's id.
+// The search goes backwards from the partition's end, and
 // has to go far only if few of the last final counts come from the task's partition.
 func (t *countTask) lastFinals(ctx context.Context, win int, partition int32, see func(likes.Pane, string)) error {
 	topic := t.w.cfg.Topics.Aggregations[win]

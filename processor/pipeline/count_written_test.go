@@ -21,7 +21,7 @@ func TestFinalCountsWrittenOnce(t *testing.T) {
 	for name, tt := range map[string]struct {
 		before  int  // panes that are published before the first store is put aside
 		after   int  // panes that are published from then on, until the changelog loses records
-		batches int  // that the changelog still has
+		batches int  // number of record batches that the changelog keeps
 		old     bool // the first store is put aside and used again; if false, it is lost with the records
 	}{
 		"no store, the changelog has lost its end":     {0, 4, 20, false},
@@ -63,8 +63,8 @@ func TestFinalCountsWrittenOnce(t *testing.T) {
 }
 
 // The changelog loses its end, or all of its records, and the processor has an older
-// store. So it counts again what was published after that store was closed. Still, each
-// like is in exactly one final count, even if it came late, or its time was in the
+// store. So the processor recounts what was published after that store was closed. Still, each
+// like is in exactly one final count, even if it came late, or its timestamp was in the
 // future.
 func TestLateLikesAfterALoss(t *testing.T) {
 	race.SkipSlow(t)
@@ -150,7 +150,7 @@ func TestFinalCountsOutliveState(t *testing.T) {
 	})
 }
 
-// videosBeside returns a video and others that the same partition owns, n in all.
+// videosBeside returns n videos of one partition, beginning with the given video.
 func (s *storage) videosBeside(video string, n int) []string {
 	videos := []string{video}
 	for i := 0; len(videos) < n; i++ {

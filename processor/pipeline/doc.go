@@ -11,8 +11,8 @@
 //
 // A task is the work on one partition in one stage: one goroutine and one
 // transactional producer. The group decides which process should run a task. The
-// transactional id, which is derived from the partition that holds the task's
-// position, decides which process can commit: only the last one to fence this id.
+// transactional id decides which process can commit: only the last one to fence
+// this id. The id is derived from the partition that holds the task's position.
 // The life of a task:
 //
 //	assigned ──► fence ──► barrier ──► restore ──► work ──┐
@@ -34,7 +34,7 @@
 //
 // # Goroutines
 //
-//   - per process: Run; watch, which lists end offsets once a second;
+//   - per process: [Run]; worker.watch, which lists end offsets once a second;
 //     watchTopics and watchIdentity, which look for topics that were changed or
 //     deleted; the reader, which polls for all tasks; a goroutine for each
 //     partition that is far behind, or that the reader's client cannot read at the
@@ -50,10 +50,10 @@
 //
 // # Locks
 //
-// No goroutine holds a lock while it waits for Kafka. Two locks are held at the
-// same time only in the order member.mu, then the lock of a stallDetector, the
-// hold-ups, the throttle or the health: a member reads the state of its tasks and
-// reports it in one step, so that an older report cannot replace a newer one. When
+// No goroutine holds a lock while it waits for Kafka. If two locks are held at the
+// same time, member.mu is taken first. The second is the lock of a stallDetector, the
+// hold-ups, the throttle or the health. A member needs both to read the state of its tasks
+// and report it in one step, so that an older report cannot replace a newer one. When
 // a member is created, member.mu is also held with the lock of its
 // group.Membership. storeUse.mu is held while a store is deleted, so that no task
 // can open it meanwhile. All other locks guard a few fields and are held alone.

@@ -23,7 +23,7 @@ import (
 // link is a network that delays what a processor sends.
 type link struct {
 	*kfake.VirtualNetwork
-	request time.Duration // by which each request is delayed
+	request time.Duration // the delay of each request
 	bytes   int           // how many bytes all connections together can send per second; 0 sets no limit
 	hangs   atomic.Bool   // nothing arrives any more, but connections stay open
 
@@ -118,7 +118,7 @@ func counters(t *testing.T, cfg pipeline.Config) map[string]float64 {
 	return values
 }
 
-// start runs a processor until stop is called. stop fails the test if the
+// start runs a processor until the returned function is called. That function fails the test if the
 // processor has ended by itself.
 func start(t *testing.T, cfg pipeline.Config) (stop func()) {
 	t.Helper()

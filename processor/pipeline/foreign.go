@@ -33,8 +33,8 @@ func holdf(format string, args ...any) error { return &holdError{fmt.Sprintf(for
 const holdPause = 10 * time.Second
 
 // maxVersion is the highest version that an encoding of ours will ever have. Each
-// encoding begins with its version, a byte that neither text nor the usual binary
-// formats begin with.
+// encoding begins with its version. Neither text nor the usual binary formats begin
+// with such a byte, so the first byte identifies most foreign records.
 const maxVersion = 7
 
 // ours reports whether a value that cannot be parsed may still have been
@@ -65,7 +65,7 @@ func (t *task) passKey(rec *kgo.Record) {
 	t.w.passOver(t.log, rec.Topic, rec.Offset, len(rec.Value), fmt.Errorf("no processor writes the key %.20q", rec.Key))
 }
 
-// passBatch does the same as passRecord for a batch that cannot be read. If the
+// passBatch is like [task.passRecord], but for a record batch that cannot be read. If the
 // batch is intact, no processor wrote it: a processor's batches stay far below the
 // limits for decompression, and their headers state the right number of records.
 func (t *task) passBatch(topic string, b *unreadableBatch) error {

@@ -52,7 +52,7 @@ func TestForeignRecordsInStateTopics(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		foreign := func(state ...string) { // state has the topics that also get an unreadable batch
+		foreign := func(state ...string) { // the topics given as arguments also get an unreadable batch
 			for p := range int32(3) {
 				produce(cfg.Topics.Repartition, p, "", "hello")
 				produce(cfg.Topics.Repartition, p, "cat", "")
@@ -173,8 +173,8 @@ func TestRecordOfAnotherVersionHoldsItsPartition(t *testing.T) {
 	})
 }
 
-// Another processor has found no counts of a video in the changelog, and has noted
-// that there. A processor whose store has the counts writes them again.
+// Another processor has found no counts of a video in the changelog, and has written a
+// record that marks them as missing. A processor whose store has the counts writes them again.
 func TestStoreHasWhatTheChangelogLacks(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStorage(t)

@@ -24,7 +24,7 @@ type member struct {
 	group *group.Membership
 	fatal chan<- error
 
-	mu      sync.Mutex // guards the fields from joined to running, and revoked of each running task
+	mu      sync.Mutex // guards the fields below, except tasks; also guards [runningTask.revoked]
 	joined  bool       // the group has made an assignment to us, possibly an empty one
 	leaving bool       // no further task may start
 	logged  reminder   // when a warning about held-up tasks is due
@@ -41,7 +41,7 @@ type runningTask struct {
 	revoked bool // another member may own the partition by now
 }
 
-// handOver lets a task that works go on until its successor fences it, for at most
+// handOver lets a working task go on until its successor fences it, for at most
 // handOverTimeout, so that counting does not stand still meanwhile. A standby, or a
 // task that is still being restored, is stopped at once.
 func (r *runningTask) handOver() {
@@ -49,7 +49,7 @@ func (r *runningTask) handOver() {
 	if r.task.working.Load() {
 		time.AfterFunc(handOverTimeout, r.stop)
 	} else {
-		r.stop() // it could still fence its successor
+		r.stop() // otherwise the task could go on to fence its successor
 	}
 }
 
@@ -134,7 +134,7 @@ func (m *member) serves(p int32) bool {
 	return m.stage.name != stageCount || int(p) < m.w.cfg.LogPartitions
 }
 
-// start starts a task, which is a standby unless the function begin makes it lead.
+// start starts a task. The task is a standby at first; the callback begin may make it lead.
 // The caller holds mu.
 func (m *member) start(ctx context.Context, p int32, begin func(*task)) {
 	before := m.running[p]
@@ -160,7 +160,7 @@ func (m *member) start(ctx context.Context, p int32, begin func(*task)) {
 			select {
 			case <-before.done:
 			case <-r.task.lead:
-				before.stop() // no other process takes over from it
+				before.stop() // this process leads the partition itself, so no hand-over is needed
 				<-before.done
 			}
 			r.task.size, r.task.differs, r.task.restoring = before.task.size, before.task.differs, before.task.restoring
@@ -187,7 +187,7 @@ func (m *member) revoked(partitions []int32) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.leaving {
-		return // leave takes care of the tasks
+		return // member.leave takes care of the tasks
 	}
 	for _, p := range partitions {
 		if r := m.running[p]; r != nil {
@@ -263,7 +263,7 @@ func (m *member) leave() {
 		m.commitLast(ctx, id, generation)
 	case <-ctx.Done():
 		select {
-		case <-ended: // the tasks were in time, only the group was not
+		case <-ended: // the tasks stopped in time; the requests to the group used up the timeout
 		default:
 			m.w.cfg.Log.Warn("tasks did not stop in time", "stage", m.stage.name)
 		}

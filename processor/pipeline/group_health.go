@@ -26,7 +26,7 @@ func (m *member) report() {
 	}
 	held := make(map[string]int, len(causes)) // tasks by cause
 	if !m.joined {
-		held[holdUpOf(m.refused).cause]++ // a stage outside its group has no tasks, and counts as one
+		held[holdUpOf(m.refused).cause]++ // a stage outside its group has no tasks, but counts as one held-up task
 	}
 	for _, t := range m.tasksOf() {
 		if t.stall.settle() {
@@ -74,7 +74,7 @@ func (m *member) holdUpOf(t *task) holdUp {
 		if h, ok := m.w.holdUps.of(p, m.w.cfg.Topics.Ingestion); ok {
 			return h
 		}
-		return holdUp{causeUpstream, "counter status shows which processor sums it, and what is wrong there"}
+		return holdUp{causeUpstream, "run counter status to see which processor sums that partition, and what is wrong there"}
 	}
 	if err := t.stall.failure(); err != nil {
 		return m.w.cfg.throttle.causeOf(err)
@@ -135,9 +135,9 @@ func (m *member) watch(l *look) error {
 }
 
 // OnGroupManageError is called by the client when it is not in the group and will
-// try again. If that is unlikely to help, as with a missing permission or a wrong
-// password, the error is logged as a warning, but not again while it stays the same.
-// An absent broker causes no warning here, because other parts log it.
+// try again. If a retry is unlikely to help, as with a missing permission or a wrong
+// password, the error is logged as a warning. Repeats of the same error are not.
+// An absent broker causes no warning here, because other components log it.
 func (m *member) OnGroupManageError(err error) {
 	if errors.Is(err, kerr.InvalidSessionTimeout) {
 		err = fmt.Errorf("%w: set COUNTER_SESSION_TIMEOUT to what the brokers allow, from group.min.session.timeout.ms to group.max.session.timeout.ms", err)

@@ -25,9 +25,9 @@ func (m *member) offsets() map[int32]int64 {
 	return all
 }
 
-// ourOffset begins the metadata of the offsets that processors commit. After it
-// come the address of the process's health, for operators, and the id of the
-// topic. An offset whose metadata begins otherwise was committed by another
+// ourOffset is the prefix of the metadata of the offsets that processors commit. It is
+// followed by the address at which the process serves its health to operators, and by
+// the id of the topic. An offset whose metadata lacks the prefix was committed by another
 // program.
 const ourOffset = "admin="
 
@@ -64,8 +64,8 @@ func (m *member) commitAs(ctx context.Context, id string, generation int32, offs
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	// The client's own commit waits for the end of a rebalance, behind a lock
-	// that no context can interrupt. This request may be refused instead, but
-	// then the next one makes up for it.
+	// that no context can interrupt. So send a raw request. During a rebalance it
+	// may be refused, but then the next commit makes up for it.
 	req := kmsg.NewPtrOffsetCommitRequest()
 	req.Group, req.MemberID, req.Generation = m.stage.group, id, generation
 	req.Topics = append(req.Topics, topic)

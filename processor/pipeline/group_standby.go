@@ -10,8 +10,8 @@ import (
 	"distributed-counter/processor/group"
 )
 
-// joinAgain is the time between two joins by which a member asks for partitions
-// that it can lead now.
+// joinAgain is the least time between two requests of a member for partitions that it
+// has become able to lead. The member makes such a request by joining the group again.
 const joinAgain = 5 * time.Second
 
 // follow starts and ends standbys, so that the member follows the partitions that
@@ -36,8 +36,8 @@ func (m *member) follow(ctx context.Context, followed []group.Followed) {
 	}
 }
 
-// copies returns the copies of the stage's state that this process has, for the
-// member that assigns the partitions.
+// copies returns, by partition, how good this process's copy of the stage's state is.
+// The result is sent to the member that assigns the partitions.
 func (m *member) copies() map[int32]group.Copy {
 	copies := make(map[int32]group.Copy)
 	if m.stage.name == stageCount {

@@ -16,7 +16,7 @@ type noHealth struct{}
 func (noHealth) Set(string, error)   {}
 func (noHealth) Note(string, string) {}
 
-// The group may make an assignment while the process leaves it. No task starts then:
+// The group may make an assignment while the process is leaving the group. No task starts then:
 // nothing would wait for its end.
 func TestNoTaskStartsWhileLeaving(t *testing.T) {
 	m, err := newMetrics(prometheus.NewRegistry())

@@ -84,8 +84,8 @@ func split(acls []kfake.ACL, missing func(kfake.ACL) bool) (out, in []kfake.ACL)
 	return out, in
 }
 
-// guarded is like broker, with an authorizer: the processor has only the given
-// permissions, and the user admin may do everything.
+// guarded is like [broker], but with an authorizer: the processor has only the given
+// permissions, and the user "admin" may do everything.
 func guarded(t *testing.T, given []kfake.ACL) (cfg pipeline.Config, admin *kgo.Client) {
 	t.Helper()
 	cfg, net := brokersWith(t, []kfake.Opt{kfake.EnableSASL(), kfake.EnableACLs(),
@@ -99,8 +99,8 @@ func guarded(t *testing.T, given []kfake.ACL) (cfg pipeline.Config, admin *kgo.C
 	return cfg, admin
 }
 
-// createTopics creates the topics that a processor would create, as another
-// user.
+// createTopics uses the admin client to create the topics that a processor would
+// otherwise create itself.
 func createTopics(t *testing.T, admin *kgo.Client) {
 	t.Helper()
 	topics := likes.DefaultTopics()

@@ -17,7 +17,7 @@ import (
 // process that keeps a partition from being read or written.
 type holdUp struct {
 	cause string // a label of metrics, see causes
-	text  string // details of the cause, and what to do; "" if the error has them
+	text  string // details of the cause, and what to do; empty if the task's error already includes both
 }
 
 // The causes of a hold-up, as labels of metrics.
@@ -68,8 +68,8 @@ func holdUpOf(err error) holdUp {
 	return holdUp{causeOther, ""}
 }
 
-// openFor is how long the last stable offset of a partition may stand still, with
-// records after it, before an open transaction is reported. With the default
+// openFor is how long the last stable offset of a partition may stand still behind
+// the end offset before an open transaction is reported. With the default
 // timeout, transactions of processors have usually ended by then, or were aborted.
 const openFor = transactionTimeout + 2*time.Second
 
@@ -79,7 +79,7 @@ const describeTimeout = 3 * time.Second
 // holdUps finds what holds up the partitions that tasks read. [holdUps.of] is
 // safe for concurrent use, but only one goroutine may call [holdUps.update].
 type holdUps struct {
-	open  map[topicPartition]openTransaction // only the method update uses this field and the next
+	open  map[topicPartition]openTransaction // only [holdUps.update] uses this field and the next
 	known map[topicPartition]bool            // partitions that the brokers have reported
 
 	mu    sync.Mutex // guards found

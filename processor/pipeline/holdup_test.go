@@ -35,7 +35,7 @@ func TestHoldUpsHaveNames(t *testing.T) {
 		cause string
 		begin func(r *trial) (end func())
 		stage string
-		want  string        // in readyz and in the log
+		want  string        // text expected in /readyz and in the log
 		after time.Duration // how long the cause lasts; 0 means 30 s
 	}{
 		{"open transaction", func(r *trial) func() {
@@ -84,7 +84,7 @@ func TestHoldUpsHaveNames(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				r := newTrial(t)
 				end := tc.begin(r)
-				named := false // by readyz and the metric, at the same time
+				named := false // whether /readyz and the metric have named the cause at the same time
 				for last := time.Now().Add(cmp.Or(tc.after, 30*time.Second)); time.Now().Before(last); time.Sleep(500 * time.Millisecond) {
 					named = named || strings.Contains(r.health.of(tc.stage), tc.want) && held(t, r.cfg, tc.stage, tc.cause) > 0
 				}
@@ -92,7 +92,7 @@ func TestHoldUpsHaveNames(t *testing.T) {
 					t.Errorf("%s in /readyz: %q, want %q; %v tasks in likes_held_up_tasks, want at least 1",
 						tc.stage, r.health.of(tc.stage), tc.want, held(t, r.cfg, tc.stage, tc.cause))
 				}
-				if text := strings.ReplaceAll(r.log.all(), `\"`, `"`); tc.cause != "disk full" && !strings.Contains(text, tc.want) { // the disk's guard logs that
+				if text := strings.ReplaceAll(r.log.all(), `\"`, `"`); tc.cause != "disk full" && !strings.Contains(text, tc.want) { // disk.Guard logs a full disk
 					t.Errorf("no log line contains %q: %s", tc.want, text)
 				}
 				end()

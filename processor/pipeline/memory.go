@@ -9,8 +9,8 @@ import (
 // Memory bounds what a processor holds, in bytes unless a comment states
 // otherwise. A zero field means its default.
 type Memory struct {
-	// Fetches is the size of all records that were read and wait for their tasks.
-	// Beyond it, only partitions without waiting records are read. 128 MiB by
+	// Fetches bounds the size of all records that were read and wait for their tasks.
+	// Beyond this bound, only partitions without waiting records are read. 128 MiB by
 	// default.
 	Fetches int64
 	// Fetch is the compressed size of a partition's part of a fetch. 1 MiB by
@@ -25,8 +25,8 @@ type Memory struct {
 	// Sums is the number of sums that a task of PARTITION holds between two
 	// transactions. [window.MaxSum] by default.
 	Sums int
-	// Videos is the size of the videos with unpublished likes, in all tasks of
-	// COUNT together. If they need more, they are counted in several parts. 0
+	// Videos bounds the memory for videos with unpublished likes, in all tasks of
+	// COUNT together. If the videos need more, they are counted in several parts. 0
 	// sets no limit.
 	Videos int
 }

@@ -37,14 +37,14 @@ func (m *taskMetrics) forget(stage string, partition int32) {
 	}
 }
 
-// follows sets the gauge of a standby task. end is the end offset of the
+// follows sets the lag gauge of a standby task, given the end offset of the
 // partition that the task follows.
 func (m *taskMetrics) follows(t *task, end int64) {
 	m.standby.WithLabelValues(t.stage.name, fmt.Sprint(t.partition)).Set(float64(max(end-t.standby.next.Load(), 0)))
 }
 
 // observe sets the gauges of a task from the brokers' answers. If the brokers do
-// not report the partition's end, lag and unstable stay as they were.
+// not report the partition's end, the gauges m.lag and m.unstable keep their values.
 func (m *taskMetrics) observe(stage, topic string, t *task, l *look) {
 	p := fmt.Sprint(t.partition)
 	end, known := offsetOf(l.ends, topic, t.partition)

@@ -49,7 +49,7 @@ func (w *worker) partition(ctx context.Context, base *task) error {
 	if err := r.findKeys(ctx); err != nil {
 		return err
 	}
-	r.standby.keys = knownKeys{} // from now on, the combiner also gets keys of likes that may never be committed
+	r.standby.keys = knownKeys{} // no later attempt may reuse the keys: soon they include keys of uncommitted likes
 	t.resume("reading likes", pos.Next)
 	if w.cfg.Dev && t.partition == 0 {
 		creating, stop := context.WithCancel(ctx)
@@ -84,8 +84,8 @@ type partitionRun struct {
 	combiner   *window.Combiner
 	sub        *subscription
 	rest       []*kgo.Record    // what remains of the last fetch, not yet added
-	unreadable *unreadableBatch // the batch after rest that cannot be read; nil if there is none
-	fetchedAt  time.Time        // when records were last added, or the method suspect was last called
+	unreadable *unreadableBatch // an unreadable batch that follows the records in r.rest; nil if there is none
+	fetchedAt  time.Time        // when records were last added, or [subscription.suspect] was last called
 	caughtUpAt endOffset        // the partition's end that must be reached before the watermark follows the clock
 	caughtUpTo time.Time        // everything that was in the partition at this instant has been added
 
@@ -117,8 +117,8 @@ const deletePositionsInterval = time.Minute
 func (r *partitionRun) read(ctx context.Context) (err error) {
 	topic := r.w.cfg.Topics.Ingestion
 	pos := r.combiner.Position()
-	// With the epoch, the broker finds out whether it still has the records before
-	// this offset, even if other records have taken their offsets.
+	// The epoch lets the client detect that the broker has lost records before this
+	// offset, even if new records have since taken the lost offsets.
 	r.sub = r.w.reader.subscribeBriefly(topic, r.partition, kgo.NewOffset().At(pos.Next).WithEpoch(pos.Epoch))
 	defer r.sub.close()
 	r.rest, r.unreadable, r.fetchedAt, r.expected = nil, nil, time.Now(), 0
@@ -137,7 +137,7 @@ func (r *partitionRun) read(ctx context.Context) (err error) {
 		}
 		ready := r.sub.ready
 		if r.full() {
-			ready = nil // until the transaction under way is done
+			ready = nil // add nothing until the transaction under way is done
 		}
 		select {
 		case <-ctx.Done():
@@ -251,8 +251,9 @@ func (r *partitionRun) add() {
 // appendTime is the timestamp type of a record whose time the broker set.
 const appendTime = 1
 
-// advanceWatermark advances the watermark to the instant of caughtUpAt, less
-// IdleAfter, once the task has read up to the end that the partition had then.
+// advanceWatermark lets the watermark follow the clock. r.caughtUpAt holds the
+// partition's end offset at some instant. Once the task has read up to that offset,
+// the watermark advances to that instant minus IdleAfter.
 // Silence alone does not prove that no likes came: the broker may be absent.
 func (r *partitionRun) advanceWatermark() {
 	if r.caughtUpAt.clock.IsZero() || r.combiner.Next() < r.caughtUpAt.offset {

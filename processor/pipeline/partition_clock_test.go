@@ -123,7 +123,7 @@ func TestWrongClockOfAProcessor(t *testing.T) {
 	}
 }
 
-// If the brokers' clock is wrong for a while, no watermark stays wrong.
+// If the brokers' clock is wrong for a while, the watermarks suffer no lasting harm.
 func TestBrokersClockJumps(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {

@@ -11,13 +11,13 @@ import (
 const (
 	// maxDeadBytes bounds the dead letters that wait for a transaction.
 	maxDeadBytes = 4 << 20
-	// reasonBytes is more than the size of the headers that a dead letter adds to
-	// its record, such as the reason, and where the record was.
+	// reasonBytes is an upper bound on the size of the headers that a dead letter adds
+	// to its record, such as the reason and the record's origin.
 	reasonBytes = 16 << 10
 )
 
 // addDeadLetter turns a record that is not a like into a dead letter: its bytes
-// unchanged, with the reason and where it was. The timestamp of the record is
+// unchanged, with headers for the reason and the origin. The timestamp of the record is
 // kept in a header only, since a broker may refuse a dead letter with this
 // timestamp. A record that was compressed can be larger than any topic accepts;
 // then only the beginning of its value is kept, because a letter that cannot be

@@ -24,7 +24,7 @@ func (r *partitionRun) readKeys(ctx context.Context) error {
 	list := func(ctx context.Context, topics ...string) (kadm.ListedOffsets, error) {
 		return r.w.admin.ListOffsetsAfterMilli(ctx, since, topics...)
 	}
-	if since < 0 { // Kafka accepts no such time
+	if since < 0 { // Kafka does not look up offsets for a time before 1970
 		list = r.w.admin.ListStartOffsets
 	}
 	start, err := r.offset(ctx, list, topic)
@@ -57,9 +57,9 @@ func (r *partitionRun) readKeys(ctx context.Context) error {
 	return nil
 }
 
-// readKeysByClient lets the client read the records at which a keyReader has stopped.
-// It takes the keys of records whose offsets are below next, and returns the offset
-// at which to go on.
+// readKeysByClient lets the Kafka client read one fetch, from the offset at which a
+// keyReader has stopped. It takes the keys of the records before the task's position
+// (the parameter next), and returns the offset at which to go on.
 func (r *partitionRun) readKeysByClient(ctx context.Context, at, next int64, epoch int32) (int64, error) {
 	sub := r.w.reader.subscribe(r.w.cfg.Topics.Ingestion, r.partition, kgo.NewOffset().At(at))
 	defer sub.close()
@@ -74,7 +74,7 @@ func (r *partitionRun) readKeysByClient(ctx context.Context, at, next int64, epo
 	var keys []window.OldKey
 	for _, rec := range f.records {
 		if rec.Offset >= next || epoch != window.NoEpoch && rec.LeaderEpoch > epoch {
-			break // this record is new, even if a lost record with the same offset was read
+			break // this record was not counted yet, even if it has the offset of a lost record that was
 		}
 		if h, err := keyAndCount(rec); err == nil {
 			if key, ok := hasher.OldKey(rec.Offset, rec.Timestamp.UnixMilli(), rec.Value, &h); ok {

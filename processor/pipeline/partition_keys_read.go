@@ -15,7 +15,7 @@ import (
 // keyReader takes the idempotency keys of old records. It parses the batches of
 // Kafka's responses itself, and allocates nothing for each record, so it needs only
 // a fraction of the CPU time that the client would need. It stops at everything that is not simple,
-// such as an aborted transaction or a damaged batch, and the client reads on.
+// such as an aborted transaction or a damaged batch; the Kafka client then reads that part.
 //
 // One goroutine fetches, one parses, and the caller's goroutine passes the keys
 // to the combiner.
@@ -37,7 +37,7 @@ type keyReader struct {
 // parsedKeys are the keys of consecutive records, at most mostParsed.
 type parsedKeys struct {
 	keys  []window.OldKey
-	after int64 // the offset after a response, if these are its last keys; otherwise 0
+	after int64 // if these are the last keys of a response, the offset after that response; otherwise 0
 }
 
 const mostParsed = 1024
@@ -164,9 +164,9 @@ func (k *keyReader) takeBatch(b *kmsg.RecordBatch) error {
 	return nil
 }
 
-// send sends what was found to the goroutine that runs read. Two arrays take
-// turns: when that goroutine receives one of them, it has passed on the keys in
-// the other.
+// send sends k.found to the goroutine that runs [keyReader.read]. Two arrays are used
+// in turn: once that goroutine has received one array, it is done with the keys in
+// the other, which can then be reused.
 func (k *keyReader) send() {
 	k.parsed <- k.found
 	k.found, k.spare = parsedKeys{keys: k.spare[:0]}, k.found.keys

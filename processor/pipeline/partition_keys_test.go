@@ -59,7 +59,7 @@ func (s *storage) client(opts ...kgo.Opt) *kgo.Client {
 	return cl
 }
 
-// When a processor starts, it reads all keys again, whatever lies between them.
+// When a processor starts, it reads all keys again, whatever kind of batch lies between the likes.
 // The likes of an aborted transaction were never counted, so their keys do not
 // matter.
 func TestKeysAreReadAgain(t *testing.T) {

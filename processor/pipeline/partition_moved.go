@@ -9,14 +9,14 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// An ingestion partition can change under its task: Kafka loses its last
-// records with a broker, retention deletes likes before they are read, or the
+// An ingestion partition can change under its task: its last records are lost
+// when a broker fails, retention deletes likes before they are read, or the
 // topic is deleted and created again. Then counting goes on with the records
 // that were not counted yet, whatever offsets they have, and nothing is counted
 // twice.
 
 // truncated handles a partition that has lost its last records after they were
-// read. All records that follow the remaining ones are new.
+// read. Every record that the partition now has from the point of the loss on is new.
 func (r *partitionRun) truncated(lost *kgo.ErrDataLoss) {
 	pos := r.combiner.Position()
 	if lost.ConsumedTo != pos.Next || lost.ResetTo >= pos.Next {
@@ -50,7 +50,7 @@ func (r *partitionRun) outOfRange(ctx context.Context) error {
 	}
 	// The broker does not have the epoch of the last record read. So it is unknown
 	// at which offset the partition begins to differ from what was read. The
-	// partition's end is the latest possible offset.
+	// partition's end is the latest possibility, so going on there counts nothing twice.
 	r.move(next, end, window.NoEpoch)
 	return nil
 }

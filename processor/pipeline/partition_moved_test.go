@@ -90,7 +90,7 @@ func TestIngestionCreatedAnew(t *testing.T) {
 
 // The ingestion topic is deleted and created again while a processor runs. Then the
 // topics with positions and sums are deleted, too, and only the group's offsets in the
-// old ingestion topic are left. The next start must not use them, whether the new topic
+// old ingestion topic are left. The next start must not use these offsets, whether the new topic
 // has fewer records than the old one or more.
 func TestIngestionCreatedAnewWhileRunning(t *testing.T) {
 	race.SkipSlow(t)
@@ -160,8 +160,8 @@ func TestIngestionAndPositionsTruncated(t *testing.T) {
 	})
 }
 
-// Kafka loses the ends of the ingestion partition and of one repartition partition. What
-// this repartition partition lacks is sent to it again, but not to the others.
+// Kafka loses the ends of the ingestion partition and of one repartition partition. Only
+// this repartition partition gets its missing sums again; the others get nothing twice.
 func TestIngestionAndSumsTruncated(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStorage(t)

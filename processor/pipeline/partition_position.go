@@ -121,9 +121,9 @@ func (t *partitionTask) checkPosition(
 	return next, resume, nil
 }
 
-// firstOffset returns the offset at which a task without a position begins: the
-// one that another program has committed for the group, such as the program that
-// this one replaces, or else the partition's start. An offset that a processor
+// firstOffset returns the offset at which a task without a position begins. If another
+// program, such as the counter's predecessor, has committed an offset for the group, the
+// task begins there, and otherwise at the partition's start. An offset that a processor
 // has committed is ignored. So is an offset beyond the partition's end, which
 // must belong to an earlier topic of the same name.
 func (t *partitionTask) firstOffset(ctx context.Context) (int64, error) {

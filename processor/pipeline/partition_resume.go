@@ -15,8 +15,8 @@ import (
 // the task starts for the first time, the topic of positions has lost the position,
 // the repartition topic was deleted, or COUNT has asked for likes that are missing.
 // It reads the progress of the ingestion partition in each repartition partition, and
-// returns false if there is none. The argument first is the offset at which counting
-// began.
+// returns false if there is none. The offset at which counting originally began is
+// passed in the parameter first.
 func (t *partitionTask) resumeFromBatches(
 	ctx context.Context, id window.Identity, first int64,
 ) (window.IngestionPosition, []window.Resumption, bool, error) {
@@ -64,10 +64,10 @@ type progressRead struct {
 	err   error
 }
 
-// of returns the progress of all ingestion partitions in a repartition partition, as
-// of a given instant or later: a task may use only what was read after its fence. It
-// calls the function read, unless another task has read the partition since that
-// instant.
+// of returns the progress of all ingestion partitions in repartition partition q. The
+// result was read at the given instant or later, because a task may use only what was
+// read after its fence. If another task has a reading that is new enough, that reading
+// is shared; otherwise the callback reads the partition.
 func (s *sharedProgress) of(ctx context.Context, q int32, since time.Time,
 	read func() ([]window.IngestionProgress, error)) ([]window.IngestionProgress, error) {
 	for {
@@ -108,7 +108,7 @@ func (w *worker) readProgress(ctx context.Context, q int32, topic window.TopicID
 	pos, found, err := w.lastPosition(ctx, q)
 	for err == nil && (!found || pos.Incomplete()) {
 		// Wait for the position that the COUNT task writes as soon as it starts:
-		// its store may have more than the topics.
+		// its store may have progress that the topics have lost.
 		if !sleep(ctx, positionInterval) {
 			return nil, ctx.Err()
 		}
@@ -158,7 +158,7 @@ func (w *worker) lastPosition(ctx context.Context, partition int32) (pos window.
 			}
 			p, err := window.ParsePosition(r.Value)
 			if err != nil {
-				return nil // COUNT reports it
+				return nil // the COUNT task reports the unreadable position
 			}
 			pos, found = p, true
 			return nil
@@ -185,7 +185,7 @@ func (w *worker) bounds(ctx context.Context, topic string, partition int32) (sta
 // longer.
 const readTimeout = 2 * transactionTimeout
 
-// readCommitted calls see for the committed records and the control records of a
+// readCommitted calls the callback for the committed records and the control records of a
 // partition, from an offset to the end that the partition has now. An offset of
 // -1 stands for the partition's start. readCommitted uses a client of its own,
 // since the reader serves one task per partition.

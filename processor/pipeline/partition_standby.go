@@ -9,8 +9,8 @@ import (
 
 // standBy follows the positions that the active task commits, and keeps the set of
 // idempotency keys up to date with them, until this task has to lead. Then only the
-// keys of about the last second are missing. If no like has a key, the positions
-// show it, and no like is read. A standby writes nothing to Kafka.
+// keys of about the last second are missing. If the positions show that no like has
+// a key, the standby reads no likes. A standby writes nothing to Kafka.
 func (t *partitionTask) standBy(ctx context.Context, sub *subscription, last *committedPosition) error {
 	end, err := t.offset(ctx, t.w.admin.ListEndOffsets, sub.at.topic)
 	if err != nil {
@@ -19,7 +19,7 @@ func (t *partitionTask) standBy(ctx context.Context, sub *subscription, last *co
 	t.standby.next.Store(0) // an earlier attempt may have read the positions, but this one has not
 	t.log.Info("following the positions as a standby")
 	defer t.standby.current.Store(false)
-	readAt := time.Now() // when something was last read, or the method suspect was last called
+	readAt := time.Now() // when something was last read, or sub.suspect was last called
 	for {
 		select {
 		case <-t.lead:
@@ -125,8 +125,8 @@ func (r *partitionRun) findKeys(ctx context.Context) error {
 	return nil
 }
 
-// continues reports whether the combiner's position continues an earlier one: the
-// partition must still have the records before the earlier position.
+// continues reports whether the combiner's position continues an earlier one. That is
+// the case only if the partition still has the records before the earlier position.
 func (r *partitionRun) continues(ctx context.Context, earlier window.IngestionPosition) (bool, error) {
 	now := r.combiner.Position()
 	if earlier.From != now.From || earlier.Next > now.Next {

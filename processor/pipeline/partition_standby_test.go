@@ -142,7 +142,7 @@ func TestStandbyOfATruncatedPartition(t *testing.T) {
 	})
 }
 
-// A standby begins again, but Kafka refuses to return the positions. Until it has read
+// A standby begins again, but Kafka refuses to return the positions. Until the standby has read
 // them, it must not claim to be current: the group would let it lead.
 func TestStandbyWithoutPositionsIsNotCurrent(t *testing.T) {
 	race.SkipSlow(t)

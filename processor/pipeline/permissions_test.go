@@ -91,7 +91,7 @@ func TestPermissions(t *testing.T) {
 		missing func(kfake.ACL) bool
 		topics  bool   // the topics exist already
 		part    string // the part that is not ready; empty if all are ready
-		want    string // in the reason why it is not ready
+		want    string // text expected in the reason why that part is not ready
 		told    int    // number of log lines about the missing permission
 	}{
 		{name: "none", missing: func(kfake.ACL) bool { return false }},

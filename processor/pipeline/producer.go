@@ -33,8 +33,8 @@ const (
 	maxBatch = 1_000_000
 )
 
-// recordOverhead is more than what a batch of one record has besides the record's
-// value, in bytes.
+// recordOverhead is an upper bound on the bytes that a batch of one record takes in
+// addition to the record's value.
 const recordOverhead = 1 << 10
 
 // newProducer returns the producer of a transactional id, and so fences the id:
@@ -75,15 +75,15 @@ func (p *producer) close() { p.cl.Close() }
 var errNotCommitted = errors.New("transaction not committed")
 
 // begin returns an empty set of records for the next transaction. The caller adds records,
-// and then calls end. begin must not be called before the previous transaction has ended.
+// and then calls [producer.end]. The previous transaction must have ended before begin is called.
 func (p *producer) begin() *transaction.Records {
 	p.records.Reset(time.Now(), p.most)
 	return &p.records
 }
 
 // end writes the records that were added since begin: all of them or none. A nil
-// error means that they are committed. end is bounded by commitTimeout, or by
-// lastCommitTimeout during a hand-over, but not canceled with ctx, since that would
+// error means that they are committed. The call is bounded by commitTimeout, or by
+// lastCommitTimeout during a hand-over. Canceling ctx does not end it, since that would
 // only leave the outcome unknown.
 func (p *producer) end(ctx context.Context) error {
 	timeout := commitTimeout
@@ -111,12 +111,13 @@ func (p *producer) add(records ...*kgo.Record) {
 
 // locate sets Offset and LeaderEpoch of a committed record, which must be the
 // last record that the transaction wrote to its partition. The record's true
-// epoch may be later than LeaderEpoch: see [transaction.Partition.Last].
+// epoch may be later than the one that is set: see [transaction.Partition.Last].
 func (p *producer) locate(last *kgo.Record) {
 	last.Offset, last.LeaderEpoch = p.records.To(last.Topic, last.Partition).Last()
 }
 
-// commit writes records in one transaction, as end does, and locates the last of them.
+// commit writes records in one transaction, as [producer.end] does. It also sets the
+// offset and the leader epoch of the last record.
 func (p *producer) commit(ctx context.Context, records []*kgo.Record) error {
 	p.begin()
 	p.add(records...)

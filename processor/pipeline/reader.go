@@ -43,7 +43,8 @@ type topicPartition struct {
 
 // newReader returns a reader of the given topics. The client learns their leaders in
 // advance. Otherwise, it would have to ask a broker about the first offset that it reads
-// of a topic. If a subscription changed meanwhile, it would ask again only after a second.
+// from each topic. If a subscription changed during that request, the client would repeat
+// the request only after a second, which would delay the task.
 func newReader(single *kgo.Client, m Memory, topics []string, opts []kgo.Opt) (*reader, error) {
 	memory, err := newReaderMemory(m.Fetches)
 	if err != nil {
@@ -87,7 +88,7 @@ func readerOptions(opts []kgo.Opt) []kgo.Opt {
 
 // run polls until ctx is done, and closes the client.
 func (r *reader) run(ctx context.Context) {
-	defer r.around.Wait() // last, since these goroutines may wait for done
+	defer r.around.Wait() // runs last, since these goroutines may wait for r.done
 	defer close(r.done)
 	defer r.cl.Close()
 	for ctx.Err() == nil {
@@ -174,11 +175,11 @@ func (r *reader) open(topic string, partition int32, from kgo.Offset, brief bool
 
 const (
 	// maxFetches bounds how many fetches of one partition wait for its task. At
-	// the bound the partition is paused, and earlier if memory is full.
+	// the bound, the partition is paused. If memory is full, it is paused earlier.
 	maxFetches = 8
 	// fetchShare bounds one response of a broker, before it is decompressed, to
-	// 1/fetchShare of the memory for fetches: its records take several times as
-	// much.
+	// 1/fetchShare of the memory for fetches. Once decoded, the records take several
+	// times as much memory as the response.
 	fetchShare = 8
 	// defaultFetch is the client's default bound on a response.
 	defaultFetch = 50 << 20

@@ -29,8 +29,8 @@ func (r *reader) subscribeBriefly(topic string, partition int32, from kgo.Offset
 	return r.open(topic, partition, from, true)
 }
 
-// farBehind reports whether single requests should take over after a fetch of the client. The
-// polling goroutine calls it.
+// farBehind reports whether the client's last fetch shows that the partition is so far behind
+// that single requests should take over. The polling goroutine calls it.
 func (s *subscription) farBehind(p *kgo.FetchPartition) bool {
 	if !s.brief || s.r.inZone || p.Err != nil || len(p.Records) == 0 {
 		return false

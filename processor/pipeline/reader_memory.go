@@ -36,14 +36,14 @@ var errNoMemory = errors.New("too many batches wait for their tasks")
 
 // readerMemory counts the memory of all batches that no task has processed yet.
 // Once that reaches the limit, each partition with a waiting fetch is paused. At
-// twice the limit, readerMemory, which is also the reader's decompressor, refuses
-// all compressed batches, since kilobytes may become gigabytes before a partition
+// twice the limit, all compressed batches are refused (readerMemory is also the
+// reader's decompressor), since kilobytes may become gigabytes before a partition
 // can be paused.
 type readerMemory struct {
 	inner kgo.Decompressor
 	most  int64        // the limit, in bytes
-	held  atomic.Int64 // of batches that no task has processed yet
-	fresh atomic.Int64 // how much of held was read since the last claim
+	held  atomic.Int64 // bytes taken by batches that no task has processed yet
+	fresh atomic.Int64 // how many of those bytes were added since the last call of [readerMemory.claim]
 }
 
 func newReaderMemory(most int64) (*readerMemory, error) {
@@ -77,7 +77,7 @@ func (m *readerMemory) Decompress(src []byte, codec kgo.CompressionCodecType) ([
 }
 
 // lend decompresses a batch whose records are parsed at once, and not kept. The
-// caller releases as many bytes as it gets.
+// caller must pass the length of the result to [readerMemory.release].
 func (m *readerMemory) lend(src []byte, codec kgo.CompressionCodecType) ([]byte, error) {
 	if m.full() {
 		return nil, errNoMemory

@@ -14,8 +14,8 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// requests reads a partition with single requests, where the reader's client
-// cannot read it, or is too slow.
+// requests reads a partition with single requests. It is used when the
+// reader's client cannot read the partition, or is too slow.
 type requests struct {
 	cl *kgo.Client
 	at topicPartition
@@ -26,16 +26,16 @@ func (s *subscription) requests() requests { return requests{s.r.single, s.at} }
 // source is where a partition can be read.
 type source struct {
 	broker int
-	// epoch is the leader's. A later leader may lack records that were read, so each
-	// request has this epoch, and a later leader refuses the request.
+	// epoch is the partition's leader epoch. Each request carries this epoch, so that a
+	// later leader refuses the request: that leader may lack records that were already read.
 	epoch int32
-	topic [16]byte // its id
+	topic [16]byte // the topic's id
 }
 
 // locate returns the offset to read from, and where the partition can be read. The
-// offset is the parameter next or, if that is negative, the partition's start. Like
-// the client, locate returns a [kgo.ErrDataLoss] if the partition no longer has the
-// record before this offset, which had the given leader epoch.
+// offset is the parameter next, or the partition's start if next is negative. The
+// parameter epoch is the leader epoch of the record before that offset. If the partition
+// has lost this record, locate returns a [kgo.ErrDataLoss], as the client would.
 func (r requests) locate(ctx context.Context, next int64, epoch int32) (int64, source, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
@@ -67,7 +67,7 @@ func (r requests) locate(ctx context.Context, next int64, epoch int32) (int64, s
 	return next, source{int(partition.Leader), partition.LeaderEpoch, detail.ID}, err
 }
 
-// validate returns a [kgo.ErrDataLoss] if an epoch ends before an offset: then the
+// validate returns a [kgo.ErrDataLoss] if the given epoch ends before the offset next: then the
 // partition has lost records that were read.
 func (r requests) validate(ctx context.Context, admin *kadm.Client, next int64, epoch int32) error {
 	var req kadm.OffsetForLeaderEpochRequest
@@ -88,8 +88,8 @@ func (r requests) validate(ctx context.Context, admin *kadm.Client, next int64, 
 
 // fetch requests records up to the last stable offset. The parameter next is the
 // offset at which to begin. The response may include records of aborted transactions,
-// and then lists these transactions. It has about size bytes, but at least one whole
-// batch. Its last batch may be cut off.
+// and then lists these transactions. The parameter size is the approximate limit of the response,
+// in bytes. The response has at least one whole batch, but its last batch may be cut off.
 func (r requests) fetch(
 	ctx context.Context, from source, next int64, size int32,
 ) (*kmsg.FetchResponseTopicPartition, error) {

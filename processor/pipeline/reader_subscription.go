@@ -29,12 +29,12 @@ type subscription struct {
 	decoder decoder // holds the undecoded rest of the batches that the task has taken
 	next    int64   // the offset after the last record that was pushed
 	epoch   int32   // leader epoch of that record, or window.NoEpoch
-	taken   int64   // memory of the fetch that the task has
+	taken   int64   // memory of the fetch that the task is processing, in bytes
 	paused  bool
 	closed  bool
 }
 
-// failed returns the fetch's error, with the partition.
+// failed returns the fetch's error, prefixed with the topic and the partition.
 func (s *subscription) failed(f fetched) error {
 	if f.err == nil {
 		return nil
@@ -46,7 +46,7 @@ func (s *subscription) failed(f fetched) error {
 // cannot be read, an error, or several of these, in that order.
 type fetched struct {
 	records    []*kgo.Record
-	batches    plainBatches // from readBacklog, instead of records; take decodes them
+	batches    plainBatches // set by readBacklog instead of the field records; the method take decodes them
 	unreadable *unreadableBatch
 	err        error
 	memory     int64 // how much to release once the task has processed the fetch
@@ -90,8 +90,8 @@ func wake(c chan<- struct{}) {
 	}
 }
 
-// take returns the oldest fetch that waits, or an empty one. Like the method
-// processed, it also releases the previous fetch.
+// take returns the oldest fetch in the queue, or an empty fetch if the queue is empty.
+// It also releases the memory of the previous fetch, as [subscription.processed] does.
 func (s *subscription) take() fetched {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -120,7 +120,8 @@ func (s *subscription) take() fetched {
 	return f
 }
 
-// processed notes that the task no longer needs the last records. The memory of their fetch is
+// processed notes that the task no longer needs the records that it took
+// last. The memory of their fetch is
 // released once all of the fetch is decoded.
 func (s *subscription) processed() {
 	s.mu.Lock()

@@ -16,13 +16,13 @@ import (
 // or too large once it is decompressed.
 type unreadableBatch struct {
 	first, next int64     // offset of its first record, and the offset after its last record
-	timestamp   time.Time // of its newest record, according to the batch's header
-	bytes       []byte    // as they are in Kafka
+	timestamp   time.Time // the timestamp of its newest record, according to the batch's header
+	bytes       []byte    // the batch as it is stored in Kafka
 	intact      bool      // the checksum proves that these are the bytes that were written
 	reason      error
 }
 
-// unreadable reports whether a fetch failed because of the bytes that came, not
+// unreadable reports whether a fetch failed because of the bytes that it received, not
 // because of the broker or the connection to it.
 func unreadable(err error) bool {
 	var answer *kerr.Error
@@ -38,7 +38,8 @@ const (
 	maxStretch = 1 << 20
 )
 
-// startAround takes a partition from the client, and starts readAround or readBacklog. The
+// startAround stops the client from reading a partition, and runs the
+// function read (readAround or readBacklog) in a new goroutine. The
 // polling goroutine calls it between two polls, or after a poll that returned this partition.
 func (r *reader) startAround(ctx context.Context, s *subscription, read func(context.Context)) {
 	if s.around {
@@ -49,14 +50,14 @@ func (r *reader) startAround(ctx context.Context, s *subscription, read func(con
 	r.around.Go(func() { read(ctx) })
 }
 
-// suspectAfter is the time without records after which a partition is read with
-// single requests, if it has more records.
+// suspectAfter is how long a task waits for records that are known to
+// exist. After that time, the partition is read with single requests.
 const suspectAfter = 5 * time.Second
 
-// suspect makes the reader read a partition with single requests for a while, because
-// no records come although the partition has more. If a batch has fewer records
-// than its header states, the client requests it again forever, without an
-// error. Rarely, the client also forgets a partition that was added while
+// suspect makes the reader read a partition with single requests for a while. It is
+// called when no records arrive although the partition has more. That happens if a batch
+// has fewer records than its header states: the client requests the batch again forever,
+// without an error. Rarely, the client also forgets a partition that was added while
 // another one was removed.
 func (s *subscription) suspect() {
 	s.r.mu.Lock()
@@ -123,7 +124,7 @@ func (s *subscription) readOn(next int64) {
 	})
 }
 
-// waitForTask waits until fewer than n fetches wait for the task. It returns false
+// waitForTask waits until the task's queue holds fewer than n fetches. It returns false
 // if the partition is no longer read.
 func (s *subscription) waitForTask(ctx context.Context, n int) bool {
 	for {
@@ -188,9 +189,8 @@ func reasonOf(err error) error {
 
 // firstBatch describes the first batch of a response. The parameter next is an
 // offset in this batch, and the parameter end is the partition's end offset. The
-// header of the batch may be damaged, too. So the batch is taken to end where the
-// following batch begins, or at the end of the partition, if its header states a
-// later offset.
+// header of the batch may be damaged, too. So whatever the header states, the batch ends no
+// later than where the following batch begins, and no later than the end of the partition.
 func firstBatch(in []byte, next, end int64) *unreadableBatch {
 	const (
 		lengthAt, crcAt, crcFrom, lastAt, timestampAt = 8, 17, 21, 23, 35

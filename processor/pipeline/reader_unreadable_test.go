@@ -165,8 +165,8 @@ func TestUnreadableBatchesHoldNothingUp(t *testing.T) {
 
 // If a batch has fewer records than its header states, the client repeats its
 // request without an error and without a pause. (Fake time would stand still, so
-// this test runs in real time.) Such a batch must not hold up windows with likes of
-// other partitions.
+// this test runs in real time.) Such a batch must not keep windows from
+// closing: they also hold the likes of other partitions.
 func TestBatchThatIsCutHoldsNoWindowUp(t *testing.T) {
 	race.SkipSlow(t)
 	t.Parallel()

@@ -54,7 +54,7 @@ func TestRemedyForLostPosition(t *testing.T) {
 }
 
 // A processor ends while it writes the changelog again from its store. Another
-// processor must not go on from a part of the counts: it ends with an error.
+// processor must not continue with only some of the counts: it ends with an error.
 // The test follows the remedy in that error.
 func TestRemedyForIncompleteChangelog(t *testing.T) {
 	race.SkipSlow(t)
@@ -76,14 +76,14 @@ func TestRemedyForIncompleteChangelog(t *testing.T) {
 		}
 		pos.To = window.TopicID{}
 		s.truncate(s.cfg.Topics.Changelog, s.partitionOf("cat"), 8)
-		for range 20 { // beyond the offset up to which the store has the changelog
+		for range 20 { // so that the changelog grows beyond the last offset that the store has applied
 			if err := s.cl.ProduceSync(context.Background(), &kgo.Record{Topic: last.Topic, Partition: last.Partition, Key: last.Key, Value: pos.Append(nil)}).FirstErr(); err != nil {
 				t.Fatal(err)
 			}
 		}
 		store := s.cfg.Stores
 		s.cfg.Stores = new(disks)
-		for range 2 { // what the first start leaves in the store must not be taken for all counts
+		for range 2 { // the second start must not treat the store that the first start left as complete
 			s.start()
 			if err := <-s.ended; err == nil || !strings.Contains(err.Error(), "start that processor again with the same COUNTER_DATA_DIR") {
 				t.Fatalf("the processor ended with %v, want an error with the remedy", err)

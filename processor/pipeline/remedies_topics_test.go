@@ -30,7 +30,7 @@ func (s *storage) refuses(remedy string) {
 }
 
 // counted returns a storage whose processor has counted seven likes of "cat", and has
-// stopped. Five of them are in a final count.
+// stopped. Five of the likes are in a final count.
 func counted(t *testing.T) *storage {
 	s := newStorage(t)
 	s.start()
@@ -43,7 +43,7 @@ func counted(t *testing.T) *storage {
 }
 
 // goesOn starts a processor, and checks that it adds three likes of "cat" to
-// the seven that the function counted has sent.
+// the seven that were sent by [counted].
 func (s *storage) goesOn() {
 	s.t.Helper()
 	s.start()

@@ -42,7 +42,7 @@ func Run(ctx context.Context, cfg Config) error {
 	}
 }
 
-// run does the work of Run until topics are replaced.
+// run does the work of Run, but also returns if topics are deleted while they are in use.
 func run(ctx context.Context, cfg Config, m *metrics, clock *brokerClock) error {
 	clients, abandon := context.WithCancel(context.WithoutCancel(ctx))
 	defer abandon()
@@ -71,7 +71,7 @@ func run(ctx context.Context, cfg Config, m *metrics, clock *brokerClock) error 
 type worker struct {
 	cfg                 *Config
 	metrics             *metrics
-	client              *kgo.Client // the client of admin
+	client              *kgo.Client // the client that the field admin wraps
 	admin               *kadm.Client
 	reader              *reader
 	ids                 map[string]window.TopicID // by topic
@@ -87,10 +87,10 @@ type worker struct {
 	compressor          kgo.Compressor
 	foreign             foreignData
 	fewCopies           sync.Map  // topics, by name, with fewer copies than COUNTER_REPLICATION
-	logged              sync.Map  // the last value that was passed to the method news, by key
+	logged              sync.Map  // for each key, the last value that was passed to [worker.news]
 	fewSince            time.Time // since when there have been too few brokers; zero while there are enough
 	peers               *group.Peers
-	host                group.Host // of this machine, as other processors reach it
+	host                group.Host // the host at which other processors reach this machine
 }
 
 func newWorker(cfg Config, m *metrics, clock *brokerClock) (*worker, error) {
@@ -118,7 +118,7 @@ func newWorker(cfg Config, m *metrics, clock *brokerClock) (*worker, error) {
 }
 
 // work joins the groups, works until ctx is done or an error ends it, and leaves the
-// groups. If that takes too long, it calls abandon, which ends all requests.
+// groups. If stopping takes longer than abandonAfter, it calls abandon, which ends all requests.
 func (w *worker) work(ctx context.Context, abandon func()) error {
 	var running sync.WaitGroup
 	live, stopReading := context.WithCancel(context.WithoutCancel(ctx))
@@ -161,7 +161,7 @@ func (w *worker) work(ctx context.Context, abandon func()) error {
 	stopWatching()
 	watching.Wait()
 	if err != nil {
-		stopTasks() // what is wrong may affect all tasks
+		stopTasks() // the cause of the error may affect all tasks
 	}
 	w.cfg.Health.Set("kafka", errors.New("stopping"))
 	var leaving sync.WaitGroup
@@ -196,10 +196,10 @@ const (
 )
 
 // maxJobs bounds the number of background jobs that run at the same time.
-// Beyond it, jobs are skipped: each is repeated by a later one of its kind.
+// Further jobs are skipped. That is harmless, because a later job of the same kind does their work.
 const maxJobs = 8
 
-// backgroundJobs are short jobs that only the end of the process waits for.
+// backgroundJobs are short jobs. No task waits for them, but the process does before it ends.
 type backgroundJobs struct {
 	sync.WaitGroup
 	running atomic.Int32

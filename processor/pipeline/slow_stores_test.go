@@ -28,9 +28,8 @@ func (s *slowStores) Open(partition int) (state.Store, error) {
 	return s.Stores.Open(partition)
 }
 
-// Reading large stores takes longer than a task may stand still. That counts as
-// work: the processor is not ready meanwhile, but does not end, and goes on once
-// it has read them.
+// Reading large stores takes longer than a task may stand still. But the reading counts as work: the
+// processor is not ready meanwhile, but it does not exit, and it goes on once it has read the stores.
 func TestSlowStoresAreNoStall(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"distributed-counter/processor/state"
 )
 
-// hold returns the reason why nothing may be written now, or nil.
+// hold returns the reason why the task must not write now, or nil if it may write.
 func (t *task) hold() error {
 	if t.w.cfg.Hold == nil {
 		return nil

@@ -14,17 +14,17 @@ import (
 
 // A task is judged by its results. It is not ready if something that was due
 // lateAfter ago has not happened, whatever the cause, or if several attempts in a
-// row have failed. The process exits, so that it is started again, only if that can
-// help: for exitAfter, the task has had records to read, the brokers have answered,
-// and there was no error, or one that a restart may fix. A gap between two
+// row have failed. The process exits only if a restart can help. For that, three things must
+// have been true throughout exitAfter: the task had records to read; the brokers answered;
+// and the task had either no error, or an error that a restart may fix. A gap between two
 // observations counts as at most maxUnseen, because an absent broker or a halted
 // process is no evidence of a stuck task.
 const (
 	lateAfter = 20 * time.Second
 	exitAfter = 60 * time.Second
 	maxUnseen = 2 * endsInterval
-	// settledAfter is how long an attempt must have worked to count as successful if
-	// there was nothing to commit.
+	// settledAfter is how long an attempt with nothing to commit must work
+	// before it counts as successful.
 	settledAfter = 2 * time.Second
 	// logAgain is the time between two log lines about the same problem.
 	logAgain = time.Minute
@@ -35,14 +35,14 @@ const (
 type stallDetector struct {
 	mu    sync.Mutex // guards the rest
 	known bool       // whether the field next was ever set
-	next  int64      // next offset of the stage's topic: to commit in PARTITION, to fold in COUNT
+	next  int64      // the next offset of the stage's topic that PARTITION has to commit, or COUNT has to fold
 
-	// done is the instant up to which all work that was due has been done. In
-	// PARTITION all likes that were in the topic then are summed and committed;
-	// in COUNT all batches that were there are folded, all windows that should
+	// done is the instant up to which all work that was due has been done. In PARTITION,
+	// all likes that the topic had at that instant are summed and committed. In COUNT,
+	// all batches that the topic had at that instant are folded, all windows that should
 	// have closed are published, and all running counts that were due are sent.
 	done   time.Time
-	judged bool      // upTo was called; before that, done is when the task was assigned
+	judged bool      // whether upTo was called; until then, the field done is when the task was assigned
 	waits  *upstream // the ingestion partition that COUNT waits for; nil if it waits for none
 	// watermark is the committed watermark in PARTITION, and the frontier in
 	// COUNT; zero until there is one.
@@ -53,11 +53,11 @@ type stallDetector struct {
 	restoring  restoring
 
 	full     bool  // the task waits because it has no room for another idempotency key
-	parts    bool  // the task counts a part of the videos at a time, for lack of memory
+	parts    bool  // the task lacks memory for all videos, so it counts only some of them at a time
 	failures int   // attempts that ended with an error since the last result
 	failed   error // error of the last attempt, until there is a result
 	results  bool  // there was a result since the last failure
-	settled  bool  // there is a result after failures in a row, which is not logged yet
+	settled  bool  // the task has recovered from failures in a row, and the recovery is not logged yet
 
 	observedAt time.Time     // when observe was last called
 	stuck      time.Duration // for how long the task had been stuck then
@@ -81,8 +81,7 @@ func (u *upstream) String() string {
 		u.watermark.UTC().Format(time.DateTime))
 }
 
-// restoring is how far a task has read a partition that it needs before it can
-// work.
+// restoring is a task's progress through a partition that the task must read before it can work.
 type restoring struct {
 	topic            string
 	began            time.Time
@@ -126,9 +125,9 @@ func (d *stallDetector) hasResult() {
 	d.failures, d.failed, d.results, d.stuck = 0, nil, true, 0
 }
 
-// upTo notes that all work that was due before an instant is done, and which
-// ingestion partition the task waits for, if any. If the instant is at
-// least settledAfter later than the restore, that counts as a result, too.
+// upTo notes that the task has finished all work that was due before the given instant.
+// It also notes which ingestion partition the task waits for, if any. If the instant is
+// at least settledAfter past the end of the restore, the call counts as a result, too.
 func (d *stallDetector) upTo(done time.Time, waits *upstream) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -154,7 +153,7 @@ func (d *stallDetector) interrupted(reason error) bool {
 }
 
 // waitForKeys notes that the task has to wait: it has no room for another
-// idempotency key until the process is started with more.
+// idempotency key until the process is restarted with more memory for keys.
 func (d *stallDetector) waitForKeys() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -181,8 +180,7 @@ func (d *stallDetector) memoryFull() bool {
 	return d.parts
 }
 
-// settle reports whether, since the last call, there was a result after failures in a
-// row.
+// settle reports whether the task has recovered from failures in a row since the last call.
 func (d *stallDetector) settle() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -220,7 +218,7 @@ func (d *stallDetector) late() bool {
 	return time.Since(d.done) > lateAfter
 }
 
-// failure returns the error of the last attempt, until there is a result.
+// failure returns the error of the last failed attempt, or nil if the task has had a result since.
 func (d *stallDetector) failure() error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -247,9 +245,9 @@ func (r restoring) String() string {
 	return fmt.Sprintf(": %.0f %% of %s, about %v to go", 100*part, r.topic, rest.Round(time.Second))
 }
 
-// read notes the progress of a task that is being restored, or counts in parts: the
-// topic that it reads, the offset at which it began, the next offset, and the end that
-// it has to reach. Such a task makes progress, so it is not stuck.
+// read notes the progress of a task that is being restored, or that counts only some of its videos
+// at a time. The arguments are the topic that the task reads, the offset at which it began, the
+// next offset, and the offset that it has to reach. Such a task makes progress, so it is not stuck.
 func (d *stallDetector) read(topic string, from, next, end int64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -288,9 +286,8 @@ func (d *stallDetector) position() (int64, bool) {
 }
 
 // observe is called once a second, and returns for how long the task has been
-// stuck. topic is the stage's topic. readable returns up to which offset the
-// task's partition of a topic can be read, and false if the brokers do not report
-// it.
+// stuck. The parameter topic is the stage's topic. The function readable returns the offset up to which
+// the task's partition of a topic can be read, and false if the brokers do not report that offset.
 func (d *stallDetector) observe(topic string, readable func(topic string) (int64, bool)) time.Duration {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -319,7 +316,7 @@ func restartHelps(err error) bool {
 	return errors.Is(err, kerr.UnknownTopicID) || errors.Is(err, kerr.InconsistentTopicID)
 }
 
-// endOffset is the end offset of a partition as of an instant, or later.
+// endOffset is the end offset of a partition. It was read at or after the instant in the field clock.
 type endOffset struct {
 	clock  time.Time
 	offset int64

@@ -10,8 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 )
 
-// The process ends for a task only if a restart can help: the task has records to
-// read, and either there was no error, or a restart may fix it.
+// A stuck task ends the process only if a restart can help: the task has records
+// to read, and it has either no error, or an error that a restart may fix.
 func TestExitOnlyWhereARestartHelps(t *testing.T) {
 	const topic = "likes"
 	for _, tc := range []struct {

@@ -19,8 +19,7 @@ import (
 	"distributed-counter/processor/state"
 )
 
-// fleet is some processors, each with a disk of its own, that can be stopped and
-// started again.
+// fleet is a set of processors that can be stopped and started again. Each has a disk of its own.
 type fleet struct {
 	cluster *kfake.Cluster
 	cfg     pipeline.Config
@@ -77,8 +76,8 @@ func (f *fleet) end(t *testing.T, i int) {
 	}
 }
 
-// All processors are restarted, one after the other. Whoever leads a partition
-// next has its state already, and a processor that comes back gets partitions only
+// All processors are restarted, one after the other. The next leader of a partition
+// already has the partition's state, and a processor that comes back gets partitions only
 // once it has caught up. So running counts hardly pause.
 func TestRollingRestart(t *testing.T) {
 	race.SkipSlow(t)

@@ -22,8 +22,8 @@ import (
 	"distributed-counter/processor/pipeline"
 )
 
-// storage is a Kafka whose disk can lose records and topics, with a processor
-// that can be stopped and started, and a client.
+// storage is a test setup of three parts: a Kafka whose disk can lose records
+// and topics, a processor that can be stopped and started, and a client.
 type storage struct {
 	t       *testing.T
 	dir     string
@@ -33,7 +33,7 @@ type storage struct {
 	log     *lines
 	cl      *kgo.Client
 
-	// twice makes truncate imitate two unclean elections: the partition has no record
+	// twice makes [storage.truncate] imitate two unclean elections: the partition has no record
 	// of epoch 1 any more, and the second new leader has more records of epoch 0 than
 	// the first new leader had.
 	twice bool
@@ -101,8 +101,8 @@ func (s *storage) stop() {
 }
 
 // truncate restarts Kafka after a crash in which a partition has lost its last
-// batches of records. The argument batches is how many of the first batches are left
-// or, if it is negative, how many of the last ones are lost. If the batches that are
+// batches of records. The argument batches is the number of batches that are left. A
+// negative value gives the number of batches that are lost instead. If the batches that are
 // left would end within a transaction, the partition keeps the rest of the
 // transaction, too. The partition gets a new leader epoch, as in Kafka.
 func (s *storage) truncate(topic string, partition int32, batches int) {
@@ -145,8 +145,8 @@ func (s *storage) truncate(topic string, partition int32, batches int) {
 }
 
 // epochEnds answers a request for the ends of epochs as Kafka does: the first
-// epoch of a truncated partition ends where the partition was cut. kfake does not
-// return that before there is a record of the next epoch.
+// epoch of a truncated partition ends where the partition was cut. kfake
+// returns that offset only once the partition has a record of the next epoch.
 func (s *storage) epochEnds(r *kmsg.OffsetForLeaderEpochRequest, topic string, partition int32, end int64) kmsg.Response {
 	resp := r.ResponseKind().(*kmsg.OffsetForLeaderEpochResponse)
 	for _, t := range r.Topics {
@@ -259,7 +259,7 @@ func (s *storage) finals(video string) (sum, total uint64) {
 	return sum, total
 }
 
-// read calls see for each committed record that a topic has now.
+// read calls the function see for each committed record that a topic has now.
 func (s *storage) read(topic string, see func(*kgo.Record)) {
 	s.t.Helper()
 	cl, err := kgo.NewClient(kgo.SeedBrokers(s.cfg.Brokers...), kgo.Dialer(s.net.DialContext),

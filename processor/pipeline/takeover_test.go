@@ -177,7 +177,7 @@ func (s *silence) begin() {
 	s.most = 0
 }
 
-// longest returns the longest silence since begin, including silences that have not
+// longest returns the longest silence since the last call of begin, including silences that have not
 // ended.
 func (s *silence) longest() time.Duration {
 	s.mu.Lock()

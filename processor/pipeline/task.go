@@ -30,15 +30,15 @@ type stage struct {
 }
 
 // task is the work on one partition in one stage, for as long as the group
-// assigns it to this process. While it runs, other goroutines use only stall,
-// endOffsets, standby, lead, the atomic fields, and the fields that never change.
+// assigns it to this process. While it runs, other goroutines use only the atomic fields,
+// the fields that never change, and the fields named stall, endOffsets, standby and lead.
 type task struct {
 	w          *worker
 	stage      *stage
 	partition  int32
 	log        *slog.Logger
 	stall      stallDetector
-	endOffsets chan endOffset // from member.watch, which drops later offsets until the task has taken this one
+	endOffsets chan endOffset // member.watch sends end offsets here, and drops them while the channel is full
 	report     func()         // updates the health of the stage
 	size       transactionSize
 	lead       chan struct{} // closed once the group has assigned the partition; until then, the task is a standby
@@ -50,16 +50,16 @@ type task struct {
 
 	videoBytes atomic.Int64 // memory of COUNT's videos with unpublished likes
 
-	// differs is why COUNT's store does not fit the changelog, until that is mended.
-	// Meanwhile, other records may get the lost offsets, so a later check may find no
-	// difference.
+	// differs is the reason why COUNT's store does not match the changelog. It
+	// is kept until the mismatch is repaired, because a later check could miss
+	// the mismatch: new records may take the offsets of the lost ones.
 	differs error
 
 	// restoring is true once this process has begun to restore COUNT's store. After an
 	// interruption, the restore continues with what the store has.
 	restoring bool
 
-	fencing, fenced time.Time // the method fence committed its last barrier between these instants
+	fencing, fenced time.Time // when [task.fence] began and finished committing its last barrier
 }
 
 // leads reports whether the task leads its partition, or has to from now on.
@@ -100,7 +100,7 @@ func stopf(format string, args ...any) error { return &stopError{fmt.Sprintf(for
 // run works until ctx is done or another process has taken over, and returns nil
 // then. If trying again would change nothing, it returns an error. After any other
 // interruption, the work starts over from the state in Kafka: no cached offset is
-// trusted. Before each further attempt, the function ask checks that the partition
+// trusted. Before each further attempt, run calls the function ask to check that the partition
 // is still assigned to this process. The task repeats that check until it succeeds,
 // or until the partition is revoked.
 func (t *task) run(ctx context.Context, ask func(context.Context) error) error {
@@ -161,8 +161,7 @@ func (t *task) run(ctx context.Context, ask func(context.Context) error) error {
 	}
 }
 
-// pause waits for d, or until a standby has to lead. It reports whether ctx lasted
-// that long.
+// pause waits for d, or until a standby has to lead. It returns false if ctx is done first.
 func (t *task) pause(ctx context.Context, d time.Duration) bool {
 	var lead chan struct{} // nil if the task leads already
 	if !t.leads() {
@@ -179,8 +178,8 @@ func (t *task) pause(ctx context.Context, d time.Duration) bool {
 	return true
 }
 
-// resume records and logs that the task has been restored, and at which offset of
-// its topic it begins its work.
+// resume records and logs that the task has been restored. The parameter what is the
+// log message, and the parameter from is the offset at which the task begins its work.
 func (t *task) resume(what string, from int64) {
 	level := slog.LevelInfo
 	if t.stall.resume(from) {
@@ -191,7 +190,7 @@ func (t *task) resume(what string, from int64) {
 	t.log.Log(context.Background(), level, what, "from", from) //nolint:sloglint // each caller passes a constant
 }
 
-// sleep waits for d, and reports whether ctx lasted that long.
+// sleep waits for d. It returns false if ctx is done first.
 func sleep(ctx context.Context, d time.Duration) bool {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
@@ -212,8 +211,8 @@ var (
 // partition that holds the task's position. Tasks of both stages call fence
 // before they lead. Once that partition has been read up to the barrier, the
 // task knows everything that earlier owners of the id have committed there, and
-// they can add nothing. A comparison with the partition's end offset would be less
-// simple, since control records and compaction leave gaps in the offsets. The caller
+// they can add nothing. Reading up to the partition's end offset would be harder than reading
+// up to a barrier, since control records and compaction leave gaps in the offsets. The caller
 // closes the producer.
 func (t *task) fence(ctx context.Context, topic string) (*producer, *kgo.Record, error) {
 	if t.w.limits.outdated() {
@@ -236,13 +235,13 @@ func (t *task) fence(ctx context.Context, topic string) (*producer, *kgo.Record,
 
 // stillOurs commits another barrier. A nil error means that the producer was not
 // fenced, so no successor has written anything yet. A task calls stillOurs
-// before it concludes that records are lost: a successor may have published
-// their likes, and then deleted the records.
+// before it concludes that records are lost: a successor may have
+// published the likes in these records, and then deleted the records.
 func (t *task) stillOurs(ctx context.Context, p *producer, topic string) error {
 	return p.commit(ctx, []*kgo.Record{{Topic: topic, Partition: t.partition, Key: barrierKey}})
 }
 
-// readTo reads a partition from an offset up to the barrier, and calls see for
+// readTo reads a partition from an offset up to the barrier, and calls the function see for
 // each record before the barrier, except for control records and earlier
 // barriers. It sets the LeaderEpoch of the barrier.
 func (t *task) readTo(ctx context.Context, barrier *kgo.Record, from kgo.Offset, see func(*kgo.Record) error) error {

@@ -22,13 +22,13 @@ type throttle struct {
 // pauses holds the pauses that began in the same throttleWindow.
 type pauses struct {
 	since time.Time
-	total time.Duration // where several overlap, the time counts once
+	total time.Duration // time in which several pauses overlap counts once
 }
 
 // A quota holds up tasks if its pauses in this throttleWindow and the one before add
 // up to at least throttleMatters. A client that is only a little above its quota is
-// paused often, but briefly. A hold-up ends throttleWindow after the last pause, if
-// not before.
+// paused often, but briefly. A hold-up ends at the latest when there has
+// been no pause for throttleWindow.
 const (
 	throttleWindow  = 30 * time.Second
 	throttleMatters = 5 * time.Second
@@ -57,7 +57,7 @@ func (h *throttle) OnBrokerThrottle(_ kgo.BrokerMetadata, pause time.Duration, _
 	}
 }
 
-// holdUp returns the hold-up by a quota, and false if there is none.
+// holdUp returns the hold-up that a quota causes, and false if there is none.
 func (h *throttle) holdUp() (holdUp, bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -98,7 +98,7 @@ func (w *worker) tryTopics(ctx context.Context) error {
 	if w.growPositions(ctx, have, want) == nil {
 		have = want
 	}
-	w.ingestionPartitions.Store(int32(min(have, want))) // watch adds the other partitions once it can
+	w.ingestionPartitions.Store(int32(min(have, want))) // [worker.watch] adds the other partitions once it can
 	return nil
 }
 
@@ -128,9 +128,9 @@ func (w *worker) describeTopics(ctx context.Context, specs []schema.Topic) (kadm
 	return configs, nil
 }
 
-// denied returns the error for a failed request, which was about all topics. If
+// denied returns the error to report when a request about all topics has failed. If
 // a permission is missing, the response does not name the topic, so denied
-// repeats the request for each one.
+// repeats the request for each topic.
 func denied(ctx context.Context, what string, names []string, err error, ask func(name string) error) error {
 	if errors.Is(err, kerr.TopicAuthorizationFailed) {
 		for _, name := range names {
@@ -142,8 +142,8 @@ func denied(ctx context.Context, what string, names []string, err error, ask fun
 	return fmt.Errorf("%s topics: %w", what, err)
 }
 
-// growPositions gives the positions topic as many partitions as the ingestion
-// topic has, which may grow at any time.
+// growPositions gives the positions topic as many partitions as the
+// ingestion topic has. The ingestion topic may gain partitions at any time.
 func (w *worker) growPositions(ctx context.Context, have, want int) error {
 	if have >= want {
 		return nil

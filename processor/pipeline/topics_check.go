@@ -11,8 +11,8 @@ import (
 	"distributed-counter/processor/schema"
 )
 
-// checkPartitions returns an error that ends the process if existing topics have
-// other numbers of partitions than they need.
+// checkPartitions returns an error that ends the process if an existing
+// topic has the wrong number of partitions.
 func (w *worker) checkPartitions(listed kadm.TopicDetails) error {
 	count := func(topic string) int { return len(listed[topic].Partitions) }
 	if err := w.cfg.schema().CheckPartitions(count, w.cfg.Brokers); err != nil {
@@ -59,16 +59,16 @@ func (w *worker) checkSettings(specs []schema.Topic, configs kadm.ResourceConfig
 	return nil
 }
 
-// news reports whether a value differs from that of the last call with the same
-// key.
+// news reports whether this is the first call with the key, or the value
+// has changed since the last call with the key.
 func (w *worker) news(key, value string) bool {
 	before, known := w.logged.Swap(key, value)
 	return !known || before != value
 }
 
 // watchTopics checks once a minute whether the settings of topics have changed,
-// until ctx is done. With a dangerous setting, a processor goes on, since
-// stopping would not change the setting, but it reports that it is not ready.
+// until ctx is done. If a setting is dangerous, the processor reports that it
+// is not ready. It keeps working, since stopping would not change the setting.
 func (w *worker) watchTopics(ctx context.Context) {
 	specs := w.cfg.schema().All()
 	for sleep(ctx, topicsInterval) {

@@ -86,8 +86,8 @@ func TestWeakerSettingsOfTopics(t *testing.T) {
 	}
 }
 
-// If a topic has three copies, but Kafka may acknowledge a like that only one broker
-// has, that is logged with the command that fixes it.
+// A topic has three copies, but its settings let Kafka acknowledge a like that
+// only one broker has. The processor logs this, with the command that fixes it.
 func TestLikesInASingleCopy(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cfg, network := brokers(t, 9092, 9093, 9094)
@@ -169,7 +169,7 @@ func TestNoStartDuringAResize(t *testing.T) {
 }
 
 // If a topic is changed so that Kafka may delete likes before they are counted,
-// the processor reports it while there is time.
+// the processor reports the change before likes are lost.
 func TestTopicThatIsChangedWhileRunning(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {

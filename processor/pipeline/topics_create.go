@@ -22,7 +22,7 @@ var optionalSettings = []string{
 }
 
 // brokersWithin is how long a processor waits until there are as many brokers as a
-// topic needs for its copies. After that, COUNTER_REPLICATION counts as wrong.
+// topic needs for its copies. After that, the processor assumes that COUNTER_REPLICATION is too high.
 const brokersWithin = time.Minute
 
 // createTopic creates a topic that is missing. If the brokers refuse its
@@ -69,7 +69,7 @@ func (w *worker) requestTopic(ctx context.Context, s schema.Topic) error {
 }
 
 // fewBrokers returns the error for a cluster with fewer brokers than a topic has
-// copies. The error ends the process once this has lasted for brokersWithin.
+// copies. Once brokers have been missing for the duration brokersWithin, the error ends the process.
 func (w *worker) fewBrokers(err error) error {
 	if w.fewSince.IsZero() {
 		w.fewSince = time.Now()

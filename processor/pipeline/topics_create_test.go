@@ -16,7 +16,7 @@ import (
 	"distributed-counter/processor/pipeline"
 )
 
-// controlled is like broker, and also returns the cluster.
+// controlled does the same as the function broker, and also returns the cluster.
 func controlled(t *testing.T) (pipeline.Config, *kfake.VirtualNetwork, *kfake.Cluster) {
 	t.Helper()
 	cfg, _ := brokers(t, 9192)
@@ -31,7 +31,7 @@ func controlled(t *testing.T) (pipeline.Config, *kfake.VirtualNetwork, *kfake.Cl
 	return cfg, network, cluster
 }
 
-// refuse gives a cluster a policy: it refuses to create topics for which bad returns
+// refuse gives a cluster a policy: it refuses to create topics for which the function bad returns
 // true, and gives the text as the reason.
 func refuse(cluster *kfake.Cluster, text string, bad func(kmsg.CreateTopicsRequestTopic) bool) {
 	cluster.ControlKey(int16(kmsg.CreateTopics), func(r kmsg.Request) (kmsg.Response, error, bool) {
@@ -48,8 +48,8 @@ func refuse(cluster *kfake.Cluster, text string, bad func(kmsg.CreateTopicsReque
 	})
 }
 
-// Some managed clusters refuse settings that only make topics cheaper. Then the
-// processor leaves them out.
+// Some managed clusters refuse settings that only make topics cheaper.
+// Then the processor creates its topics without these settings.
 func TestTopicsWithoutWhatAPolicyRefuses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cfg, _, cluster := controlled(t)

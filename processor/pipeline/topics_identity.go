@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	// identityInterval is the time between two looks at the identity of topics.
+	// identityInterval is the time between two checks for topics that were deleted or replaced.
 	identityInterval = 5 * time.Second
 	// missingFor is how long a topic has to be missing before processors create
 	// it. So an administrator has time to create it first.
@@ -21,8 +21,7 @@ const (
 )
 
 // topicsReplaced is the error that ends all work if topics were deleted: clients
-// never go on with a topic that was created again. [Run] begins again with the
-// topics as they are.
+// never go on with a topic that was created again. [Run] then starts over with new clients.
 type topicsReplaced struct{ topics []string }
 
 func (e *topicsReplaced) Error() string {
@@ -30,7 +29,7 @@ func (e *topicsReplaced) Error() string {
 }
 
 // watchIdentity looks for topics that were deleted, and for a "counter resize",
-// until ctx is done. If it finds either, it sends an error to fatal and
+// until ctx is done. If it finds either, it sends an error on the channel fatal and
 // returns.
 func (w *worker) watchIdentity(ctx context.Context, fatal chan<- error) {
 	specs := w.cfg.schema().All()
@@ -89,9 +88,9 @@ func (w *worker) checkCopy(ctx context.Context, pos *window.Position) error {
 }
 
 // checkReplaced returns a topicsReplaced if a topic was deleted and created again since
-// this worker has begun. A task calls it before it writes a position at its start: that
-// position would have the id of the deleted changelog, and the new changelog would look like
-// a copy.
+// this worker has begun. A starting task calls it before it writes a
+// position. Without this check, the position could have the id of the
+// deleted changelog, and the new changelog would then look like a copy.
 func (w *worker) checkReplaced(ctx context.Context, topic string) error {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()

@@ -58,7 +58,7 @@ func TestTopicsDeletedWhileStopped(t *testing.T) {
 	}
 }
 
-// The changelog loses its end, but a store still has it. What was published is
+// The changelog loses its last records, but a store still has their content. What was published is
 // not published again, and no total is lost.
 func TestChangelogTruncated(t *testing.T) {
 	race.SkipSlow(t)
@@ -95,7 +95,7 @@ func TestChangelogTruncated(t *testing.T) {
 }
 
 // The changelog loses its end while its processor runs, and gets records again.
-// A processor without the store has all totals nevertheless.
+// Even so, a processor that starts without the store restores all totals.
 func TestChangelogTruncatedWhileRunning(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -117,7 +117,7 @@ func TestChangelogTruncatedWhileRunning(t *testing.T) {
 }
 
 // The changelog loses its end while a processor is stopped. Before the processor starts
-// again, another one writes more than was lost. Some of the new records have offsets
+// again, another processor writes more records than were lost. Some of the new records have offsets
 // that the old store has applied already.
 func TestChangelogGrownBeyondItsOldEnd(t *testing.T) {
 	race.SkipSlow(t)
@@ -155,8 +155,7 @@ func TestChangelogGrownBeyondItsOldEnd(t *testing.T) {
 }
 
 // The changelog loses its end, and gets other records, while a standby follows it.
-// The store of the standby has the lost records, but lacks those that took their
-// offsets.
+// The store of the standby has the lost records, but lacks the new records at the same offsets.
 func TestChangelogTruncatedWhileFollowed(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -174,7 +173,7 @@ func TestChangelogTruncatedWhileFollowed(t *testing.T) {
 		time.Sleep(s.cfg.Pane)
 		s.like("cat", 1)
 		time.Sleep(5 * time.Second)
-		s.truncate(s.cfg.Topics.Changelog, 0, -2) // what was published last, of 20 videos
+		s.truncate(s.cfg.Topics.Changelog, 0, -2) // loses the last publication, which has 20 videos
 		time.Sleep(15 * time.Second)
 		stopLeader()
 		if err := <-s.ended; err != nil {
@@ -290,9 +289,8 @@ func TestTopicsDeletedWhileRunning(t *testing.T) {
 	}
 }
 
-// The ingestion topic is created again with fewer partitions. Windows close
-// without the likes of missing partitions, and wait for new partitions if the
-// topic grows again.
+// The ingestion topic is created again with fewer partitions. Windows no longer wait for the
+// partitions that are gone. If the topic grows again, windows wait for the new partitions.
 func TestIngestionTopicShrinks(t *testing.T) {
 	race.SkipSlow(t)
 	for name, running := range map[string]bool{"while the processor runs": true, "while the processor is stopped": false} {

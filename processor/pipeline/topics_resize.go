@@ -9,8 +9,8 @@ import (
 )
 
 // checkResize returns an error that ends the process while "counter resize" moves
-// the counts to another number of partitions, and after it was interrupted: a
-// processor would create the topics that are missing, and begin at zero.
+// the counts to another number of partitions, or if such a move was interrupted. Without
+// this check, a processor would create the topics that are missing, and begin at zero.
 func (w *worker) checkResize(ctx context.Context) error {
 	topic := w.cfg.Topics.Resize
 	listed, err := w.admin.ListTopics(ctx, topic)

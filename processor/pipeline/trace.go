@@ -10,12 +10,13 @@ import (
 	"distributed-counter/likes"
 )
 
-// tracedLikes are the likes of a task for which traces are recorded. A transaction adds a span to
-// the trace of each, so their number is bounded. All other likes cost nothing.
+// tracedLikes are the likes of a task for which traces are recorded. A
+// transaction adds a span to the trace of each such like. To limit that
+// cost, the number of traced likes is bounded. All other likes cost nothing.
 //
-// A batch of the repartition topic has a header with the trace context of each traced like,
-// followed by a header with its video, since the sums in the batch are those of many videos. The
-// record with running counts of that video has the trace context only.
+// A batch of the repartition topic has two headers for each traced like: the like's trace
+// context, and then its video. The video is needed because the batch has sums of many videos.
+// A record with running counts is about one video, so it needs only the trace context.
 type tracedLikes struct {
 	tracer  *trace.Tracer // nil: no traces are recorded
 	waiting []tracedLike  // read, and in no transaction yet
@@ -29,10 +30,10 @@ type tracedLike struct {
 }
 
 const (
-	// maxTraced bounds the traced likes that wait. If there are more, this task does not
-	// continue the traces of the others.
+	// maxTraced bounds the number of traced likes that wait for a transaction.
+	// This task does not continue the traces of any likes beyond that number.
 	maxTraced = 16
-	// maxTraceHeaders is more than the headers of maxTraced likes take in a record, in bytes.
+	// maxTraceHeaders is an upper bound on the size of the headers of maxTraced likes, in bytes.
 	maxTraceHeaders = maxTraced * (likes.MaxVideoID + 128)
 	// videoHeader is the header with the video of a like. It follows the header with the
 	// like's trace context.
@@ -54,7 +55,7 @@ func (t *tracedLikes) read(topic string, context, video []byte) {
 }
 
 // readLike adds a record of the ingestion topic that was counted. After the first maxTraced likes of
-// a transaction it does nothing: if all likes are traced, it must not cost much.
+// a transaction it does nothing, so that it stays cheap even if all likes are traced.
 func (t *tracedLikes) readLike(r *kgo.Record) {
 	if t.tracer == nil || len(t.waiting) == maxTraced {
 		return
@@ -116,8 +117,8 @@ func traceHeader(l *tracedLike) kgo.RecordHeader {
 	return kgo.RecordHeader{Key: trace.Header, Value: []byte(l.span.Context().String())}
 }
 
-// write calls add for each like that waits. If add returns true, the like is in the
-// transaction that is about to begin.
+// write calls the function add for each waiting like. If add returns true, the
+// like stops waiting, and belongs to the transaction that is about to begin.
 func (t *tracedLikes) write(add func(*tracedLike) bool) {
 	t.waiting = slices.DeleteFunc(t.waiting, func(l tracedLike) bool {
 		written := add(&l)

@@ -12,8 +12,8 @@ import (
 	"distributed-counter/likes"
 )
 
-// The trace of a like goes on with the sums and then with the counts of its own video, and a
-// transaction continues a bounded number of traces.
+// The trace of a like is passed on first with the sums, and then with the running counts
+// of the like's own video. A transaction continues only a bounded number of traces.
 func TestTracesGoOnWithTheirVideos(t *testing.T) {
 	collector := tracetest.New(t)
 	tracer, err := trace.New(trace.Config{URL: collector.URL + "/v1/traces", Service: "processor", Sampler: trace.Sampler{FollowParent: true}})
@@ -51,7 +51,7 @@ func TestTracesGoOnWithTheirVideos(t *testing.T) {
 	}
 	tracer.Close()
 
-	contexts := make(map[string]string) // of each span of COUNT, with its video
+	contexts := make(map[string]string) // maps the trace context of each span of COUNT to the span's video
 	spans := make(map[string]int)
 	for _, s := range collector.Spans() {
 		spans[s.Name]++

@@ -7,19 +7,20 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// transactionSize adapts how much a task writes in one transaction to what
-// commits in good time, given the speed of the network and the brokers' quotas. A
+// transactionSize limits how much a task writes in one transaction. It adapts the limit to the
+// speed of the network and to the brokers' quotas, so that transactions commit in good time. A
 // transaction that takes too long fails, and would fail forever if it were tried
 // again unchanged.
 type transactionSize struct {
-	most   int // bounds bytes; 0 means mostTransaction
+	most   int // upper bound of the field bytes; 0 means mostTransaction
 	bytes  int // the limit; 0 at first
 	record int // average size of a record, in bytes
 }
 
-// Bounds of a transaction's keys and values, in bytes. A transaction that takes
-// longer than slowTransaction is too large. If one is at least half as large as
-// allowed and takes less than quickTransaction, the next may be twice as large.
+// These constants bound the total size of a transaction's keys and values,
+// in bytes. A transaction that takes
+// longer than slowTransaction is too large. If a transaction reaches at least
+// half of the limit and takes less than quickTransaction, the limit doubles.
 const (
 	firstTransaction = 1 << 20
 	leastTransaction = 16 << 10
@@ -32,8 +33,8 @@ const (
 // typicalRecord is about the size of a record of a publication, in bytes.
 const typicalRecord = 200
 
-// records returns how many records the next transaction may have, if they are as
-// large as the last ones.
+// records returns how many records the next transaction may have, assuming
+// that they are as large as recent records were on average.
 func (s *transactionSize) records() int {
 	if s.bytes == 0 {
 		s.bytes, s.record = min(firstTransaction, cmp.Or(s.most, mostTransaction)), typicalRecord
@@ -42,10 +43,10 @@ func (s *transactionSize) records() int {
 }
 
 // done notes how long a transaction took, or that it failed. After a failure
-// for any reason, the next transaction is smaller, unless the failed one had
-// at most leastTransaction already.
+// for any reason, the next transaction is smaller, unless the failed
+// transaction was no larger than leastTransaction.
 func (s *transactionSize) done(records, bytes int, took time.Duration, failed bool) {
-	if records >= min(100, s.records()) { // the average of fewer means little, unless no more are allowed
+	if records >= min(100, s.records()) { // average over at least 100 records, or over a full transaction
 		s.record = max(bytes/records, 1)
 	}
 	switch {

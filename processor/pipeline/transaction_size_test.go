@@ -37,8 +37,8 @@ func TestTransactionSizeFitsTheLink(t *testing.T) {
 	}
 }
 
-// A link that was slow for a while does not leave small transactions behind, and
-// small ones do not make the limit grow.
+// After a link was slow for a while, the limit grows back. Small
+// transactions do not make the limit grow.
 func TestTransactionSizeGrowsBackWithNeed(t *testing.T) {
 	var s transactionSize
 	for range 20 {
@@ -61,7 +61,7 @@ func TestTransactionSizeGrowsBackWithNeed(t *testing.T) {
 	}
 }
 
-// Where the limit allows few records, a full transaction shows how small they are.
+// Even if the limit allows only a few records, a full transaction updates the average size of a record.
 func TestTransactionSizeLearnsFromFewRecords(t *testing.T) {
 	var s transactionSize
 	s.done(10, 10*typicalRecord, commitTimeout, false) // a leader was elected meanwhile

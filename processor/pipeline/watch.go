@@ -13,11 +13,11 @@ import (
 // look holds the brokers' answers about the topics that tasks read, as of an
 // instant. If a broker or a partition does not answer, only its offsets are missing.
 type look struct {
-	// clock was read first, so whatever a partition held at that instant is before
-	// its end offset.
+	// clock is the time just before the brokers were asked. So all records that
+	// a partition held at that instant are before the partition's end offset.
 	clock time.Time
-	// ends has the end offset of each partition, and stable its last stable offset,
-	// which an open transaction of any program holds back.
+	// ends has the end offset of each partition. The field stable has each partition's
+	// last stable offset, which an open transaction of any program can hold back.
 	ends, stable kadm.ListedOffsets
 }
 
@@ -28,13 +28,12 @@ func offsetOf(l kadm.ListedOffsets, topic string, partition int32) (int64, bool)
 	return o.Offset, ok && o.Err == nil
 }
 
-// lookTimeout bounds a look. It is short, since the watermarks of partitions
-// without traffic wait for each look, and one broker that is away would delay
-// them all.
+// lookTimeout bounds a call of [worker.look]. It is short, since the
+// watermarks of partitions without traffic advance only after each call. With
+// a long timeout, one unreachable broker would delay all these watermarks.
 const lookTimeout = 3 * time.Second
 
-// look requests the offsets from the brokers. It returns an error if none
-// answers.
+// look requests the offsets from the brokers. It returns an error if no broker answers.
 func (w *worker) look(ctx context.Context) (look, error) {
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
@@ -124,7 +123,7 @@ func partitions(l kadm.ListedOffsets, topic string) int {
 	return n
 }
 
-// reminder decides when trouble that lasts is logged: at once, and again once a
+// reminder decides when to log a lasting problem: at once, and again once a
 // minute.
 type reminder struct{ logged time.Time }
 
@@ -136,7 +135,7 @@ func (r *reminder) due() bool {
 	return true
 }
 
-// over notes that the trouble has ended, and reports whether there was any.
+// over notes that the problem has ended, and reports whether a problem had been logged.
 func (r *reminder) over() bool {
 	was := !r.logged.IsZero()
 	r.logged = time.Time{}

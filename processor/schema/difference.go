@@ -64,8 +64,8 @@ func (d *Difference) Mend(brokers []string) string {
 	return fmt.Sprintf("kafka-configs.sh --bootstrap-server %s --alter --entity-type topics --entity-name %s --add-config %s=%s", brokers[0], d.Topic.Name, d.Key, d.Want)
 }
 
-// Ignored returns the name of the environment variable that has no effect because
-// the topic exists already, or "".
+// Ignored returns the name of the environment variable that has no effect
+// because the topic exists already. It returns "" if there is no such variable.
 func (d *Difference) Ignored(cfg *Config) string {
 	switch {
 	case d.Topic.Name != cfg.Topics.Ingestion:

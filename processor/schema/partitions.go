@@ -2,15 +2,15 @@ package schema
 
 import "fmt"
 
-// CheckPartitions returns an error with a remedy if existing topics have other
-// numbers of partitions than they need. A topic that does not exist yet, for
-// which count returns 0, causes no error.
+// CheckPartitions returns an error with a remedy if an existing topic has the wrong
+// number of partitions. The function count returns the number of a topic's
+// partitions, or 0 if the topic does not exist yet. A missing topic causes no error.
 func (c *Config) CheckPartitions(count func(topic string) int, brokers []string) error {
 	t, n := c.Topics, c.RepartitionPartitions
 	if log, changelog := count(t.Repartition), count(t.Changelog); log > 0 && changelog > 0 &&
 		min(log, changelog) != n {
-		// Videos were assigned to partitions by the smaller number, since
-		// partitions can be added to a topic, but not removed.
+		// Partitions can be added to a topic, but not removed. So the smaller
+		// number is the original one, by which videos were assigned to partitions.
 		return fmt.Errorf("topics %s and %s have %d and %d partitions, so counts are kept in %d, but %s_PARTITIONS is %d: set it to %[5]d, or move the counts: counter resize --partitions %[7]d",
 			t.Repartition, t.Changelog, log, changelog, min(log, changelog), RepartitionSetting, n)
 	} else if max(log, changelog) != n && min(log, changelog) == 0 && max(log, changelog) > 0 {

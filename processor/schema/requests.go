@@ -9,9 +9,9 @@ import (
 	"distributed-counter/likes"
 )
 
-// Keys of the requests that operators write into a partition of the changelog,
-// with the transactional id of the task that owns the partition. This fences the
-// task, which begins again and finds the requests. The keys begin with a byte
+// These are the keys of the requests that operators write into a partition of the changelog.
+// A request is written with the transactional id of the task that owns the partition. This
+// fences the task, which begins again and finds the requests. The keys begin with a byte
 // that no video id has, and compaction keeps the newest record of each key.
 var (
 	// ErasedKey is the key of a record that follows the tombstones of videos. A
@@ -30,8 +30,8 @@ func Tombstone(video string, until time.Time) *kgo.Record {
 	}}
 }
 
-// NoCounts returns the record that replaces what another program has written into
-// the changelog, under the key of a video that has no counts. It erases nothing.
+// NoCounts returns a tombstone that erases no likes. It is for a video that has no counts, and
+// replaces a record that another program has written into the changelog under the video's key.
 func NoCounts(video string) *kgo.Record { return Tombstone(video, time.UnixMilli(0)) }
 
 // IsNoCounts reports whether a record was made by [NoCounts].

@@ -22,9 +22,9 @@ type Config struct {
 // Topic is a topic as processors need it.
 type Topic struct {
 	Name       string
-	Setting    string // prefix of the environment variables that end in _NAME and _PARTITIONS
+	Setting    string // common prefix of the topic's two environment variables, *_NAME and *_PARTITIONS
 	Partitions int
-	MayGrow    bool // more partitions are accepted
+	MayGrow    bool // the topic may have more partitions than the field Partitions states
 	State      bool // its records are needed, however old they are
 	Settings   map[string]string
 }
@@ -37,8 +37,8 @@ const (
 	// It has room for a record of the largest size that the ingestion topic
 	// accepts by default, and for the headers with the reason.
 	MaxDead = 2 << 20
-	// MaxAhead is how far the time of a like may be ahead of the clock before
-	// the like is refused, or counted in a metric.
+	// MaxAhead is how far the time of a like may be ahead of the clock. A like
+	// that is further ahead is refused, or counted in a metric.
 	MaxAhead = 5 * time.Second
 )
 
@@ -56,8 +56,8 @@ const (
 )
 
 // All returns the topics that processors create, in the order in which they do so.
-// Segments are small where Kafka could otherwise not delete or compact soon enough: it
-// never touches the active segment.
+// Some topics get small segments. Kafka never deletes or compacts the
+// active segment, so large segments would keep old records for too long.
 func (c *Config) All() []Topic {
 	t := c.Topics
 	ingestion := map[string]string{
@@ -69,9 +69,8 @@ func (c *Config) All() []Topic {
 	if c.CreateTime {
 		ingestion["message.timestamp.type"] = "CreateTime"
 		ingestion["message.timestamp.after.max.ms"] = ms(MaxAhead) // the broker refuses likes from the future
-		// Kafka deletes by these timestamps. So a like that is accepted is kept
-		// for at least the other half of the retention, in which it has to be
-		// counted.
+		// Kafka deletes by these timestamps. So the broker refuses likes that are older than half
+		// of the retention. That leaves at least the other half for counting an accepted like.
 		ingestion["message.timestamp.before.max.ms"] = ms(c.IngestionRetention / 2)
 	}
 	specs := []Topic{
@@ -79,7 +78,7 @@ func (c *Config) All() []Topic {
 			MayGrow: true, State: true, Settings: map[string]string{
 				"cleanup.policy": delete_, "retention.ms": forever, "retention.bytes": forever,
 				"segment.bytes":          size(1 << 20),
-				"message.timestamp.type": "LogAppendTime"}}, // shows the brokers' clock
+				"message.timestamp.type": "LogAppendTime"}}, // so that processors can read the brokers' clock
 		{Name: t.Repartition, Setting: RepartitionSetting, Partitions: c.RepartitionPartitions,
 			MayGrow: true, State: true, Settings: map[string]string{
 				"cleanup.policy": delete_, "retention.ms": forever, "retention.bytes": forever,

@@ -19,7 +19,7 @@ func Stores(s settings.Settings) state.Config {
 }
 
 // Disk returns a guard of the disk of the data directory, with a health check
-// named "disk". The guard calls free to find out how many bytes are left; if
+// named "disk". The guard calls the function free to find out how many bytes are left; if
 // free is nil, it asks the system.
 func Disk(p *process.Process, free func(dir string) (uint64, error)) (*disk.Guard, error) {
 	return disk.New(disk.Config{
@@ -30,9 +30,9 @@ func Disk(p *process.Process, free func(dir string) (uint64, error)) (*disk.Guar
 
 // Config returns the processor's configuration for the settings. dir must outlive the
 // processor; guard must watch the disk of the same directory. If state is kept in memory,
-// guard is not used, since the stores write nothing to the disk. In that case, Config logs
-// a note about it, and adds a health check with the same note, because each start takes
-// long if there are many videos.
+// guard is not used, since the stores write nothing to the disk. State in
+// memory makes each start slow if there are many videos. So in that case,
+// Config logs a note, and adds a health check with the same note.
 func Config(p *process.Process, dir *state.Dir, guard *disk.Guard) pipeline.Config {
 	s, memory := p.Settings, divide(p.Settings)
 	var stores pipeline.Stores = dir

@@ -4,7 +4,7 @@
 //
 // Callers need not care which setting becomes which field. Two programs,
 // processor and standalone, start a processor, and a setting must mean the same
-// in both. So this package is separate: package pipeline gets a Config and
-// reads no environment, and package settings is also linked into programs that
+// in both. The shared code fits in no other package: package pipeline gets a Config
+// and reads no environment, and package settings is also linked into programs that
 // need neither Kafka's transactions nor RocksDB.
 package setup

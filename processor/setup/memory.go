@@ -26,12 +26,12 @@ const (
 	leastFetch, mostFetch             = 32 << 10, 1 << 20
 	mostKeyFetch                      = 4 << 20
 	leastTransaction, mostTransaction = 64 << 10, 32 << 20
-	leastSums, mostSums               = 1 << 10, 1 << 15 // beyond mostSums, each sum costs a cache miss
+	leastSums, mostSums               = 1 << 10, 1 << 15 // beyond mostSums, each sum costs a CPU cache miss
 )
 
 // memory is how a processor divides its memory, in bytes. One process may own all
-// partitions, since the other processes may be gone. So each partition gets only
-// its share. These are the parts, as fractions of all memory. Outside of Go:
+// partitions, since the other processes may be gone. So each partition gets only its share. The
+// lists below show the parts, as fractions of all memory. These parts are outside of Go's memory:
 //
 //	1/8   RocksDB's cache
 //	1/8   RocksDB's write buffers, two for each repartition partition
@@ -51,13 +51,14 @@ const (
 type memory struct {
 	cache, writeBuffer int
 	writeBack          int // size of a write-back buffer; a store may have two
-	keys               int // of an ingestion partition
+	keys               int // memory for the idempotency keys of one ingestion partition
 	limit              int64
 	pipeline           pipeline.Memory
 }
 
-// divide divides COUNTER_MEMORY_MIB or, if that is not set, the memory limit of
-// the container, or else defaultMemory. A part that has a setting of its own
+// divide divides the processor's memory into its parts. The total is
+// COUNTER_MEMORY_MIB if that is set, otherwise the memory limit of the
+// container, otherwise defaultMemory. A part that has a setting of its own
 // gets what that setting allows.
 func divide(s settings.Settings) memory {
 	total := s.MemoryMiB << 20
@@ -97,7 +98,7 @@ func divide(s settings.Settings) memory {
 
 func between(least, n, most int) int { return min(max(least, n), most) }
 
-// LimitMemory sets the limit of Go's runtime, unless GOMEMLIMIT has set one. It
+// LimitMemory sets the memory limit of Go's runtime, unless GOMEMLIMIT has set one. It
 // is for a process that is a processor and nothing else. If state is kept in
 // memory, LimitMemory sets no limit, since state grows with the number of
 // videos.

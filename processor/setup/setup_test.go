@@ -94,7 +94,7 @@ func TestConfigPutsEachSettingInItsPlace(t *testing.T) {
 
 func TestHealthOfParts(t *testing.T) {
 	cfg, health := config(t)
-	checks := func() []admin.CheckReport { // of the parts of the pipeline
+	checks := func() []admin.CheckReport { // returns only the checks of the pipeline's parts
 		all := health.Report().Checks
 		return slices.DeleteFunc(all, func(c admin.CheckReport) bool { return c.Name == "store" })
 	}

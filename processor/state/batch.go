@@ -24,15 +24,15 @@ import (
 //	  uvarint  length of the value or second key, then its bytes; a delete has neither
 //
 // The zero WriteBatch is empty and ready to use. It is not safe for concurrent use. It
-// keeps its memory when it is reset. It takes about 100 bytes for a video, 50 for a
-// row added by Publish, and 100 for a row added by Put. While it is applied, RocksDB
-// takes twice as much in addition.
+// keeps its memory when it is reset. It takes about 100 bytes for a video, 50
+// for a row added by Publish, and 100 for a row added by Put. While RocksDB
+// applies the batch, it needs additional memory of twice the batch's size.
 type WriteBatch struct {
-	rep     []byte // header, body, then the records that seal added
+	rep     []byte // header, body, then the records that [WriteBatch.seal] added
 	body    int    // where the body ends in rep; 0 at first
 	videos  int
-	records uint32     // in the body
-	oldest  likes.Pane // oldest pane of the added rows, if rows is true
+	records uint32     // number of records in the body
+	oldest  likes.Pane // oldest pane of the added rows; valid if the field rows is true
 	rows    bool
 	follows bool        // Put or Erase was called
 	scratch []byte      // a key and its value
@@ -77,19 +77,18 @@ func (b *WriteBatch) Size() int {
 	return n
 }
 
-// Publish stores the published state of a video, and its row in pane p, in
-// which it must have likes or unlikes. It is for the active task, which
+// Publish stores the published state of a video, and its row in pane p. The video
+// must have likes or unlikes in that pane. Publish is for the active task, which
 // publishes the videos of a pane in ascending order of their ids, each once. So
-// the rows form blocks with disjoint ranges of ids. A reader of the pane depends
-// on that, so no other call may write a row of this pane with an id between two
-// ids of a block.
+// the rows form blocks with disjoint ranges of ids. A reader of the pane depends on that.
+// So no other call may write a row of this pane whose id lies within the range of a block.
 func (b *WriteBatch) Publish(id string, v *window.Video, p likes.Pane) {
 	b.video(id, v)
 	if len(b.block.key) > 0 && b.block.pane == p && id <= b.block.last {
 		panic(fmt.Sprintf("state: video %q published after %q", id, b.block.last))
 	}
 	if !b.block.takes(p) {
-		b.endSingles() // a block replaces an earlier row with its key
+		b.endSingles() // first, so that a block replaces an earlier row that has the same key
 		b.endBlock()
 	}
 	b.block.add(p, id, v.At(p), v.TotalAt(p))
@@ -97,10 +96,10 @@ func (b *WriteBatch) Publish(id string, v *window.Video, p likes.Pane) {
 }
 
 // Put stores the published state of a video, and its rows from a given pane on,
-// each row as a block of its own. The video must have been published. It is for
-// a [Follower], whose store may lack earlier panes. The given pane must be late enough
-// to leave out the rows that the store already has from Publish. Rows of panes that
-// are not kept may be left out, too. If the given pane is [likes.Never], Put stores
+// each row as a block of its own. The video must have been published. Put is for a [Follower], whose
+// store may also lack the rows of the video's earlier panes. The given pane must be late enough
+// to leave out the rows that the store already has from Publish. It may also leave out the
+// rows of panes that the store no longer keeps. If the given pane is [likes.Never], Put stores
 // all rows.
 func (b *WriteBatch) Put(id string, v *window.Video, since likes.Pane) {
 	b.video(id, v)
@@ -124,8 +123,8 @@ func (b *WriteBatch) Put(id string, v *window.Video, since likes.Pane) {
 	}
 }
 
-// Erase deletes a video and the rows that Put has stored of it. The video's
-// newest pane must be before the given one. The store must have no rows from
+// Erase deletes a video and the rows that Put has stored of it. The video's newest
+// pane must be earlier than the given pane. The store must have no rows from
 // Publish, because these share blocks with rows of other videos.
 func (b *WriteBatch) Erase(id string, before likes.Pane) {
 	b.open()
@@ -164,7 +163,7 @@ func (b *WriteBatch) has(p likes.Pane) {
 	}
 }
 
-// endBlock puts the block of published rows, if there is one.
+// endBlock moves the current block of published rows into rep, if there is such a block.
 func (b *WriteBatch) endBlock() {
 	if len(b.block.key) > 0 {
 		b.put(b.block.key, b.block.value)
@@ -180,10 +179,10 @@ func (b *WriteBatch) endSingles() {
 	b.body, b.records, b.singles = len(b.rep), b.records+b.singles, 0
 }
 
-// SetHead sets the head that the store has once the batch is applied. It also
-// deletes the rows of panes that are older than the last ten published ones,
-// according to the position. If SetHead is called several times, the last call
-// counts. It may come before or after the puts. The head's slices must not
+// SetHead sets the head that the store has once the batch is applied. The batch
+// then also deletes the rows of all panes before the last ten that the head's
+// position shows as published. If SetHead is called several times, the last call
+// counts. It may be called before or after Put and Publish. The head's slices must not
 // change until the batch is applied.
 func (b *WriteBatch) SetHead(h Head) {
 	if h.Changelog < 0 {
@@ -218,7 +217,7 @@ func (b *WriteBatch) puts() iter.Seq2[[]byte, []byte] {
 	}
 }
 
-// open makes room for the header, and removes what seal added.
+// open makes room for the header, and removes what [WriteBatch.seal] added.
 func (b *WriteBatch) open() {
 	if b.body == 0 {
 		b.rep = append(b.rep[:0], make([]byte, batchHeader)...)
@@ -248,14 +247,14 @@ func appendRecord(rep []byte, kind byte, key, value []byte) []byte {
 // noRows is the oldest pane of a store without rows.
 const noRows likes.Pane = math.MaxInt64
 
-// seal completes the batch for a store. The argument oldest is a pane before
-// which this store has no rows. seal returns the encoded batch, and the store's
+// seal completes the batch for a store. The store must have no rows before the pane
+// that the argument oldest names. seal returns the encoded batch, and the store's
 // oldest pane afterwards.
 //
-// It needs this argument for the range deletion. If each position deleted everything
-// up to a pane, RocksDB would collect ranges that all begin at the same key, and each
-// read would cost the square of their number. So each deletion begins where the
-// previous one ended, and most batches have none.
+// The deletion of old rows begins at that pane. If each batch with a position deleted everything
+// up to some pane, RocksDB would collect ranges that all begin at the same key, and the cost of
+// each read would grow with the square of the number of ranges. So each deletion begins where the
+// previous one ended, and most batches have no deletion.
 func (b *WriteBatch) seal(oldest likes.Pane) ([]byte, likes.Pane) {
 	if b.head == nil {
 		panic("state: batch without a head")

@@ -11,7 +11,7 @@ var errBatch = errors.New("corrupt write batch")
 type change struct {
 	kind  byte
 	key   []byte
-	value []byte // of a put; of a range deletion, the key it ends before
+	value []byte // for a put, the value; for a range deletion, the end key (exclusive)
 }
 
 // parseBatch reads the whole encoding that [WriteBatch] describes, as RocksDB

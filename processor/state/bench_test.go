@@ -94,7 +94,7 @@ func BenchmarkApply(b *testing.B) {
 	})
 }
 
-// BenchmarkPut builds the batch only.
+// BenchmarkPut builds a write batch, but does not apply it.
 func BenchmarkPut(b *testing.B) {
 	ids := benchVideos(100_000)
 	var batch state.WriteBatch

@@ -95,8 +95,8 @@ func FuzzBatch(f *testing.F) {
 	})
 }
 
-// Invariants: no content of a store makes a reader panic; a rejected one is
-// reported as damaged; an accepted one is consistent.
+// Invariants: no content of a store makes a reader panic; rejected content
+// is reported as damaged; accepted content is consistent.
 func FuzzContent(f *testing.F) {
 	f.Add([]byte("r12345678cat"), []byte{15, 1, 1, 9})
 	f.Add([]byte("r12345678cat"), []byte{4, 9, 1, 'd', 6, 1, 0})
@@ -175,7 +175,7 @@ func TestRowKeysKeepOrder(t *testing.T) {
 	})
 }
 
-// The rows of a block are read back, all of them and those after an id.
+// The rows of a block can be read back, either from the start or after a given id.
 func TestBlock(t *testing.T) {
 	id := rapid.Map(rapid.SliceOfN(rapid.Byte(), 1, 2), func(b []byte) string { return string(b) })
 	rapid.Check(t, func(t *rapid.T) {

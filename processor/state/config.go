@@ -12,12 +12,12 @@ type Config struct {
 	// all stores share. The default is 64 MiB.
 	CacheBytes int
 	// WriteBufferBytes is how much a store collects in memory before it writes a
-	// file. The store can use twice as much, or the size of two write batches if they
-	// are larger. WriteBufferBytes also bounds what is replayed after a crash.
+	// file. The store can use twice that amount of memory, or the size of two write batches
+	// if that is more. WriteBufferBytes also bounds what is replayed after a crash.
 	// The default is 8 MiB.
 	//
 	// Each open store has a buffer of its own: RocksDB can share one budget
-	// among stores, but not through its C interface as of 7.8.
+	// among stores, but the C interface of version 7.8 does not offer that.
 	WriteBufferBytes int
 	// WriteBackBytes is the size of the write-back buffer, in which a store keeps its
 	// recent publications in Go's memory. While a full buffer is written to RocksDB, a
@@ -32,10 +32,10 @@ type Kind string
 const (
 	// InRocksDB keeps the stores on disk. It needs a program built with cgo.
 	InRocksDB Kind = "rocksdb"
-	// InMemory keeps the stores in memory until the process ends or destroys
-	// them, so each start restores them from the changelog.
+	// InMemory keeps the stores in memory. They last until they are destroyed
+	// or the process ends, so each start restores them from the changelog.
 	InMemory Kind = "memory"
-	// Auto is InRocksDB if the program was built with it, otherwise InMemory.
+	// Auto is InRocksDB if the program was built with RocksDB, otherwise InMemory.
 	Auto Kind = "auto"
 )
 

@@ -35,12 +35,12 @@ type Dir struct {
 	closed bool
 }
 
-// stores are the stores of a process, by partition. They may be used by several
-// goroutines, but each partition by one at a time.
+// stores are the stores of a process, by partition. Several goroutines may
+// use them, but only one goroutine at a time may use a given partition.
 type stores interface {
 	// Open opens a store, and creates an empty one if there is none.
 	Open(partition int) (Store, error)
-	// Destroy deletes a store, if there is one. It must be closed.
+	// Destroy deletes a store, if there is one. The store must not be open.
 	Destroy(partition int) error
 	// Partitions returns the partitions that have a store, in ascending order.
 	Partitions() ([]int, error)
@@ -55,7 +55,8 @@ type stores interface {
 // a volume find their stores again after a restart.
 //
 // OpenDir fails if the directory cannot be written, if another process uses it, or if
-// the program was built without the [Kind]. The error is one line that can be shown to
+// the program was built without support for the configured [Kind]. The
+// error is one line that can be shown to
 // the user, and states what to do. The caller must call Close.
 func OpenDir(path string, c Config) (*Dir, error) {
 	parent, last := filepath.Split(path)
@@ -107,16 +108,16 @@ func unusable(path string, err error) error {
 func (d *Dir) Path() string { return d.path }
 
 // Member returns the name of this directory as a member of the consumer group,
-// in lower-case hexadecimal. It is chosen at random once and stays with the
-// directory, on whichever machine it is mounted: what the group should remember
-// of a member is where its stores are.
+// in lower-case hexadecimal. The name is chosen at random once, and stays
+// with the directory even if that is mounted on another machine. So the
+// group recognizes a member by its stores, not by its machine.
 func (d *Dir) Member() string { return d.member }
 
 // Kind returns where the stores are: [InRocksDB] or [InMemory].
 func (d *Dir) Kind() Kind { return d.kind }
 
 // Open opens the store of a partition, and creates an empty one if there is
-// none. It fails with [ErrInterrupted] after Close, and if Interrupt stops it.
+// none. It fails with [ErrInterrupted] if it is called after Close, or if Interrupt stops it.
 func (d *Dir) Open(partition int) (Store, error) {
 	// What the stores share must not be freed meanwhile.
 	if !d.begin() {
@@ -170,7 +171,7 @@ func (d *Dir) end() {
 	d.open--
 }
 
-// dirStore is a store that reports its end to its directory.
+// dirStore is a store that notifies its directory when it is closed.
 type dirStore struct {
 	Store
 	closed func()

@@ -11,9 +11,9 @@
 // # What survives
 //
 // Kafka is the write-ahead log, so RocksDB keeps none of its own. A write batch
-// becomes visible at once, either all of it or nothing. After a crash the store
-// is as it was after one of its batches, perhaps an earlier one, and its [Head]
-// records which. The changes since then are read from the changelog again.
+// becomes visible at once, either all of it or nothing. After a crash, the store is as
+// it was after one of its batches, though perhaps not the last one. Its [Head] records
+// which batch that is. The changes since then are read from the changelog again.
 // Their size is at most about twice [Config.WriteBufferBytes] plus four times
 // [Config.WriteBackBytes], because anything beyond that is already on disk.
 // [Store.Close] writes everything, so a clean restart
@@ -25,11 +25,11 @@
 //
 // Some corruption makes RocksDB abort the process instead of returning an
 // error. Before each opening, the files are searched for the known kinds of
-// such corruption (rocksdb_tables.go). For the rest, an open marker
-// (rocksdb_marker.go) records an unclean stop: such a store is read in full at
-// the next start. If the process ends during this check three times in a row,
-// the store is treated as damaged. So a process that is killed costs one read
-// of its stores, not a restore.
+// such corruption (rocksdb_tables.go). To catch the other kinds, a store that was not
+// closed cleanly is read in full at the next start; an open marker (rocksdb_marker.go)
+// shows whether it was. If the process ends during this check three times in a row,
+// the store is treated as damaged. So after a process is killed, its
+// stores are read once, but need no restore.
 //
 // # Layout
 //
@@ -53,10 +53,10 @@
 // pane are adjacent, ordered by the bytes of their ids.
 //
 // The active task publishes videos in that order and packs rows into blocks. A
-// [Follower] gets videos in the order of the changelog. It writes each row as a
-// block of its own, and only rows that no active task has packed in this store.
+// [Follower] gets videos in the order of the changelog. It writes each row as a block of
+// its own, and skips the rows that an active task has already packed into this store.
 // So all ids in a block are less than the first id of the next block.
 //
-// The version covers the whole layout. Every batch writes it again, so a store
-// with any content has it.
+// The version covers the whole layout. Every batch writes the version
+// again, so every store that is not empty has a version.
 package state

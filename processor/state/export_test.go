@@ -7,8 +7,7 @@ import (
 
 // This file exports what the tests of package state_test need of the encodings.
 
-// Seal returns the encoded batch for a store whose oldest rows are of this
-// pane.
+// Seal returns the encoded batch for a store that has no rows before the given pane.
 func Seal(b *WriteBatch, oldest likes.Pane) []byte {
 	rep, _ := b.seal(oldest)
 	return rep

@@ -8,9 +8,9 @@ import (
 )
 
 // tryLock locks an open file until it is closed. It returns [ErrLocked] if
-// another open file holds the lock. Others cannot read the locked range, so it
-// is one byte far beyond the content: the file can still be read to find the
-// holder.
+// another open file holds the lock. Other processes cannot read a locked
+// range. So tryLock locks a single byte far beyond the file's content, and
+// they can still read the file to find out which process holds the lock.
 func tryLock(f *os.File) error {
 	const farBehind = 1 << 30 // in units of 4 GiB
 	err := windows.LockFileEx(windows.Handle(f.Fd()), windows.LOCKFILE_EXCLUSIVE_LOCK|windows.LOCKFILE_FAIL_IMMEDIATELY,

@@ -11,13 +11,13 @@ import (
 // Follower brings a store up to date with a changelog, many records per write batch.
 //
 // Until the last batch, the store keeps the position that it had. That position
-// shows which rows were published into the store and which may be missing: a
-// changelog is compacted, so the last record of a video may be the only one
-// with the counts of panes that were published long before it. A Follower that
-// is interrupted can therefore start again with the same knowledge.
+// shows which rows were published into the store and which may be missing. The Follower
+// needs to know this because a changelog is compacted: the last record of a video may
+// be the only one that still has the counts of much earlier panes. A Follower that
+// is interrupted finds the same position when it starts again.
 //
-// A standby task calls End, which applies the last batch, only when it takes over. Until
-// then it calls Read, Ends and Settle: once no record is missing any more, the store gets
+// End applies the last batch. A standby task calls End only when it takes over. Until
+// then it calls Read, Ends and Settle. Once no record is missing any more, the store gets
 // a position after each publication, as the active task's store does.
 type Follower struct {
 	store   Store
@@ -31,14 +31,15 @@ type Follower struct {
 	applied int
 
 	// rows is the offset after the last record that is not a position, and rowsEpoch its
-	// leader epoch. A batch that keeps the store's old position ends there: if the store
-	// had applied a later position, it would seem to belong to another changelog.
+	// leader epoch. A batch that keeps the store's old position reports that offset as its
+	// progress. If it reported an offset just after a newer position, the store's old position
+	// would not match that record, and the store would seem to belong to another changelog.
 	rows      int64
 	rowsEpoch int32
 
 	next    int64     // the offset after the last record that was read
 	missing time.Time // when a record was last found missing
-	end     int64     // the changelog's end offset at a later time; -1 until it is known
+	end     int64     // the changelog's end offset, asked for after the instant in the field missing; or -1
 }
 
 // Follow returns a Follower that continues from a store's head. It leaves out
@@ -65,7 +66,7 @@ func (f *Follower) Video(id []byte, v *window.Video, next int64, epoch int32) er
 	return nil
 }
 
-// Erase adds a tombstone: the video's likes before a pane are erased. The store must
+// Erase adds a tombstone, which erases the video's likes before the given pane. The store must
 // have been empty, or filled by a Follower only.
 func (f *Follower) Erase(id []byte, before likes.Pane, next int64, epoch int32) error {
 	if err := f.room(); err != nil {
@@ -98,17 +99,17 @@ func (f *Follower) Read(offset int64, now time.Time) {
 	f.next = offset + 1
 }
 
-// Ends notes the changelog's end offset. asked is the instant at which the
-// brokers were asked for it, which must be after the call of [Follow].
+// Ends notes the changelog's end offset. The parameter asked is the instant at which the
+// brokers were asked for the offset. That instant must be after the call of [Follow].
 func (f *Follower) Ends(end int64, asked time.Time) {
 	if f.end < 0 && asked.After(f.missing) {
 		f.end = end
 	}
 }
 
-// Settle reports whether the store is current: it has whatever the changelog had
-// when a record was last missing, and all records since. Then, if the last record
-// is a position, Settle applies all of them. It returns the head from which a
+// Settle reports whether the store is current. It is current once the Follower has read up to an end
+// offset that was asked for after the last gap in the offsets was found. If the store is current and
+// the last record is a position, Settle applies all pending records. It returns the head from which a
 // later Follower would continue.
 func (f *Follower) Settle() (head Head, current bool, err error) {
 	if f.end < 0 || f.next < f.end {
@@ -137,7 +138,7 @@ func (f *Follower) End() (Head, int, error) {
 }
 
 // room applies the batch if it is full, and counts the next record. It is
-// called before a record is added, so that at least one is left for the last
+// called before a record is added, so that at least one record is left for the last
 // batch, which sets the position.
 func (f *Follower) room() error {
 	if f.pending == f.limit {

@@ -17,7 +17,7 @@ type standby struct {
 	f     *state.Follower
 	next  int // the record to read next
 	clock int64
-	asked time.Time // when the standby asked for the end that it learns next; zero if it has not asked
+	asked time.Time // when the standby last asked for the changelog's end offset; zero if it has not asked
 	end   int
 }
 

@@ -84,8 +84,8 @@ func (c *changelog) compact(t *rapid.T) {
 	}
 }
 
-// follow applies the records after a store's head. It is interrupted at the offset
-// stop, or never if stop is -1.
+// follow applies the records after a store's head. The parameter stop is
+// the offset at which it is interrupted; -1 means no interruption.
 func (c *changelog) follow(t *rapid.T, s state.Store, stop int) {
 	head, _, err := s.Head()
 	if err != nil {
@@ -124,8 +124,7 @@ func (c *changelog) follow(t *rapid.T, s state.Store, stop int) {
 }
 
 // A follower's store equals its leader's, whether it was empty at first or
-// not, and in spite of compaction and interruptions. The follower can lead in
-// turn.
+// not, and in spite of compaction and interruptions. The follower can then become the leader.
 func TestFollowerEqualsLeader(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		l := &leader{store: state.NewMemory(), videos: map[string]window.Video{}, pane: likes.Pane(rapid.IntRange(-15, 5).Draw(t, "first pane"))}
@@ -153,9 +152,9 @@ func TestFollowerEqualsLeader(t *testing.T) {
 }
 
 // content returns everything that a counter may read of a store while pane upTo is
-// being published: that pane and the nine before, which are the longest window. The
-// pane before them is left out: a video that is already published no longer has its
-// count there.
+// being published: that pane and the nine before it, which together make up
+// the longest window. The pane before these ten is left out: a video that is
+// already published in pane upTo no longer has its count of that old pane.
 func content(t *rapid.T, s state.Store, upTo likes.Pane) string {
 	var out bytes.Buffer
 	head, _, err := s.Head()

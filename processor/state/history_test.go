@@ -71,7 +71,7 @@ func writeHistory(s state.Store, from, to int) error {
 }
 
 // readHistory reads everything and returns how many batches the store has. It
-// returns an error if the content is not exactly that of so many batches.
+// returns an error if the content is not exactly what that number of batches produces.
 func readHistory(s state.Store) (int, error) {
 	h, _, err := s.Head()
 	if err != nil {

@@ -47,7 +47,8 @@ func afterPane(dst []byte, p likes.Pane) []byte {
 	return appendRowKey(dst, p+1, "")
 }
 
-// afterID appends the least key of a block that begins with a greater id.
+// afterID appends the least key that a block of pane p can have if its
+// first id is greater than the given id.
 func afterID(dst []byte, p likes.Pane, id string) []byte {
 	return append(appendRowKey(dst, p, id), 0)
 }
@@ -65,7 +66,8 @@ func parseVideo(id string, value []byte) (window.Video, error) {
 	return v, nil
 }
 
-// appendListed appends a video, given its key and value, which it copies.
+// appendListed parses a video from its key and value, and appends it to
+// the list. The list keeps no reference to the key or the value.
 func appendListed(list []window.Value, key, value []byte) ([]window.Value, error) {
 	id := string(key[1:])
 	v, err := parseVideo(id, value)
@@ -105,7 +107,7 @@ func parseChangelog(value []byte) (offset int64, epoch int32, err error) {
 	return int64(next), int32(e), nil
 }
 
-// readHead reads the head through get, which returns the value of a key or nil.
+// readHead reads the head with the function get, which returns the value of a key or nil.
 // It returns false if there is no head.
 func readHead(get func(key []byte) ([]byte, error)) (Head, bool, error) {
 	value, err := get([]byte{tagChangelog})
@@ -128,8 +130,8 @@ func readHead(get func(key []byte) ([]byte, error)) (Head, bool, error) {
 	return h, true, nil
 }
 
-// oldestPane returns the argument oldest of [WriteBatch.seal] for a store that was just
-// opened. If the store has a head, it may still have rows of any pane, however
+// oldestPane returns the oldest pane in which a newly opened store may have rows, for
+// [WriteBatch.seal]. If the store has a head, it may still have rows of any pane, however
 // old.
 func oldestPane(head bool) likes.Pane {
 	if head {

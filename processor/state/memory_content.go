@@ -25,9 +25,9 @@ func atKey(key []byte) entry { return entry{key, len(key)} }
 func (e entry) key() []byte   { return e.bytes[:e.keyLen] }
 func (e entry) value() []byte { return e.bytes[e.keyLen:] }
 
-// content is what a memory store holds: entries in the order of their keys. A
-// snapshot is free; each later change copies the nodes of the tree that it
-// touches, once. Content is used under a lock, but a snapshot may be read while
+// content is what a memory store holds: entries in the order of their keys. Taking
+// a snapshot copies nothing; a node of the tree is copied when it is first changed
+// afterwards. Content is used under a lock, but a snapshot may be read while
 // the original changes.
 type content struct{ tree *btree.BTreeG[entry] }
 
@@ -47,7 +47,7 @@ func (c content) get(key []byte) []byte {
 	return e.value()
 }
 
-// find is get with the signature that readHead needs.
+// find is the method get with the signature that readHead needs.
 func (c content) find(key []byte) ([]byte, error) { return c.get(key), nil }
 
 // lastUpTo returns the last entry whose key is not greater than the given one.
@@ -59,7 +59,7 @@ func (c content) lastUpTo(key []byte) (last entry, ok bool) {
 	return last, ok
 }
 
-// apply makes the changes in order. It copies what it keeps of them.
+// apply makes the changes in order. It copies the keys and values that it stores.
 func (c content) apply(changes []change) {
 	for _, change := range changes {
 		switch change.kind {
@@ -73,8 +73,8 @@ func (c content) apply(changes []change) {
 	}
 }
 
-// deleteRange deletes the keys in [from, to) one by one. They were put one by
-// one, so this is no more work than that was.
+// deleteRange deletes the keys in [from, to) one by one. They were also
+// put one by one, so deleting them costs no more than putting them did.
 func (c content) deleteRange(from, to []byte) {
 	var covered []entry
 	c.tree.Ascend(atKey(from), func(e entry) bool {

@@ -17,7 +17,7 @@ type Disk struct {
 	lossless bool
 
 	mu      sync.Mutex // guards all below
-	content content    // without a tree before the first Open
+	content content    // its tree is nil before the first Open
 	// unflushed are the contents before each of the last write batches, oldest first.
 	// A crash may fall back to one of them.
 	unflushed []content
@@ -52,8 +52,8 @@ func (d *Disk) Open() (*memoryStore, error) {
 
 // Kill simulates kill -9 of the process that has the store open: its handle
 // fails from now on, and the last batches are lost. The argument lost is the
-// number of batches to lose. It is limited to [MaxUnflushed], and to the batches
-// that were applied since the store was opened or wiped. Kill returns the
+// number of batches to lose. At most [MaxUnflushed] batches are lost, and only
+// batches that were applied since the store was opened or wiped. Kill returns the
 // number of batches that were lost.
 func (d *Disk) Kill(lost int) int {
 	d.mu.Lock()

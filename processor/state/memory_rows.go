@@ -13,7 +13,7 @@ import (
 // memoryRows are the rows of a pane in a snapshot.
 type memoryRows struct {
 	block blockReader
-	it    btree.IterG[entry] // at the next block unless done
+	it    btree.IterG[entry] // points to the next block, unless the field done is true
 	done  bool
 	end   []byte // the least key after the pane
 	id    []byte
@@ -38,8 +38,8 @@ func (m *memoryStore) Pane(p likes.Pane, after string) window.Rows {
 	return r
 }
 
-// skipTo skips the rows up to and including the given id. The last of them, and
-// the next row, may be in a block that begins earlier.
+// skipTo skips the rows up to and including the given id. The first row to
+// return may be in the middle of a block that begins at or before that id.
 func (r *memoryRows) skipTo(c content, p likes.Pane, after string) {
 	e, ok := c.lastUpTo(appendRowKey(nil, p, after))
 	if ok && bytes.HasPrefix(e.key(), appendRowKey(nil, p, "")) {
@@ -67,8 +67,8 @@ func (r *memoryRows) Next() bool {
 	return r.err == nil
 }
 
-// Row returns a row whose ID is overwritten by the next call, as in RocksDB's
-// rows, so that tests find callers that keep it for too long.
+// Row returns the current row. The next call overwrites the row's ID, as happens
+// with RocksDB's rows, so that tests find callers that keep the ID for too long.
 func (r *memoryRows) Row() window.Row {
 	row := r.block.row
 	r.id = append(r.id[:0], row.ID...)

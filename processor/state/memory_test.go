@@ -125,7 +125,7 @@ func TestMemoryBatchCostsItsSize(t *testing.T) {
 	}
 }
 
-// Old panes are freed: a store of the same videos is as large hours later.
+// Old panes are freed: a store that keeps getting the same videos is no larger hours later.
 func TestMemoryIsBounded(t *testing.T) {
 	race.SkipSlow(t)
 	ids := benchVideos(2_000)

@@ -16,7 +16,7 @@ import (
 // and the last head. Several goroutines may read it, once it no longer changes.
 type overlay struct {
 	videos    videoTable
-	panes     map[likes.Pane][]block // each sorted by key; the elements never change
+	panes     map[likes.Pane][]block // the blocks of each pane, sorted by key; a block never changes
 	rowBytes  int
 	firstKept likes.Pane // the rows of older panes count as deleted, here and on disk
 	applied   int        // bytes of all videos that were applied, replaced ones included

@@ -23,7 +23,7 @@ type videoTable struct {
 // videoSlot is free if it is zero.
 type videoSlot struct {
 	hash uint32 // never 0; its low bits are the first slot to try
-	at   uint32 // the entry's page times pageBytes, plus its offset in the page
+	at   uint32 // the index of the entry's page times pageBytes, plus the entry's offset in the page
 }
 
 // entryHead is the size of what precedes the id and the value in an entry:
@@ -73,7 +73,8 @@ func (t *videoTable) hash(id string) uint32 { return uint32(maphash.String(t.see
 const prefetched = 64
 
 // prefetch loads the slots and entries of some ids into the CPU's cache.
-// These loads overlap, whereas the loads in get and put wait for each other.
+// The CPU runs these loads in parallel, whereas the loads in the methods
+// get and put wait for each other.
 func (t *videoTable) prefetch(ids []string) {
 	var hashes [prefetched]uint32
 	for i, id := range ids {

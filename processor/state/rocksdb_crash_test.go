@@ -117,7 +117,7 @@ func TestDamagedFiles(t *testing.T) {
 		return b
 	}
 	tests := []struct {
-		name, files string              // what happens to the first of these files
+		name, files string              // the damage, and a pattern: the first file that matches is damaged
 		change      func([]byte) []byte // nil removes the file
 	}{
 		{"is empty", "CURRENT", func([]byte) []byte { return nil }},

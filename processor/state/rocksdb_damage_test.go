@@ -123,9 +123,8 @@ func garble(random *rand.Rand, b *[]byte) string {
 	}
 }
 
-// brokenTail makes damage that only RocksDB itself finds. The first block that
-// RocksDB parses in a table claims to hold a hash index, and its checksum is
-// correct.
+// brokenTail damages a table in a way that only RocksDB itself finds. It makes the first block
+// that RocksDB parses claim to hold a hash index, and gives that block a correct checksum.
 func brokenTail(t *testing.T, dir string) {
 	t.Helper()
 	tables, err := filepath.Glob(filepath.Join(dir, "*.sst"))
@@ -168,8 +167,8 @@ const (
 	damagedExit = 9
 )
 
-// Damage that makes RocksDB abort does not abort every start: the fifth start
-// at the latest does not open the store.
+// Damage that makes RocksDB abort does not abort every start: by the fifth
+// start, the store is reported as damaged instead of being opened.
 func TestDamageAbortsFourStartsAtMost(t *testing.T) {
 	if dir := os.Getenv(startedDir); dir != "" {
 		_, err := use(newShared(t, small), dir)
@@ -205,9 +204,8 @@ func TestDamageAbortsFourStartsAtMost(t *testing.T) {
 	}
 }
 
-// checkTable covers each part of a table that RocksDB does not verify: a change
-// of any byte of the properties or after them is reported as damage, or has no
-// effect.
+// checkTable covers each part of a table that RocksDB does not verify: if any byte in or
+// after the table's properties changes, the change is reported as damage, or has no effect.
 func TestDamagedTail(t *testing.T) {
 	dir := written(t)
 	tables, _ := filepath.Glob(filepath.Join(dir, "*.sst"))

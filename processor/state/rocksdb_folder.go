@@ -14,8 +14,8 @@ import (
 )
 
 // rocksFolder holds the RocksDB stores of a process, each in a directory of its
-// own, count-<partition>. It may be used by several goroutines, but each
-// partition by one at a time.
+// own, count-<partition>. Several goroutines may use it, but only one
+// goroutine at a time may use a given partition.
 type rocksFolder struct {
 	shared *rocksShared
 	dir    string
@@ -27,8 +27,7 @@ func init() {
 	rocksDB = func(dir string, c Config) stores { return newRocksShared(c).Folder(dir) }
 }
 
-// Folder returns the stores below dir, which is created when the first is
-// opened.
+// Folder returns the stores below dir. The directory is created when the first store is opened.
 func (s *rocksShared) Folder(dir string) *rocksFolder { return &rocksFolder{shared: s, dir: dir} }
 
 func (f *rocksFolder) path(partition int) string {

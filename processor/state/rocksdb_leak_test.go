@@ -20,7 +20,7 @@ import (
 // more rounds do not make the process larger.
 func TestCMemoryIsFreed(t *testing.T) {
 	race.SkipSlow(t)
-	// The buffers are larger than those of the config small: with small buffers,
+	// The buffers are larger than those of the configuration in the variable small: with small buffers,
 	// the test would mostly wait for compactions.
 	shared := newShared(t, state.Config{WriteBufferBytes: 512 << 10, CacheBytes: 1 << 20})
 	dir := t.TempDir()
@@ -47,7 +47,7 @@ func TestCMemoryIsFreed(t *testing.T) {
 			if err := s.Videos(ids, videos); err != nil {
 				t.Fatal(err)
 			}
-			for range 20 { // with look-ups, while the call above takes steps
+			for range 20 { // these calls look up each id, whereas the call above steps from key to key
 				if err := s.Videos(few, videos[:len(few)]); err != nil {
 					t.Fatal(err)
 				}
@@ -97,8 +97,8 @@ func residentBytes(t *testing.T) int {
 	return resident * os.Getpagesize()
 }
 
-// Rows of old panes are removed from disk: after a thousand panes a store is
-// not ten times as large as what it has to keep.
+// Rows of old panes are removed from disk: after a thousand panes a store
+// is at most ten times as large as the data that it has to keep.
 func TestDiskIsBounded(t *testing.T) {
 	shared, dir := newShared(t, small), t.TempDir()
 	s, err := shared.Open(dir)

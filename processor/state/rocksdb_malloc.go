@@ -20,12 +20,12 @@ import "time"
 
 // Go calls RocksDB from any thread. The GNU C library gives each thread one of
 // up to eight heaps per core, and memory that is freed stays with its heap: in a
-// soak test of an hour, a processor grew for twenty minutes.
+// soak test of an hour, a processor's memory kept growing for twenty minutes.
 const (
 	// mapFrom is the size, in bytes, of the smallest allocation that is mapped
-	// separately, and returned to the kernel when it is freed: blocks of a
-	// memtable, read-ahead buffers. The library begins with the same value, but
-	// would otherwise raise it to the size of any freed mapping.
+	// separately, and returned to the kernel when it is freed. Examples are the blocks of a
+	// memtable, and read-ahead buffers. The value is also the library's default, but unless it
+	// is set explicitly, the library raises it to the size of any larger mapping that is freed.
 	mapFrom = 128 << 10
 	// giveBackEvery is how often free pages of all heaps are returned to the
 	// kernel. With a million videos in a store this takes less than a
@@ -34,8 +34,8 @@ const (
 	giveBackEvery = time.Minute
 )
 
-// Until stop is closed, keepSmall returns to the kernel what RocksDB has freed,
-// if the C library is GNU's. It overrides the environment variable
+// keepSmall regularly gives the memory that RocksDB has freed back to the kernel, until the channel
+// stop is closed. It has an effect only with the GNU C library. It overrides the environment variable
 // MALLOC_MMAP_THRESHOLD_.
 func keepSmall(stop <-chan struct{}) {
 	C.map_from(mapFrom)

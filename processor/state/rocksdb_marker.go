@@ -22,8 +22,8 @@ import (
 //
 // A process may also be killed during a check, and that is not a sign of damage.
 // So the check is repeated, and the store counts as damaged only after mostChecks
-// unfinished checks in a row. The fifth start at the latest does not open the
-// damaged files. The file is locked while the store is in use, because two
+// unfinished checks in a row. So damaged files can abort at most four
+// starts. The file is locked while the store is in use, because two
 // processes that open one store would overwrite each other's state. A state is
 // one byte, so it is written entirely or not at all.
 type openMarker struct{ file *os.File }
@@ -82,9 +82,9 @@ func lockMarker(f *os.File, path string) (byte, error) {
 	return state[0], nil
 }
 
-// set writes another state. States other than closed are synced to disk before
-// set returns, because the machine may crash. If the state closed is lost in a crash,
-// that costs one full read.
+// set writes another state. States other than "closed" are synced to disk before
+// set returns, because the machine may crash. If a crash loses the state
+// "closed", that only costs one full read of the store.
 func (m *openMarker) set(state byte) error {
 	if _, err := m.file.WriteAt([]byte{state}, 0); err != nil || state == markerClosed {
 		return err

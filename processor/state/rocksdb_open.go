@@ -14,7 +14,7 @@ import (
 
 // Open opens the store in a directory, which is created if it is missing. An
 // empty directory is an empty store. A store that was not closed cleanly is
-// read in full first, one store at a time. The error wraps [ErrDamaged],
+// read in full first; only one store is read at a time. The error wraps [ErrDamaged],
 // [ErrLocked], [ErrNoSpace], [ErrInterrupted] or an error of the operating system.
 func (s *rocksShared) Open(dir string) (*rocksStore, error) {
 	r := &rocksStore{shared: s, dir: dir, rows: map[*rocksRows]struct{}{}}
@@ -56,7 +56,7 @@ func destroy(dir string) error {
 	return classify(grocksdb.DestroyDb(dir, o))
 }
 
-// openMarked takes the marker, and opens the store as its state allows.
+// openMarked takes the marker, and opens the store as the marker's state allows.
 func (r *rocksStore) openMarked() error {
 	m, state, err := takeMarker(r.dir)
 	if err != nil {
@@ -79,10 +79,10 @@ func (r *rocksStore) openMarked() error {
 	return err
 }
 
-// openChecked opens and reads a store that was not closed cleanly. The argument
-// before is how many earlier checks in a row have not ended.
+// openChecked opens and reads a store that was not closed cleanly. Its
+// argument is the number of earlier checks in a row that did not finish.
 func (r *rocksStore) openChecked(before int) error {
-	// If this aborts the process, only one store can be the cause.
+	// Check one store at a time: if RocksDB aborts the process, only that store is suspected.
 	r.shared.checking.Lock()
 	defer r.shared.checking.Unlock()
 	if err := r.marker.set(markerChecking + byte(before)); err != nil {

@@ -13,17 +13,18 @@ const (
 	defaultCache       = 64 << 20
 	defaultWriteBuffer = 8 << 20
 
-	// Two threads per process, one to flush and one to compact, because stores
-	// share RocksDB's pool and a processor has other work to do.
+	// RocksDB gets two threads, one to flush and one to compact. All stores of a
+	// process share them. There are no more, because a processor has other work to do.
 	backgroundJobs = 2
-	// Files of 32 MiB. At most maxOpenFiles are open per store; the others
+	// Files have about 32 MiB. At most maxOpenFiles of them are open per store; the others
 	// are opened when they are read.
 	fileBytes    = 32 << 20
 	maxOpenFiles = 128
-	// The size of the first level below the fresh files. Compaction there and
-	// below removes the rows of old panes; a smaller level does it sooner.
+	// levelBytes is the size of level 1, the first level below the newly
+	// flushed files. Compaction there and below removes the rows of old panes;
+	// the smaller the level, the sooner they are removed.
 	levelBytes = 64 << 20
-	// RocksDB's own message log, in the store's directory.
+	// These two limit RocksDB's own message log, which is in the store's directory.
 	logBytes, logFiles = 1 << 20, 2
 	manifestBytes      = 4 << 20
 	bloomBits          = 10

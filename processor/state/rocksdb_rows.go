@@ -11,8 +11,8 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// rocksRows are the rows of a pane. RocksDB's iterator keeps the content as of
-// its creation. A step to the next block takes four calls into C, about 350 ns,
+// rocksRows are the rows of a pane. RocksDB's iterator sees the store as it was when the
+// iterator was created. A step to the next block takes four calls into C, about 350 ns,
 // which grocksdb cannot combine.
 type rocksRows struct {
 	store   *rocksStore
@@ -45,8 +45,8 @@ func (r *rocksStore) Pane(p likes.Pane, after string) window.Rows {
 	return rows
 }
 
-// skipTo skips the rows up to and including the given id. The last of them, and
-// the next row, may be in a block that begins earlier.
+// skipTo skips the rows up to and including the given id. The first row to
+// return may be in the middle of a block that begins at or before that id.
 func (r *rocksRows) skipTo(key []byte, after string) {
 	r.it.SeekForPrev(key)
 	if !r.it.Valid() {
@@ -72,7 +72,7 @@ func (r *rocksRows) Next() bool {
 	r.started = true
 	if !r.it.Valid() {
 		r.err = classify(r.it.Err())
-		r.free(nil) // RocksDB would abort the process at another step
+		r.free(nil) // one more step of the iterator would make RocksDB abort the process
 		return false
 	}
 	r.err = r.block.begin(r.it.Key().Data(), r.it.Value().Data())
@@ -89,8 +89,8 @@ func (r *rocksRows) Close() error {
 	return nil
 }
 
-// free frees the iterator, and so ends the rows. Then their Close returns the
-// given error, which is nil unless the store is being closed.
+// free frees the iterator, and so ends the rows. After that, Close returns
+// the given error, which is nil unless the store is being closed.
 func (r *rocksRows) free(why error) {
 	if r.it == nil {
 		return

@@ -47,8 +47,9 @@ const (
 var errTable = errors.New("broken table")
 
 // removeBrokenTables deletes the tables of a store that RocksDB must not open,
-// and returns an error for them in broken. Only RocksDB can decide which tables
-// belong to the store. If a deleted table was being written at a crash, RocksDB
+// and describes their defects in its first result. That alone does not make
+// the store damaged: only RocksDB can decide which tables belong to the
+// store. If a deleted table was still being written at a crash, RocksDB
 // would have deleted it as well. If it belonged to the store, RocksDB reports
 // it as missing.
 func removeBrokenTables(dir string) (broken, err error) {
@@ -83,8 +84,8 @@ func checkTableFile(path string) error {
 	return checkTable(f, info.Size())
 }
 
-// checkTable returns an error that wraps errTable if RocksDB must not open the
-// table, or the error of reading it.
+// checkTable returns an error that wraps errTable if RocksDB must not open
+// the table. If the file cannot be read, it returns the read error.
 func checkTable(file io.ReaderAt, size int64) error {
 	t := table{file, size - footerLength}
 	if t.blocks < 0 {
@@ -129,8 +130,8 @@ type table struct {
 
 type handle struct{ offset, length int64 }
 
-// cutHandle cuts a handle off the front. It returns false if no block can be
-// there.
+// cutHandle cuts a handle off the front. It returns false if the handle is
+// malformed, or points beyond the table's blocks.
 func (t *table) cutHandle(b []byte) (h handle, rest []byte, ok bool) {
 	offset, n := binary.Uvarint(b)
 	if n <= 0 {

@@ -13,8 +13,8 @@ import (
 
 // Videos implements [window.Table]. The ids ascend. If most of a store's videos
 // are requested, Videos steps from key to key, because a step costs much less
-// than a look-up. Otherwise it looks up each id. It switches between the two by
-// how far recent steps had to go.
+// than a look-up. Otherwise it looks up each id. It chooses between the
+// two methods by how many steps the recent ids have needed.
 func (r *rocksStore) Videos(ids []string, videos []window.Video) error {
 	if r.db == nil {
 		return fmt.Errorf("read videos: %w", errClosed)
@@ -42,10 +42,11 @@ func (r *rocksStore) Videos(ids []string, videos []window.Video) error {
 type walk struct {
 	store  *rocksStore
 	it     *grocksdb.Iterator // nil before it is needed
-	stands bool               // whether the iterator is at key
+	stands bool               // whether the iterator is positioned at the field key
 	key    []byte             // in C's memory; nil after the last key
 	// After steps have failed to reach a key, pause is the number of videos that are
-	// looked up before steps are tried again. resting is the rest of the current pause.
+	// looked up before steps are tried again. The field resting is the number
+	// of look-ups that are left in the current pause.
 	pause, resting int
 }
 
@@ -57,8 +58,8 @@ const (
 	minPause, maxPause = 16, 512
 )
 
-// video reads the value of a key. The key must not be less than the last one,
-// unless stands was reset.
+// video reads the value of a key. The key must not be less than that of
+// the previous call, unless the field stands was set to false.
 func (w *walk) video(id string, key []byte) (window.Video, error) {
 	if w.resting > 0 {
 		w.resting--

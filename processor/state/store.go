@@ -11,8 +11,8 @@ import (
 // An error wraps [ErrDamaged], unless the system has failed (a full disk, for example)
 // or the store was closed before.
 type Store interface {
-	// Pane returns the rows as they were when it was called. The caller must close
-	// them before it closes the store.
+	// Pane returns the rows as they were when it was called. The caller must
+	// close the rows before it closes the store.
 	window.Table
 	// List returns the published state of up to limit videos, in ascending order
 	// of the bytes of their ids, beginning after an id. If it returns fewer,
@@ -44,8 +44,8 @@ type Head struct {
 	// Changelog is the offset after the last changelog record that the content
 	// includes. It is not negative.
 	Changelog int64
-	// Epoch is the leader epoch of that record, or an earlier one. It shows whether
-	// the changelog has lost the record, even after another record has its offset. It
+	// Epoch is the leader epoch of that record, or an earlier epoch. It shows whether the
+	// changelog has lost the record, even after another record has taken the same offset. It
 	// is window.NoEpoch if it is unknown.
 	Epoch int32
 }

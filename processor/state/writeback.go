@@ -17,15 +17,15 @@ import (
 // Each batch that the disk gets has all changes up to one head. So a crash takes the store back to
 // the state after one of its batches, just as it would without a writeBack.
 type writeBack struct {
-	disk  Store       // a background goroutine calls its Apply while the task reads
-	limit int         // size at which recent is written, in bytes
+	disk  Store       // a background goroutine may call disk.Apply while the task reads from this store
+	limit int         // size at which the recent publications are written to disk, in bytes
 	turn  *sync.Mutex // lets one store of this process write at a time, since a write takes memory
 
 	recent  *overlay   // nil if nothing was published since the last write began
 	writing *overlay   // the overlay that is being written, or whose write failed; otherwise nil
 	written chan error // result of the write under way; nil if there is none
 	failed  error      // error of a failed write; after it, the store accepts no more batches
-	bare    bool       // the disk has no videos, so none has to be looked up there
+	bare    bool       // the disk has no videos, so Videos need not look there
 	closed  bool
 
 	missing []int // this field and the next two are buffers that Videos reuses
@@ -33,7 +33,7 @@ type writeBack struct {
 	videos  []window.Video
 }
 
-// newWriteBack returns a writeBack in front of a store. After an error, it closes that store.
+// newWriteBack returns a writeBack in front of a store. If it fails, it closes that store.
 func newWriteBack(disk Store, limit int, turn *sync.Mutex) (Store, error) {
 	first, err := disk.List("", 1)
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// batch is a batch of records as Kafka stores it. Its header is written last, by seal.
+// batch is a batch of records as Kafka stores it. Its header is written last, by [batch.seal].
 //
 //	int64   first offset; the broker sets it
 //	int32   length of the rest
@@ -17,7 +17,7 @@ import (
 //	int8    version, 2
 //	uint32  CRC-32C of the rest
 //	int16   attributes
-//	int32   offset of the last record, from the first
+//	int32   offset of the last record, relative to the first record
 //	int64   timestamp of the first record
 //	int64   greatest timestamp
 //	int64   producer id
@@ -27,8 +27,8 @@ import (
 //	per record:
 //	  varint  length of the rest
 //	  int8    attributes, unused
-//	  varint  timestamp, from the first
-//	  varint  offset, from the first
+//	  varint  timestamp, relative to the first record
+//	  varint  offset, relative to the first record
 //	          key, value, headers
 type batch struct {
 	bytes         []byte
@@ -46,7 +46,8 @@ const (
 )
 
 // begin appends the start of a new record to the batch's bytes, and returns the result. The
-// caller appends the key, the value and the headers, which together must take size bytes.
+// caller appends the key, the value and the headers, whose total size in
+// bytes must equal the argument size.
 func (b *batch) begin(size int, at int64) []byte {
 	delta, offset := at-b.first, int64(b.records)
 	b.records++

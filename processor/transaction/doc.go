@@ -13,7 +13,7 @@
 //		records.Reset(time.Now(), limits)
 //		records.To(topic, partition).Add(key, value)
 //		if err := p.Commit(ctx, &records); err != nil {
-//			// Nobody knows whether it has committed: drop p, fence
+//			// The outcome of the transaction is unknown: drop p, fence
 //			// again, and read what is in the topics.
 //		}
 //	}
@@ -22,8 +22,8 @@
 // which version of Kafka's transactions the brokers have. The franz-go client
 // that carries the requests handles connections, TLS, SASL and quotas.
 //
-// The package never aborts a transaction, and never recovers a producer: the next
-// fence does both. See docs/decisions/0029 for the reasons, and these sources for the
+// The package never aborts a transaction, and never recovers a producer: the next call of
+// [Fence] does both. See docs/decisions/0029 for the reasons, and these sources for the
 // protocol:
 //
 //   - https://kafka.apache.org/documentation/#recordbatch

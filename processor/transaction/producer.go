@@ -33,7 +33,7 @@ type Producer struct {
 	topics      topics
 	sequences   map[topicPartition]int32 // sequence number of each partition's next record in this epoch
 	hooks       []kgo.HookProduceBatchWritten
-	failed      error // error of a failed transaction; no other may follow it
+	failed      error // error of a failed transaction; once it is set, Commit always fails
 }
 
 // identity is the id and the epoch by which the brokers know a producer.
@@ -110,7 +110,7 @@ func (p *Producer) Commit(ctx context.Context, records *Records) error {
 	return p.failed
 }
 
-// The newest versions of requests that do not rely on KIP-890.
+// These are the newest request versions that do not rely on KIP-890.
 const (
 	explicitProduce       = 11
 	explicitEndTxn        = 4
@@ -160,8 +160,8 @@ func (p *Producer) end(ctx context.Context) error {
 	})
 }
 
-// ask sends a request to the coordinator of the transactional id. It retries until
-// check accepts the response.
+// ask sends a request to the coordinator of the transactional id. It
+// retries until the function check accepts the response.
 func (p *Producer) ask(ctx context.Context, req kmsg.Request, check func(kmsg.Response) error) error {
 	err := retry(ctx, func() error {
 		if err := p.findCoordinator(ctx); err != nil {

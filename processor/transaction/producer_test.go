@@ -206,7 +206,7 @@ func TestFenceEndsTheOldProducer(t *testing.T) {
 }
 
 // If one partition refuses its records, no partition gets any, and the producer is of no further use:
-// its next transaction would commit what the other partitions have taken.
+// its next transaction would commit the records that the other partitions have already accepted.
 func TestRefusalFailsTheWholeTransaction(t *testing.T) {
 	for _, refusal := range []*kerr.Error{kerr.MessageTooLarge, kerr.TopicAuthorizationFailed, kerr.NotEnoughReplicas} {
 		run(t, func(w *world) {

@@ -17,8 +17,8 @@ type Records struct {
 	bytes      int
 }
 
-// Reset drops all records. Records that are added later get the argument now as their timestamp,
-// unless they have their own. limit returns the size of the largest batch that a topic
+// Reset drops all records. Records that are added later without a timestamp get the
+// given time. The function limit returns the size of the largest batch that a topic
 // accepts, in bytes. A record that is larger gets a batch of its own.
 func (r *Records) Reset(now time.Time, limit func(topic string) int32) {
 	for _, p := range r.partitions {
@@ -112,7 +112,7 @@ func (p *Partition) AddRecord(r *kgo.Record) {
 	p.all.bytes += len(r.Key) + len(r.Value)
 }
 
-// room returns a batch with room for a record of about size bytes.
+// room returns a batch with room for a record of about the given size, in bytes.
 func (p *Partition) room(size int, at int64) *batch {
 	size += recordSlack
 	if n := len(p.batches); n > 0 {
@@ -131,7 +131,8 @@ func (p *Partition) room(size int, at int64) *batch {
 	return &p.batches[len(p.batches)-1]
 }
 
-// recordSlack bounds what begin appends: a length, attributes, a timestamp and an offset.
+// recordSlack bounds the size of what [batch.begin] appends: a length,
+// attributes, a timestamp and an offset.
 const recordSlack = 5 + 1 + 10 + 5
 
 // appendBytes appends a length and the bytes, or −1 for nil.

@@ -24,13 +24,13 @@ const (
 	mostAsked       = 3
 )
 
-// progress wraps the failure of a try that has done some of the work.
+// progress wraps the error of a try that failed after doing some of the work.
 type progress struct{ error }
 
 func (p progress) Unwrap() error { return p.error }
 
-// retry calls try until it succeeds, fails for good, or ctx is done. In the last case, the
-// error also wraps the failure that was being retried, unless the last try made progress.
+// retry calls try until it succeeds, fails for good, or ctx is done. If ctx is done and
+// the last try made no progress, the error also wraps the failure that was being retried.
 func retry(ctx context.Context, try func() error) error {
 	var before error
 	var unknownSince time.Time
@@ -73,8 +73,8 @@ func unknown(err error) bool {
 }
 
 // askAny sends a request that any broker can answer. The client picks the brokers in turn, and
-// one of them may hang. So another request follows if there is no answer within askAnotherAfter,
-// and the first answer counts.
+// one of them may hang. So askAny sends another request if there is no
+// answer within askAnotherAfter, and returns the first answer that arrives.
 func askAny[R kmsg.Response](ctx context.Context, ask func(context.Context) (R, error)) (resp R, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

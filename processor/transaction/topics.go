@@ -27,8 +27,8 @@ type leader struct {
 }
 
 // topicsFor is how long the producer caches the leaders. The cache must
-// expire: a broker refuses a write if it no longer leads the partition, but
-// accepts the write if it leads again in a later epoch.
+// expire, because a failed write does not reveal every change: a broker that
+// has lost the leadership and regained it in a later epoch accepts the write.
 const topicsFor = 10 * time.Second
 
 // errReplaced is the error for a topic whose id has changed. What a task
@@ -48,7 +48,7 @@ func (t *topics) locate(ctx context.Context, partitions []*Partition) error {
 		return nil
 	}
 	var names []kmsg.MetadataRequestTopic
-	for i, p := range partitions { // in the order of their topics
+	for i, p := range partitions { // sorted by topic
 		if i == 0 || p.topic != partitions[i-1].topic {
 			names = append(names, kmsg.MetadataRequestTopic{Topic: &p.topic})
 		}

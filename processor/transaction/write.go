@@ -111,7 +111,7 @@ func (p *Producer) writeToLeaders(ctx context.Context, open []*Partition) error 
 	byBroker := make(map[int32][]*Partition, 1)
 	for _, part := range open {
 		l, _ := p.topics.leader(part)
-		if !part.sent { // a later leader may confirm a batch that an earlier one has stored
+		if !part.sent { // keep the first epoch: a later leader may confirm what an earlier leader has stored
 			part.sent, part.epoch = true, l.epoch
 		}
 		byBroker[l.broker] = append(byBroker[l.broker], part)
@@ -142,7 +142,7 @@ func worse(a, b error) error {
 	return a
 }
 
-// writeTo writes the batches of the partitions that a broker leads, up to the first error.
+// writeTo writes the batches of the partitions that a broker leads. It stops at the first error.
 func (p *Producer) writeTo(ctx context.Context, broker int32, partitions []*Partition) error {
 	for len(partitions) > 0 {
 		req, sent := p.request(partitions)
@@ -171,7 +171,7 @@ func (p *Producer) request(partitions []*Partition) (kmsg.Request, []*Partition)
 	if !p.implicit {
 		version = explicitProduce
 	}
-	for i, part := range partitions { // in the order of their topics
+	for i, part := range partitions { // sorted by topic
 		b := &part.batches[part.written]
 		if size += len(b.bytes); i > 0 && size > mostRequest {
 			partitions = partitions[:i]
@@ -190,7 +190,8 @@ func (p *Producer) request(partitions []*Partition) (kmsg.Request, []*Partition)
 	return produceUpTo{req, version}, partitions
 }
 
-// produceUpTo is like upTo, but keeps the request's timeout visible to the client.
+// produceUpTo caps the protocol version of a produce request. Unlike the
+// type [upTo], it keeps the request's timeout visible to the client.
 type produceUpTo struct {
 	*kmsg.ProduceRequest
 	version int16

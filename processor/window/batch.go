@@ -12,17 +12,15 @@ import (
 
 // Batch is the value of a record in the repartition topic: what one commit of
 // an ingestion partition adds to one repartition partition. A commit writes to
-// every repartition partition, so that all of them get its watermark. If it has
-// more than [MaxBatch] bytes for one partition, they are split into several
-// batches.
+// every repartition partition, so that all of them get its watermark. If a commit has more
+// than [MaxBatch] bytes for one partition, it writes several batches to that partition.
 //
 // The batches of an ingestion partition form a chain: the first commit begins at 0, and
 // each later commit begins where the previous one ended, see [IngestionPosition.Chain].
 //
 // A batch names the repartition topic that it was written for. If that topic is
 // deleted and created again, a task that has not noticed this yet may still
-// write batches for the old topic. These are not part of the chain, and are
-// skipped.
+// write batches for the old topic. Such batches are not part of the chain, and COUNT skips them.
 //
 // Each ingestion offset that a batch covers stands for [likes.MaxCount] likes at
 // most, and times and panes are within the bounds of the [Combiner]. ParseBatch
@@ -52,13 +50,13 @@ type Batch struct {
 	Topic               TopicID       // the repartition topic
 	Pane                time.Duration // length of a pane
 	IngestionPartition  int
-	IngestionPartitions int   // their number, as the combiner knew it
+	IngestionPartitions int   // number of ingestion partitions, as the combiner knew it
 	From, To            int64 // places in the chain that the commit covers, To exclusive
 	Last                bool  // the commit's last batch: Watermark and Origin are set
-	Watermark           int64 // milliseconds since the epoch, less the grace
+	Watermark           int64 // milliseconds since the epoch, minus the grace
 	Origin              Origin
 
-	panes []byte // the rest of the encoding, checked
+	panes []byte // the encoded deltas, which ParseBatch has checked
 	sum   uint64 // of all likes and unlikes
 }
 
@@ -115,10 +113,10 @@ func ParseBatch(b []byte) (Batch, error) {
 }
 
 // maxWatermark bounds how far before the epoch a watermark may lie: the
-// earliest event time less the largest sensible grace.
+// earliest event time minus the largest sensible grace.
 const maxWatermark = 2 * -earliest
 
-// check reads all deltas as Deltas will, so that Deltas cannot fail.
+// check reads all deltas in the same way as [Batch.Deltas], so that Deltas cannot fail later.
 func (b *Batch) check(r *reader) {
 	if r.err != nil {
 		return
@@ -211,8 +209,8 @@ func (w *batchWriter) endPane() {
 }
 
 // finish returns all batches. The last one carries the watermark, which covers
-// the deltas of all of them. This makes its head longer, so its deltas are
-// copied behind a new head, once per commit.
+// the deltas of all of them. The watermark makes the head of the last batch longer, so
+// finish copies that batch's deltas behind a new head. This happens once per commit.
 func (w *batchWriter) finish() [][]byte {
 	w.endPane()
 	last := w.head

@@ -44,8 +44,8 @@ func benchCombiner() *window.Combiner {
 	return window.NewCombiner(window.CombinerConfig{RepartitionPartitions: 3, Grace: 5 * time.Second}, pos)
 }
 
-// The cost of one like. It includes a share of a flush, which comes every
-// 20,000 likes: as many as a commit interval has at 200,000/s.
+// The cost of one like. It includes a share of the cost of a flush, which comes
+// every 20,000 likes. That is one commit interval at 200,000 likes a second.
 func BenchmarkCombinerAdd(b *testing.B) {
 	likes := zipf(uuids(benchVideos), 1<<20)
 	s := benchCombiner()
@@ -197,8 +197,8 @@ func benchClose(next, pane int64) []byte {
 	return s.Flush(1).Batches[0][0]
 }
 
-// 500 running counts are picked while a million videos wait. By default, this is
-// as many as a partition may publish in a tenth of a second.
+// 500 running counts are picked while a million videos wait. By default,
+// a partition may publish 500 in a tenth of a second.
 func BenchmarkAnnounce(b *testing.B) {
 	const waiting, limit = 1_000_000, 500
 	log := benchLog(uuids(waiting), 9)
@@ -206,7 +206,7 @@ func BenchmarkAnnounce(b *testing.B) {
 	var c *window.Counter
 	b.ReportAllocs()
 	for n := 0; b.Loop(); n++ {
-		if n%(waiting/limit/2) == 0 { // at least half of them still wait
+		if n%(waiting/limit/2) == 0 { // start over, so that at least half of the videos always wait
 			b.StopTimer()
 			c = benchCounter()
 			for i, value := range log {

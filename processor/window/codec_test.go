@@ -78,8 +78,8 @@ func goldens(t *testing.T) []golden {
 	}
 }
 
-// Bytes on disk and in topics outlive the program that wrote them: a change of
-// a format must come with a new version, and fails here.
+// Bytes on disk and in topics outlive the program that wrote them: a changed
+// format needs a new version number. This test fails if a format changes.
 func TestGoldenBytes(t *testing.T) {
 	for _, tt := range goldens(t) {
 		t.Run(tt.file, func(t *testing.T) {
@@ -163,8 +163,8 @@ func TestCombinerIsFullInTime(t *testing.T) {
 }
 
 // Whatever the input, a parser neither panics nor uses much more memory than
-// the input takes. What it accepts survives Append and another parse; a batch, which
-// has no Append, can be folded.
+// the input takes. A value that a parser accepts is unchanged after Append and another
+// parse. A batch has no Append, so its test checks that an accepted batch can be folded.
 
 func FuzzParseBatch(f *testing.F) {
 	f.Add([]byte("\x02\x010123456789abcdef\xe8\x07\x00\x01\x00\x02\x00" + "0123456789abcdef\x00\x01" + "\x00\x03cat\x04\x03dog\x06\x01\x00"))

@@ -45,29 +45,29 @@ const (
 // likes the video got, and it keeps the partition's watermark. (MapReduce calls
 // this a combiner, Flink SQL a local aggregation.)
 //
-// One goroutine drives it: Add and Skip for each record, in the order of
-// offsets; AdvanceWatermark when nothing is left to read; Flush for what a
-// transaction has to write. Unless that transaction is known to have committed,
+// One goroutine drives it. That goroutine calls Add or Skip for each record, in the order
+// of offsets, and AdvanceWatermark when nothing is left to read. It calls Flush to get
+// what a transaction has to write. Unless that transaction is known to have committed,
 // the Combiner must be dropped, because its watermark would be ahead of what
 // was written.
 type Combiner struct {
 	cfg     CombinerConfig
 	pos     IngestionPosition // as of the last record added
 	flushed IngestionPosition // as of the last Flush
-	resume  []Resumption      // by repartition partition, until all continue one chain; then nil
+	resume  []Resumption      // by repartition partition; nil once all of them continue the same chain
 	newest  int64             // greatest event time of a record, in ms
 	keys    *keySet           // nil before the first key
 
-	keysFrom int64 // from TakeKeys: keys has the keys of all records before this offset
+	keysFrom int64 // set by TakeKeys: the keys of all records before this offset are already remembered
 
 	videos  knownVideos // kept across commits
 	sums    map[likes.Pane]*sum
 	last    lastSum
 	spare   []*sum // of earlier commits, for reuse
-	count   int    // sums of a video in a pane; likes and unlikes are two sums
-	most    int    // bounds count
-	known   int    // if at least this many videos are known, reset forgets them; never less than the field most
-	crowded bool   // there are too many panes, or too many videos for them
+	count   int    // number of sums, one per video and pane; likes and unlikes are separate sums
+	most    int    // upper bound of the field count
+	known   int    // [Combiner.reset] forgets all videos once this many are known; at least the field most
+	crowded bool   // there are too many panes, or too many known videos for this number of panes
 }
 
 // sum holds the likes and the unlikes of one pane.
@@ -101,11 +101,11 @@ func NewCombiner(cfg CombinerConfig, pos IngestionPosition) *Combiner {
 // Limit makes the Combiner full at n sums, or at CombinerConfig.MaxSums if that is less.
 func (c *Combiner) Limit(n int) { c.most = min(n, c.known) }
 
-// Sums returns the number of sums since the last Flush; likes and unlikes have one each.
+// Sums returns the number of sums since the last Flush. Likes and unlikes are separate sums.
 func (c *Combiner) Sums() int { return c.count }
 
-// Next returns the lowest offset that Add or Skip accepts. If the topic no
-// longer has a record there, the record that follows is next.
+// Next returns the lowest offset that Add or Skip accepts. If the topic no longer
+// has a record there, the caller continues with the first record after that offset.
 func (c *Combiner) Next() int64 { return c.pos.Next }
 
 // Add counts the record at offset, which has no headers, as one like. eventTime
@@ -120,7 +120,7 @@ func (c *Combiner) Add(offset, eventTime int64, value []byte) error {
 // AddLikes is Add for a record with headers. It returns [ErrRepeated] for a
 // record that repeats an earlier one with the same video and key, and counts
 // nothing. It returns [ErrKeysFull] if it cannot remember another key: then
-// nothing has changed. Adding a later record would skip this one, and lose it.
+// nothing has changed. The caller must not go on to a later record, or this record would be skipped and lost.
 func (c *Combiner) AddLikes(offset, eventTime int64, value []byte, h *likes.Headers) error {
 	if h.Key != nil && likes.CheckVideoID(value) == nil {
 		if err := c.addKey(offset, eventTime, value, h.Key); errors.Is(err, ErrKeysFull) {
@@ -212,8 +212,8 @@ func (c *Combiner) Move(topic TopicID, next int64, epoch int32) {
 	c.pos.Move(topic, next, epoch)
 	for i := range c.resume {
 		// The records that follow have a later epoch than the last one that was read.
-		// A repartition partition that knows a later epoch, too, may already have some
-		// of them: ReadEpoch finds out.
+		// If a repartition partition has also seen a later epoch, it may already
+		// have some of these records. ReadEpoch decides that case.
 		if r := &c.resume[i]; r.Epoch <= last {
 			c.lacks(r)
 		}
@@ -234,11 +234,11 @@ func (c *Combiner) AdvanceWatermark(ms int64) {
 // the next Add.
 func (c *Combiner) Full() bool { return c.count >= c.most || c.crowded }
 
-// crowd sets crowded after a new pane or a new video. Each pane may have room for
-// every known video, see column: without a bound, a backlog of quiet panes would
+// crowd updates the field crowded after a new pane or a new video. Each pane may allocate an
+// entry for every known video, see [column]. Without a bound, a backlog of quiet panes would
 // take several times the memory that is meant for the sums.
 func (c *Combiner) crowd() {
-	const usual, places = 8, 16 // usual number of panes; places in columns that each sum may take
+	const usual, places = 8, 16 // usual number of panes; column entries that are allowed per sum
 	panes := len(c.sums)
 	c.crowded = panes >= MaxSumPanes || max(panes, usual)*len(c.videos.list) >= places*c.known
 }
@@ -250,8 +250,8 @@ func (c *Combiner) Dirty() bool { return c.pos != c.flushed }
 // Commit is what one transaction of PARTITION writes.
 type Commit struct {
 	// Batches holds the record values for each repartition partition, in the
-	// order in which they must be written: the last one of each partition
-	// carries the watermark, which covers the deltas of all of them.
+	// order in which they must be written: the last batch of each partition
+	// carries the watermark, which covers the deltas of all its batches.
 	Batches [][][]byte
 	// Position is written last.
 	Position IngestionPosition
@@ -277,8 +277,8 @@ func (c *Combiner) Flush(partitions int) Commit {
 	return Commit{batches, c.pos}
 }
 
-// typicalDelta is the expected size of a delta in a batch, in bytes: that of a
-// UUID, and some room since videos do not spread evenly over the partitions.
+// typicalDelta is the expected size of a delta in a batch, in bytes: the length of
+// a UUID, plus a margin because videos do not spread evenly over the partitions.
 const typicalDelta = 44
 
 func (c *Combiner) encode(partitions int) [][][]byte {

@@ -27,8 +27,8 @@ func (c *Combiner) ExpectKeys(next []RecordKey) {
 }
 
 // addKey remembers the key of a record. It returns ErrRepeated if an earlier
-// record with the same video and key had an event time within the window, which
-// ends at the greatest event time of all earlier records.
+// record with the same video and key had an event time within [KeyConfig.Window].
+// That window ends at the greatest event time of all earlier records.
 func (c *Combiner) addKey(offset, eventTime int64, video, key []byte) error {
 	s := c.keySet()
 	s.advance(c.newest)
@@ -48,14 +48,14 @@ func (c *Combiner) addKey(offset, eventTime int64, video, key []byte) error {
 
 // KeysFrom returns the offset of the first record whose key matters to the
 // records at and after Next. Before the first Add, a Combiner that continues at
-// a position must get all records from KeysFrom up to Next through Remember. If
-// the two offsets are equal, there are none.
+// a position must get all records from KeysFrom up to Next through
+// Remember. If KeysFrom equals Next, there are no such records.
 func (c *Combiner) KeysFrom() int64 { return max(c.keysFrom, c.flushed.Next-c.flushed.Keys) }
 
 // TakeKeys takes the idempotency keys of another Combiner. The other Combiner must
-// have the keys of all records before the offset next, and none of a record at or
-// after this Combiner's position. After that, the other Combiner may only be asked
-// for its position, or give its keys to a third one.
+// have the keys of all records before the offset given as next. It must have no key
+// of a record at or after this Combiner's position. After the call, the other
+// Combiner may only be asked for its position, or give its keys to a third Combiner.
 func (c *Combiner) TakeKeys(from *Combiner, next int64) {
 	if c.flushed.Keys > 0 { // otherwise all keys have left the window
 		c.keys, c.keysFrom = from.keys, next

@@ -9,9 +9,9 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// In a backlog of quiet panes, each pane has few likes, but room for every video that
-// is known. The combiner is full before this room takes more memory than its sums
-// may.
+// In a backlog of quiet panes, each pane has few likes, but allocates an
+// entry for every known video. The combiner reports that it is full
+// before these entries take more memory than is allowed for its sums.
 func TestQuietPanesTakeNoMoreMemory(t *testing.T) {
 	const sums, sumBytes = 10_000, 160 // as a processor divides its memory
 	c := window.NewCombiner(window.CombinerConfig{RepartitionPartitions: 1, MaxSums: sums}, window.IngestionPosition{Identity: modelIdentity})

@@ -9,12 +9,12 @@ import (
 
 // knownVideos numbers the videos that a Combiner has seen lately. It is a hash
 // table with linear probing. Every like is looked up here, and with many videos
-// each memory access is a cache miss. This table needs two of them: the slot,
-// and the bytes of the id. A map from string to number needs four, and an
+// each memory access is a cache miss. This table needs two accesses: one to the slot, and
+// one to the bytes of the id. A map from string to number needs four accesses, and an
 // allocation for each new video.
 type knownVideos struct {
 	seed  maphash.Seed
-	slots []knownSlot // a power of two, at most half of them in use
+	slots []knownSlot // their number is a power of two; at most half of them are in use
 	ids   []byte      // all ids, one after the other
 	list  []knownVideo
 }
@@ -38,7 +38,7 @@ func newKnownVideos() knownVideos {
 }
 
 // number returns the number of a video. If the video is not known yet, it
-// returns false, and the hash that learn needs.
+// returns false, and the hash to pass to [knownVideos.learn].
 func (k *knownVideos) number(id []byte) (number uint32, hash uint64, ok bool) {
 	hash = maphash.Bytes(k.seed, id)
 	mask := uint64(len(k.slots) - 1)

@@ -9,9 +9,9 @@ type Count struct {
 	Unlikes uint64 // likes that were taken back
 }
 
-// maxLikes bounds every sum of likes or of unlikes, so that neither their
-// encoding nor the total, their difference, overflows. At a billion likes a
-// second it is reached after 146 years.
+// maxLikes bounds every sum of likes or of unlikes, so that neither the
+// encoding of a sum nor the total (likes minus unlikes) overflows. At a
+// billion likes a second, the bound is reached after 146 years.
 const maxLikes = 1<<62 - 1
 
 func (c *Count) add(d Count) {
@@ -20,7 +20,7 @@ func (c *Count) add(d Count) {
 	c.Unlikes += d.Unlikes
 }
 
-// Net returns the likes less the unlikes.
+// Net returns the likes minus the unlikes.
 func (c Count) Net() int64 { return int64(c.Likes) - int64(c.Unlikes) }
 
 // Flags of an encoded count.

@@ -10,25 +10,25 @@ import (
 
 // ErrForeign is the error of Fold for a record that does not belong to the
 // counter's partition of the repartition topic: foreign bytes, another pane
-// length, more likes than can be counted, or a place in the chain that does not
-// follow (see [ErrGap]). The record leaves the counter unchanged. The next record
-// may be folded: if the failed record had likes, the gap that it leaves is noticed.
+// length, more likes than can be counted, or a batch that does not continue its
+// chain (see [ErrGap]). The record leaves the counter unchanged. The caller may go on with the
+// next record: if the failed record had likes, a later Fold notices the gap that it leaves.
 var ErrForeign = errors.New("repartition topic does not fit")
 
 // ErrGap wraps [ErrForeign] for a record that does not begin where the previous
-// one of its ingestion partition ended, or at 0 if there was none. Either
+// record of its ingestion partition ended. (The first record must begin at 0.) Either
 // batches before it are missing, or it repeats likes that were folded already.
 var ErrGap = fmt.Errorf("%w: this batch does not continue the chain", ErrForeign)
 
 // Counter is COUNT's core. It folds one partition of the repartition topic into
-// panes, and plans what to publish. Of each record, the deltas are folded
-// first, and then the watermark, which may move the frontier. A like counts in
+// panes, and plans what to publish. It folds each record's deltas first, and
+// then the record's watermark, which may move the frontier. A like counts in
 // its own pane, unless that pane is before the frontier already. Then the like
 // is late, and counts in the frontier's pane. Kafka Streams and Flink would
 // drop it; here it is never lost, and is in exactly one window of each length.
 // So the pane of each like depends on the topic alone: a replay from
-// [Position.Replay], with the progress in [Position.At], puts every like where
-// it was.
+// [Position.Replay], with the progress in [Position.At], puts every like
+// into the same pane as before.
 //
 // The active task and a standby fold alike. The active task also calls Plan,
 // writes the [Chunk], and calls Apply once it is committed. A standby calls
@@ -40,10 +40,10 @@ var ErrGap = fmt.Errorf("%w: this batch does not continue the chain", ErrForeign
 type Counter struct {
 	length   time.Duration
 	pos      Position // the last one applied or followed
-	progress Progress // after folding everything before next; changed in place
+	progress Progress // after folding all records before the offset in the field next; changed in place
 	next     int64
 	newest   likes.Pane // the newest pane with likes: "now" for running counts
-	folded   uint64     // all likes and unlikes folded: no sum of them is greater
+	folded   uint64     // number of all likes and unlikes folded; an upper bound of each single sum
 	panes    openPanes
 	videos   tallies
 	queues   runningQueues
@@ -74,7 +74,7 @@ func NewCounter(pos Position) *Counter {
 }
 
 // Next returns the lowest offset that Fold accepts. If the topic has no data
-// record there, the one that follows is next.
+// record there, the caller continues with the first data record after that offset.
 func (c *Counter) Next() int64 { return c.next }
 
 // Position returns the last position that was applied or followed.
@@ -209,8 +209,8 @@ func (c *Counter) Apply(chunk *Chunk) {
 }
 
 // Follow notes that the active task has committed pos, and drops the counts
-// that are published as of pos. If some of these have not been folded yet, Fold
-// will skip them. Follow panics if pos is behind the last position, because the
+// that are published as of pos. If some of these counts have not been folded yet,
+// Fold will skip them. Follow panics if pos is behind the last position, because the
 // counter has already dropped the likes that the last position covers.
 func (c *Counter) Follow(pos Position) {
 	c.epoch++
@@ -244,7 +244,7 @@ func (c *Counter) drop(number likes.Pane, published []*tally) {
 		}
 		t.drop(number)
 		if len(t.panes) == 0 {
-			t.sent(t.unsent) // with the publication
+			t.sent(t.unsent) // its running counts were sent with the publication
 			c.videos.retire(t)
 		}
 	}
@@ -258,7 +258,7 @@ func (c *Counter) replayFrom(published likes.Pane) (int64, Progress) {
 		offset, at = p.from, p.at
 	}
 	if offset < c.pos.Replay {
-		return c.pos.Replay, c.pos.At // it never goes back: earlier records may be deleted
+		return c.pos.Replay, c.pos.At // the replay offset never goes back: earlier records may be deleted
 	}
 	return offset, at.clone()
 }

@@ -48,6 +48,6 @@
 //	}
 //
 // A standby calls Fold as well, and Follow with the positions that the active
-// task has committed. [Table] is how a counter reads what has been published:
-// the store. The package example runs the second loop on three batches.
+// task has committed. A counter reads what has been published from the store, through
+// the interface [Table]. The package example runs the second loop on three batches.
 package window

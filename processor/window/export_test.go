@@ -26,8 +26,8 @@ func (x *Index) Slots() (all, used int) {
 	return len(x.x.slots), used
 }
 
-// Deltas returns the unpublished counts of all partitions together, by video,
-// own pane and the pane in which they count.
+// Deltas returns the unpublished counts of all partitions together. The key of a count
+// names the video, the pane in which the likes happened, and the pane in which they count.
 func Deltas(all []*Unpublished) map[string]Count {
 	sum := make(map[string]Count)
 	for _, u := range all {

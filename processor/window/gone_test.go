@@ -9,7 +9,7 @@ import (
 // The ingestion topic is created again with fewer partitions. The partitions
 // that are gone hold back the frontier only until each partition of the new
 // topic has reported. While a topic grows, a task may not know the new
-// partitions yet. This alone does not make them count as gone.
+// partitions yet. A batch from such a task is not enough to mark the new partitions as gone.
 func TestIngestionPartitionsGone(t *testing.T) {
 	first := window.Position{Identity: modelIdentity, Published: never, At: window.Progress{Frontier: never}}
 	counter, unpublished := window.NewCounter(first), window.NewUnpublished(first)

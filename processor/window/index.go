@@ -5,7 +5,7 @@ import "hash/maphash"
 // index finds the tallies of a counter by the ids of their videos. It is a hash
 // table with linear probing. With many videos, the look-up dominates the cost
 // of a like, because each memory access is a cache miss: a map from string to
-// pointer needs four of them (control bytes, slot, the id's bytes, tally). This
+// pointer needs four accesses (control bytes, slot, the id's bytes, tally). This
 // table needs two, since it keeps the hash next to the pointer and a tally
 // holds the bytes of its id.
 //
@@ -14,7 +14,7 @@ import "hash/maphash"
 // cost of a change does not depend on the size.
 type index struct {
 	seed  maphash.Seed
-	slots []indexSlot // a power of two
+	slots []indexSlot // their number is a power of two
 	used  int
 }
 
@@ -37,7 +37,7 @@ func (x *index) hash(id []byte) uint64 { return maphash.Bytes(x.seed, id) }
 // hashOf returns the hash of a tally's id.
 func (x *index) hashOf(t *tally) uint64 { return maphash.String(x.seed, t.id) }
 
-// find returns the tally of an id with its hash, or nil.
+// find returns the tally of an id, or nil. The argument hash must be the hash of that id.
 func (x *index) find(hash uint64, id []byte) *tally {
 	mask := uint64(len(x.slots) - 1)
 	for i := hash & mask; ; i = (i + 1) & mask {

@@ -16,10 +16,10 @@ type IngestionPosition struct {
 	Base      int64 // what Chain adds to Next
 	Known     bool  // there is a watermark
 	Watermark int64 // milliseconds since the epoch, the grace not yet subtracted
-	// First is the offset at which counting began in this ingestion topic, if that was
-	// not its start: another program, such as the one that this program replaces, has
-	// counted the earlier likes. So they must not be read, even if everything else is
-	// read again.
+	// First is the offset at which counting began in this ingestion topic, or
+	// 0 if counting began at the topic's start. Another program, such as the
+	// one that this program replaces, has counted the likes before First. So
+	// those likes must not be read, even if everything else is read again.
 	First int64
 	// Resuming means that some repartition partitions lack likes before Next:
 	// a task that starts from this position must call Resume.
@@ -37,12 +37,12 @@ const NoEpoch int32 = -1
 
 // Chain returns the position's place in the chain of batches. An offset goes
 // back if Kafka loses records, or if the topic is deleted and created again.
-// The chain never does, because Base grows by as much: so COUNT can distinguish
-// new likes from those that it has.
+// The place in the chain never goes back, because Base grows by as much as the offset
+// falls. So COUNT can distinguish new likes from the likes that it already has.
 //
-// Kafka can also lose positions. Then a task begins at a place after which an earlier
-// task has sent other likes. If a batch of the new task began where a batch of the
-// earlier one ended, COUNT would take the two for one chain. So the first commit of
+// Kafka can also lose positions. Then a new task begins at a place in the chain that an earlier
+// task has already passed, with other likes. If a batch of the new task began where a batch of the
+// earlier one ended, COUNT would mistake the batches of the two tasks for one chain. So the first commit of
 // each task leaves out a random number of places, see [CombinerConfig].
 func (p *IngestionPosition) Chain() int64 { return p.Base + p.Next }
 
@@ -63,7 +63,7 @@ func (p *IngestionPosition) Origin() Origin { return Origin{p.From, p.Base, p.Ep
 // Origin maps places in the chain of an ingestion partition to offsets.
 type Origin struct {
 	Topic TopicID // the ingestion topic
-	Base  int64   // an offset is a place in the chain less Base
+	Base  int64   // an offset is a place in the chain minus Base
 	Epoch int32   // leader epoch of the last record read
 }
 
@@ -91,7 +91,7 @@ func (r *reader) epoch() int32 {
 	return int32(v)
 }
 
-// A position with First has a version of its own, since an older program would drop First.
+// A position whose field First is set has its own version, since an older program would drop that field.
 const (
 	ingestionPositionVersion      = 2
 	ingestionPositionFirstVersion = 3

@@ -25,11 +25,10 @@ const (
 )
 
 // keySet is the set of idempotency keys that a Combiner remembers, each with its
-// video and the newest event time at which it was seen. A record is a duplicate
-// if it has a key of the set that was seen within the window, which ends at the
-// greatest event time of the records before it. So only the records of the
-// ingestion partition decide, and a set that is rebuilt from them leads to the
-// same decisions.
+// video and the newest event time at which it was seen. A record is a duplicate if its key is
+// in the set and was seen within [KeyConfig.Window]. That window ends at the greatest event
+// time of all earlier records. So the decision depends only on the records of the ingestion
+// partition, and a set that is rebuilt from these records leads to the same decisions.
 //
 // Keys are held as hashes of 104 bits in many small tables, so that growing a
 // table takes little extra memory and little time. Hashes have random seeds, so
@@ -47,7 +46,7 @@ type keySet struct {
 	slices []keySlice
 
 	expected []expectedKey // in the order of their records
-	waited   uint64        // written only; see touch
+	waited   uint64        // written, but never read; see [keySet.touch]
 }
 
 // RecordKey is the video and the idempotency key of a record.
@@ -117,7 +116,7 @@ func (s *keySet) touch(h keyHash) {
 	}
 }
 
-// hashOf returns the hash of a video and a key, which expect may have computed already.
+// hashOf returns the hash of a video and a key, which [keySet.expect] may have computed already.
 func (s *keySet) hashOf(video, key []byte) keyHash {
 	for i := range s.expected {
 		if e := &s.expected[i]; e.key == &key[0] {
@@ -138,7 +137,7 @@ func (s *keySet) seen(h keyHash) bool {
 func (s *keySet) room() bool { return s.keys < s.cfg.Most }
 
 // add remembers the key of the record with the given offset and event time.
-// This event time must not be after the newest one.
+// This event time must not be after s.newest.
 func (s *keySet) add(h keyHash, offset, at int64) {
 	if at < s.newest-s.window {
 		return // no later record can be its duplicate
@@ -164,8 +163,8 @@ func (s *keySet) add(h keyHash, offset, at int64) {
 	s.keys++
 }
 
-// sliceOf returns the slice for the event time of the record at offset. There
-// are few slices, and it is nearly always the last one.
+// sliceOf returns the slice for the event time of the record at offset.
+// There are few slices, and the result is nearly always the last of them.
 func (s *keySet) sliceOf(at, offset int64) *keySlice {
 	for i := len(s.slices) - 1; i >= 0; i-- {
 		if slice := &s.slices[i]; uint64(at-slice.begin) < uint64(s.slice) {
@@ -180,9 +179,8 @@ func (s *keySet) sliceOf(at, offset int64) *keySlice {
 // begin returns when the slice of an event time begins.
 func (s *keySet) begin(at int64) int64 { return at - (at-earliest)%s.slice } // no event time is before the earliest
 
-// timeOf returns the event time whose low 32 bits are given. It is neither
-// after the newest one nor more than two windows before it: older keys have
-// been swept.
+// timeOf returns the event time whose low 32 bits are given. That time is neither after
+// s.newest nor more than two windows before s.newest, because older keys have been swept.
 func (s *keySet) timeOf(low uint32) int64 { return s.newest - int64(uint32(s.newest)-low) }
 
 // advance moves the window to a newer event time. When a slice begins, advance
@@ -225,9 +223,8 @@ func (s *keySet) from(next int64) int64 {
 }
 
 // keyTable is a hash table with linear probing. Nearly every key is new, and the
-// search for it ends at a free slot, mostly in the first cache line: so a slot has
-// all that belongs to a key, and after each rebuild nearly half of the slots are
-// free.
+// search for it ends at a free slot, usually in the first cache line that it reads. To keep it
+// so, a slot holds all data of a key, and each rebuild leaves nearly half of the slots free.
 type keyTable struct {
 	slots []keySlot
 	used  int
@@ -236,13 +233,13 @@ type keyTable struct {
 // keySlot is free if high is 0.
 type keySlot struct {
 	high      uint64
-	low, seen uint32 // seen has the low bits of an event time
+	low, seen uint32 // the field seen holds the low 32 bits of an event time
 }
 
 const leastKeySlots = 8
 
-// find returns the slot of a hash, or the free one where it belongs. A table
-// without slots has neither.
+// find returns the slot of a hash, or the free one where it belongs. If
+// the table has no slots, find returns nil.
 func (t *keyTable) find(h keyHash) (slot *keySlot, found bool) {
 	if len(t.slots) == 0 {
 		return nil, false

@@ -25,9 +25,9 @@ func (r *keyRecord) headers() *likes.Headers {
 	return &likes.Headers{Count: 2, Key: r.sent}
 }
 
-// repeats is the definition of a duplicate, in the plainest way: an earlier
-// record with the same video and key had an event time within the window, which
-// ends at the greatest event time of the records before record n.
+// repeats is the definition of a duplicate, in the plainest way: record n is a duplicate
+// if an earlier record with the same video and key had an event time within the window.
+// The window ends at the greatest event time of the records before record n.
 func repeats(records []keyRecord, n int, window int64) bool {
 	newest := records[0].at
 	for _, r := range records[:n] {
@@ -208,7 +208,7 @@ func runKeyWorld(seed uint64, m keyMutation) *keyWorld {
 				w.follow()
 			}
 		default:
-			w.task.Flush(1) // of a transaction that is aborted
+			w.task.Flush(1) // as for a transaction that is then aborted
 			w.restart()
 		}
 		if w.fault != "" {

@@ -17,7 +17,7 @@ type merge struct {
 	pane      likes.Pane
 
 	id    string
-	total int64  // of the current video, as of its newest pane in ranges; 0 if it is in none
+	total int64  // the current video's total as of its newest earlier pane; 0 if no range has the video
 	own   *tally // the current video's tally if it has likes in the pane itself
 
 	ranges []earlierPane // ascending
@@ -58,8 +58,8 @@ func (c *Counter) newMerge(chunk *Chunk, published Table, p likes.Pane, after st
 	return m
 }
 
-// next advances to the next video. It reports false at the end or after an
-// error, which close returns.
+// next advances to the next video. It reports false at the end or after
+// an error. [merge.close] returns that error.
 func (m *merge) next() bool {
 	m.step()
 	var least []byte
@@ -93,7 +93,7 @@ func (m *merge) next() bool {
 	return m.load(least)
 }
 
-// load sets the fields of the current video, which next has found.
+// load sets the fields of the current video, which [merge.next] has found.
 func (m *merge) load(id []byte) bool {
 	m.counts, m.total = [likes.LongestWindow]Count{}, 0
 	for _, i := range m.hits {
@@ -168,7 +168,7 @@ func (c *Counter) rows(chunk *Chunk, published Table, p likes.Pane, after string
 // plannedRows iterates over the counts of a pane that is planned in a chunk, as if it
 // were published.
 type plannedRows struct {
-	before Rows // the first videos, if they are published; nil once they are read
+	before Rows // the pane's first videos, if an earlier chunk has published them; nil once they are read
 	pane   likes.Pane
 	values []Value
 	id     []byte

@@ -78,8 +78,8 @@ func (w *world) checkRunning(m *member, running []window.RunningCounts) {
 	}
 }
 
-// finish runs the model until nothing is left to do, twice: with panes open,
-// and after all have closed.
+// finish runs the model until nothing is left to do. It does so twice:
+// first while panes are open, and again after all panes have closed.
 func (w *world) finish() {
 	w.room = 0 // so that all counters print the same state
 	for _, p := range w.partitions {
@@ -187,7 +187,7 @@ func (w *world) checkMembers(lead *member) {
 func (w *world) checkComplete() {
 	next := int64(len(w.log))
 	for _, c := range w.oracle.counts {
-		count := func(first likes.Pane, n int) window.Count { // published for the window of n panes from the given one on
+		count := func(first likes.Pane, n int) window.Count { // the final count of n panes, beginning with first
 			return w.finals[finalKey{c.id, n, first + likes.Pane(n) - 1}]
 		}
 		for _, n := range [...]int{1, 5, 10} {

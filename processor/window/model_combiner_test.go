@@ -25,13 +25,13 @@ type ingestion struct {
 	task      *window.Combiner
 	added     []ingestionRecord // by the task, since its last commit
 	known     bool              // the task must have a watermark
-	watermark int64             // which one it must have, ms
+	watermark int64             // the watermark that the task must have, ms
 }
 
 type ingestionRecord struct {
 	like
-	epoch  int32 // in which it was written
-	number int   // each record has its own
+	epoch  int32 // the leader epoch in which it was written
+	number int   // unique among all records
 }
 
 func (w *world) addIngestion() {
@@ -74,8 +74,8 @@ func (w *world) validate(p *ingestion) {
 	}
 }
 
-// loseIngestion makes Kafka lose the end of a partition, or all of it with its
-// topic. Its task notices while it runs, or when it starts again.
+// loseIngestion makes Kafka lose the last records of a partition, or the partition's
+// whole topic. The task notices the loss while it runs, or when it starts again.
 func (w *world) loseIngestion(p *ingestion) {
 	if w.oneIn(3) {
 		w.Recreated++
@@ -85,7 +85,7 @@ func (w *world) loseIngestion(p *ingestion) {
 		w.Cut++
 		p.epoch++
 		p.records = p.records[:w.rng.IntN(len(p.records)+1)]
-		w.produce(p) // it may have grown beyond the position before the task looks
+		w.produce(p) // the partition may grow beyond the task's position before the task checks it
 	}
 	w.note("ingestion %d is topic %d, epoch %d, %d records", p.number, p.topic[15], p.epoch, len(p.records))
 	if w.oneIn(2) {

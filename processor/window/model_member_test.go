@@ -22,8 +22,8 @@ type member struct {
 	running []window.RunningCounts // being published
 	txn     *txn
 	values  []window.Value // of plan, for the changelog
-	stage   int            // how many of values are written, and then the position
-	written int            // changelog offset after the last of them
+	stage   int            // how many changelog records are written: first the values, then the position
+	written int            // changelog offset after the last of these records
 }
 
 type role int
@@ -236,9 +236,9 @@ func (w *world) crash(m *member) {
 }
 
 // elect makes a follower fence the others and write a barrier. Once it has read the
-// barrier, it leads. A member that is fenced again before that may find the barrier
-// compacted away. Then it never leads: the videos that it has read may be newer than
-// its position.
+// barrier, it leads. A member that is itself fenced before it reads its barrier may find the barrier
+// compacted away. Then it must not lead, because the videos that it has
+// read may be newer than its position.
 func (w *world) elect(m *member) {
 	if m.role != follows {
 		return

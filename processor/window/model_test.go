@@ -172,7 +172,7 @@ type world struct {
 
 	partitions   []*ingestion
 	produced     int          // records in ingestion partitions, ever
-	counted      map[int]bool // by the number of a record: it is in a commit
+	counted      map[int]bool // by record number: whether the record is in a commit
 	repartitions int          // partitions of the repartition topic; the model follows number 0
 
 	log      [][]byte // of the repartition topic, by offset; nil if not a data record

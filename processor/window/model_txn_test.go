@@ -59,7 +59,7 @@ func (w *world) stable() int {
 }
 
 // stepTxn takes the next step of a leader's transaction: it writes a record,
-// ends the transaction or, only then, applies what was committed.
+// or ends the transaction, or applies the transaction once it is committed.
 func (w *world) stepTxn(m *member) bool {
 	switch {
 	case m.txn.state == aborted: // fenced or expired
@@ -140,8 +140,7 @@ func (w *world) expire() {
 }
 
 // compact cleans the changelog up to a random offset, as Kafka's log cleaner
-// does: of the committed records before this offset, it keeps only the newest
-// of each key.
+// does: before this offset, it keeps only the newest committed record of each key.
 func (w *world) compact() {
 	w.Compactions++
 	seen := map[string]bool{}

@@ -52,8 +52,8 @@ func TestPlanDoesNotGrowWithOpenPanes(t *testing.T) {
 	}
 }
 
-// Very many panes are due at once, and a video has likes in each. What is published of
-// it in a pane follows from the pane before, not from all panes.
+// Very many panes are due at once, and a video has likes in each. Plan computes the video's
+// state in each pane from its state in the previous pane, without adding up all panes again.
 func TestPlanDoesNotGrowWithDuePanes(t *testing.T) {
 	const panes = 2000
 	c := window.NewCounter(window.Position{
@@ -63,7 +63,7 @@ func TestPlanDoesNotGrowWithDuePanes(t *testing.T) {
 		window.IngestionPosition{Identity: modelIdentity})
 	minute := modelIdentity.Pane.Milliseconds()
 	for p := range int64(panes) {
-		// Counts with unlikes take memory of their own, which shows how often they are added.
+		// Adding a count with unlikes allocates memory, so the allocations show how often counts are added.
 		if err := s.AddLikes(s.Next(), p*minute, []byte("cat"), &likes.Headers{Count: -1}); err != nil {
 			t.Fatal(err)
 		}

@@ -24,7 +24,7 @@ type partitionCommit struct {
 	to                    int64 // place in the chain after the commit
 	origin                window.Origin
 	likes                 []like
-	watermark             int64 // less grace
+	watermark             int64 // minus the grace
 }
 
 // like is a record of an ingestion partition.
@@ -97,7 +97,7 @@ func (o *oracle) add(c *partitionCommit) {
 }
 
 // recreated reports whether a commit shows that the ingestion topic was created
-// again with fewer partitions. Then each partition that still exists has the new
+// again with fewer partitions. That is the case if each partition that still exists has the new
 // topic as its origin, and every other partition has an older one.
 func (o *oracle) recreated(c *partitionCommit) bool {
 	old, present := 0, 0

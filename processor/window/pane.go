@@ -60,8 +60,8 @@ func (o *openPanes) removeBefore(number likes.Pane) []*pane {
 	return removed
 }
 
-// oldest returns the pane that was the first to get a like, of all panes with this
-// number or a higher one. It returns nil if there is none.
+// oldest looks at the panes with this number or a higher one, and returns
+// the pane that got a like first. It returns nil if there is no such pane.
 func (o *openPanes) oldest(number likes.Pane) *pane {
 	for _, p := range o.byAge {
 		if p.number >= number {
@@ -75,7 +75,7 @@ func (o *openPanes) oldest(number likes.Pane) *pane {
 type pane struct {
 	number likes.Pane
 	// from is the offset of the first record that has an unpublished count for this
-	// pane, even if it is the count of a video that the counter does not hold. A
+	// pane. That count may belong to a video that the counter does not hold. A
 	// replay that begins there finds everything.
 	from int64
 	at   Progress // the progress before that record
@@ -95,8 +95,8 @@ func (p *pane) ordered() []*tally {
 	if p.sorted {
 		return p.videos
 	}
-	// The first eight bytes decide most comparisons. As an integer next to the
-	// pointer, they save the memory access to the id.
+	// The first eight bytes of an id decide most comparisons. Keeping them
+	// as an integer next to the pointer saves a memory access to the id.
 	type key struct {
 		head uint64
 		t    *tally

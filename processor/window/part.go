@@ -12,7 +12,7 @@ import (
 // their counts in the first pane that is due, and leaves a position whose cursor is the
 // last id of the range: the pane is partly published. The next counter goes on from
 // there, with all remaining videos or with another part of them. So any number of
-// videos fits into any memory, but the topic is read several times.
+// videos can be counted with limited memory, but the topic is read several times.
 
 // part is the range of ids that a counter holds. The zero part has all ids.
 type part struct {
@@ -77,7 +77,7 @@ func (c *Counter) Successor() *Counter {
 	case c.part.done && c.pos.Cursor == "":
 		next = NewCounter(c.pos)
 	case c.part.done:
-		next = newPart(c.pos, "") // a counter of all videos would be full sooner
+		next = newPart(c.pos, "") // unlike NewCounter, this skips the published ids, and so fills up later
 	case ok:
 		next = newPart(c.pos, last)
 	default:
@@ -88,8 +88,9 @@ func (c *Counter) Successor() *Counter {
 	return next
 }
 
-// split returns the last id of a part with about half of the videos that the
-// first pane may still have. It returns false if no part would be smaller than what
+// split returns the id at which a smaller part should end. That part gets
+// about half of the videos that have unpublished likes and come after the
+// cursor. split returns false if no part would be smaller than what
 // the counter holds.
 func (c *Counter) split() (last string, ok bool) {
 	var ids []string
@@ -99,7 +100,7 @@ func (c *Counter) split() (last string, ok bool) {
 		}
 	}
 	if len(ids) < 2 {
-		return c.part.last, c.pos.Cursor > c.part.after // the same part, less the videos up to the cursor
+		return c.part.last, c.pos.Cursor > c.part.after // the same part, without the videos up to the cursor
 	}
 	slices.Sort(ids)
 	return strings.Clone(ids[len(ids)/2-1]), true

@@ -53,13 +53,13 @@ type Position struct {
 	Replay int64
 	// At is the progress before the record at Replay was folded.
 	At Progress
-	// Running is the topic that has running counts of every video with published
-	// counts. If the current topic is another one, it lacks videos that got no
-	// likes since it was created.
+	// Running is the id of the topic that has running counts of every video with
+	// published counts. If the current topic of running counts has another id,
+	// that topic lacks the videos that have had no likes since it was created.
 	Running TopicID
-	// Written is set if Kafka has lost later positions, but not all final counts
-	// that they covered. It has the last final count in the topic of each of
-	// [likes.Windows]. Publishing continues from this position, and skips the
+	// Written is set if Kafka has lost later positions, but has kept some of the final counts
+	// that those positions covered. For each of [likes.Windows], it names the last final
+	// count in that window's topic. Publishing continues from this position, and skips the
 	// final counts that are in their topics already.
 	Written [len(likes.Windows)]LastFinal
 }
@@ -68,19 +68,19 @@ type Position struct {
 // length. Final counts are written in the order of their panes, and those of the
 // same pane in the order of their videos. The zero LastFinal covers none.
 type LastFinal struct {
-	Pane  likes.Pane // the last of its window
+	Pane  likes.Pane // the last pane of the window
 	Video string
 }
 
-// covers reports whether a final count is written: that of the given video in the
-// window that ends with the given pane.
+// covers reports whether the video's final count is already written for
+// the window that ends with the given pane.
 func (l *LastFinal) covers(pane likes.Pane, id string) bool {
 	return l.Video != "" && (pane < l.Pane || pane == l.Pane && id <= l.Video)
 }
 
 // SkipFinals notes that the final counts of likes.Windows[win] are in their topic
 // already, up to that of the given video in the window that ends with the given pane.
-// It returns false if the position covered them before.
+// It returns false if the position already covered these final counts.
 func (p *Position) SkipFinals(win int, pane likes.Pane, video string) bool {
 	if p.covers(pane, []byte(video)) || p.Written[win].covers(pane, video) {
 		return false
@@ -110,7 +110,7 @@ func (p *Position) Unpublished(id []byte) likes.Pane {
 // so that parsing a corrupt record does not allocate memory without limit.
 const MaxIngestionPartitions = 1 << 16
 
-// A position with Written has a version of its own, since an older program must
+// A position whose field Written is set has its own version, since an older program must
 // not continue from it.
 const (
 	positionVersion        = 2

@@ -68,7 +68,7 @@ func (s *tallies) prefetch(videos []*tally) {
 	s.loaded = sum
 }
 
-// prefetchSlots loads some tallies, and their first slots in the index.
+// prefetchSlots loads the given tallies, and their first slots in the index.
 func (s *tallies) prefetchSlots(videos []*tally) {
 	s.prefetch(videos)
 	slots := s.byID.slots

@@ -93,7 +93,7 @@ func (p *Progress) merge(b *Batch) {
 }
 
 // leaveGone stops waiting for the ingestion partitions that no longer exist because the
-// ingestion topic was created again with fewer. They would hold back the frontier
+// ingestion topic was created again with fewer partitions. The missing partitions would hold back the frontier
 // forever. A batch with a lower number of partitions does not prove that they are gone:
 // while a topic grows, a task may not know of the new partitions yet. So leaveGone waits
 // until each partition of the new topic has sent a batch.
@@ -109,8 +109,9 @@ func (p *Progress) leaveGone(b *Batch) {
 	}
 }
 
-// expect waits again for ingestion partitions that were gone, if the topic of a batch has
-// them. None of their records in this topic has been read yet.
+// expect makes the frontier wait again for ingestion partitions that
+// were gone, if the batch shows that its ingestion topic has these
+// partitions. None of their records in that topic has been read yet.
 func (p *Progress) expect(b *Batch) {
 	for i := range p.Ingestion[:b.IngestionPartitions] {
 		if m := &p.Ingestion[i]; m.Watermark == gone {

@@ -8,23 +8,23 @@ import (
 )
 
 // Chunk is what one transaction of a publication writes, all of it or nothing.
-// Panes that are due at the same time are published in one chunk if they fit, a
-// large pane in several. A chunk is a plan: the counter does not change until Apply.
+// Panes that are due at the same time share one chunk if they fit. A large pane
+// takes several chunks. A chunk is a plan: the counter does not change until Apply.
 // After Apply, only the chunk's position may be used, since later chunks reuse its memory.
 type Chunk struct {
 	// Panes has what is published of each pane, in ascending order. It is empty if
 	// the chunk is a position alone.
 	Panes []ChunkPane
-	// Running holds the running counts of those videos in Panes that had new likes
-	// to show, each once.
+	// Running holds the running counts of the videos in Panes that have new
+	// likes to show. Each video appears at most once.
 	Running []RunningCounts
 	// Position is written last.
 	Position Position
 
 	endsPart bool // all that a partial counter can publish is published
-	records  int  // without the position
-	// For each video that also has likes in a later pane that is due, last points to
-	// the newest state of the video in Panes.
+	records  int  // number of records, not counting the position
+	// The map last points to a video's newest state in Panes. It has only
+	// the videos that also have likes in a later due pane.
 	last   map[*tally]*Video
 	memory *chunkMemory
 }
@@ -37,8 +37,8 @@ type ChunkPane struct {
 	// [Position.Written] covers are left out.
 	Finals []Final
 	// Values are the published states, for changelog and store, of the videos with
-	// likes in the pane, in byte order. Each is as of the end of the pane, and a later
-	// pane of the chunk may have a newer one of the same video.
+	// likes in the pane, in byte order. Each state is as of the end of the
+	// pane. A later pane of the chunk may have a newer state of the same video.
 	Values []Value
 
 	own  []*tally // the tallies of Values
@@ -51,7 +51,7 @@ type Final struct {
 	ID     string
 	Window int
 	Count  Count
-	Total  int64 // lifetime total, likes less unlikes, as of the end of the window
+	Total  int64 // lifetime total, likes minus unlikes, as of the end of the window
 }
 
 // Value is the published state of a video.
@@ -114,7 +114,7 @@ func (c *Counter) planPane(chunk *Chunk, published Table, number likes.Pane, lim
 		chunk.endsPart = true
 		c.setPosition(chunk, number, end)
 	case c.part.limited || number+1 == c.progress.Frontier || chunk.Records() > limit:
-		chunk.endsPart = c.part.after != "" // it lacks videos of the next pane
+		chunk.endsPart = c.part.after != "" // a part that began at a cursor lacks videos of the next pane
 		c.setPosition(chunk, number+1, "")
 	default:
 		return false, nil
@@ -134,9 +134,9 @@ func (c *Counter) setPosition(chunk *Chunk, published likes.Pane, cursor string)
 }
 
 // firstDue returns the first pane with something to publish, between a given pane
-// and the frontier: with likes of its own, or with a longer window that ends with it
-// and has likes. It skips any number of empty panes in one step. All panes before the
-// given one are published, or planned in the given chunk.
+// and the frontier. Such a pane has likes of its own, or ends a longer window that has
+// likes. firstDue skips any number of empty panes in one step. All panes before the
+// given one must be published, or planned in the given chunk.
 func (c *Counter) firstDue(chunk *Chunk, published Table, from likes.Pane) (likes.Pane, bool, error) {
 	open := c.panes.byNumber[c.panes.search(from):]
 	p := from
@@ -169,8 +169,8 @@ func (c *Counter) firstDue(chunk *Chunk, published Table, from likes.Pane) (like
 	return 0, false, nil
 }
 
-// windowFilled reports whether a window that ends with p, a pane without likes
-// of its own, has likes.
+// windowFilled reports whether any window that ends with pane p has
+// likes. p itself must have no likes.
 func (c *Counter) windowFilled(chunk *Chunk, published Table, p likes.Pane) (bool, error) {
 	for q := longestEnding(p); q < p; q++ {
 		rows := c.rows(chunk, published, q, "")
@@ -197,7 +197,7 @@ func longestEnding(p likes.Pane) likes.Pane {
 }
 
 // fill adds videos of a pane to the chunk until the chunk has about limit records.
-// Unless end is "", it adds none whose id is greater than end. It returns the last
+// If the argument end is not "", fill adds no video whose id is greater than end. It returns the last
 // video that it added, and whether there are more.
 func (c *Counter) fill(
 	chunk *Chunk, published Table, number likes.Pane, limit int, end string,
@@ -208,7 +208,7 @@ func (c *Counter) fill(
 			err = e
 		}
 	}()
-	p := chunk.addPane(number, min(len(m.videos), limit/2+1)) // at least a value and a final count each
+	p := chunk.addPane(number, min(len(m.videos), limit/2+1)) // each video takes a value and a final count
 	for m.next() && (end == "" || m.id <= end) {
 		if last != "" && chunk.Records() > limit {
 			return last, true, nil

@@ -8,7 +8,7 @@ import (
 )
 
 // chunkMemory is the memory of an applied chunk, kept for reuse by the next one. A chunk may
-// take megabytes, and allocating them would take longer than filling them.
+// take megabytes, and allocating that memory would take longer than filling it.
 type chunkMemory struct {
 	panes   []ChunkPane // their slices are reused, too
 	running []RunningCounts

@@ -114,8 +114,8 @@ func Resize(from []*Unpublished, ingestion []IngestionPosition, partitions int, 
 type resize struct {
 	to    Identity
 	limit int
-	begin Progress // before the first like that is not published
-	end   Progress // after the last record
+	begin Progress // the progress before the first like that is not published
+	end   Progress // the progress after the last record
 	open  []open   // by new partition
 	// carrier is the ingestion partition that is named in the batches with
 	// likes. The likes in a batch are bounded by the number of ingestion
@@ -133,7 +133,7 @@ type delta struct {
 }
 
 // settle checks that all old partitions have published and read up to the same point, and
-// sets begin, end and carrier.
+// sets the fields begin, end and carrier.
 func (r *resize) settle(from []*Unpublished) error {
 	first := from[0].counter
 	for i, u := range from {
@@ -207,8 +207,8 @@ func (r *resize) follows(ingestion []IngestionPosition) error {
 	return nil
 }
 
-// reportGone gives each ingestion partition that is gone a watermark that a batch can
-// have, in place of the constant gone. Later batches show again that it is gone.
+// reportGone gives each ingestion partition that is gone an ordinary watermark, because a
+// batch cannot carry the constant [gone]. Later batches show again that the partition is gone.
 func (p *Progress) reportGone(pane time.Duration) {
 	for i := range p.Ingestion {
 		if m := &p.Ingestion[i]; m.Watermark == gone {
@@ -289,8 +289,8 @@ func (r *resize) batches(open *open) [][]byte {
 }
 
 // first returns the progress with which the new batches of an ingestion
-// partition begin. If the field begin does not know the partition, they begin at
-// the start of its chain.
+// partition begin. If r.begin has no progress for the partition, the
+// batches begin at the start of its chain.
 func (r *resize) first(ingestion int) IngestionProgress {
 	if m := r.begin.Ingestion[ingestion]; m.Known {
 		return m

@@ -69,7 +69,7 @@ type resizing struct {
 	t          *testing.T
 	rng        *rand.Rand
 	clock      int64
-	partitions int // number of ingestion partitions, less one
+	partitions int // number of ingestion partitions, minus one
 	next       int // number of commits; decides which ingestion partition commits next
 	offsets    []int64
 	ending     bool // from now on, publish everything that is due

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// Resumption is how much one repartition partition has of an ingestion
-// partition. With this knowledge, a PARTITION task can continue even if it has
+// Resumption describes which records of an ingestion partition one repartition partition
+// already has. With this knowledge, a PARTITION task can continue even if it has
 // no position that it can rely on.
 //
 // The repartition partition has an ingestion record if the record's offset is
@@ -15,25 +15,25 @@ import (
 type Resumption struct {
 	Next  int64 // place in the chain where its next batch has to begin
 	From  int64 // the ingestion offset at that place
-	Epoch int32 // leader epoch of the record before From; NoEpoch if it is not known: then offsets decide
+	Epoch int32 // leader epoch of the record before From; if it is NoEpoch (unknown), only offsets are compared
 
 	done bool // a batch that continues from Next was written
 }
 
 // Resume returns where a PARTITION task goes on if its position is lost, or
-// belongs to a repartition topic that no longer exists. have[q] is the progress of
-// the ingestion partition after the last batch in repartition partition q or, if the
-// batches there are gone, in the position of its COUNT task. id names the topics as
+// belongs to a repartition topic that no longer exists. have[q] is the progress of the ingestion
+// partition after the last batch in repartition partition q. If the batches there are gone, it
+// is the progress in the position of q's COUNT task. The argument id names the topics as
 // they are now, and start is the ingestion partition's first offset. Resume returns
 // false if no repartition partition knows the ingestion partition: the task starts
 // for the first time.
 //
 // Some repartition partitions may be behind others. Then the task reads from
 // the earliest place on, and a [Combiner] with the returned resumptions sends
-// each partition only what it lacks. If all have the same progress, there are no
-// resumptions. The position has the earliest of all epochs, too. So a client that
-// begins to read there finds out if Kafka has lost records that any repartition
-// partition has.
+// each partition only what it lacks. If all partitions have the same progress, there are no
+// resumptions. The returned position also has the earliest of all leader epochs.
+// So a Kafka client that begins to read at this position notices if Kafka has
+// lost ingestion records that any repartition partition has already received.
 func Resume(
 	id Identity, have []IngestionProgress, start int64, grace time.Duration,
 ) (IngestionPosition, []Resumption, bool) {
@@ -62,7 +62,7 @@ func Resume(
 	if pos.Known {
 		pos.Newest, pos.Keys = pos.Watermark, pos.Next // any earlier record may have a key that matters
 	} else {
-		pos.Watermark = 0 // the likes that are read again decide it
+		pos.Watermark = 0 // the likes that are read again will set the watermark
 	}
 	for _, r := range resume {
 		if r.From != pos.Next || r.Next != pos.Chain() {

@@ -13,8 +13,8 @@ import (
 
 // After power cuts, an ingestion partition, its positions and the repartition
 // partitions have each lost some of their last records. COUNT asks for what it
-// lacks. In the end, each like that the ingestion partition has is in its
-// repartition partition once, and no lost like is there twice.
+// lacks. In the end, each like that is still in the ingestion partition is in its repartition
+// partition exactly once. A like that the ingestion partition has lost is there at most once.
 func TestResume(t *testing.T) {
 	var seen happened
 	for seed := range uint64(2000) {
@@ -56,7 +56,7 @@ type resumed struct {
 }
 
 type resumedRecord struct {
-	id    string // each record has its own; "" if it cannot be read
+	id    string // unique among all records; "" if the record cannot be read
 	epoch int32
 }
 
@@ -93,8 +93,8 @@ func (r *resumed) run() {
 
 func (r *resumed) note(format string, args ...any) { r.trace += fmt.Sprintf(format+"\n", args...) }
 
-// powerCut lets each topic lose its end, or nothing. The ingestion partition grows again
-// before the task looks.
+// powerCut makes each topic lose a random number of its last records, perhaps
+// none. The ingestion partition grows again before the task checks it.
 func (r *resumed) powerCut() {
 	keep := func(n int) int {
 		if r.rng.IntN(3) == 0 {
@@ -134,8 +134,8 @@ func (r *resumed) produce(n int) {
 	}
 }
 
-// start begins a task at the last position, unless that is lost or COUNT has asked
-// for likes.
+// start begins a task at the last position. If that position is lost or is marked as resuming,
+// or if COUNT has asked for missing likes, the task begins at the position that Resume returns.
 func (r *resumed) start() {
 	pos := window.IngestionPosition{Identity: modelIdentity, Epoch: window.NoEpoch}
 	n := len(r.positions)

@@ -10,8 +10,8 @@ import (
 )
 
 // Two repartition partitions have the likes of an ingestion partition up to
-// different offsets. Then the ingestion partition loses its end, before or after it
-// is read again. Each repartition partition gets the likes that it lacks, in a
+// different offsets. Then the ingestion partition loses its last records, before or after
+// they are read again. Each repartition partition gets the likes that it lacks, in a
 // batch that continues its chain.
 func TestResumeAfterLoss(t *testing.T) {
 	videos := make([][]byte, 2) // one of each partition
@@ -75,7 +75,7 @@ func TestResumeAfterLoss(t *testing.T) {
 }
 
 // A repartition partition may have likes of an earlier ingestion topic, or none at
-// all. Then its offset is not valid: reading begins at the start.
+// all. Then it has no valid offset in the current ingestion topic, so reading begins at the start of that topic.
 func TestResumeInAnotherIngestionTopic(t *testing.T) {
 	known := func(topic byte, next, base int64) window.IngestionProgress {
 		return window.IngestionProgress{Known: true, Watermark: 9000, Next: next, Origin: window.Origin{Topic: window.TopicID{topic}, Base: base, Epoch: 5}}

@@ -16,7 +16,7 @@ type RunningCounts struct {
 	ID string
 	// Pane is the newest pane folded. The windows are those that contain it.
 	Pane   likes.Pane
-	Total  int64                     // likes less unlikes
+	Total  int64                     // likes minus unlikes
 	Counts [len(likes.Windows)]Count // by row of likes.Windows
 }
 
@@ -26,8 +26,8 @@ type RunningCounts struct {
 // half to those that have waited longest, so that none starves. The table must
 // have the state as of the counter's position. The ids are valid until the next call of Fold.
 //
-// The returned videos no longer wait. So the caller must drop the counter, unless the
-// transaction with their counts is known to have committed.
+// The returned videos no longer wait. So if the transaction with their
+// counts is not known to have committed, the caller must drop the counter.
 func (c *Counter) TakeRunning(published Table, limit int) ([]RunningCounts, error) {
 	picked := c.queues.pick(limit)
 	if len(picked) == 0 {
@@ -44,8 +44,8 @@ func (c *Counter) TakeRunning(published Table, limit int) ([]RunningCounts, erro
 	return running, nil
 }
 
-// Announce returns the running counts of some videos, whether they have changed or
-// not, given their published states as of the counter's position.
+// Announce returns the running counts of the given videos, whether the counts have changed
+// or not. The argument holds the videos' published states as of the counter's position.
 func (c *Counter) Announce(published []Value) []RunningCounts {
 	running := make([]RunningCounts, len(published))
 	for i := range published {
@@ -66,8 +66,8 @@ func (c *Counter) AllAnnounced(topic TopicID) { c.pos.Running = topic }
 // HasRunning reports whether TakeRunning may return anything.
 func (c *Counter) HasRunning() bool { return c.queues.any() }
 
-// lookUp sets the published state of those videos for which it is not up to
-// date. The videos must be in the order of their ids.
+// lookUp reads each video's published state from the table, if the state in the
+// video's tally is out of date. The videos must be in the order of their ids.
 func (c *Counter) lookUp(published Table, videos []*tally) error {
 	c.videos.prefetch(videos)
 	c.asked, c.ids = c.asked[:0], c.ids[:0]
@@ -105,7 +105,7 @@ func (c *Counter) running(id string, v *Video, open []paneCount) RunningCounts {
 			}
 		}
 		for _, o := range open {
-			if o.pane >= first { // and none is after the newest
+			if o.pane >= first { // no upper bound is needed: no pane is after r.Pane
 				r.Counts[i].add(o.Count)
 			}
 		}

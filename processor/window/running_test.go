@@ -24,13 +24,13 @@ func TestAnnouncementsAreBoundedByVideos(t *testing.T) {
 		for i := range 14 {
 			id := wave
 			if i < 4 {
-				id = steady // always taken as the oldest, never for its rank
+				id = steady // always picked because it has waited longest, never because of its rank
 			}
 			if err := s.Add(s.Next(), 1, id); err != nil {
 				t.Fatal(err)
 			}
 		}
-		for _, b := range s.Flush(2).Batches[0] { // of two partitions, one is silent
+		for _, b := range s.Flush(2).Batches[0] { // there are two ingestion partitions, and the other is silent
 			if _, err := c.Fold(c.Next(), b); err != nil {
 				t.Fatal(err)
 			}

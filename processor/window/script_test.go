@@ -13,12 +13,12 @@ import (
 
 var rewrite = flag.Bool("rewrite", false, "rewrite the outputs in testdata/*.txt and the golden bytes")
 
-// The files testdata/*.txt are stories: commands, a line ----, what the
-// commands printed, an empty line. A line that begins with # is a comment.
+// The files testdata/*.txt are stories. Each step has commands, then a line "----", then
+// the output of the commands, then an empty line. A line that begins with # is a comment.
 // Panes are a minute long, the grace is 5 s, times are hours, minutes and
 // seconds after the epoch. With -rewrite the outputs are written again.
 //
-// Combiners, by the number of their ingestion partition. A combiner begins with its
+// These commands drive the combiner of ingestion partition S. A combiner begins with its
 // first command. The repartition topic has one partition:
 //
 //	ingestion S like VIDEO@MM:SS[.mmm] [xN] …  add N likes or, if N is negative, one record that takes −N likes back;
@@ -30,7 +30,7 @@ var rewrite = flag.Bool("rewrite", false, "rewrite the outputs in testdata/*.txt
 //	                                           there are, by default the highest S so far, plus one
 //	ingestion S abort                          the same, but the transaction is aborted, and the combiner starts again
 //
-// Members A, B and C, each with a counter and a store; A if none is named:
+// These commands drive member M, which is A (the default), B or C. Each member has a counter and a store:
 //
 //	[M] fold [N]              fold the repartition topic, N records or all
 //	[M] plan [limit=N]        plan a chunk, print it, and drop it

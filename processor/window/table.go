@@ -11,7 +11,7 @@ type Table interface {
 	// ascending; both slices have the same length.
 	Videos(ids []string, videos []Video) error
 	// Pane returns the published counts of pane p, in ascending order of the ids'
-	// bytes. It leaves out the ids that are not greater than the argument after.
+	// bytes. It returns only the ids that are greater than the second argument, 'after'.
 	// The pane is one of the last ten published ones, or a later one. The caller
 	// closes the rows.
 	Pane(p likes.Pane, after string) Rows
@@ -34,5 +34,5 @@ type Rows interface {
 type Row struct {
 	ID    []byte
 	Count Count
-	Total int64 // lifetime total, likes less unlikes, as of the end of the pane
+	Total int64 // lifetime total, likes minus unlikes, as of the end of the pane
 }

@@ -14,7 +14,7 @@ import (
 // The fields that a like changes come first, on three cache lines. The
 // published state is read only when counts are published.
 type tally struct {
-	id    string      // its bytes are in short if they fit
+	id    string      // its bytes are in the field short if they fit
 	panes []paneCount // with unpublished likes, ascending; empty if all is published
 
 	unsent uint64 // likes and unlikes that no running counts have included yet
@@ -25,7 +25,7 @@ type tally struct {
 	short [shortID]byte
 	few   [2]paneCount // memory for panes: one pane, and the next while the first is being published
 
-	known     uint64 // the counter's epoch when the next field was set; 0: never
+	known     uint64 // the counter's epoch when the field published was set; 0: never
 	published Video
 }
 
@@ -79,12 +79,12 @@ func (t *tally) drop(p likes.Pane) {
 	case i == 0 && len(t.panes) > manyPanes:
 		t.panes = t.panes[1:]
 	default:
-		t.panes = append(t.panes[:i], t.panes[i+1:]...) // so that few is used again
+		t.panes = append(t.panes[:i], t.panes[i+1:]...) // in place, so that the array t.few stays in use
 	}
 }
 
-// With more than manyPanes panes, drop does not move the others when it removes the
-// first. Each pane is dropped in turn, so moving very many each time would take long.
+// If a tally has more than manyPanes panes, [tally.drop] removes the first pane without moving
+// the others. The panes are dropped one by one, so moving very many each time would take long.
 const manyPanes = 16
 
 // maxIdle bounds the number of videos that a counter keeps although all of
@@ -97,7 +97,7 @@ const maxIdle = 1 << 15
 type tallies struct {
 	byID   index
 	idle   []*tally // oldest first; those that are not idle any more are skipped
-	most   int      // bounds idle
+	most   int      // upper bound of len(idle)
 	long   int      // bytes of ids that do not fit into their tallies
 	slab   []tally
 	loaded uint64   // see prefetch.go
@@ -142,7 +142,7 @@ func (s *tallies) newTally() *tally {
 	return t
 }
 
-// retire marks a video without unpublished likes as idle. The caller calls forget afterwards.
+// retire marks a video without unpublished likes as idle. The caller calls [tallies.forget] afterwards.
 func (s *tallies) retire(t *tally) {
 	if t.idle {
 		return
@@ -151,7 +151,7 @@ func (s *tallies) retire(t *tally) {
 	s.idle = append(s.idle, t)
 }
 
-// forget forgets the videos that have been idle longest if there are too many.
+// forget bounds the number of idle videos by forgetting those that have been idle longest.
 func (s *tallies) forget() {
 	for i := 0; len(s.idle) > s.most; i++ {
 		if i%lookup == 0 {

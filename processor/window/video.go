@@ -9,18 +9,19 @@ import (
 	"distributed-counter/likes"
 )
 
-// Video is all that has been published of one video: its likes and unlikes ever,
-// and its counts in ten panes, the last of which is the newest pane in which it
-// has any. It is the value of a changelog record, and everything that the store
+// Video is all that has been published of one video: its lifetime likes and unlikes, and its
+// counts in ten consecutive panes. These panes end with the newest pane in which the video
+// has a count. A Video is the value of a changelog record, and everything that the store
 // holds of a video can be rebuilt from it. The zero Video has never been
 // published.
 type Video struct {
 	_              [0]func() // not comparable: == would compare the pointers in rare, not the counts
 	Likes, Unlikes uint64
-	Newest         likes.Pane                  // the newest pane with a count; meaningless before the first
-	panes          [likes.LongestWindow]uint64 // likes; see also rare
-	// rare has the late likes and the unlikes of the panes, nil if there are none,
-	// as with nearly all videos. Copies of the Video share it, so it never changes.
+	Newest         likes.Pane                  // the newest pane with a count; meaningless in the zero Video
+	panes          [likes.LongestWindow]uint64 // likes by pane; see also the field rare
+	// rare holds the late likes and the unlikes of the panes. It is nil if
+	// there are none, which is true of nearly all videos. Copies of the
+	// Video share the array, so the array must never be changed in place.
 	rare *[likes.LongestWindow]rareCounts
 }
 
@@ -55,7 +56,7 @@ func (v *Video) set(slot int, c Count) {
 // Published reports whether the video has ever been published.
 func (v *Video) Published() bool { return v.Likes|v.Unlikes != 0 }
 
-// Total returns the likes less the unlikes.
+// Total returns the likes minus the unlikes.
 func (v *Video) Total() int64 { return int64(v.Likes) - int64(v.Unlikes) }
 
 // At returns the count in pane p. It is zero for panes after the newest, and

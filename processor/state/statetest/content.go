@@ -44,8 +44,8 @@ func testPut(t *testing.T, d Disk) {
 	}
 }
 
-// testPublish publishes more rows than fit into a block, in several batches,
-// and panes with few rows before and after that pane.
+// testPublish publishes a pane with more rows than fit into a block, in several
+// batches. It also publishes an earlier and a later pane, each with a single row.
 func testPublish(t *testing.T, d Disk) {
 	s := open(t, d)
 	var want []row
@@ -101,8 +101,8 @@ func wantFirst(t fataler, s window.Table, p likes.Pane, after string, want []row
 	}
 }
 
-// testPublishAfterPut publishes the rest of a pane whose first videos were put,
-// some of them twice, as a standby does before it takes over.
+// testPublishAfterPut stores the first videos of a pane with Put, some of them twice, as a
+// standby does. Then it stores the rest with Publish, as the standby does after it takes over.
 func testPublishAfterPut(t *testing.T, d Disk) {
 	s := open(t, d)
 	one := window.Count{Likes: 1}
@@ -275,8 +275,8 @@ func testOldPanesGo(t *testing.T, d Disk) {
 	wantRows(t, s, 3, "", row{"dog", one, 1})
 }
 
-// testManyVideos looks up all videos, videos far apart, and ids without a video
-// before, between and after them. It does so right after the store was written,
+// testManyVideos looks up all videos, videos that are far apart, and unknown ids that sort
+// before, between and after the videos. It does so right after the store was written,
 // after it was closed and reopened, and after half of it was overwritten.
 func testManyVideos(t *testing.T, d Disk) {
 	s := open(t, d)

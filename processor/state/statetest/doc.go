@@ -17,7 +17,7 @@ type Disk interface {
 	Destroy() error
 }
 
-// Run runs the suite. fresh returns an empty disk that lasts as long as its
+// Run runs the suite. The function fresh returns an empty disk that lasts as long as its
 // test; it is called for each test of the suite.
 func Run(t *testing.T, fresh func(t testing.TB) Disk) {
 	tests := []struct {

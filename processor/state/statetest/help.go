@@ -71,7 +71,7 @@ func published(p likes.Pane, changelog int64) state.Head {
 	}
 }
 
-// row is a window.Row that stays valid.
+// row is a copy of a window.Row, which stays valid after the next row is read.
 type row struct {
 	ID    string
 	Count window.Count

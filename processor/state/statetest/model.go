@@ -12,7 +12,7 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// model has the store under test, and what that store must contain, in maps.
+// model holds the store under test, and maps with the content that the store must have.
 type model struct {
 	disk   Disk
 	store  state.Store
@@ -51,7 +51,7 @@ func (m *model) open(t *rapid.T) {
 }
 
 // applySome calls apply, and now and then reopens the store before that. It
-// does so seldom, because reopening accesses the disk and is slow.
+// seldom reopens the store, because reopening accesses the disk and is slow.
 func (m *model) applySome(t *rapid.T) {
 	if rapid.IntRange(0, 19).Draw(t, "reopen first") == 19 {
 		m.reopen(t)
@@ -212,8 +212,8 @@ func (m *model) check(t *rapid.T) {
 	}
 }
 
-// compare compares bytes. It is written out because the order of the store is
-// what is tested.
+// compare compares two strings byte by byte. It spells the comparison out,
+// because this order is what the test checks in the store.
 func compare(a, b string) int {
 	for i := 0; i < len(a) && i < len(b); i++ {
 		if a[i] != b[i] {
