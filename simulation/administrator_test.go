@@ -17,8 +17,8 @@ type interference struct {
 	name string
 	do   func(w *world, rng random)
 	// rebuilds is set if a topic is rebuilt from the others, or videos are erased.
-	// Then likes may be in the repartition topic twice, or in another pane than
-	// before, and the judge recounts only the ingestion topic.
+	// Then a like may be in the repartition topic twice, or may move to a
+	// different pane. So the judge recounts only the ingestion topic.
 	rebuilds bool
 }
 
@@ -117,8 +117,8 @@ func (w *world) whileStopped(do func()) {
 	}
 }
 
-// deleteRecords deletes some likes of ingestion partition 0 that are not counted
-// yet, and all before them.
+// deleteRecords deletes the records of ingestion partition 0 up to a
+// random offset, including some likes that are not counted yet.
 func (w *world) deleteRecords(rng random) {
 	w.crowd.forgetKeys()
 	topic := w.topics.Ingestion

@@ -14,8 +14,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// refuse makes the broker answer some requests with an error. The broker does
-// not handle these requests, except with the last three errors.
+// refuse makes the broker answer some requests with an error. With the last three errors in
+// the list, the broker still carries out the request; with the other errors, it does not.
 func (w *world) refuse(rng random) {
 	f := pick(rng, []kfake.Fault{
 		{Keys: []kmsg.Key{kmsg.EndTxn}, Err: kerr.UnknownServerError},
@@ -46,8 +46,7 @@ func (w *world) refuse(rng random) {
 	})
 }
 
-// intrude fences a task: another producer initializes the task's transactional
-// id, and closes.
+// intrude fences a task: another producer initializes the task's transactional id, and then disconnects.
 func (w *world) intrude(rng random) {
 	id := fmt.Sprintf("%s/%d", w.topics.Changelog, rng.IntN(w.plan.repartitionPartitions))
 	if rng.oneIn(2) {
@@ -130,7 +129,7 @@ func (w *world) slowReader(rng random) {
 	})
 }
 
-// joinOrLeave starts the last host, or stops it.
+// joinOrLeave starts a processor on the last host or, if one runs there, stops it.
 func (w *world) joinOrLeave(random) {
 	h := w.hosts[len(w.hosts)-1]
 	w.counters.add("members that joined or left")
@@ -141,8 +140,8 @@ func (w *world) joinOrLeave(random) {
 	w.background.Go(h.stop)
 }
 
-// lie makes a group assign all partitions to one of its members, while their owners
-// keep them. So the partitions of the other members have two owners, and the fence
+// lie makes a group assign all partitions to one of its members, while the other members keep
+// their assignments, too. So the partitions of the other members have two owners, and the fence
 // decides which of the two may write.
 func (w *world) lie(rng random) {
 	all := make([]int32, 8)
@@ -238,8 +237,8 @@ func (w *world) heal() {
 	w.waitUntilReady(resumed, "the last fault")
 }
 
-// behind returns an error unless every task has committed an offset since an
-// instant, and that offset is near the end of its partition. A task that works
+// behind returns nil if every task has committed, after the given instant, an offset near
+// the end of its partition. Otherwise it returns an error. A task that works
 // commits at least every five seconds.
 func (w *world) behind(since time.Time) error {
 	for group, topic := range map[string]string{w.cfg.Group: w.topics.Ingestion, w.cfg.Group + "-count": w.topics.Repartition} {

@@ -9,9 +9,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// skewed is a broker's clock that differs from all others. All goroutines have the
-// same fake time, which the broker puts into records. So the difference is added
-// when a client reads a record.
+// skewed is a broker's clock that differs from all others. All goroutines share one fake
+// time, so the broker cannot write a different time into records. Instead, the difference
+// is added when a client reads a record.
 type skewed struct{ ahead time.Duration }
 
 // appendTime is the timestamp type of a record whose time the broker has set.

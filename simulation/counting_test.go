@@ -241,7 +241,7 @@ func TestChangelogIsBounded(t *testing.T) {
 				w.addViolation("compaction left %d of %d changelog records, want at most 11 of at least 400", after, len(before))
 			}
 		},
-	}.run(t) // the verdict also checks a store that is restored from what remains
+	}.run(t) // the judge also checks a store that is restored from the compacted changelog
 }
 
 // "fake likes mixed with real ones by default"
@@ -294,8 +294,8 @@ func TestNoLogLinePerLike(t *testing.T) {
 	}.run(t)
 }
 
-// A leader is killed during a publication. Meanwhile, it has also written running counts
-// with likes of the next pane. Its successor reads the repartition topic one batch at a
+// A leader is killed during a publication. Between the chunks, it has also written running counts
+// that include likes of the next pane. Its successor reads the repartition topic one batch at a
 // time, and must not write lower running counts before it has read these likes.
 func TestRunningCountsDoNotGoBack(t *testing.T) {
 	t.Parallel()

@@ -8,8 +8,8 @@
 // # The world
 //
 // A random world has the API, a plain producer, and up to four processors, each with
-// its own network and disks. Half of these worlds also have two gateways, and
-// viewers that watch through any gateway that runs. The disks (state.Disk) outlive a
+// its own network and disks. Half of these worlds also have two gateways and some viewers,
+// which connect to any running gateway. The disks (state.Disk) outlive a
 // process. When a process is killed, its disks freeze at that instant, and may
 // lose their last writes, lose everything, or be damaged. From then on, the process
 // can change nothing: its network is dead and its stores fail.
@@ -17,7 +17,7 @@
 // # Words
 //
 //	host      a machine on which processors (p1, p2, …) or gateways (g1, g2, …)
-//	          run one after the other; its disks stay
+//	          run one after the other; its disks outlive them
 //	life      one run of a process, from its start until it stops or is killed
 //	wire      the network between one process and the broker. It can be cut,
 //	          hang, delay messages, or lose a response after the broker has
@@ -44,7 +44,7 @@
 //	          counted for 40 s, such as an open transaction or a partition without
 //	          a leader
 //	stranger  a program that writes into topics that are not its own
-//	calm      the time after the last fault, when windows must be final in time
+//	calm      the time after the last fault, during which no final count may be delayed
 //	mutant    a processor or gateway with a deliberate mistake that the judge
 //	          must find
 //
@@ -64,7 +64,7 @@
 //     their rooms, disconnect without notice, or do not read for a while
 //   - likes come late, in bursts, with times in the future, or as bytes that are
 //     not likes; clients repeat a like that has an idempotency key until they get a
-//     200, and sometimes that response is lost, too
+//     200, and sometimes the 200 is lost on its way to the client
 //   - strangers write into the topics of the processors, in transactions that stay
 //     open for a while and are then committed or aborted
 //   - the clocks of the broker and of the processors are wrong by up to a minute
@@ -75,7 +75,7 @@
 //
 //   - an administrator deletes a topic, records or groups, resizes the counter,
 //     moves it to copies of its topics, or erases videos
-//   - several topics lose their ends in a power cut
+//   - several topics lose their newest records in a power cut
 //   - something holds up counting
 //
 // # What must hold
@@ -86,36 +86,37 @@
 // compares them with the outputs.
 //
 //	I1  the final counts of a video add up to its acknowledged likes, plus at
-//	    most those that got no response
+//	    most the likes that got no response
 //	I2  ten 1-minute counts = two 5-minute counts = the 10-minute count
 //	I3  there is at most one final record per video and window
 //	I4  no final record comes before its window and the grace have ended; in
-//	    calm times each comes soon after that
+//	    calm times each final record comes soon after the grace has ended
 //	I5  a recount of the repartition topic equals the outputs; a recount of the
 //	    ingestion topic equals the totals; a store that is rebuilt from the
 //	    changelog equals the store that was kept
 //	I6  every record that is not a like is in the dead letter topic, byte for
 //	    byte, with the reason
-//	I7  a viewer gets only counts of the videos that it watches, as committed
-//	    records hold them, and in their order. The viewer has each count, or a newer one,
-//	    within two seconds after a reader of committed records can have it; if its
-//	    gateway had a fault, within seven seconds after the end of the fault. While
-//	    it is connected, it misses no window of the last ten panes
+//	I7  a viewer gets only counts of the videos that it watches. These counts equal
+//	    committed records, and come in the order of those records. The viewer has
+//	    each count, or a newer one, at most two seconds after the count becomes
+//	    visible to readers of committed records. If the gateway had a fault, the limit
+//	    is seven seconds after the end of the fault. A connected viewer misses no
+//	    window of the last ten panes
 //	I8  is not used
 //	I9  when something holds up counting, a processor reports within 30 seconds
 //	    that it is not ready, and why, and keeps reporting this until the hold-up ends.
 //	    At most 15 seconds later all processors are ready again. In calm times,
-//	    none stays unready for more than 5 seconds. No process exits by itself
+//	    no processor stays unready for more than 5 seconds. No process exits by itself
 //	I10 the videos and the fetched records that a processor holds take at most twice
 //	    their memory limits, according to its metric likes_memory_bytes
-//	I11 in calm times a like is in a running count within a second, plus the delays
-//	    of the network, plus the time that processors need to write a running count
-//	    of every video within their budget. Final counts (I4) do not wait for running
-//	    counts
+//	I11 in calm times a like is in a running count within a second. Two things extend
+//	    this limit: the delays of the network, and the time that it takes to write
+//	    one running count per video at the rate that the processors' budget allows.
+//	    Final counts (I4) do not wait for running counts
 //
-// A topic that processors have to rebuild from the others does not have the same
-// records as before. Then I5 compares the final counts with the ingestion topic
-// alone, without the likes that Kafka lost before they were summed.
+// If processors have to rebuild a topic from the other topics, its records are not the same
+// as before. Then I5 compares the final counts only with the ingestion topic, and leaves
+// out the likes that Kafka lost before they were summed.
 //
 // Running counts never exceed the likes, and decrease only if likes are taken
 // back or the video is erased. The last running count of each video is right.
@@ -127,15 +128,15 @@
 // while it runs, and elects no unclean leader. The observer's client would stop at a
 // batch that cannot be read. These cases are tested in processor/pipeline and, on
 // Apache Kafka, in chaos. All processes share one heap, so a world cannot measure
-// the resident memory of a processor. The tests in processor and in chaos do that.
+// the resident memory of a processor. The tests in the folders processor and chaos measure it.
 //
 // # What a seed repeats
 //
 // A seed repeats the plan: sizes and times, every like, and which fault strikes
 // at which time or request. Fake time moves only when every goroutine waits, so
-// events at different instants keep their order. The scheduler orders events at
-// the same instant, and a seed does not repeat that order; with GOMAXPROCS=1 it
-// nearly does. So if a seed has failed once, it will fail again, but perhaps not at
+// events at different instants keep their order. Go's scheduler decides the order of events
+// at the same instant, so that order varies between runs of a seed; with GOMAXPROCS=1 it
+// varies very little. So if a seed has failed once, it will fail again, but perhaps not at
 // the first attempt: use -count 20.
 //
 //	go test ./simulation -run TestSimulation -seeds 1000
@@ -145,8 +146,8 @@
 //
 // Its plan is written to a file in the temporary folder, and printed with the
 // last lines of the story. Then smaller worlds are tried for the time that
-// -shrink allows (by default two minutes): fewer hosts, partitions, videos and
-// likes, less time, and without each kind of fault and each strike in turn. The
+// -shrink allows (by default two minutes). They have fewer hosts, partitions, videos and
+// likes, or a shorter time of faults, or they leave out kinds of fault or single strikes. The
 // smallest world that still fails is reported in full, with a legend. Its plan
 // file can be edited and run again:
 //

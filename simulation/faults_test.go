@@ -8,8 +8,7 @@ import (
 )
 
 // injectFaults lets faults strike for a while, and restarts hosts that are
-// down. Each strike has its own random numbers, so leaving one out changes no
-// other.
+// down. Each strike has its own random numbers, so leaving out one strike does not change the others.
 func (w *world) injectFaults(d time.Duration) {
 	rng := w.rand("faults", 0)
 	end := time.Now().Add(d)
@@ -134,8 +133,8 @@ func (r requests) nth(n int) func(f *frame) bool {
 	}
 }
 
-// step returns a random kind of request, and how many of them to let pass. Most
-// often it is a kind of request around which a kill matters most.
+// step returns a random kind of request, and how many such requests to let pass before the
+// fault strikes. It prefers the kinds of request at which a kill is most dangerous.
 func (w *world) step(rng random) (r requests, n int) {
 	if rng.oneIn(3) {
 		return anyRequest, rng.IntN(400)
@@ -203,7 +202,7 @@ func (w *world) stopOne(rng random) {
 }
 
 // hangOne makes the network of a process hang, often for longer than its
-// session, so that other processes own its partitions when it continues.
+// session, so that other processes own its partitions when the hang ends.
 func (w *world) hangOne(rng random) {
 	l, d := w.randomLife(rng), rng.around(pick(rng, []time.Duration{time.Second, 7 * time.Second, 9 * time.Second}))
 	if l == nil {

@@ -50,8 +50,8 @@ func (g *gatewayHost) likes(t *testing.T, video string) (answer struct {
 	return answer
 }
 
-// If anything stops the counts, viewers and clients of the read API are informed
-// within five seconds, with the instant up to which the counts are complete. A
+// If anything stops the counts, viewers and clients of the read API learn of it within five
+// seconds. They also get the instant up to which the counts are complete. A
 // system that is idle or busy is not reported as stale.
 func TestStaleWithinFiveSeconds(t *testing.T) {
 	t.Parallel()

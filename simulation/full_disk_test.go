@@ -5,9 +5,8 @@ import (
 	"time"
 )
 
-// A full disk makes a task wait, even for longer than a task may otherwise
-// stand still. It ends no processor and deletes no store, and once there is
-// space everything is counted.
+// A task waits as long as the disk is full, even beyond the usual time limit for a task that makes no
+// progress. No processor exits, no store is deleted, and everything is counted once there is space.
 func TestFullDiskOnlyDelays(t *testing.T) {
 	t.Parallel()
 	story{

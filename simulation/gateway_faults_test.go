@@ -46,8 +46,7 @@ func killGateway(g *gatewayHost, down time.Duration) {
 	g.start()
 }
 
-// cutGateway cuts a gateway off from the broker for twice the time d, but not from its
-// viewers.
+// cutGateway cuts a gateway off from the broker for 2*d. The gateway's viewers stay connected.
 func cutGateway(g *gatewayHost, d time.Duration) {
 	g.during("is cut off", 2*d, (*wire).cut, (*wire).mend)
 }

@@ -171,8 +171,8 @@ func TestViewersMoveToAnotherGateway(t *testing.T) {
 }
 
 // Each of these gateways has a deliberate mistake: the events of the first
-// viewer, or the gateway's requests, are changed. The judge must find the mistake,
-// in a story that passes without it.
+// viewer, or the gateway's requests, are changed. The judge must find the mistake. Without
+// the mistake, the same story passes.
 func TestMutationsOfGateways(t *testing.T) {
 	race.SkipSlow(t)
 	t.Parallel()
@@ -246,9 +246,9 @@ func TestMutationsOfGateways(t *testing.T) {
 	}
 }
 
-// changesEvents returns a mutation that replaces each event of the first viewer by what
-// change returns. The argument running of change holds the running counts of video-01
-// that were sent to this viewer so far, including this event if it is one of them.
+// changesEvents returns a mutation that replaces each event of the first viewer by the
+// result of the function change. That function also gets all events with running counts of
+// video-01 that were sent to this viewer so far, up to and including the current event.
 func changesEvents(change func(running []string, event string) []string) func(*world) {
 	return func(w *world) {
 		var running []string

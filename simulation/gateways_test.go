@@ -32,7 +32,7 @@ type gatewayLife struct {
 	began  time.Time
 
 	mu       sync.Mutex // guards the rest
-	ready    time.Time  // when it reported that it is ready; zero while it is not
+	ready    time.Time  // when the gateway became ready; zero while it is not ready
 	dead     bool
 	troubles []trouble
 }

@@ -21,7 +21,7 @@ type health struct {
 	parts map[string]unready
 }
 
-// unready is why a part of a processor is not ready, and since when.
+// unready records why a part of a processor is not ready, and since when.
 type unready struct {
 	why   string
 	since time.Time
@@ -138,8 +138,8 @@ func (w *world) openTransaction(topic string) (abort func()) {
 }
 
 // leaderless takes the leader of partition 0 of a topic away, and returns a function
-// that brings it back. Clients look for a new leader without a pause, so fake time moves
-// only if their messages take time.
+// that brings it back. Clients look for a new leader without a pause, which would keep fake time
+// from moving. So leaderless also delays each of the processors' messages by a millisecond.
 func (w *world) leaderless(topic string) func() {
 	restore := w.allWires(
 		func(one *wire) { one.slow(func(*frame) time.Duration { return time.Millisecond }) },
@@ -177,7 +177,7 @@ func (w *world) allWires(begin, end func(*wire)) func() {
 const (
 	// noticed is how long a hold-up may go unreported (I9).
 	noticed = 30 * time.Second
-	// observed is how long the hold-up then continues.
+	// observed is how long the hold-up continues after that limit, while the reports are checked.
 	observed = 10 * time.Second
 	// resumed is how long processors may take to be ready again after a hold-up.
 	resumed = 15 * time.Second
@@ -214,7 +214,8 @@ func (w *world) holdUp(name string) {
 }
 
 // waitUntilReady waits until all processors are ready, and adds a violation if that takes
-// longer than the limit. The text of the violation names the event that came before.
+// longer than the limit. The text of the violation includes the argument event, which
+// describes what happened just before the wait.
 func (w *world) waitUntilReady(limit time.Duration, event string) {
 	end := time.Now().Add(limit)
 	for len(w.troubles()) > 0 && time.Now().Before(end) {

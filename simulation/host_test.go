@@ -15,14 +15,13 @@ import (
 	"distributed-counter/processor/state"
 )
 
-// host is a machine on which processors run one after the other. Its disks
-// stay.
+// host is a machine on which processors run one after the other. Its disks outlive the processors.
 type host struct {
 	w          *world
 	name       string
 	full       atomic.Bool         // whether its disk is full
 	clockWrong time.Duration       // how far its clock is ahead of the world's
-	disks      map[int]*state.Disk // by repartition partition; gets more disks only while all processors are stopped
+	disks      map[int]*state.Disk // by repartition partition; disks are added only while no processor runs
 
 	mu  sync.Mutex // guards the rest
 	run *life      // nil while no processor runs
@@ -79,7 +78,8 @@ func (h *host) start() *life {
 	cfg := h.w.cfg
 	cfg.Member = h.name
 	cfg.ClockWrong = h.clockWrong
-	cfg.Client = []kgo.Opt{kgo.Dialer(l.wire.dial), kgo.DisableClientMetrics()} // the metrics would take a tenth of the time
+	// Client metrics would take a tenth of a run's time.
+	cfg.Client = []kgo.Opt{kgo.Dialer(l.wire.dial), kgo.DisableClientMetrics()}
 	if !h.w.ownClock {
 		cfg.Client = append(cfg.Client, h.w.plan.clockOptions()...)
 	}
@@ -230,8 +230,8 @@ func (w *world) newHosts(n int) {
 	}
 }
 
-// running returns the processors that run. Any of them may end at the same instant, so
-// a caller must not ask the host for its processor again.
+// running returns the processors that run. Any of them may end at any moment, so a caller
+// must use the returned values, and not call [host.life] again, which may return nil.
 func (w *world) running() (lives []*life) {
 	for _, h := range w.hosts {
 		if l := h.life(); l != nil {

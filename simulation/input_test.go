@@ -12,8 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// ingestion checks the second part of I5: the repartition topic, and so the
-// outputs, hold what the ingestion topic holds.
+// ingestion checks the second part of I5: the repartition topic and the outputs hold the
+// same likes as the ingestion topic.
 func (j *judge) ingestion(finals map[span]count) {
 	all := make(map[string]*videoCounts) // by video; likes are in the panes of their event times
 	type keyed struct {
@@ -156,8 +156,7 @@ func header(headers []kgo.RecordHeader, key string) string {
 	return ""
 }
 
-// running compares the running counts of each video with its likes: their total, and
-// their number in each window.
+// running compares the running counts of each video with the oracle, both in total and for each window.
 func (j *judge) running() {
 	last := make(map[string]int64)
 	for _, r := range j.snapshot.topic(j.w.topics.Live) {

@@ -18,8 +18,8 @@ type judge struct {
 	w        *world
 	snapshot snapshot
 	oracle   *oracle
-	// calm is the instant since which all tasks ran without lag: windows that end
-	// later must be final in time. Zero means that this is not checked.
+	// calm is the instant since which all tasks have run without lag. The final counts of windows
+	// that end after this instant must not be delayed (I4). Zero means that this is not checked.
 	calm    time.Time
 	now     time.Time
 	erased  map[string]int64 // by video: the pane from which its likes count anew
@@ -79,8 +79,9 @@ type finalRecord struct {
 
 var panesOf = map[string]int64{"1min": 1, "5min": 5, "10min": 10}
 
-// finals reads the final counts. It checks I3: there is one per video and window;
-// and I4: none comes before its time, and in calm times each comes soon after it.
+// finals reads the final counts. It checks that there is at most one per video and window
+// (I3). It also checks that each comes after its window's grace has ended, and in calm
+// times only shortly after (I4).
 func (j *judge) finals() map[span]count {
 	out := make(map[span]count)
 	p := j.w.plan
@@ -110,8 +111,8 @@ func (j *judge) finals() map[span]count {
 			if due := f.End.Add(p.grace); r.Timestamp.Before(due) {
 				j.addViolation("I4: %s was written %v too early: its window and the grace had not ended", r.Value, due.Sub(r.Timestamp))
 			}
-			// This also holds for a count with late likes: its window was still
-			// open when they came.
+			// The deadline also applies to a count with late likes, because they are
+			// counted in a window that was still open when they came.
 			latest := f.End.Add(p.grace + p.idle + 2*time.Second + p.slack())
 			settled := r.settled.Add(p.skew)
 			if !j.calm.IsZero() && f.End.After(j.calm.Add(p.skew)) && settled.After(latest) {
@@ -155,7 +156,7 @@ func (j *judge) accounts(finals map[span]count) {
 // countedIn returns the sums of the final 1-minute counts, by video.
 func countedIn(finals map[span]count) map[string]likesSent { return countedSince(finals, nil) }
 
-// countedSince returns the same sums, but without the likes of a video before the pane
+// countedSince returns the same sums as countedIn, but without the likes of a video before the pane
 // first[video]. A video that is not in the map is counted from the start.
 func countedSince(finals map[span]count, first map[string]int64) map[string]likesSent {
 	counted := make(map[string]likesSent)

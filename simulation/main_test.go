@@ -13,7 +13,7 @@ import (
 
 // TestMain makes the tests run with franz-go's build tag "synctests". Fake time
 // moves only when every goroutine waits in a way that the runtime recognizes,
-// and it does not recognize mutexes. If the client waited for a lock whose
+// and waiting for a mutex does not count. If the client waited for a lock whose
 // holder waits for a network that hangs, time would stop. With the tag, the
 // client's locks are channels. A plain go test does not set the tag. So a test
 // binary without the tag builds a second one with the tag, and runs it with the

@@ -46,9 +46,9 @@ func (r memoryMetric) Register(c prometheus.Collector) error {
 	return r.Registry.Register(c)
 }
 
-// watchMemory checks I10 once a second, until the processor has ended. Each part may take
-// twice its limit: a task exceeds its share by the last batch or fetch that it has taken,
-// and its share shrinks when the processor gets more partitions.
+// watchMemory checks I10 once a second, until the processor has ended. Videos and fetches may each
+// take twice their limit: a task exceeds its share by the size of its latest batch or fetch, and
+// the share shrinks when the processor gets more partitions.
 func (l *life) watchMemory(metrics memoryMetric, most pipeline.Memory) {
 	w := l.h.w
 	limits := map[string]int64{"fetches": most.Fetches, "videos": int64(most.Videos)}

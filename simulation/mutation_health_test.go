@@ -59,8 +59,7 @@ func TestMutationNeverReadyAgain(t *testing.T) {
 	}.run(t)
 }
 
-// The mistake: a processor takes its own clock for that of the broker, which
-// is a minute ahead.
+// The mistake: a processor uses its own clock in place of the broker's clock, which is a minute ahead.
 func TestMutationOwnClock(t *testing.T) {
 	t.Parallel()
 	p := quiet()

@@ -15,8 +15,8 @@ import (
 
 // mutant is a processor with a deliberate mistake that the design rules out: for
 // example, its requests are changed on the way, or its store is written to from
-// outside. The invariants must catch each mistake, in a story that passes without
-// it. A simulation that does not find these mistakes proves nothing.
+// outside. The invariants must catch each mistake. Without the mistake, the same story must
+// pass. A simulation that does not find these mistakes proves nothing.
 type mutant struct {
 	story  story
 	mutate func(w *world) func(*life, *frame)
@@ -125,8 +125,8 @@ func (w *world) storeEarly(l *life, batch []*written) {
 	}
 }
 
-// positionsBecome returns a mutation that changes the positions of publications that
-// are not complete.
+// positionsBecome returns a mutation that changes each position that COUNT writes in the
+// middle of a publication.
 func positionsBecome(change func(w *world, p *window.Position)) func(w *world) func(*life, *frame) {
 	return func(w *world) func(*life, *frame) {
 		return func(_ *life, f *frame) {
@@ -166,8 +166,7 @@ func (w *world) newest() window.Progress {
 	return p
 }
 
-// The mistake: a position has the newest watermarks instead of those before
-// its replay offset.
+// The mistake: a position holds the newest watermarks, instead of the watermarks as of its replay offset.
 func TestMutationReplayWithNewestWatermarks(t *testing.T) {
 	t.Parallel()
 	mutant{
@@ -177,7 +176,8 @@ func TestMutationReplayWithNewestWatermarks(t *testing.T) {
 			newest := w.newest()
 			p.At.Frontier = newest.Frontier
 			for i := range p.At.Ingestion {
-				p.At.Ingestion[i].Watermark = newest.Ingestion[i].Watermark // the offsets stay, otherwise the gap would be found at once
+				// Keep the offsets, or the processor would notice a gap at once.
+				p.At.Ingestion[i].Watermark = newest.Ingestion[i].Watermark
 			}
 		}),
 	}.run(t)
@@ -197,9 +197,8 @@ func TestMutationReplayBehindThePane(t *testing.T) {
 	}.run(t)
 }
 
-// The mistake: the successor of a leader that hangs between two chunks of a
-// publication does not fence that leader. Each process has a transactional id of its
-// own, so no transaction is refused.
+// The mistake: a leader hangs between two chunks of a publication, and its successor does
+// not fence it. Each process has a transactional id of its own, so no transaction is refused.
 func TestMutationNoFence(t *testing.T) {
 	t.Parallel()
 	s := zombie()

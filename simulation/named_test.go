@@ -11,10 +11,10 @@ import (
 	"distributed-counter/internal/race"
 )
 
-// Stories of crashes, zombies and late likes, each named after what happens.
+// This file has stories of crashes, zombies and late likes. Each is named after what happens in it.
 
-// One like, then a kill before the window closes, then silence: the like's three
-// final records come, each once.
+// One like arrives, the processor is killed before the window closes, and no more likes
+// come. Each of the like's three final records is still written exactly once.
 func TestOneLikeThenKillThenSilence(t *testing.T) {
 	t.Parallel()
 	for name, how := range map[string]storeFault{"same store": keepStores, "older store": loseWrites, "emptied": emptyStores, "damaged": damageStores} {
@@ -50,7 +50,7 @@ func (w *world) pane(n, panes int64) int64 {
 }
 
 // One batch contains a like, and a watermark that makes the like's pane due. Each
-// subtest kills the process at another step of the publication.
+// subtest kills the process at a different step of the publication.
 func TestLikeInTheRecordThatMakesItsPaneDue(t *testing.T) {
 	t.Parallel()
 	for name, arm := range map[string]func(w *world, h *host, die func()){
@@ -76,7 +76,7 @@ func TestLikeInTheRecordThatMakesItsPaneDue(t *testing.T) {
 					h := w.hosts[0]
 					arm(w, h, func() { h.kill(restart{}) })
 					w.crowd.put(0, "cat", end.Add(-100*time.Millisecond))
-					w.crowd.put(0, "dog", end.Add(1100*time.Millisecond)) // its time less the grace is after the pane's end
+					w.crowd.put(0, "dog", end.Add(1100*time.Millisecond)) // after the pane's end plus grace
 					w.until(15 * time.Second)
 					if h.life() != nil {
 						w.addViolation("the processor was not killed")
@@ -92,8 +92,8 @@ func TestLikeInTheRecordThatMakesItsPaneDue(t *testing.T) {
 	}
 }
 
-// killAtApply calls die at the n-th step from now on, counted from 0. Each Apply of
-// the store has two steps: the even one before it, and the odd one after it.
+// killAtApply calls die at the n-th step from now on, counted from 0. Each call of the store's
+// Apply counts as two steps: an even step just before the call, and an odd step just after it.
 func (l *life) killAtApply(n int, die func()) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

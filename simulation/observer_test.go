@@ -13,8 +13,8 @@ import (
 
 // observer reads the topics from their first records on, over a network without
 // faults. It also reads uncommitted records and transaction markers, and works
-// out what was committed. So it must get each offset of a partition, and notices
-// if one is missing.
+// out what was committed. So it should see every offset of a partition, and it reports a
+// violation if an offset is missing.
 type observer struct {
 	cl   *kgo.Client
 	stop context.CancelFunc
@@ -45,10 +45,10 @@ type seen struct {
 	at      time.Time // when the observer got it
 	outcome outcome
 	settled time.Time // when the outcome was known
-	topic   [16]byte  // the id of its topic, if that was deleted
-	deleted bool      // by an administrator, before it was counted
-	cut     bool      // lost in a power cut, or missing in a copy, and perhaps counted before
-	copied  bool      // into another cluster, to which the counter has moved
+	topic   [16]byte  // the id of its topic if the topic was deleted; otherwise zero
+	deleted bool      // an administrator deleted it before it was counted
+	cut     bool      // it was lost in a power cut, or is missing in a copy; it may have been counted
+	copied  bool      // it was copied into another cluster, to which the counter has moved
 
 	uncertain bool // it may have been lost
 }
@@ -155,8 +155,8 @@ func (o *observer) setAside(topic string, id [16]byte) {
 	o.cl.PurgeTopicsFromClient(topic)
 }
 
-// takeBack undoes setAside: the topic was not deleted after all. No transaction may
-// be open in it.
+// takeBack undoes setAside for a topic that was not deleted after all. The topic must have
+// no open transaction.
 func (o *observer) takeBack(topic string, id [16]byte) {
 	o.mu.Lock()
 	next := make(map[int32]kgo.Offset)
@@ -198,8 +198,8 @@ func (o *observer) lose(at topicPartition, from, to int64) {
 	}
 }
 
-// upTo waits until the observer has all records of a partition whose offsets
-// are less than next, or has found a violation.
+// upTo waits until the observer has read a partition up to the offset next (exclusive), or
+// has found a violation.
 func (o *observer) upTo(at topicPartition, next int64) {
 	for {
 		o.mu.Lock()

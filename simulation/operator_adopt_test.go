@@ -31,7 +31,7 @@ func (w *world) adopt(rng random) {
 		fault := w.cluster.Fault(kfake.Fault{
 			Keys: []kmsg.Key{kmsg.Produce}, Err: kerr.NotEnoughReplicas, Count: -1, When: others,
 		})
-		time.Sleep(time.Second) // what was under way has arrived
+		time.Sleep(time.Second) // let the requests in flight arrive
 		likes := w.topics.Ingestion
 		for _, topic := range append(w.topics.Aggregations[:], w.topics.Changelog, w.topics.Dead) {
 			w.copyTopic(topic, nil)
@@ -72,9 +72,9 @@ func (w *world) adopt(rng random) {
 // refusesCopies reports whether a processor has ended because its topics are copies.
 func refusesCopies(err error) bool { return strings.Contains(err.Error(), "run counter adopt") }
 
-// copyTopic replaces a topic by a copy, in which the records have other offsets. Of the
-// n records of a partition, the newest lacks(n) are missing in the copy. If lacks is nil,
-// none are.
+// copyTopic replaces a topic by a copy, in which the records have other offsets. The
+// function lacks gets the number of records in a partition, and returns how many of the
+// newest ones the copy leaves out. If lacks is nil, the copy is complete.
 func (w *world) copyTopic(topic string, lacks func(n int) int) {
 	w.observeAll(topic)
 	info, partitions := w.cluster.TopicInfo(topic), len(w.cluster.PartitionInfos(topic))

@@ -23,7 +23,8 @@ const maxTries = 10
 var errProcessorsFirst = errors.New("start the processors")
 
 // operate runs a command as an operator would: again and again until it succeeds. Each
-// run may be killed or interrupted at any request. The only error is errProcessorsFirst.
+// run may be killed or interrupted at any request. The only error that operate returns is
+// errProcessorsFirst.
 func (w *world) operate(rng random, name string, command func(ctx context.Context, f *fleet.Fleet, dial kgo.Opt) error) error {
 	try := func() error {
 		ctx, stop := context.WithTimeout(context.Background(), time.Minute+2*w.plan.pane)
@@ -68,7 +69,7 @@ func (w *world) operate(rng random, name string, command func(ctx context.Contex
 
 // resize stops all processors, and gives the counter another number of repartition
 // partitions. If the processors were stopped at a bad moment, the command refuses,
-// and they have to run once more.
+// and the processors have to run again before the next attempt.
 func (w *world) resize(rng random) {
 	to := 1 + rng.IntN(4)
 	for range maxTries {

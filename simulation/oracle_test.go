@@ -21,7 +21,7 @@ type oracle struct {
 	frontier    map[int32]int64
 	home        map[string]int32              // the repartition partition of a video
 	likeOffsets map[int32]*likeOffsets        // offsets of likes, by repartition partition
-	progress    map[int32][]ingestionProgress // of the ingestion partitions, by repartition partition
+	progress    map[int32][]ingestionProgress // the progress of each ingestion partition, by repartition partition
 	violations  []string
 }
 
@@ -138,7 +138,7 @@ func (o *oracle) addViolation(format string, args ...any) {
 type span struct {
 	video string
 	panes int64 // 1, 5 or 10
-	first int64 // pane
+	first int64 // the window's first pane
 }
 
 type count struct {
@@ -221,12 +221,12 @@ type delta struct {
 
 var errShort = errors.New("ends early")
 
-// decode parses a record of the repartition topic. Its layout is: version, flag of
-// the last batch, repartition topic, pane length, ingestion partition, number of
-// ingestion partitions, from, to. Only the last batch then has the watermark,
-// ingestion topic, base and leader epoch. At the end come the panes, each with its
-// videos and an empty id. A video's number is four times its likes, plus 2 if its
-// unlikes follow.
+// decode parses a record of the repartition topic. Its layout is: version, a flag that marks
+// the last batch of a commit, id of the repartition topic, pane length, ingestion partition,
+// number of ingestion partitions, and the places 'from' and 'to' in the chain. Only the last
+// batch then has the watermark, id of the ingestion topic, base and leader epoch. At the end
+// come the panes, each with a list of videos that ends with an empty id. Each video's id is
+// followed by a number: four times its likes, plus 2 if a number of unlikes comes next.
 func decode(b []byte) (e entry, err error) {
 	defer func() {
 		if recover() != nil {

@@ -27,8 +27,8 @@ type plan struct {
 	memory, bandwidth, flood                          int
 	diskDelay                                         time.Duration
 	gateways, viewers                                 int
-	interferences                                     []string // of an administrator, after the faults
-	holdUps                                           []string // after the interferences, one by one
+	interferences                                     []string // what an administrator does after the faults
+	holdUps                                           []string // they follow the interferences, one at a time
 
 	skipFaults  []string // kinds of fault that do not strike
 	skipStrikes []int    // numbers of the strikes that are left out
@@ -178,7 +178,7 @@ func randomPlan(seed uint64) plan {
 	if p.gateways == 0 && r.oneIn(2) {
 		p.interferences = []string{pick(r, interferenceNames())}
 		if p.interferences[0] == "erase" {
-			p.skew = 0 // erase asks Kafka for the newest like's time, and kfake returns that of its own clock
+			p.skew = 0 // erase asks Kafka for the newest like's time, and kfake's answer lacks the skew
 		}
 		p.latency = max(p.latency, time.Millisecond) // clients look for a missing topic without a pause: fake time must not stand still
 	} else if r.oneIn(2) {

@@ -7,9 +7,8 @@ import (
 	"slices"
 )
 
-// position is the part of a position in the changelog that the judge reads: how
-// far the panes are published, and the replay offset, where a reader of the
-// repartition topic has to begin.
+// position is the part of a position in the changelog that the judge reads: how far the panes are
+// published, and the replay offset. A reader of the repartition topic has to begin at that offset.
 type position struct {
 	published int64  // all panes before it are published
 	cursor    string // the last published video of the pane that is being published; "" if none

@@ -15,11 +15,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// startCluster starts the broker. In a world with a power cut, it has a disk, and
-// continues with what is on it.
+// startCluster starts the broker. In a world with a power cut, the broker keeps its data on
+// disk, and loads that data when it starts again.
 func (w *world) startCluster() {
 	opts := []kfake.Opt{kfake.NumBrokers(1), kfake.Ports(9092), kfake.ListenFn(w.net.Listen),
-		// No cleaner: kfake's can lose the newest value of a key. The broker that is
+		// Turn off kfake's cleaner, because it can lose the newest value of a key. The broker that is
 		// embedded in standalone runs without a cleaner, too.
 		kfake.BrokerConfigs(map[string]string{"log.cleaner.backoff.ms": "999999999999"})}
 	if slices.Contains(w.plan.interferences, "cut-power") {
@@ -42,13 +42,13 @@ func (w *world) startCluster() {
 	}
 }
 
-// cutPower restarts the broker after a power cut. Several topics have lost the ends of
-// their partitions, because these were not on disk yet. The processors start only
+// cutPower restarts the broker after a power cut. Several topics have lost their newest
+// records, which were not on disk yet. The processors start only
 // later. By then, new likes may have the offsets of lost ones.
 func (w *world) cutPower(rng random) { w.whileStopped(func() { w.loseEnds(rng) }) }
 
-// losesChangelog reports whether Kafka loses the changelog or its end in this world. Then
-// it does not lose the end of the repartition topic: if both are lost, late likes can
+// losesChangelog reports whether Kafka loses the changelog or its end in this world. In such a
+// world, Kafka does not lose the end of the repartition topic: if both are lost, late likes can
 // count twice or not at all, as README.md states.
 func (w *world) losesChangelog() bool {
 	return slices.Contains(w.plan.interferences, "delete-changelog") ||
@@ -64,7 +64,7 @@ func (w *world) loseEnds(rng random) {
 	topics = slices.DeleteFunc(topics, func(string) bool { return rng.oneIn(4) })
 	w.lostSums = w.lostSums || slices.Contains(topics, w.topics.Repartition)
 	w.cluster.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Produce}, Err: kerr.NotEnoughReplicas, Count: -1})
-	time.Sleep(time.Second) // what was under way has arrived
+	time.Sleep(time.Second) // let the requests in flight arrive
 	ends := make(map[topicPartition]int64)
 	share := pick(rng, []int64{1, 10}) // if little is lost, new likes soon have offsets beyond the old end
 	for _, topic := range topics {
@@ -99,8 +99,7 @@ func (w *world) loseEnds(rng random) {
 }
 
 // truncate removes the batches of a partition that begin at or after an offset.
-// If a transaction is open there, the cut comes later: at the first place without
-// an open transaction.
+// If a transaction is open at that offset, truncate cuts at the next offset at which none is open.
 func (w *world) truncate(at topicPartition, end int64) {
 	names, err := filepath.Glob(filepath.Join(w.disk, "partitions", fmt.Sprintf("%s-%d", at.topic, at.partition), "*.dat"))
 	if err != nil || len(names) != 1 {
@@ -149,7 +148,7 @@ func endsOfEpochs(r *kmsg.OffsetForLeaderEpochRequest, ends map[topicPartition]i
 	return resp
 }
 
-// cutOff notes that partitions have lost their ends, and observes them from there.
+// cutOff notes that partitions have lost their ends, and resumes reading each partition at its new end.
 func (o *observer) cutOff(ends map[topicPartition]int64) {
 	next := make(map[string]map[int32]kgo.Offset)
 	o.mu.Lock()

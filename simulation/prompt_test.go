@@ -15,8 +15,8 @@ import (
 // partition, unless the plan has another number.
 const liveBudget = 500
 
-// slack is how much later something may happen than in a network without delays: a
-// like passes two transactions, and may have to wait for two others.
+// slack returns the extra time that deadlines allow for the delays of the network. A like
+// passes through two transactions, and may have to wait for two others.
 func (p *plan) slack() time.Duration {
 	const messages = 20
 	return messages * p.latency
@@ -67,7 +67,7 @@ func TestRunningCountsComeAtOnce(t *testing.T) {
 				}
 				got, err := likes.ParseRunningCounts(live[len(live)-1].Value)
 				if err != nil || got.Total != int64(i+1) {
-					w.addViolation("half a second after like %d, want its number as the total, got %s", i+1, live[len(live)-1].Value)
+					w.addViolation("half a second after like number %d, want that number as the total, got %s", i+1, live[len(live)-1].Value)
 				}
 			}
 		},

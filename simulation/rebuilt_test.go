@@ -7,8 +7,8 @@ import (
 	"distributed-counter/processor/schema"
 )
 
-// readUpTo returns a function that returns the offset up to which a partition of an
-// ingestion topic was summed, according to the repartition topic.
+// readUpTo returns a lookup function. Given the id of an ingestion topic and a partition, that function
+// returns the offset up to which the partition was summed, according to the repartition topic.
 func (j *judge) readUpTo() func(id [16]byte, partition int32) int64 {
 	type source struct {
 		id        [16]byte
@@ -24,10 +24,10 @@ func (j *judge) readUpTo() func(id [16]byte, partition int32) int64 {
 	return func(id [16]byte, partition int32) int64 { return ends[source{id, partition}] }
 }
 
-// lost returns the likes that Kafka has lost before they were summed. If it has
-// lost the repartition topic, an unpublished late like may be lost as well, as
-// README.md states. The method also marks these records, and the method rebuilt reads
-// the marks.
+// lost returns the likes that Kafka has lost before they were summed. If Kafka has lost the
+// repartition topic, an unpublished late like may be lost as well, as
+// README.md states. The records of these likes are also marked as deleted or uncertain, for
+// [judge.rebuilt] to read.
 func (j *judge) lost() map[string]likesSent {
 	lost, upTo := make(map[string]likesSent), j.readUpTo()
 	for _, r := range j.snapshot.topic(j.w.topics.Ingestion) {
@@ -45,9 +45,9 @@ func (j *judge) lost() map[string]likesSent {
 }
 
 // mayCountAgain reports whether a like may count twice because the counter has moved to a
-// copy of the ingestion topic. A like from the future counts when it comes. In the copy
-// it is read again, since the pane of its time was not published yet. docs/running.md
-// warns of this.
+// copy of the ingestion topic. A like with a timestamp in the future is counted when it
+// arrives. After the move it is read again, because the pane of its timestamp was not
+// published yet. docs/running.md warns of this.
 func (j *judge) mayCountAgain(r *seen) bool {
 	pane := j.w.plan.pane
 	return r.copied && !r.deleted && invalidReason(r) == "" && paneOf(r.Timestamp.UnixMilli(), pane) > paneOf(r.at.UnixMilli(), pane)
@@ -115,7 +115,8 @@ func (j *judge) rebuilt(finals map[span]count) {
 		if n.likes < least.likes || n.unlikes < least.unlikes || n.likes > most.likes || n.unlikes > most.unlikes {
 			j.addViolation("I5: the likes of %q are %+v to %+v in the ingestion topic, but %+v in the final 1-minute counts", v, least, most, n)
 		}
-		// If Kafka has lost the last like, its running count stays until there is another like.
+		// If Kafka has lost the last like, the video's running count may still include it
+		// until another like comes.
 		if total := present[v].total(); totals[v] != total && !newest[v].cut {
 			j.addViolation("I5: the last running total of %q is %d, but its final counts add up to %d", v, totals[v], total)
 		}

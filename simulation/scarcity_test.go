@@ -49,7 +49,7 @@ func (w *world) waitForDisk(writes int) {
 	}
 }
 
-// fillDisk makes the disk of a host full for a while, if disks are slow.
+// fillDisk fills the disk of a host for a while. It does so only in plans with slow disks.
 func (w *world) fillDisk() {
 	if w.plan.diskDelay == 0 {
 		return
@@ -80,8 +80,8 @@ func (w *world) floodLikes() {
 	s.end(s.write(records...) == nil)
 }
 
-// quotaPause is how long the broker asks a producer to wait while a quota holds it up. It
-// is longer than a transaction may take.
+// quotaPause is how long the broker asks a producer to wait when the producer exceeds its
+// quota. The pause is longer than a transaction may take.
 const quotaPause = 15 * time.Second
 
 // throttle makes the response to a Produce request ask for a pause, as a broker does if a

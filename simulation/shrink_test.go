@@ -24,10 +24,9 @@ type shrinker struct {
 	more func() bool
 }
 
-// shrink returns a plan that fails and from which nothing more can be left out, as
-// far as the budget allows. It first tries a smaller world, such as one without
-// gateways, then leaves out one kind of fault after the other, and then
-// strikes.
+// shrink returns the smallest failing plan that it finds within the budget. It first tries
+// smaller worlds, such as one without gateways. Then it leaves out one kind of fault after
+// the other, and finally it leaves out individual strikes.
 func (s *shrinker) shrink() plan {
 	for changed := true; changed && s.more(); {
 		changed = s.shrinkSizes()
@@ -140,8 +139,8 @@ func runPlan(t *testing.T, p plan, prepare func(*world)) (verdict []string, w *w
 	return verdict, w
 }
 
-// shrinkSeed shrinks a plan that failed with the given verdict. It calls more with the
-// number of runs so far, and stops when more returns false. It returns the smallest
+// shrinkSeed shrinks a plan that failed with the given verdict. It passes the number of runs so
+// far to the function more, and stops when that function returns false. It returns the smallest
 // plan with its verdict and its world. The world is nil if the plan did not fail
 // again.
 func shrinkSeed(t *testing.T, p plan, verdict []string, more func(runs int) bool, prepare func(*world)) (plan, []string, *world) {

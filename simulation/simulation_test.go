@@ -116,8 +116,9 @@ func TestChangelogDeletedAtAStart(t *testing.T) {
 	runPlanFile(t, "testdata/changelog-deleted.plan")
 }
 
-// The changelog is deleted. In an earlier version, a processor whose own clock was wrong
-// and that summed no likes then took that clock for the brokers', and was not ready.
+// The changelog is deleted. In an earlier version, a processor that summed no likes then
+// used its own clock in place of the brokers' clock. Its own clock was wrong, so it
+// reported that it was not ready.
 func TestClockKnownAfterALoss(t *testing.T) {
 	race.SkipSlow(t)
 	t.Parallel()

@@ -55,7 +55,7 @@ func (w *world) start(n int) {
 	time.Sleep(5 * time.Second)
 }
 
-// until waits until the world is d old.
+// until waits until the time d has passed since the world began.
 func (w *world) until(d time.Duration) { time.Sleep(time.Until(w.began.Add(d))) }
 
 // leader returns the host whose processor leads the only repartition partition.

@@ -47,8 +47,8 @@ func (s *stranger) end(commit bool) {
 	}
 }
 
-// strangerWrites lets a stranger write into a topic to which only processors should
-// write, or values that are not likes into the ingestion topic. The stranger's
+// strangerWrites lets a stranger write invalid records, either into the ingestion topic or
+// into a topic to which only processors should write. The stranger's
 // transaction stays open for a while, and is then committed or aborted.
 func (w *world) strangerWrites(rng random) {
 	t := w.topics

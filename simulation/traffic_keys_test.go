@@ -21,8 +21,7 @@ type keyedLike struct {
 const insistFor = 5 * time.Minute
 
 // insist sends a like with a key again and again, until the client gets a 200.
-// The first responses with 200 get lost on their way to the client; lost is their
-// number.
+// The argument lost is how many 200 responses get lost before one reaches the client.
 func (c *crowd) insist(video string, n int64, lost int) {
 	c.mu.Lock()
 	l := &keyedLike{video: video, n: n, first: time.Now()}
@@ -62,11 +61,11 @@ func (c *crowd) insist(video string, n int64, lost int) {
 // staleMetadata is how long a producer may go without noticing a new partition.
 const staleMetadata = 15 * time.Second
 
-// addKeyed adds each like with a key to acked if it was answered 200, and to
-// unknown otherwise. However often a like was sent, it counts at most once. But if
+// addKeyed adds each like with a key to the map acked if it was answered 200, and to the
+// map unknown otherwise. However often a like was sent, it counts at most once. But if
 // the ingestion topic got another partition, or lost records, while the like was
-// sent, its key may be forgotten. Then the like may count again, and is added to
-// unknown, too. The caller holds mu.
+// sent, its key may be forgotten. Then the like may count twice, so it is added to the map
+// unknown once more. The caller holds mu.
 func (c *crowd) addKeyed(acked, unknown map[string]likesSent) {
 	add := func(to map[string]likesSent, l *keyedLike) {
 		sent := to[l.video]

@@ -31,7 +31,7 @@ type crowd struct {
 	keyed   []*keyedLike
 	grown   []time.Time // when the ingestion topic got another partition, or lost records with keys
 	bad     int         // acknowledged records that are not likes
-	anyone  bool        // whether others send likes, too, which are not recorded
+	anyone  bool        // whether likes also come from other senders; the crowd does not record those
 	last    time.Time   // when the last attempt to send a like ended
 }
 
@@ -144,8 +144,8 @@ func (w *world) liked(d time.Duration) bool {
 	return time.Since(w.crowd.last) < d
 }
 
-// invalidValues returns values that are not likes. The key of each is a part of
-// the reason why it is not a like.
+// invalidValues returns values that are not likes. Each map key is a part of the reason in
+// that value's dead letter.
 func invalidValues() map[string][]byte {
 	return map[string][]byte{
 		"not UTF-8":         []byte("caf\xe9"),
@@ -159,7 +159,7 @@ func invalidValues() map[string][]byte {
 type likePattern struct {
 	every time.Duration
 	burst int
-	odd   bool // several likes in a record, unlikes, late likes, likes from the future, and invalid records
+	odd   bool // also send several likes per record, unlikes, late and future likes, and invalid records
 }
 
 // videos returns the videos that the crowd likes.

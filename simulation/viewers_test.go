@@ -32,14 +32,14 @@ type visit struct {
 	rooms    []stay
 	received []received
 	states   []received // payloads of feed_state
-	pauses   []trouble  // while the viewer does not read
-	ended    time.Time  // zero while it lasts
+	pauses   []trouble  // periods in which the viewer does not read
+	ended    time.Time  // zero until the visit has ended
 }
 
-// stay is a time in a room.
+// stay is a period that a viewer spends in a room.
 type stay struct {
 	video    string
-	from, to time.Time // to is zero while it lasts
+	from, to time.Time // 'to' is zero until the viewer leaves the room
 }
 
 // received is an event that a viewer got.
@@ -147,7 +147,7 @@ func (v *viewer) register(one *visit) {
 	v.mu.Unlock()
 	one.writing.Lock()
 	defer one.writing.Unlock()
-	_ = one.client.Emit("register_room", map[string]any{"rooms": list}) // if the connection has ended, listen notices it
+	_ = one.client.Emit("register_room", map[string]any{"rooms": list}) // a failure also ends [viewer.listen]
 }
 
 // pause lets the viewer read nothing for a while.

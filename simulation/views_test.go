@@ -11,8 +11,8 @@ import (
 const upToDate = 2 * time.Second
 
 // finalsRecalled is how far back a gateway reads final counts when it starts.
-// finalsEach is how long after a window's end viewers get its count even if there
-// are newer ones. Both are in panes.
+// finalsEach is how long after a window's end a gateway must still deliver its final count,
+// even if newer windows have closed. Both are numbers of panes.
 const (
 	finalsRecalled = 30
 	finalsEach     = 10
@@ -26,9 +26,9 @@ type series struct {
 
 type seriesValue struct {
 	what    string
-	visible time.Time // when read_committed readers can have it
+	visible time.Time // when it becomes visible to read_committed readers
 	written time.Time // its timestamp
-	end     time.Time // of a final count's window
+	end     time.Time // for a final count, the end of its window; otherwise zero
 }
 
 type seriesName struct{ event, video string }
@@ -82,8 +82,8 @@ func finalWords(b []byte) (string, time.Time) {
 	return fmt.Sprint(f.Type, " ", f.Video+f.ID, " ", f.Count, f.Start, f.End, f.Late, f.Total, f.Unlikes), f.End
 }
 
-// views checks I7: a viewer gets the counts of the videos that it watches as the
-// topics hold them, in their order and in time.
+// views checks I7: a viewer gets the counts of the videos that it watches. They must equal
+// the records in the topics, and come in the same order and in time.
 func (j *judge) views() {
 	allSeries := j.allSeries()
 	for _, g := range j.w.gateways {
@@ -113,8 +113,8 @@ type visitJudge struct {
 	visit     string
 	one       *visit
 	allSeries map[seriesName]*series
-	last      map[seriesName][]arrival // in the order of time, and so of indexes
-	bad       []trouble                // the gateway's and the viewer's, in order
+	last      map[seriesName][]arrival // sorted by time, and therefore also by index
+	bad       []trouble                // the troubles of the gateway and of the viewer, by start time
 }
 
 // arrival is when a viewer got the value at an index of a series.
@@ -174,8 +174,8 @@ func (r *visitJudge) watches(video string, at time.Time) bool {
 	})
 }
 
-// checkComplete checks that the viewer had each value, or a newer one, in time,
-// and each final count of a recent window that came while it was connected.
+// checkComplete checks that the viewer got each value, or a newer one, in time. For a recent
+// window whose final count came while the viewer was connected, a newer value is not enough.
 func (r *visitJudge) checkComplete() {
 	r.one.life.mu.Lock()
 	ready := r.one.life.ready
@@ -240,9 +240,9 @@ func (r *visitJudge) leftAt(s stay) time.Time {
 	return s.to
 }
 
-// latest returns the time by which a value that is due must have come: two seconds
-// later. Each trouble that begins before that time moves it to two seconds after
-// the end of the trouble.
+// latest returns the deadline by which a value must reach the viewer: two seconds after the
+// value is due. A trouble that begins before the deadline postpones the deadline until two
+// seconds after the trouble's end.
 func (r *visitJudge) latest(due time.Time) time.Time {
 	until := due.Add(upToDate)
 	for _, t := range r.bad {

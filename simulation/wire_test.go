@@ -30,7 +30,7 @@ type wire struct {
 	down     error         // error of new connections; nil if they work
 	resumed  chan struct{} // closed when the wire stops hanging; nil while it does not hang
 	delay    func(f *frame) time.Duration
-	usual    func(f *frame) time.Duration // delay, unless the wire is slow
+	usual    func(f *frame) time.Duration // the value of the field delay while the wire is not slowed down
 	links    map[*link]bool
 	triggers []*trigger
 	pumping  sync.WaitGroup
@@ -71,8 +71,8 @@ func (f *frame) replace(req kmsg.Request) {
 // "partition", or the API ("api").
 func (f *frame) from(part string) bool { return strings.HasSuffix(f.client, "-"+part) }
 
-// trigger waits for a request, and fires once. Then the connection is cut. If
-// stays is set, the connection is kept, and the request is delivered as soon as the
+// trigger waits for a request, and fires once. Then the connection is cut. If the field
+// stays is true, the connection is kept, and the request is delivered as soon as the
 // wire does not hang.
 type trigger struct {
 	match func(f *frame) bool // called for each request, in order
@@ -102,7 +102,7 @@ func (l *link) cut() {
 	})
 }
 
-// dialTimeout is the default of the Kafka client.
+// dialTimeout is the Kafka client's default timeout for connecting.
 const dialTimeout = 10 * time.Second
 
 // dial connects the process to the broker.
@@ -148,7 +148,8 @@ func (w *wire) dial(ctx context.Context, network, address string) (net.Conn, err
 	return &conn{Conn: ours, remote: far.RemoteAddr()}, nil
 }
 
-// conn has the address of the broker, which clients look at.
+// conn is a connection that reports the broker's address as its remote address, because
+// clients read that address.
 type conn struct {
 	net.Conn
 	remote net.Addr
@@ -271,7 +272,7 @@ func (w *wire) add(t *trigger) {
 	w.triggers = append(w.triggers, t)
 }
 
-// cut closes all connections, and refuses new ones until mend.
+// cut closes all connections, and refuses new ones until [wire.mend] is called.
 func (w *wire) cut() {
 	w.mu.Lock()
 	w.down = errUnreachable
@@ -291,7 +292,7 @@ func (w *wire) mend() {
 	w.down = nil
 }
 
-// hang holds all frames back until resume, without closing connections.
+// hang holds all frames back until [wire.resume] is called. It closes no connection.
 func (w *wire) hang() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -309,7 +310,7 @@ func (w *wire) resume() {
 	}
 }
 
-// slow delays each frame by what f returns. If f is nil, it ends the delay.
+// slow delays each frame by what f returns. If f is nil, the wire returns to its usual delay.
 func (w *wire) slow(f func(*frame) time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -26,11 +26,11 @@ import (
 type world struct {
 	plan       plan
 	began      time.Time
-	strikes    int // of faults, so far
+	strikes    int // the number of strikes so far
 	net        kfake.VirtualNetwork
 	cluster    *kfake.Cluster
-	disk       string          // of the broker, or "" if it has none
-	cfg        pipeline.Config // of all processors; each adds its own parts
+	disk       string          // the broker's data folder, or "" if it has none
+	cfg        pipeline.Config // the configuration that all processors share; each adds its own fields
 	topics     likes.Topics
 	observer   *observer
 	hosts      []*host
@@ -38,13 +38,13 @@ type world struct {
 	counters   counters
 	mutate     func(*life, *frame) // changes requests in flight; for mutation tests
 	mutateErr  func(error) error   // changes what processors report about their health; for mutation tests
-	ownClock   bool                // processors take their own clock for the broker's; for mutation tests
+	ownClock   bool                // processors use their own clock, not the broker's; for mutation tests
 	unbounded  bool                // processors have no limit for the memory of videos; for mutation tests
 	verbose    func(string)
 	calm       time.Time      // windows that end after it must be final in time; zero if that is not checked
 	finals     map[span]count // final counts, once judged
 
-	rebuilt  bool  // an administrator did something with interference.rebuilds
+	rebuilt  bool  // an interference whose field rebuilds is true has happened
 	lostSums bool  // the repartition topic was deleted, or has lost its end
 	forgot   bool  // records with idempotency keys may be deleted or lost
 	copied   bool  // the topics are copies, and processors must refuse them
@@ -81,7 +81,7 @@ func newWorld(p plan) *world {
 		PartRecords: p.chunkRecords, Standbys: p.standbys,
 	}
 	if !w.losesChangelog() {
-		w.cfg.KeepSums = p.pane // so that tasks often begin where the earlier records are deleted
+		w.cfg.KeepSums = p.pane // so that tasks often begin at an offset before which all records are deleted
 	}
 	if p.skew != 0 || p.hostSkew != 0 {
 		w.counters.add("worlds with a wrong clock")
@@ -142,8 +142,8 @@ func (w *world) newWire() *wire {
 	return wire
 }
 
-// rand returns the source of random numbers with this name and number. Each
-// user has its own, so that one user's choices do not change those of another.
+// rand returns the source of random numbers with this name and number. Each part of the
+// world has its own source, so that its choices do not affect the other parts.
 func (w *world) rand(name string, n int) random {
 	h := uint64(n)
 	for _, c := range name {
@@ -208,8 +208,8 @@ func (t *counters) addN(what string, n int) {
 	t.n[what] += n
 }
 
-// logger returns a logger that adds a process's lines to the story, and counts
-// them, some also by what they report.
+// logger returns a logger that adds a process's lines to the story, and counts them. It
+// also counts certain events that the lines report, such as a takeover by a standby.
 func (w *world) logger(name string) *slog.Logger { return slog.New(&logs{w: w, name: name}) }
 
 type logs struct {
