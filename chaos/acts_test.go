@@ -10,22 +10,21 @@ import (
 	"testing"
 )
 
-// act is something that others do to Kafka. It also checks the reaction of the
-// processors: they report a hold-up while it lasts, and in the end, everything that
-// Kafka has kept is counted once. After an act, the counter must still count.
+// act is something that others do to Kafka. It also checks how the processors react.
+// They must report a hold-up for as long as they are held up, and in the end everything
+// that Kafka has kept must be counted once. After an act, the counter must still count.
 type act struct {
 	name string
 	do   func(t *tenant)
 }
 
-// destructive lists the acts that take from Kafka what an audit needs: likes, or the
-// totals of their videos.
+// destructive lists the acts that delete data that an audit needs: likes, or the totals of videos.
 var destructive = []string{"ingestion-made-anew", "count-anew", "records-deleted", "adopt"}
 
 func acts() []act { return slices.Concat(administratorsActs, strangersActs, operatorsActs) }
 
 // TestAccidents shows that a counter survives what others do to its Kafka, and
-// what the disk of its broker loses. Each case has a counter of its own; all
+// losses of data on its broker's disk. Each case has a counter of its own; all
 // share a broker.
 func TestAccidents(t *testing.T) {
 	random := rand.New(rand.NewPCG(needKafka(t), 0))
@@ -87,8 +86,8 @@ func runActs(t *tenant, order ...act) {
 	t.audited()
 }
 
-// audited makes the command for operators recount everything, too, unless an act
-// was destructive.
+// audited runs "counter audit", and fails the test on any finding. It does
+// nothing if an act was destructive.
 func (t *tenant) audited() {
 	t.Helper()
 	if !t.incomplete {

@@ -90,7 +90,7 @@ func finiteRetention(t *tenant) {
 	t.startAgain()
 }
 
-// countAnew deletes the topics from which processors continue, but not the store.
+// countAnew deletes the positions topic, the repartition topic and the changelog, but keeps the store.
 func countAnew(t *tenant) {
 	t.like(40) // read, but not yet in final counts
 	t.stop()
@@ -100,7 +100,7 @@ func countAnew(t *tenant) {
 	t.processor.start()
 }
 
-// smallLimits allows only smaller batches than a busy moment produces.
+// smallLimits sets max.message.bytes below the size of the record batches that a busy processor writes.
 func smallLimits(t *tenant) {
 	all := []string{t.topics.Repartition, t.topics.Changelog, t.topics.Finals[0]}
 	for _, topic := range all {

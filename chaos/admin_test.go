@@ -42,9 +42,9 @@ func (w *world) deleteTopic(topic string) plan {
 	return p
 }
 
-// createTopic creates a deleted topic again, with the configuration p, unless a
-// processor was faster. Kafka may take a moment to forget the old one, and to
-// know the new one everywhere.
+// createTopic creates a deleted topic again, with the configuration p. A
+// processor may have created it first; that is no error. Kafka may take a
+// moment to forget the old topic, and to know the new one everywhere.
 func (w *world) createTopic(topic string, p plan) {
 	w.Helper()
 	eventually(w.T, patience, "the topic is created", func() bool {
@@ -69,7 +69,7 @@ func (w *world) exists(topic string) bool {
 	return listed[topic].Err == nil
 }
 
-// alter changes a setting of a topic, or deletes it if the value is "".
+// alter changes a setting of a topic. The value "" deletes the setting.
 func (w *world) alter(topic, name, value string) {
 	w.Helper()
 	c := kadm.AlterConfig{Op: kadm.SetConfig, Name: name, Value: &value}

@@ -30,8 +30,8 @@ func lastRecord(log []byte) (last int) {
 }
 
 // cutBatches returns how many bytes of a log to keep: at most the given fraction. No
-// transaction is open at the end of the kept bytes. It also returns the offset after
-// the last record kept, and the one after the last record of the log.
+// transaction is open at the end of the kept bytes. It also returns the range of offsets
+// that the cut loses: the first lost offset, and the end offset of the whole log.
 func cutBatches(log []byte, keep float64) (kept int, from, to int64) {
 	open := make(map[uint64]bool) // by producer id
 	for at := 0; at+header <= len(log); {

@@ -41,7 +41,7 @@ func (t *tenant) checkMemory() {
 // 128 KiB.
 func (w *world) sendBombs(topic string, size, n int) {
 	w.Helper()
-	// Later versions of a produce request name topics by their ids.
+	// Limit the version, since later versions of a produce request identify topics by id, not by name.
 	cl := w.dial(kgo.MaxVersions(kversion.V3_9_0()))
 	for range n {
 		batch := bombBatch(size)
@@ -84,8 +84,8 @@ func bombFrame(size int) []byte {
 		header := binary.LittleEndian.AppendUint32(nil, uint32(size<<3|kind<<1|last))
 		return append(append(frame, header[:3]...), content...)
 	}
-	// No attributes, the time and offset of the batch's first record, no key, and
-	// the length of the value.
+	// The record begins with: attributes 0, timestamp delta 0, offset delta 0,
+	// a null key, and the length of the value.
 	head := binary.AppendVarint([]byte{0, 0, 0, 1}, int64(size))
 	const noHeaders = 1
 	head = append(binary.AppendVarint(nil, int64(len(head)+size+noHeaders)), head...)

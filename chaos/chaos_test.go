@@ -30,7 +30,7 @@ func needKafka(t *testing.T) uint64 {
 	return testSeed(t)
 }
 
-// needLong skips the test unless -long is set, too, and returns the test's seed.
+// needLong skips the test unless both -kafka and -long are set, and returns the test's seed.
 func needLong(t *testing.T) uint64 {
 	t.Helper()
 	s := needKafka(t)
@@ -50,8 +50,8 @@ func testSeed(t *testing.T) uint64 {
 	return *seed
 }
 
-// programs builds the programs under test and those that judge them, with some
-// sources replaced, and returns the folder with the programs.
+// programs builds the programs under test and those that judge them, and returns their
+// folder. The build replaces the source files that are listed in the argument replace.
 func programs(t *testing.T, replace map[string]string) string {
 	t.Helper()
 	return build(t, replace, "./processor", "./functions", "./counter", "./chaos/judge/cmd/judge")
@@ -165,8 +165,8 @@ func (w *world) addProcessors(n int) {
 // settleWithin bounds the time until all tasks work again.
 const settleWithin = 60 * time.Second
 
-// settle waits until every task has an owner and, under load, publishes counts. It does
-// not wait for a mutant, whose tasks may never work again.
+// settle waits until every task has an owner and, under load, publishes counts. It returns at once if the
+// programs are a mutant (built with a deliberate mistake), since a mutant's tasks may never work again.
 func (w *world) settle() {
 	w.Helper()
 	if w.mutant {

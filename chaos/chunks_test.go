@@ -18,8 +18,8 @@ import (
 // holds about 25,000 records at most.
 const manyVideos = 250_000
 
-// testChunks kills a leader between two chunks of a publication and, at the same
-// moment, the broker during another leader's publication.
+// testChunks kills a leader between two chunks of a publication. At the same moment
+// it kills the broker, while another leader is also in the middle of a publication.
 func testChunks(t *testing.T, s setup) {
 	s.pane = 4 * time.Second // a burst fits into one or two panes
 	w := newWorld(t, s)

@@ -22,8 +22,8 @@ func TestClocks(t *testing.T) {
 	bin := build(t, nil, "./processor", "./counter")
 	for _, c := range []struct{ name, offset string }{{"ahead", "+60s"}, {"behind", "-60s"}} {
 		t.Run(c.name, func(t *testing.T) {
-			// Java's timers need the monotonic clock as it is. Without the last setting,
-			// they return at once, and Kafka takes minutes to start.
+			// Java's timers need the real monotonic clock. Without FAKETIME_FORCE_MONOTONIC_FIX=0,
+			// the timers fire at once, and Kafka takes minutes to start.
 			b := startBroker(t, workDir(t), true, "LD_PRELOAD="+found[0], "FAKETIME="+c.offset,
 				"FAKETIME_DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0")
 			w := newTenant(t, b, bin)

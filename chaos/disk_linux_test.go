@@ -9,7 +9,7 @@ import (
 )
 
 // diskFull gives the processor a small disk, and fills it to the last byte. The processor
-// must wait for space, both at first and after it is killed and restarted.
+// must wait for space, and must wait again after it is killed and restarted.
 func diskFull(t *tenant) {
 	t.stop()
 	disk := t.processor.data

@@ -21,14 +21,14 @@
 // that Kafka has lost, and requires all others.
 //
 // Longer tests run only with make test-kafka-long. They include an unclean election on
-// three brokers, and networks that pass data in one direction only. Two of them, which
-// make test-upgrade also runs, upgrade under load. One upgrades the fleet from the last
+// three brokers, and networks that pass data in one direction only. Two of the longer tests upgrade
+// under load; "make test-upgrade" also runs these two. One upgrades the fleet from the last
 // release and downgrades it again; the other upgrades the brokers.
 //
 // The tests use only the system's programs, settings, topics and bytes on the
 // wire. They import none of the system's packages: a judge must not share the
-// mistakes of the judged. Package judge decides, load sends the likes, proxy is
-// the network, and record decodes the records.
+// mistakes of the judged. Package judge decides, package load sends the likes,
+// package proxy plays the network, and package record decodes the records.
 //
 // The soak test (make soak) breaks nothing. It runs for a long time, and
 // measures everything that could grow.

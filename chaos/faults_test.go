@@ -24,8 +24,8 @@ func (w *world) pickOwner() *processor {
 	return w.pick("a processor owns an open window", func(p *processor) bool { return p.openWindows() > 0 })
 }
 
-// pick returns a random processor for which suits returns true. It waits until
-// there is one. If none suits in time, the test fails with the given description.
+// pick returns a random processor that satisfies the predicate. It waits until there is
+// such a processor. If there is none in time, the test fails with the given description.
 func (w *world) pick(what string, suits func(*processor) bool) *processor {
 	w.Helper()
 	w.checkLoad()
@@ -167,8 +167,8 @@ func (w *world) zombie() {
 	}
 }
 
-// suspect removes a living processor from its groups, as another processor does when
-// it takes this one for dead. Others take its partitions over, and it joins again.
+// suspect removes a living processor from its groups, as a peer does when it takes the processor
+// for dead. Other processors take over the partitions, and the removed processor joins again.
 func (w *world) suspect() {
 	w.Helper()
 	// A processor that was removed just now may take a second to join again.
@@ -209,7 +209,7 @@ func (w *world) awaitFault(f *proxy.Fault) bool {
 }
 
 // loseCommits leaves two owners in doubt about their commits: one commit never
-// reaches the broker, and the other one does, but its answer is lost.
+// reaches the broker, and the other commit arrives, but its answer is lost.
 func (w *world) loseCommits(lost, unheard proxy.Fault) {
 	w.Helper()
 	w.checkLoad()

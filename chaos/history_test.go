@@ -20,15 +20,14 @@ const (
 	unjudged   kind = iota // grows by design, or belongs to Kafka
 	memory                 // MB
 	goroutines             // number
-	files                  // open, number
+	files                  // number of open files
 	disk                   // MB
 	served                 // goroutines or open files of the API, which serves the load's connections
 )
 
 // negligible is the growth that counts as none, by kind: as much as a garbage
-// collector, a connection or a half-full segment may cause. The load opens more
-// connections when the machine is busy, and the API has a goroutine for each
-// or, while it answers, two.
+// collector, a connection or a half-full segment may cause. The load opens more connections when the
+// machine is busy. The API has one goroutine per connection, and a second one while it answers a request.
 var negligible = map[kind]float64{memory: 8, goroutines: 5, files: 10, disk: 8, served: load.MaxConnections}
 
 // tolerated is the growth that counts as none, as a fraction of the mean.
@@ -43,7 +42,7 @@ type row struct {
 
 // history holds all samples.
 type history struct {
-	settled time.Duration // samples before it are not judged
+	settled time.Duration // samples before this time are not judged
 	samples []time.Duration
 	rows    []*row
 }
@@ -102,8 +101,7 @@ func (h *history) grown() (names []string) {
 	return names
 }
 
-// table formats the values of each row at every sixth of the time, its growth, and
-// whether it is flat.
+// table formats each row: its values at six evenly spaced times, its growth, and whether it is flat.
 func (h *history) table(span time.Duration) string {
 	var b strings.Builder
 	b.WriteString("| minute |")
@@ -179,7 +177,7 @@ func topicKinds() []struct {
 
 // TestFlat shows that a soak can pass and fail.
 func TestFlat(t *testing.T) {
-	const samples = 360 // an hour's
+	const samples = 360 // the samples of one hour
 	noise := func(i int) float64 { return float64(i*7919%13) / 13 }
 	for _, c := range []struct {
 		name string

@@ -22,8 +22,8 @@ import (
 // except in most tests with three brokers.
 type broker struct {
 	t       *testing.T
-	name    string // of its log
-	dir     string // for its log
+	name    string // the name of its log
+	dir     string // the folder of its log
 	data    string
 	addr    string // the broker's own address
 	env     []string
@@ -36,7 +36,7 @@ type broker struct {
 // kafkaWithin bounds the start of a broker, including the download of its jars.
 const kafkaWithin = 3 * time.Minute
 
-// startBroker starts a broker: in a container if Docker runs and host is false,
+// startBroker starts a broker: in a container if Docker runs and the argument host is false,
 // otherwise as a process of this machine. The script that starts the broker also gets
 // the variables in env.
 func startBroker(t *testing.T, dir string, host bool, env ...string) *broker {

@@ -13,8 +13,8 @@ import (
 // reportEvery is the number of kills between two lines of progress.
 const reportEvery = 10
 
-// While likes arrive, TestKills ends random processors one after the other, as often as
-// the flag -kills demands. Most are killed; the others lose their whole machine. The
+// TestKills ends random processors one after the other while likes arrive. The flag
+// -kills sets how many. Most are killed; the others lose their whole machine. The
 // system settles after each loss, so that each standstill of the counts has a single
 // cause.
 func TestKills(t *testing.T) {

@@ -16,8 +16,8 @@ import (
 )
 
 // awaitHoldUp waits until the processor reports that it cannot count: it is not
-// ready, a metric shows the hold-up, and a warning or an error since an instant
-// contains all the words.
+// ready, a metric shows the hold-up, and it has logged a warning or an error with all
+// the words since the given time.
 func (t *tenant) awaitHoldUp(since time.Time, words ...string) {
 	t.Helper()
 	eventually(t.T, patience, "the processor reports that it is held up", func() bool {
@@ -27,8 +27,8 @@ func (t *tenant) awaitHoldUp(since time.Time, words ...string) {
 	t.awaitLine(since, words...)
 }
 
-// awaitLine waits until a warning or an error since an instant contains all the
-// words.
+// awaitLine waits until the processor has logged a warning or an error with all the
+// words since the given time.
 func (t *tenant) awaitLine(since time.Time, words ...string) {
 	t.Helper()
 	eventually(t.T, patience, fmt.Sprintf("the processor has logged a warning with the words %q", words), func() bool {
@@ -41,7 +41,7 @@ func (t *tenant) awaitLine(since time.Time, words ...string) {
 }
 
 // awaitRefusal waits until the processor has ended with a message that contains
-// all the words, and returns it.
+// all the words, and returns that message.
 func (t *tenant) awaitRefusal(words ...string) string {
 	t.Helper()
 	if err := t.processor.wait(patience); err == nil || t.processor.running() {
@@ -87,8 +87,8 @@ func (t *tenant) startAgain() {
 	})
 }
 
-// warning returns the first warning or error since an instant that contains all
-// the words, or "".
+// warning returns the first warning or error that contains all the words and was logged
+// since the given time. It returns "" if there is none.
 func (p *processor) warning(since time.Time, words ...string) string {
 	p.w.Helper()
 	b, err := os.ReadFile(p.log)

@@ -16,8 +16,8 @@ import (
 )
 
 // testLosses makes the only broker lose the ends of its logs, as in a power cut
-// before the page cache is written to disk. Each log keeps a random part. All cases
-// share the cut.
+// before the page cache is written to disk. Each log is truncated at a random point.
+// One power cut serves all cases.
 func testLosses(t *testing.T, b *broker, bin string, random *rand.Rand, losses []loss) {
 	cut := &powerCut{over: make(chan struct{})}
 	cut.ready.Add(len(losses))
@@ -95,8 +95,8 @@ var losses = []loss{
 	{"final-counts-lost", false, func(t judge.Topics) []string { return t.Finals[:] }, (*tenant).afterLostState},
 }
 
-// TestLossesTogether takes from each counter the ends of several topics at once, as
-// the seed chooses them.
+// TestLossesTogether makes each counter lose the newest records of several topics at
+// once. The seed chooses the topics.
 func TestLossesTogether(t *testing.T) {
 	random := rand.New(rand.NewPCG(needLong(t), 0))
 	bin := build(t, nil, "./processor", "./counter")
@@ -157,9 +157,9 @@ func (t *tenant) loseStore() {
 	}
 }
 
-// truncate removes the ends of all logs of a topic, and keeps a part of each. The
-// broker must be dead. The kept part ends with a whole batch, and has no open
-// transaction. Kafka rebuilds the files that it derives from a log.
+// truncate removes the ends of all logs of a topic, and keeps about the fraction "keep"
+// of each. The broker must be dead. The kept part ends with a whole batch, and has no
+// open transaction. Kafka rebuilds the files that it derives from a log.
 func (b *broker) truncate(topic string, keep float64) {
 	b.t.Helper()
 	for _, dir := range b.glob(topic + "-[0-9]*") {

@@ -18,7 +18,7 @@ type mutation struct {
 	file string // in the module
 	from string // occurs exactly once in the file
 	to   string
-	// chaos must reveal the mistake.
+	// chaos causes the faults that must reveal the mistake.
 	chaos func(w *world)
 }
 
@@ -110,8 +110,8 @@ func (m *mutation) convicted(t *testing.T, bin string, seed uint64) (convicted b
 	t.Run("try", func(t *testing.T) {
 		s := shortSetup(seed)
 		s.bin, s.mutant = bin, true
-		// Other processors would end a zombie before it writes anything, and a standby
-		// has a store without the mistake.
+		// Other processors would end a zombie before it writes anything, and the mistake
+		// does not affect a standby's store. So peers and standbys are turned off.
 		s.store = append(s.store, "COUNTER_PEER_ADDR=off", "COUNTER_STANDBYS=0")
 		w := newWorld(t, s)
 		w.addProcessors(3)
@@ -127,7 +127,7 @@ func (m *mutation) convicted(t *testing.T, bin string, seed uint64) (convicted b
 }
 
 // TestMutationsFit checks that the mutations still match the sources and
-// compile. It needs no broker, and fails before make test-kafka would.
+// compile. It needs no broker, so an outdated mutation is noticed without "make test-kafka".
 func TestMutationsFit(t *testing.T) {
 	for _, m := range mutations() {
 		cmd := exec.Command("go", "build", "-overlay", overlay(t, m.apply(t)), "./"+filepath.Dir(m.file))

@@ -56,7 +56,7 @@ func republish(t *tenant) {
 	eventually(t.T, patience, "running counts of all videos are written again", func() bool { return len(t.runningSince(before)) == len(t.likes)+1 })
 }
 
-// runningSince returns the videos with running counts from some offsets on.
+// runningSince returns the videos that have running counts at or after the given offsets.
 func (t *tenant) runningSince(from kadm.ListedOffsets) map[string]bool {
 	t.Helper()
 	videos := make(map[string]bool)
@@ -68,8 +68,8 @@ func (t *tenant) runningSince(from kadm.ListedOffsets) map[string]bool {
 	return videos
 }
 
-// erase erases videos while one of them, steady, is liked. The later likes of steady count
-// from zero.
+// erase erases several videos. One of them, the video "steady", keeps getting likes,
+// and its later likes must count from zero.
 func erase(t *tenant) {
 	t.count(50)
 	erased := t.likes[:10]

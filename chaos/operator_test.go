@@ -45,7 +45,7 @@ func (w *world) audit() (findings []string, likes int) {
 	eventually(w.T, patience, "the audit has a result", func() bool {
 		status, out, errOut := w.counter("audit", "--output", "json")
 		if status == unknown {
-			if !strings.Contains(errOut, "begin earlier") { // until a window of ten panes has closed
+			if !strings.Contains(errOut, "begin earlier") { // that error is normal until a ten-pane window has closed
 				w.Fatalf("counter audit: %s", errOut)
 			}
 			time.Sleep(time.Second)

@@ -51,7 +51,7 @@ func (w *world) orphan() {
 			w.Logf("repartition partition %d, which stood at offset %d, advanced at most %v after the fencing", partition, at, after.Round(time.Millisecond))
 		}
 	}
-	f.Release() // the dead processor's commit, late
+	f.Release() // the dead processor's commit now reaches the broker, too late
 	p.start()
 }
 

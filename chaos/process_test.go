@@ -184,7 +184,7 @@ func freeAddr(t *testing.T) string {
 }
 
 // eventually waits until a condition holds, and fails the test if that takes too long.
-// The argument what is a sentence that states the condition.
+// The argument "what" is a sentence that states the condition.
 func eventually(t *testing.T, within time.Duration, what string, is func() bool) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), within)

@@ -103,8 +103,8 @@ func countID(partition int) string {
 	return fmt.Sprintf("%s/%d", judge.DefaultTopics().Changelog, partition)
 }
 
-// leads returns the partitions whose task the processor was the last to fence. Only
-// it can commit for them, whatever the group or the processor assumes.
+// leads returns the partitions whose transactional ids this processor took over last. No other
+// processor can commit for these partitions, whatever the group or the processor assumes.
 func (p *processor) leads(id func(int) string) (led []int) {
 	if !p.running() {
 		return nil

@@ -25,7 +25,7 @@ import (
 func startBrokers(t *testing.T, dir string, proxied bool, env ...string) []*broker {
 	t.Helper()
 	const n = 3
-	port := freePorts(t, 3*n) // of the controllers, then of the brokers, then of the proxies
+	port := freePorts(t, 3*n) // n ports for the controllers, then n for the brokers, then n for the proxies
 	advertised := port + n
 	if proxied {
 		advertised += n
@@ -69,8 +69,8 @@ func startBrokers(t *testing.T, dir string, proxied bool, env ...string) []*brok
 }
 
 // freePorts returns the first of n successive ports that are not in use. They are below
-// the range that systems use for outgoing connections. A broker takes seconds to start
-// listening, and otherwise such a connection could take its port meanwhile.
+// the range that systems use for outgoing connections. Otherwise such a connection could
+// take a broker's port during the seconds that the broker needs to start listening.
 func freePorts(t *testing.T, n int) int {
 	t.Helper()
 	for range 100 {
@@ -90,8 +90,8 @@ func freePorts(t *testing.T, n int) int {
 	return 0
 }
 
-// TestUncleanElection makes a broker that lacks the newest likes lead the ingestion
-// topic. New likes get the offsets of the lost ones, and are counted, too.
+// TestUncleanElection gives the ingestion topic a leader that lacks the newest likes.
+// New likes get the offsets of the lost ones, and are counted, too.
 func TestUncleanElection(t *testing.T) {
 	needLong(t)
 	brokers := startBrokers(t, workDir(t), false)

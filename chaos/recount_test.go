@@ -98,8 +98,8 @@ func (t *tenant) read(topic string) (records []*kgo.Record) {
 	return records
 }
 
-// excuseLosses excuses what Kafka has lost: likes that were not counted and are no
-// longer in the ingestion topic, and final counts that had been published.
+// excuseLosses marks likes as lost, so that the test no longer expects them to be counted. A like is
+// lost if it left the ingestion topic before it was counted, or if Kafka has lost its final count.
 func (t *tenant) excuseLosses() {
 	t.Helper()
 	kept := make(map[string]bool)

@@ -9,9 +9,8 @@ import (
 	"time"
 )
 
-// resize gives a counter other numbers of repartition partitions. The command is
-// killed in the middle. Then a processor refuses to start, until the command has run
-// again and finished.
+// resize changes a counter's number of repartition partitions several times. The command is killed
+// in the middle. Then a processor refuses to start, until the command has run again and finished.
 func resize(t *tenant) {
 	t.like(20) // their windows are open
 	t.stop()
@@ -44,10 +43,9 @@ func resize(t *tenant) {
 	t.audited()
 }
 
-// settle does what a message of the command asks for: it starts the processor, and stops
-// it again once counter status finds nothing wrong. It reports whether there was such a
-// message. The message comes if the processor was stopped while one partition had
-// published a pane and another had not.
+// settle reports whether a message of "counter resize" asks to start the processors. If so, it starts
+// the processor, and stops it again once "counter status" finds nothing wrong. The command prints that
+// message if the processor was stopped while one partition had published a pane and another had not.
 func (t *tenant) settle(message string) bool {
 	t.Helper()
 	if !strings.Contains(message, "start the processors") {

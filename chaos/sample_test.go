@@ -43,7 +43,7 @@ func (w *world) sample() (all []reading) {
 	return append(all, w.topicBytes()...)
 }
 
-// processReadings measures a process by its metrics and by the kernel.
+// processReadings measures a process, using its own metrics and the kernel's figures for its memory.
 func (w *world) processReadings(name, admin string, p *process) []reading {
 	w.Helper()
 	m := w.scrape(admin)

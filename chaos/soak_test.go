@@ -21,13 +21,13 @@ const (
 	soakZipf   = 1.1
 )
 
-// settling is the part of a soak that is not judged: ten minutes of an hour.
+// settling is the first part of a soak, in which growth is ignored: ten minutes if the soak lasts an hour.
 const settling = 1.0 / 6
 
-// soakSegment is the segment size of the topics that Kafka cleans, unless they have
-// smaller segments or close them sooner anyway. Kafka does not clean the newest segment.
-// With segments of 64 or 100 MiB, an hour would end before the first one was cleaned, and
-// would show nothing about the disk.
+// soakSegment is the segment size that a soak sets for topics that Kafka cleans (see
+// [world.shortenSegments]). Kafka does not clean the newest segment.
+// With segments of 64 or 100 MiB, a soak of an hour would end before the first segment
+// was cleaned, and would show nothing about the disk.
 const soakSegment = 4 << 20
 
 // soakStores makes RocksDB's memory small for the same reason. In an hour, a write
@@ -43,7 +43,8 @@ func TestSoak(t *testing.T) {
 		t.Skip("runs for as long as -soak demands: make soak DURATION=1h")
 	}
 	s := shortSetup(testSeed(t))
-	// The defaults, except for the pane and the settings above. The slack allows for a busy machine.
+	// Use the default settings, except for the pane and the settings above. The slack
+	// allows for a busy machine.
 	s.grace, s.deadline, s.slack = 5*time.Second, 4*time.Second, 10*time.Second
 	s.rate, s.videos, s.zipf = soakRate, soakVideos, soakZipf
 	s.judgeWithin, s.host, s.unobserved = 10*time.Minute, true, true
@@ -73,8 +74,8 @@ func TestSoak(t *testing.T) {
 }
 
 // shortenSegments sets the segment size to soakSegment for topics that Kafka cleans,
-// including Kafka's own topics. The others already have smaller segments, or close
-// them sooner.
+// including Kafka's own topics. It leaves out topics that already have smaller
+// segments, or that close their segments sooner.
 func (w *world) shortenSegments() {
 	w.Helper()
 	names := judge.DefaultTopics()

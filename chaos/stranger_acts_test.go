@@ -78,8 +78,9 @@ func openTransaction(in func(judge.Topics) string) func(t *tenant) {
 	}
 }
 
-// openTransactionAtStart is for a topic that a starting processor has to read. The
-// processor starts while the transaction is open, and the stranger ends it.
+// openTransactionAtStart is like openTransaction, but for a topic that a starting
+// processor has to read. The processor starts while the transaction is open. Later, the
+// program that began the transaction aborts it.
 func openTransactionAtStart(in func(judge.Topics) string) func(t *tenant) {
 	return func(t *tenant) {
 		t.stop()

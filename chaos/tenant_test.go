@@ -114,7 +114,7 @@ func (t *tenant) checkRunning() {
 	}
 }
 
-// like sends one like to each of n new videos, and one to the video steady.
+// like sends one like to each of n new videos, and one to the video "steady".
 func (t *tenant) like(n int) {
 	t.Helper()
 	var records []*kgo.Record
@@ -139,9 +139,9 @@ func (t *tenant) produce(topic string, records ...*kgo.Record) {
 	}
 }
 
-// count sends n likes and waits until all likes so far are counted, each once. If an
-// earlier like was published twice, that is seen by then, because the final counts
-// of a partition are written in the order of their panes.
+// count sends n likes and waits until all likes so far are counted, each once. By then,
+// an earlier like that was published twice would have been noticed, because the final
+// counts of a partition are written in the order of their panes.
 func (t *tenant) count(n int) {
 	t.Helper()
 	t.like(n)

@@ -59,7 +59,7 @@ func TestUpgrade(t *testing.T) {
 	present, last := programs(t, nil), buildRelease(t, release, "./processor", "./functions", "./counter")
 	s.bin = present
 	w := newWorld(t, s)
-	w.bin = last // from now on, each process that starts is of this version
+	w.bin = last // from now on, each process that starts is of the last release
 	w.replaceAPI()
 	w.addProcessors(3)
 	w.startLoad()

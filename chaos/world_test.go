@@ -45,8 +45,8 @@ type setup struct {
 	// host makes the broker run from its jars, as a process whose memory can be
 	// measured.
 	host bool
-	// unobserved means that this process does not follow the topics itself. What it
-	// remembers of them would grow for as long as the run takes.
+	// unobserved means that this process does not follow the topics itself. If it did,
+	// its memory would grow throughout the run.
 	unobserved bool
 	// store holds additional settings of the processors, each as NAME=value.
 	store []string

@@ -14,7 +14,7 @@ import (
 //	acknowledged  the like counts, once, however often it was sent with its key
 //	refused       the like does not count
 //	unknown       the like was never acknowledged: it counts once, or not at all
-//	bad           a bad record, sent past the API, was acknowledged
+//	bad           Kafka acknowledged a bad record that was sent to it directly
 func ReadAnswers(r io.Reader) (Answers, error) {
 	a := Answers{Acknowledged: make(map[string]uint64), Unknown: make(map[string]uint64)}
 	lines := bufio.NewScanner(r)

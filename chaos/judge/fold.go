@@ -20,15 +20,15 @@ type partitionFold struct {
 	cfg        Config
 	next       []int64 // per ingestion partition: where in its chain the next batch begins; −1 before the first
 	covered    []int64 // per ingestion partition: the offset after the last one covered; −1 before the first
-	watermarks []int64 // per ingestion partition, less the grace
+	watermarks []int64 // per ingestion partition: the watermark, with the grace already subtracted
 	frontier   int64
 	steps      []step // moves of the frontier, in order
 
 	own     map[cell]record.Count // by the likes' own panes
-	ownLate map[cell]uint64       // of own, the likes that were counted in a later pane
+	ownLate map[cell]uint64       // by the likes' own panes: the likes that were counted in a later pane
 	counted map[cell]record.Count // by the panes that the likes were counted in
 
-	windows map[key]struct{} // that have likes
+	windows map[key]struct{} // the windows that have likes
 	last    int64            // the pane by which all these windows have ended
 }
 

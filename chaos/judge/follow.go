@@ -15,9 +15,9 @@ import (
 
 // Follow waits for the topics, reads all of them from their first record on as
 // they grow, and calls add with each committed record and the time at which it
-// was seen. When ctx is done, it returns nil or, if the topics do not exist yet,
-// an error. A partition that has lost its first records, or the next record to
-// read, is an error. The positions topic is the exception: its owner keeps only
+// was seen. When ctx is done, it returns nil, or an error if the topics do not exist
+// yet. It also fails if Kafka has deleted a record of a partition before Follow has
+// read that record. The positions topic is the exception: its owner keeps only
 // the newest position and deletes earlier ones at any time. At a batch of likes
 // that cannot be read, Follow waits for the batch's dead letter, and continues
 // after the batch.
@@ -30,7 +30,7 @@ func Follow(ctx context.Context, brokers []string, topics Topics, add func(*kgo.
 		kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{}),
 		kgo.FetchMaxWait(100*time.Millisecond),
 		kgo.MetadataMinAge(100*time.Millisecond),
-		kgo.KeepControlRecords(), // they take offsets
+		kgo.KeepControlRecords(), // transaction markers take offsets, so the next offset depends on them
 		kgo.MaxDecompressBatchBytes(maxBatch),
 	)
 	if err != nil {

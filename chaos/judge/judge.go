@@ -33,9 +33,8 @@ func (l *Ledger) Quiet() bool {
 }
 
 // Judge prints one line per invariant, followed by its violations, and reports
-// whether all invariants hold. calm is the time since which all tasks have been
-// running: windows that end later must become final in time. It is zero if that
-// was never the case.
+// whether all invariants hold. The argument calm is the time since which all tasks have been
+// running: windows that end later must become final in time. If there is no such time, calm is zero.
 func (l *Ledger) Judge(out io.Writer, answers Answers, calm time.Time) bool {
 	lines := []struct {
 		name  string
@@ -150,7 +149,7 @@ func (l *Ledger) times(calm time.Time) string {
 		return "none early; lateness is not judged: it is unknown when all tasks ran undisturbed"
 	}
 	if inTime == 0 {
-		l.faults.add(4, "no window ended after %v, since when all tasks have been running", calm)
+		l.faults.add(4, "no window ended after %v, the time from which all tasks ran undisturbed", calm)
 	}
 	return fmt.Sprintf("none early; %d windows while all tasks ran, the slowest final %v after its end",
 		inTime, slowest.Round(time.Millisecond))

@@ -30,7 +30,7 @@ type final struct {
 	seen time.Time // when a read_committed reader received it
 }
 
-// origin is the position of an ingestion record.
+// origin is the partition and the offset of an ingestion record.
 type origin struct {
 	partition int32
 	offset    int64
@@ -152,7 +152,7 @@ func (l *Ledger) addIngestion(r *kgo.Record) {
 // keyWindow is how long idempotency keys are remembered by default.
 const keyWindow = 10 * time.Minute
 
-// sum returns a digest of a record's value. No value and an empty value differ.
+// sum returns a digest of a record's value. A nil value and an empty value have different digests.
 func sum(r *kgo.Record) digest {
 	if r.Value == nil {
 		return sha256.Sum256([]byte("no value"))
@@ -272,8 +272,8 @@ func (l *Ledger) addDead(r *kgo.Record) {
 	l.passOver(from.partition)
 }
 
-// passOver moves the read offset of an ingestion partition past the batches there
-// that processors could not read. The judge cannot read them either.
+// passOver moves the read offset of an ingestion partition past any record batches at
+// that offset that processors could not read. The judge cannot read these batches either.
 func (l *Ledger) passOver(partition int32) {
 	for {
 		next, passed := l.passed[origin{partition, l.read[partition]}]

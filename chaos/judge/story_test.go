@@ -32,7 +32,7 @@ func config() judge.Config {
 type story struct {
 	records []*kgo.Record
 	answers string
-	seen    map[*kgo.Record]time.Time // when a record was seen, if not at its timestamp
+	seen    map[*kgo.Record]time.Time // when a record was seen; the default is its timestamp
 	calm    time.Time
 }
 

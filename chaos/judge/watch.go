@@ -43,8 +43,8 @@ func (w *Watch) Open(partition int) int {
 	return w.open[partition]
 }
 
-// Chunks returns how many chunks a repartition partition has committed, without
-// the last chunk of each publication.
+// Chunks returns how many chunks a repartition partition has committed. The
+// last chunk of each publication is not counted.
 func (w *Watch) Chunks(partition int) int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -112,7 +112,7 @@ func (l *Ledger) checkWriter(r *kgo.Record) {
 	l.writers[at] = now
 }
 
-// ownerLine is the report's line after those of I1 to I6.
+// ownerLine is the number of the report's line for the invariant "owner". Lines 1 to 6 are those of I1 to I6.
 const ownerLine = 7
 
 // maxDetails bounds the faults per line that are reported in full.

@@ -34,9 +34,9 @@ func badValues(random *rand.Rand) [][]byte {
 // max.message.bytes, with room for what surrounds a value.
 const largest = 1<<20 - 200
 
-// SendBad sends bad records past the API, straight to the ingestion topic: one
-// of each kind every interval, and now and then one of a megabyte, until ctx is
-// done. It logs those that Kafka acknowledges.
+// SendBad sends bad records straight to the ingestion topic, bypassing the API,
+// until ctx is done. In each interval it sends one record of each kind, and now and
+// then also a record of a megabyte. It logs the records that Kafka acknowledges.
 func (l *Load) SendBad(ctx context.Context, brokers []string, topic string, every time.Duration) error {
 	cl, err := kgo.NewClient(
 		kgo.SeedBrokers(brokers...),
@@ -57,7 +57,7 @@ func (l *Load) SendBad(ctx context.Context, brokers []string, topic string, ever
 			values = append(values, []byte(strings.Repeat("\n", largest)))
 		}
 		for _, v := range values {
-			// Not canceled with ctx: every record that is sent gets an answer, unless Kafka
+			// Ignore the end of ctx, so that every record that is sent gets an answer, unless Kafka
 			// stays away. Several attempts yield one record, because the producer is idempotent.
 			sent := make(chan error, 1)
 			cl.Produce(context.WithoutCancel(ctx), &kgo.Record{Value: v},

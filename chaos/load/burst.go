@@ -9,8 +9,8 @@ import (
 )
 
 // Burst sends one like for each video as fast as possible, and logs each answer. The
-// likes go straight to the ingestion topic, not through the API. Burst returns once
-// all are answered, with the last error.
+// likes go straight to the ingestion topic, not through the API. Burst returns
+// once all likes are answered. If some have failed, it returns the last error.
 func (l *Load) Burst(ctx context.Context, brokers []string, topic string) error {
 	cl, err := kgo.NewClient(
 		kgo.SeedBrokers(brokers...),

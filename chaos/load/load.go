@@ -24,7 +24,7 @@ import (
 
 // Config configures a Load.
 type Config struct {
-	URL    string   // the API's, without a path
+	URL    string   // the URL of the API, without a path
 	Videos []string // the first one gets the most likes
 	// Zipf is the exponent, above 1, of the Zipf distribution of likes over the
 	// videos. If it is 0, the first video gets half of all likes and the others
@@ -41,17 +41,17 @@ const maxInFlight = 512
 // MaxConnections bounds the connections to the API.
 const MaxConnections = 64
 
-// maxBehind bounds the delay that is made up for if the machine was too busy to
-// send on time. Beyond it, the rate falls.
+// maxBehind bounds how far sending may fall behind its schedule on a busy machine and
+// still catch up. A longer delay is not made up for, so the rate falls.
 const maxBehind = 100 * time.Millisecond
 
 // requestTimeout exceeds the deadlines of the API in all tests.
 const requestTimeout = 5 * time.Second
 
 const (
-	// minPause and maxPause bound the pause before a like is sent again. It doubles
-	// each time; its second half is random, so that likes that failed together do not
-	// come back together.
+	// minPause and maxPause bound the pause before a like is sent again. The pause
+	// doubles each time. It is shortened by a random amount of up to half, so that
+	// likes that failed together do not come back together.
 	minPause = 50 * time.Millisecond
 	maxPause = time.Second
 	// giveUpAfter bounds the attempts for one like or bad record. It exceeds every outage
@@ -69,7 +69,7 @@ type Load struct {
 	log *bufio.Writer
 
 	file    *os.File
-	name    uint64       // begins the keys, so that no two Loads have the same
+	name    uint64       // the prefix of all keys, so that no two Loads use the same key
 	keys    atomic.Int64 // used so far
 	retries atomic.Int64
 	counts  [len(answers)]atomic.Int64
@@ -77,7 +77,7 @@ type Load struct {
 	silence atomic.Int64 // the longest time between two acknowledgements, in milliseconds
 }
 
-// answers holds the words of the log.
+// answers holds the word that the log uses for each kind of answer.
 var answers = [...]string{"acknowledged", "refused", "unknown", "bad"}
 
 const (

@@ -55,8 +55,7 @@ func (f *Fault) Hit() string {
 // Release lets a held request go. Call it once.
 func (f *Fault) Release() { close(f.released) }
 
-// Inflict makes the fault strike the next transaction that matches. Remove
-// cancels it.
+// Inflict makes the fault strike the next transaction that matches. [Proxy.Remove] cancels the fault.
 func (p *Proxy) Inflict(f Fault) *Fault {
 	f.struck, f.released, f.ended = make(chan struct{}), make(chan struct{}), make(chan struct{})
 	p.mu.Lock()
@@ -75,7 +74,7 @@ func (p *Proxy) Remove(f *Fault) {
 // owner is the current owner of a transactional id.
 type owner struct {
 	client string
-	now    writer // as of the fencing; its epoch grows with each transaction
+	now    writer // the producer id and epoch at the fencing; each later transaction raises the epoch
 	past   map[int64]bool
 	since  time.Time
 	fences int

@@ -64,7 +64,7 @@ func (p *Proxy) accept(ctx context.Context) {
 	for ctx.Err() == nil {
 		c, err := p.listener.Accept()
 		if err != nil {
-			// Closed, or the process has too many open files for a moment.
+			// Either the listener was closed, or the process has too many open files for a moment.
 			select {
 			case <-ctx.Done():
 			case <-time.After(acceptPause):
@@ -112,8 +112,7 @@ type connection struct {
 	pending        chan request
 }
 
-// requests forwards the client's requests. The proxy sees each first and may
-// drop it.
+// requests forwards the client's requests. The proxy inspects each request first, and may drop it.
 func (c *connection) requests(ctx context.Context) {
 	for {
 		frame, err := readFrame(c.client)

@@ -13,7 +13,7 @@ type request struct {
 	key, version int16
 	client       string // client id
 	id           string // transactional id; set for the three requests that the proxy understands
-	writer       writer // of Produce and EndTxn
+	writer       writer // set only for Produce and EndTxn
 	commit       bool   // an EndTxn that commits
 	final        bool   // a Produce that carries final counts
 
@@ -82,8 +82,8 @@ func (r *request) take(msg kmsg.Request) {
 					r.writer.id = int64(binary.BigEndian.Uint64(p.Records[id:]))
 					r.writer.epoch = int16(binary.BigEndian.Uint16(p.Records[epoch:]))
 				}
-				// Records in public topics are not compressed, and running counts
-				// have no member of this name.
+				// Searching the bytes is enough: records in public topics are not compressed, and
+				// only final counts, not running counts, have the JSON member "window_start".
 				r.final = r.final || bytes.Contains(p.Records, []byte(`"window_start"`))
 			}
 		}

@@ -151,8 +151,8 @@ func (f *fields) signed() int64 {
 
 func (f *fields) text() string { return string(f.bytes(f.unsigned())) }
 
-// count parses a number that is four times the likes, plus 1 if the number of late
-// likes follows, plus 2 if the number of unlikes follows.
+// count parses a Count. Its first number holds the likes, shifted left by two bits. Bit 0
+// is set if the number of late likes follows, and bit 1 if the number of unlikes follows.
 func (f *fields) count() (c Count) {
 	n := f.unsigned()
 	c.Likes = n / 4

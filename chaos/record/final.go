@@ -27,7 +27,7 @@ func parseUsual(value []byte) (f Final, usual bool) {
 // rest is what is left of a text to parse. Each method parses what follows a prefix.
 type rest struct {
 	left  []byte
-	usual bool // so far
+	usual bool // true while the text has the form that processors write
 }
 
 func (r *rest) skip(prefix string) {

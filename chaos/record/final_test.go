@@ -10,8 +10,8 @@ import (
 	"distributed-counter/chaos/record"
 )
 
-// Final counts as processors write them are parsed without encoding/json. With an
-// additional space, encoding/json parses them. Both ways have the same result.
+// ParseFinal has a fast path for the exact form that processors write. An additional
+// space makes it use encoding/json instead. Both ways must have the same result.
 func TestParseFinalBothWays(t *testing.T) {
 	const usual = `{"type":"1min","video_uid":"cat","count":12,"window_start":"2026-11-22T10:04:00Z","window_end":"2026-11-22T10:05:00Z","late":3,"total":3456,"unlikes":2}`
 	for _, change := range []string{

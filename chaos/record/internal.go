@@ -16,9 +16,9 @@ type TopicID [16]byte
 type Batch struct {
 	PaneMS              int64 // length of a pane
 	IngestionPartition  int
-	IngestionPartitions int   // their number
+	IngestionPartitions int   // the number of ingestion partitions
 	From, To            int64 // places in the chain of the ingestion partition, To exclusive
-	Last                bool  // the commit's last batch: the next three fields are set
+	Last                bool  // true for the last batch of a commit; only then are the next three fields set
 	Watermark           int64 // ms since the epoch, less the grace
 	IngestionTopic      TopicID
 	Base                int64 // To − Base is the ingestion offset after the commit
@@ -80,8 +80,8 @@ func (c Count) Net() int64 { return int64(c.Likes) - int64(c.Unlikes) }
 
 // Published is the value of a video's record in the changelog.
 type Published struct {
-	Ever   Count     // of all panes; its Late is 0
-	Newest int64     // pane
+	Ever   Count     // the sum over all panes; its Late is 0
+	Newest int64     // the number of the video's newest published pane
 	Counts [10]Count // of panes Newest, Newest−1, …
 }
 
@@ -127,9 +127,9 @@ type Position struct {
 // IngestionProgress is the progress of an ingestion partition in the repartition
 // topic.
 type IngestionProgress struct {
-	Known     bool  // false until its first record; the rest is 0 then
+	Known     bool  // false until the partition's first record; the other fields are 0 until then
 	Watermark int64 // ms since the epoch, less the grace
-	Next      int64 // place in the chain after the last one covered
+	Next      int64 // the first place in the chain that is not covered yet
 	Topic     TopicID
 	Base      int64 // Next − Base is the ingestion offset there
 }

@@ -7,15 +7,15 @@ import (
 )
 
 // Keys finds the records of an ingestion partition that repeat an earlier record, and so
-// are not counted. Both records have the same video and the same idempotency key. When
-// the later one comes, the earlier one is at most Window older than the newest record so
-// far.
+// are not counted. A record is a repeat if an earlier record has the same video and the
+// same idempotency key, and that key has not expired. A key expires when its last
+// record is more than Window older than the newest record so far.
 type Keys struct {
 	Window time.Duration
 
 	newest int64
 	seen   map[[2]string]int64 // the newest time, by video and key
-	swept  int64               // what newest was when old keys were last forgotten
+	swept  int64               // the value of the field "newest" when old keys were last forgotten
 }
 
 // Repeats reports whether the next record of the partition repeats an earlier one.

@@ -16,8 +16,8 @@ type Letter struct {
 	Topic     string
 	Partition int
 	Offset    int64
-	Batch     int64 // number of offsets that the batch takes from Offset on, 0 for a record
-	Time      int64 // ms, of the record
+	Batch     int64 // for a batch, how many offsets it takes from Offset on; 0 for a single record
+	Time      int64 // the timestamp of the original record, in ms
 	value     []byte
 }
 
@@ -48,8 +48,9 @@ func ParseLetter(r *kgo.Record) (Letter, error) {
 	return l, nil
 }
 
-// Every processor must be able to read a decompressed batch of at most this many bytes,
-// and at most this many records and headers. Processors also read batches up to 16 MiB.
+// A batch is small if it decompresses to at most smallBatch bytes, and has at most
+// smallRecords records and headers together. Every processor must be able to read a
+// small batch. In fact, processors read batches of up to 16 MiB.
 const (
 	smallBatch   = 4 << 20
 	smallRecords = 50_000

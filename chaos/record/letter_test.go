@@ -45,7 +45,7 @@ func TestReadableLetter(t *testing.T) {
 				{Key: "dead.partition", Value: []byte("1")}, {Key: "dead.offset", Value: []byte("7")}, {Key: "dead.timestamp", Value: []byte("1")},
 			}
 		}
-		n := string('0' + tc.batch[26] + 1) // the last offset's distance
+		n := string('0' + tc.batch[26] + 1) // the number of offsets: byte 26 is the low byte of LastOffsetDelta
 		letter, err := record.ParseLetter(&kgo.Record{Value: tc.batch, Headers: headers(n)})
 		if err != nil || letter.Offset != 7 || letter.Partition != 1 || letter.Readable() != tc.want {
 			t.Errorf("%s: got %+v, readable %v, %v; want %v", tc.name, letter, letter.Readable(), err, tc.want)

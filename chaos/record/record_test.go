@@ -36,7 +36,8 @@ func TestParseBatch(t *testing.T) {
 		t.Errorf("batch (-want +got):\n%s", diff)
 	}
 	for i := range value {
-		// After the head, and after a pane, a batch may end.
+		// A batch may end after its head (45 bytes) or after a pane (58 bytes), so
+		// these two prefixes are valid.
 		if _, err := record.ParseBatch(value[:i]); i != 45 && i != 58 && !errors.Is(err, record.ErrMalformed) {
 			t.Errorf("the first %d bytes: error %v, want %v", i, err, record.ErrMalformed)
 		}
@@ -99,7 +100,7 @@ func TestParseWhatProcessorsWrite(t *testing.T) {
 	}
 }
 
-// Partitions of the default videos. Clients rely on them.
+// The default videos must stay in their partitions, because clients rely on that.
 func TestPartition(t *testing.T) {
 	for id, want := range map[string]int{
 		"93f98662-8907-4f43-bb4c-280501481046": 2,
@@ -192,8 +193,8 @@ func TestKeys(t *testing.T) {
 		{3, "cat", "", false},
 		{3, "cat", "", false},
 		{12, "cat", "b", false},
-		{12, "cat", "a", true}, // the newest time before is 12: the window begins at 2
-		{30, "dog", "a", true}, // likewise
+		{12, "cat", "a", true}, // the newest earlier record is at 12 s, so keys from 2 s on are remembered
+		{30, "dog", "a", true}, // the newest earlier record is still at 12 s
 		{30, "cat", "a", false},
 		{30, "a\nb", "a", false},
 		{30, "a\nb", "a", false}, // no like
