@@ -36,8 +36,8 @@ func run(ctx context.Context, p *process.Process) (err error) {
 	return nil
 }
 
-// openStore lets the gateway keep counts on disk, and returns the function that closes the store. Without a usable
-// disk the gateway works as well, but needs more memory.
+// openStore lets the gateway keep counts on disk, and returns the function that closes
+// the store. Without a usable disk the gateway still works, but needs more memory.
 func openStore(p *process.Process, cfg *server.Config) (closeStore func()) {
 	s, err := store.Open(store.Config{
 		Dir:          p.Settings.GatewayDir,

@@ -1,10 +1,10 @@
-// Rare features of Socket.IO, compared with the reference server.
+// Checks that the gateway handles rarely used features of Socket.IO as the reference server does.
 //
 //   node battery.mjs URL
 //
 // Each case runs against the reference server, which is started here, and against the gateway
-// at URL, which must allow all origins. A case that fails with the reference server is wrong
-// itself. The exit status is 1 if any case fails.
+// at URL, which must allow all origins. If a case fails against the reference server, the fault
+// is in the case, not in the gateway. The exit status is 1 if any case fails.
 
 import { once } from "node:events";
 import { createServer } from "node:http";

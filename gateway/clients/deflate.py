@@ -1,4 +1,4 @@
-"""Opens WebSockets with rare offers of compression.
+"""Opens WebSockets, each of which offers the server unusual compression parameters.
 
     python deflate.py URL
 

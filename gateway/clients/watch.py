@@ -1,4 +1,4 @@
-"""A viewer in Python, which starts with polling and upgrades.
+"""A viewer in Python, which starts with HTTP long-polling and then upgrades to a WebSocket.
 
     python watch.py URL EVENT ID...
 

@@ -17,7 +17,7 @@ type change struct {
 	final   likes.Final
 	window  int // an index of likes.Windows, or runningCounts
 	written time.Time
-	spans   []*trace.Span // of likes in the running counts; nearly always none
+	spans   []*trace.Span // for the traced likes among the running counts; nearly always empty
 }
 
 func (c *change) video() likes.VideoID {
@@ -27,21 +27,21 @@ func (c *change) video() likes.VideoID {
 	return c.final.Video
 }
 
-// recentPanes is the number of panes for which a window is recent after its end. A
+// recentPanes is how long a window counts as recent after its end, in panes. A
 // processor that was away for some minutes publishes the windows of all these minutes
 // at once, and viewers must get each of them.
 const recentPanes = 10
 
 // Recent reports whether the window of a final count ended within the last ten
-// panes. The audience receives each recent final count, even if several of a video
-// are read at once. Of older ones it receives, for each window length, only the newest.
+// panes. The audience receives each recent final count, even if several for the same video are read at once.
+// If older final counts are read at once, it receives only the newest for each video and window length.
 func (f *Feed) Recent(final likes.Final) bool {
 	return time.Since(final.End) <= recentPanes*f.cfg.Pane
 }
 
-// changes collects what one read from Kafka has changed: the newest running counts of
-// each video, its final count of each recent window and, for each window length, the
-// newest of its older final counts. A newer change takes the place of the older one.
+// changes collects what one read from Kafka has changed. For each video, it keeps the
+// newest running counts, the final count of each recent window, and one older final count
+// per window length. A newer change takes the place of the older one.
 // Without that, a feed that has fallen behind would pass on outdated counts and stay
 // behind. The size is bounded by what one read returns.
 type changes struct {
@@ -52,10 +52,10 @@ type changes struct {
 type changeKey struct {
 	video  likes.VideoID
 	window int
-	start  int64 // of a recent window, in ms; 0 for all others
+	start  int64 // for a recent window, its start in ms; for all other changes, 0
 }
 
-// add adds a change. recent reports whether it is the final count of a recent window.
+// add adds a change. The argument recent is true if the change is the final count of a recent window.
 func (n *changes) add(c change, recent bool) {
 	key := changeKey{video: c.video(), window: c.window}
 	if recent {

@@ -6,20 +6,19 @@
 // without a consumer group, so that every replica of the gateway holds all counts.
 //
 //	video_likes_live          compacted, read from its start: running counts and totals
-//	video_aggregations_1…10   read from where they ended 30 panes ago: final counts
+//	video_aggregations_1…10   read from 30 panes ago onward: final counts
 //
 // At the start the feed passes nothing on until it has read every partition up to
 // the end that the partition had then. After that, it passes on each change at
-// once. If several changes have gathered, it passes on the newest running counts of
-// each video, each final count that is [Feed.Recent] and, for each window length, the
-// newest of the older final counts.
+// once. If one read has several changes of a video, the feed leaves out the outdated ones.
+// It passes on the newest running counts, every recent final count (see [Feed.Recent]),
+// and the newest of the older final counts for each window length.
 //
 // # Memory
 //
 // A video takes about 350 bytes: its last running counts and its last final count
 // per window. That does not grow with time, and nothing is kept per client. A million
-// videos take 350 MB. All videos that ever got a like are kept, as in the compacted
-// topic.
+// videos take 350 MB. Like the compacted topic, the feed keeps all videos that ever got a like.
 //
 // With a [Store], only what has changed in the last second is in memory. Once a second
 // these changes are written to the store, in one step with the offsets up to which the
@@ -27,7 +26,6 @@
 // the counts in the store match its offsets. A store that does not fit the topics is
 // cleared.
 //
-// The final counts of past windows take as much as Config.HistoryBytes allows. After
-// the start, they are read from Kafka in the background, as many as fit. With a store,
-// that happens only once.
+// The final counts of past windows take as much space as Config.HistoryBytes allows. After the start, the feed reads
+// as many of them as fit from Kafka, in the background. With a store, it does not read them again after a restart.
 package feed

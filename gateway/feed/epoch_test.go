@@ -92,7 +92,8 @@ func TestSavedWithoutEpochs(t *testing.T) {
 	})
 }
 
-// restartKafka stops the running Kafka, calls the function lose, and starts a Kafka with the given disk.
+// restartKafka stops the running Kafka, calls the function lose, and starts a new Kafka.
+// The option disk names its data directory.
 func (w *world) restartKafka(disk kfake.Opt, lose func()) {
 	w.Helper()
 	w.cluster.Close()

@@ -34,7 +34,7 @@ func (e *erasures) add(id likes.VideoID, until time.Time) {
 	}
 }
 
-// erased reports whether a final count was erased.
+// erased reports whether a tombstone that the feed has already read covers a final count.
 func (f *Feed) erased(final *likes.Final) bool {
 	f.erasures.mu.RLock()
 	defer f.erasures.mu.RUnlock()
@@ -42,8 +42,8 @@ func (f *Feed) erased(final *likes.Final) bool {
 	return len(f.erasures.until) > 0 && !final.End.After(f.erasures.until[hash])
 }
 
-// takeErasure erases a video if the record is a tombstone, and reports whether it is
-// one. A tombstone in the topic of running counts also erases the video's running
+// takeErasure erases a video if the record is a tombstone, and reports whether the record is
+// a tombstone. A tombstone in the topic of running counts also erases the video's running
 // counts. takeErasure fails if the store does.
 func (f *Feed) takeErasure(r *kgo.Record) (bool, error) {
 	id, until, is, err := f.eraseHistory(r)

@@ -17,10 +17,9 @@ import (
 	"distributed-counter/likes"
 )
 
-// Audience receives the changes, one call at a time. Of several changes that were
-// read at once it receives only the newest running counts of a video. It receives each
-// final count that is [Feed.Recent] but, for each window length, only the newest of the
-// older final counts. So a slow audience catches up.
+// Audience receives the changes, one call at a time. If several changes of a video were read at once, the outdated
+// ones are left out, so that a slow audience catches up. The audience then receives the newest running counts,
+// every recent final count (see [Feed.Recent]), and the newest of the older final counts for each window length.
 //
 // During a call about a video, the counts of this video do not change, and no
 // [Feed.View] of it runs. So the audience can send counts in the right order. The
@@ -31,8 +30,8 @@ type Audience interface {
 	Running(likes.RunningCounts) (clients int)
 	// Final receives a final count; window is an index of likes.Windows.
 	Final(window int, f likes.Final)
-	// CaughtUp is called once all that was published before the start has been
-	// read. Calls of Running and Final follow. It is called again after the topics
+	// CaughtUp is called when the feed has read everything that was published before its
+	// start. Calls of Running and Final follow. CaughtUp is called again after the topics
 	// have been replaced by new ones. CaughtUp may call [Feed.View] for any video.
 	CaughtUp()
 }
@@ -55,14 +54,13 @@ type Config struct {
 	// away: old counts are worth more than none, and otherwise all replicas would
 	// become unready at the same time.
 	Health Health
-	// Changed, if not nil, is called after each change of [Feed.State], except when
-	// only AsOf has changed. It must not block.
+	// Changed, if not nil, is called when the field Stale or Reason of [Feed.State] has changed. It must not block.
 	Changed func()
 	// Group is the consumer group of the processors, whose offsets show whether they
 	// keep up. If it is empty, counts are not marked as stale when processors fall behind.
 	Group string
 	// Log receives lines for operators, for example when the feed waits for Kafka, when it
-	// is ready, and when counts become stale; never one per record.
+	// is ready, and when counts become stale. The feed never logs a line per record.
 	Log     *slog.Logger
 	Metrics prometheus.Registerer // nil: not registered
 	Tracer  *trace.Tracer         // records traces of likes; may be nil
@@ -93,7 +91,7 @@ type Feed struct {
 	next      offsets // the next record to read of each partition; written by Run alone
 
 	// Only Run uses the rest.
-	layout   layout              // of the topics that values were read from
+	layout   layout              // the topics from which the field values was filled
 	epochs   map[partition]int32 // the leader epoch of the last record read of each partition
 	caughtUp bool
 	progress progress
@@ -135,8 +133,8 @@ func (noHealth) Ready()          {}
 func (noHealth) NotReady(string) {}
 
 const (
-	restartPause = time.Second // between a client that failed and the next one
-	logAgain     = time.Minute // of reading without an error, after which the same error is logged again
+	restartPause = time.Second // the wait before a failed Kafka client is replaced
+	logAgain     = time.Minute // a repeated error is logged again if reading has worked for this long
 )
 
 // Run reads until ctx is done, and then returns nil. After an error of Kafka, Run waits,
@@ -188,13 +186,13 @@ func pause(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// Ready returns a channel that is closed once every partition has been read up to
-// the end that it had at the start, and before [Audience.CaughtUp] is called.
+// Ready returns a channel that is closed once every partition has been read up to the end offset
+// that it had when the feed started. The channel is closed before [Audience.CaughtUp] is called.
 func (f *Feed) Ready() <-chan struct{} { return f.ready }
 
-// View calls the function use with the counts of a video. Until use returns, they do not change
-// and the audience is not called about this video. use must not block, and must not
-// call the feed. View fails, and does not call use, if the store fails.
+// View calls the function use with the counts of a video. Until that function returns, the counts do not change
+// and the audience is not called about this video. The function must not block, and must not
+// call the feed. If the store fails, View returns the error without calling the function.
 func (f *Feed) View(id likes.VideoID, use func(Video)) error { return f.values.view(id, use) }
 
 // Video returns the counts of a video, or the zero Video if it has none. It fails if the
@@ -205,6 +203,5 @@ func (f *Feed) Video(id likes.VideoID) (Video, error) {
 	return v, err
 }
 
-// Videos returns the number of videos that have counts. With a store, it is up to a
-// second old.
+// Videos returns the number of videos that have counts. With a store, this number is up to a second old.
 func (f *Feed) Videos() int { return f.values.len() }

@@ -35,7 +35,7 @@ func TestLikesTakenBack(t *testing.T) {
 	}
 }
 
-// The feed packs the counts of a video. Each member of a record has to survive that.
+// The feed packs the counts of a video. Every field of a record must come out of the packing unchanged.
 func TestNothingIsLostInPacking(t *testing.T) {
 	f := newFeed(t)
 	start := time.UnixMilli(60_000).UTC()
@@ -200,8 +200,7 @@ func TestKafkaGoesAndComesBack(t *testing.T) {
 	})
 }
 
-// Of the counts published while the feed could not read, it passes on the newest ones of
-// each video.
+// If many counts were published while the feed could not read, the feed passes on only the newest ones of each video.
 func TestOnlyTheNewestChangesArePassedOn(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()

@@ -20,10 +20,10 @@ const fillPause = 5 * time.Second
 // past describes the final counts that were published before the records with which the feed
 // begins. They are read in the background, after the feed has caught up.
 type past struct {
-	begin time.Time           // the feed reads all counts of windows that end later
-	from  offsets             // with which the feed begins
+	begin time.Time           // the feed's main reader gets the counts of all windows that end after this time
+	from  offsets             // the offsets at which the main reader begins; the past ends there
 	left  map[partition]*span // what has not been read yet; nil before the first attempt
-	since time.Time           // once nothing is left, the counts of all windows that begin later have been read
+	since time.Time           // when the past has been read, no window that begins after this time is missing
 	done  bool
 
 	decoder likes.Decoder
@@ -33,13 +33,13 @@ type past struct {
 type span struct {
 	next, end int64
 	started   bool
-	whole     bool // it begins with the first record that the partition ever had
+	whole     bool // the span begins with the first record that the partition ever had
 }
 
 // fillHistory reads the past until it is complete or ctx is done.
 func (f *Feed) fillHistory(ctx context.Context) {
 	select {
-	case <-f.ready: // until then, the newest counts need the CPUs more
+	case <-f.ready: // until then, leave the CPUs to reading the newest counts
 	case <-ctx.Done():
 		return
 	}
@@ -96,7 +96,7 @@ func (f *Feed) readPast(ctx context.Context) error {
 			}
 		})
 		fetches.EachError(func(topic string, n int32, err error) {
-			lost := (*kgo.ErrDataLoss)(nil) // then the client has reset the offset
+			lost := (*kgo.ErrDataLoss)(nil) // after this error, the client has reset the offset by itself
 			if s := p.left[partition{topic, n}]; s != nil && !errors.As(err, &lost) {
 				failed = fmt.Errorf("read %s/%d: %w", topic, n, err)
 				if behind, err := unreadable.Behind(ctx, client, topic, n, s.next); err == nil {
@@ -107,7 +107,7 @@ func (f *Feed) readPast(ctx context.Context) error {
 		if failed != nil {
 			return failed
 		}
-		pause(ctx, time.Since(began)) // so that this takes at most half of a CPU
+		pause(ctx, time.Since(began)) // so that reading the past takes at most half of a CPU
 		for f.history.isFull() && pause(ctx, pollEvery) {
 		}
 	}
@@ -150,13 +150,12 @@ func (f *Feed) planPast(ctx context.Context, kafka *kadm.Client) error {
 	return nil
 }
 
-// bytesPerCount is the size of a count of a video that gets likes in most windows. Counts of other videos are
-// larger. If the history has no room for all counts that were read, it drops the oldest.
+// bytesPerCount is the space that one final count takes if its video gets likes in most windows. Counts of
+// other videos take more. If the history has no room for all counts that were read, it drops the oldest.
 const bytesPerCount = 16
 
-// historyCounts returns how many counts of a window size fit into the history. The share of a size is
-// in proportion to the number of its windows in a given time, so that all sizes go back equally
-// far.
+// historyCounts returns how many counts of a window size fit into the history. A size that has
+// more windows per hour gets a proportionally larger share, so that all sizes go back equally far.
 func (f *Feed) historyCounts(window int) int64 {
 	all := 0.0
 	for _, w := range likes.Windows {
@@ -166,7 +165,8 @@ func (f *Feed) historyCounts(window int) int64 {
 	return int64(share * float64(f.cfg.HistoryBytes) / bytesPerCount)
 }
 
-// takePast adds records of a partition to the history. It fails if the store does; the records can be taken again.
+// takePast adds records of a partition to the history. It fails if the store does; it is
+// then safe to call it again with the same records.
 func (f *Feed) takePast(s *span, records []*kgo.Record) error {
 	for _, r := range records {
 		if !s.started && !s.whole && r.Timestamp.After(f.past.since) {
@@ -191,8 +191,9 @@ func (f *Feed) takePast(s *span, records []*kgo.Record) error {
 }
 
 // resetPast forgets the past, because the feed now begins with the records at the offsets f.next. From there
-// on, the topics have the counts of all windows that end after the time begin. saved describes the history in the
-// store, if there is one; then only what that history lacks is read.
+// on, the topics have the counts of all windows that end after the time begin. The
+// argument saved describes the history in the store, or is nil if there is none. If that
+// history already contains the whole past, the past is not read again.
 func (f *Feed) resetPast(begin time.Time, saved *savedHistory) {
 	f.past = past{begin: begin, since: time.Unix(0, 0), from: maps.Clone(f.next)}
 	if f.history.clear(); saved != nil {

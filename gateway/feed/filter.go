@@ -3,16 +3,16 @@ package feed
 // filter is a Bloom filter: it remembers hashes in about a byte each, but also reports some that were never added.
 type filter struct{ bits []uint64 }
 
-// maxFilter bounds the bytes of a filter. Its size follows from the offsets that have to be read. A compacted topic can
-// have billions of offsets, but records of only a few videos.
+// maxFilter bounds the bytes of a filter. A filter is sized by the number of offsets that have to be read. Without a
+// bound it could be huge: a compacted topic can span billions of offsets while holding records of only a few videos.
 const maxFilter = 64 << 20
 
 // newFilter returns a filter for up to n hashes. Its rate of false positives is one in thirty, or higher if
-// maxFilter leaves less than a byte for each.
+// maxFilter leaves less than a byte for each hash.
 func newFilter(n int64) *filter { return &filter{make([]uint64, min(n, maxFilter)/8+1)} }
 
-// probes calls the function use with each of the three bits of the filter that stand for a hash, until use returns
-// false. It reports whether use returned true for all three.
+// probes calls the function use with each of the three bits of the filter that stand for a hash,
+// until that function returns false. probes reports whether all three calls returned true.
 func (f *filter) probes(hash uint64, use func(word *uint64, bit uint64) bool) bool {
 	step := hash>>32 | 1
 	for range 3 {

@@ -54,8 +54,9 @@ func (o offsets) cover(ends offsets) bool {
 // sample holds the offsets that Kafka reported at an instant, or a moment later.
 type sample struct {
 	at time.Time
-	// results are the ends of the topics that the feed reads; readable are their last
-	// stable offsets, up to which it can read; read is the next record of each.
+	// These three fields are about the topics that the feed reads. The field results holds their
+	// end offsets. The field readable holds their last stable offsets, up to which the feed can
+	// read. The field read holds the offset of the next record to read in each partition.
 	results, readable, read offsets
 	// The fields below are about the processors. A field is nil if its topic or group
 	// does not exist yet, if the gateway has no permission to see it, or if Config.Group
@@ -69,12 +70,13 @@ type sample struct {
 // freshness decides from a series of samples whether counts are fresh. It reads no
 // clock. It tracks how far three readers have come: PARTITION, COUNT, and the feed
 // itself. Without likes there is nothing to read, and a stopped processor would go
-// unnoticed. So the repartition topic must also grow, as long as it is visible.
+// unnoticed. So if the gateway can see the repartition topic, counts are fresh only while
+// that topic grows, as it does with each watermark.
 type freshness struct {
 	began     time.Time  // the time of the first sample
 	answered  time.Time  // the time of the last sample
 	failing   bool       // the requests since then have failed
-	trackers  [3]tracker // of PARTITION, COUNT and the feed
+	trackers  [3]tracker // one each for PARTITION, COUNT and the feed
 	behind    bool       // the feed has not read all that it can read
 	last      offsets    // the ends of the repartition topic, nil while they are not visible
 	grown     time.Time  // when the repartition topic was last found longer than before
@@ -110,8 +112,8 @@ func (f *freshness) add(l sample) {
 	}
 }
 
-// answeredOnly notes that Kafka answered. Kafka answers without yielding a sample as
-// long as no processor has created the topics.
+// answeredOnly notes that Kafka answered. It is called in place of [freshness.add] while
+// there is no sample, because no processor has created the topics yet.
 func (f *freshness) answeredOnly(at time.Time) {
 	if f.began.IsZero() {
 		f.began = at
@@ -168,8 +170,8 @@ const (
 // tracker finds the newest instant up to which a reader has processed its input: the
 // reader has reached all ends that the partitions had at that instant.
 type tracker struct {
-	reached time.Time // zero while there is none
-	points  []point   // not yet reached, oldest first
+	reached time.Time // that instant; zero until one is found
+	points  []point   // the ends that the reader has not reached yet, oldest first
 }
 
 type point struct {
@@ -177,7 +179,8 @@ type point struct {
 	ends offsets
 }
 
-// add adds the ends at an instant, and the offsets that the reader has reached.
+// add records the end offsets that the partitions had at an instant. The argument done
+// holds the offsets that the reader has reached.
 func (c *tracker) add(at time.Time, ends, done offsets) {
 	c.points = append(c.points, point{at, ends})
 	for len(c.points) > 0 && done.cover(c.points[0].ends) {

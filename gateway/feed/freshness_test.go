@@ -5,10 +5,11 @@ import (
 	"time"
 )
 
-// step is a sample or an error at an instant in milliseconds, and the state expected then.
+// step describes what happens at an instant (a sample, or an error), and the state that
+// is expected afterward. Instants are in milliseconds.
 type step struct {
 	at     int
-	look   *sample // nil: the clock only
+	look   *sample // nil: no sample is taken
 	failed bool
 	answer bool // Kafka answers, but the topics do not exist
 	asOf   int
@@ -154,8 +155,8 @@ func TestFreshness(t *testing.T) {
 	}
 }
 
-// A reader that stands still for hours takes bounded memory. Once it moves on, the instant
-// that it has reached is still found, at most a twentieth of the whole time too early.
+// A tracker takes bounded memory even if its reader stands still for hours. Once the reader moves on, the tracker still
+// finds the instant that the reader has reached. The result may be too early by at most a twentieth of the standstill.
 func TestTrackerIsBounded(t *testing.T) {
 	var c tracker
 	base := time.Unix(0, 0)

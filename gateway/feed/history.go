@@ -18,7 +18,7 @@ const MaxHistory = 1500
 type History struct {
 	// From and To are the requested period, extended to whole windows.
 	From, To time.Time
-	// CompleteSince is the start of the first window since which no count is missing. Older counts
+	// CompleteSince is the start of a window. From that window on, no count is missing. Older counts
 	// are no longer in Kafka, have been dropped for newer ones, or have not been read yet.
 	CompleteSince time.Time
 	// Counts holds the windows with likes or unlikes, oldest first.
@@ -41,7 +41,8 @@ func (f *Feed) History(window int, id likes.VideoID, from, to time.Time) (Histor
 }
 
 // history keeps the final counts of closed windows. A row has the counts of one video in one period: a series of
-// 32 windows of one size. When all rows take more than bound, the oldest period of all videos is dropped.
+// 32 windows of one size. When the size of all rows exceeds the field bound, the rows of
+// the oldest period are dropped for all videos.
 //
 // With a store, only the rows that have changed since the last save are in memory.
 type history struct {
@@ -51,17 +52,17 @@ type history struct {
 
 	mu      sync.Mutex // guards the rest
 	periods map[period]*videoRows
-	saving  map[period]map[likes.VideoID][]byte // being written to the store; nobody changes them
-	size    int                                 // bytes, as estimated, with those in the store
+	saving  map[period]map[likes.VideoID][]byte // rows that are being written to the store; read-only
+	size    int                                 // estimated bytes of all rows, including those in the store
 	unsaved int                                 // rows in memory
 	filled  int64                               // the counts of all windows since this instant have been read, in ms
-	done    bool                                // the past has been read, and filled stays as it is
-	dropped [len(likes.Windows)]int64           // windows that begin earlier have been dropped, in ms
+	done    bool                                // the past has been read, so the field filled is final
+	dropped [len(likes.Windows)]int64           // windows that begin before this instant were dropped; in ms
 }
 
 // videoRows are the rows of all videos in a period.
 type videoRows struct {
-	size     int // bytes, as estimated, with those in the store
+	size     int // estimated bytes of these rows, including those in the store
 	inMemory map[likes.VideoID][]byte
 }
 
@@ -125,7 +126,8 @@ func (h *history) row(p period, id likes.VideoID) ([]byte, error) {
 	return h.load(p, id)
 }
 
-// known returns the row of a video, and reports false if the row is only in the store. The caller holds mu.
+// known returns the row of a video from memory. It reports false if the row has to be
+// looked up in the store. The caller holds mu.
 func (h *history) known(p period, id likes.VideoID) ([]byte, bool) {
 	r := h.periods[p]
 	if r == nil {
@@ -160,13 +162,14 @@ func (h *history) dropOldest() {
 	h.dropped[oldest.window] = begin(period{oldest.window, oldest.number + 1})
 }
 
-// read calls the function use with each count of a video in the windows from begin to end, exclusive, in order.
+// read calls the function use with each count of a video in a range of windows, oldest first.
+// The arguments begin and end (exclusive) are numbers of windows, counted from the epoch.
 func (h *history) read(window int, id likes.VideoID, begin, end int64, use func(n int64, c closedCount)) error {
 	for p := (period{window, begin / perPeriod}); p.number*perPeriod < end; p.number++ {
 		h.mu.Lock()
 		row, known := h.known(p, id)
 		h.mu.Unlock()
-		if !known { // not while mu is held: the feed would wait for the disk, and with it all viewers
+		if !known { // load without holding mu, or the feed and all viewers would wait for the disk
 			var err error
 			if row, err = h.load(p, id); err != nil {
 				return err
@@ -181,7 +184,7 @@ func (h *history) read(window int, id likes.VideoID, begin, end int64, use func(
 	return nil
 }
 
-// completeSince returns the start of the first window since which no count is missing.
+// completeSince returns the instant at which the complete part of the history begins.
 func (h *history) completeSince(window int) time.Time {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -197,7 +200,7 @@ func (h *history) erase(id likes.VideoID, until time.Time) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for p := range h.periods {
-		ended := until.UnixMilli()/h.length(p.window) - p.number*perPeriod // windows of the period
+		ended := until.UnixMilli()/h.length(p.window) - p.number*perPeriod // how many of the period's windows ended
 		if ended <= 0 {
 			continue
 		}
@@ -216,8 +219,8 @@ func (h *history) bytes() int {
 	return h.size
 }
 
-// setFilled sets the instant since which the counts of all window sizes have been read. done reports that no older ones
-// will be read.
+// setFilled sets the instant since which the counts of all window sizes have been read.
+// The argument done is true if no older counts will be read.
 func (h *history) setFilled(since time.Time, done bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -7,9 +7,9 @@ import (
 	"distributed-counter/likes"
 )
 
-// An erasure covers the likes up to an instant. The final count of a window that ends
-// later is published after the erasure, with newer likes only. So it stays in the
-// history, even if the feed reads the tombstone after the count.
+// An erasure covers the likes up to an instant. If a window ends after that instant, its
+// final count is published after the erasure and contains only newer likes. So this count
+// stays in the history, even if the feed reads the tombstone after the count.
 func TestHistoryKeepsWhatCameAfterAnErasure(t *testing.T) {
 	const fiveMinutes = 1 // an index of likes.Windows
 	h := history{bound: 1 << 20, pane: time.Minute}
@@ -33,8 +33,8 @@ func TestHistoryKeepsWhatCameAfterAnErasure(t *testing.T) {
 	}
 }
 
-// The final counts of windows that end after an erasure stay whole, even if the feed reads the tombstone of
-// the running counts after them.
+// The final counts of windows that end after an erasure stay unchanged, even if the feed
+// reads them first and the tombstone of the running counts afterward.
 func TestTombstoneLeavesNewerCounts(t *testing.T) {
 	start := time.UnixMilli(0).UTC()
 	end := start.Add(time.Minute)

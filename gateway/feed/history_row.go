@@ -9,7 +9,8 @@ import (
 // perPeriod is the number of windows in a period.
 const perPeriod = 32
 
-// period is a series of perPeriod windows of one size. number counts the periods since the epoch.
+// period is a series of perPeriod windows of one size. The field number is the index of
+// the period, counted from the epoch.
 type period struct {
 	window int // an index of likes.Windows
 	number int64
@@ -32,8 +33,8 @@ func rowSize(row []byte) int {
 	return bytesPerRow + len(row)
 }
 
-// closedCount is a final count in a row. In the row, a byte comes before these numbers: the index of the window within
-// its period.
+// closedCount is a final count in a row. It is encoded as one byte with the index of the
+// window within its period, followed by the four numbers.
 type closedCount struct {
 	count, late, unlikes uint64
 	total                int64

@@ -17,7 +17,7 @@ type savedPeriod struct {
 }
 
 // changed returns the rows that are only in memory, and a description of the history for the store. The caller writes
-// both, and then calls the method saved. Meanwhile, the history may change.
+// both, and then calls [history.saved]. Meanwhile, the history may change.
 func (h *history) changed() ([]Row, savedHistory) {
 	h.mu.Lock()
 	s := savedHistory{Filled: h.filled, Done: h.done, Dropped: h.dropped}
@@ -31,7 +31,7 @@ func (h *history) changed() ([]Row, savedHistory) {
 	all := make([]Row, 0, h.unsaved)
 	h.unsaved = 0
 	h.mu.Unlock()
-	for p, videos := range h.saving { // only this goroutine replaces it
+	for p, videos := range h.saving { // no lock is needed: only this goroutine replaces h.saving
 		for id, row := range videos {
 			all = append(all, Row{p.key(id), row})
 		}
@@ -39,14 +39,14 @@ func (h *history) changed() ([]Row, savedHistory) {
 	return all, s
 }
 
-// saved must be called after each call of the method changed. It drops the rows that this call returned or, if they
-// could not be written, puts them back into memory.
+// saved must be called after each call of [history.changed]. If the rows that [history.changed]
+// returned were written, saved drops them from memory. Otherwise it keeps them for the next save.
 func (h *history) saved(written bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for p, videos := range h.saving {
 		r := h.periods[p]
-		if written || r == nil { // nil: dropped meanwhile
+		if written || r == nil { // r is nil if the period was dropped meanwhile
 			continue
 		}
 		for id, row := range videos {

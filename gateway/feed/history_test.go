@@ -15,8 +15,8 @@ import (
 	"distributed-counter/likes"
 )
 
-// After any final counts, in any order and repeated, a history has exactly those of its video and
-// period. If it lacks some because memory is bounded, they are before CompleteSince.
+// The feed reads random final counts, in any order and with repetitions. A history then has exactly the counts of the
+// requested video and period. If some are missing because memory is bounded, their windows are before CompleteSince.
 func TestHistoryAgainstAModel(t *testing.T) {
 	start := time.Date(2026, 11, 22, 10, 0, 0, 0, time.UTC)
 	rapid.Check(t, func(rt *rapid.T) {
@@ -115,7 +115,7 @@ func TestHistoryIsReadFromKafka(t *testing.T) {
 	})
 }
 
-// What retention has deleted, or what does not fit into memory, is before CompleteSince.
+// Counts that retention has deleted, or that do not fit into memory, all belong to windows before CompleteSince.
 func TestHistoryIsCompleteSince(t *testing.T) {
 	for _, tc := range []struct {
 		name    string

@@ -28,7 +28,7 @@ func newFeed(tb testing.TB) *feed.Feed {
 	return f
 }
 
-// records returns a final count per window, and running counts, of video i.
+// records returns the records of video number i: a final count for each window length, and running counts.
 func records(i int, start time.Time) []*kgo.Record {
 	id := likes.VideoID(fmt.Sprintf("93f98662-8907-4f43-bb4c-%012d", i))
 	topics := likes.DefaultTopics()

@@ -41,7 +41,7 @@ func newMetrics(r prometheus.Registerer, f *Feed) (*metrics, error) {
 	})
 	staleness := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "likes_gateway_staleness_seconds",
-		Help: "Age of the instant up to which the counts are complete; without one, the time since the start.",
+		Help: "Age of the instant up to which the counts are complete; while that is unknown, the time since the start.",
 	}, func() float64 { return f.staleness().Seconds() })
 	videos := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "likes_gateway_videos", Help: "Videos that have counts.",

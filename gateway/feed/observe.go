@@ -16,8 +16,8 @@ const (
 	observeEvery   = 500 * time.Millisecond // between two samples
 	observeTimeout = 2 * time.Second        // for one sample
 	watchEvery     = 250 * time.Millisecond // between two checks of the state
-	// hiddenAfter is the time after which a log line reports that the offsets of the
-	// processors are hidden. Before their first commit, there are none.
+	// hiddenAfter is how long the offsets of the processors must be invisible before a log line
+	// reports it. The delay is needed because processors have no offsets before their first commit.
 	hiddenAfter = 30 * time.Second
 )
 
@@ -35,7 +35,7 @@ func (f *Feed) kafkaUp() bool {
 	return f.freshness.answers(time.Now())
 }
 
-// staleness returns the age of State.AsOf or, while that is zero, the age of the feed.
+// staleness returns the age of State.AsOf or, while AsOf is zero, the age of the feed.
 func (f *Feed) staleness() time.Duration {
 	if s := f.State(); !s.AsOf.IsZero() {
 		return time.Since(s.AsOf)
@@ -74,16 +74,15 @@ func (f *Feed) observe(ctx context.Context, kafka *kadm.Client) {
 	}
 }
 
-// observation is a sample, and the reason why it lacks the offsets of the processors,
-// if it does.
+// observation is a sample. If the sample lacks the offsets of the processors, the field hidden holds the reason.
 type observation struct {
 	sample
 	hidden error
 }
 
 // takeSample requests all offsets of a sample from Kafka. It fails if Kafka does not
-// answer. Without permission to see the topics and groups of the processors, or if
-// there are none, it returns a sample without their offsets.
+// answer. If the topics and groups of the processors do not exist, or the gateway has no
+// permission to see them, the sample lacks their offsets.
 func (f *Feed) takeSample(ctx context.Context, kafka *kadm.Client) (observation, error) {
 	ctx, cancel := context.WithTimeout(ctx, observeTimeout)
 	defer cancel()
@@ -191,8 +190,7 @@ func (f *Feed) add(s sample) {
 	f.freshness.add(s)
 }
 
-// failed notes why no sample could be taken. If only a topic is missing, Kafka has
-// answered.
+// failed notes why no sample could be taken. If the reason is a missing topic, Kafka counts as having answered.
 func (f *Feed) failed(err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -231,7 +229,7 @@ func (f *Feed) reportState(before, now State) {
 		return
 	}
 	log := f.cfg.Log.With("as_of", now.AsOf.UTC())
-	if before.Reason == KafkaAway && !before.AsOf.IsZero() { // otherwise no line reported it as away
+	if before.Reason == KafkaAway && !before.AsOf.IsZero() { // with a zero AsOf, the outage was not logged
 		log.Info("Kafka answers again")
 	}
 	switch {

@@ -85,8 +85,8 @@ func TestOpenTransactionMakesCountsStale(t *testing.T) {
 	})
 }
 
-// process does for a while what processors do: they send watermarks, and commit how
-// far they have read the ingestion topic and the repartition topic.
+// process imitates processors for the duration d: it sends watermarks, and commits
+// offsets for the ingestion topic and the repartition topic.
 func (w *world) process(d time.Duration, read int64) {
 	w.Helper()
 	admin := kadm.NewClient(w.client)

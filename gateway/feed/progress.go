@@ -5,18 +5,17 @@ import (
 	"time"
 )
 
-// logProgress is the time between two log lines about a start that takes long.
+// logProgress is the time between two log lines that report the progress of a slow start.
 const logProgress = 10 * time.Second
 
-// progress describes how much has been read of what was published before the start.
+// progress tracks the reading of the records that were published before the feed started.
 type progress struct {
-	records int64 // that had to be read
+	records int64 // how many records had to be read in all
 	logged  time.Time
 }
 
-// updateProgress takes the offsets up to which the partitions must be read. The feed has
-// caught up once it has reached all of them. updateProgress returns errBeginAgain if saved
-// counts turn out to be outdated.
+// updateProgress checks whether the feed has caught up, that is, whether it has reached the given offset
+// in every partition. updateProgress returns errBeginAgain if saved counts turn out to be outdated.
 func (f *Feed) updateProgress(until map[partition]int64) error {
 	if f.caughtUp {
 		return nil
@@ -51,7 +50,8 @@ func (f *Feed) updateProgress(until map[partition]int64) error {
 	return nil
 }
 
-// reportProgress reports how much has been read. left is the number of records that have not been read yet.
+// reportProgress reports how much has been read. The argument left is the number of
+// records that have not been read yet.
 func (f *Feed) reportProgress(left int64) {
 	p := &f.progress
 	if left > p.records {

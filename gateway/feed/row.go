@@ -7,7 +7,8 @@ import (
 	"distributed-counter/likes"
 )
 
-// Flags of a row, which show what follows. Bit i+1 stands for the final count of window i.
+// The first byte of a row holds these flags, which show the parts that follow it. Bit i+1
+// stands for the final count of window i.
 const (
 	rowRunning = 1 << 0
 	rowRare    = 1 << (len(likes.Windows) + 1)
@@ -60,7 +61,7 @@ func (r *running) append(dst []byte) []byte {
 	return binary.AppendUvarint(dst, r.count)
 }
 
-// parseRow returns the values in a row; an empty one has none.
+// parseRow returns the values in a row. For an empty row, it returns zero values.
 func parseRow(row []byte) (values, error) {
 	v := values{}
 	if len(row) == 0 {
@@ -91,7 +92,7 @@ func parseRow(row []byte) (values, error) {
 	return v, nil
 }
 
-// rowReader reads numbers. After the first one that cannot be read, bad is set and all further ones are 0.
+// rowReader reads numbers. Once a number cannot be read, the field bad is set and all further reads return 0.
 type rowReader struct {
 	row []byte
 	bad bool

@@ -17,9 +17,9 @@ import (
 const (
 	layoutEvery         = 5 * time.Second // between two checks whether the topics have changed
 	fetchWait           = 250 * time.Millisecond
-	fetchBytes          = 8 << 20  // in one response of a broker
-	fetchPartitionBytes = 1 << 20  // of one partition in it
-	batchBytes          = 64 << 20 // of one batch of records, decompressed; processors do not compress theirs
+	fetchBytes          = 8 << 20  // at most, in one response of a broker
+	fetchPartitionBytes = 1 << 20  // at most, per partition in one response
+	batchBytes          = 64 << 20 // at most, in a decompressed batch of records; processors do not compress
 )
 
 // session reads with one Kafka client, until ctx is done, the topics change, the store
@@ -62,8 +62,8 @@ func (f *Feed) options() []kgo.Opt {
 		// removed the next record. Reading some records twice does no harm.
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
 		kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{}),
-		// A partition whose offset is found later than those of the others has to wait
-		// until the fetch that is under way has ended. So no fetch may take long.
+		// Keep fetches short. If the client resolves the offset of one partition later
+		// than the others, that partition has to wait until the current fetch has ended.
 		kgo.FetchMaxWait(fetchWait),
 		kgo.FetchMaxBytes(fetchBytes),
 		kgo.FetchMaxPartitionBytes(fetchPartitionBytes),
@@ -110,7 +110,7 @@ func (f *Feed) poll(ctx context.Context, client *kgo.Client, until map[partition
 			return err
 		}
 		fetches.EachError(func(topic string, n int32, err error) {
-			if lost := (*kgo.ErrDataLoss)(nil); errors.As(err, &lost) { // then the client has reset the offset
+			if lost := (*kgo.ErrDataLoss)(nil); errors.As(err, &lost) { // the client has already reset the offset
 				f.cfg.Log.Warn("Kafka has lost counts: reading the records that have replaced them", "err", err)
 			} else if !f.passOver(ctx, client, partition{topic, n}) {
 				failed = fmt.Errorf("read %s/%d: %w", topic, n, err)
@@ -122,7 +122,7 @@ func (f *Feed) poll(ctx context.Context, client *kgo.Client, until map[partition
 	}
 }
 
-// pollOnce waits for records; with a store, not longer than pollEvery.
+// pollOnce waits for records. If the feed has a store, pollOnce returns after pollEvery at the latest.
 func (f *Feed) pollOnce(ctx context.Context, client *kgo.Client) kgo.Fetches {
 	if f.cfg.Store == nil {
 		return client.PollFetches(ctx)
@@ -156,7 +156,7 @@ func (f *Feed) passOver(ctx context.Context, client *kgo.Client, at partition) b
 	f.mu.Lock()
 	f.next[at] = behind
 	f.mu.Unlock()
-	delete(f.epochs, at) // the epoch of the batch is unknown, and with an older one Kafka would report a loss
+	delete(f.epochs, at) // the batch's epoch is unknown; given an older epoch, Kafka would report a loss
 	client.RemoveConsumePartitions(map[string][]int32{at.topic: {at.n}})
 	client.AddConsumePartitions(map[string]map[int32]kgo.Offset{at.topic: {at.n: kgo.NewOffset().At(behind)}})
 	return true

@@ -14,8 +14,8 @@ import (
 type Store interface {
 	// Get returns the value of a key, or nil if there is none.
 	Get(key []byte) ([]byte, error)
-	// Write applies all rows at once. A crash may undo the last calls. It undoes each call as a
-	// whole, together with all later calls.
+	// Write applies all rows at once. A crash may undo the last calls. If it undoes a
+	// call, it undoes all of that call's rows, and all later calls, too.
 	Write(rows []Row) error
 	// Clear deletes all rows with keys from begin to end, exclusive. A crash may undo that, too.
 	Clear(begin, end []byte) error
@@ -28,12 +28,13 @@ const (
 	// storeFormat is the version of all rows. A store with another version is cleared.
 	storeFormat = 1
 	saveEvery   = time.Second
-	saveAgain   = 10 * time.Second       // after the store has refused a write
-	maxUnsaved  = 20_000                 // rows in memory, after which they are saved sooner
-	pollEvery   = 250 * time.Millisecond // to save changes even if nothing more is read
+	saveAgain   = 10 * time.Second       // the wait after the store has refused a write
+	maxUnsaved  = 20_000                 // with this many rows in memory, a save does not wait for saveEvery
+	pollEvery   = 250 * time.Millisecond // the longest poll, so that changes are saved even if no record comes
 )
 
-// The first bytes of keys. All other rows have the ids of videos as their keys, in which these bytes do not occur.
+// These are the first bytes of special keys. The key of every other row is a video id,
+// which never contains these bytes.
 const (
 	stateKey   = 0
 	historyKey = 1
@@ -72,13 +73,14 @@ type savedRanking struct {
 type saving struct {
 	at     time.Time
 	failed bool
-	past   savedHistory // of the last save
+	past   savedHistory // the history as of the last save
 	// resumed reports whether the feed has begun with saved counts and has not caught up since.
 	resumed bool
 	away    awayErasures // nil without a store
 }
 
-// saveIfDue saves the changes from time to time. Until then they are in memory only, and are read again after a crash.
+// saveIfDue saves the changes from time to time. Until they are saved, changes are in
+// memory only, and are read again after a crash.
 func (f *Feed) saveIfDue() {
 	wait := saveEvery
 	if f.saving.failed {
@@ -121,21 +123,22 @@ func (f *Feed) save() {
 	}
 }
 
-// state encodes the state of the feed. videos is the number of videos that have counts, and past describes the history.
+// state encodes the state of the feed. The argument videos is the number of videos that
+// have counts, and the argument past describes the history.
 func (f *Feed) state(videos int64, past savedHistory) []byte {
 	s := savedState{Format: storeFormat, Pane: f.cfg.Pane, At: f.saving.at.UTC(), Topics: make(map[string]savedTopic),
 		Videos: videos, History: past, Away: f.saving.away}
 	for name, topic := range f.layout {
 		s.Topics[name] = savedTopic{topic.id.String(), make(map[int32]int64), make(map[int32]int32)}
 	}
-	for at, next := range f.next { // only this goroutine writes it
+	for at, next := range f.next { // no lock is needed: only this goroutine writes f.next
 		s.Topics[at.topic].Next[at.n] = next
 	}
 	for at, epoch := range f.epochs {
 		s.Topics[at.topic].Epochs[at.n] = epoch
 	}
 	for i := range f.boards {
-		for j, r := range [...]Ranking{f.boards[i].newest, f.boards[i].before} { // changed only by this goroutine, too
+		for j, r := range [...]Ranking{f.boards[i].newest, f.boards[i].before} { // again, no other goroutine writes
 			s.Boards[i][j] = savedRanking{r.Start, r.End, r.Videos, r.more}
 		}
 	}
@@ -146,8 +149,8 @@ func (f *Feed) state(videos int64, past savedHistory) []byte {
 	return text
 }
 
-// resume goes on from the saved state, and reports whether that fits the topics. If it does not, resume clears the
-// store.
+// resume loads the saved state if it fits the topics, and reports whether it did so. If
+// no saved state fits, resume clears the store.
 func (f *Feed) resume(p plan) (bool, error) {
 	row, err := f.cfg.Store.Get([]byte{stateKey})
 	if err != nil {
@@ -165,8 +168,8 @@ func (f *Feed) resume(p plan) (bool, error) {
 	if next == nil {
 		return false, f.clearStore()
 	}
-	// An earlier history on disk would get no new counts now, and a later start would mistake it for a
-	// complete one.
+	// If the history is switched off, delete any history on disk. It would get no new
+	// counts, and a later start would mistake it for a complete one.
 	if f.cfg.HistoryBytes == 0 {
 		if err := f.cfg.Store.Clear([]byte{historyKey}, []byte{historyKey + 1}); err != nil {
 			return false, fmt.Errorf("clear the history on disk: %w", err)
@@ -229,13 +232,13 @@ func (b *board) restore(saved [2]savedRanking) {
 	}
 }
 
-// keepErasures is how long a feed that has caught up remembers an erasure: longer than it takes to read all its
-// tombstones.
+// keepErasures is how long a feed that has caught up remembers an erasure. This must be
+// longer than it takes to read all tombstones of the erasure.
 const keepErasures = 10 * time.Minute
 
 // awayErasures holds the videos whose tombstones have been read lately. Kafka soon deletes the tombstone of the running
-// counts. A feed that was away meanwhile would keep these counts. But the tombstones of the final counts stay, and show
-// that the video was erased.
+// counts. A feed that was stopped until then never reads that tombstone, and would keep the erased counts.
+// But the tombstones of the final counts stay, so the feed can tell from them that it has missed an erasure.
 type awayErasures map[likes.VideoID]erasedCounts
 
 // erasedCounts holds the newest instants up to which tombstones have erased the counts of a video, in milliseconds

@@ -65,8 +65,8 @@ func (nobody) Running(likes.RunningCounts) int { return 0 }
 func (nobody) Final(int, likes.Final)          {}
 func (nobody) CaughtUp()                       {}
 
-// model has a log per topic, a feed that keeps everything in memory and reads each record at once, and one with a
-// store, which reads at its own pace and crashes.
+// model has a log of records per topic, and two feeds. The first keeps everything in memory
+// and reads each record at once. The second has a store, reads at its own pace, and crashes.
 type model struct {
 	*rapid.T
 	disk    *disk
@@ -182,7 +182,8 @@ func (m *model) erase() {
 	}
 }
 
-// read lets the stored feed read the next records of a topic: as many as the number most, or all if that is negative.
+// read lets the stored feed read the next records of a topic. The argument most limits
+// their number; if it is negative, there is no limit.
 func (m *model) read(topic string, most int) {
 	at := partition{topic, 0}
 	for _, r := range m.logs[topic] {
@@ -200,8 +201,8 @@ func (m *model) read(topic string, most int) {
 	}
 }
 
-// crash starts the stored feed again, after its disk may have lost some of the last writes, and Kafka may have deleted
-// old records.
+// crash restarts the stored feed. Before the restart, its disk may lose some of the last
+// writes, and Kafka may delete old records.
 func (m *model) crash() {
 	if n := len(m.disk.before); n > 0 {
 		if lost := rapid.IntRange(0, n).Draw(m.T, "lost writes"); lost > 0 {
@@ -300,7 +301,8 @@ func TestManyOffsetsNeedLittleMemory(t *testing.T) {
 	}
 }
 
-// While a feed runs without a history, the saved one misses counts. So the next feed with a history begins a new one.
+// While a feed runs with the history switched off, the history on disk gets no new
+// counts. So the next feed that has the history switched on must build it anew.
 func TestHistoryAfterAStartWithoutOne(t *testing.T) {
 	d := &disk{rows: make(map[string][]byte)}
 	live := partition{likes.DefaultTopics().Live, 0}
@@ -330,7 +332,7 @@ func TestHistoryAfterAStartWithoutOne(t *testing.T) {
 	}
 }
 
-// The bytes of a row stay the same, or storeFormat changes.
+// The encoding of a row must not change unless storeFormat changes, too.
 func TestRow(t *testing.T) {
 	v := values{live: true, total: -3, asOf: 5}
 	v.running[1] = running{60_000, 360_000, 300}

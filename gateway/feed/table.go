@@ -10,7 +10,7 @@ import (
 )
 
 // shards is the number of shards of a table. A shard is locked while a change is sent to all clients of a video, and
-// while a video is read from disk. With many shards, this seldom delays a reader of another video.
+// while a video is read from disk. With many shards, the lock seldom delays a reader of another video.
 const shards = 1024
 
 // typicalRow is how many bytes a typical video takes in the store, with its id.
@@ -24,8 +24,8 @@ type table struct {
 	store   Store        // nil: everything stays in memory
 	unsaved int          // videos in memory
 	saved   atomic.Int64 // videos in the store
-	// written has all videos that the store may have. It is set only while an empty store is being filled. Without it,
-	// most of that time would go into looking up videos that the store does not have.
+	// written is a filter of all videos that the store may have. It is nil except while an empty store is being
+	// filled. Without the filter, filling would spend most of its time looking up videos that the store does not have.
 	written *filter
 }
 
@@ -70,7 +70,7 @@ type storeError struct{ error }
 func (e *storeError) Error() string { return "read counts from disk: " + e.error.Error() }
 func (e *storeError) Unwrap() error { return e.error }
 
-// view calls the function use with the counts of a video, unless they cannot be read.
+// view calls the function use with the counts of a video. If they cannot be read, view returns the error instead.
 func (t *table) view(id likes.VideoID, use func(Video)) error {
 	s := t.shard(t.hash(id))
 	s.mu.Lock()
@@ -117,11 +117,12 @@ func (t *table) change(id likes.VideoID, by func(*values)) error {
 	return nil
 }
 
-// changed returns the rows of all videos in memory, and how many videos the store has once they are written.
+// changed returns the rows of all videos in memory, and how many videos the store will
+// have once these rows are written.
 func (t *table) changed() (rows []Row, videos int64) {
 	videos = t.saved.Load()
-	rows = make([]Row, 0, t.unsaved+1)            // and one for the state
-	text := make([]byte, 0, typicalRow*t.unsaved) // of all rows, since an allocation for each would take longer
+	rows = make([]Row, 0, t.unsaved+1)            // one more row is for the saved state
+	text := make([]byte, 0, typicalRow*t.unsaved) // one buffer for all rows is faster than an allocation per row
 	for i := range t.shards {
 		for id, v := range t.shards[i].videos { // without the lock, since only this goroutine writes
 			begin := len(text)

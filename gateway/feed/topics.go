@@ -79,8 +79,8 @@ type plan struct {
 	from, until map[partition]int64
 }
 
-// plan waits until Kafka answers and the topics exist. Before the feed has begun to read,
-// plan logs once that it waits. It fails only if ctx is done.
+// plan waits until Kafka answers and the topics exist. If the feed has not begun to read
+// yet, plan logs one line about the wait. It fails only if ctx is done.
 func (f *Feed) plan(ctx context.Context, kafka *kadm.Client) (plan, error) {
 	logged := false
 	for backoff := firstBackoff; ; backoff = min(2*backoff, lastBackoff) {
@@ -120,8 +120,7 @@ func (f *Feed) tryPlan(ctx context.Context, kafka *kadm.Client) (plan, error) {
 		list   func(context.Context, ...string) (kadm.ListedOffsets, error)
 		topics []string
 	}{
-		// The ends come first, so that records published between these requests are read
-		// as changes.
+		// Request the end offsets first, so that records published between these requests are read as changes.
 		{p.until, kafka.ListCommittedOffsets, f.topics()},
 		{p.starts, kafka.ListStartOffsets, f.topics()},
 		{p.from, func(ctx context.Context, topics ...string) (kadm.ListedOffsets, error) {
@@ -177,7 +176,8 @@ func (f *Feed) adopt(p plan) error {
 	return nil
 }
 
-// begin drops all counts in memory, and begins with those in the store or, if they do not fit the topics, with none.
+// begin drops all counts in memory, and goes on from the counts in the store. If there is
+// no store, or its counts do not fit the topics, the feed begins without counts.
 // The caller holds mu.
 func (f *Feed) begin(p plan) error {
 	f.values.clear(0)
@@ -205,9 +205,9 @@ func (f *Feed) begin(p plan) error {
 	return nil
 }
 
-// startOffsets returns the next record of each partition in the form that the client
-// takes. The epoch of the last record that was read lets Kafka find out whether the partition has lost that record,
-// even if the partition has grown again since (KIP-320).
+// startOffsets returns the offset of the next record to read in each partition, as a kgo.Offset. If
+// the leader epoch of the last record read is known, the offset carries it. Kafka can then detect
+// that the partition has lost that record, even if the partition has grown again since (KIP-320).
 func (f *Feed) startOffsets() map[string]map[int32]kgo.Offset {
 	all := make(map[string]map[int32]kgo.Offset)
 	for at, next := range f.next {

@@ -8,7 +8,7 @@ import (
 	"distributed-counter/internal/trace"
 )
 
-// traces starts a span for each like whose trace has come with a record of running counts.
+// traces starts a span for each traced like that the headers of a record of running counts name.
 func (f *Feed) traces(r *kgo.Record) (spans []*trace.Span) {
 	for _, h := range r.Headers {
 		if h.Key != trace.Header {

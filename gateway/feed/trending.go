@@ -13,8 +13,8 @@ import (
 const MaxTrending = 100
 
 // maxKept is the number of videos that a board keeps. It keeps more than it shows: likes taken
-// back can push a video out of the ranking, and the next one is only known if it was kept. So
-// the shown ranking is exact until more than MaxTrending videos have left it within one
+// back can push a video out of the ranking, and the board knows the video that moves up only if it has kept
+// that video. So the shown ranking is exact until more than MaxTrending videos have left it within one
 // window.
 const maxKept = 2 * MaxTrending
 
@@ -28,14 +28,14 @@ type Ranking struct {
 // Ranked is a video in a ranking.
 type Ranked struct {
 	Video likes.VideoID
-	// Count and Unlikes are the likes in the window, without late ones, and those
-	// taken back. Their difference decides the place.
+	// Count is the number of likes in the window, not counting late ones. Unlikes is the
+	// number of likes taken back. Their difference decides the rank.
 	Count, Unlikes uint64
-	Total          int64 // in the video's life, as of its last like in the window
+	Total          int64 // the video's all-time total, as of its last like in the window
 }
 
-// Trending returns two rankings: current is that of the window that contains now, and last is that
-// of the window before it. The caller owns them. A window without likes has an empty ranking.
+// Trending returns two rankings. The result current ranks the window that contains the given time, and the
+// result last ranks the window before it. The caller owns both. A window without likes has an empty ranking.
 func (f *Feed) Trending(window int, now time.Time) (last, current Ranking) {
 	b := &f.boards[window]
 	b.mu.Lock()
@@ -91,11 +91,11 @@ func (k *Ranking) update(r Ranked) {
 	}
 	behind := k.more && (len(k.Videos) == 0 || rank(r, k.Videos[len(k.Videos)-1]) > 0)
 	if behind && r.Unlikes == 0 {
-		return // the usual case if there are many videos; without unlikes, the video was behind before, too
+		return // common with many videos; a count without unlikes cannot fall, so the list has no entry to remove
 	}
 	if i := slices.IndexFunc(k.Videos, func(o Ranked) bool { return o.Video == r.Video }); i >= 0 {
 		if r.records() < k.Videos[i].records() {
-			return // running counts that were read after the final count, which comes from another topic
+			return // r holds older running counts, read after the final count from another topic
 		}
 		k.Videos = slices.Delete(k.Videos, i, i+1)
 	}

@@ -15,8 +15,8 @@ import (
 )
 
 // The rankings of the last two windows, updated record by record, equal the sorted lists of all
-// their videos. Final counts, and running counts that are read after them, come for either window,
-// and likes are taken back.
+// their videos. The test sends counts for both windows, takes likes back, and sends older
+// running counts after final counts.
 func TestTrendingIsTheSortedList(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		var ranking feed.Board
@@ -24,7 +24,7 @@ func TestTrendingIsTheSortedList(t *testing.T) {
 		videos := rapid.IntRange(1, 3*feed.MaxTrending).Draw(rt, "videos")
 		window := likes.WindowCount{Start: start, End: start.Add(pane)}
 		last, newest := make(map[likes.VideoID]feed.Ranked), make(map[likes.VideoID]feed.Ranked)
-		fallen := 0 // changes that added unlikes; at most MaxTrending, as a board keeps that many more than it shows
+		fallen := 0 // changes that added unlikes; at most MaxTrending, the number of spare videos in a board
 		ranking.Update(likes.WindowCount{Start: start.Add(-pane), End: start}, feed.Ranked{Video: "without likes"})
 		ranking.Update(window, feed.Ranked{Video: "without likes"})
 		for range rapid.IntRange(0, 1000).Draw(rt, "records") {

@@ -8,16 +8,16 @@ import (
 
 // Video holds the newest counts of one video.
 type Video struct {
-	// Live holds the last running counts. Its Video is empty if there are none. Its
-	// windows may have ended: see Current.
+	// Live holds the last running counts. Live.Video is empty if there are none. The
+	// windows in Live may have ended: see [Video.Current].
 	Live likes.RunningCounts
 	// Finals holds the last final counts, indexed like likes.Windows. An empty Type
 	// means that there is none: a window without likes has no final count.
 	Finals [len(likes.Windows)]likes.Final
 }
 
-// Total returns the likes that the video ever got, less those taken back. Running counts
-// are at least as new as the final counts that were written with them.
+// Total returns the likes that the video ever got, less those taken back. It prefers the total in the
+// running counts, because they are at least as new as the final counts that were written with them.
 func (v *Video) Total() int64 {
 	if v.Live.Video != "" {
 		return v.Live.Total
@@ -31,7 +31,7 @@ func (v *Video) Total() int64 {
 	return newest.Total
 }
 
-// Current returns the running count of the window that contains now. No record is
+// Current returns the running count of the window that contains the given time. No record is
 // published when a window begins. So if the last running counts are of a window that
 // has ended, the current one has 0 likes.
 func (v *Video) Current(window int, now time.Time, pane time.Duration) likes.WindowCount {
@@ -41,7 +41,7 @@ func (v *Video) Current(window int, now time.Time, pane time.Duration) likes.Win
 	return empty(window, now, pane)
 }
 
-// empty returns the window that contains now, with 0 likes.
+// empty returns the window that contains the given time, with 0 likes.
 func empty(window int, now time.Time, pane time.Duration) likes.WindowCount {
 	w := likes.Windows[window]
 	first := w.First(likes.PaneOf(now.UnixMilli(), pane))
@@ -55,7 +55,7 @@ type values struct {
 	running [len(likes.Windows)]running
 	finals  [len(likes.Windows)]final
 	live    bool // there are running counts
-	stored  bool // the store has a row, which may be older
+	stored  bool // the store has a row for this video, perhaps with older counts
 	rare    *rare
 }
 

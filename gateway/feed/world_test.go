@@ -22,8 +22,8 @@ import (
 
 const pane = time.Minute
 
-// world is a Kafka in memory, in a bubble of fake time. It is the audience and the health of
-// the feeds that it starts.
+// world is a Kafka in memory, in a synctest bubble with fake time. It serves as the
+// Audience and the Health of the feeds that it starts.
 type world struct {
 	*testing.T
 	net     kfake.VirtualNetwork
@@ -76,7 +76,7 @@ func (w *world) newClient(opts ...kgo.Opt) *kgo.Client {
 	return cl
 }
 
-// login returns the option to log in as a user whose password is the name.
+// login returns the option to log in as a user. The password is the same as the user's name.
 func (w *world) login(user string) kgo.Opt {
 	if !w.guarded {
 		return kgo.SASL()

@@ -4,9 +4,9 @@
 //
 //	client ──GET /socket.io/?sid=A…──► balancer ──► gateway B ──► gateway A
 //
-// Each gateway chooses a random name when it starts, and its session ids begin with that name. A
-// gateway forwards a request with the session id of another one: a polling request as an HTTP
-// request, a WebSocket as a tunnel. To find the address for an unknown name, it requests /replica
+// Each gateway chooses a random name when it starts, and its session ids begin with that name. If a
+// request has the session id of another gateway, it is forwarded there: a polling request as an HTTP
+// request, a WebSocket through a tunnel. To find the address for an unknown name, a gateway requests /replica
 // from each peer that the operator has listed. Clients cannot make a gateway connect to any other
 // address.
 //

@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// Run looks up the names of the peers when a request needs them. When ctx is done it ends all
+// Run asks the peers for their names whenever a request needs a lookup. When ctx is done it ends all
 // tunnels, waits for them, and returns nil. It must be called once.
 func (r *Replicas) Run(ctx context.Context) error {
 	defer r.running.Wait()
@@ -26,7 +26,7 @@ func (r *Replicas) Run(ctx context.Context) error {
 		}
 		r.lookUp(ctx)
 		select {
-		case <-time.After(lookupPause): // a client may send any number of invented names
+		case <-time.After(lookupPause): // limit the rate: a client may send any number of invented names
 		case <-ctx.Done():
 			return nil
 		}
@@ -77,8 +77,8 @@ func (r *Replicas) forget(name string) {
 	delete(r.known, name)
 }
 
-// lookUp requests the names of all peers. A peer that does not answer keeps its name: if it is
-// gone, the next request for it cannot connect, and the name is forgotten.
+// lookUp requests the names of all peers. If a peer does not answer, its last known name is kept. If that peer is
+// really gone, the next request that is forwarded to it fails to connect, and only then is the name forgotten.
 func (r *Replicas) lookUp(ctx context.Context) {
 	r.mu.Lock()
 	ended, before := r.next, maps.Clone(r.known)

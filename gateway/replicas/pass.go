@@ -15,7 +15,7 @@ func (r *Replicas) pass(w http.ResponseWriter, req *http.Request, addr string) e
 	ctx, cancel := context.WithCancel(req.Context())
 	defer cancel()
 	defer context.AfterFunc(r.stopping, cancel)() // so that no request delays the stop of the gateway
-	// The clone keeps the client's Host, with which the other replica checks the origin.
+	// The clone keeps the client's Host header, which the other replica needs to check the origin.
 	out := req.Clone(ctx)
 	out.URL.Scheme, out.URL.Host, out.RequestURI = "http", addr, ""
 	out.Header.Set(passedOn, r.name)

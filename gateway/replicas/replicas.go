@@ -24,10 +24,10 @@ const (
 	findTimeout     = 3 * time.Second        // for a request to find its replica
 	dialTimeout     = 2 * time.Second
 	writeTimeout    = 10 * time.Second // for a write to the client or the replica
-	idleTimeout     = time.Minute      // of a connection between replicas; shorter than the server's
+	idleTimeout     = time.Minute      // between replicas; shorter than the HTTP server's idle timeout
 	idlePerPeer     = 64               // idle connections to keep per replica
 	tunnelBuffer    = 4 << 10          // bytes for each direction of a WebSocket
-	responseTimeout = 2 * time.Minute  // until a response begins; that of a poll can take 85 s
+	responseTimeout = 2 * time.Minute  // until a response begins; a poll can wait for 85 s
 )
 
 // passedOn is a header that marks a forwarded request. Such a request is not forwarded again.
@@ -56,7 +56,7 @@ type Replicas struct {
 	wanted    chan struct{} // requests a lookup
 
 	lookUpHost func(ctx context.Context, host string) ([]string, error) // asks DNS; replaced in tests
-	resolved   map[string][]string                                      // its last answer by peer; only Run uses it
+	resolved   map[string][]string                                      // last DNS answer per peer; only Run uses it
 
 	forwards atomic.Int64   // requests that are being forwarded
 	total    atomic.Uint64  // forwarded requests since the start
@@ -65,10 +65,10 @@ type Replicas struct {
 	mu    sync.Mutex        // guards what follows
 	known map[string]string // addresses of replicas, by name
 	hosts map[string]bool   // hosts of the peers at the last lookup
-	next  chan struct{}     // closed when the next lookup, not one in progress, has finished
+	next  chan struct{}     // closed at the end of the next lookup that has yet to begin
 }
 
-// New returns a Replicas with a new name. It finds the others only while Run runs.
+// New returns a Replicas with a new name. It finds the other gateways only while Run runs.
 func New(cfg Config) (*Replicas, error) {
 	for _, p := range cfg.Peers {
 		if _, _, err := net.SplitHostPort(p); err != nil {
@@ -99,7 +99,7 @@ func New(cfg Config) (*Replicas, error) {
 	}
 	r.stopping, r.stop = context.WithCancel(context.Background())
 	if len(cfg.Peers) > 0 {
-		r.want() // for IsPeer
+		r.want() // look up the peers at the start, so that IsPeer knows their hosts
 	}
 	return r, nil
 }
@@ -141,7 +141,7 @@ func (r *Replicas) Forward(w http.ResponseWriter, req *http.Request, sid string)
 	if err != nil {
 		r.cfg.Log.Debug("cannot forward a request to another replica", "addr", addr, "err", err)
 		if dial := (*net.OpError)(nil); errors.As(err, &dial) && dial.Op == "dial" && req.Context().Err() == nil {
-			r.forget(name) // after other errors the replica may be well: clients leave, or send too slowly
+			r.forget(name) // only if the dial failed: other errors may come from a client that left or is slow
 		}
 	}
 	return err == nil

@@ -9,7 +9,7 @@ import (
 	"distributed-counter/gateway/replicas"
 )
 
-// A replica is found by its name, even if it started after the first request for it. After a
+// A replica is found by its name, even if it started after the first lookup. After a
 // restart it has a new name.
 func TestFound(t *testing.T) {
 	inWorld(t, func(w *world) {

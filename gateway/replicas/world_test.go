@@ -16,7 +16,7 @@ import (
 	"distributed-counter/gateway/socketio/sockettest"
 )
 
-// world is a network in memory with a DNS, in a bubble of fake time.
+// world is a network in memory with a DNS, in a synctest bubble with fake time.
 type world struct {
 	*testing.T
 
@@ -32,7 +32,7 @@ func inWorld(t *testing.T, f func(w *world)) {
 	})
 }
 
-// serve serves at host:80. The returned function ends that.
+// serve serves at host:80. The returned function stops the server.
 func (w *world) serve(host string, handler http.HandlerFunc) (stop func()) {
 	l, server := sockettest.Listen(), &http.Server{Handler: handler}
 	go server.Serve(l)
@@ -59,7 +59,7 @@ func (w *world) dial(ctx context.Context, network, addr string) (net.Conn, error
 	return l.DialContext(ctx, network, addr)
 }
 
-// name sets the hosts that DNS returns for a name. Without hosts, it returns an error.
+// name sets the hosts that DNS returns for a name. If no hosts are given, DNS returns an error for the name.
 func (w *world) name(name string, hosts ...string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

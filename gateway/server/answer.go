@@ -43,17 +43,18 @@ func writeProblem(w http.ResponseWriter, r *http.Request, err error) {
 	writeBody(w, r, p.status, body)
 }
 
-// writeCounts answers with counts as JSON, or with 304 if the client already has them. The last members of value must
-// be those of fresh. While counts are fresh, the entity tag does not cover as_of, which keeps moving although the
-// counts are the same. So the tag is the same on every replica.
+// writeCounts answers with counts as JSON, or with 304 if the client already has them. The JSON of the argument value
+// must end with the members of the argument fresh: as_of and stale. While counts are fresh, the entity tag does not
+// cover as_of, which keeps moving although the counts are the same. So the tag is the same on every replica.
 func writeCounts(w http.ResponseWriter, r *http.Request, value any, fresh freshness) error {
-	body := encode(value) // only once, since it takes a large part of the time of a request
+	body := encode(value) // encode only once: encoding takes a large part of a request's time
 	counts := len(body) - len(encode(fresh)) + len("{")
 	writeTagged(w, r, body, append(body[:counts:counts], encode(fresh.lasting())[len("{"):]...))
 	return nil
 }
 
-// writeTagged answers with JSON, or with 304 if the client already has it. The entity tag is computed from tagged.
+// writeTagged answers with JSON, or with 304 if the client already has it. The entity tag
+// is computed from the argument tagged, which may differ from the body.
 func writeTagged(w http.ResponseWriter, r *http.Request, body, tagged []byte) {
 	// no-cache: the client may store the response, but must revalidate it each time.
 	content.NewWeak("application/json; charset=utf-8", "no-cache", body, tagged).ServeHTTP(w, r)

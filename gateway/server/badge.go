@@ -10,12 +10,12 @@ import (
 	"distributed-counter/internal/content"
 )
 
-// badgeCache lets browsers and proxies show a badge for some seconds without a request: it may be on a page
-// with many readers.
+// badgeCache lets browsers and proxies show a badge for some seconds without asking the
+// gateway again, because a badge may be on a page with many readers.
 const badgeCache = "public, max-age=10"
 
-// serveBadge answers GET /videos/{id}/badge.svg with a picture of the total. The picture has no text from
-// outside, so no id can bring markup into it.
+// serveBadge answers GET /videos/{id}/badge.svg with a picture of the total. The picture
+// contains no text from the request, so a video id cannot inject markup into it.
 func (g *gateway) serveBadge(w http.ResponseWriter, r *http.Request, segment string) error {
 	id, err := pathID(segment)
 	if err != nil {
@@ -34,7 +34,7 @@ func (g *gateway) serveBadge(w http.ResponseWriter, r *http.Request, segment str
 	return nil
 }
 
-// heart is the path of the page's heart, in a square of 24 pixels.
+// heart is the SVG path of the heart icon that the page uses, in a square of 24 pixels.
 const heart = "M12 20.5S3.5 15.2 3.5 9.3C3.5 6.3 5.7 4.5 8 4.5c1.7 0 3.2 1 4 2.6.8-1.6 2.3-2.6 4-2.6 " +
 	"2.3 0 4.5 1.8 4.5 4.8 0 5.9-8.5 11.2-8.5 11.2z"
 

@@ -15,8 +15,8 @@ const (
 	bodyPiece   = 64 << 10
 )
 
-// body is a request body with a deadline for each piece. At its end it removes the read deadline of the
-// connection, because the response to a poll may take long.
+// body is a request body with a deadline for each piece. When the body has been read to its end,
+// the read deadline of the connection is removed, because the response to a poll may take long.
 type body struct {
 	io.ReadCloser
 	control *http.ResponseController

@@ -17,8 +17,8 @@ import (
 
 var withClients = flag.Bool("clients", false, "install other people's Socket.IO clients and run them")
 
-// The JavaScript and Python clients of the original system, and the newest versions of both, work with one
-// gateway, with two behind a balancer, and with these two by polling alone. Each client gets the counts
+// The JavaScript and Python clients of the original system, and the newest versions of both, work in three setups:
+// one gateway, two gateways behind a balancer, and the same two with polling only. Each client gets the counts
 // that were published before it connected, and then the changes in order.
 func TestClientsOfTheOriginal(t *testing.T) {
 	if !*withClients {
@@ -59,8 +59,8 @@ func TestClientsOfTheOriginal(t *testing.T) {
 	}
 }
 
-// Credentials, binary data as base64, parameters of compression and subprotocols work as with the reference
-// server.
+// The gateway behaves like the reference Socket.IO server with respect to credentials,
+// binary data as base64, compression parameters, and subprotocols.
 func TestClientsComparedWithTheReference(t *testing.T) {
 	if !*withClients {
 		t.Skip("installs clients from their registries: make test-clients")
@@ -75,7 +75,7 @@ func TestClientsComparedWithTheReference(t *testing.T) {
 	t.Logf("%s", out)
 }
 
-// checkReport checks that a client received all wanted events, and that the total of the moving video only grew.
+// checkReport checks that a client received all wanted events, and that the total of the video "moving" only grew.
 func checkReport(t *testing.T, report string, want map[string]string) {
 	t.Helper()
 	name, events, _ := strings.Cut(report, "\n")

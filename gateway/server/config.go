@@ -23,8 +23,8 @@ type Config struct {
 	// Brokers are the Kafka brokers to connect to first, host:port each.
 	Brokers []string
 	Topics  likes.Topics // by default likes.DefaultTopics()
-	// Group is the consumer group of PARTITION; that of COUNT has the suffix "-count". Their
-	// offsets show whether the counts are fresh. If Group is empty, counts are not marked as stale
+	// Group is the consumer group of PARTITION. COUNT's group has the same name plus the suffix "-count". The
+	// offsets of both groups show whether the counts are fresh. If Group is empty, counts are not marked as stale
 	// when processors fall behind.
 	Group string
 	// Pane is the length of the shortest window. It must be that of the processors.
@@ -34,7 +34,7 @@ type Config struct {
 	// default names are live_aggregations_1, _5 and _10.
 	EventNames [len(likes.Windows)]string
 	// Origins lists the origins whose pages may use the gateway from a browser, besides the page
-	// that it serves itself; "*" stands for all. Other programs send no Origin header and are always
+	// that it serves itself; "*" stands for all. Clients other than browsers send no Origin header and are always
 	// served.
 	Origins []string
 	// Page holds the files served at /, index.html among them. Files below assets/ must have names
@@ -48,18 +48,18 @@ type Config struct {
 	Generator bool
 
 	MaxRooms int // videos that a client can register for, by default 200
-	// MaxClients bounds the clients at the same time, by default to 20,000. Connections that are not
-	// WebSockets have a bound of their own, which is twice as high.
+	// MaxClients bounds the number of clients that are connected at once; the default is 20,000.
+	// Connections that are not WebSockets have a bound of their own, which is twice as high.
 	MaxClients int
 	// MaxPerAddress bounds the clients with the same address, or in the same IPv6 network of 64 bits.
-	// Again, the bound of connections that are not WebSockets is twice as high. 0 sets no bound.
+	// For connections that are not WebSockets, the bound is twice MaxPerAddress. 0 sets no bound.
 	MaxPerAddress int
 	MaxPayload    int // bytes in one message of a client, by default 1,000,000
 	HistoryBytes  int // for past final counts, in memory or in Store; 0: there is no history
 	// Store keeps the counts that are not changing at the moment; nil: they stay in memory.
 	Store feed.Store
-	// AddressHeader is the header in which a proxy in front sends the client's address as the last
-	// entry, such as X-Forwarded-For. The proxy must always set this header. If AddressHeader is
+	// AddressHeader names a header, such as X-Forwarded-For, whose last entry is the client's address as
+	// sent by a proxy in front of the gateway. The proxy must always set this header. If AddressHeader is
 	// empty, the address of the connection is used.
 	AddressHeader string
 

@@ -10,8 +10,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// connectionsPerClient is how many connections that are not WebSockets are accepted for each client that
-// MaxClients or MaxPerAddress allows. A polling client uses two, for a GET and a POST.
+// connectionsPerClient is the factor by which MaxClients and MaxPerAddress are multiplied to get the
+// bounds for connections that are not WebSockets. A polling client uses two, for a GET and a POST.
 const connectionsPerClient = 2
 
 // connections bounds the number of accepted connections, in total and per address. A connection counts
@@ -42,7 +42,7 @@ type host struct {
 // connection is an open connection.
 type connection struct {
 	conn   net.Conn
-	host   *host // nil if the connection counts for no address
+	host   *host // nil if the bound per address does not apply to the connection
 	served bool  // the headers of a request have arrived
 	// The elements in the lists of idle connections, nil while this one is not idle.
 	place, placeOfHost *list.Element
@@ -52,8 +52,9 @@ type connection struct {
 type connectionKey struct{}
 
 // newConnections returns connections that are bounded as cfg describes. Connections from a peer carry the
-// requests of many clients, so they count for no address. Behind a proxy that sends the client's address
-// in a header, all connections come from the proxy, which must bound those of each client itself.
+// requests of many clients, so the bound per address does not apply to them. Behind a proxy that sends the
+// client's address in a header, all connections come from the proxy, so the proxy itself
+// must bound the connections of each client.
 func newConnections(cfg Config, isPeer func(host string) bool) *connections {
 	c := &connections{most: connectionsPerClient * cfg.MaxClients, perAddress: connectionsPerClient * cfg.MaxPerAddress,
 		isPeer: isPeer,

@@ -11,7 +11,7 @@ import (
 	"distributed-counter/gateway/server"
 )
 
-// begin connects and sends a text, the beginning of a request. The channel ended is closed
+// begin connects and sends a text, the beginning of a request. The returned channel is closed
 // when the gateway has ended the connection.
 func (r *replica) begin(text string) (conn net.Conn, ended chan struct{}) {
 	r.w.Helper()
@@ -63,7 +63,7 @@ func TestConnectionsWithoutRequest(t *testing.T) {
 		if got := countEnded(ended); got != len(beginnings) {
 			t.Errorf("%d connections were dropped, want all %d", got, len(beginnings))
 		}
-		// A connection that has been served is not counted, however it ends.
+		// A connection that has been served is not counted as unserved, however it ends.
 		whole, _ := g.begin("GET /config.json HTTP/1.1\r\nHost: gateway\r\n\r\nGET /")
 		defer whole.Close()
 		time.Sleep(10 * time.Second)

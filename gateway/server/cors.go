@@ -22,7 +22,7 @@ func newCORS(origins []string) cors {
 // are allowed, it sends the request's origin instead of "*", because browsers refuse "*" for requests
 // with credentials. The gateway uses no credentials, but a balancer may set a cookie.
 func (c cors) allow(h http.Header, r *http.Request) {
-	h.Add("Vary", "Origin") // caches must not serve one origin the response for another
+	h.Add("Vary", "Origin") // a cache must not reuse the response for a different origin
 	origin := r.Header.Get("Origin")
 	if origin == "" || !c.all && !c.origins[origin] {
 		return
@@ -41,7 +41,7 @@ func (c cors) preflight(h http.Header, r *http.Request) {
 	h.Set("Access-Control-Allow-Methods", methods)
 	h.Add("Vary", "Access-Control-Request-Headers")
 	if asked := r.Header.Get("Access-Control-Request-Headers"); asked != "" {
-		h.Set("Access-Control-Allow-Headers", asked) // no header has an effect that needs protection
+		h.Set("Access-Control-Allow-Headers", asked) // allow all: no request header can do any harm here
 	}
 	h.Set("Access-Control-Max-Age", "600")
 }

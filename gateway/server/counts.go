@@ -55,7 +55,7 @@ func closedOf(f likes.Final) closed {
 	return closed{bounded{f.Count, f.Unlikes, f.Start, f.End}, f.Late, f.Total}
 }
 
-// countsOf returns the counts of a video in the windows that contain now.
+// countsOf returns the counts of a video in the windows that contain the given time.
 func (g *gateway) countsOf(id likes.VideoID, now time.Time) (videoCounts, error) {
 	v, err := g.video(id)
 	if err != nil {
@@ -74,7 +74,7 @@ func (g *gateway) countsOf(id likes.VideoID, now time.Time) (videoCounts, error)
 	return counts, nil
 }
 
-// video returns what the feed has of a video.
+// video returns the counts of a video from the feed.
 func (g *gateway) video(id likes.VideoID) (feed.Video, error) {
 	v, err := g.feed.Video(id)
 	if err != nil {

@@ -28,8 +28,8 @@
 // and does not delay the others.
 //
 // A client that only receives can use server-sent events instead. It gets the same events as a client
-// of Socket.IO that has registered the same videos. Rankings can be followed only in this way. A client gets at
-// most two a second and, if it is slow, only the newest.
+// of Socket.IO that has registered the same videos. Rankings can be followed only with server-sent
+// events. A client gets at most two rankings a second and, if it is slow, only the newest.
 //
 // # Fresh and stale
 //
@@ -42,17 +42,17 @@
 //
 // as_of is the instant up to which the counts are complete: they include every like before
 // it. It is null if there is no such instant yet. While counts are fresh, as_of is a few
-// seconds ago and keeps moving. While they are stale, it stands still, or is far behind
+// seconds ago and keeps moving. While counts are stale, as_of stands still, or is far behind
 // because processors are working through a backlog. A stale response has the windows that
 // were open at as_of, not those that are open now. Otherwise a running count would fall to
 // 0 at the end of its window, although there may be likes in the next one. The entity tag
 // does not cover as_of while counts are fresh: a 304 means that the counts have not changed.
 //
-// The headers Counts-As-Of and Counts-Stale carry both values, too. CSV and badges have them only there. A 304 has the
-// headers as well, so that a cache renews them.
+// The headers Counts-As-Of and Counts-Stale carry both values, too. For CSV and badges, only the
+// headers carry them. A 304 has the headers as well, so that a cache updates its stored copy of them.
 //
 // The event feed_state has the same members. It is sent to each client that connects, and to all clients after
-// each change of stale or reason:
+// each change of the member "stale" or "reason":
 //
 //	{"stale":false,"as_of":"2026-11-27T12:47:02.123Z"}
 //	{"stale":true,"as_of":"2026-11-27T12:47:02.123Z","reason":"kafka"}

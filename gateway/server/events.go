@@ -10,8 +10,8 @@ import (
 	"distributed-counter/likes"
 )
 
-// finalCount is the payload of a final count. The first two members are those of the
-// original program.
+// finalCount is the payload of a final count. The first two members, id and count, are
+// the ones that the original program sent.
 type finalCount struct {
 	ID    likes.VideoID `json:"id"`
 	Count uint64        `json:"count"`

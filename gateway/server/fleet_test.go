@@ -32,7 +32,7 @@ type fleet struct {
 	http    *http.Client // each request on a connection of its own
 }
 
-// newFleet starts gateways. change may modify their Configs.
+// newFleet starts gateways. The functions in the argument change may modify their Configs.
 func newFleet(t *testing.T, replicas int, change ...func(*server.Config)) *fleet {
 	t.Helper()
 	f := &fleet{world: &world{T: t, topics: likes.DefaultTopics()}}

@@ -32,8 +32,8 @@ const (
 	staleHeader = "Counts-Stale"
 )
 
-// setHeaders sets the headers of a response with counts. Forms without members, such as CSV and pictures, have
-// the freshness only there. A 304 has the headers, too, so that a cache renews them.
+// setHeaders sets the headers of a response with counts. In responses that are not JSON, such as CSV and pictures,
+// only these headers carry the freshness. A 304 has the headers, too, so that a cache updates its stored copy of them.
 func (f freshness) setHeaders(h http.Header) {
 	if f.AsOf != nil {
 		h.Set(asOfHeader, f.AsOf.String())
@@ -58,8 +58,9 @@ func (f freshness) lasting() freshness {
 	return f
 }
 
-// moment returns the instant whose windows are current: now or, while counts are stale, AsOf. Otherwise
-// running counts would fall to 0 when their window ends, although there may be likes in the next one.
+// moment returns the instant that decides which windows count as current: the present
+// time or, while counts are stale, AsOf. With the present time, stale running counts
+// would fall to 0 when their window ends, although there may be likes in the next one.
 func moment(s feed.State) time.Time {
 	if s.Stale && !s.AsOf.IsZero() {
 		return s.AsOf

@@ -12,7 +12,7 @@ import (
 	"distributed-counter/likes"
 )
 
-// defaultHistory is the number of windows in a history if the query has no "from".
+// defaultHistory is the length of the period, in windows, if the query has no "from".
 const defaultHistory = 60
 
 // history is the response to GET /videos/{id}/likes/history.
@@ -21,7 +21,7 @@ type history struct {
 	Window string        `json:"window"`
 	From   time.Time     `json:"from"`
 	To     time.Time     `json:"to"` // exclusive
-	// CompleteSince is the start of the first window since which no count is missing.
+	// CompleteSince is the start of a window. From that window on, no count is missing.
 	CompleteSince time.Time `json:"complete_since"`
 	Counts        []closed  `json:"counts"` // windows with likes or unlikes, oldest first
 	freshness
@@ -72,7 +72,7 @@ func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, segment s
 }
 
 // period returns the period in a query. If the query has no "to", the period ends now. If it has no
-// "from", the period has defaultHistory windows.
+// "from", the period begins defaultHistory windows before its end.
 func (g *gateway) period(r *http.Request, window int, now time.Time) (from, to time.Time, err error) {
 	length := time.Duration(likes.Windows[window].Panes) * g.cfg.Pane
 	to = now

@@ -76,7 +76,7 @@ func TestMalformedLists(t *testing.T) {
 	})
 }
 
-// If the client requested an acknowledgement, the acknowledgement has the answer, even if that is an error.
+// If the client requested an acknowledgement, the acknowledgement carries the answer, even if the answer is an error.
 func TestAcknowledgements(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()

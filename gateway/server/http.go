@@ -46,7 +46,7 @@ func (g *gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // resource is the resource at a path.
 type resource struct {
-	name   string // in metrics
+	name   string // the value of the label "resource" in metrics
 	serve  func(http.ResponseWriter, *http.Request) error
 	none   bool   // there is no resource; serve returns a 404
 	stream bool   // the client decides how long a request takes
@@ -110,7 +110,7 @@ func serveNoClient(http.ResponseWriter, *http.Request) error {
 }
 
 // checked returns a handler that refuses malformed queries, and passes all other requests to serve.
-// Without it, net/url would drop the malformed parts, and the gateway would answer a different request.
+// Without this check, net/url would drop the malformed parts, and the gateway would answer a different request.
 func checked(serve func(http.ResponseWriter, *http.Request) error) func(http.ResponseWriter, *http.Request) error {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		if _, err := url.ParseQuery(r.URL.RawQuery); err != nil {

@@ -67,7 +67,8 @@ func desc(name, help string, labels ...string) *prometheus.Desc {
 	return prometheus.NewDesc("likes_gateway_"+name, help, labels, nil)
 }
 
-// Describe implements prometheus.Collector. One description is enough to find a second registration.
+// Describe implements prometheus.Collector. One description is enough for the registry to
+// detect that the collector is registered twice.
 func (s sessions) Describe(ch chan<- *prometheus.Desc) {
 	ch <- desc("clients", "Sessions of Socket.IO and of server-sent events.")
 }

@@ -6,8 +6,8 @@ import (
 	"distributed-counter/gateway/socketio"
 )
 
-// The cost of a client's events, as time. Once a client has used up its credit, it has to wait as long
-// as its events cost. The gateway needs about a hundredth of that time for them.
+// The cost of a client's events is measured in time. Once a client has used up its credit, it has to wait for
+// as long as its events cost. Handling the events takes the gateway only about a hundredth of their cost.
 const (
 	costOfRoom = int64(5 * time.Millisecond)
 	costOfByte = int64(2 * time.Microsecond)
@@ -19,11 +19,12 @@ const (
 //
 // There are two bounds. If the client sends too many bytes, the gateway stops reading from it for a while.
 // If it registers too many rooms, the gateway goes on reading, and only the newest list of rooms waits.
-// So the gateway soon notices when the client leaves: the close packet comes after all events.
+// Reading on lets the gateway notice soon when the client leaves, because the close
+// packet comes only after all of the client's events.
 type pace struct {
-	read, sent debt          // for bytes from the client; for counts sent to it
+	read, sent debt          // read: cost of the bytes from the client; sent: cost of the counts sent to it
 	waiting    *registration // nil: none
-	timer      *time.Timer   // applies waiting
+	timer      *time.Timer   // applies the waiting registration when it fires
 }
 
 // registration is a list of rooms from a register_room event.
@@ -45,7 +46,7 @@ func (d *debt) add(nanoseconds int64) {
 	d.paid = d.paid.Add(time.Duration(nanoseconds))
 }
 
-// wait returns the time until the debt is down to the credit.
+// wait returns how long it takes until the debt no longer exceeds the constant credit.
 func (d *debt) wait() time.Duration { return time.Until(d.paid.Add(-credit)) }
 
 // take adds the cost of bytes from the client, and waits until the client may send more or the gateway

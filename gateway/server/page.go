@@ -86,7 +86,7 @@ func fileOf(path string) string {
 	return strings.TrimPrefix(path, "/")
 }
 
-// videoOf returns the segment for the id in the escaped path of a video's page, /v/{id}.
+// videoOf returns the {id} segment of an escaped path, and reports whether the path has the form /v/{id}.
 func videoOf(path string) (segment string, is bool) {
 	segment, is = strings.CutPrefix(path, "/v/")
 	return segment, is && segment != "" && !strings.Contains(segment, "/")

@@ -51,8 +51,9 @@ func (g *gateway) policy(r *http.Request) string {
 	}, "; ")
 }
 
-// source returns a space and a source for a policy: a scheme with a host, or the scheme alone if the host is an
-// IPv6 address. It returns "" for any other text, which must not get into the policy.
+// source returns a source expression for a policy, with a leading space: a scheme with a
+// host, or the scheme alone if the host is an IPv6 address. If the host is neither a name
+// nor an address, source returns "" to keep it out of the policy.
 func source(scheme, host string) string {
 	switch {
 	case plainHost.MatchString(host):

@@ -14,11 +14,11 @@ type Health interface {
 }
 
 // readiness passes the feed's readiness on, with a note while the counts are stale.
-// The gateway stays ready then: the other replicas are nearly always stale too, and
+// The gateway stays ready even with stale counts: the other replicas are nearly always stale too, and
 // a restart would not help. readiness implements feed.Health.
 type readiness struct {
 	health Health
-	state  func() feed.State // may take the feed's lock: the feed calls no method of readiness while it holds that lock
+	state  func() feed.State // may take the feed's lock, since the feed never calls this type with that lock held
 
 	mu    sync.Mutex // guards ready, and orders the calls to health
 	ready bool

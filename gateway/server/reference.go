@@ -20,8 +20,9 @@ var freshnessHeaders = map[string]any{
 		"schema": map[string]any{"type": "string", "enum": []string{"true", "false"}}},
 }
 
-// openAPI returns a description of all requests in the form of OpenAPI 3.1. Requests to the gateway, at the
-// URL base, are described by routes and ownRoutes. The others go to the API, at the URL api.
+// openAPI returns a description of all requests in the form of OpenAPI 3.1. The variables
+// routes and ownRoutes describe the requests to the gateway, whose URL is the argument
+// base. All other requests go to the API, whose URL is the argument api.
 func openAPI(base, api string) map[string]any {
 	type object = map[string]any
 	errorContent := object{"application/problem+json": object{"schema": schemaOf(reflect.TypeFor[problemDetails]())}}
@@ -44,7 +45,7 @@ func openAPI(base, api string) map[string]any {
 		counts := object{"description": "The counts.", "content": route.content()}
 		responses := object{
 			"200": counts,
-			"400": object{"description": "The request is wrong; detail explains why.", "content": errorContent},
+			"400": object{"description": "The request is wrong; the member 'detail' explains why.", "content": errorContent},
 			"503": object{"description": "Not all counts have been read yet, the gateway cannot read its disk, " +
 				"or there are too many clients: try again later.", "content": errorContent},
 		}
@@ -88,7 +89,7 @@ func openAPI(base, api string) map[string]any {
 		"info": object{"title": "Like counter", "version": "1",
 			"description": "Likes are sent to the API, and counts are read from the gateway. as_of in a response is the instant up " +
 				"to which its counts are complete; stale is true while Kafka or the processors are away or behind. The headers " +
-				asOfHeader + " and " + staleHeader + " carry both values, too; CSV and pictures have them only there."},
+				asOfHeader + " and " + staleHeader + " carry both values, too. For CSV and pictures, only the headers carry them."},
 		"servers":    []any{object{"url": base}},
 		"paths":      paths,
 		"components": writing["components"],

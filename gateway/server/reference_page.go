@@ -60,7 +60,7 @@ func readingRequests(base string) ([]shownRequest, error) {
 		shown := shownRequest{Method: http.MethodGet, Path: route.path, Summary: route.summary, Example: route.sample,
 			Curl: "curl '" + base + strings.ReplaceAll(route.path, "{id}", "cat")}
 		if route.stream {
-			shown.Curl = strings.Replace(shown.Curl, "curl", "curl -N", 1) // without a buffer
+			shown.Curl = strings.Replace(shown.Curl, "curl", "curl -N", 1) // -N turns off curl's output buffer
 		}
 		for _, p := range route.query {
 			shown.Parameters = append(shown.Parameters, reference.Parameter{Name: p.Name, Text: p.Text})
@@ -116,7 +116,7 @@ const referenceHead = `<!doctype html>
 const referenceReading = `<h2 id="read">Read counts</h2>
 <p><code>as_of</code> is the instant up to which the counts are complete; <code>stale</code> is true while Kafka or the
 processors are away or behind. The headers <code>` + asOfHeader + `</code> and <code>` + staleHeader + `</code> carry
-both values, too; CSV and pictures have them only there.</p>
+both values, too. For CSV and pictures, only the headers carry them.</p>
 `
 
 const referenceFollowing = `<h2 id="follow">Follow and consume</h2>
@@ -144,7 +144,7 @@ func referencePage(writing, reading []shownRequest, channels []reference.Channel
 // the linker would keep all methods of all types, and the gateway would be a fifth larger.
 type markup []byte
 
-// add appends a format, with texts that are escaped.
+// add escapes the texts for HTML, inserts them into the format, and appends the result.
 func (m *markup) add(format string, texts ...string) {
 	escaped := make([]any, len(texts))
 	for i, text := range texts {

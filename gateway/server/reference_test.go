@@ -133,7 +133,7 @@ func inSource(t *testing.T, file, pattern string) []string {
 }
 
 // conforms returns an error unless a value has the form that a schema describes. It knows only the kinds of
-// schemas that the reference uses. Objects may have no member that is not described.
+// schemas that the reference uses. It rejects an object with a member that the schema does not describe.
 func conforms(value any, schema map[string]any) error {
 	if choices, is := schema["anyOf"].([]any); is {
 		err := fmt.Errorf("no choice")

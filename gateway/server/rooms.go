@@ -125,13 +125,13 @@ func (r *rooms) parse(args []json.RawMessage) ([]string, error) {
 	return list, nil
 }
 
-// register moves a client into exactly these rooms and sends it the current counts. While the feed still reads
-// old counts, register sends none, and CaughtUp sends the current ones later: totals must not fall for a client
-// that comes from another gateway.
+// register moves a client into exactly these rooms and sends it the current counts. While the feed
+// is still reading old counts, register sends no counts, because totals must not fall for a client
+// that comes from another gateway. In that case [rooms.CaughtUp] sends the current counts later.
 func (r *rooms) register(s *socketio.Socket, list []string) {
 	r.turn <- struct{}{}
 	defer func() { <-r.turn }()
-	s.SetRooms(list) // before caughtUp, so that CaughtUp finds the client
+	s.SetRooms(list) // before the check below, so that a concurrent [rooms.CaughtUp] finds the client
 	if caughtUp(r.feed) != nil {
 		return
 	}

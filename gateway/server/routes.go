@@ -12,12 +12,12 @@ import (
 // and to generate the reference at /docs, so the reference lacks no resource.
 type route struct {
 	path    string // with {id} for a video id
-	name    string // in metrics
+	name    string // the value of the label "resource" in metrics
 	summary string
 	query   []parameter
-	example any    // a response; the reference has its type, member by member
+	example any    // an example response; the reference derives the schema from its type
 	other   string // a media type besides JSON, or instead of it if there is no example
-	sample  string // a response of that type
+	sample  string // an example response in the media type of the field other
 	stream  bool   // the client decides how long a request takes
 	serve   func(g *gateway, w http.ResponseWriter, r *http.Request, segment string) error
 }
@@ -26,7 +26,7 @@ type route struct {
 type parameter struct {
 	Name, Text string
 	example    any
-	values     []any // all that are allowed; nil: many
+	values     []any // all allowed values; nil if they are too many to list
 	required   bool
 }
 
@@ -38,7 +38,7 @@ var (
 		Text: "The size of the windows. The default is 1min."}
 	trendingParameters = []parameter{windowParameter,
 		{Name: "of", example: "now", values: []any{"now", "last", "both"},
-			Text: "Which window is ranked: now is the current one, whose ranking is empty at first; last is the last closed one; both stands for both. The default is now."},
+			Text: "Which window is ranked: 'now' for the current window, whose ranking is empty at first; 'last' for the last closed window; 'both' for both windows. The default is 'now'."},
 		{Name: "limit", example: 10, Text: "The length of the ranking, from 1 to 100. The default is 10."}}
 )
 
@@ -85,14 +85,14 @@ var routes = []route{
 	{
 		path: "/videos/trending", name: "trending", serve: (*gateway).serveTrending,
 		summary: "The videos with the most likes in a window, less those taken back. With of=both, the response has " +
-			"the members last and now, each with a ranking, instead of start, end and videos.",
+			"the members 'last' and 'now', each with a ranking, instead of 'start', 'end' and 'videos'.",
 		query:   trendingParameters,
 		example: exampleTrending,
 	},
 	{
 		path: "/videos/trending/stream", name: "trending_stream", serve: (*gateway).serveTrendingStream, stream: true,
 		summary: "Follows the most liked videos with server-sent events: the current rankings, then each change, " +
-			"at most twice a second. The events are trending, with the response to GET /videos/trending, and feed_state.",
+			"at most twice a second. The events are 'feed_state' and 'trending', which carries the response to GET /videos/trending.",
 		query: trendingParameters,
 		other: "text/event-stream", sample: "event: trending\ndata: " + string(encode(exampleTrending)) + "\n\n",
 	},
@@ -104,8 +104,8 @@ var ownRoutes = []route{
 	{
 		path: "/config.json", name: "config",
 		summary: "The settings that the page needs: the URL of the API, the name of the event with running counts, " +
-			"the event and the length in milliseconds of each window, and how many videos a client may watch. " +
-			"The member generator is left out unless there is a like generator at /generate.",
+			"each window's event name and length in milliseconds, and how many videos a client may watch. " +
+			"The member 'generator' is left out unless there is a like generator at /generate.",
 		example: pageConfig{API: "http://localhost:3000/dev", Live: liveEvent, MaxRooms: 200, Generator: true,
 			Windows: []pageWindow{{"1min", "live_aggregations_1", 60_000}, {"5min", "live_aggregations_5", 300_000},
 				{"10min", "live_aggregations_10", 600_000}}},

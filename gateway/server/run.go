@@ -110,13 +110,12 @@ func (g *gateway) stateChanged() {
 	}
 }
 
-// engine returns the configuration of the Engine.IO server. A queue has room for the current counts of all
-// rooms that a client can register for at once, so that a client is dropped only if it does not read for a
-// long time.
+// engine returns the configuration of the Engine.IO server. A client's queue can hold the current counts of all rooms
+// that the client can register for in one burst. So a client is dropped only if it does not read for a long time.
 func (c *Config) engine() engineio.Config {
 	const (
 		spare      = 256 // messages without counts
-		countBytes = 512 // of a message with counts and the longest id, on average
+		countBytes = 512 // the average size of a message with counts, if the video id has the maximum length
 	)
 	rooms := c.MaxRooms + int(int64(credit)/costOfRoom) // the last list may exceed the credit
 	messages := rooms*(1+len(c.EventNames)) + spare
@@ -193,5 +192,5 @@ func (g *gateway) serve(ctx context.Context) error {
 }
 
 // turns returns the number of clients that may receive current counts at the same time. If there are
-// several CPUs, it leaves half of them to the feed and to other clients, however many register.
+// several CPUs, half of them are left to the feed and to other clients, no matter how many clients register.
 func turns() int { return max(1, runtime.GOMAXPROCS(0)/2) }

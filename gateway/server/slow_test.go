@@ -19,14 +19,14 @@ import (
 type slow struct {
 	name   string
 	begin  string // sent at once
-	more   string // and this once a second
+	more   string // sent once a second after that
 	deaf   bool   // it never reads
 	within time.Duration
 }
 
 const trickle = "Host: gateway\r\nContent-Length: 200000\r\n\r\n"
 
-// slowly returns all kinds of slow clients. sid is that of an existing session.
+// slowly returns all kinds of slow clients. sid is the id of an existing session.
 func slowly(sid string) []slow {
 	const chunked = "Host: gateway\r\nTransfer-Encoding: chunked\r\n\r\n"
 	config := "GET /config.json HTTP/1.1\r\nHost: gateway\r\n\r\n"

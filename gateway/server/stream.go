@@ -26,8 +26,8 @@ func (g *gateway) serveStream(w http.ResponseWriter, r *http.Request, _ string) 
 	return g.stream(w, r, func(s *socketio.Socket) { g.rooms.register(s, rooms) })
 }
 
-// stream answers with server-sent events until the client leaves. It calls entered once the client may enter
-// rooms.
+// stream answers with server-sent events until the client leaves. It calls the function
+// entered as soon as the client may enter rooms.
 func (g *gateway) stream(w http.ResponseWriter, r *http.Request, entered func(*socketio.Socket)) error {
 	if r.Method == http.MethodHead {
 		w.Header().Set("Content-Type", "text/event-stream")
@@ -35,7 +35,7 @@ func (g *gateway) stream(w http.ResponseWriter, r *http.Request, entered func(*s
 	}
 	if k, is := r.Context().Value(connectionKey{}).(*connection); is {
 		if tcp, is := k.conn.(*net.TCPConn); is {
-			_ = tcp.SetWriteBuffer(streamBuffer) // without it, a slow client may hold megabytes
+			_ = tcp.SetWriteBuffer(streamBuffer) // otherwise the kernel may buffer megabytes for a slow client
 		}
 	}
 	err := g.rooms.all.ServeEvents(w, r, entered)

@@ -99,8 +99,8 @@ func sse(event string) string {
 	return "event: " + name + "\ndata: " + payload
 }
 
-// A stream begins with the state of the feed and the current counts. Then come the changes that a
-// client of Socket.IO gets, too, and a comment every 25 seconds.
+// A stream begins with the state of the feed and the current counts. After that, it carries
+// the same changes that a client of Socket.IO gets, and a comment every 25 seconds.
 func TestStream(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()
@@ -135,8 +135,8 @@ func TestStream(t *testing.T) {
 	})
 }
 
-// A stream that is opened before the gateway has read all counts gets them later: EventSource would
-// not try again after an error.
+// A stream that is opened before the gateway has read all counts gets them later. The gateway
+// must not refuse it, because a browser's EventSource does not try again after an error status.
 func TestStreamBeforeTheCounts(t *testing.T) {
 	inWorld(t, func(w *world) {
 		g := w.gateway(nil)

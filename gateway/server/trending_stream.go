@@ -17,7 +17,7 @@ const trendingEvent = "trending"
 // trendingPause is the time between two checks whether the rankings have changed.
 const trendingPause = 500 * time.Millisecond
 
-// notVideo begins the names of rooms that are not those of a video. No video id has this character.
+// notVideo is the prefix of the name of each room that belongs to no video. No video id contains this character.
 const notVideo = "\x00"
 
 // trends sends rankings to the clients that follow them. Clients with the same query share a room and its
@@ -32,8 +32,8 @@ type trends struct {
 // followedRanking is the newest response to a query that clients follow.
 type followedRanking struct {
 	answer  trendingAnswer
-	lasting []byte            // what the clients have, as JSON without a moving as_of; nil: nothing yet
-	message *socketio.Message // the answer; nil until a client needs it
+	lasting []byte            // the answer last sent, as JSON, without as_of unless it is stale; nil at first
+	message *socketio.Message // the answer as an event; nil until a client needs it
 }
 
 func newTrends(r *rooms) *trends {
@@ -80,7 +80,7 @@ func (t *trends) update() {
 }
 
 // enter moves a client into the room of a query, and sends it the current rankings. While the feed still reads
-// old counts, enter sends none, and update sends the first ones later.
+// old counts, enter sends no rankings; [trends.update] sends them once the feed has caught up.
 func (t *trends) enter(s *socketio.Socket, query trendingQuery) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -111,8 +111,8 @@ func (t *trends) renew(query trendingQuery, ranking *followedRanking) {
 	t.rooms.metrics.sent.Add(float64(t.rooms.all.Send(query.room(), t.message(ranking))))
 }
 
-// message returns the event with a ranking. A newer one replaces it in the queue of a slow client. The caller
-// holds mu.
+// message returns the event that carries a ranking. In the queue of a slow client, a newer event replaces an older
+// one. The caller holds mu.
 func (t *trends) message(ranking *followedRanking) socketio.Message {
 	if ranking.message == nil {
 		m := t.rooms.message("", trendingEvent, ranking.answer)

@@ -9,7 +9,7 @@ import (
 	"distributed-counter/gateway/server"
 )
 
-// A stream of rankings begins with the current ones, and then has each change, at most twice a second.
+// A stream begins with the current rankings, and then sends them again when they change, at most twice a second.
 func TestTrendingStream(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()
@@ -32,7 +32,7 @@ func TestTrendingStream(t *testing.T) {
 		time.Sleep(time.Second)
 		s.expect(event(now, cat+","+dog))
 		same.expect(event(now, cat+","+dog))
-		first.expect() // the first place is the same
+		first.expect() // no event: the video in first place has not changed
 		time.Sleep(10 * time.Second)
 		s.expect()
 
@@ -71,8 +71,8 @@ func TestTrendingStream(t *testing.T) {
 	})
 }
 
-// A stream that is opened before the gateway has read all counts gets the rankings later. If Kafka goes away, it
-// gets them again as stale.
+// A stream that is opened before the gateway has read all counts gets the rankings later. If Kafka goes away, the
+// stream gets the rankings again, marked as stale.
 func TestTrendingStreamWithoutKafka(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// With of=last the ranking is that of the last closed window, so it is not empty when the next
-// one begins.
+// With "of=last", the ranking covers the last closed window, so it is not empty when a new window
+// has just begun.
 func TestTrendingOfTheLastWindow(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()

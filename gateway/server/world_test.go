@@ -28,7 +28,7 @@ import (
 
 const (
 	pane     = time.Minute
-	patience = 5 * time.Second // of fake time, after which all expected messages have arrived
+	patience = 5 * time.Second // all expected messages arrive within this much fake time
 )
 
 // world is a Kafka in memory, and gateways that read it, in a bubble of fake time.
@@ -37,7 +37,7 @@ type world struct {
 	net     kfake.VirtualNetwork
 	cluster *kfake.Cluster
 	topics  likes.Topics
-	client  *kgo.Client // of a processor
+	client  *kgo.Client // writes counts, as a processor would
 
 	mu   sync.Mutex // guards away
 	away bool
@@ -90,7 +90,7 @@ func (w *world) dial(ctx context.Context, network, addr string) (net.Conn, error
 	return w.net.DialContext(ctx, network, addr)
 }
 
-// running publishes running counts of the current windows, with the same count in each, and returns them.
+// running publishes a record of running counts, with the same count in each current window, and returns the record.
 func (w *world) running(id likes.VideoID, count, total uint64) likes.RunningCounts {
 	w.Helper()
 	now := time.Now()
@@ -109,7 +109,7 @@ func (w *world) final(i int, id likes.VideoID, count, total uint64) likes.Final 
 	return w.finalEnding(time.Now(), i, id, count, total)
 }
 
-// finalEnding is like final, as of another instant.
+// finalEnding is like [world.final], but uses the given instant in place of the current time.
 func (w *world) finalEnding(at time.Time, i int, id likes.VideoID, count, total uint64) likes.Final {
 	w.Helper()
 	end := likes.PaneOf(at.UnixMilli(), pane)
@@ -133,7 +133,7 @@ type replica struct {
 	net     *sockettest.Network
 	metrics *prometheus.Registry
 	http    *http.Client
-	stop    func() // stops it and checks that Run returns nil
+	stop    func() // stops the gateway and checks that Run returns nil
 }
 
 // gateway starts a gateway and gives it time to read all counts. f may change its Config.
@@ -174,7 +174,7 @@ type viewer struct {
 	mu      sync.Mutex // guards the rest
 	events  []sockettest.Event
 	states  []string // payloads of feed_state
-	err     error    // of the connection, once it has ended
+	err     error    // why the connection ended; nil while it is open
 }
 
 // SendText may be called from any goroutine.
@@ -251,7 +251,7 @@ func (v *viewer) register(ids ...string) {
 	}
 }
 
-// got waits for patience and returns the events since the last call.
+// got waits until all expected messages have arrived, and returns the events since the last call.
 func (v *viewer) got() []sockettest.Event {
 	time.Sleep(patience)
 	v.mu.Lock()
@@ -316,7 +316,7 @@ func (r *replica) get(method, path string, headers ...string) (*http.Response, s
 	for i := 0; i < len(headers); i += 2 {
 		req.Header.Set(headers[i], headers[i+1])
 	}
-	if host := req.Header.Get("Host"); host != "" { // net/http ignores it among the headers
+	if host := req.Header.Get("Host"); host != "" { // net/http ignores a Host in req.Header
 		req.Host = host
 	}
 	resp, err := r.http.Do(req)
@@ -331,7 +331,8 @@ func (r *replica) get(method, path string, headers ...string) (*http.Response, s
 	return resp, string(body)
 }
 
-// metric returns the sum of a metric's values: of all, or of those with a label value.
+// metric returns the sum of a metric's values. If label is not "", it sums only the series whose first label has
+// that value.
 func (r *replica) metric(name, label string) float64 {
 	r.w.Helper()
 	families, err := r.metrics.Gather()

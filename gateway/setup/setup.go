@@ -1,7 +1,7 @@
 // Package setup turns the settings from the environment into the configuration of a gateway.
 //
-// Callers need not know which setting belongs to which field. Two programs start a gateway, gateway
-// and standalone, and a setting must mean the same in both.
+// Callers need not know which setting belongs to which field. The programs "gateway" and "standalone"
+// both start a gateway, and a setting must mean the same in both.
 package setup
 
 import (

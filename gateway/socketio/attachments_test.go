@@ -28,7 +28,7 @@ func TestAttachments(t *testing.T) {
 	})
 }
 
-// The attachments of a packet together are bounded like one message, so that a packet
+// The total size of a packet's attachments has the same limit as one message. So a packet
 // that is never completed holds no more memory than a complete one.
 func TestAttachmentsAreBounded(t *testing.T) {
 	inWorld(t, engineio.Config{MaxPayload: 1000}, func(w *world) {
@@ -46,8 +46,8 @@ func TestAttachmentsAreBounded(t *testing.T) {
 	})
 }
 
-// All packets that wait for attachments are bounded together. Each counts until it is
-// complete or its client has gone.
+// The total size of all packets that wait for attachments is limited. A packet counts against
+// the limit until it is complete or its client has gone.
 func TestUnfinishedPacketsAreBounded(t *testing.T) {
 	inWorld(t, engineio.Config{MaxReadBytes: 9_999}, func(w *world) {
 		begin := func() *sockettest.Client {

@@ -23,7 +23,7 @@ type connection struct {
 	server  *Server
 	session *engineio.Session
 
-	partial     *packet // waits for its attachments
+	partial     *packet // the packet that waits for its attachments, or nil
 	attachments [][]byte
 	size        int   // bytes in attachments
 	held        int64 // bytes of partial and attachments, as counted in server.unfinished
@@ -45,7 +45,7 @@ func (c *connection) Receive(binary bool, data []byte) error {
 		return err
 	}
 	if p.Attachments > 0 {
-		p.Data = bytes.Clone(p.Data) // it shares the memory of a POST, which may be much larger
+		p.Data = bytes.Clone(p.Data) // without a copy, the whole body of a POST would stay in memory
 		c.partial = &p
 		c.hold(len(p.Data))
 		return nil
@@ -110,7 +110,7 @@ func (c *connection) handle(p *packet, attachments [][]byte) error {
 		return nil
 	case typeEvent, typeBinaryEvent:
 		return s.event(p, attachments)
-	case typeAck, typeBinaryAck: // this server requests none
+	case typeAck, typeBinaryAck: // this server requests no acknowledgements, so it only checks the packet
 		_, err := p.values()
 		return err
 	}

@@ -7,7 +7,7 @@ import (
 	"distributed-counter/gateway/socketio/engineio"
 )
 
-// The codec, for its own tests.
+// The packet codec is exported here so that tests can call it.
 type Packet = packet
 
 var (

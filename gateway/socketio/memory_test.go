@@ -54,8 +54,8 @@ func serve(tb testing.TB) (*socketio.Server, string) {
 	return server, listener.Addr().String()
 }
 
-// enterRaw connects a client that consists of a connection alone, and waits until it has
-// entered.
+// enterRaw connects a client that is only a TCP connection, and waits until it has
+// entered the main namespace.
 func enterRaw(tb testing.TB, addr string) net.Conn {
 	tb.Helper()
 	conn, err := net.Dial("tcp", addr)
@@ -110,7 +110,7 @@ func readFrame(tb testing.TB, r *bufio.Reader) string {
 // inUse returns the memory of heap and stacks after a collection.
 func inUse() int64 {
 	runtime.GC()
-	runtime.GC() // what finalizers and pools kept
+	runtime.GC() // the second collection frees what finalizers and pools kept during the first
 	var m runtime.MemStats
 	runtime.ReadMemStats(&m)
 	return int64(m.HeapAlloc + m.StackInuse)

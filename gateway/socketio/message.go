@@ -41,7 +41,7 @@ func encode(namespace, event string, args []any) ([]engineio.Part, error) {
 	return p.parts(payload.Attachments), nil
 }
 
-// latest returns the key of a queued message. Only the last part may contain NUL:
+// latest returns the key of a queued message. Only the last argument may contain NUL:
 // otherwise two different events could have the same key, and one would be lost.
 func latest(namespace, event, key string) string {
 	return namespace + "\x00" + event + "\x00" + key

@@ -31,8 +31,8 @@ func newNamespace(server *Server, name string, handler Handler) *Namespace {
 	return &Namespace{server: server, name: name, handler: handler, rooms: make(map[string]*room)}
 }
 
-// Send queues m for every socket in the room and returns their number. It waits for no
-// client.
+// Send queues m for every socket in the room and returns the number of these sockets. It
+// never waits for a client.
 func (n *Namespace) Send(room string, m Message) int {
 	n.mu.Lock()
 	r := n.rooms[room]
@@ -44,8 +44,8 @@ func (n *Namespace) Send(room string, m Message) int {
 	return send(members, m)
 }
 
-// Broadcast queues m for every socket in the namespace and returns their number. A socket
-// whose Connect has not returned yet receives m afterwards, unless Connect refuses it.
+// Broadcast queues m for every socket in the namespace and returns their number. If
+// Handler.Connect is still running for a socket, the socket receives m once Connect has accepted it.
 func (n *Namespace) Broadcast(m Message) int {
 	n.mu.Lock()
 	members := n.all.snapshot()

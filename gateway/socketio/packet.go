@@ -59,7 +59,7 @@ type packet struct {
 	Attachments int             // the number of binary messages that follow
 }
 
-// parsePacket parses the text of a packet. Data shares its memory.
+// parsePacket parses the text of a packet. The field Data of the result shares the memory of text.
 func parsePacket(text []byte) (packet, error) {
 	if len(text) == 0 {
 		return packet{}, errEmpty

@@ -50,8 +50,8 @@ func TestConnect(t *testing.T) {
 	}
 }
 
-// Messages that the application sends within Connect arrive after the confirmation. If it
-// refuses the client, they do not arrive at all.
+// Messages that the application sends within Connect arrive after the confirmation. If the
+// application refuses the client, the messages do not arrive at all.
 func TestEmitWithinConnect(t *testing.T) {
 	inWorld(t, engineio.Config{}, func(w *world) {
 		w.app.connect = func(s *socketio.Socket, auth json.RawMessage) error {
@@ -82,7 +82,7 @@ func TestEmitWithinConnect(t *testing.T) {
 }
 
 // "If the server does not receive a CONNECT packet first, then it MUST close the
-// connection immediately", and what cannot be decoded closes it too.
+// connection immediately", and a packet that cannot be decoded closes the connection, too.
 func TestUndecodablePackets(t *testing.T) {
 	cases := []struct {
 		name    string
@@ -274,7 +274,7 @@ func TestClient(t *testing.T) {
 			w.Errorf("got ID %q, want %q", client.ID, w.socket(1).ID())
 		}
 		time.AfterFunc(time.Minute, func() { w.socket(1).Emit("minute", 1, "x") })
-		got, err := client.Next() // and answers 59 pings
+		got, err := client.Next() // Next answers 59 pings while it waits
 		want := sockettest.Event{Name: "minute", Args: []json.RawMessage{json.RawMessage("1"), json.RawMessage(`"x"`)}}
 		if diff := cmp.Diff(want, got); err != nil || diff != "" {
 			w.Errorf("error %v (-want +got):\n%s", err, diff)

@@ -150,7 +150,7 @@ func TestOnlyTheNewestPerKey(t *testing.T) {
 		client := w.enter()
 		socket := w.socket(0)
 		socket.SetRooms([]string{"cat", "dog"})
-		socket.Emit("first") // is under way while the others queue
+		socket.Emit("first") // the write of this event blocks, so the following events are queued
 		synctest.Wait()
 		for i := range 100 {
 			for _, video := range []string{"cat", "dog"} {
@@ -176,8 +176,8 @@ func TestOnlyTheNewestPerKey(t *testing.T) {
 	})
 }
 
-// A thousand clients that never read do not delay the one that does. Their queues are
-// bounded, and they are dropped and counted.
+// A thousand clients that never read do not delay a client that reads. The queues of the
+// thousand are bounded, and these clients are dropped and counted.
 func TestClientsThatNeverRead(t *testing.T) {
 	const deaf = 1000
 	cfg := engineio.Config{MaxQueue: 10, WriteTimeout: 5 * time.Second}

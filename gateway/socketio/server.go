@@ -29,15 +29,15 @@ type Handler interface {
 	Disconnect(s *Socket, reason engineio.Reason)
 }
 
-// ClientDisconnect is the reason of a client that left a namespace and kept its
+// ClientDisconnect is the reason that is given when a client leaves a namespace but keeps its
 // connection.
 const ClientDisconnect engineio.Reason = "client namespace disconnect"
 
 // Config configures a Server.
 type Config struct {
-	Engine engineio.Config // New sets its Open
+	Engine engineio.Config // New overwrites Engine.Open
 	// Namespaces maps the name of each namespace, such as "/", to its handler. A client
-	// that tries to enter another one is refused with "Invalid namespace".
+	// that tries to enter any other namespace is refused with "Invalid namespace".
 	Namespaces map[string]Handler
 }
 

@@ -27,15 +27,15 @@ type Socket struct {
 	Value any
 
 	namespace  *Namespace
-	session    *engineio.Session // the session of connection; kept here to save each Send a cache miss
+	session    *engineio.Session // a copy of connection.session, which saves a cache miss in each Send
 	connection *connection
 	id         string
 	state      atomic.Int32 // written with mu held
 
 	rooms    map[string]struct{} // guarded by namespace.mu
-	roomless bool                // guarded by namespace.mu; it has left and can enter no room
+	roomless bool                // guarded by namespace.mu; the socket has left its namespace and can enter no room
 
-	mu   sync.Mutex // guards the field held; Send and Close of the session are called while mu is locked
+	mu   sync.Mutex // guards the field held; Session.Send and Session.Close may be called while mu is locked
 	held []*engineio.Message
 }
 

@@ -15,10 +15,10 @@ import (
 //	data: {"video_uid":"cat",…}
 //
 // The Handler is called as for any other client, except that its method Event is never called, since
-// the client sends nothing. After Connect, ServeEvents calls entered, which may move the socket into
-// rooms. ServeEvents returns when the client or the server has ended the connection. If it returns an
-// error, it has refused the client and written nothing. The error is an *engineio.RefusedError if there
-// are too many clients.
+// the client sends nothing. After Connect, ServeEvents calls the function entered, which may move the
+// socket into rooms. ServeEvents returns when the client or the server has ended the connection. If it
+// returns an error, it has refused the client and written nothing. The error is an *engineio.RefusedError
+// if there are too many clients.
 func (n *Namespace) ServeEvents(w http.ResponseWriter, r *http.Request, entered func(*Socket)) error {
 	open := func(session *engineio.Session) (engineio.Receiver, error) {
 		c := &connection{server: n.server, session: session}

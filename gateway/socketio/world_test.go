@@ -36,7 +36,7 @@ type app struct {
 	notes   []string
 	sockets []*socketio.Socket
 
-	connect func(*socketio.Socket, json.RawMessage) error // instead of the default
+	connect func(*socketio.Socket, json.RawMessage) error // if not nil, replaces the default behavior
 	event   func(*socketio.Socket, socketio.Event)        // likewise
 }
 

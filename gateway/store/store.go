@@ -22,8 +22,8 @@ import (
 	"distributed-counter/gateway/feed"
 )
 
-// flushEvery is the time after which the next change also starts a flush, which writes to disk the changes that
-// are only in memory. This bounds how much has to be read again after a crash.
+// flushEvery is the time between two flushes; the first change after this time starts the flush. A flush writes to
+// disk the changes that are only in memory, and so bounds how much has to be read again after a crash.
 const flushEvery = time.Minute
 
 // ErrFull is the error of Open and Write while there is too little space on the disk.
@@ -32,11 +32,11 @@ var ErrFull = errors.New("the disk is full: free space, or set COUNTER_GATEWAY_D
 // closeTimeout is how long Close tries to write the changes that are only in memory.
 const closeTimeout = 10 * time.Second
 
-// maxMemTable bounds the memory for changes between two flushes. Pebble refuses 4 GiB.
+// maxMemTable bounds the memory for changes between two flushes. Pebble refuses a size of 4 GiB or more.
 const maxMemTable = 256 << 20
 
-// errRefused is the error of Write while the disk refuses files. Pebble would wait until the disk takes them again,
-// and the gateway would wait with Pebble.
+// errRefused is the error of Write while the disk refuses files. Without this error, Pebble would wait until the
+// disk takes files again, and so would the gateway.
 var errRefused = errors.New("the disk refuses files: the log has the reason")
 
 // refusedFor is how long Write fails after the last file that the disk has refused. Pebble tries again at once, so if
@@ -55,7 +55,7 @@ type Config struct {
 	ReserveBytes uint64
 	Log          *slog.Logger // nil: nothing is logged
 
-	fs vfs.FS // nil: that of the operating system
+	fs vfs.FS // nil: the file system of the operating system
 }
 
 // Store implements [feed.Store] in a folder. Its methods may be called from any goroutine.
@@ -67,7 +67,7 @@ type Store struct {
 	db      *pebble.DB   // nil once closed
 	flushed time.Time    // used only by Write and Clear, which are called one at a time
 	refused atomic.Int64 // when the disk last refused a file, in nanoseconds since the epoch
-	warned  atomic.Int64 // when warn last logged, likewise
+	warned  atomic.Int64 // when Store.warn last logged, in the same unit
 }
 
 var _ feed.Store = (*Store)(nil)
@@ -85,7 +85,7 @@ func Open(cfg Config) (*Store, error) {
 		return nil, fmt.Errorf("make the folder of the store: %w", err)
 	}
 	var err error
-	// The lock is on the folder around the database, which can then be deleted while the lock is held.
+	// Lock the parent folder of the database, so that the database can be deleted while the lock is held.
 	if s.lock, err = pebble.LockDirectory(cfg.Dir, cfg.fs); err != nil {
 		return nil, fmt.Errorf("lock %s, which another process may use: %w", cfg.Dir, err)
 	}
@@ -124,14 +124,14 @@ func (s *Store) options() *pebble.Options {
 		FS: s.cfg.fs, Logger: logger{s}, DisableWAL: true,
 		CacheSize:    s.cfg.MemoryBytes, // write buffers are taken from it
 		MemTableSize: uint64(min(s.cfg.MemoryBytes/4, maxMemTable)),
-		// Merge files late: each merge rewrites most of the store, since the changes are of videos
-		// all over it. While a new store fills, merging takes CPU time from reading, and later from requests.
+		// Merge files late: each merge rewrites most of the store, since the changed videos are spread
+		// all over it. Merging takes CPU time: from reading Kafka while a new store fills, and later from requests.
 		L0CompactionThreshold: 16,
 		L0StopWritesThreshold: 1000,
 		LBaseMaxBytes:         256 << 20,
 		FormatMajorVersion:    pebble.FormatNewest,
 	}
-	o.Levels[0].FilterPolicy = bloom.FilterPolicy(10) // and that of all other levels
+	o.Levels[0].FilterPolicy = bloom.FilterPolicy(10) // the other levels inherit this policy
 	o.TargetFileSizes[0] = 16 << 20
 	return o
 }
@@ -272,7 +272,7 @@ func (s *Store) warn(err error) {
 // logger receives what Pebble logs.
 type logger struct{ s *Store }
 
-func (l logger) Infof(string, ...any) {} // one line for each file
+func (l logger) Infof(string, ...any) {} // drops these lines: Pebble would log one for each file
 
 // Errorf logs a failed attempt to write a file. Pebble tries again at once.
 func (l logger) Errorf(format string, args ...any) {

@@ -28,8 +28,8 @@ func open(t *testing.T, fs vfs.FS, log *bytes.Buffer) *Store {
 	return s
 }
 
-// After a crash, a store has the state that it had when it was last opened, or after one of the writes since then, no
-// matter which files had reached the disk.
+// After a crash, a store is in one of its earlier states: the state in which it was last opened, or the state after
+// one of the writes since then. This holds no matter which files had reached the disk.
 func TestCrashesAgainstAMap(t *testing.T) {
 	const keys = 50
 	for seed := range uint64(20) {
@@ -100,7 +100,7 @@ func TestCrashesAgainstAMap(t *testing.T) {
 	}
 }
 
-// syncRoot makes the folder of the store, so that it outlives crashes.
+// syncRoot creates the folder of the store and syncs its parent, so that the folder outlives crashes.
 func syncRoot(t *testing.T, fs vfs.FS) {
 	t.Helper()
 	if err := fs.MkdirAll("/gateway", 0o755); err != nil {
@@ -131,7 +131,7 @@ func content(t *testing.T, s *Store, keys int) map[string]string {
 	return all
 }
 
-// A folder that cannot be read is replaced by an empty one, and one that is in use is refused.
+// A folder that cannot be read is replaced by an empty one. A folder that is in use is refused.
 func TestDamagedAndLockedFolders(t *testing.T) {
 	var log bytes.Buffer
 	fs := vfs.NewMem()
@@ -207,7 +207,7 @@ func TestDiskThatRefusesFiles(t *testing.T) {
 	}
 }
 
-// A cache may be larger than what Pebble takes for changes.
+// A store opens even if MemoryBytes is far above the largest memtable that Pebble accepts.
 func TestLargeCache(t *testing.T) {
 	s, err := Open(Config{Dir: "/gateway", MemoryBytes: 64 << 30, fs: vfs.NewMem()})
 	if err != nil {

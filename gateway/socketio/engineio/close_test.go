@@ -10,7 +10,7 @@ import (
 	"distributed-counter/gateway/socketio/engineio"
 )
 
-// A client that reads slowly cannot delay the end of the server, however much is queued for it.
+// A client that reads slowly cannot delay Server.Close, however much is queued for that client.
 func TestSlowReaderDoesNotDelayClose(t *testing.T) {
 	inWorld(t, engineio.Config{PingInterval: time.Hour}, func(w *world) {
 		client, _ := w.open()

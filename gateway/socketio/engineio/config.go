@@ -11,7 +11,7 @@ const (
 	closeTimeout = time.Second            // for writing the last frames of a session
 	linger       = time.Second            // for a polling client to fetch the last packet of an ended session
 	noopDelay    = 100 * time.Millisecond // a GET that comes during an upgrade waits this long for the upgrade packet
-	batchBytes   = 64 << 10               // written to a WebSocket at once, or in the response to one GET
+	batchBytes   = 64 << 10               // limit on the bytes of one write to a WebSocket, or of one response to a GET
 	sendBuffer   = 64 << 10               // bytes that the kernel may hold for one WebSocket client
 	readBuffer   = 512                    // bytes of the read buffer of an idle WebSocket
 	freeBytes    = 4 << 10                // partly read messages up to this size do not count against MaxReadBytes
@@ -28,16 +28,16 @@ type Config struct {
 	PingInterval   time.Duration // between a pong and the next ping; default 25 s
 	PingTimeout    time.Duration // for the pong; default 60 s, because browsers throttle sleeping tabs
 	UpgradeTimeout time.Duration // from the WebSocket's opening to the upgrade packet; default 10 s
-	ConnectTimeout time.Duration // until Session.Establish; default 20 s
-	WriteTimeout   time.Duration // for writing 64 KiB to a client; a slower one is dropped; default 10 s
+	ConnectTimeout time.Duration // from the session's opening to Session.Establish; default 20 s
+	WriteTimeout   time.Duration // for writing 64 KiB to a client; a slower client is dropped; default 10 s
 
 	MaxPayload    int   // bytes in one message or one POST, after decompression; default 1,000,000
 	MaxReadBytes  int64 // bytes of partly read messages of all clients together; default 64 MiB
 	MaxQueue      int   // messages queued for one client; default 4,096
 	MaxQueueBytes int   // bytes queued for one client; default 1 MiB
 	// MaxQueuedBytes bounds the bytes queued for all clients together; default 128 MiB.
-	// While more are queued, the bound of each client is MaxQueuedBytes/MaxSessions, but at
-	// least 4 KiB.
+	// While this bound is exceeded, each client's queue is limited to MaxQueuedBytes/MaxSessions
+	// bytes, or to 4 KiB if that is more.
 	MaxQueuedBytes int64
 
 	MaxSessions   int // sessions at the same time; default 20,000
@@ -52,14 +52,15 @@ type Config struct {
 	// Origins lists the origins whose pages are served besides the server's own; "*"
 	// stands for all. Requests without an Origin header are always served.
 	Origins []string
-	// Replica is the first part of every sid. If several servers share an address, it is
-	// the name of this one: letters, digits, "-" and "_".
+	// Replica is the first part of every sid. If several servers share an address, set it
+	// to the name of this server, which may consist of letters, digits, "-" and "_".
 	Replica string
 	// Foreign, if not nil, serves a request whose sid does not begin with Replica. It
-	// reports whether it has answered the request; if not, the sid is unknown.
+	// reports whether it has answered the request; if not, the sid is refused as unknown.
 	Foreign func(w http.ResponseWriter, r *http.Request, sid string) bool
 	// ClientAddress returns the client's address for MaxPerAddress. The default is the
-	// host of the request's RemoteAddr. Behind a balancer, return the header that it sets.
+	// host of the request's RemoteAddr. Behind a balancer, return the address from the
+	// header that the balancer sets.
 	ClientAddress func(*http.Request) string
 }
 

@@ -15,14 +15,14 @@ import (
 	"distributed-counter/gateway/socketio/sockettest"
 )
 
-// dropped is a receiver that sends the reason for the end to a channel.
+// dropped is a receiver that sends to a channel the reason why its session ended.
 type dropped chan engineio.Reason
 
 func (d dropped) Receive(bool, []byte) error    { return nil }
 func (d dropped) Closed(reason engineio.Reason) { d <- reason }
 
-// When a client is dropped because it does not read, the kernel drops the bytes that it holds
-// for the client, too. This needs a real network.
+// When a client is dropped because it does not read, the kernel also discards the bytes that it
+// holds for the client. This test needs a real network.
 func TestSlowClientLeavesNothing(t *testing.T) {
 	sessions, ended := make(chan *engineio.Session, 1), make(dropped, 1)
 	server := engineio.New(engineio.Config{MaxQueue: 1 << 20, MaxQueueBytes: 1 << 22, Open: func(s *engineio.Session) engineio.Receiver {
@@ -46,7 +46,7 @@ func TestSlowClientLeavesNothing(t *testing.T) {
 	defer client.Close()
 
 	session := <-sessions
-	message := engineio.Prepare("", engineio.Part{Binary: true, Data: make([]byte, 1000)}) // is not compressed
+	message := engineio.Prepare("", engineio.Part{Binary: true, Data: make([]byte, 1000)}) // too short to be compressed
 	reason := engineio.Reason("")
 	for reason == "" {
 		session.Send(message)

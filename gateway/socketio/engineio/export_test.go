@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 )
 
-// The codec, for its own tests.
+// The packet codec is exported here so that tests can call it.
 type Packet = packet
 
 var (

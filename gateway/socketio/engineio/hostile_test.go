@@ -15,8 +15,8 @@ import (
 	"github.com/gorilla/websocket"
 )
 
-// A client that sends packets of any kind above the rate is dropped. One that sends them at the
-// rate is not.
+// A client is dropped if it sends packets of any kind faster than PacketRate. A client that keeps
+// to that rate stays connected.
 func TestPacketRate(t *testing.T) {
 	cfg := engineio.Config{PingInterval: time.Hour, PacketRate: 10, PacketBurst: 20, Open: func(s *engineio.Session) engineio.Receiver {
 		s.Establish(true)
@@ -95,7 +95,7 @@ func TestHalfHandshakes(t *testing.T) {
 	})
 }
 
-// The memory of messages that are never completed is bounded for all clients together.
+// There is one limit on the memory that the unfinished messages of all clients take together.
 func TestUnfinishedMessages(t *testing.T) {
 	cfg := engineio.Config{PingInterval: time.Hour, MaxReadBytes: 100_000}
 	inWorld(t, cfg, func(w *world) {
@@ -120,8 +120,8 @@ func TestUnfinishedMessages(t *testing.T) {
 	})
 }
 
-// A message may come in frames of one byte. One that never ends is stopped by the heartbeat,
-// because no pong can come between its frames.
+// A message may come in frames of one byte. If the message never ends, the heartbeat ends the
+// session, because the client cannot send a pong packet between the frames of a message.
 func TestOneByteFrames(t *testing.T) {
 	inWorld(t, engineio.Config{}, func(w *world) {
 		c, _ := w.open()
@@ -178,7 +178,7 @@ func TestFramesOfNothing(t *testing.T) {
 	})
 }
 
-// A body that never ends does not outlive its session for long.
+// A POST whose body never ends is refused soon after its session has ended.
 func TestTricklingPost(t *testing.T) {
 	inWorld(t, engineio.Config{}, func(w *world) {
 		sid := w.poll()
@@ -201,7 +201,7 @@ func TestTricklingPost(t *testing.T) {
 	})
 }
 
-// A flood of connections is bounded by the limit and does not affect existing clients.
+// A flood of connections is bounded by MaxSessions and does not affect existing clients.
 func TestConnectStorm(t *testing.T) {
 	inWorld(t, engineio.Config{MaxSessions: 100}, func(w *world) {
 		healthy, _ := w.open()

@@ -92,14 +92,14 @@ func (s *Session) ended() bool {
 	return s.closed
 }
 
-// allow reports whether one more packet from the client is within the rate.
+// allow reports whether one more packet from the client is within Config.PacketRate.
 func (s *Session) allow() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.bucket.take(s.server.cfg.PacketRate, s.server.cfg.PacketBurst)
 }
 
-// bucket is a token bucket. It fills with rate tokens a second up to burst.
+// bucket is a token bucket. The arguments of [bucket.take] give its refill rate, in tokens per second, and its size.
 type bucket struct {
 	tokens float64
 	at     time.Time

@@ -9,8 +9,8 @@ import (
 	"github.com/gorilla/websocket"
 )
 
-// errTooManyPackets ends the reading from a client that sends pings or pongs of the
-// WebSocket layer above the rate for packets.
+// errTooManyPackets ends the read from a client that exceeds Config.PacketRate with pings
+// or pongs of the WebSocket layer.
 var errTooManyPackets = errors.New("too many packets")
 
 // link is a WebSocket. One goroutine reads from it, and at most one at a time writes to it.
@@ -55,7 +55,7 @@ func (s *Server) openWebSocket(w http.ResponseWriter, r *http.Request) {
 	session.queue(session.handshake())
 	session.start(l, s.cfg.Open)
 	session.kick()
-	go func() { // a new goroutine has a small stack; that of the http.Server's goroutine has grown
+	go func() { // saves memory: a new goroutine has a smaller stack than the one that serves the request
 		defer s.running.Done()
 		session.Close(session.read(l))
 	}()
@@ -137,13 +137,13 @@ func (s *Session) write(l *link) {
 		err := s.server.writeBatch(l, batch, s.server.cfg.WriteTimeout)
 		s.server.sent(batch)
 		if err != nil {
-			// Close comes before cut: otherwise the reader would find an error first, and end the
+			// Close the session before cutting the wire: otherwise the reader would fail first, and end the
 			// session with another reason. The field writing stays true, so that no other
 			// goroutine writes to l.
 			s.Close(writeReason(err))
 			l.wire.cut()
 			s.mu.Lock()
-			s.discard() // messages of a session that was closed with ending.flush
+			s.discard() // messages are still queued if the session was closed with ending.flush set
 			s.mu.Unlock()
 			return
 		}
@@ -152,7 +152,7 @@ func (s *Session) write(l *link) {
 
 // direct writes a message on the caller's goroutine and reports whether it did. It does so
 // only if nothing is queued, the message is one small frame, and the kernel accepts at
-// least a part without waiting. The writer sends the rest. The caller holds mu.
+// least some of its bytes without waiting. [Session.write] sends the rest. The caller holds mu.
 func (s *Session) direct(m *Message) bool {
 	if s.link == nil || s.writing || !s.out.empty() || len(m.parts) != 1 {
 		return false
@@ -193,8 +193,8 @@ func (s *Server) writeBatch(l *link, batch []*Message, timeout time.Duration) er
 	return l.wire.flush(timeout)
 }
 
-// end bounds the time of all writes that are left, or cuts the connection at once. It is
-// called before close.
+// end sets a deadline for all remaining writes or, if abort is true, cuts the connection at
+// once. It is called before [link.close].
 func (l *link) end(abort bool) {
 	if abort {
 		l.wire.cut()
@@ -232,7 +232,7 @@ func readReason(err error) Reason {
 	case isNetwork(err):
 		return TransportError
 	}
-	return ParseError // an error of the library about frames
+	return ParseError // the WebSocket library has found a malformed frame
 }
 
 // writeReason returns the reason for the end of a session after a failed write.

@@ -25,7 +25,7 @@ type Message struct {
 // part is a Part as a packet. Text begins with the packet type.
 type part struct {
 	kind       int         // a WebSocket message type
-	data       []byte      // the end of frame
+	data       []byte      // the payload: the field frame without its header
 	frame      []byte      // an uncompressed WebSocket frame
 	compressed *compressed // nil if the message is for a single session
 }
@@ -101,8 +101,8 @@ func control(t packetType, data string) *Message {
 	return &Message{parts: []part{p}, size: len(p.data)}
 }
 
-// webSocketPong returns the answer to a ping of the WebSocket layer. Its key bounds the
-// queue of a client that floods the server with pings: the newest answer is enough.
+// webSocketPong returns the answer to a ping of the WebSocket layer. The answer has a key, so
+// only the newest answer stays queued for a client that floods the server with pings.
 func webSocketPong(data string) *Message {
 	p := part{kind: websocket.PongMessage, data: []byte(data)}
 	return &Message{key: "\x00pong", parts: []part{p}, size: len(p.data)}
@@ -112,8 +112,8 @@ func textPart(t packetType, data []byte) part {
 	return newPart(websocket.TextMessage, []byte{byte(t)}, data)
 }
 
-// deflate writes the part through the library, which compresses it if the client accepts
-// that. A part for many sessions is compressed only once.
+// deflate writes the part through the WebSocket library, which compresses it if the client accepts
+// compression. A part for many sessions is compressed only once.
 func (p *part) deflate(ws *websocket.Conn) error {
 	ws.EnableWriteCompression(true)
 	if p.compressed == nil {

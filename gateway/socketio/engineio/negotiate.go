@@ -18,8 +18,8 @@ const (
 // deflate is the only extension that the server accepts.
 const deflate = "permessage-deflate"
 
-// negotiable returns a handshake that contains only offers that the library answers
-// correctly. The library accepts any offer of permessage-deflate, ignores its parameters,
+// negotiable returns the request without the extension offers that the WebSocket library would
+// answer wrongly. The library accepts any offer of permessage-deflate, ignores its parameters,
 // and always answers that neither side keeps its context. A client whose parameter is
 // ignored must fail the connection (RFC 7692, section 7.1), so such offers are removed.
 func negotiable(r *http.Request) *http.Request {

@@ -51,7 +51,7 @@ func TestDeflateIsNegotiated(t *testing.T) {
 			{[]string{"permessage-deflate;client_max_window_bits=9;server_no_context_takeover"}, accepted},
 			{[]string{`permessage-deflate; client_max_window_bits="10"`}, accepted},
 			{[]string{"permessage-deflate; client_no_context_takeover; server_no_context_takeover"}, accepted},
-			{[]string{"permessage-deflate; server_max_window_bits=15"}, ""}, // it would have to be in the answer
+			{[]string{"permessage-deflate; server_max_window_bits=15"}, ""}, // the answer would have to repeat it
 			{[]string{"permessage-deflate; server_max_window_bits=10"}, ""},
 			{[]string{"permessage-deflate; server_max_window_bits"}, ""},
 			{[]string{"permessage-deflate; foo=1"}, ""},
@@ -84,7 +84,7 @@ func TestDeflateIsNegotiated(t *testing.T) {
 	})
 }
 
-// A client that offers subprotocols fails the connection unless one is accepted.
+// A client that offers subprotocols fails the connection unless the server accepts one of them.
 func TestFirstSubprotocolIsAccepted(t *testing.T) {
 	inWorld(t, engineio.Config{}, func(w *world) {
 		for _, c := range []struct {

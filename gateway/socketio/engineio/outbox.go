@@ -1,7 +1,7 @@
 package engineio
 
-// scanLimit is the length up to which a queue is searched linearly. A longer one has an
-// index. The queue of a client that reads stays shorter.
+// scanLimit is the length up to which a queue is searched linearly. A longer queue has an
+// index. The queue of a client that keeps reading stays below this length.
 const scanLimit = 32
 
 // outbox is the queue of messages for a client. Of several messages with the same key it
@@ -11,7 +11,7 @@ type outbox struct {
 	items []*Message
 	size  int            // bytes in items
 	taken int            // number of items taken since index was made
-	index map[string]int // from key to index in items, plus taken; nil until there are more than scanLimit items
+	index map[string]int // maps a key to o.taken plus its position in items; nil until items outgrows scanLimit
 }
 
 // bounds holds the limits of an outbox.

@@ -61,7 +61,7 @@ func (s *Session) overlap(w http.ResponseWriter) {
 const (
 	pollWaits = iota // there is no answer yet
 	pollBatch        // messages are queued
-	pollNoop         // an upgrade ends it
+	pollNoop         // an upgrade ends the GET
 	pollLast         // the session has ended
 	pollMoved        // the session has moved to a WebSocket
 )
@@ -75,9 +75,9 @@ type polled struct {
 	wake    <-chan struct{}
 }
 
-// await waits until the pending GET has an outcome, and answers it. An upgrade ends
-// an earlier GET at once. A GET that comes during the upgrade waits for noopDelay, so
-// that the upgrade can complete.
+// await waits until the pending GET has an outcome, and answers it. If the GET came
+// before an upgrade began (early is true), the upgrade ends it at once. A GET that comes
+// during the upgrade waits for noopDelay, so that the upgrade can complete.
 func (s *Session) await(w http.ResponseWriter, r *http.Request, early bool) {
 	var noop <-chan time.Time
 	due := early
@@ -151,8 +151,8 @@ func (s *Session) answer(w http.ResponseWriter, batch []*Message) {
 	}
 }
 
-// answerLast answers a GET of a session that has ended: with its last packet, if that has not
-// been sent yet.
+// answerLast answers a GET of a session that has ended with the session's last packet. If there
+// is no such packet, or it has been sent already, answerLast refuses the GET.
 func (s *Session) answerLast(w http.ResponseWriter, last string) {
 	if last == "" {
 		s.server.refuse(w, errSession)

@@ -44,8 +44,8 @@ func (s *Server) upgradeSession(w http.ResponseWriter, r *http.Request, session 
 }
 
 // claim begins an upgrade and reports whether it did: a session can be upgraded only once,
-// and by one WebSocket at a time. Server.Close waits until unclaim, or until the reader of
-// the link has ended.
+// and by one WebSocket at a time. Server.Close then waits until [Session.unclaim] is called,
+// or until the reader of the link has ended.
 func (s *Session) claim() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -112,7 +112,7 @@ func (s *Session) adopt(l *link) bool {
 	if !s.out.empty() {
 		s.deliver()
 	}
-	s.server.running.Done() // matches the Add in claim; the reading goroutine has its own
+	s.server.running.Done() // matches the Add in claim; the reading goroutine has its own Add and Done
 	return true
 }
 

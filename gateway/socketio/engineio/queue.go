@@ -13,8 +13,8 @@ func (s *Session) queue(m *Message) (replaced, ok bool) {
 }
 
 // queueBounds returns the current bounds of a client's queue. While all queues together hold
-// more than Config.MaxQueuedBytes, each is bounded by an equal share of that. Then clients with
-// long queues are dropped with the next message, and clients that read are not affected.
+// more than Config.MaxQueuedBytes, each queue is bounded by an equal share of that limit. Then a
+// client with a long queue is dropped at its next message, and clients that read are not affected.
 func (s *Server) queueBounds() bounds {
 	b := bounds{s.cfg.MaxQueue, s.cfg.MaxQueueBytes}
 	if s.queued.Load() > s.cfg.MaxQueuedBytes {
@@ -30,8 +30,8 @@ func (s *Session) discard() {
 	s.out.clear()
 }
 
-// sent subtracts the size of messages from Server.queued. They were taken from a queue, and have been
-// written, or the write has failed.
+// sent subtracts the size of a batch of messages from Server.queued. Call it for each batch that was
+// taken from a queue, after the write has succeeded or failed.
 func (s *Server) sent(batch []*Message) {
 	size := 0
 	for _, m := range batch {

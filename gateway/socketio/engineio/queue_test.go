@@ -55,8 +55,8 @@ func TestQueueKeepsTheNewest(t *testing.T) {
 	})
 }
 
-// A queue that is too long for one response is sent in several, and newer messages still replace
-// the older ones in the rest of it.
+// A queue that is too long for one response is sent in several responses. Newer messages still
+// replace older ones in the part of the queue that has not been sent.
 func TestQueueAcrossAnswers(t *testing.T) {
 	inWorld(t, engineio.Config{PingInterval: time.Hour}, func(w *world) {
 		sid := w.poll()
@@ -120,8 +120,8 @@ func TestQueueBounds(t *testing.T) {
 	}
 }
 
-// All queues together are bounded. Above the bound, clients with long queues are dropped, and
-// those with short ones are not.
+// The total size of all queues is bounded. Above the bound, clients with long queues are dropped,
+// and clients with short queues stay connected.
 func TestQueuesTogether(t *testing.T) {
 	const (
 		clients = 8

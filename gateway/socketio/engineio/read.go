@@ -7,7 +7,7 @@ import (
 	"os"
 )
 
-// Errors of messages that take too much memory: one alone, or all together.
+// Errors for one message that is too large, and for partly read messages that together take too much memory.
 var (
 	errTooBig = errors.New("more than the maximum payload")
 	errBusy   = errors.New("too many bytes of partly read messages")

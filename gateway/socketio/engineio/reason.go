@@ -18,7 +18,7 @@ const (
 	SlowClient     Reason = "slow client"          // its queue overflowed, or a write took too long
 	PayloadTooBig  Reason = "payload too big"      // more than Config.MaxPayload at once
 	TooManyPackets Reason = "too many packets"     // above Config.PacketRate
-	Overloaded     Reason = "overloaded"           // partly read messages hold Config.MaxReadBytes
+	Overloaded     Reason = "overloaded"           // partly read messages exceed Config.MaxReadBytes
 	Overlap        Reason = "overlapping requests" // two GETs or two POSTs at once
 )
 
@@ -27,7 +27,7 @@ type ending struct {
 	code  int    // the WebSocket close code
 	flush bool   // send the queued messages first
 	abort bool   // cut the connection without a close frame
-	last  string // the last packet for a polling client; "": its next GET gets a 400
+	last  string // the last packet for a polling client; if it is "", the client's next GET gets a 400
 }
 
 // endings holds the ending for each reason. Other reasons end like ForcedClose.

@@ -15,8 +15,8 @@ type refusal struct {
 	Message string `json:"message"`
 }
 
-// The refusals. The codes, 0 to 5, are those of the protocol. So are the messages, except
-// where the protocol has no such error.
+// The refusals. The protocol defines the codes, 0 to 5, and most of the messages. The other
+// messages are for errors that the protocol does not define.
 var (
 	errTransport    = refusal{http.StatusBadRequest, 0, "Transport unknown"}
 	errSession      = refusal{http.StatusBadRequest, 1, "Session ID unknown"}

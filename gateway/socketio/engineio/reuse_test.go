@@ -63,8 +63,8 @@ func pair(t *testing.T, listener net.Listener) (server, client net.Conn) {
 	return server, client
 }
 
-// While sessions end on both sides and messages are sent all the time, no client receives a
-// message for another one.
+// No client receives a message that is meant for another client, even while sessions keep ending
+// and messages are sent all the time.
 func TestNoClientGetsAnothersMessages(t *testing.T) {
 	const clients, lives, messages = 8, 60, 20
 	var sending sync.WaitGroup
@@ -110,7 +110,7 @@ func (ending) Receive(bool, []byte) error { return nil }
 func (e ending) Closed(engineio.Reason)   { close(e) }
 
 // live runs a client that reads some messages and leaves, with or without a close packet. It
-// returns an error if a message was wrong.
+// returns a description of what went wrong, or "".
 func live(url string, messages int, goodbye bool) (wrong string) {
 	conn, _, err := websocket.DefaultDialer.Dial(url, nil)
 	if err != nil {

@@ -5,7 +5,8 @@ package engineio
 import "syscall"
 
 // sendNow writes as many bytes of p as the kernel accepts without waiting, and returns their
-// number. It returns 0 after an error. The runtime's descriptors are non-blocking.
+// number. It returns 0 after an error. The write never waits, because Go's runtime makes its
+// sockets non-blocking.
 func sendNow(fd int, p []byte) int {
 	n, err := syscall.Write(fd, p)
 	if err != nil {

@@ -18,7 +18,7 @@ type Receiver interface {
 	// Nothing more is read from the client until Receive returns. An error means that the
 	// message cannot be decoded; it ends the session with ParseError.
 	Receive(binary bool, data []byte) error
-	// Closed is called once, after all other calls, with the reason for the end.
+	// Closed is called once, after all other calls, with the reason why the session ended.
 	Closed(Reason)
 }
 
@@ -69,12 +69,12 @@ func New(cfg Config) *Server {
 	return s
 }
 
-// ServeHTTP serves polling requests and WebSockets. For a WebSocket it returns at once, and
-// for a GET no later than with the next ping.
+// ServeHTTP serves polling requests and WebSockets. For a WebSocket, it returns at once.
+// For a GET, it returns at the latest when the next ping is sent.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	s.limitAnswer(w) // for errors; respond sets it again after a GET has waited
+	s.limitAnswer(w) // covers error responses; Session.respond renews the deadline after a GET has waited
 	if sid := r.URL.Query().Get("sid"); s.foreign(sid) && s.cfg.Foreign(w, r, sid) {
-		return // first of all, because the other server also sets the headers
+		return // checked before the origin, because the other server sets the CORS headers itself
 	}
 	if !s.allowOrigin(w, r) {
 		s.refuse(w, errForbidden)
@@ -168,8 +168,8 @@ func (s *Server) register(session *Session) bool {
 	return true
 }
 
-// release removes a session from the counts of admit. pending reports whether the session was
-// not established.
+// release removes a session from the counts that [Server.admit] has raised. The argument pending
+// is true if the session was not established.
 func (s *Server) release(session *Session, pending bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -196,8 +196,8 @@ func (s *Server) countPending(change int) {
 	s.pending += change
 }
 
-// Close refuses new sessions, ends all others with ServerShutdown, and waits until their
-// goroutines have ended. If ctx is done before, it returns the error of ctx.
+// Close refuses new sessions, ends the existing ones with ServerShutdown, and waits until their
+// goroutines have ended. If ctx is done first, Close returns the error of ctx.
 func (s *Server) Close(ctx context.Context) error {
 	s.mu.Lock()
 	s.closing = true

@@ -9,9 +9,9 @@ import (
 // Session is one client, on any transport. Its methods may be called at any time and from any
 // goroutine, even within a method of the Receiver.
 //
-// The fields that the method direct needs come first, on one cache line: see the type wire.
+// The fields that [Session.direct] needs come first, on one cache line. The comment on [wire] explains why.
 type Session struct {
-	mu      sync.Mutex // guards the fields from link to out, and those after receiving; nobody blocks while holding it
+	mu      sync.Mutex // guards the fields link to out, and stream to bucket; nobody blocks while holding it
 	server  *Server
 	link    *link // the WebSocket; nil while polling
 	writing bool  // a goroutine writes to the link
@@ -24,14 +24,14 @@ type Session struct {
 
 	receiving turn // held during calls of the Receiver; taken before mu, never after it
 
-	stream      bool          // its messages are written by ServeStream; never changed
+	stream      bool          // ServeStream writes the session's messages; this field never changes
 	probe       *link         // a WebSocket during an upgrade
 	probing     bool          // an upgrade has begun
-	probed      bool          // its ping has been answered, so GETs must end
+	probed      bool          // the ping of the upgrade has been answered, so GETs must end
 	poll        chan struct{} // wakes the pending GET; nil if there is none
 	posting     bool          // a POST is being read
 	reason      Reason
-	last        string // the answer to one more GET after the end
+	last        string // the answer to the first GET after the session has ended
 	established bool
 	awaiting    bool        // a ping has not been answered
 	due         time.Time   // when the next ping, or the pong, is due
@@ -49,8 +49,9 @@ func newTurn() turn  { return make(turn, 1) }
 func (t turn) take() { t <- struct{}{} }
 func (t turn) give() { <-t }
 
-// start starts the session, on l or, if l is nil, without a WebSocket. open returns its
-// Receiver. If the session ends before open has returned, Closed is called after that.
+// start starts the session, on l or, if l is nil, without a WebSocket. The function open
+// returns the session's Receiver. Even if the session ends while open runs, Receiver.Closed is
+// called only after open has returned.
 func (s *Session) start(l *link, open func(*Session) Receiver) {
 	cfg := &s.server.cfg
 	s.receiving.take()
@@ -101,8 +102,8 @@ func (s *Session) MaxPayload() int { return s.server.cfg.MaxPayload }
 // MaxReadBytes returns Config.MaxReadBytes.
 func (s *Session) MaxReadBytes() int64 { return s.server.cfg.MaxReadBytes }
 
-// Send queues m. It never waits, and does nothing after the end. If the queue is full, it ends
-// the session with SlowClient.
+// Send queues m. It never waits, and does nothing once the session has ended. If the queue is full,
+// Send ends the session with SlowClient.
 func (s *Session) Send(m *Message) {
 	s.mu.Lock()
 	if s.closed {
@@ -126,8 +127,8 @@ func (s *Session) Send(m *Message) {
 	}
 }
 
-// deliver starts a writer or wakes the pending GET, so that the queue is written or the end is
-// noticed. The caller holds mu.
+// deliver starts a writer or wakes the pending GET, which then writes the queue or notices that
+// the session has ended. The caller holds mu.
 func (s *Session) deliver() {
 	switch {
 	case s.link != nil && !s.writing:
@@ -162,7 +163,7 @@ func (s *Session) Establish(yes bool) {
 }
 
 // Go calls f on a new goroutine, at a time when no method of the Receiver runs. Server.Close
-// waits for it. After the end of the session, Go does nothing.
+// waits for f. After the end of the session, Go does nothing.
 func (s *Session) Go(f func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -45,11 +45,11 @@ type Stats struct {
 
 	Opened    uint64            // sessions
 	Closed    map[Reason]uint64 // sessions, by reason
-	Refused   map[string]uint64 // requests answered with an error, by its message
+	Refused   map[string]uint64 // refused requests, by error message
 	Coalesced uint64            // messages replaced in a queue by a newer one with the same key
 
 	PacketsIn, PacketsOut uint64
-	BytesIn, BytesOut     uint64 // of WebSockets, all bytes on the network; of other requests, only the bodies
+	BytesIn, BytesOut     uint64 // for WebSockets, all bytes on the network; for other requests, only the bodies
 }
 
 // Stats returns the counters. The caller owns the maps.

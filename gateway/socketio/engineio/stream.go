@@ -10,7 +10,7 @@ import (
 
 // RefusedError is the error of ServeStream if there are too many sessions.
 type RefusedError struct {
-	Status  int // of HTTP
+	Status  int // the HTTP status code
 	Message string
 }
 
@@ -21,8 +21,8 @@ func (e *RefusedError) Error() string { return e.Message }
 // response as server-sent events, until the session ends or the client closes the connection. The
 // session is bounded and counted like any other one.
 //
-// open takes the place of Config.Open. It must return a Receiver even if it fails; then only the method
-// Closed is called. appendEvent appends the text of a message to dst in the form of server-sent events.
+// The function open takes the place of Config.Open. It must return a Receiver even if it fails; then only
+// Receiver.Closed is called. appendEvent appends the text of a message to dst in the form of server-sent events.
 // If open returns an error, or there are too many sessions, ServeStream returns the error and writes
 // nothing.
 func (s *Server) ServeStream(w http.ResponseWriter, r *http.Request, open func(*Session) (Receiver, error),
@@ -49,12 +49,12 @@ func (s *Server) ServeStream(w http.ResponseWriter, r *http.Request, open func(*
 	return nil
 }
 
-// writeEvents writes messages until the session ends, or ends it if the client is gone.
+// writeEvents writes messages until the session ends. If the client is gone, writeEvents ends the session.
 func (s *Session) writeEvents(w http.ResponseWriter, r *http.Request, appendEvent func(dst, text []byte) []byte) {
 	h := w.Header()
 	h.Set("Content-Type", "text/event-stream")
 	h.Set("Cache-Control", "no-store, no-transform") // a proxy that compresses would hold events back
-	h.Set("X-Accel-Buffering", "no")                 // the same for the buffer of nginx
+	h.Set("X-Accel-Buffering", "no")                 // so would the buffer of nginx
 	err := s.flushEvents(w, retry())
 	for err == nil {
 		s.mu.Lock()
@@ -84,8 +84,8 @@ func (s *Session) writeEvents(w http.ResponseWriter, r *http.Request, appendEven
 	s.Close(writeReason(err))
 }
 
-// retry returns the field that sets the time after which a browser connects again. It is random, so
-// that the clients of a gateway that stops do not all come back at the same time.
+// retry returns the field that sets the time after which a browser connects again. The time is random,
+// so that the clients of a gateway that stops do not all come back at the same time.
 func retry() []byte {
 	return fmt.Appendf(nil, "retry: %d\n\n", 1000+rand.IntN(4000))
 }

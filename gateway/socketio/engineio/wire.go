@@ -13,16 +13,16 @@ import (
 // keepBytes is the size up to which a write buffer is reused.
 const keepBytes = 2 * batchBytes
 
-// wire is the connection below a WebSocket. There are two ways to write. In one, Write
-// collects frames, and flush writes them with one system call, so that the library never waits
-// for the network and a slow client holds no compressor. In the other, try writes a single
-// frame, as far as the kernel accepts it at once.
+// wire is the connection below a WebSocket. There are two ways to write. In one, [wire.Write]
+// collects frames, and [wire.flush] writes them with one system call. That way, the WebSocket library
+// never waits for the network, and a slow client holds no compressor. In the other, [wire.try] writes
+// a single frame, as far as the kernel accepts it at once.
 //
-// The fields for the method try come first, on one cache line: a message to 10,000 clients is bound
-// by cache misses.
+// The fields that [wire.try] needs come first, on one cache line, because cache misses limit how fast
+// a message is sent to 10,000 clients.
 type wire struct {
-	mu      sync.Mutex // guards fd, pending and last; the method try holds it while it writes, and flush does not
-	fd      int        // the descriptor that try writes to, or none
+	mu      sync.Mutex // guards fd, pending and last; held during the write in wire.try, but not in wire.flush
+	fd      int        // the descriptor that wire.try writes to, or the constant none
 	pending *[]byte    // bytes to flush; nil if there are none
 	in, out *atomic.Uint64
 
@@ -30,14 +30,14 @@ type wire struct {
 	last    time.Time  // when the last write must have ended; zero: not set
 	buffers *sync.Pool // of *[]byte
 	message int64      // bytes read since the last message; only the reader uses it
-	most    int64      // the bound of message
+	most    int64      // the upper limit of the field message
 }
 
 // none is the fd of a wire that is closed or has no descriptor.
 const none = -1
 
 // frameCost bounds the bytes on the network per byte of a message. A client that sends frames
-// of one byte needs seven.
+// of one byte needs seven bytes for each: six for the frame's header, and one for the data.
 const frameCost = 8
 
 // Read counts the bytes. It bounds the raw bytes of a message, so that endless empty frames
@@ -87,7 +87,7 @@ func (w *wire) try(p []byte) int {
 }
 
 // Close closes the connection. After that, the number of its descriptor may belong to another
-// connection, so try must not use it.
+// connection, so [wire.try] must not use it.
 func (w *wire) Close() error {
 	w.mu.Lock()
 	w.fd = none
@@ -95,8 +95,8 @@ func (w *wire) Close() error {
 	return w.Conn.Close()
 }
 
-// descriptor returns the file descriptor of a connection, or none if it has none, like a TLS
-// connection. It is valid until the wire closes the connection.
+// descriptor returns the file descriptor of a connection. It returns the constant none if there is no
+// descriptor, as with a TLS connection. The descriptor is valid until the wire closes the connection.
 func descriptor(conn net.Conn) int {
 	c, ok := conn.(syscall.Conn)
 	if !ok {

@@ -28,8 +28,8 @@ type Options struct {
 	ReadBuffer int
 }
 
-// Client is one WebSocket connection to the main namespace. It reads only when a method is called,
-// and once it is connected, only Next and NextWithin answer pings. At most
+// Client is one WebSocket connection to the main namespace. It reads only when a method is called.
+// After the client has connected, only Next and NextWithin answer pings. At most
 // one goroutine at a time may read from it, and at most one may write to it.
 type Client struct {
 	// Conn is the connection, for tests that violate the protocol.
@@ -161,7 +161,7 @@ func (c *Client) Next() (Event, error) {
 	}
 }
 
-// NextWithin is like Next, but fails after d. The client cannot be used after that.
+// NextWithin is like Next, but fails after d. After such a timeout, the client cannot be used.
 func (c *Client) NextWithin(d time.Duration) (Event, error) {
 	if err := c.Conn.SetReadDeadline(time.Now().Add(d)); err != nil {
 		return Event{}, err

@@ -48,8 +48,8 @@ func (n *Network) dial(ctx context.Context, remote net.Addr) (net.Conn, error) {
 	}
 }
 
-// HTTP returns an HTTP client that uses this network. A test under testing/synctest must close its
-// idle connections.
+// HTTP returns an HTTP client that uses this network. A test under testing/synctest must close the
+// client's idle connections.
 func (n *Network) HTTP() *http.Client {
 	return &http.Client{Transport: &http.Transport{DialContext: n.DialContext}}
 }

@@ -3,7 +3,7 @@
 //	go run ./gateway/socketio/testserver -addr localhost:3000
 //
 // On /engine.io/ it sends each message back. On /socket.io/, in the namespaces "/" and "/custom", it
-// answers a CONNECT with an event "auth" that contains the payload of the CONNECT, and an event
+// answers a CONNECT with an event "auth" that contains the payload of the CONNECT. It answers an event
 // "message" with "message-back". It acknowledges "message-with-ack" with the arguments of the event.
 // Its timeouts are those that the suites expect.
 package main
