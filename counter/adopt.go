@@ -16,8 +16,8 @@ func adoptCommand(c *console) *cobra.Command {
 		Short: "Go on counting in a copy of the topics",
 		Long: `Prepares topics that were copied, for example to a mirrored cluster, so that
 processors can go on counting there. All totals are kept. In a copy, likes have
-other offsets. So processors find by time where to go on, and leave out the likes
-that are in final counts already.
+other offsets. So processors use the times of likes to find where to go on, and
+leave out the likes that are in final counts already.
 
 Copy the changelog, the topics of final counts, and the ingestion topic with the
 times of its likes (message.timestamp.type=CreateTime). Stop copying, and start a
@@ -50,7 +50,7 @@ It asks for a confirmation first, unless --yes is given.`,
 			}
 			text := fmt.Sprintf("These topics are copies. Processors will go on from %s, and read %s likes again.", from, thousands(plan.Likes))
 			if plan.Restamped {
-				text += "\nThe likes have the times at which they were copied. Likes around the moment from which counting goes on may be counted twice, or not at all."
+				text += "\nThe likes have the times at which they were copied. So likes close to that starting point may be counted twice, or not at all."
 			}
 			if err := c.confirm(cmd.Context(), text, yes); err != nil {
 				return err

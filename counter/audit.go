@@ -22,7 +22,7 @@ func auditCommand(c *console) *cobra.Command {
 counts, per video and window: acknowledged = counted + open. A like that was sent
 again with its idempotency key must count once. Each record that is not a like must
 have a dead letter, and totals must be the sums of the counts. If producers set the
-times of likes, these are compared per video only.
+times of likes, likes are compared per video only, not per window.
 
 It may run while likes come in: it reads how far the processors are, and checks the
 final counts that they must have published by then. It changes nothing, reads as
@@ -51,7 +51,7 @@ The exit status is 1 if anything is not exact, such as a lost like or a wrong to
 	}
 	cmd.Flags().StringVar(&since, "since", "", "audit the likes from this time on")
 	cmd.Flags().StringVar(&until, "until", "", "audit the likes before this time")
-	cmd.Flags().IntVar(&cfg.Videos, "videos", 4_000_000, "how many videos to hold in memory, 400 bytes each; if there are more, or more than twice as many idempotency keys, only a part of the videos is audited")
+	cmd.Flags().IntVar(&cfg.Videos, "videos", 4_000_000, "how many videos to hold in memory, 400 bytes each; twice as many idempotency keys fit. If videos or keys do not fit, only a part of the videos is audited")
 	return cmd
 }
 
@@ -138,7 +138,7 @@ func auditLines(r *audit.Report, s terminal.Screen) []string {
 		{r.Unlikes, "likes taken back"},
 		{r.Waiting, "records that no processor has read yet"},
 		{r.Repeated, "records that were sent again with their key"},
-		{r.Unchecked, "records with keys, of videos that were not audited: if they repeat a like, they are in the sum of likes, too"},
+		{r.Unchecked, "records with keys whose videos were not audited: they count as likes here, even if they repeat a like"},
 		{r.Dead, "records that are not likes"},
 		{r.PassedOver, "records in batches that cannot be read: see the dead-letter topic"},
 		{int64(r.Erased), "videos that an operator has erased: they were not compared"},

@@ -14,8 +14,7 @@ import (
 	"distributed-counter/counter/audit"
 )
 
-// replace returns a change that increases a member of the cat's first final
-// count.
+// replace returns a change that increases a JSON member in the first final count of the video "cat".
 func replace(member string, by int) func(*kgo.Record) bool {
 	pattern := regexp.MustCompile(`"` + member + `":(\d+)`)
 	return func(r *kgo.Record) bool {
@@ -45,7 +44,7 @@ func TestAudit(t *testing.T) {
 		{name: "a total that is off", tamper: &tamper{change: replace("total", 1)}, want: audit.TotalOff},
 		{name: "a lost record", tamper: &tamper{change: func(r *kgo.Record) bool {
 			lost := string(r.Key) == "cat"
-			if lost { // the record becomes one of another video
+			if lost { // the record now belongs to another video
 				r.Value = bytes.Replace(r.Value, []byte(`"cat"`), []byte(`"dog"`), 1)
 			}
 			return lost

@@ -117,7 +117,7 @@ func (c *console) getenv(name string) (value string) {
 	return value
 }
 
-// print prints value as JSON if --output is json, and lines otherwise.
+// print prints value as JSON if --output is json. Otherwise it prints what the function "lines" returns.
 func (c *console) print(value any, lines func(terminal.Screen) []string) error {
 	if c.output == outputJSON {
 		encoder := json.NewEncoder(c.out)

@@ -10,12 +10,12 @@ func republishCommand(c *console) *cobra.Command {
 		Use:   "republish",
 		Short: "Write the running counts of all videos again",
 		Long: `Makes the processors write the running counts and the total of every video again.
-Use it if gateways or other readers of the running counts have lost some. No count
-changes. With many videos it takes a while, since those with new likes come first:
-each partition writes at most half of COUNTER_LIVE_BUDGET a second.
+Use it if gateways or other readers have lost some running counts. All counts keep
+their values. With many videos it takes a while: videos with new likes come first,
+and each partition republishes at most half of COUNTER_LIVE_BUDGET per second.
 
 Processors do this by themselves if the topic was deleted and created again. If no
-processor runs now, the next one does it when it starts.
+processor runs now, the counts are written when the next processor starts.
 
 It asks for a confirmation first, unless --yes is given.`,
 		Args: cobra.NoArgs,

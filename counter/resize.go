@@ -42,7 +42,7 @@ given.`,
 type resizeReport struct {
 	*resize.Plan
 	Took    float64 `json:"took_seconds"`
-	Setting string  `json:"setting"` // which all processors need now
+	Setting string  `json:"setting"` // the setting that all processors need from now on
 }
 
 func (c *console) resize(ctx context.Context, partitions int, yes bool) error {

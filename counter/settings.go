@@ -19,9 +19,9 @@ func settingsCommand(c *console) *cobra.Command {
 use, and the variable that sets it. docs/settings.md explains each setting. The exit
 status is 1 if a process would refuse to start.
 
-With --check it compares the settings with the topics instead. Processors create the
-topics and never change their settings, so it prints each difference and what to do
-about it. The exit status is then 1 if there is a difference.`,
+With --check it compares the settings with the topics instead, and prints each
+difference and what to do about it. The two can differ because processors never
+reconfigure an existing topic. The exit status is then 1 if there is a difference.`,
 		Args: cobra.NoArgs,
 		// Invalid settings do not stop this command: it exists to show them.
 		PersistentPreRunE: func(*cobra.Command, []string) error { return nil },

@@ -183,7 +183,7 @@ func (r *running) newest(topic string) map[string]int64 {
 	return offsets
 }
 
-// copyFirst writes the first record of the video cat in a topic a second time. It
+// copyFirst writes the first record of the video "cat" in a topic a second time. It
 // returns false while there is none.
 func (r *running) copyFirst(topic string) bool {
 	r.t.Helper()

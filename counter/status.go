@@ -17,10 +17,10 @@ func statusCommand(c *console) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status",
 		Short: "Show what is wrong, what to do, and how far counting is",
-		Long: `Shows what is wrong and what to do about it, up to when counts are final, which
-processor works on what, and what still waits to be counted. It changes nothing.
+		Long: `Shows what is wrong and what to do about it, the time up to which counts are final,
+which processor works on what, and what still waits to be counted. It changes nothing.
 
-It asks Kafka, and each processor's /readyz where that can be reached from here.
+It asks Kafka, and requests /readyz from each processor that it can reach.
 The exit status is 0 if all is well, 1 if something is wrong, and 2 if Kafka
 does not answer.`,
 		Example: "  counter status --watch\n  counter status --output json | jq .problems",
@@ -64,7 +64,7 @@ func (c *console) fleet() (*fleet.Fleet, error) {
 	})
 }
 
-// statusEvery is the time between two looks of --watch.
+// statusEvery is the time between two updates with --watch.
 const statusEvery = time.Second
 
 // watchStatus shows the status until ctx ends. Kafka may come and go.

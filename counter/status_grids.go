@@ -97,7 +97,7 @@ func taskRow(st *fleet.Status, t fleet.Task) []terminal.Cell {
 	}
 }
 
-// count returns a cell with a number, in color if it is at least many.
+// count returns a cell with the number n, in color if n >= many.
 func count(n, many int64) terminal.Cell {
 	cell := terminal.Cell{Text: terminal.Number(uint64(n))}
 	if n >= many {

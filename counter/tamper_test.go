@@ -13,8 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// tamper changes one final count of a 1min window on its way from a processor to Kafka,
-// as a mistake in the processor would.
+// tamper imitates a mistake in a processor: it changes one final count of a 1min window
+// while that count is on its way to Kafka.
 type tamper struct {
 	change func(*kgo.Record) bool // reports whether it changed the record's value
 	done   atomic.Bool

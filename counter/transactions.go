@@ -20,12 +20,13 @@ func transactionsCommand(c *console) *cobra.Command {
 		Short: "List open transactions in the counter's topics, or end them",
 		Long: `Lists the transactions that are open in the counter's topics. While one is open,
 the records after it in its partitions cannot be read, so they are not counted.
-Those of processors last for a fraction of a second.
+A processor's own transactions last for a fraction of a second.
 
 With --abort it ends the transactions that you name by transactional id or producer
-id. If you name none, it ends all that have been open for longer than a transaction
-of a processor may be. What they wrote is never seen; their producers get an error
-when they write again. It asks for a confirmation first, unless --yes is given.
+id. If you name none, it ends all transactions that have been open for too long: longer
+than a processor may keep one open. Their records are never seen, and their producers
+get an error at the next write. The command asks for a confirmation first, unless --yes
+is given.
 
 Without --abort, the exit status is 1 if a transaction has been open for too long.`,
 		Example: "  counter transactions\n  counter transactions --abort report-importer",

@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// A stranger's open transaction is listed, and ended only after a yes.
+// Another program's open transaction is listed, and is aborted only after the user confirms.
 func TestAbortTransaction(t *testing.T) {
 	s := startStack(t)
 	cl, err := kgo.NewClient(kgo.SeedBrokers(s.at.Kafka...), kgo.TransactionalID("stranger"), kgo.RecordPartitioner(kgo.ManualPartitioner()))

@@ -13,7 +13,7 @@ import (
 	"distributed-counter/standalone/show"
 )
 
-// recent is how many existing records of each partition are printed first.
+// recent is the number of existing records per partition that are printed before new ones.
 const recent = 20
 
 func watchCommand(c *console) *cobra.Command {
@@ -69,12 +69,12 @@ func (c *console) eventLine(e show.Event) string {
 	return fmt.Sprintf(`{"error":%q}`, e.Err)
 }
 
-// awaitKafka waits for a broker, and prints once that it waits. It returns false
-// if ctx ended.
+// awaitKafka waits until a broker answers. If it has to wait, it prints one message
+// about that. It returns false if ctx ended.
 func (c *console) awaitKafka(ctx context.Context) bool {
 	cl, err := kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(c.settings.Brokers...)}, c.kafka...)...)
 	if err != nil {
-		return true // the reader reports it
+		return true // show.Follow will report the error
 	}
 	defer cl.Close()
 	const often = 500 * time.Millisecond

@@ -21,12 +21,12 @@ type Config struct {
 	// this time are audited, and only if the topics still have all of their
 	// records. Zero sets no bound.
 	Since, Until time.Time
-	// Videos is how many videos to hold in memory; a million takes about 400 MB. If there are
-	// more, only a half of them is audited, or a quarter, and so on. The same happens if more
-	// than 2 * Videos idempotency keys were used within the time Keys.
+	// Videos is how many videos to hold in memory; a million takes about 400 MB. If there
+	// are more videos, only half of them are audited, or a quarter, and so on. The same
+	// happens if more than 2 * Videos idempotency keys were used within the duration in the field Keys.
 	Videos int
 	// Progress, if set, is called now and then with the number of records read so far,
-	// and of all that are to be read.
+	// and the total number to read.
 	Progress func(done, all int64)
 }
 
@@ -53,8 +53,8 @@ type Report struct {
 	Took     time.Duration `json:"took_ns"`
 }
 
-// Sums are over all videos. Likes = Counted + Open, unless there are findings, or
-// Unchecked records.
+// Sums holds numbers that are added up over all videos. If there are no findings and no
+// Unchecked records, Likes = Counted + Open.
 type Sums struct {
 	Likes   int64 `json:"likes"`   // acknowledged, in the time that was audited
 	Counted int64 `json:"counted"` // of these, in final counts
@@ -62,14 +62,13 @@ type Sums struct {
 	Unlikes int64 `json:"unlikes"` // likes taken back
 	Waiting int64 `json:"waiting"` // records that no processor has summed yet; not in Likes
 	Dead    int64 `json:"dead"`    // records that are not likes
-	// PassedOver are records in batches that processors could not read. If they
-	// held likes, these are not in Likes. The dead-letter topic should have each
-	// such batch.
+	// PassedOver are records in batches that processors could not read. Any likes in
+	// such a batch are not in Likes. The dead-letter topic should have each such batch.
 	PassedOver int64 `json:"passed_over"`
 	// Repeated are likes that were sent again with their key. They are not in Likes.
 	Repeated int64 `json:"repeated"`
-	// Unchecked are records with keys, of videos that were not audited. Even
-	// those that repeat another record are in Likes.
+	// Unchecked are records with idempotency keys whose videos were not audited. They
+	// are in Likes even if they repeat another record.
 	Unchecked int64 `json:"unchecked"`
 	Late      int64 `json:"late"` // counted likes that are in a later window than their own
 	// Earlier is the number of likes that final counts report as late and that

@@ -19,8 +19,8 @@ import (
 type cut struct {
 	pane   time.Duration
 	owners []owner // by repartition partition
-	// pending are the likes that are summed and not yet published, by their own
-	// panes.
+	// pending holds the likes that are summed and not yet published. A like is listed
+	// under the pane of its event time, even if it is late.
 	pending map[videoPane]record.Count
 }
 
@@ -33,8 +33,8 @@ type videoPane struct {
 // of its videos are accounted for.
 type owner struct {
 	pos record.Position
-	// next holds an offset for each ingestion partition: the likes before it
-	// are in final counts that pos covers, or pending.
+	// next holds an offset for each ingestion partition: each like before that offset
+	// is either pending, or in a final count that pos covers.
 	next []int64
 }
 
@@ -45,8 +45,7 @@ func (c *cut) published(video string, pane int64) bool {
 	return pane < pos.Published || pane == pos.Published && video <= pos.Cursor
 }
 
-// summed returns the offset up to which a partition's likes of a video are
-// accounted for.
+// summed returns the offset in an ingestion partition up to which the likes of a video are accounted for.
 func (c *cut) summed(video string, ingestion int32) int64 {
 	next := c.owners[record.Partition(video, len(c.owners))].next
 	if int(ingestion) >= len(next) {
@@ -56,8 +55,8 @@ func (c *cut) summed(video string, ingestion int32) int64 {
 }
 
 // bounds returns the least and the greatest offset up to which likes of an
-// ingestion partition are accounted for. Repartition partitions differ by a
-// commit or two.
+// ingestion partition are accounted for. The two can differ, because one repartition
+// partition may be a commit or two ahead of another.
 func (c *cut) bounds(ingestion int32) (low, high int64) {
 	for i := range c.owners {
 		next := int64(0)
@@ -73,8 +72,7 @@ func (c *cut) bounds(ingestion int32) (low, high int64) {
 }
 
 // cutAttempts bounds how often the cut of a partition is tried. An attempt fails if the
-// fleet deletes records that the attempt still needs. The fleet deletes records once a
-// pane.
+// fleet deletes records that the attempt still needs. The fleet deletes records once per pane.
 const cutAttempts = 10
 
 func (a *auditor) cut(ctx context.Context) (*cut, error) {
@@ -193,8 +191,8 @@ func (a *auditor) fold(
 }
 
 // withoutGone drops the ingestion partitions that no longer exist, because their topic
-// was created again with fewer partitions. It does so once there are batches of all
-// new partitions.
+// was created again with fewer partitions. It drops them only after a batch has come
+// from every partition of the new topic.
 func withoutGone(progress []record.IngestionProgress, b *record.Batch) []record.IngestionProgress {
 	for p, i := range progress {
 		if old := p >= b.IngestionPartitions; !i.Known || old == (i.Topic == b.IngestionTopic) {

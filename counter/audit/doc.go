@@ -28,15 +28,14 @@
 // late, in a later pane, and must equal the late likes in the final counts.
 //
 // If producers set the times of likes, a time may be ahead of the processors' clocks.
-// Such a like is counted in the pane of those clocks, which may be an earlier one than
-// its own. So each video then has one balance for all panes. If a like's time is just
-// after the beginning or the end of the audited time, the like may have been counted on
-// either side of that boundary. The audit accepts both.
+// Such a like is counted in the pane that is current for the processors, which may be
+// earlier than the like's own pane. So each video then has one balance for all panes.
+// If a like's time is just after the beginning or the end of the audited time, the like
+// may have been counted on either side of that boundary. The audit accepts both.
 //
 // Likes and final counts are read side by side, in the order of their times. So most
-// balances soon reach zero, and are then forgotten. Idempotency keys are forgotten after
-// the time for which processors remember them, too. So memory depends on the number of
-// videos, and on how many likes with keys come within that time, not on the number of all
-// likes. Both are bounded: if there are more videos or keys, only a part of the videos is
-// balanced.
+// balances soon reach zero, and are then forgotten. The audit also forgets idempotency
+// keys, after the same time as processors do. So memory depends on the number of videos
+// and of remembered keys, not on the number of all likes. [Config.Videos] bounds both
+// numbers: if there are more videos or keys, only a part of the videos is balanced.
 package audit

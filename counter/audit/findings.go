@@ -31,7 +31,7 @@ const (
 	TooMany        Kind = "too many"         // in a final count, and never sent
 	LateTooMany    Kind = "late too many"    // late according to final counts, and never sent
 	NoRecord       Kind = "no record"        // in a window without a final count of its own
-	WindowOff      Kind = "window off"       // in the final counts of the window's minutes, less its own count
+	WindowOff      Kind = "window off"       // the sum of the window's minutes, less the window's own count
 	TotalOff       Kind = "total off"        // the total, less the sum of the final counts
 	UnlikesLost    Kind = "unlikes lost"     // taken back, and in no final count
 	UnlikesTooMany Kind = "unlikes too many" // subtracted in final counts, and never taken back
@@ -49,7 +49,7 @@ func (f Finding) String() string {
 		Lost:           "%d likes were acknowledged and never counted",
 		TooMany:        "%d likes were counted but never sent: a wrong count, or a second record",
 		LateTooMany:    "%d likes are reported as late but were never sent",
-		NoRecord:       "no final count, but its minutes have %d likes and unlikes",
+		NoRecord:       "the window has no final count, but its minutes have %d likes and unlikes",
 		WindowOff:      "the window's own record and its minutes differ by %+d likes",
 		TotalOff:       "the total is off by %+d",
 		UnlikesLost:    "%d likes were taken back and never subtracted",

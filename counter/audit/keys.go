@@ -11,26 +11,26 @@ import (
 // rule as [record.Keys].
 type keys struct {
 	newest int64 // greatest time of a record, in ms
-	swept  int64 // the value of newest when old keys were last forgotten
+	swept  int64 // the value of the field "newest" when old keys were last forgotten
 	seen   map[keyHash]int64
 }
 
 // keyHash holds the hashes of a video and of a key. The ledger hashes videos in the same
-// way, so keys of videos that it does not balance can be forgotten, too.
+// way, so when it stops balancing a video, the keys of that video can be found and forgotten.
 type keyHash struct{ video, key uint64 }
 
 const (
 	// The maximum number of keys in memory is keysPerVideo times the maximum number of
 	// videos. A key takes some 40 bytes.
 	keysPerVideo = 2
-	// sweeps is how often old keys are forgotten within the time for which keys matter.
+	// sweeps is how many times expired keys are removed during the lifetime of a key.
 	sweeps = 4
 )
 
-// repeats reports whether a record that stands for likes repeats an earlier one, and so
-// was not counted again. It must get all records of a partition in their order. It knows
-// only the keys of videos that the ledger balances. If there are too many keys, the ledger
-// balances fewer videos.
+// repeats reports whether a record repeats an earlier one, and so was not counted
+// again. The parameter "likes" is the number of likes in the record. Call repeats for
+// all records of a partition, in order. It knows only the keys of videos that the
+// ledger balances. If there are too many keys, the ledger balances fewer videos.
 func (r *recount) repeats(rec *kgo.Record, likes int64) (repeats bool) {
 	k, at := &r.keys[rec.Partition], rec.Timestamp.UnixMilli()
 	for _, h := range rec.Headers {

@@ -70,7 +70,7 @@ func TestOldKeysAreForgotten(t *testing.T) {
 }
 
 // If there are too many keys within the window, fewer videos are balanced, and repeated
-// likes of these are still found.
+// likes of the remaining videos are still found.
 func TestBoundedKeys(t *testing.T) {
 	const limit = 100 // of videos
 	r := keyedRecount(limit)

@@ -24,21 +24,21 @@ func (s span) has(pane int64) bool { return s.from <= pane && pane < s.to }
 // written.
 type ledger struct {
 	panes span
-	// earlier is true if likes before the span exist or existed. They may be
-	// late, and then they are in final counts of the span.
+	// earlier is true if there are, or once were, likes before the span. If such a like
+	// was late, it may be in a final count of the span.
 	earlier bool
-	// later is true if final counts after the span are not all known. Likes of
-	// the span that were taken back may be in them.
+	// later is true if some final counts after the span are unknown. Unlikes of the
+	// span may have been subtracted in those final counts.
 	later bool
 	// loose is true if producers set the times of likes. A like whose time is
-	// ahead of the processors' clocks is counted in the pane of those clocks, which
-	// may be an earlier one than its own. So a video's likes are compared over the
-	// whole span, and not pane by pane.
+	// ahead of the processors' clocks is counted in the pane that is current for the
+	// processors, which may be earlier than the like's own pane. So a video's likes are
+	// compared over the whole span, and not pane by pane.
 	loose bool
 
 	seed  maphash.Seed
 	mask  uint64 // videos whose hash has one of these bits are not balanced
-	limit int    // of videos; there may be twice as many balances
+	limit int    // the maximum number of videos; there may be twice as many balances
 	index map[string]uint32
 	names []string
 	state []video
@@ -55,13 +55,13 @@ type video struct {
 	total   int64 // as of the last final count
 	counted bool  // there was a final count
 	late    int64 // late likes according to the final counts of the span
-	unlikes int64 // taken back, less those in final counts
-	// outside is the number of likes of the span that may be in other final counts:
-	// the late likes according to the final counts after the span, and the likes whose
-	// times may have been ahead when they were counted before it.
+	unlikes int64 // the unlikes in the ingestion topic, less the unlikes in final counts
+	// outside is the number of likes of the span that may be in final counts outside the span.
+	// It includes the late likes that final counts after the span report. It also includes
+	// likes that may have been counted before the span, because their times were ahead.
 	outside int64
-	// ahead is the number of likes after the span that may be in its final counts,
-	// since their times may have been ahead.
+	// ahead is the number of likes whose times are after the span, but that may have been
+	// counted within the span because their times were ahead of the processors' clocks.
 	ahead int64
 }
 
@@ -69,7 +69,7 @@ type video struct {
 type cell struct {
 	video  uint32
 	window uint8 // index into windows
-	first  int64 // pane; Never for the whole span
+	first  int64 // the window's first pane; Never if the cell stands for the whole span
 }
 
 // balance is the number of likes that are missing in final counts; if it is
@@ -146,9 +146,8 @@ func (l *ledger) halve() {
 }
 
 // like takes in n likes of a video, by event time; n is negative for likes that
-// were taken back. The parameter earliest is the first pane in which the likes can
-// have been counted. It differs from their own pane only if their time may have been
-// ahead of the processors' clocks.
+// were taken back. The parameter "earliest" is the first pane in which the likes can have been counted.
+// It differs from their own pane only if their time may have been ahead of the processors' clocks.
 func (l *ledger) like(id []byte, earliest, pane, n int64) {
 	own, before := l.panes.has(pane), l.panes.has(earliest)
 	switch {
@@ -163,8 +162,9 @@ func (l *ledger) like(id []byte, earliest, pane, n int64) {
 	switch {
 	case !ok:
 	case n < 0:
-		// At the ends of the span, settle accepts unlikes that come from before it, and
-		// unlikes that were subtracted after it. So their earliest pane is always right.
+		// An unlike belongs to the span if its earliest pane does. That is safe at both
+		// ends: [ledger.settle] accepts unlikes that come from before the span, and
+		// unlikes that were subtracted after the span.
 		if before {
 			l.state[v].unlikes -= n
 		}
@@ -192,7 +192,7 @@ func (l *ledger) pending(id []byte, pane int64, n record.Count) {
 	}
 }
 
-// final takes in a final count. The parameter first is the first pane of its window.
+// final takes in a final count. The parameter "first" is the first pane of its window.
 func (l *ledger) final(f *record.Final, window int, first int64) {
 	count, late, unlikes := int64(f.Count), int64(f.Late), int64(f.Unlikes)
 	if !l.panes.has(first) {

@@ -24,17 +24,17 @@ type finalOf struct {
 	first  int64
 }
 
-// world is likes, and the final counts that a correct processor makes of them.
+// world holds likes, and the final counts that a correct processor makes of them.
 type world struct {
 	likes  []likeOf
 	finals []finalOf // by topic, in order of their panes
-	ahead  int64     // by how many panes producers' clocks are ahead, at most
+	ahead  int64     // the greatest number of panes by which a producer's clock is ahead
 }
 
 const worldPanes = 40
 
-// newWorld makes a random world, some of whose likes are late. If ahead is not 0, the
-// times of others are up to that many panes ahead of the processors' clocks.
+// newWorld makes a random world, some of whose likes are late. If "ahead" is not 0, the
+// times of some other likes are up to that many panes ahead of the processors' clocks.
 func newWorld(random *rand.Rand, ahead int64) *world {
 	w := &world{ahead: ahead}
 	for range 50 + random.IntN(400) {

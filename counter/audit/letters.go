@@ -12,13 +12,14 @@ import (
 )
 
 // letters checks that each record of an ingestion partition that is not a like
-// has a dead letter. It does not remember each of these records. Instead, the
-// fields missing and offsets are sums that must both be zero in the end.
+// has a dead letter. It does not remember each of these records. Instead, each such
+// record adds to the fields "missing" and "offsets", and its dead letter subtracts the
+// same amounts. So both fields must be zero in the end.
 type letters struct {
 	missing int64
 	offsets uint64 // a sum of hashes
 	last    record.Letter
-	batches []reader.Range // that the processors could not read
+	batches []reader.Range // the batches that the processors could not read
 }
 
 // letter takes in a dead letter. A processor that has to read records again also
@@ -28,7 +29,7 @@ func (r *recount) letter(rec *kgo.Record) error {
 	letter, err := record.ParseLetter(rec)
 	if err != nil || letter.Partition >= len(r.plan.ingestion) ||
 		letter.Topic != r.plan.ingestion[letter.Partition].Topic {
-		return nil // another program's
+		return nil // another program wrote this record
 	}
 	l, rng := &r.dead[letter.Partition], r.plan.ingestion[letter.Partition]
 	if letter.Offset <= l.last.Offset && letter.Time <= l.last.Time {
@@ -60,9 +61,8 @@ func (l *letters) passedOver() []reader.Range {
 	return l.batches
 }
 
-// unreadable takes in a batch that cannot be read here. If the batch is in the
-// ingestion topic, its dead letter is missing: batches that have a dead letter are not
-// read at all.
+// unreadable takes in a batch that cannot be read here. The audit never tries to read a batch
+// that has a dead letter. So if this batch is in the ingestion topic, its dead letter is missing.
 func (r *recount) unreadable(batch *reader.UnreadableError) {
 	if batch.Topic == r.plan.ingestion[0].Topic && batch.From < r.low[batch.Partition] {
 		r.ledger.sums.PassedOver += batch.To - batch.From

@@ -15,9 +15,9 @@ import (
 // plan holds the ranges of records to read, and the panes to audit.
 type plan struct {
 	panes          span
-	earlier, later bool // as in a ledger
+	earlier, later bool // see the fields of the same names in ledger
 	ingestion      []reader.Range
-	waiting        int64 // records after the ranges of ingestion
+	waiting        int64 // the number of ingestion records after the ranges that are read
 	finals         [len(windows)][]reader.Range
 	dead           []reader.Range
 }
@@ -68,14 +68,14 @@ func (a *auditor) plan(ctx context.Context, c *cut) (*plan, error) {
 	return p, a.narrow(ctx, c, p)
 }
 
-// begin moves the start of the plan to the first pane, from the given one on,
-// at which windows of all lengths begin.
+// begin makes the plan start no earlier than the given pane. It rounds up to a pane at
+// which windows of all lengths begin.
 func (p *plan) begin(pane int64) {
 	p.panes.from = max(p.panes.from, record.First(pane+longest-1, longest))
 	p.earlier = true
 }
 
-// kept leaves out the panes that have lost any record to retention.
+// kept removes from the plan the panes that have lost any record to retention.
 func (a *auditor) kept(ctx context.Context, c *cut, p *plan) error {
 	ranges := append([]reader.Range(nil), p.ingestion...)
 	for _, finals := range p.finals {
@@ -103,7 +103,9 @@ func (a *auditor) kept(ctx context.Context, c *cut, p *plan) error {
 			at += a.cfg.Keys.Milliseconds() // a repeated key cannot be detected if its first record is before the start
 		}
 		if f, err := record.ParseFinal(records[len(records)-1].Value); err == nil && r.Topic != a.cfg.Topics.Ingestion {
-			at = f.End.UnixMilli() // partitions publish the same pane a moment apart
+			// Use the window's end, not the record's timestamp: partitions publish the same pane at slightly
+			// different times.
+			at = f.End.UnixMilli()
 		}
 		p.begin(record.Pane(at, c.pane.Milliseconds()) + 1)
 	}
@@ -114,7 +116,7 @@ func (a *auditor) kept(ctx context.Context, c *cut, p *plan) error {
 func (a *auditor) narrow(ctx context.Context, c *cut, p *plan) error {
 	if p.panes.from != record.Never {
 		begin := time.UnixMilli(p.panes.from * c.pane.Milliseconds())
-		begin = begin.Add(-a.cfg.Keys) // a record may repeat a key from that time
+		begin = begin.Add(-a.cfg.Keys) // read earlier records, too: an audited like may repeat one of their keys
 		if err := a.from(ctx, p.ingestion, begin); err != nil {
 			return err
 		}

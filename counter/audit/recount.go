@@ -23,7 +23,7 @@ type recount struct {
 	dead   []letters
 
 	keys     []keys // by ingestion partition
-	keyCount int    // in all of them
+	keyCount int    // the number of keys in all partitions together
 	keySeed  maphash.Seed
 	window   int64 // how long keys are remembered, in ms
 }
@@ -119,7 +119,8 @@ func next(streams []*stream) (first int, second int64) {
 	return first, second
 }
 
-// advance takes in records up to a time, at least one, and returns their number.
+// advance takes in records until the stream's clock passes the given time, and returns
+// their number. It takes in at least one record.
 func (s *stream) advance(ctx context.Context, until int64) (n int64, err error) {
 	if len(s.records) == 0 {
 		if s.records, err = s.reader.Next(ctx); err != nil {
@@ -138,9 +139,9 @@ func (s *stream) advance(ctx context.Context, until int64) (n int64, err error) 
 	return n, nil
 }
 
-// maxAhead is how far the time of a like may be ahead of the processors' clocks if its
-// producer set it. The ingestion topic refuses likes that are more than 5 s ahead of a
-// broker's clock, and the clocks of hosts differ a little.
+// maxAhead is how far a time that a producer has set for a like may be ahead of the
+// processors' clocks. The ingestion topic refuses likes that are more than 5 s ahead of
+// a broker's clock, and the clocks of hosts differ a little.
 const maxAhead = 10 * time.Second
 
 func (r *recount) like(rec *kgo.Record) (int64, error) {
@@ -185,7 +186,7 @@ func (r *recount) final(rec *kgo.Record, window int) (int64, error) {
 		return math.MinInt64, nil
 	}
 	first := record.Pane(f.Start.UnixMilli(), r.cut.pane.Milliseconds())
-	if r.cut.published(f.Video, first+windows[window].panes-1) { // others are newer than the cut
+	if r.cut.published(f.Video, first+windows[window].panes-1) { // skip final counts that are newer than the cut
 		r.ledger.final(&f, window, first)
 	}
 	return f.End.UnixMilli(), nil

@@ -2,8 +2,8 @@ package audit
 
 import "distributed-counter/chaos/record"
 
-// verdict settles all balances. published reports whether the final counts of a
-// video are published for a pane.
+// verdict settles all balances. The function "published" reports whether the final
+// counts of a video are published for a pane.
 func (l *ledger) verdict(published func(video string, pane int64) bool) {
 	l.forgetErased()
 	missing := make(map[uint32]int64) // by video: likes that were not counted in their own panes
@@ -40,7 +40,7 @@ func (l *ledger) verdict(published func(video string, pane int64) bool) {
 func (l *ledger) settle(n uint32, missing int64) (lost int64) {
 	v := &l.state[n]
 	always := cell{video: n, first: record.Never}
-	ahead := min(max(v.late-missing, 0), v.ahead) // of the likes after the span, these were counted in it
+	ahead := min(max(v.late-missing, 0), v.ahead) // likes with times after the span that were counted within it
 	missing += ahead
 	l.sums.Counted -= ahead
 	switch early := v.late - missing; {
@@ -59,7 +59,7 @@ func (l *ledger) settle(n uint32, missing int64) (lost int64) {
 	case v.unlikes < 0 && !l.earlier:
 		l.found(always, UnlikesTooMany, -v.unlikes)
 	}
-	outside := max(missing-v.late, 0) // counted outside of the span, unless lost
+	outside := max(missing-v.late, 0) // these likes were either counted outside the span or lost
 	l.sums.Counted += min(outside, v.outside)
 	return outside - v.outside
 }

@@ -20,9 +20,8 @@ import (
 // Adoption is a plan for going on in copies of the topics, such as those in a mirrored
 // cluster. There, the same likes have other offsets.
 type Adoption struct {
-	// From is where counting goes on: the likes since then are read again, and
-	// those that are in final counts already are left out. It is zero if nothing
-	// was ever published.
+	// From is the time from which counting goes on: the likes since then are read again, and those
+	// that are in final counts already are left out. From is zero if nothing was ever published.
 	From time.Time `json:"from,omitzero"`
 	// Likes is how many records of the ingestion topic are read again.
 	Likes int64 `json:"likes"`
@@ -118,7 +117,7 @@ func (f *Fleet) planAdoption(
 		return nil, fmt.Errorf("%s has %d partitions, and %s has %d: start a processor, which adds what is missing, and try again", t.Positions, have, t.Ingestion, want)
 	}
 	first := slices.MinFunc(positions, func(a, b *window.Position) int { return cmp.Compare(a.Published, b.Published) })
-	since := max(first.Published, 0).Start(first.Pane) // the operator's COUNTER_PANE may differ
+	since := max(first.Published, 0).Start(first.Pane) // not f.cfg.Pane: the operator's COUNTER_PANE may differ
 	offsets, err := f.admin.ListOffsetsAfterMilli(ctx, since.UnixMilli(), t.Ingestion)
 	if err != nil {
 		return nil, fmt.Errorf("find the likes since %v: %w", since, err)

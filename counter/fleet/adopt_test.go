@@ -88,8 +88,8 @@ func (s *site) produce(r *kgo.Record) {
 	}
 }
 
-// copy copies the committed records of a topic to another site, except for some at the
-// end. The copies get other offsets.
+// copy copies the committed records of a topic to another site, except for the last
+// ones: "without" is their number. The copies get other offsets.
 func (s *site) copy(to *site, topic string, without int) {
 	s.Helper()
 	listed, err := kadm.NewClient(s.cl).ListTopics(s.Context(), topic)
@@ -112,7 +112,7 @@ func (s *site) copy(to *site, topic string, without int) {
 	if err := other.BeginTransaction(); err != nil {
 		s.Fatal(err)
 	}
-	for range 5 { // offsets that nobody sees
+	for range 5 { // these records are aborted, and only shift the offsets
 		if err := other.ProduceSync(s.Context(), &kgo.Record{Topic: topic}).FirstErr(); err != nil {
 			s.Fatal(err)
 		}

@@ -43,7 +43,7 @@ func (f *Fleet) owners(ctx context.Context) (int, error) {
 		return 0, fmt.Errorf("list topics: %w", err)
 	}
 	if err := listed.Error(); err != nil {
-		return 0, fmt.Errorf("list topics: %w: counter status names what is missing", err)
+		return 0, fmt.Errorf(`list topics: %w: "counter status" shows what is missing`, err)
 	}
 	t := f.cfg.Topics
 	resize, err := f.admin.ListTopics(ctx, t.Resize)
@@ -65,10 +65,9 @@ type Erasure struct {
 	Until time.Time `json:"until"`
 }
 
-// Erase removes the counts of videos, with all likes so far, from the topics of counts,
-// the changelog and the stores. First it waits until these likes are in final counts. It
-// calls done after each partition. If it was interrupted, it can be called again without
-// harm.
+// Erase removes the counts of videos from the topics of counts, the changelog and the stores. First
+// it waits until all likes so far are in final counts, so that they are erased, too. It calls the
+// function "done" after each partition. If it was interrupted, it can be called again without harm.
 func (f *Fleet) Erase(ctx context.Context, videos []string, done func(Erasure)) error {
 	owners, err := f.owners(ctx)
 	if err != nil {
@@ -97,7 +96,7 @@ func (f *Fleet) Erase(ctx context.Context, videos []string, done func(Erasure)) 
 		}
 		if err := f.takeOver(ctx, p, func() ([]*kgo.Record, error) {
 			if pos, err = f.newestPosition(ctx, p); err == nil && pos == nil {
-				err = errors.New("the changelog has no position: counter status names the reason")
+				err = errors.New(`the changelog has no position: "counter status" shows the reason`)
 			}
 			if err != nil {
 				return nil, fmt.Errorf("read the position again: %w", err)

@@ -41,7 +41,7 @@ func (f *Fleet) likesSoFar(ctx context.Context) (*likesSoFar, error) {
 	if err != nil {
 		return nil, fmt.Errorf("list offsets of %s: %w", topic, err)
 	}
-	newest := int64(-1) // as for an empty partition
+	newest := int64(-1) // the timestamp that Kafka reports for an empty partition
 	times.Each(func(o kadm.ListedOffset) { newest = max(newest, o.Timestamp) })
 	soFar := &likesSoFar{newest: time.Now(), topic: window.TopicID(listed[topic].ID), ends: ends}
 	if newest >= 0 {
@@ -57,7 +57,7 @@ func (l *likesSoFar) published(pos *window.Position) bool {
 		return true
 	}
 	// If a producer's clock is wrong, the newest like may have a time in the future. Such
-	// a like counts in the pane in which it came, so offsets have to decide.
+	// a like counts in the pane in which it came, so compare offsets instead of times.
 	published := true
 	l.ends.Each(func(end kadm.ListedOffset) {
 		if int(end.Partition) >= len(pos.At.Ingestion) {
@@ -71,7 +71,7 @@ func (l *likesSoFar) published(pos *window.Position) bool {
 }
 
 var (
-	errOverdue    = errors.New("the likes of the last minute are not published in time: counter status names the reason")
+	errOverdue    = errors.New(`the likes of the last minute are not published in time: "counter status" shows the reason`)
 	errIncomplete = errors.New("the changelog is being written again: wait until a processor logs that it is complete")
 )
 
@@ -93,8 +93,8 @@ func (f *Fleet) awaitPublished(ctx context.Context, partition int32, soFar *like
 			return nil, errIncomplete
 		case pos != nil && soFar.published(pos):
 			return pos, nil
-		// If offsets decide, waiting can take a pane longer: one commit can have likes of
-		// two panes.
+		// Allow two panes, not one. If [likesSoFar.published] has to compare offsets, the
+		// wait can take a pane longer, because one commit can have likes of two panes.
 		case time.Since(began) > 2*pane+f.cfg.Grace+f.cfg.IdleAfter+overdueAfter:
 			return nil, errOverdue
 		}

@@ -24,15 +24,15 @@ type Config struct {
 	Brokers []string
 	Kafka   []kgo.Opt // how to reach the brokers
 	Topics  likes.Topics
-	Group   string // of PARTITION; COUNT's is Group + "-count"
+	Group   string // the consumer group of PARTITION; that of COUNT is Group + "-count"
 	// Pane, Grace and IdleAfter are the settings of the processors. They decide by
 	// when a window should be final; after that, it is overdue.
 	Pane, Grace, IdleAfter time.Duration
 	// TransactionTimeout is the setting of the processors. A transaction that is open
 	// for longer belongs to another program.
 	TransactionTimeout time.Duration
-	// AdminPort is where processes serve their health if they have not published the
-	// address; empty if there is no such port.
+	// AdminPort is the port on which to request the health of a process that has not
+	// published its admin address. It is empty if there is no such port.
 	AdminPort string
 }
 
@@ -63,8 +63,8 @@ func Open(cfg Config) (*Fleet, error) {
 // Close closes the connections to Kafka.
 func (f *Fleet) Close() { f.cl.Close() }
 
-// Look looks at everything. An error means that Kafka does not answer, or refuses
-// this user.
+// Look returns the status of the whole fleet. An error means that Kafka does not
+// answer, or refuses this user.
 func (f *Fleet) Look(ctx context.Context) (*Status, error) {
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
@@ -102,8 +102,7 @@ func (f *Fleet) Look(ctx context.Context) (*Status, error) {
 	return s.Status, nil
 }
 
-// ping returns an error if Kafka does not answer, with the addresses, the cause
-// and what to do.
+// ping returns an error if Kafka does not answer. The error names the addresses, the cause and what to do.
 func (f *Fleet) ping(ctx context.Context) error {
 	err := f.cl.Ping(ctx)
 	if err == nil {
@@ -147,7 +146,7 @@ type sight struct {
 	stable   kadm.ListedOffsets // up to where committed records can be read
 	stages   [2]stage
 	// watermarks holds the known watermarks, by ingestion partition: every like before
-	// them is summed.
+	// a partition's watermark is summed.
 	watermarks map[int32]time.Time
 	// published holds the times up to which counts are final, by repartition partition.
 	published map[int32]time.Time

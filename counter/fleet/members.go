@@ -58,8 +58,8 @@ func (s *sight) member(stage *stage, m kadm.DescribedGroupMember) {
 	}
 }
 
-// adminAddr returns where the process of a member serves its health: on the
-// host that the brokers report, unless addr names another one.
+// adminAddr returns where the process of a member serves its health: on the host in addr, or
+// on the host that the brokers report if addr has no host, a wildcard or a loopback address.
 func adminAddr(addr, host string) adminPlace {
 	own, port, err := net.SplitHostPort(addr)
 	if err != nil {

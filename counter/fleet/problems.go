@@ -9,12 +9,12 @@ import (
 )
 
 const (
-	// overdueAfter is how late a window may become final before that is a problem: a
-	// takeover after a crash takes some seconds.
+	// overdueAfter is how long a window's final counts may be delayed before the delay is
+	// reported as a problem. It allows for a takeover after a crash, which takes some seconds.
 	overdueAfter = 15 * time.Second
 )
 
-// build fills in the tasks from the results of the single requests.
+// build fills in the tasks from the results of the individual requests.
 func (s *sight) build() {
 	for i := range s.stages {
 		stage := &s.stages[i]
@@ -68,7 +68,7 @@ func (s *sight) diagnose() []Problem {
 				"processor %s has ended without leaving its group", p.Name)
 		}
 		for _, reason := range p.Reasons {
-			add("read the log of that process, if the reason names no remedy", "%s is not ready: %s", p.Name, reason)
+			add("read the log of that process, unless the message above names a remedy", "%s is not ready: %s", p.Name, reason)
 		}
 	}
 	if late := s.overdue(); late > 0 {

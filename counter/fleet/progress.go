@@ -17,15 +17,15 @@ const positionKey = "\x00p"
 
 // Bounds for reading the newest records.
 const (
-	lookAtOnce = 8   // partitions
-	tail       = 400 // offsets of the repartition topic: some seconds of it
+	lookAtOnce = 8   // how many partitions are read at the same time
+	tail       = 400 // how many offsets are read from the end of the repartition topic; they cover some seconds
 )
 
 // progress reads the newest records of the internal topics, to find out how far
 // counting has come. It does not depend on a processor being alive.
 func (f *Fleet) progress(ctx context.Context, s *sight) error {
 	s.published, s.watermarks = make(map[int32]time.Time), make(map[int32]time.Time)
-	var mu sync.Mutex // guards published, pane and watermarks of s
+	var mu sync.Mutex // guards s.published, s.pane and s.watermarks
 	var reading errgroup.Group
 	reading.SetLimit(lookAtOnce)
 	for partition := range s.stable[f.cfg.Topics.Changelog] {
@@ -57,7 +57,7 @@ func (f *Fleet) position(ctx context.Context, s *sight, partition int32) (*windo
 	topic := f.cfg.Topics.Changelog
 	start, end := s.start[topic][partition], s.stable[topic][partition]
 	if start.Err != nil || end.Err != nil {
-		return nil, nil // it has no leader, and diagnose reports that
+		return nil, nil // the partition has no leader; sight.diagnose reports that
 	}
 	r := reader.Range{Topic: topic, Partition: partition, From: start.Offset, To: end.Offset}
 	var found *window.Position

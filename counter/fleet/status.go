@@ -28,15 +28,15 @@ type Processor struct {
 	Name      string  `json:"name"` // its admin address, or its host and id
 	Host      string  `json:"host"`
 	Partition []int32 `json:"partition"` // the tasks that it leads in stage PARTITION
-	Count     []int32 `json:"count"`     // and in stage COUNT
+	Count     []int32 `json:"count"`     // the tasks that it leads in stage COUNT
 	Ready     Ready   `json:"ready"`
 	// Reasons are why it is not ready.
 	Reasons []string `json:"reasons,omitempty"`
 
 	id string
 	// admin lists the addresses at which the process may serve its health. Some may
-	// belong to its predecessors: after a takeover, a partition's offset names the
-	// predecessor's address until the process commits the next one.
+	// belong to its predecessors: after a takeover, a partition's committed offset
+	// carries the predecessor's address until the process commits an offset of its own.
 	admin []adminPlace
 }
 
@@ -53,7 +53,7 @@ type Ready string
 const (
 	IsReady  Ready = "yes"
 	NotReady Ready = "no"
-	// Gone means that nothing listens any more where the process did.
+	// Gone means that nothing listens at the address of the process any more.
 	Gone Ready = "gone"
 	// Unknown means that the process cannot be reached from here.
 	Unknown Ready = "unknown"
@@ -90,7 +90,7 @@ type Transaction struct {
 	Producer   int64         `json:"producer_id"`
 	Epoch      int16         `json:"producer_epoch"`
 	Since      time.Time     `json:"since"`
-	Timeout    time.Duration `json:"timeout,omitempty"` // after which the broker ends it; 0 if it is not known
+	Timeout    time.Duration `json:"timeout,omitempty"` // the broker ends it after this long; 0 if unknown
 	Partitions []Partition   `json:"partitions"`
 
 	coordinatorEpoch int32

@@ -16,13 +16,13 @@ const (
 	// within a tenth of a second, and may then fence the takeover.
 	takeovers      = 20
 	takeoverPause  = 250 * time.Millisecond
-	takeoverWithin = 10 * time.Second // each attempt, once the task is fenced
+	takeoverWithin = 10 * time.Second // bounds each attempt, from the moment at which the task is fenced
 )
 
 // takeOver writes records, all of them or none, with the transactional id of the
-// COUNT task that owns a repartition partition. If the task runs, it is fenced, reads
-// these records, and goes on. takeOver gets the records from the given function, which
-// it calls in each attempt, once the task is fenced.
+// COUNT task that owns a repartition partition. If the task is running, takeOver fences
+// it; the task then starts again, and reads these records. takeOver gets the records
+// from the given function, which it calls in each attempt, once the task is fenced.
 func (f *Fleet) takeOver(ctx context.Context, partition int32, records func() ([]*kgo.Record, error)) error {
 	id := fmt.Sprintf("%s/%d", f.cfg.Topics.Changelog, partition)
 	var err error

@@ -66,7 +66,7 @@ func (f *Fleet) Transactions(ctx context.Context) ([]Transaction, error) {
 }
 
 // producers returns the producers of all these partitions. While a partition moves
-// to another broker, producers asks again, for describeWithin at most.
+// to another broker, the request is repeated, for describeWithin at most.
 func (f *Fleet) producers(ctx context.Context, of kadm.TopicsSet) (kadm.DescribedProducersTopics, error) {
 	const describeWithin, pause = 3 * time.Second, 250 * time.Millisecond
 	for began := time.Now(); ; {
@@ -131,8 +131,8 @@ func add(open map[int64]*Transaction, p kadm.DescribedProducer) {
 		open[p.ProducerID] = t
 	}
 	t.Epoch, t.coordinatorEpoch = p.ProducerEpoch, max(t.coordinatorEpoch, p.CoordinatorEpoch)
-	// identify replaces this by the start of the transaction, if the coordinator
-	// reports it.
+	// The time of the last write is only an estimate. [Fleet.identify] replaces it with
+	// the start of the transaction, if the coordinator reports the start.
 	if last := time.UnixMilli(p.LastTimestamp); t.Since.IsZero() || last.Before(t.Since) {
 		t.Since = last
 	}
@@ -230,7 +230,7 @@ const patience = time.Minute
 // Fence requests a producer id under a transactional id, as a successor of its
 // owner would. It returns nil once the open transaction has ended.
 func (f *Fleet) Fence(ctx context.Context, id string) error {
-	const timeout = 10 * time.Second // of the successor's transactions: there will be none
+	const timeout = 10 * time.Second // the request needs a transaction timeout, but no transaction follows
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	for {

@@ -1,9 +1,9 @@
 // Package reader reads a known range of a partition, such as all records that it had at
 // one moment, and stops at the end of the range.
 //
-// The last offsets of a range may hold no record for its reader, since the end of a
-// transaction has an offset, and so has each aborted record. And a Kafka client stops
-// forever at a batch that it cannot read. Callers need not care about either.
+// The last offsets of a range may hold no record that a consumer gets, because
+// transaction markers and aborted records take up offsets, too. And a Kafka client
+// stops forever at a batch that it cannot read. This package handles both cases for its callers.
 package reader
 
 import (
@@ -45,10 +45,10 @@ func (e *UnreadableError) Error() string {
 // Unwrap returns the reason.
 func (e *UnreadableError) Unwrap() error { return e.Err }
 
-// Bounds of what one reader holds in memory, and of its patience.
+// Bounds of what one reader holds in memory, and of how long it waits.
 const (
-	fetchBytes = 256 << 10        // compressed; likes take fifty times as much in memory
-	batchBytes = 64 << 20         // of one batch once it is decompressed
+	fetchBytes = 256 << 10        // compressed bytes per fetch; likes take fifty times as much in memory
+	batchBytes = 64 << 20         // bytes of one batch once it is decompressed
 	patience   = 30 * time.Second // how long to wait for a record
 )
 
@@ -58,7 +58,7 @@ type Reader struct {
 	kafka []kgo.Opt
 	next  int64
 	cl    *kgo.Client // nil until it is needed, and after a jump
-	err   error       // for the next call
+	err   error       // an error that came with records; the next poll returns it
 }
 
 // Open returns a reader of a range. The options configure its Kafka client.
@@ -171,8 +171,7 @@ func (r *Reader) Close() {
 	}
 }
 
-// All reads a range, and passes each record to the function see. It skips
-// batches that nobody can read.
+// All reads a range, and passes each record to the function "see". It skips batches that nobody can read.
 func All(ctx context.Context, kafka []kgo.Opt, brokers []string, r Range, see func(*kgo.Record) error) error {
 	reader := Open(kafka, brokers, r)
 	defer reader.Close()

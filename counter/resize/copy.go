@@ -18,9 +18,9 @@ import (
 // atOnce bounds the partitions that are read at the same time.
 const atOnce = 4
 
-// copy copies the records of the topics into one separate topic, the copy. It
-// leaves out records of the repartition topic whose likes are published. Nothing
-// depends on the copy until its last record is written.
+// copy copies the repartition topic, its changelog and the running counts into one
+// separate topic, called "the copy". It leaves out records of the repartition topic whose
+// likes are published. Nothing depends on the copy until its last record is written.
 func (r *Resizer) copy(ctx context.Context, p *Plan, l *lock) error {
 	t := &r.cfg.Topics
 	topics, err := r.describe(ctx, t.Changelog, t.Repartition, t.Live)
@@ -93,9 +93,8 @@ func (r *Resizer) fence(ctx context.Context, partitions int) error {
 	return fencing.Wait()
 }
 
-// copyTopics copies the records, and returns the ranges that the topics had. It fails
-// if the records do not fit together: a copy that cannot be divided must not become
-// complete.
+// copyTopics copies the records, and returns the ranges that the topics had. It fails if the records
+// could not be divided among new partitions, because such a copy must not be marked as complete.
 func (r *Resizer) copyTopics(ctx context.Context, j *journal, w *writer) (ends []reader.Range, err error) {
 	t := &r.cfg.Topics
 	var ranges [3][]reader.Range
@@ -105,7 +104,7 @@ func (r *Resizer) copyTopics(ctx context.Context, j *journal, w *writer) (ends [
 		}
 		ends = append(ends, ranges[i]...)
 		for _, part := range ranges[i] {
-			r.expect(2 * (part.To - part.From)) // the copy is read, too
+			r.expect(2 * (part.To - part.From)) // each record is read twice: here, and later from the copy
 		}
 	}
 	positions, err := r.ranges(ctx, t.Positions)
@@ -152,7 +151,7 @@ func (r *Resizer) copyTopics(ctx context.Context, j *journal, w *writer) (ends [
 	return ends, err
 }
 
-// each runs do for all numbers from 0 to n−1, some of them at the same time.
+// each calls the function "do" for all numbers from 0 to n−1, some of them at the same time.
 func each(ctx context.Context, n int, do func(ctx context.Context, i int) error) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(atOnce)
@@ -162,7 +161,7 @@ func each(ctx context.Context, n int, do func(ctx context.Context, i int) error)
 	return group.Wait()
 }
 
-// copyRange copies the records of a partition, and calls see for each.
+// copyRange copies the records of a partition, and passes each to the function "see".
 func (r *Resizer) copyRange(
 	ctx context.Context, j *journal, w *writer, from reader.Range, see func(*kgo.Record),
 ) error {
@@ -242,7 +241,7 @@ func (r *Resizer) ingestion(ctx context.Context, positions []reader.Range) ([]wi
 	return all, err
 }
 
-// divide calls [window.Resize], and adds to its error what to do.
+// divide calls [window.Resize], and adds a remedy to the error [window.ErrUnsettled].
 func divide(parts []partition, ingestion []window.IngestionPosition, n int, to window.Identity, running window.TopicID,
 	maxBatch int) (*window.Resized, error) {
 	rest := make([]*window.Unpublished, len(parts))

@@ -14,7 +14,7 @@ import (
 // are marks: each has one of the other keys below, and no value.
 type journal struct {
 	Begun
-	Topics map[string]topic `json:"topics"` // by name: those that are replaced
+	Topics map[string]topic `json:"topics"` // the topics that are replaced, by name
 }
 
 var (
@@ -74,8 +74,9 @@ func (r *Resizer) readJournal(ctx context.Context, l *lock) (j *journal, complet
 	return j, complete, err
 }
 
-// journalRange returns the offsets of the journal. With the lock, it waits for the ends of
-// all transactions: Kafka confirms a transaction a moment before its records can be read.
+// journalRange returns the offsets of the journal. If the caller has the lock (l is not
+// nil), it waits until all transactions have ended, because Kafka confirms a
+// transaction a moment before its records can be read.
 // Without the lock, another command may write, or an interrupted one may have left a
 // transaction open. So the range then ends at the first open transaction.
 func (r *Resizer) journalRange(ctx context.Context, l *lock) (reader.Range, error) {

@@ -20,8 +20,9 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// A command seems to hang after it has begun its copy, and is interrupted while another
-// command has the only copy. The interrupted command does not delete that copy.
+// A command seems to hang after it has begun its copy, so a second command starts. The
+// first is interrupted while the second one's copy is the only place that holds the
+// counts. The first command must not delete that copy.
 func TestInterruptedBesideAnother(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -51,8 +52,8 @@ func TestInterruptedBesideAnother(t *testing.T) {
 	})
 }
 
-// Kafka confirms a transaction before its records can be read. The command waits for the
-// end of the copy that it has just written.
+// Kafka confirms a transaction before its records can be read. So the command has to
+// wait until it can read all of the copy that it has just written.
 func TestCopyThatIsNotVisibleYet(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -128,7 +129,8 @@ func TestSuspendedWhileItDeletes(t *testing.T) {
 // does the work, and processors count. When the first goes on, it writes nothing.
 func TestSuspendedBeforeItWrites(t *testing.T) {
 	race.SkipSlow(t)
-	for name, producer := range map[string]int64{"topics": 3, "positions": 4} { // the lock and the copy have the first two
+	// The command's first two producers are for the lock and the copy.
+	for name, producer := range map[string]int64{"topics": 3, "positions": 4} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				c := newCounter(t, 1)
@@ -143,7 +145,7 @@ func TestSuspendedBeforeItWrites(t *testing.T) {
 				}
 				c.partitions = 2
 				stop = c.start()
-				c.like(5 * time.Second) // later, the client of the first command would give up by itself
+				c.like(5 * time.Second) // keep this short, or the client of the first command would give up by itself
 				close(s.resume)
 				if err := <-first; err == nil {
 					t.Error("the suspended command returned no error")
@@ -255,7 +257,7 @@ func (c *counter) finish() {
 
 // suspension stops a command at an answer of Kafka, until resume is closed.
 type suspension struct {
-	key     kmsg.Key // of the requests whose answers count
+	key     kmsg.Key // only answers to this kind of request are counted
 	left    atomic.Int64
 	once    sync.Once
 	reached chan struct{}

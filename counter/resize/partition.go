@@ -12,10 +12,10 @@ import (
 )
 
 // partition is the state of an old repartition partition, built from its records: first
-// those of its changelog, then its own.
+// the records in its changelog, then the records in the partition itself.
 type partition struct {
 	pos      window.Position // the last position; its group is empty if there was none
-	replaced map[string]bool // videos whose last record no processor wrote
+	replaced map[string]bool // videos whose last record was written by another program
 	announce bool            // an operator has asked for running counts of all videos
 	rest     *window.Unpublished
 }
@@ -75,6 +75,6 @@ func (p *partition) begin(number int, repartition, changelog window.TopicID, has
 }
 
 // fold takes in a record of the repartition partition. It skips a record that does not
-// fit, as a processor does. If likes are missing, divide finds that the partitions do not
-// agree.
+// fit, as a processor does. If likes are missing as a result, [divide] finds that the
+// partitions do not agree.
 func (p *partition) fold(rec *kgo.Record) { _ = p.rest.Fold(rec.Offset, rec.Value) }

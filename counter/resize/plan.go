@@ -21,7 +21,7 @@ const (
 
 // Plan is what a resize has to do.
 type Plan struct {
-	From  int    `json:"from"` // partitions
+	From  int    `json:"from"` // the old number of partitions
 	To    int    `json:"to"`
 	Steps []Step `json:"steps"` // none if nothing is to be done
 	// Interrupted is an earlier resize that was interrupted, or nil.

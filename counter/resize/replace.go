@@ -88,14 +88,16 @@ func (r *Resizer) fill(ctx context.Context, j *journal, n int, w *writer) ([]par
 		p := &parts[q]
 		err := r.readAll(ctx, part(t.Changelog, q), func(rec *kgo.Record) error {
 			if p.changelog(rec); !isVideo(rec) {
-				return nil // if another program wrote it, a processor has written the video again since
+				// If another program wrote this record under a video's key, a processor has since written
+				// that video again. So nothing is lost by skipping the record.
+				return nil
 			}
 			return to(t.Changelog, rec)
 		})
 		if err != nil {
 			return err
 		}
-		p.pos.Replay = 0 // the copy begins there
+		p.pos.Replay = 0 // in the copy, the records to replay begin at offset 0
 		p.rest = window.NewUnpublished(p.pos)
 		return r.readAll(ctx, part(t.Repartition, q), func(rec *kgo.Record) error { p.fold(rec); return nil })
 	})
@@ -121,7 +123,7 @@ func (r *Resizer) goOn(ctx context.Context, l *lock, parts []partition, topics m
 	to := window.Identity{From: topics[t.Repartition].ID, To: topics[t.Changelog].ID}
 	running := topics[t.Live].ID
 	if slices.ContainsFunc(parts, func(p partition) bool { return p.announce }) {
-		running = window.TopicID{} // without it, processors write all running counts again
+		running = window.TopicID{} // without this id, processors write all running counts again
 	}
 	resized, err := divide(parts, ingestion, topics[t.Repartition].Partitions, to, running,
 		topics[t.Repartition].MaxBatch-batchOverhead)
@@ -158,6 +160,6 @@ func (r *Resizer) goOn(ctx context.Context, l *lock, parts []partition, topics m
 	return last.flush()
 }
 
-// batchOverhead is more than the number of bytes that a batch of one record takes
-// in addition to the record's value.
+// batchOverhead is an upper bound on the bytes that Kafka adds to a value when it
+// stores it as a batch of one record.
 const batchOverhead = 1 << 10

@@ -21,13 +21,12 @@ type Config struct {
 	Brokers []string
 	Kafka   []kgo.Opt // how to reach the brokers
 	Topics  likes.Topics
-	Group   string // of PARTITION; COUNT's is Group + "-count"
+	Group   string // the consumer group of PARTITION; that of COUNT is Group + "-count"
 	User    string // who runs the command; if it is interrupted, the next command shows this name
 	// Fence ends whatever transaction the owner of a transactional id has open,
 	// and takes the id from the owner.
 	Fence func(ctx context.Context, id string) error
-	// Progress is called with the number of records read so far, and of all that are to
-	// be read. It may be nil.
+	// Progress is called with the number of records read so far, and the total number to read. It may be nil.
 	Progress func(done, all int64)
 }
 
@@ -68,7 +67,7 @@ func (r *Resizer) Plan(ctx context.Context, partitions int) (*Plan, error) {
 	return r.plan(ctx, nil, partitions)
 }
 
-// plan is Plan for a command that may have the lock.
+// plan is like [Resizer.Plan], but takes the command's lock, which is nil if the command has none.
 func (r *Resizer) plan(ctx context.Context, l *lock, partitions int) (*Plan, error) {
 	f, err := r.look(ctx, l)
 	if err != nil {
@@ -103,8 +102,8 @@ func (r *Resizer) Run(ctx context.Context, p *Plan) error {
 			if err := r.remove(ctx, l, doneKey, r.cfg.Topics.Resize); err != nil || len(p.Steps) == 1 {
 				return err
 			}
-			// The lock's client has written to that copy, and would never learn that a new
-			// topic has the same name. So the rest begins with a new lock.
+			// The lock's client has written to the deleted copy, and would never notice that
+			// a new topic has the same name. So the remaining steps run with a new lock.
 			return r.Run(ctx, &Plan{From: p.From, To: p.To, Steps: p.Steps[1:]})
 		case Copy:
 			if err := r.copy(ctx, p, l); err != nil {

@@ -135,8 +135,8 @@ func (c *counter) like(d time.Duration) {
 	}
 }
 
-// resize brings the counter to n partitions, or back, in as many attempts as it
-// takes. It returns how many of them failed, nearly all because they were cut off.
+// resize brings the counter to n partitions, in as many attempts as it takes. At random, it goes back
+// to the old number instead. It returns how many attempts failed, nearly all because they were cut off.
 func (c *counter) resize(n int) (cuts int) {
 	for ; ; cuts++ {
 		if c.rng.IntN(4) == 0 {

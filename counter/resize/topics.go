@@ -83,14 +83,14 @@ func (r *Resizer) createTopic(ctx context.Context, name string, t topic) (window
 	}
 }
 
-// remove writes a mark, and then deletes topics, some of which may be gone already. The
-// mark proves that no other command has taken the lock since the topics were listed, and
-// the topics are deleted by their identities. So even a command that was suspended for a
-// long time deletes nothing that another command has created or needs.
+// remove writes a mark into the journal, and then deletes topics, some of which may be
+// gone already. The mark proves that no other command has taken the lock since the topics
+// were listed, and the topics are deleted by their identities. So even a command that was
+// suspended for a long time deletes nothing that another command has created or needs.
 //
-// If remove has no permission to delete the first topic, it deletes none. It returns when the
-// topics are no longer listed: processors refuse to start while they see the copy, and the next
-// command would take it for an interrupted change.
+// If remove has no permission to delete the first topic, it deletes none. It waits
+// until the topics are no longer listed. While the copy is listed, processors refuse to
+// start, and the next command would assume that a resize was interrupted.
 func (r *Resizer) remove(ctx context.Context, l *lock, mark []byte, names ...string) error {
 	old, err := r.identify(ctx, names)
 	if err != nil || len(old) == 0 {
@@ -202,7 +202,8 @@ func (r *Resizer) ranges(ctx context.Context, topic string) ([]reader.Range, err
 	}
 }
 
-// tryRanges also returns a partition with an open transaction, or −1.
+// tryRanges returns the offsets that each partition of a topic has, without waiting. The
+// result "open" is the number of a partition with an open transaction, or −1 if there is none.
 func (r *Resizer) tryRanges(ctx context.Context, topic string) (all []reader.Range, open int, err error) {
 	var offsets [3]kadm.ListedOffsets
 	for i, list := range []func(context.Context, ...string) (kadm.ListedOffsets, error){

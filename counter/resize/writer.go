@@ -10,9 +10,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// writer writes into topics that nobody else may write to. The method check finds out
-// whether somebody did. A writer is safe for concurrent use. The records of a partition
-// that come from one goroutine keep their order.
+// writer writes into topics that nobody else may write to. [writer.check] finds out
+// whether somebody else did. A writer is safe for concurrent use. The records of a
+// partition that come from one goroutine keep their order.
 //
 // It writes in transactions, with a transactional id that every command takes. So if a
 // suspended command goes on after another command has done the work, Kafka refuses the
@@ -20,12 +20,12 @@ import (
 type writer struct {
 	r   *Resizer
 	cl  *kgo.Client
-	ctx context.Context //nolint:containedctx // of the command: records outlive the goroutine that wrote them
+	ctx context.Context //nolint:containedctx // the command's context: records outlive their goroutine
 
 	mu      sync.Mutex // guards the rest
 	waiting []*kgo.Record
 	bytes   int                        // of the waiting records
-	written map[string]map[int32]int64 // offsets that the partitions should have
+	written map[string]map[int32]int64 // the end offset that each partition should have
 	err     error                      // the first error
 }
 
@@ -35,17 +35,17 @@ const (
 	writerRecords = 50_000
 	// maxBatch bounds a batch of records, in bytes, as it does for processors.
 	maxBatch = 1_000_000
-	// deliveryTimeout bounds how long Kafka may take to store a record. Before that, it has
-	// to write the end of the client's last transaction.
+	// deliveryTimeout bounds how long Kafka may take to store a record. It is long
+	// because Kafka first has to write the end of the client's previous transaction.
 	deliveryTimeout = openPatience
 )
 
 // writerID returns the transactional id of all writers.
 func (r *Resizer) writerID() string { return r.cfg.Topics.Resize + "/writer" }
 
-// newWriter returns a writer for these topics, unless another command has taken the lock.
-// The topics must exist: a client never learns that a topic was recreated. The writer works
-// until ctx is done.
+// newWriter returns a writer for these topics. It fails if another command has taken
+// the lock. Create the topics first, because a client never learns that a topic was
+// recreated. The writer works until ctx is done.
 func (r *Resizer) newWriter(ctx context.Context, l *lock, topics map[string]topic) (*writer, error) {
 	cl, err := kgo.NewClient(r.options(
 		kgo.TransactionalID(r.writerID()),
