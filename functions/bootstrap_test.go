@@ -15,7 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// The same sources give the same bytes, whatever folder they are in. The zip has
+// Building the same sources gives the same bytes, whatever folder the sources are in. The zip has
 // what Lambda expects: an executable bootstrap in its root.
 func TestBuildIsReproducible(t *testing.T) {
 	here, err := filepath.Abs("..")

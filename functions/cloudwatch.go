@@ -12,23 +12,23 @@ import (
 )
 
 const (
-	mostValues = 100              // of a metric in one line; CloudWatch reads no more
-	writeEvery = 10 * time.Second // between two lines; a line with mostValues is written sooner
+	mostValues = 100              // the most values of one metric that CloudWatch reads from a line
+	writeEvery = 10 * time.Second // time between two lines, unless mostValues values are collected sooner
 )
 
 // cloudWatch writes metrics to the log, in the embedded metric format, from which
 // CloudWatch takes them. It sums the likes of several requests, since a line per
-// request would cost more than the request itself. What remains is written with a later
+// request would cost more than the request itself. Unwritten sums are written with a later
 // request, or when Lambda ends the instance.
 type cloudWatch struct {
 	out      io.Writer
 	function string
 
 	mu      sync.Mutex // guards the rest
-	cold    int        // 1 until the start of the instance is written, if a client waited for it
+	cold    int        // 1 if a client waited for this instance to start; 0 once that is written
 	likes   int
 	refused map[string]int // by cause
-	millis  []float64      // that Kafka took for each request whose likes were sent
+	millis  []float64      // Kafka's response time for each request whose likes were sent
 	latest  time.Time      // when the last request was answered
 	written time.Time
 }
@@ -73,7 +73,7 @@ func (c *cloudWatch) flush() {
 	}
 }
 
-// write writes a line, and one for each cause of refused likes. The caller holds the
+// write writes a line for the stored likes, and one for each cause of refused likes. The caller holds the
 // mutex.
 func (c *cloudWatch) write() {
 	units := map[string]string{"Likes": "Count", "ColdStart": "Count"}
@@ -90,7 +90,7 @@ func (c *cloudWatch) write() {
 	c.cold, c.likes, c.millis, c.written = 0, 0, nil, c.latest
 }
 
-// line writes one line with the members. units has the unit of each member that is a
+// line writes one line of JSON with the given members. The map 'units' has the unit of each member that is a
 // metric.
 func (c *cloudWatch) line(dimensions [][]string, units map[string]string, members map[string]any) {
 	type metric struct{ Name, Unit string }

@@ -58,8 +58,8 @@ func metrics(t *testing.T, log string) map[string]float64 {
 	return sums
 }
 
-// In AWS the function writes metrics to its log: those of the first like at once, and those of
-// the next requests together. In this test it writes the latter when Lambda ends the instance.
+// In AWS the function writes metrics to its log. It writes the metrics of the first like at once, and
+// collects those of later requests. In this test, the collected metrics are written when Lambda ends the instance.
 func TestLambdaMetrics(t *testing.T) {
 	kafka, lambda := broker(t), newRuntime(t)
 	p := start(t, lambda.environ("KAFKA_BROKERS="+kafka.ListenAddrs()[0], "AWS_LAMBDA_INITIALIZATION_TYPE=on-demand",
@@ -85,7 +85,7 @@ func TestLambdaMetrics(t *testing.T) {
 	}
 }
 
-// Refused likes are counted by cause too. Kafka takes no time for those that are not sent.
+// Refused likes are counted by cause too. Likes that are not sent to Kafka add no value to KafkaMilliseconds.
 // A provisioned instance has no cold start.
 func TestLambdaMetricsWithoutKafka(t *testing.T) {
 	lambda := newRuntime(t)
@@ -108,8 +108,8 @@ func TestLambdaMetricsWithoutKafka(t *testing.T) {
 	}
 }
 
-// Lines of the log have the names by which Lambda and CloudWatch know time, text and
-// request. The level that is set for the function in AWS applies.
+// Log lines have their time, message and request id under the names that Lambda and CloudWatch
+// expect. The level that is set for the function in AWS applies.
 func TestLambdaLog(t *testing.T) {
 	lambda := newRuntime(t)
 	p := start(t, lambda.environ("KAFKA_BROKERS=127.0.0.1:1", "AWS_LAMBDA_LOG_LEVEL=WARN", "AGGREGATION_TABLE_NAME_1_MIN=ignored",

@@ -10,7 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// Each file in events is answered as it is, on AWS and by sam local invoke.
+// The function answers each recorded event in the folder events/ with 200, both on AWS and under "sam local invoke".
 func TestRecordedEvents(t *testing.T) {
 	files, err := filepath.Glob("events/*.json")
 	if err != nil || len(files) == 0 {

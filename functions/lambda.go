@@ -14,7 +14,7 @@ import (
 
 // gatewayEvents answers events with an http.Handler: those of a REST API (payload
 // version 1), of an HTTP API or a function URL (version 2), and of an Application Load
-// Balancer. The folder events has an example of each. gatewayEvents implements
+// Balancer. The folder events/ has an example of each. gatewayEvents implements
 // lambda.Handler.
 type gatewayEvents struct {
 	v1       *httpadapter.HandlerAdapter
@@ -24,8 +24,8 @@ type gatewayEvents struct {
 
 func newGatewayEvents(h http.Handler) *gatewayEvents {
 	plain := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		// A Lambda returns compressed bytes as base64, and a REST API sends them to
-		// the client in that form unless it is configured for binary types. An API
+		// Do not compress. A Lambda returns compressed bytes as base64, and a REST API that is not
+		// configured for binary types sends them to the client still encoded. An API
 		// Gateway can compress answers itself.
 		r.Header.Del("Accept-Encoding")
 		h.ServeHTTP(w, r)
@@ -61,7 +61,7 @@ func (g *gatewayEvents) Invoke(ctx context.Context, payload []byte) ([]byte, err
 				// in the event of a function URL, the path is encoded
 				decoded: !strings.Contains(e.RequestContext.DomainName, ".lambda-url."),
 			}.sent()
-			e.RawQueryString, e.QueryStringParameters = "", nil // not used, and a malformed one would fail the request
+			e.RawQueryString, e.QueryStringParameters = "", nil // the query is unused; a bad one would fail the request
 			return g.v2.ProxyWithContext(ctx, e)
 		})
 	case kind.HTTPMethod != "" && kind.RequestContext.ELB != nil:
@@ -70,8 +70,8 @@ func (g *gatewayEvents) Invoke(ctx context.Context, payload []byte) ([]byte, err
 		return invoke(ctx, payload, func(
 			ctx context.Context, e events.APIGatewayProxyRequest,
 		) (events.APIGatewayProxyResponse, error) {
-			// sam local start-api decodes paths. sam local invoke passes on an event from a
-			// file as AWS has sent it, with the domain of an API.
+			// "sam local start-api" decodes paths. "sam local invoke" does not: it passes on a recorded
+			// event unchanged. Such an event is recognized by the domain name of an API Gateway.
 			simulated := g.emulated && !strings.Contains(e.RequestContext.DomainName, ".execute-api.")
 			e.Path = place{
 				path: e.Path, route: e.Resource, params: e.PathParameters, stage: e.RequestContext.Stage,

@@ -78,7 +78,7 @@ func TestLambdaKeysAndCounts(t *testing.T) {
 			name   string
 			change func(map[string]any)
 			code   int
-			record string // its value and headers
+			record string // the value and the headers of the expected record
 		}{
 			{"a key", withKeys(`"k1"`), 200, cat + " idempotency-key=k1"},
 			{"taken back with a key", func(e map[string]any) {

@@ -11,9 +11,9 @@ import (
 	"distributed-counter/settings"
 )
 
-// lambdaLogger returns the logger of a Lambda. Its JSON has the names by which Lambda,
-// CloudWatch and Powertools find the time, the text and the request of a line. Its
-// level is that of LOG_LEVEL or, without that, the level that is set for the function
+// lambdaLogger returns the logger of a Lambda. It writes the time, the message and the request id
+// of a line under the JSON names that Lambda, CloudWatch and Powertools expect. Its
+// level is LOG_LEVEL or, if LOG_LEVEL is not set, the level that is set for the function
 // in AWS.
 func lambdaLogger(s settings.Settings) *slog.Logger {
 	if os.Getenv("LOG_LEVEL") == "" {

@@ -57,7 +57,7 @@ func runLambda() error {
 	if err != nil {
 		return err
 	}
-	go warm(context.Background(), a, cfg.Log) // during the first request; ends when a is closed
+	go warm(context.Background(), a, cfg.Log) // runs beside the first request; ends when the API is closed
 	lambda.StartWithOptions(newGatewayEvents(sendTraces(a, cfg.Tracer)), lambda.WithEnableSIGTERM(func() {
 		if metrics != nil {
 			metrics.flush()

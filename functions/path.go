@@ -5,15 +5,15 @@ import (
 	"strings"
 )
 
-// place holds the members of an event that describe the requested path. Gateways
+// place holds the members of an event that describe the requested path. AWS's gateways
 // differ in two ways. First, the path may begin with the stage (HTTP APIs) or with
 // the base path of a custom domain (HTTP and REST APIs), and no member marks where
-// that ends. Second, the path is percent-encoded as the client sent it (REST APIs,
+// this prefix ends. Second, the path is percent-encoded as the client sent it (REST APIs,
 // function URLs, load balancers), or decoded (HTTP APIs, and sam local start-api in all
 // cases).
 type place struct {
 	path    string
-	route   string            // that the gateway matched, such as /videos/{id}/likes; may be empty
+	route   string            // the route that the gateway matched, such as /videos/{id}/likes; may be empty
 	params  map[string]string // the values of the route's parameters
 	stage   string
 	decoded bool // path and params are decoded
@@ -21,7 +21,7 @@ type place struct {
 
 // sent returns the path as the client sent it, without stage and base path, so that
 // an id is the same through every kind of gateway. If a decoded path comes without
-// parameters, a slash within an id looks like one between two segments.
+// parameters, a slash within an id cannot be told apart from a slash between two segments.
 func (p place) sent() string {
 	if p.decoded {
 		if path, ok := p.substituted(); ok {
@@ -40,8 +40,7 @@ func (p place) sent() string {
 
 // substituted returns the route with its parameters replaced by their encoded
 // values. ok is false if the route has no parameters, if a value is missing, or if
-// the path does not end with the route in which the parameters are replaced by
-// their plain values.
+// the route, filled in with the unencoded values, is not a suffix of the path.
 func (p place) substituted() (path string, ok bool) {
 	segments := strings.Split(p.route, "/")
 	plain := make([]string, len(segments))
@@ -62,8 +61,8 @@ func (p place) substituted() (path string, ok bool) {
 }
 
 // tail returns the end of the path that matches the route. If there is no route, or
-// the path does not match it, tail returns the path without the stage. It keeps a stage
-// called videos, since a path without a stage may begin with the same segment.
+// the path does not match it, tail returns the path without the stage. It does not strip a stage
+// called "videos", since a path without a stage may begin with the same segment.
 func (p place) tail() string {
 	route, path := strings.Split(p.route, "/"), strings.Split(p.path, "/")
 	if p.route != "" && len(path) >= len(route) && ends(path, route) {
@@ -75,8 +74,8 @@ func (p place) tail() string {
 	return p.path
 }
 
-// ends reports whether the last segments of a path are those of a route, which
-// begins with a slash.
+// ends reports whether the last segments of a path match those of a route. A route
+// begins with a slash, so its first segment is empty and is skipped.
 func ends(path, route []string) bool {
 	path = path[len(path)-len(route):]
 	for i := 1; i < len(route); i++ {

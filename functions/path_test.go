@@ -56,7 +56,7 @@ func withLists(change func(map[string]any)) func(map[string]any) {
 }
 
 // An id is the same, byte for byte, through every kind of gateway, even behind the
-// base path of a custom domain, which is in no setting.
+// base path of a custom domain. No setting gives the function that base path.
 func TestLambdaCountsTheIDThatWasSent(t *testing.T) {
 	const route = "/videos/{video_id}/likes"
 	kafka := broker(t)

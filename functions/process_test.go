@@ -69,7 +69,7 @@ type process struct {
 	new chan struct{} // receives a value after a line was logged
 }
 
-// start runs the bootstrap with no environment but environ, until the test ends.
+// start runs the bootstrap until the test ends. The bootstrap gets only the variables in environ.
 func start(t *testing.T, environ ...string) *process {
 	t.Helper()
 	return startAs(t, []string{binary}, environ...)
@@ -136,8 +136,8 @@ func (p *process) line(text string) string {
 	}
 }
 
-// exit sends a signal, unless that is 0, waits for the end of the process, and
-// returns its exit code.
+// exit sends the signal, waits for the end of the process, and returns its exit code.
+// If the signal is 0, exit sends none.
 func (p *process) exit(signal syscall.Signal) int {
 	p.t.Helper()
 	if signal != 0 {

@@ -107,12 +107,12 @@ func (r *lambdaRuntime) invoke(id string, event []byte, limit time.Duration) ans
 }
 
 // environ returns an environment as in Lambda: the address of r, the name of a function,
-// and the variables in more.
+// and any further variables that the caller passes.
 func (r *lambdaRuntime) environ(more ...string) []string {
 	return append([]string{"AWS_LAMBDA_RUNTIME_API=" + strings.TrimPrefix(r.URL, "http://"), "AWS_LAMBDA_FUNCTION_NAME=likes"}, more...)
 }
 
-// event returns the event recorded in a file, after change has modified it.
+// event returns the event recorded in a file, modified by the function 'change' if that is not nil.
 func event(t *testing.T, file string, change func(map[string]any)) []byte {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join("events", file))

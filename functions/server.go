@@ -11,7 +11,7 @@ import (
 	"distributed-counter/settings"
 )
 
-// serve runs the API as a plain server, where the program is not a Lambda.
+// serve runs the API as a plain server. It is called when the program does not run in Lambda.
 func serve() { process.Main(process.Program{Name: "functions", Run: run}) }
 
 // run serves until ctx ends, and then finishes the requests that have begun.
@@ -35,6 +35,6 @@ func run(ctx context.Context, p *process.Process) error {
 	p.Health.Check("api").Ready() // even without Kafka: the list of videos is served
 	p.Opened()
 	p.Log.Info("taking likes", "addr", listener.Addr().String(), "brokers", cfg.Brokers, "topic", cfg.Topic)
-	go warm(ctx, a, p.Log) // ends when ctx does, or when a is closed
+	go warm(ctx, a, p.Log) // ends when ctx does, or when the API is closed
 	return a.Serve(ctx, listener)
 }

@@ -44,8 +44,8 @@ type Config struct {
 	Stages []string
 	// Videos is the list of videos; the default is [DefaultVideos].
 	Videos []Video
-	// Log receives a line when likes begin to fail, one when they are refused at once,
-	// and one when they are accepted again. It also receives errors of the Kafka
+	// Log receives a line when likes begin to fail, another when the API begins to refuse
+	// likes at once, and a third when likes are accepted again. Log also receives errors of the Kafka
 	// client and of the HTTP server. If nil, nothing is logged.
 	Log *slog.Logger
 	// Registerer registers the metrics. If nil, they are not registered.
@@ -58,8 +58,8 @@ type Config struct {
 	Tracer *trace.Tracer
 	// Kafka holds further options for the Kafka client: a dialer, TLS, SASL, hooks.
 	Kafka []kgo.Opt
-	// Dialer, if not nil, returns the client's dialer, in place of one in the field Kafka.
-	// An attempt to connect must end after the timeout, so that a like can still reach
+	// Dialer, if not nil, returns the Kafka client's dialer, which overrides a dialer in [Config.Kafka].
+	// The dialer must give up when the timeout has passed, so that a like can still reach
 	// another broker in time.
 	Dialer func(timeout time.Duration) kgo.Opt
 }
@@ -70,8 +70,8 @@ type API struct {
 	stages   map[string]bool
 	cors     cors
 	videos   *content.Content // the answer to GET /videos/metadata
-	inFlight places           // one for each like that waits for Kafka
-	bodies   places           // one for each byte of the batches that are held
+	inFlight places           // each like that waits for Kafka takes one place
+	bodies   places           // each byte of the batch bodies in memory takes one place
 	producer *producer
 	metrics  *metrics
 	answered func(Outcome)
@@ -145,7 +145,7 @@ type resource struct {
 	name    string // a label of the metrics
 	route   string // the resource's name in traces; empty if it takes no likes
 	methods string // for the header Allow
-	hint    string // ends the text of a 405
+	hint    string // appended to the text of a 405 answer
 	serve   func(http.ResponseWriter, *http.Request) error
 }
 
@@ -219,7 +219,7 @@ const countsHint = "; the counts of a video are read from the gateway, on port 8
 var errNoResource = error(problem{status: http.StatusNotFound,
 	detail: "no such resource: use POST /videos/{id}/likes, DELETE /videos/{id}/likes, POST /likes or GET /videos/metadata, also below a stage such as /dev; write a slash within an id as %2F"})
 
-// asProblem returns the problem in err's chain, or a general one.
+// asProblem returns the problem in err's chain or, if there is none, a problem with status 500.
 func asProblem(err error) problem {
 	var p problem
 	if errors.As(err, &p) {

@@ -30,7 +30,7 @@ func TestRefusals(t *testing.T) {
 		headers        []string
 		body           string
 		code           int
-		detail         string // a part of it
+		detail         string // a substring of the expected detail
 	}{
 		// Ids.
 		{"no id", "POST", "/videos//likes", nil, "", 400, "empty video id"},
@@ -247,7 +247,7 @@ func TestConcurrentLikes(t *testing.T) {
 	}
 }
 
-// Clients can revalidate the list of videos by its tag, and get it compressed if they
+// Clients can revalidate the list of videos by its ETag, and get it compressed if they
 // accept that.
 func TestListIsRevalidatedAndCompressed(t *testing.T) {
 	videos := make([]api.Video, 100)

@@ -12,7 +12,7 @@ import (
 // Bounds of a batch.
 const (
 	maxBatch     = 500       // likes
-	maxBatchBody = 256 << 10 // bytes; maxBatch likes with the longest ids and keys take less than half
+	maxBatchBody = 256 << 10 // bytes; over twice the size of maxBatch likes with the longest ids and keys
 	maxBodies    = 64 << 20  // bytes of all batches that one process holds at a time
 	firstRead    = 1 << 10   // bytes of the first buffer for a batch; it doubles whenever it is full
 )
@@ -23,7 +23,7 @@ const (
 func (a *API) serveBatch(w http.ResponseWriter, r *http.Request) error {
 	if len(r.Header["Idempotency-Key"]) > 0 {
 		return problem{status: http.StatusBadRequest,
-			detail: "a batch takes no Idempotency-Key header: give each like a key of its own, in its member key"}
+			detail: "a batch takes no Idempotency-Key header: give each like a key of its own, in its member 'key'"}
 	}
 	body, err := a.readBatch(w, r)
 	defer a.bodies.give(cap(body))
@@ -54,8 +54,8 @@ func (a *API) serveBatch(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// readBatch returns the body of a batch. The body's capacity is taken from a.bodies,
-// even if there is an error, and the caller must give it back. A body takes memory only
+// readBatch returns the body of a batch. It takes cap(body) places from a.bodies,
+// even if it returns an error, and the caller must give them back. A body takes memory only
 // as it arrives, so that slow clients do not keep others out.
 func (a *API) readBatch(w http.ResponseWriter, r *http.Request) (body []byte, err error) {
 	tooLarge := problem{status: http.StatusRequestEntityTooLarge,
@@ -92,7 +92,7 @@ func (a *API) readBatch(w http.ResponseWriter, r *http.Request) (body []byte, er
 
 // unconfirmed returns the 503 for a batch of n likes of which some failed.
 func unconfirmed(failed []failure, n int) error {
-	const which = "send again those likes whose indexes are in the member unconfirmed"
+	const which = "send again those likes whose indexes are in the member 'unconfirmed'"
 	cause, remedy := notStored(failed[0].err)
 	p := problem{status: http.StatusServiceUnavailable}
 	for _, f := range failed {

@@ -119,8 +119,8 @@ func parseString(value []byte) ([]byte, error) {
 	return text, nil
 }
 
-// parseEscape returns the character of an escape such as \u00e9, or of two escapes
-// that are a surrogate pair, and the length of the text that it has read. The
+// parseEscape decodes an escape such as \u00e9, or two escapes that are a surrogate
+// pair. It returns the character and the number of bytes that it has read. The
 // character is -1 if a surrogate has no pair.
 func parseEscape(text []byte) (r rune, n int) {
 	unit := func(at int) rune {

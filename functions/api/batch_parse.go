@@ -10,19 +10,19 @@ import (
 	"distributed-counter/likes"
 )
 
-// batchItem is one element of a batch: a like, or several of one video.
+// batchItem is one element of a batch: one like, or several likes of the same video.
 type batchItem struct {
 	video, key []byte // may alias the body; key is nil if there is none
 	count      int64  // negative for likes taken back
 }
 
-// itemError is the fault of an item, in the answer to a batch.
+// itemError describes what is wrong with one item. It is part of the answer to a bad batch.
 type itemError struct {
 	Index  int    `json:"index"`
 	Detail string `json:"detail"`
 }
 
-// batchForm ends the errors about a body that is not a batch.
+// batchForm is appended to each error message about a body that is not a batch.
 const batchForm = `: send {"likes":[{"video":"cat","key":"k1","count":1},…]} with 1 to 500 likes; key and count may be left out`
 
 // parseBatch parses the body of a batch, and checks every item. Its error lists all
@@ -60,7 +60,7 @@ func parseBatch(body []byte) ([]batchItem, error) {
 		return nil, problem{status: http.StatusBadRequest, detail: "no likes" + batchForm}
 	case len(faults) > 0:
 		return nil, problem{status: http.StatusBadRequest, errors: faults,
-			detail: fmt.Sprintf("%d of %d likes are wrong, so none is stored: the member errors has the index and the fault of each", len(faults), len(items))}
+			detail: fmt.Sprintf("%d of %d likes are wrong, so none is stored: the member 'errors' has the index and the fault of each", len(faults), len(items))}
 	}
 	return items, nil
 }

@@ -105,8 +105,8 @@ func TestBadBatches(t *testing.T) {
 	for _, tc := range []struct {
 		name, body string
 		code       int
-		detail     string // a part of it
-		indexes    []int  // of bad items
+		detail     string // a substring of the expected answer
+		indexes    []int  // the indexes of the bad items
 	}{
 		{"nothing", "", 400, "not JSON", nil},
 		{"not JSON", "likes", 400, "not JSON", nil},
@@ -224,7 +224,7 @@ func TestBatchWithoutKafka(t *testing.T) {
 	})
 }
 
-// Without its topic, a batch is certainly not stored, and the answer names the remedy.
+// If the ingestion topic is missing, a batch is certainly not stored, and the answer names the remedy.
 func TestBatchWithoutTopic(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, nil)

@@ -36,7 +36,7 @@ func (p *producer) newClient() (*kgo.Client, error) {
 		// After its deadline a like is not retried, even if it may have been sent:
 		// its request has been answered 503, and the client may send it again.
 		kgo.AllowIdempotentProduceCancellation(),
-		// Twice the likes in flight, since likes past their deadline may still be
+		// Leave room for twice Config.InFlight likes, since likes past their deadline may still be
 		// buffered.
 		kgo.MaxBufferedRecords(2 * p.cfg.InFlight),
 		kgo.ProduceRequestTimeout(quarter),
@@ -61,12 +61,12 @@ func (p *producer) newClient() (*kgo.Client, error) {
 }
 
 // oneInFlight returns versions of Kafka's protocol with which the client sends each broker
-// one produce request at a time. With newer versions it has up to five on their way.
+// one produce request at a time. With newer versions the client has up to five requests in flight.
 //
-// A broker handles the requests of a connection one after the other, so behind five of
-// them a like would wait for six answers, not for two. If a busy broker took a sixth of the
-// deadline for each answer, nearly all likes would miss their deadline for as long as that
-// lasts. When a like misses its deadline, its batch is dropped, and Kafka may then refuse
+// A broker handles the requests of a connection one after the other, so behind five requests
+// a like would wait for six answers; behind one request it waits for two. With five in flight, nearly
+// all likes would miss their deadline whenever a busy broker took a sixth of the deadline for each
+// answer. When a like misses its deadline, its batch is dropped, and Kafka may then refuse
 // the requests behind it (OUT_OF_ORDER_SEQUENCE_NUMBER), or never answer them.
 //
 // One request at a time also lets a fast broker take more likes, since batches are
@@ -79,7 +79,7 @@ func oneInFlight() *kversion.Versions {
 }
 
 // backoff returns the pause before the next try: 50 ms at first, and then twice the last
-// pause, up to most. The caller passes a quarter of the deadline as most, so that likes that
+// pause, up to the limit 'most'. The caller sets that limit to a quarter of the deadline, so that likes that
 // are waiting when Kafka returns are still sent before their deadline.
 func backoff(tries int, most time.Duration) time.Duration {
 	const first = 50 * time.Millisecond
@@ -103,7 +103,7 @@ func (a *API) Warm(ctx context.Context) error {
 }
 
 // dialWatch remembers the result of the last attempt to connect. The error of a like
-// that timed out does not contain it, and operators need to see "connection refused".
+// that timed out does not contain that result, and operators need to see "connection refused".
 type dialWatch struct {
 	mu   sync.Mutex // guards last
 	last string

@@ -10,7 +10,7 @@ import (
 )
 
 // connections bounds the open connections of a server, in total and per address.
-// Further ones are closed before anything is read from them. The bound per address keeps
+// Excess connections are closed before anything is read from them. The bound per address keeps
 // one client with many slow connections from locking out the others. The timeouts of
 // [API.Serve] bound how long a connection may be slow.
 type connections struct {
@@ -54,7 +54,7 @@ func (c *connections) enter(conn net.Conn) {
 		return
 	}
 	c.refused.WithLabelValues(bound).Inc()
-	_ = conn.Close() // the server's first read fails
+	_ = conn.Close() // the server's first read then fails, and the server drops the connection
 }
 
 func (c *connections) leave(conn net.Conn) {
@@ -70,8 +70,8 @@ func (c *connections) leave(conn net.Conn) {
 	}
 }
 
-// addressOf returns the address that a connection counts for. An IPv6 network of 64
-// bits counts as one address, since a client usually has all of it.
+// addressOf returns the address under which a connection is counted. An IPv6 /64
+// network counts as one address, since a client usually has the whole network.
 func addressOf(conn net.Conn) string {
 	remote := conn.RemoteAddr().String()
 	host, _, err := net.SplitHostPort(remote)

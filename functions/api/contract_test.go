@@ -27,7 +27,7 @@ func TestTheListHasTheSameIDsOnEachCall(t *testing.T) {
 	want := `[{"unique_identifier":"93f98662-8907-4f43-bb4c-280501481046","title":"Stream processing made simple"},` +
 		`{"unique_identifier":"69e7266c-753e-4ed3-b7fc-9035133a293f","title":"Faust rocks"},` +
 		`{"unique_identifier":"00000000-0000-4000-8000-000000000001","title":"How to create distributed counter"}]`
-	for range 2 { // as two processes
+	for range 2 { // two APIs stand for two processes
 		a := newAPI(t, api.Config{Brokers: []string{"127.0.0.1:1"}})
 		for _, path := range []string{"/dev/videos/metadata", "/videos/metadata", "/prod/videos/metadata"} {
 			w := serve(a, request("GET", path, ""))

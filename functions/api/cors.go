@@ -8,7 +8,7 @@ import (
 
 // requestHeaders are the headers that a page on another origin may send with a
 // request: those that browsers and HTTP libraries add, those of tracing
-// (W3C Trace Context, Sentry), Authorization, which a gateway in front may
+// (W3C Trace Context, Sentry), Authorization, which a proxy in front of the API may
 // require, and the idempotency key.
 // API Gateway answers preflights itself, so template.yaml and serverless.yml
 // hold the same list.
@@ -26,8 +26,8 @@ var requestHeaders = []string{
 // allowed: navigator.sendBeacon and requests with withCredentials always send
 // credentials, and browsers would block these requests otherwise. This is safe
 // because the API reads no cookies or other credentials, and answers all clients
-// alike. If a proxy in front of it authenticates users by cookies, list the
-// origins.
+// alike. If a proxy in front of the API authenticates users by cookies, list the
+// origins instead of allowing all.
 type cors struct {
 	all     bool
 	origins map[string]bool
@@ -43,7 +43,7 @@ func newCORS(origins []string) cors {
 }
 
 // allow permits the page that sent the request to read the answer, if the page's origin
-// is allowed. It applies to errors too.
+// is allowed. That includes answers with an error status.
 func (c cors) allow(h http.Header, r *http.Request) {
 	h.Add("Vary", "Origin") // caches must not reuse the answer for another origin
 	origin := r.Header.Get("Origin")
@@ -61,7 +61,7 @@ func (c cors) allow(h http.Header, r *http.Request) {
 
 // sameHost reports whether a page's origin is on the host to which it sent the
 // request. The gateway serves our page on another port of that host, under any of
-// its names and addresses. An attacker whose domain resolves to this machine gains
+// the host's names and addresses. An attacker whose domain resolves to this machine gains
 // nothing: pages of that domain on the API's own port would be of the same origin,
 // which browsers always allow.
 func sameHost(origin, host string) bool {
@@ -74,7 +74,7 @@ func sameHost(origin, host string) bool {
 }
 
 // preflight adds the headers of the answer to a preflight request. Call it after
-// allow.
+// [cors.allow].
 func (c cors) preflight(h http.Header, r *http.Request, methods string) {
 	if r.Header.Get("Access-Control-Request-Method") == "" || h.Get("Access-Control-Allow-Origin") == "" {
 		return

@@ -39,7 +39,7 @@ func TestTemplatesMatchTheAPI(t *testing.T) {
 			target := "/" + strings.ReplaceAll(path, "{video_id}", "x")
 			w := serve(a, request("OPTIONS", target, "", "Origin", "https://page.example", "Access-Control-Request-Method", "POST"))
 			for method := range strings.SplitSeq(w.Header().Get("Access-Control-Allow-Methods"), ", ") {
-				if method != "HEAD" && method != "OPTIONS" { // API Gateway has them by itself, or not at all
+				if method != "HEAD" && method != "OPTIONS" { // the templates need no routes for these methods
 					want[path] = append(want[path], method)
 				}
 			}

@@ -46,7 +46,7 @@ func TestPreflightAndOrigins(t *testing.T) {
 		}
 		w := serve(a, r)
 		h := w.Header()
-		credentials := "" // a wildcard excludes them
+		credentials := "" // the origin "*" allows no credentials
 		if tc.origins != "" && tc.origins != "*" {
 			credentials = "true"
 		}
@@ -62,8 +62,8 @@ func TestPreflightAndOrigins(t *testing.T) {
 	}
 }
 
-// Pages on another port of the API's host may use the API without a setting, if they
-// call the host by the name under which they were loaded.
+// Pages on another port of the API's host may use the API without a setting. Such a page
+// must address the API by the same host name from which the page was loaded.
 func TestPagesOnTheSameHostAreAllowed(t *testing.T) {
 	a := newAPI(t, api.Config{Brokers: []string{"127.0.0.1:1"}, Origins: []string{"https://page.example"}})
 	for _, tc := range []struct {

@@ -18,19 +18,20 @@
 //	413  a body of more than 64 KiB (for a like, which ignores it) or 256 KiB (for a batch);
 //	     or a batch with more likes than COUNTER_API_IN_FLIGHT
 //	429  more likes than COUNTER_API_IN_FLIGHT would wait for Kafka, or too many batches come at once
-//	503  Kafka did not confirm the like by the deadline, or refused it; or it has stored no like for a
-//	     while, and this one is refused at once; or the API is shutting down
+//	503  Kafka did not confirm the like by the deadline, or refused it; or Kafka has stored no like for a
+//	     while, so the API refuses this like at once; or the API is shutting down
 //
 // 429 and 503 have a Retry-After header. After a 429 the like is not stored. After a
 // 503 it may be stored, unless the text states that it is not: Kafka may have stored it
-// although its confirmation was lost. So send a like with an Idempotency-Key, a string
-// as in RFC 8941 or the bare text: sent again with the same key, it counts once. Without
-// a key it may count twice. The API never sends a like to Kafka after its 503. For a
+// although its confirmation was lost. So send each like with an Idempotency-Key header,
+// either as a quoted string (RFC 8941) or without quotes. A like that is sent again with
+// the same key counts once. Without a key it may count twice. Once the API has answered
+// a like with 503, it never sends that like to Kafka. For a
 // batch, "unconfirmed" has the indexes of the likes that are not confirmed; the others
 // are stored.
 //
-// A key stands for one like of one video. The processors remember it for
-// COUNTER_DEDUPE_WINDOW, so it works across restarts and across all instances of the
+// A key stands for one like of one video. The processors remember the key for
+// COUNTER_DEDUPE_WINDOW, so duplicates are found across restarts and across all instances of the
 // API.
 //
 // Without Kafka, the API still starts and serves the list of videos. It recovers from

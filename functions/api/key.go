@@ -9,7 +9,7 @@ import (
 	"distributed-counter/likes"
 )
 
-// keyHint ends the errors about a key.
+// keyHint is appended to each error message about a malformed key.
 const keyHint = `: send 1 to 64 printable ASCII characters in double quotes, as in Idempotency-Key: "8e03978e-40d5"`
 
 // requestKey returns the idempotency key of a request, or nil if it has none.

@@ -19,7 +19,7 @@ func TestKeysAndCounts(t *testing.T) {
 	header := func(name, value string) kgo.RecordHeader { return kgo.RecordHeader{Key: name, Value: []byte(value)} }
 	for _, tc := range []struct {
 		name, method string
-		key          string // the header; empty: none
+		key          string // the value of the Idempotency-Key header, or empty for no header
 		want         []kgo.RecordHeader
 	}{
 		{"a like", "POST", "", nil},
@@ -67,7 +67,7 @@ func TestBadKeys(t *testing.T) {
 	for _, tc := range []struct {
 		name   string
 		values []string
-		detail string // a part of it
+		detail string // a substring of the expected answer
 	}{
 		{"empty", []string{""}, "it has 0 bytes"},
 		{"empty in quotes", []string{`""`}, "it has 0 bytes"},

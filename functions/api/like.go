@@ -15,7 +15,7 @@ import (
 	"distributed-counter/likes"
 )
 
-// maxBody is the greatest length of a like's body, in bytes. Its content is ignored;
+// maxBody is the greatest length of a like's body, in bytes. The body's content is ignored;
 // the page of the original program, which this counter replaces, sends "{}".
 const maxBody = 64 << 10
 
@@ -92,7 +92,7 @@ func (a *API) send(r *http.Request, records []*kgo.Record) ([]failure, error) {
 type Outcome struct {
 	Stored int
 	Causes []string      // one for each like that is certainly or possibly not stored; see causeLabel
-	Took   time.Duration // until each like was confirmed or had failed; 0 after errOutage or a 429
+	Took   time.Duration // time until all likes were confirmed or had failed; 0 after errOutage or a 429
 }
 
 func (a *API) count(stored int, causes []string, took time.Duration) {

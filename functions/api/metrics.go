@@ -18,7 +18,7 @@ type metrics struct {
 	produce  prometheus.Histogram
 	inFlight prometheus.Gauge
 	replaced prometheus.Counter
-	refused  *prometheus.CounterVec // connections
+	refused  *prometheus.CounterVec // counts refused connections, not likes
 	unstored *prometheus.CounterVec
 }
 

@@ -26,8 +26,8 @@ const (
 	mostProbes = 8
 	// probePause is the time from a probe's failure to the next probe.
 	probePause = time.Second
-	// forgetAfter is the time after which failures prove nothing any more: a Lambda may
-	// have been frozen since, so that its connections are dead.
+	// forgetAfter is the time after the last failure from which requests are sent normally again. A Lambda
+	// may have been frozen meanwhile: then the outage may be over, although its old connections are dead.
 	forgetAfter = 10 * time.Second
 )
 
@@ -36,19 +36,19 @@ var errOutage = errors.New("no like was stored recently")
 
 // outage describes a time in which all likes fail.
 type outage struct {
-	since   time.Time // of the first failure after the last success; zero if there is none
+	since   time.Time // when the first failure after the last success happened; zero if there is none
 	refused int
-	logged  bool      // whether its beginning was logged
+	logged  bool      // whether the beginning of this outage was logged
 	line    time.Time // when the beginning of an outage was last logged
 
 	stored   time.Time // when a like was last stored
 	failures int       // requests that have failed since then
-	failed   time.Time // when the last of them failed
-	cause    error     // its error
+	failed   time.Time // when the last of these requests failed
+	cause    error     // the error of that request
 }
 
 // admit returns an error if a request must not be sent, because Kafka stores no likes.
-// Otherwise the caller calls leave once the request is answered.
+// Otherwise the caller must call the returned function once the request is answered.
 func (p *producer) admit() (leave func(), err error) {
 	if !p.failing.Load() {
 		return func() {}, nil
@@ -56,7 +56,7 @@ func (p *producer) admit() (leave func(), err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	pause := time.Since(p.outage.failed)
-	if p.closed || pause >= forgetAfter && p.probes == 0 { // a probe may take longer than that
+	if p.closed || pause >= forgetAfter && p.probes == 0 { // a probe may take longer than forgetAfter
 		return func() {}, nil
 	}
 	if p.probes == mostProbes || pause < probePause || p.reaching {
@@ -71,9 +71,9 @@ func (p *producer) admit() (leave func(), err error) {
 	return p.leave, nil
 }
 
-// tryReach notes whether any broker answers. Only one request at a time finds that out:
-// a slow broker would answer several such requests one after the other. The caller
-// holds the mutex, which is released meanwhile.
+// tryReach checks whether any broker answers, and records the result. Only one HTTP request at a time runs
+// this check, since a slow broker would answer several checks one after the other. The caller
+// holds the mutex; tryReach releases it during the check.
 func (p *producer) tryReach() error {
 	client := p.client
 	p.reaching = true
@@ -99,8 +99,8 @@ func (p *producer) leave() {
 // reach returns nil if any broker answers within a quarter of the deadline, the time
 // that a like has for connecting. It asks all brokers at once, since some may be dead.
 //
-// The requests go on for a whole deadline: a slow broker may need longer to open a
-// connection, which then serves the next probe.
+// The metadata requests may go on for a whole deadline, even after reach has returned. So a slow
+// broker still has time to open a connection, which the next probe can then use.
 func (p *producer) reach(client *kgo.Client) error {
 	ctx, cancel := context.WithTimeout(p.base, p.cfg.Deadline)
 	context.AfterFunc(ctx, cancel)
@@ -132,7 +132,7 @@ func (p *producer) reach(client *kgo.Client) error {
 
 // observe notes the result of a request: a success, or an error and the number of
 // likes that were refused with it. It logs the beginning and the end of an outage, and
-// replaces a Kafka client that only fails.
+// replaces a Kafka client that keeps failing.
 func (p *producer) observe(ctx context.Context, err error, refused int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -27,7 +27,7 @@ type tally struct {
 	refused time.Time // when a like was last refused
 }
 
-// crowd sends a like every 10 ms until the time is over, and returns once all are
+// crowd sends a like every 10 ms for the duration d, and returns once all are
 // answered.
 func (w *world) crowd(d time.Duration) *tally {
 	var all sync.WaitGroup
@@ -54,7 +54,7 @@ func (w *world) crowd(d time.Duration) *tally {
 }
 
 // In an outage of any kind nearly all likes are refused at once. Within two seconds of
-// its end they are accepted again, and none is refused any more. Exactly those that were
+// the outage's end, likes are accepted again, and none is refused any more. Exactly the likes that were
 // answered 200 are stored.
 func TestOutageIsCheapAndEnds(t *testing.T) {
 	for _, tc := range []struct {

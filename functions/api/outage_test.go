@@ -111,7 +111,7 @@ func TestClientThatKeepsFailingIsReplaced(t *testing.T) {
 			t.Errorf("%d clients in ten deadlines, want 2 to 5", n)
 		}
 		w.start(topic)
-		time.Sleep(time.Second) // until a like is tried again
+		time.Sleep(time.Second) // until the API sends likes to Kafka again
 		if got, _ := w.like("b"); got.Code != 200 {
 			t.Errorf("a like with Kafka up: %d %s, want 200", got.Code, got.Body)
 		}
@@ -129,7 +129,7 @@ func TestLikeOfAReplacedClient(t *testing.T) {
 		}
 		w.mute.Store(true)
 		var wg sync.WaitGroup
-		for range 40 { // so that some wait in each partition at any time
+		for range 40 { // so that likes wait in each partition at any time
 			wg.Go(func() {
 				got, took := w.like("lost")
 				unavailable(t, got, took, "Kafka ")

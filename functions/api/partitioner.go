@@ -28,7 +28,7 @@ type backupPartitioner interface {
 type topicPartitioner struct{ backupPartitioner }
 
 // RequiresConsistency implements [kgo.TopicPartitioner]. A record with a key waits for
-// its partition, even if that has no leader.
+// its partition, even if the partition has no leader.
 func (topicPartitioner) RequiresConsistency(r *kgo.Record) bool { return keyOf(r) != nil }
 
 // PartitionByBackup implements [kgo.TopicBackupPartitioner].
@@ -39,7 +39,7 @@ func (p topicPartitioner) PartitionByBackup(r *kgo.Record, n int, backup kgo.Top
 	return p.backupPartitioner.PartitionByBackup(r, n, backup)
 }
 
-// keyOf returns the idempotency key of a record, or nil. It is the first header: see
+// keyOf returns the idempotency key of a record, or nil. The key is always the first header: see
 // newRecord.
 func keyOf(r *kgo.Record) []byte {
 	if len(r.Headers) > 0 && r.Headers[0].Key == likes.KeyHeader {
@@ -48,7 +48,7 @@ func keyOf(r *kgo.Record) []byte {
 	return nil
 }
 
-// newRecord returns the record of count likes of a video; a negative count takes likes
+// newRecord returns a record for the given number of likes of a video; a negative count takes likes
 // back. key may be nil. The record aliases video and key.
 func (p *producer) newRecord(video, key []byte, count int64) *kgo.Record {
 	r := &kgo.Record{Topic: p.cfg.Topic, Value: video}

@@ -12,8 +12,8 @@ import (
 type problem struct {
 	status      int
 	detail      string
-	errors      []itemError // of a batch: what is wrong with which item
-	unconfirmed []int       // of a batch: indexes of items that Kafka has not confirmed
+	errors      []itemError // for a batch, the bad items and what is wrong with each
+	unconfirmed []int       // for a batch, the indexes of the items that Kafka has not confirmed
 }
 
 func (p problem) Error() string { return strconv.Itoa(p.status) + ": " + p.detail }

@@ -14,19 +14,19 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// Errors of send that do not come from the Kafka client.
+// Errors of [producer.send] that do not come from the Kafka client.
 var (
 	errDeadline = errors.New("not confirmed by the deadline")
 	errClosed   = errors.New("shutting down")
 )
 
 const (
-	// replaceAfter is the number of deadlines without a single success after which
-	// the Kafka client is replaced: a last resort against states from which it does
-	// not recover.
+	// replaceAfter is how long all likes must fail before the Kafka client is replaced, in
+	// multiples of Config.Deadline. Replacing is a last resort for a client that does
+	// not recover by itself.
 	replaceAfter = 3
 	// rounds is the number of parts into which Config.Deadline is divided. Likes that
-	// begin within the same part share a context; see begin.
+	// begin within the same part share a context; see [producer.begin].
 	rounds = 64
 	// logEvery is the shortest time between two log lines "likes are refused", in
 	// case Kafka fails again and again.
@@ -54,9 +54,9 @@ type producer struct {
 	round    context.Context //nolint:containedctx // shared by likes that begin before roundEnd
 	roundEnd time.Time
 	outage   outage
-	probes   int       // requests that find out whether the outage is over
-	reaching bool      // whether one of them is waiting for any broker to answer
-	reached  time.Time // when a broker last answered one of them
+	probes   int       // number of requests in flight that find out whether the outage is over
+	reaching bool      // whether [producer.tryReach] is waiting for any broker to answer
+	reached  time.Time // when a broker last answered that check
 }
 
 func newProducer(cfg Config, m *metrics) (*producer, error) {
@@ -71,11 +71,11 @@ func newProducer(cfg Config, m *metrics) (*producer, error) {
 	return p, nil
 }
 
-// begin returns the Kafka client for a like, and a context with the like's deadline. The
-// like came at the time start. Likes that begin within the same 64th of a deadline share
+// begin returns the Kafka client for a like, and a context with the like's deadline. The argument
+// 'start' is when the like arrived. Likes that begin within the same 64th of a deadline share
 // one context, which saves a timer for each. A like with an earlier deadline gets a
-// context of its own: a probe, which has already waited for a broker, or a request in a
-// Lambda.
+// context of its own. That happens to a probe, which has already waited for a broker, and to a
+// like in a Lambda invocation that has little time left.
 func (p *producer) begin(
 	ctx context.Context, start time.Time,
 ) (life context.Context, stop func(), client *kgo.Client, err error) {
@@ -134,7 +134,7 @@ func (p *producer) close() {
 	p.retired.Wait()
 }
 
-// unavailable returns the 503 for an error of send. Its text states whether the like
+// unavailable returns the 503 for an error of [producer.send]. Its text states whether the like
 // may be stored; details such as addresses are only logged. Even if Kafka refused
 // the like, it may be stored, since an earlier attempt may have succeeded without
 // its confirmation arriving.
@@ -156,8 +156,8 @@ func unavailable(err error, keyed bool) error {
 	return fmt.Errorf("%w: %w", problem{status: http.StatusServiceUnavailable, detail: detail}, err)
 }
 
-// notStored returns the cause of an error after which a like is certainly not stored, and
-// what to do before it is sent again. The cause is empty if the like may be stored.
+// notStored returns two texts if err means that the like is certainly not stored: the cause, and
+// what to do before sending the like again. The cause is empty if the like may be stored.
 func notStored(err error) (cause, remedy string) {
 	switch {
 	case errors.Is(err, kerr.UnknownTopicOrPartition):

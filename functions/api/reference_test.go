@@ -16,8 +16,8 @@ import (
 	"distributed-counter/internal/reference/conform"
 )
 
-// The reference describes the status and the form of every answer, and every answer that it
-// describes occurs.
+// The OpenAPI reference describes the status and the form of every answer that the API gives. In turn,
+// the API gives every answer that the reference describes.
 func TestReference(t *testing.T) {
 	document, err := conform.New(reference.API())
 	if err != nil {
@@ -57,7 +57,7 @@ func TestReference(t *testing.T) {
 		}
 		everything() // without Kafka
 		kafka := w.start(topic)
-		time.Sleep(time.Second) // until a like is tried again
+		time.Sleep(time.Second) // until the API sends likes to Kafka again
 		everything()
 		w.hang(kafka, time.Second)
 		var waiting sync.WaitGroup

@@ -21,8 +21,8 @@ type failure struct {
 //
 // A canceled request does not cancel the produced records, since the Kafka client
 // would fail the whole batch, with the likes of other viewers in it. For the same
-// reason, when the deadline of one like expires, those behind it in the same
-// partition fail too: in an outage a like may be refused before its own deadline.
+// reason, when the deadline of one like expires, the likes behind it in the same
+// partition fail too. So in an outage a like may be refused before its own deadline.
 func (p *producer) send(ctx context.Context, records []*kgo.Record) []failure {
 	start := time.Now()
 	leave, err := p.admit()

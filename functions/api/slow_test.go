@@ -20,7 +20,7 @@ import (
 	"distributed-counter/likes"
 )
 
-// listen serves the world's API until the test ends. remote returns the remote address
+// listen serves the world's API until the test ends. The function 'remote' returns the remote address
 // of each new connection.
 func (w *world) listen(remote func() string) {
 	w.t.Helper()
@@ -94,7 +94,7 @@ func TestSlowClientsLoseTheirConnections(t *testing.T) {
 		name string
 		act  func(net.Conn) // writes the request
 		slow bool           // read one byte of the answer per second
-		most time.Duration  // that the connection may last
+		most time.Duration  // how long the connection may last
 	}{
 		{"no bytes at all", func(net.Conn) {}, false, 5 * time.Second},
 		{"a slow request line", func(c net.Conn) { drip(c, "GET /"+endless) }, false, 6 * time.Second},

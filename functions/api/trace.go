@@ -37,20 +37,20 @@ func (a *API) traceRequest(r *http.Request, res resource) (*http.Request, *trace
 
 // traceLike puts the trace context of a request into the headers of its like, or of the first like
 // of a batch, so that the trace goes on in the topic. It starts the span for storing the likes.
-// Without a tracer, the context is that of the client, and the span is nil.
+// Without a tracer, the record gets the client's trace context unchanged, and the span is nil.
 func (a *API) traceLike(r *http.Request, record *kgo.Record) (span *trace.Span) {
 	context := r.Header.Get(parentHeader)
 	if a.tracer != nil {
 		request, _ := r.Context().Value(spanKey{}).(*trace.Span)
 		if request == nil {
-			return nil // a context that leads nowhere would only take space in the topic
+			return nil // the trace is not recorded, so its context would only take space in the topic
 		}
 		span = a.tracer.Start(request.Context(), trace.Producer, "send "+record.Topic,
 			slog.String("messaging.system", "kafka"), slog.String("messaging.destination.name", record.Topic),
 			slog.String("video", string(record.Value)))
 		context = span.Context().String()
 	}
-	const longest = 512 // bytes of a header: it is stored with the like
+	const longest = 512 // bytes; longer headers are dropped, since each is stored with the like
 	add := func(name, value string) {
 		if value != "" && len(value) <= longest {
 			record.Headers = append(record.Headers, kgo.RecordHeader{Key: name, Value: []byte(value)})

@@ -11,12 +11,13 @@ import (
 	"distributed-counter/internal/trace/tracetest"
 )
 
-// A like whose trace is recorded has the context of the span that stored it. Other likes have none.
+// If a like's trace is recorded, its Kafka record carries the trace context of the span that stored the like.
+// The records of other likes carry no trace context.
 func TestTraces(t *testing.T) {
 	const context = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-"
 	for _, tc := range []struct {
 		name, method, target, body string
-		parent                     string // the header of the request
+		parent                     string // the request's traceparent header
 		sampler                    trace.Sampler
 		recorded                   bool
 		status                     string

@@ -14,7 +14,7 @@ import (
 	"distributed-counter/likes"
 )
 
-// Video is an entry of the list of videos. Other videos can be liked too.
+// Video is an entry of the list of videos. Videos that are not in the list can be liked too.
 type Video struct {
 	ID    likes.VideoID `json:"unique_identifier"`
 	Title string        `json:"title"` // 1 to 200 bytes of UTF-8 without control characters
@@ -34,7 +34,7 @@ func DefaultVideos() []Video {
 const (
 	maxVideos     = 10_000
 	maxTitle      = 200
-	maxVideosFile = 4 << 20 // a Lambda's answer may have 6 MB
+	maxVideosFile = 4 << 20 // bytes; a Lambda's answer is limited to 6 MB
 )
 
 // ReadVideos reads a list of 1 to 10,000 videos from a JSON file:

@@ -118,7 +118,7 @@ func (w *world) lines() []string {
 	return got
 }
 
-// unavailable checks that the answer is a 503 with Retry-After and a text, and that it
+// unavailable checks that the answer is a 503 with Retry-After and the given detail, and that it
 // took no longer than the deadline.
 func unavailable(t *testing.T, w *httptest.ResponseRecorder, took time.Duration, detail string) {
 	t.Helper()

@@ -1,7 +1,7 @@
 'use strict';
 
 // A plugin for serverless-offline, which accepts the runtimes provided.* but cannot run them: it answers 502. With this
-// plugin they run as on Lambda: the real bootstrap gets its events from a Runtime API.
+// plugin, such functions run as on Lambda: the real bootstrap gets its events from a Runtime API.
 //
 // It affects only `serverless offline`. Nothing that is packaged or deployed changes.
 
@@ -23,7 +23,7 @@ module.exports = class Offline {
   }
 
   // prepare makes handler.js the handler of each function that has a bootstrap. The bootstrap is
-  // dist/FUNCTION/bootstrap, or FUNCTION/bootstrap in the folder custom.bootstraps.
+  // dist/FUNCTION/bootstrap, or FUNCTION/bootstrap in the folder that the setting custom.bootstraps names.
   prepare({ service, serviceDir }) {
     const folder = service.custom?.bootstraps ?? 'dist';
     const own = Object.entries(process.env).filter(([name]) => settings.test(name));

@@ -81,7 +81,7 @@ before(async () => {
 after(async () => {
   offline.kill('SIGKILL');
   await ended;
-  for (const pid of seen) if (runs(pid)) process.kill(pid, 'SIGKILL'); // they hold the log open
+  for (const pid of seen) if (runs(pid)) process.kill(pid, 'SIGKILL'); // or they would keep the log's pipes open
   fs.rmSync(dir, { recursive: true });
 });
 

@@ -54,4 +54,4 @@ class Pool {
   }
 }
 
-module.exports = { Pool, pools: new Map() }; // by the name of the function
+module.exports = { Pool, pools: new Map() }; // pools maps the name of a function to its Pool

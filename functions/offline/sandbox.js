@@ -1,8 +1,8 @@
 'use strict';
 
 // A Lambda sandbox: a bootstrap, and the Runtime API (2018-06-01) from which it gets events. One bootstrap serves many
-// invocations. If it exits, its current invocation fails, and the next one starts a new bootstrap. However this program
-// ends, no bootstrap keeps running.
+// invocations. If it exits, its current invocation fails, and the next invocation starts a new bootstrap. No bootstrap
+// keeps running after this program has ended, even if the program is killed.
 
 const http = require('node:http');
 const { spawn } = require('node:child_process');
@@ -10,7 +10,8 @@ const { spawn } = require('node:child_process');
 const MOST = 6 * 1024 * 1024; // bytes of an answer, as on Lambda
 const GRACE = 250; // ms after a deadline until the bootstrap is killed, so that serverless-offline answers 504 first
 const PATIENCE = 5000; // ms from SIGTERM to SIGKILL, in which the bootstrap finishes its likes
-// This command ends the bootstrap if serverless-offline is killed: that closes the pipe from which the command reads.
+// This shell command ends the bootstrap if serverless-offline is killed. The command waits on a pipe, which closes when
+// serverless-offline dies.
 const WATCH = 'read -r _; kill -TERM "$0" && sleep 5 && kill -KILL "$0"';
 const UNTOUCHED = Symbol('the bootstrap ended before it took the event');
 
@@ -24,8 +25,8 @@ class Sandbox {
     this.#environment = environment;
   }
 
-  // invoke passes an event to the bootstrap and returns its answer. Call it again only after it has returned. call is
-  // {id, arn, milliseconds}; the bootstrap is killed if it does not answer within that number of milliseconds.
+  // invoke passes an event to the bootstrap and returns its answer. Calls of invoke must not overlap. The argument
+  // 'call' is {id, arn, milliseconds}; the bootstrap is killed if it does not answer within call.milliseconds.
   async invoke(event, call) {
     // The existing bootstrap may be about to exit. Then a new one gets the event.
     for (let tries = 0; tries < 2; tries++) {
@@ -48,10 +49,10 @@ class Life {
   #server = http.createServer((request, response) => this.#serve(request, response));
   #child;
   #asked; // whether the bootstrap has ever asked for an event
-  #why; // the reason why it exited
-  #next; // its pending request for an event
+  #why; // the reason why the bootstrap exited
+  #next; // the bootstrap's pending request for an event
   #invocation; // {event, call, resolve, reject, timer, deadline, taken}
-  #ended; // a promise
+  #ended; // a promise that resolves when the bootstrap has exited or failed to start
 
   static async begin(program, environment) {
     const life = new Life();

@@ -46,7 +46,7 @@ test('one bootstrap answers several events', async (t) => {
   assert.equal(await invoke(sandbox, 'nothing'), null);
 });
 
-// What the bootstrap does, the name of the error, and whether the next event goes to the same process.
+// Each row has what the bootstrap does, the name of the error, and whether the next event goes to the same process.
 for (const [what, name, same] of [
   ['err', 'Mine', true],
   ['garble', 'Runtime.MalformedResponse', true],

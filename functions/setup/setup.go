@@ -13,7 +13,7 @@ import (
 )
 
 // Config returns the API's Config for the settings. It reads the list of videos from
-// COUNTER_VIDEOS_FILE. The caller sets Kafka, and may set Registerer, Tracer and
+// COUNTER_VIDEOS_FILE. The caller sets the field Kafka, and may set Registerer, Tracer and
 // Answered.
 func Config(s settings.Settings, log *slog.Logger) (api.Config, error) {
 	videos := api.DefaultVideos()
