@@ -32,8 +32,8 @@ func main() {
 func run(ctx context.Context, p *process.Process) error {
 	s := p.Settings
 	err := stack.Run(ctx, stack.Config{Process: p, Show: func(ctx context.Context, at stack.Place) error {
-		// Read from now on, not only once the stack is ready: windows that were due before
-		// this start may be published before the stack is ready.
+		// Read all counts that are written from now on. Windows that were already due at this
+		// start may be published before the stack is ready, and would otherwise be missed.
 		from := show.Source{Brokers: at.Kafka, From: show.Since(time.Now())}
 		p.Log.Info("starting", "kafka", at.Kafka, "api", at.API, "data", s.DataDir)
 		select {

@@ -46,8 +46,7 @@ func testMain(m *testing.M) int {
 	return m.Run()
 }
 
-// program returns a command that runs a program in a folder of its own, with no
-// settings but environ.
+// program returns a command that runs a program in a folder of its own, with only the settings in environ.
 func program(t *testing.T, name string, environ ...string) *exec.Cmd {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), filepath.Join(built, filepath.Base(name)))
@@ -109,7 +108,7 @@ func run(t *testing.T, name string, cluster *kfake.Cluster, environ ...string) (
 	return nil, ""
 }
 
-// await requests url until the answer contains want, and returns it.
+// await requests url until the answer contains the wanted text, and returns the answer.
 func await(t *testing.T, url, want string) []byte {
 	t.Helper()
 	var text []byte
@@ -176,8 +175,8 @@ func keepsStateOnDisk(t *testing.T) bool {
 }
 
 // TestMetricsFollowConventions checks the metrics of every program against
-// Prometheus's conventions. promtool checks the same text, if it is installed or
-// PROMTOOL has its path.
+// Prometheus's conventions. If promtool is installed, or the variable PROMTOOL holds its
+// path, promtool checks the metrics, too.
 func TestMetricsFollowConventions(t *testing.T) {
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
 	if err != nil {

@@ -79,7 +79,7 @@ func head(s settings.Settings, p stack.Place) []string {
 		"like a video:    " + state,
 		"see each count:  make watch",
 		"health, metrics: " + metrics(p),
-		fmt.Sprintf("Kafka listens at %s; the data is in %s; Ctrl-C ends.", p.Kafka[0], s.DataDir),
+		fmt.Sprintf("Kafka listens at %s; the data is in %s; Ctrl-C quits.", p.Kafka[0], s.DataDir),
 	}
 }
 

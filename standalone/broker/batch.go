@@ -88,8 +88,8 @@ func newRecord(offset, timestamp int64, key, value []byte) record {
 	return record{offset, timestamp, key, value == nil, kbin.AppendVarint(content, 0)}
 }
 
-// each calls f for each record. If each returns an error, it may already have called f
-// for some records.
+// each calls f for each record. If the method returns an error, f may already have been
+// called for some records.
 func (b *batch) each(f func(record)) error {
 	data, err := decompressor.Decompress(b.Records, kgo.CompressionCodecType(b.Attributes&codecBits))
 	if err != nil {

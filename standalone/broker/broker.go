@@ -25,8 +25,8 @@ type Config struct {
 	// that time.
 	Space func() error
 	Log   *slog.Logger
-	// SegmentBytes is the size at which a partition begins a new segment file, unless
-	// its topic sets another size; 0 means 8 MiB. A cleaning is due when the data has
+	// SegmentBytes is the size at which a partition begins a new segment file; 0 means 8
+	// MiB. A topic can override this size. A cleaning is due when the data has
 	// grown by at least eight times this size.
 	SegmentBytes int64
 }
@@ -182,7 +182,7 @@ func (b *Broker) start() (err error) {
 		resp, err := b.inspect(in, req)
 		return resp, err, resp != nil || err != nil
 	})
-	close(in.listener.open) // only now, so that inspect sees every request
+	close(in.listener.open) // accept clients only now, so that [Broker.inspect] sees every request
 	b.running = in
 	return nil
 }
@@ -191,7 +191,7 @@ func (b *Broker) start() (err error) {
 //
 // If kfake is closed while a request is in a control function, it may save its state
 // first and carry out the request afterward. So stop makes the control function refuse
-// all requests, and then sends one itself. kfake handles one request at a time: once
+// all requests, and then sends a request itself. kfake handles one request at a time: once
 // this request is refused, all earlier ones have finished.
 func (b *Broker) stop() (saved bool) {
 	in := b.running

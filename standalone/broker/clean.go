@@ -23,7 +23,7 @@ const (
 type cleaner struct {
 	dir          string
 	segmentBytes int64
-	sizes        map[string]int64 // of the partitions after the last cleaning, by folder
+	sizes        map[string]int64 // each partition's size after the last cleaning, by folder
 	sealed       map[string]bool  // segments that were complete at the last cleaning, and need no more packing
 	seen         []*partition     // the partitions as they were when the current cleaning began
 }
@@ -50,9 +50,8 @@ type replacement struct {
 	partition *partition
 	path      string
 	old       []segment
-	// rest is a position in the last old segment. The batches from there on, at least
-	// one, must still be copied to the new segment. It is -1 if nothing is left to
-	// copy.
+	// rest is the position in the last old segment from which batches must still be copied to the
+	// new segment. At least one batch follows that position. If nothing is left to copy, rest is -1.
 	rest int64
 	// abortedBelow is the offset below which aborted transactions were left out.
 	abortedBelow int64
@@ -65,7 +64,7 @@ type deleter func(topic string, partition int32, below int64) error
 // since kfake only appends to its files or deletes them.
 func (c *cleaner) prepare(ctx context.Context, parts []*partition, now time.Time, del deleter) ([]*replacement, error) {
 	c.seen = parts
-	// Deleting comes first: it needs no space.
+	// Delete first, because deleting works even on a full disk.
 	for _, p := range parts {
 		if err := unlessMissing(expire(p, now, del)); err != nil {
 			return nil, err

@@ -109,7 +109,7 @@ func TestCompactionKeepsTheNewestCommittedValues(t *testing.T) {
 					end(i, true)
 				}
 			}
-			for _, key := range []string{"last but one", "last"} { // these two are not compacted
+			for _, key := range []string{"last but one", "last"} { // compaction spares the last two batches
 				written = append(written, &kgo.Record{Topic: "table", Key: []byte(key), Value: []byte("value")})
 				b.produce(clients[2], written[len(written)-1])
 			}
@@ -126,8 +126,8 @@ func TestCompactionKeepsTheNewestCommittedValues(t *testing.T) {
 	}
 }
 
-// A kill after the new segment is in place, and before the old ones are removed, leaves
-// a partition with the right values.
+// The process is killed after the new segment is in place, but before the old segments are
+// removed. The partition still has the right values.
 func TestKillDuringCleaning(t *testing.T) {
 	t.Parallel()
 	b := open(t, t.TempDir())

@@ -11,9 +11,9 @@ import (
 // offsets do not change, and a transaction keeps its marker as long as any of its
 // records is kept. compact reports whether there was anything to compact.
 //
-// It stops at the second-to-last point at which no transaction was open. The last such point can be
-// the last stable offset, and readers need the record or marker just before that offset to see that
-// they have reached the end.
+// Compaction stops at the second-to-last point at which no transaction was open. It must
+// not go on to the last such point, which can be the last stable offset: readers need the
+// record or marker just before that offset to see that they have reached the end.
 func compact(r *replacement, now time.Time) (worth bool, err error) {
 	tombstones := r.partition.topic.millis("delete.retention.ms", defaultTombstones)
 	s := survey{

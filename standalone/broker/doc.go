@@ -16,6 +16,6 @@
 // wait for the disk. But there is no second copy, so a power failure may lose the last
 // seconds, and may leave a transaction incomplete.
 //
-// Callers need not care about any of this. The package depends on the layout of
-// kfake's files, which only files.go and state.go know. Decision 33 has the reasons.
+// Callers need not care about any of this. The package depends on the layout of kfake's files;
+// only files.go and state.go know that layout. Decision 33 in docs/decisions explains this design.
 package broker

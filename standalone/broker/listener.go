@@ -21,8 +21,8 @@ type listener struct {
 // may be out of file descriptors for a moment.
 const acceptPause = 100 * time.Millisecond
 
-// listen accepts connections until the listener is closed. The broker sends its
-// address to clients, so a listener on all addresses gets the loopback address.
+// listen accepts connections until the listener is closed. The broker advertises the listener's
+// address to clients. So if the listener is bound to all interfaces, it reports the loopback address.
 func listen(inner net.Listener) *listener {
 	l := &listener{inner: inner, addr: inner.Addr(), conns: make(chan net.Conn), closed: make(chan struct{})}
 	if a, ok := l.addr.(*net.TCPAddr); ok && a.IP.IsUnspecified() {
@@ -60,7 +60,7 @@ func (l *listener) close() {
 type instanceListener struct {
 	shared *listener
 	own    net.Conn      // the broker's own connection to the instance
-	first  net.Conn      // the other end of own, until it is accepted
+	first  net.Conn      // kfake's end of that connection; nil once kfake has accepted it
 	open   chan struct{} // closed once the instance is ready for clients
 	closed chan struct{}
 	once   sync.Once

@@ -14,8 +14,7 @@ import (
 
 // brokerLog passes the embedded broker's messages on to a logger. The broker writes
 // a message for each record that it cannot store: on a broken disk, thousands a
-// second. So brokerLog logs warnings and errors of one kind and topic at most
-// once per repeatAfter.
+// second. So for each topic, brokerLog logs each kind of warning or error at most once per [repeatAfter].
 type brokerLog struct {
 	log    *slog.Logger
 	errors atomic.Int64 // the number of errors, logged or not
@@ -27,7 +26,7 @@ type brokerLog struct {
 // repeated is the state of one kind of message.
 type repeated struct {
 	last    time.Time // when it was logged last
-	skipped int       // messages since then
+	skipped int       // the number of messages that were skipped since then
 }
 
 const (

@@ -120,8 +120,8 @@ func recoverPartition(dir string, p *partition, committed producer) error {
 			return err
 		}
 	}
-	// kfake would abort these transactions without a marker. Clients would then drop
-	// later records of their producers, and the next commit would include them.
+	// kfake would abort these transactions without a marker. Consumers would then drop later records
+	// of the same producers, and a producer's next commit would include the aborted records.
 	for _, owner := range open {
 		if err := fence(dir, owner, owner == committed); err != nil {
 			return err

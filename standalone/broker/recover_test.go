@@ -96,8 +96,9 @@ func TestKillDuringCommit(t *testing.T) {
 	}
 }
 
-// A kill before the decision leaves nothing of the transaction, even if the index lacks
-// its records, and even if an older client has committed with the same epoch before.
+// If the process is killed before the decision is written, the whole transaction is
+// aborted. This holds even if the index lacks the transaction's records, and even if a
+// client of an older Kafka version has committed with the same epoch before.
 func TestKillBeforeCommit(t *testing.T) {
 	t.Parallel()
 	for name, versions := range map[string]*kversion.Versions{"new client": kversion.Stable(), "old client": kversion.V3_7_0()} {

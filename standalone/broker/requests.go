@@ -22,8 +22,9 @@ func (b *Broker) inspect(in *instance, req kmsg.Request) (kmsg.Response, error) 
 		if full := b.cfg.Space(); full != nil && req.Acks != 0 {
 			return refusal(req, full), nil
 		}
-		// Clear the decision: older clients keep their epoch after a commit, so it would
-		// otherwise apply to their next transaction, which these records may begin.
+		// Clear the decision, because these records may begin a new transaction. Older
+		// clients keep their epoch after a commit, so the previous decision would otherwise
+		// apply to the new transaction, too.
 		err = b.decision.set(noProducer)
 	case *kmsg.EndTxnRequest:
 		if req.Commit {

@@ -76,8 +76,8 @@ func (t *topic) millis(setting string, otherwise time.Duration) int64 {
 // version, and JSON. The length and the checksum cover the version and the JSON.
 const entryHeadBytes = 8
 
-// cutTornEntry removes an incomplete entry from the end of a file. Otherwise kfake would append new
-// entries after it, and could never read them.
+// cutTornEntry removes an incomplete entry from the end of a file. Otherwise kfake would
+// append new entries after the incomplete one, and could never read the new entries.
 func cutTornEntry(path string) error {
 	data, err := os.ReadFile(path)
 	if err != nil {
@@ -107,8 +107,8 @@ func fence(dir string, p producer, committed bool) error {
 
 // updateSnapshot makes the snapshot of a partition describe its current segments, so that kfake accepts
 // the snapshot and open transactions continue. It also drops the aborted transactions below abortedBelow
-// from the snapshot, since compaction has removed them. If one were still listed, a client would wait for
-// its marker, and drop everything that its producer wrote later.
+// from the snapshot, since compaction has removed them. If such a transaction were still listed,
+// a consumer would wait for its marker, and drop everything that the same producer wrote later.
 func updateSnapshot(dir string, abortedBelow int64) error {
 	type abortedTransaction struct {
 		Producer int64 `json:"producer_id"`

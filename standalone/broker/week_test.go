@@ -25,10 +25,10 @@ const (
 	commitsPerSecond = 10 // of each task
 )
 
-// TestFastForward measures the broker after days of 100 likes a second. That would take
-// too long in real time, so the test writes kfake's files itself, and cleans them by a
-// simulated clock. At the end of each day it starts the broker on them as after a kill,
-// and then restarts it as a cleaning does.
+// TestFastForward measures the broker after it has received 100 likes a second for several
+// days. That would take too long in real time, so the test writes kfake's files itself, and cleans them by a
+// simulated clock. At the end of each day, the test starts the broker on these files as if
+// it had been killed, and then restarts the broker the way a cleaning does.
 //
 // The test writes every like and every final count. Sums, running counts and the
 // changelog are written only in the last hour of each day: older ones would be deleted
@@ -192,7 +192,7 @@ func (f *forward) minute(everything bool) {
 	}
 }
 
-// clean appends what was written to the files, and cleans them if a cleaning is due. It
+// clean appends the buffered batches to the files, and cleans the files if a cleaning is due. It
 // returns the size of all files before the cleaning.
 func (f *forward) clean() (size int64) {
 	parts, err := readPartitions(f.dir)

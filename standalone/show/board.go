@@ -15,8 +15,8 @@ type board struct {
 	videos map[likes.VideoID]*video
 }
 
-// maxKnown bounds the memory of a board: once it has twice as many videos, it
-// keeps only the maxKnown videos with the newest counts.
+// maxKnown bounds the memory of a board: once the board has 2*maxKnown videos, it keeps
+// only the maxKnown videos with the newest counts.
 const maxKnown = 5000
 
 // newBoard returns an empty board. Videos that have a title are shown with it.
@@ -91,8 +91,8 @@ func (s *speed) add(at time.Time, likes int64) {
 	s.totals[last] = total{at.Unix(), likes}
 }
 
-// perSecond returns the likes since the newest total that is at least speedSeconds
-// old, or else since the oldest total, divided by speedSeconds.
+// perSecond returns the growth of the total, divided by speedSeconds. The growth is measured from the
+// newest entry that is at least speedSeconds old or, if no entry is that old, from the oldest entry.
 func (s *speed) perSecond(now time.Time) float64 {
 	newest, base := s.totals[len(s.totals)-1], s.totals[len(s.totals)-1]
 	for i := len(s.totals) - 1; i >= 0 && s.totals[i].second != 0; i-- {

@@ -11,8 +11,8 @@ import (
 	"distributed-counter/likes"
 )
 
-// Draw returns the table at an instant: at most height lines, including the head,
-// of at most width columns. Videos with the most likes in the longest window come
+// Draw returns the lines of the table at an instant. The table, including its head, fits
+// into the given width and height. Videos with the most likes in the longest window come
 // first.
 func (b *board) Draw(width, height int, now time.Time) []string {
 	rows := b.rows(now, max(0, height-1))
@@ -62,13 +62,13 @@ type column struct {
 
 // Bounds of the column with the names.
 const (
-	minName = 10 // a column of numbers is left out before the names get narrower
+	minName = 10 // if the names would be narrower than this, a column of numbers is left out
 	maxName = 40
 )
 
 // layout returns the width of the names, and the columns of numbers to show. If the
 // names get too little room, it leaves out columns: first the likes per second,
-// then 5', 10' and 1'.
+// then the counts of 5, 10 and 1 minutes.
 func layout(columns []column, width int) (name int, shown []int) {
 	shown = []int{0, 1, 2, 3, 4}
 	for _, spare := range []int{4, 1, 2, 0, -1} {

@@ -21,8 +21,8 @@ type Source struct {
 	From    kgo.Offset // where to begin in each partition
 }
 
-// Recent returns the offset n before the end of a partition. A reader that starts
-// there gets at most n existing records: the ends of transactions have offsets too.
+// Recent returns a partition's end offset minus n. A reader that starts there gets at most
+// n existing records, and may get fewer because transaction markers take up offsets, too.
 func Recent(n int64) kgo.Offset { return kgo.NewOffset().AtEnd().Relative(-n) }
 
 // Since returns the offset of the first record written at t or later.

@@ -63,8 +63,8 @@ func windowName(kind string, start, end time.Time) string {
 // clockTime formats the time of day, with milliseconds if there are any.
 func clockTime(t time.Time) string { return t.Local().Format("15:04:05.999") }
 
-// Windows logs one line for each window whose final counts are published, with its
-// numbers of videos and likes, until ctx ends. It ignores from.Topics.
+// Windows logs one line for each window whose final counts are published, until ctx ends.
+// The line has the window's numbers of videos and likes. The field from.Topics is ignored.
 func Windows(ctx context.Context, from Source, topics likes.Topics, log *slog.Logger) error {
 	from.Topics = topics.Aggregations[:]
 	s := newSums()
@@ -105,8 +105,9 @@ func Windows(ctx context.Context, from Source, topics likes.Topics, log *slog.Lo
 }
 
 // quiet is the time without a new final count after which a window counts as
-// complete: partitions publish it a moment apart, and a large one in several
-// chunks. Counts that come even later are logged in a line of their own.
+// complete. The wait is needed because partitions publish the same window at slightly
+// different times, and publish a large window in several chunks. Counts that come even
+// later are logged in a line of their own.
 const quiet = 500 * time.Millisecond
 
 // sum adds up the final counts of a window.
@@ -133,7 +134,7 @@ type openSum struct {
 
 func newSums() *sums { return &sums{open: make(map[sumKey]*openSum)} }
 
-// Add adds a final count that was read at now.
+// Add adds a final count. The argument now is the time at which the count was read.
 func (s *sums) Add(f *likes.Final, now time.Time) {
 	key := sumKey{f.Type, f.Start.UnixMilli()}
 	w := s.open[key]

@@ -80,7 +80,8 @@ func TestSums(t *testing.T) {
 	}
 }
 
-// End writes the lines that were kept. If others were dropped, a line states that.
+// End writes the lines that were kept. If earlier lines were dropped, it first writes a
+// line that reports this.
 func TestTail(t *testing.T) {
 	var out bytes.Buffer
 	tail := show.NewTail(&out)

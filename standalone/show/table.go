@@ -18,14 +18,14 @@ import (
 // Table shows running counts on a terminal, as a table that is updated in place.
 type Table struct {
 	Terminal *os.File
-	Source   Source // of running counts; its Topics and From are ignored
+	Source   Source // where the running counts are read; its fields Topics and From are ignored
 	Topics   likes.Topics
 	Titles   map[likes.VideoID]string
 	// Head returns the lines above the table. It is called for each update.
 	Head func() []string
 	// Log, if not nil, collects log lines, which would otherwise disturb the
-	// table. The newest are shown below it. At the end, the lines that Log has
-	// kept are written.
+	// table. The newest lines are shown below the table. When [Table.Run] ends, it writes
+	// all lines that Log has kept.
 	Log *Tail
 }
 
@@ -40,7 +40,7 @@ const (
 // Escape sequences.
 const (
 	enter     = "\x1b[?1049h\x1b[?25l\x1b[?7l" // alternate screen, no cursor, no wrapping
-	leave     = "\x1b[?7h\x1b[?25h\x1b[?1049l" // undoes enter
+	leave     = "\x1b[?7h\x1b[?25h\x1b[?1049l" // undoes the sequence above
 	home      = "\x1b[H"
 	clearLine = "\x1b[K" // to the end of the line
 	clearRest = "\x1b[J" // to the end of the screen
@@ -100,7 +100,7 @@ func (t *Table) Run(ctx context.Context) error {
 	}
 }
 
-// restore gives the terminal back, and writes the log and the last counts.
+// restore returns the terminal to its normal state, and writes the log and the last counts.
 func (t *Table) restore(last []string) {
 	_, _ = t.Terminal.WriteString(leave)
 	if t.Log != nil {

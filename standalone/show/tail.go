@@ -28,7 +28,7 @@ type tailLine struct {
 // maxTail is the maximum number of lines that a Tail keeps. It drops the oldest.
 const maxTail = 200
 
-// NewTail returns a Tail for a writer that must not be written to before End.
+// NewTail returns a Tail that writes nothing to the given writer until [Tail.End] is called.
 func NewTail(to io.Writer) *Tail { return &Tail{to: to} }
 
 // Write adds one or more complete lines, as a slog.Handler writes them.
@@ -48,7 +48,7 @@ func (t *Tail) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// Last returns those of the last n lines that are newer than a given time.
+// Last returns the last n lines, leaving out any that are not newer than the given time.
 func (t *Tail) Last(n int, after time.Time) []string {
 	t.mu.Lock()
 	defer t.mu.Unlock()

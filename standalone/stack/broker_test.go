@@ -72,7 +72,7 @@ func TestBrokerKeepsItsStateAcrossRestarts(t *testing.T) {
 	}
 	transact(t, next, "goes on")
 	if got := look(t, place).Committed; !cmp.Equal(got, []string{"kept", "kept too", "goes on"}) {
-		t.Errorf("committed records: %q, want the new one behind the old", got)
+		t.Errorf("committed records: %q, want the new one after the old ones", got)
 	}
 }
 

@@ -23,9 +23,10 @@ import (
 const deploy = "../../deploy"
 
 // TestMonitoring checks the alerts for Prometheus and the dashboards for Grafana
-// against a running stack that has counted a like: their metrics and labels exist,
-// and each panel has data, unless it has a text for missing data or looks back a week.
-// promtool evaluates the panels' queries, if it is installed or PROMTOOL has its path.
+// against a running stack that has counted a like. All metrics and labels that they use
+// must exist. Each panel must have data, except panels that define a text for missing data
+// or look back a week. The panels' queries are evaluated only if promtool is installed, or
+// the variable PROMTOOL holds its path.
 func TestMonitoring(t *testing.T) {
 	t.Parallel()
 	s := small(t, t.TempDir())
@@ -54,10 +55,11 @@ func TestMonitoring(t *testing.T) {
 // query is one of a panel's queries.
 type query struct {
 	Expr, LegendFormat string
-	empty              bool // it has no data, because all is well or because it looks back a week
+	empty              bool // the query should return no data, because all is well or it looks back a week
 }
 
-// fixed replaces the variables that Grafana sets, and an offset into the future, where promtool has no data.
+// fixed replaces Grafana's variables by constants. It also removes an offset into the
+// future, because promtool has no data there.
 var fixed = strings.NewReplacer("$__rate_interval", "1m", "$__range", "4m", " offset -1h", "")
 
 func panels(t *testing.T) (all []query) {
@@ -93,7 +95,7 @@ func panels(t *testing.T) (all []query) {
 
 // metrics holds the metrics of a stack.
 type metrics struct {
-	labels   map[string][]string // by name, also of metrics that have no value yet
+	labels   map[string][]string // label names by metric name, including metrics that have no value yet
 	families map[string]*dto.MetricFamily
 }
 
@@ -188,8 +190,8 @@ func (m metrics) has(name, label, value string) bool {
 	})
 }
 
-// evaluate runs the queries in promtool, on ten minutes in which each counter grew by
-// its present value every 15 seconds, and gauges did not change.
+// evaluate runs the queries in promtool, on ten minutes of made-up data. In that data, each
+// counter grows by its present value every 15 seconds, and gauges do not change.
 func evaluate(t *testing.T, m metrics, queries []query) {
 	t.Helper()
 	promtool := os.Getenv("PROMTOOL")

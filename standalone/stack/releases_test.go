@@ -13,8 +13,8 @@ import (
 
 var record = flag.String("record", "", "write the data that this version leaves to testdata/`VERSION`.zip, for all later versions to read")
 
-// Each release reads what every earlier one has left in Kafka and on disk, and
-// counts on from there. For each release there is a file in testdata, which is
+// Each release reads what every earlier release has left in Kafka and on disk, and
+// continues counting from there. For each release there is a file in testdata, which is
 // never written again. CONTRIBUTING.md describes how it is made.
 func TestDataOfEveryRelease(t *testing.T) {
 	if *record != "" {

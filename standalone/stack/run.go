@@ -34,8 +34,8 @@ type Config struct {
 	// running stack. It starts with the parts, before they are ready, and runs
 	// until its context ends. If it returns an error, the stack stops.
 	Show func(context.Context, Place) error
-	// Free returns the free bytes on the disk of the data directory. If nil, the
-	// system's figure is used.
+	// Free returns the free bytes on the disk of the data directory. If Free is nil, the
+	// operating system is asked.
 	Free func(dir string) (uint64, error)
 	// SegmentBytes is passed to [broker.Config]. With a smaller value, the broker cleans more often.
 	SegmentBytes int64
@@ -43,10 +43,10 @@ type Config struct {
 
 // Place holds the addresses of a running stack.
 type Place struct {
-	API    string          // host:port, like the next three
-	Page   string          // of the gateway, which serves the page
-	Kafka  []string        // of the embedded broker
-	Admin  string          // of health and metrics
+	API    string          // the API's address; all addresses have the form host:port
+	Page   string          // the address of the gateway, which serves the page
+	Kafka  []string        // the address of the embedded broker
+	Admin  string          // the address for health checks and metrics
 	Videos []api.Video     // the list that the API serves
 	Ready  <-chan struct{} // closed once the stack counts likes
 }
@@ -119,7 +119,7 @@ func (c *Config) run(ctx context.Context, on *ports, kafka *broker.Broker, dir *
 	counter.Hold = guard.Err // the broker's records are on the same disk
 	gateway := gatewaysetup.Config(p)
 	gateway.Listener, gateway.Page = on.gateway, web.Page()
-	if rest, found := strings.CutPrefix(gateway.APIURL, ":0/"); found { // a free port is known only now
+	if rest, found := strings.CutPrefix(gateway.APIURL, ":0/"); found { // port 0: fill in the port that the system chose
 		_, port, _ := net.SplitHostPort(on.api.Addr().String())
 		gateway.APIURL = ":" + port + "/" + rest
 	}
@@ -156,8 +156,8 @@ func (c *Config) run(ctx context.Context, on *ports, kafka *broker.Broker, dir *
 	return parts.Wait()
 }
 
-// warm waits until the processor has its partitions, opens the API's connections to
-// Kafka, and closes ready.
+// warm waits until the processor has its partitions. Then it opens the API's connections to
+// Kafka, and closes the channel ready.
 func warm(ctx context.Context, likes *api.API, health *admin.Health, ready chan<- struct{}) error {
 	const often = 20 * time.Millisecond
 	tick := time.NewTicker(often)
@@ -179,7 +179,7 @@ func warm(ctx context.Context, likes *api.API, health *admin.Health, ready chan<
 	return nil
 }
 
-// counting reports whether all checks are ready, and the check of COUNT is among them.
+// counting reports whether all health checks are ready and COUNT has registered its check.
 func counting(r admin.Report) bool {
 	return r.Ready && slices.ContainsFunc(r.Checks, func(c admin.CheckReport) bool { return c.Name == "count" })
 }

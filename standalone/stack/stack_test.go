@@ -36,7 +36,7 @@ func small(t *testing.T, dir string, more ...string) settings.Settings {
 	return s
 }
 
-// start runs a stack until stop is called, which waits for its end.
+// start starts a stack. The returned function stops the stack, and waits until it has ended.
 func start(t *testing.T, s settings.Settings) (place stack.Place, stop func()) {
 	t.Helper()
 	return startConfig(t, s, testLog(t), stack.Config{})
@@ -52,7 +52,7 @@ func run(ctx context.Context, s settings.Settings, log *slog.Logger, cfg stack.C
 	return cfg.Process.Run(ctx, func(ctx context.Context) error { return stack.Run(ctx, cfg) })
 }
 
-// startConfig is start with a logger and a Config.
+// startConfig is like [start], but also takes a logger and a Config.
 func startConfig(t *testing.T, s settings.Settings, log *slog.Logger, cfg stack.Config) (place stack.Place, stop func()) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
@@ -108,7 +108,7 @@ type counts struct {
 	totals map[likes.VideoID]int64 // the greatest total in a final
 }
 
-// read reads the public topics from their beginning until enough returns true. A
+// read reads the public topics from their beginning until the function enough returns true. A
 // second final count of the same video and window is an error.
 func read(t *testing.T, at stack.Place, enough func(*counts) bool) *counts {
 	t.Helper()
@@ -158,8 +158,8 @@ func all(id string, n uint64) func(*counts) bool {
 	}
 }
 
-// Restarts lose no like and count none twice. Each stop finds likes in open windows,
-// and perhaps some that are not read yet.
+// Restarts lose no like and count none twice. At each stop, some likes are in open windows,
+// and others may not have been read yet.
 func TestStopAndStartAgain(t *testing.T) {
 	t.Parallel()
 	s := small(t, t.TempDir())

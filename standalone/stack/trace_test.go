@@ -40,7 +40,7 @@ func TestLikeIsFollowedInATrace(t *testing.T) {
 			break
 		}
 	}
-	stop() // sends what is left
+	stop() // sends the remaining spans
 	spans := collector.Spans()
 	parent := click
 	for _, name := range path {
@@ -59,7 +59,7 @@ func TestLikeIsFollowedInATrace(t *testing.T) {
 	}
 }
 
-// watch follows the counts of videos until the test ends. It returns once the first have come.
+// watch follows the counts of videos until the test ends. It returns once the first counts have arrived.
 func watch(t *testing.T, url string) {
 	t.Helper()
 	answer, err := http.Get(url)
