@@ -57,8 +57,8 @@ func answered(body io.Reader) error {
 	return nil
 }
 
-// hosted is a bootstrap under a Runtime API (2018-06-01) that serves only what
-// the bootstrap needs.
+// hosted is the Lambda's executable, the bootstrap, together with a minimal server of Lambda's
+// Runtime API (2018-06-01). The server has only the endpoints that the bootstrap needs.
 type hosted struct {
 	*process
 	server  *http.Server
@@ -167,7 +167,7 @@ func startProcess(dir string, environ []string, command ...string) (*process, er
 	p := &process{cmd: exec.Command(path, command[1:]...), gone: make(chan struct{})}
 	p.cmd.Dir, p.cmd.Env = dir, environ
 	p.cmd.Stdout, p.cmd.Stderr = &p.log, &p.log
-	p.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // to end the emulator's child, the bootstrap, with it
+	p.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // so that killing the group also ends an emulator's child
 	if err := p.cmd.Start(); err != nil {
 		return nil, fmt.Errorf("start %s: %w", command[0], err)
 	}
@@ -182,7 +182,7 @@ func (p *process) why() error { return fmt.Errorf("the process has ended: %s", p
 
 func (p *process) pid() int { return p.cmd.Process.Pid }
 
-// end asks the process to end. Once it has ended, or after five seconds, end kills its group.
+// end asks the process to end. Once the process has ended, or after five seconds, its process group is killed.
 func (p *process) end() {
 	_ = p.cmd.Process.Signal(syscall.SIGTERM)
 	select {

@@ -2,9 +2,9 @@
 
 // Command function measures the Lambda: the time from the start of its process
 // to the first answered like, the time of each further like, and its memory at
-// rest. For comparison, it measures a plain producer with the same Kafka. It
-// runs the bootstrap as deployed, under a Runtime API of its own and, with
-// -emulator, under SAM's emulator of Lambda. It talks to the bootstrap as AWS
+// rest. For comparison, it measures a plain producer with the same Kafka. It runs the Lambda's
+// executable (the bootstrap) unchanged, and serves Lambda's Runtime API for it. With -emulator,
+// it also runs the bootstrap under SAM's emulator of Lambda. It talks to the bootstrap as AWS
 // does: through environment variables, and events in JSON.
 //
 // It prints a table, and fails only if it cannot measure.
@@ -42,7 +42,7 @@ func main() {
 	flag.StringVar(&cfg.emulator, "emulator", "", "SAM's emulator of Lambda, aws-lambda-rie; empty: not measured")
 	flag.StringVar(&cfg.url, "url", "", "a running API, such as http://localhost:3000 of sam local start-api; empty: not measured")
 	flag.IntVar(&cfg.starts, "starts", 21, "how many times each contestant is started, at least 1")
-	flag.IntVar(&cfg.likes, "likes", 2000, "how many warm likes, one after the other, at least 1")
+	flag.IntVar(&cfg.likes, "likes", 2000, "how many likes a warm contestant gets, one after the other; at least 1")
 	flag.DurationVar(&cfg.rest, "rest", 10*time.Second, "idle time before a contestant's memory is read")
 	program.Main("bench function", func(ctx context.Context) error { return run(ctx, cfg) })
 }

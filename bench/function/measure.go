@@ -26,8 +26,8 @@ type contestant interface {
 	asked() time.Time
 	// pid returns the id of the process whose memory is measured, or 0 for none.
 	pid() int
-	// end ends the contestant and waits for it. The API at -url, which was already
-	// running, goes on.
+	// end ends the contestant and waits for it. It does not stop the API at
+	// -url, which the benchmark did not start.
 	end()
 }
 

@@ -39,8 +39,8 @@ func (p producer) asked() time.Time { return time.Time{} }
 func (p producer) pid() int         { return 0 }
 func (p producer) end()             { p.client.Close() }
 
-// emulated is a bootstrap under SAM's emulator, aws-lambda-rie. SAM runs it in
-// containers; here it runs without one.
+// emulated is a bootstrap under SAM's emulator, aws-lambda-rie. SAM runs the
+// emulator in a container; here it runs as a plain process.
 type emulated struct {
 	*process
 	url string
@@ -63,7 +63,7 @@ func beginEmulated(_ context.Context, cfg config) (contestant, error) {
 	return &emulated{p, "http://" + ports[0] + "/2015-03-31/functions/function/invocations"}, nil
 }
 
-// like retries while the emulator does not listen yet.
+// like sends a like, and retries until the emulator listens.
 func (e *emulated) like(ctx context.Context) error {
 	for {
 		err := post(ctx, e.url, event(), func(r *http.Response) error { return answered(r.Body) })
@@ -143,7 +143,7 @@ func freePorts(n int) ([]string, error) {
 		if err != nil {
 			return nil, fmt.Errorf("find a free port: %w", err)
 		}
-		defer l.Close() // only at the end, so that all differ
+		defer l.Close() // keep each port open until the return, so that all ports differ
 		addresses = append(addresses, l.Addr().String())
 	}
 	return addresses, nil

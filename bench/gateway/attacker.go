@@ -40,7 +40,7 @@ func startAttacker(ctx context.Context, o options, addr string) (*attacker, erro
 }
 
 // stop ends the attack and returns the clients' reports. It may be called
-// twice; the second call returns nothing.
+// twice; the second call returns no reports.
 func (a *attacker) stop() (reports []hostile.Report, err error) {
 	if a.command.ProcessState != nil {
 		return nil, nil

@@ -23,7 +23,7 @@ type contestant struct {
 	addr  string
 	url   string
 	pid   int
-	ours  *program.Program   // nil for the reference
+	ours  *program.Program   // our gateway; nil if the contestant is the reference server
 	take  func(value []byte) // takes a running count; nil if the contestant reads Kafka itself
 	close func() error
 }
@@ -64,8 +64,8 @@ func start(ctx context.Context, o options, who string, k *counter) (*contestant,
 }
 
 // startOurs starts the gateway, which reads what the processor writes. With
-// -hostile, the gateway has its default limits, except that the limit per address
-// allows all viewers, which share an address.
+// -hostile, the gateway has its default limits, with one exception: all viewers
+// share an address, so the limit per address is raised if they need more.
 func (c *contestant) startOurs(ctx context.Context, o options, k *counter) error {
 	const share = 1000 // the default
 	perAddress, clients := 0, o.viewers+100

@@ -20,8 +20,8 @@ import (
 // partitions is the number of partitions of the ingestion topic and of the repartition topic.
 const partitions = 3
 
-// counter feeds every contestant: a processor that counts the likes of a run,
-// on topics of the run's own.
+// counter is the processor that counts the likes of one run, and so feeds the
+// contestant. Each run has its own topics.
 type counter struct {
 	env       []string // settings that the processor and our gateway share
 	topics    likes.Topics
@@ -32,8 +32,8 @@ type counter struct {
 	records atomic.Int64 // running counts read so far
 }
 
-// startCounter starts a processor and waits until it counts. The reference handles
-// only running counts, so a pane lasts an hour, and hardly ever closes during a run.
+// startCounter starts a processor and waits until it counts. The reference server handles only
+// running counts. So the pane is set to an hour: then final counts hardly ever come during a run.
 func startCounter(ctx context.Context, o options, who string) (k *counter, err error) {
 	prefix := fmt.Sprintf("bench-gateway-%d-%s-", os.Getpid(), who)
 	k = &counter{topics: likes.Topics{
@@ -73,8 +73,8 @@ func startCounter(ctx context.Context, o options, who string) (k *counter, err e
 	return k, err
 }
 
-// follow reads the running counts until ctx ends, counts them, and passes them
-// to take if that is not nil.
+// follow reads the running counts until ctx ends, counts them, and passes each
+// one to the function take, unless take is nil.
 func (k *counter) follow(ctx context.Context, o options, take func(value []byte)) error {
 	cl, err := kgo.NewClient(kgo.SeedBrokers(o.broker), kgo.ConsumeTopics(k.topics.Live),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), kgo.FetchIsolationLevel(kgo.ReadCommitted()))

@@ -120,9 +120,9 @@ type phase struct {
 	likes    int // likes to be seen: each counts once for every viewer of its video
 	dropped  int // viewers that were disconnected
 	took     time.Duration
-	cpu      time.Duration // the gateway's
+	cpu      time.Duration // CPU time of the gateway
 	attack   time.Duration // CPU time of the hostile clients
-	resident int64         // the gateway's, bytes at the end
+	resident int64         // the gateway's resident memory at the end of the phase, in bytes
 	peak     int64
 	most     sample
 }
@@ -157,7 +157,7 @@ func (s *hostileRun) phase(ctx context.Context, name string, a *attacker) (*phas
 	if err != nil {
 		return nil, err
 	}
-	time.Sleep(time.Second) // for events under way
+	time.Sleep(time.Second) // let the events under way arrive
 	s.crowd.measuring.Store(nil)
 	p.cpu, p.attack, p.took = program.CPU(pid)-cpu, a.cpu()-attack, time.Since(began)
 	p.likes, p.dropped = likes*(s.o.viewers/s.o.videos), int(s.crowd.dropped.Load()-dropped)
@@ -167,7 +167,7 @@ func (s *hostileRun) phase(ctx context.Context, name string, a *attacker) (*phas
 	return p, nil
 }
 
-// sample is what watch reads every second.
+// sample holds the numbers that [hostileRun.watch] reads every second.
 type sample struct {
 	goroutines, clients float64
 	program.Network

@@ -16,8 +16,8 @@ import (
 
 // ledger sends random likes to the ingestion topic, and records when each like was
 // acknowledged. For each contestant, it sends the same likes at the same rate. All
-// likes of a video are in one partition, so a total of n means that the first n have
-// been counted.
+// likes of a video are in one partition, so a total of n means that the video's
+// first n likes have been counted.
 type ledger struct {
 	o      options
 	k      *counter
@@ -30,7 +30,7 @@ type ledger struct {
 	fail  atomic.Pointer[error]
 }
 
-// newLedger returns a ledger with room for the likes of the given time.
+// newLedger returns a ledger that can hold all likes that are sent during the duration room.
 func newLedger(o options, k *counter, room time.Duration) *ledger {
 	l := &ledger{o: o, k: k, random: rand.New(rand.NewPCG(1, 1)), began: time.Now()}
 	l.sent, l.first, l.acked = make([]int, o.videos), make([]int, o.videos), make([][]atomic.Int64, o.videos)
@@ -87,12 +87,12 @@ func (l *ledger) like(ctx context.Context, video int) error {
 	return nil
 }
 
-// begin makes only later likes count as measured. It must not run concurrently
-// with send.
+// begin starts a measurement: likes that were sent earlier are not measured. It
+// must not run concurrently with [ledger.send].
 func (l *ledger) begin() { copy(l.first, l.sent) }
 
-// since returns how long ago a video's like n was acknowledged, or 0 if the
-// acknowledgement is still under way, and whether that like is measured.
+// since returns how long ago like number n of a video was acknowledged, or 0 if the
+// acknowledgement is still under way. It also reports whether that like is measured.
 func (l *ledger) since(now time.Time, video, n int) (time.Duration, bool) {
 	if n < l.first[video] || n >= len(l.acked[video]) {
 		return 0, false

@@ -2,9 +2,9 @@
 
 // Command gateway measures the gateway. Many viewers connect over WebSockets,
 // each watching one of a hundred videos, while likes come in and a processor
-// counts them. It reports memory per viewer, CPU, the share of the expected
-// events that arrived, and the time from the acknowledgement of a like until each
-// viewer of the video has read a total that includes the like. `make bench-gateway` starts
+// counts them. It reports memory per viewer, CPU, the share of the expected events that
+// arrived, and the latency. The latency is the time from the acknowledgement of a like until
+// a viewer of the video has read a total that includes the like. `make bench-gateway` starts
 // a broker for it and runs it.
 //
 // It compares the gateway with a server that has the same rooms, but uses the

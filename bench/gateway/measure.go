@@ -79,7 +79,7 @@ func measure(ctx context.Context, o options, who string) (r result, err error) {
 	if _, err := l.send(ctx, settle); err != nil { // to warm up
 		return r, err
 	}
-	time.Sleep(time.Second) // for events under way, which are not measured
+	time.Sleep(time.Second) // let the warm-up's events arrive before the measurement begins
 	l.begin()
 	crowd.measuring.Store(&r.tally)
 	cpu, records, began := program.CPU(c.pid), k.records.Load(), time.Now()
@@ -88,7 +88,7 @@ func measure(ctx context.Context, o options, who string) (r result, err error) {
 		return r, err
 	}
 	r.who, r.perViewer, r.took = who, (full-empty)/int64(o.viewers), time.Since(began)
-	time.Sleep(time.Second) // for events under way
+	time.Sleep(time.Second) // let the events under way arrive
 	perVideo := o.viewers / o.videos
 	r.cpu, r.peak = program.CPU(c.pid)-cpu, program.Peak(c.pid)
 	r.due, r.likes = int(k.records.Load()-records)*perVideo, likes*perVideo

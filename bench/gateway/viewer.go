@@ -15,7 +15,7 @@ type viewer struct {
 	fd    int
 	rest  []byte // the beginning of a frame
 	video int
-	seen  int // likes
+	seen  int // the highest total that the viewer has received
 }
 
 // read reads once, calls the given function for each event of running counts,

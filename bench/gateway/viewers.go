@@ -32,11 +32,11 @@ type crowd struct {
 	done      chan struct{}
 }
 
-// tally holds what is measured at the viewers. Only the reading thread may use it
-// until leave has returned.
+// tally holds what is measured at the viewers. Until [crowd.leave] has
+// returned, only the reading thread may use it.
 type tally struct {
 	events    int
-	latencies program.Times // of the likes that they have seen
+	latencies program.Times // one for each like that a viewer has seen
 }
 
 // at returns a quantile of the latencies in milliseconds, or -1 if there are

@@ -39,7 +39,7 @@ func TestOtherProcessesDoNotInheritViewers(t *testing.T) {
 	}
 }
 
-// open lets everybody in.
+// open is a handler that accepts every client.
 type open struct{}
 
 func (open) Connect(*socketio.Socket, json.RawMessage) error { return nil }

@@ -151,7 +151,8 @@ func acknowledgements(ctx context.Context, o options, url string, pid int) error
 	return nil
 }
 
-// compare measures the contestants in turn. The argument load is an index into the field clients of each.
+// compare measures the contestants in turn. The argument load selects the
+// number of clients: it is an index into each contestant's field clients.
 func compare(ctx context.Context, o options, contestants []contestant, load int) error {
 	times, cpu := make([]program.Times, len(contestants)), make([]time.Duration, len(contestants))
 	for round := range o.rounds + 1 {

@@ -16,14 +16,14 @@ import (
 // next likes only after the earlier ones were counted. So the total that includes the
 // likes under way is known.
 type board struct {
-	videos map[string]*probe // never changes; its probes do
+	videos map[string]*probe // the map never changes, but the probes in it do
 
 	mu    sync.Mutex // guards the rest, and the probes
 	idle  []*probe
 	known []timed
 }
 
-// probe is a video of a board, and the likes of it that are under way.
+// probe is one video of a board, with the state of its likes that are under way.
 type probe struct {
 	video string
 	want  uint64    // the total that includes the likes under way
@@ -31,9 +31,8 @@ type probe struct {
 	seen  time.Time // zero until a running count includes them
 }
 
-// timed is a measurement. For a like, took begins when the like was sent, and ends
-// at acked. For a probe, took begins at acked, and ends when its running count was
-// seen.
+// timed is a measurement. For a like, the field took is the time from sending to the acknowledgement.
+// For a probe, it is the time from the acknowledgement until the running count was seen.
 type timed struct {
 	acked time.Time
 	took  time.Duration
@@ -72,7 +71,7 @@ func (b *board) acknowledged(p *probe) {
 	b.done(p)
 }
 
-// see takes in a running count.
+// see notes a running count, which was read at the given time.
 func (b *board) see(r *kgo.Record, at time.Time) error {
 	p := b.videos[string(r.Key)]
 	if p == nil {
@@ -93,8 +92,8 @@ func (b *board) see(r *kgo.Record, at time.Time) error {
 	return nil
 }
 
-// done finishes a probe if it was both acknowledged and seen. If it was seen before
-// it was acknowledged, it took no time. The caller holds mu.
+// done finishes a probe if it was both acknowledged and seen. If the running count
+// came before the acknowledgement, the probe's duration is 0. The caller holds mu.
 func (b *board) done(p *probe) {
 	if p.acked.IsZero() || p.seen.IsZero() {
 		return
@@ -136,7 +135,7 @@ func (b *board) between(from, to time.Time) (t program.Times) {
 }
 
 // follow reads the committed records of the topics from the start, until ctx is
-// done. It calls see with each record and the time at which the record came.
+// done. It calls the function see with each record and the time at which the record came.
 func follow(ctx context.Context, broker string, topics []string, see func(*kgo.Record, time.Time) error) error {
 	cl, err := kgo.NewClient(kgo.SeedBrokers(broker), kgo.ConsumeTopics(topics...),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), kgo.FetchIsolationLevel(kgo.ReadCommitted()))

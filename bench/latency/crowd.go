@@ -12,8 +12,8 @@ import (
 // finals holds the topics of final counts.
 var finals = []string{"video_aggregations_1", "video_aggregations_5", "video_aggregations_10"}
 
-// crowd holds the many different videos that are liked if the flag -pane is set, and
-// what was read about them.
+// crowd holds the many different videos that are liked if the flag -pane is
+// set, and statistics of their records in the output topics.
 type crowd struct {
 	ids map[string]struct{} // never changes
 
@@ -24,7 +24,7 @@ type crowd struct {
 	lastLive  map[int32]time.Time
 }
 
-// rows counts the records of a topic that belong to the many videos.
+// rows counts the records of a topic that belong to the crowd's videos.
 type rows struct {
 	n           int
 	first, last time.Time
@@ -54,7 +54,7 @@ func newCrowd(ids []string) *crowd {
 	return c
 }
 
-// see takes in a record of any output.
+// see notes a record of any output topic.
 func (c *crowd) see(r *kgo.Record, at time.Time) error {
 	_, ours := c.ids[string(r.Key)]
 	c.mu.Lock()
@@ -74,7 +74,7 @@ func (c *crowd) see(r *kgo.Record, at time.Time) error {
 	return nil
 }
 
-// of returns what was read of the many videos in a topic so far.
+// of returns the number and the times of the crowd's records that were read from a topic so far.
 func (c *crowd) of(topic string) rows {
 	c.mu.Lock()
 	defer c.mu.Unlock()

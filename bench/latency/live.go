@@ -13,8 +13,8 @@ import (
 
 const live = "video_likes_live"
 
-// maxInFlight bounds the unanswered likes of the load. While there are that
-// many, the rate falls.
+// maxInFlight bounds the unanswered likes of the load. At this bound, further
+// likes wait, and so the rate falls.
 const maxInFlight = 512
 
 // probeVideos is the number of videos of the probes. It bounds the probes under

@@ -36,7 +36,7 @@ func main() {
 	flag.IntVar(&o.probes, "probes", 200, "how many of the likes per second are timed")
 	flag.IntVar(&o.videos, "videos", 10_000, "videos of the likes that are not timed, by Zipf's law with s = 1.1")
 	flag.DurationVar(&o.warm, "warm", 10*time.Second, "how long to warm up")
-	flag.DurationVar(&o.span, "for", 2*time.Minute, "how long to measure; two minutes have two publications")
+	flag.DurationVar(&o.span, "for", 2*time.Minute, "how long to measure; in two minutes, two panes are published")
 	flag.IntVar(&o.rounds, "rounds", 3, "rounds of the API and of a plain produce, in turn")
 	flag.DurationVar(&o.round, "round", 5*time.Second, "length of a round")
 	flag.IntVar(&o.many, "pane", 0, "publish a pane with this many videos, and measure how long that takes and what it delays")

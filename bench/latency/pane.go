@@ -15,7 +15,7 @@ const (
 	grace = 5 * time.Second
 )
 
-// The load in addition to the many videos.
+// The background load, which is sent in addition to the likes of the crowd's videos.
 const (
 	othersRate = 1000 // likes per second
 	probeRate  = 50   // probes per second, of each kind
@@ -27,8 +27,8 @@ const (
 // publishedWithin bounds the time until everything is published.
 const publishedWithin = 15 * time.Minute
 
-// publication sends one like of each of many videos within a pane. That pane is
-// the ninth of ten, so that all three windows close soon. Probes go on until all
+// publication sends one like for each of many videos, all within one pane. That pane is the
+// ninth of a ten-pane window, so that all three windows close soon. Probes go on until all
 // final and running counts of these likes are published.
 func publication(ctx context.Context, o options) error {
 	producer, err := newProducer(o.broker)
@@ -67,7 +67,7 @@ func publication(ctx context.Context, o options) error {
 	run(func() error { p.probes(ctx, busy, busyLikes); return nil })
 
 	began := time.Now()
-	due := began.Add(o.warm).Truncate(10 * pane).Add(8 * pane) // for now, the pane's start
+	due := began.Add(o.warm).Truncate(10 * pane).Add(8 * pane) // the pane's start; moved to its due time below
 	if due.Before(began.Add(o.warm)) {
 		due = due.Add(10 * pane)
 	}

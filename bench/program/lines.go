@@ -19,7 +19,7 @@ type Value struct {
 //	BenchmarkThroughput/work=zipf/who=ours 1 825000 likes/s 1.13 cpu-s/M-likes
 //
 // name is the part after "Benchmark"; spaces and commas in it are replaced by
-// "-". One line is one run: benchstat compares the lines of several.
+// "-". One line is one run: benchstat compares the lines of several runs.
 func PrintLine(w io.Writer, name string, values ...Value) {
 	var b strings.Builder
 	b.WriteString("Benchmark" + strings.Map(func(r rune) rune {

@@ -10,9 +10,9 @@ import (
 )
 
 // Main is the main function of a benchmark. It parses the flags that the caller has
-// defined, and calls run. The context of run ends on SIGINT or SIGTERM, or when nobody
-// reads the output any more (SIGPIPE), so that the programs under test do not outlive the
-// benchmark. If run fails, Main prints the error after the name and exits with status 1.
+// defined, and calls the function run. The context passed to run ends on SIGINT or SIGTERM, or
+// when nobody reads the output any more (SIGPIPE). So the programs under test do not outlive
+// the benchmark. If run fails, Main prints the error after the name and exits with status 1.
 func Main(name string, run func(context.Context) error) {
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGPIPE)

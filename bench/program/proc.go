@@ -23,7 +23,7 @@ func CPU(pid int) time.Duration {
 	if len(f) < 13 {
 		return 0
 	}
-	user, _ := strconv.ParseInt(f[11], 10, 64) // as the kernel writes it
+	user, _ := strconv.ParseInt(f[11], 10, 64) // cannot fail: the kernel writes a number
 	system, _ := strconv.ParseInt(f[12], 10, 64)
 	return time.Duration(user+system) * clockTick
 }
@@ -33,8 +33,8 @@ func CPU(pid int) time.Duration {
 func Resident(pid int) int64 { return status(pid, "VmRSS") }
 
 // Peak returns the most resident memory in bytes that a process has had, or 0
-// if it cannot be read. It must be called before the process ends: the peak that
-// the system reports for an ended process includes that of its parent at the fork.
+// if it cannot be read. It must be called before the process ends: for an ended
+// process, the system's figure also covers the memory that the parent had at the fork.
 func Peak(pid int) int64 { return status(pid, "VmHWM") }
 
 // status returns a number of kilobytes from /proc/PID/status, in bytes.
@@ -45,7 +45,7 @@ func status(pid int, name string) int64 {
 	}
 	for line := range strings.Lines(string(text)) {
 		if value, is := strings.CutPrefix(line, name+":"); is {
-			kb, _ := strconv.ParseInt(strings.Fields(value)[0], 10, 64) // as the kernel writes it
+			kb, _ := strconv.ParseInt(strings.Fields(value)[0], 10, 64) // cannot fail: the kernel writes a number
 			return kb << 10
 		}
 	}
@@ -54,7 +54,7 @@ func status(pid int, name string) int64 {
 
 // ForgetPeak resets a process's Peak to its current memory.
 func ForgetPeak(pid int) error {
-	const peak = "5" // the kernel's code for it
+	const peak = "5" // the value of clear_refs that resets the peak
 	if err := os.WriteFile(fmt.Sprintf("/proc/%d/clear_refs", pid), []byte(peak), 0o200); err != nil {
 		return fmt.Errorf("reset peak memory of process %d: %w", pid, err)
 	}
@@ -80,7 +80,7 @@ func ReadNetwork() (n Network) {
 		}
 		f := strings.Fields(numbers)
 		for i := 0; i+1 < len(f); i += 2 {
-			value, _ := strconv.ParseInt(f[i+1], 10, 64) // as the kernel writes it
+			value, _ := strconv.ParseInt(f[i+1], 10, 64) // cannot fail: the kernel writes a number
 			switch f[i] {
 			case "mem":
 				n.Bytes = value * int64(os.Getpagesize())

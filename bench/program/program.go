@@ -20,15 +20,15 @@ type Config struct {
 	Path string   // the program
 	Env  []string // settings besides the environment that it inherits
 	Log  string   // file for its output, which Start creates or replaces
-	// Namespace is the network namespace of Linux to run the program in, and Host is
-	// its address there. Both may be empty.
+	// Namespace is the Linux network namespace to run the program in, and Host
+	// is the program's address there. Both may be empty.
 	Namespace, Host string
 }
 
 // Program is a process that was started. Any goroutine may call PID, Ready, Metrics
 // and Profile; the other methods belong to one goroutine.
 type Program struct {
-	Began time.Time // before it was started
+	Began time.Time // the time just before the process was started
 	cmd   *exec.Cmd
 	admin string
 	log   string
@@ -80,7 +80,7 @@ func Start(ctx context.Context, cfg Config) (*Program, error) {
 // PID returns the process's id.
 func (p *Program) PID() int { return p.cmd.Process.Pid }
 
-// Ready waits until the program reports ready, and returns the time. An error
+// Ready waits until the program reports ready, and returns the time at which it did. An error
 // contains the end of the program's log.
 func (p *Program) Ready(ctx context.Context) (time.Time, error) {
 	ctx, cancel := context.WithTimeout(ctx, readyWithin)
@@ -106,7 +106,7 @@ func (p *Program) Ready(ctx context.Context) (time.Time, error) {
 }
 
 // Metrics returns the program's metrics. The key of a value is the metric's name with its
-// labels, as /metrics has them. The name alone is the key of the sum over all labels.
+// labels, as /metrics has them. A name without labels maps to the sum over all labels of that metric.
 func (p *Program) Metrics(ctx context.Context) (map[string]float64, error) {
 	resp, err := Get(ctx, "http://"+p.admin+"/metrics")
 	if err != nil {
@@ -134,7 +134,7 @@ func (p *Program) Metrics(ctx context.Context) (map[string]float64, error) {
 	return all, lines.Err()
 }
 
-// Usage is what a process has used: CPU in its whole life, memory until Stop.
+// Usage holds the CPU time of a process's whole life, and its peak memory up to the call of Stop.
 type Usage struct {
 	CPU  time.Duration
 	Peak int64 // resident memory, bytes
@@ -147,7 +147,7 @@ func (p *Program) Stop() (Usage, error) {
 	u := Usage{Peak: Peak(p.cmd.Process.Pid)}
 	err := p.cmd.Process.Signal(syscall.SIGTERM)
 	if errors.Is(err, os.ErrProcessDone) {
-		err = nil // p.err has how it ended
+		err = nil // p.err reports how the process ended
 	}
 	kill := time.AfterFunc(stopWithin, func() { _ = p.cmd.Process.Kill() }) // it may have ended just now
 	defer kill.Stop()

@@ -18,7 +18,7 @@ func (t Times) At(q float64) time.Duration {
 	return t[int(q*float64(len(t)-1))]
 }
 
-// Sort sorts them in place, for At.
+// Sort sorts the times in place, as [Times.At] requires.
 func (t Times) Sort() { slices.Sort(t) }
 
 // Columns is the heading above Row.

@@ -46,7 +46,7 @@ func (c *counter) fill(ctx context.Context) error {
 		return err
 	}
 	filling := *c
-	filling.env = []string{"COUNTER_MEMORY_MIB=4096"} // otherwise so many videos would be counted in parts
+	filling.env = []string{"COUNTER_MEMORY_MIB=4096"} // with less, this many videos would be counted in parts
 	return filling.whileRunning(ctx, func(p *program.Program) error {
 		return await(ctx, p, "likes_final_counts_total", windowsPerLike*c.videos)
 	})
@@ -92,7 +92,7 @@ func await(ctx context.Context, p *program.Program, metric string, want int) err
 		if err != nil {
 			return err
 		}
-		if int(m[metric]) >= want { // greater if likes were read again
+		if int(m[metric]) >= want { // the metric can exceed want if likes were read again
 			return nil
 		}
 		time.Sleep(100 * time.Millisecond)
@@ -108,8 +108,8 @@ func (c *counter) likeEach(ctx context.Context) error {
 	})
 }
 
-// spread returns the instant of like i, counted from 0, of n likes that are spread
-// evenly over likesSpan from start on.
+// spread spreads n likes evenly over likesSpan, beginning at start, and returns
+// the instant of like i. The first like has i = 0.
 func spread(start time.Time, i, n int) time.Time {
 	return start.Add(time.Duration(float64(likesSpan) * float64(i) / float64(n)))
 }

@@ -5,7 +5,8 @@
 // The changelog is genuine: first, the processor itself counts likes with
 // timestamps of an hour ago. Three durations are measured, each from the
 // start of the process: until the processor reports ready, until the first COUNT
-// partition begins to count, and until the last one does. The log shows the latter two.
+// partition begins to count, and until the last one does. The last two
+// durations are read from the processor's log.
 package main
 
 import (
@@ -143,7 +144,7 @@ type result struct {
 	ready       time.Duration // from the start of the process
 	first, last time.Duration // likewise, until the first and the last partition counts
 	records     int           // changelog records applied
-	perSecond   float64       // of the slowest partition, from the start of the process
+	perSecond   float64       // records per second of the slowest partition, from the start of the process
 	usage       program.Usage
 }
 

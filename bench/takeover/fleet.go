@@ -29,12 +29,12 @@ const (
 
 var allEvents = []string{none, kill, stop, restart, freeze, cut, broker}
 
-// fleet is the processors.
+// fleet holds the processors under test.
 type fleet struct {
 	options
 	dir     string
 	env     []string           // more settings
-	running []*program.Program // nil for one that has ended
+	running []*program.Program // nil for a processor that has ended
 }
 
 // start starts a processor with the store that it had, and waits until it is
@@ -70,7 +70,7 @@ func (f *fleet) end(i int) error {
 	return err
 }
 
-// strike makes an event happen, to a random processor if it concerns only one. The
+// strike makes an event happen. If the event concerns a single processor, strike picks one at random. The
 // caller calls undo after the trial.
 func (f *fleet) strike(ctx context.Context, event string) (undo func() error, err error) {
 	i := rand.IntN(f.processors)
@@ -140,8 +140,8 @@ func (f *fleet) stop() (err error) {
 	return err
 }
 
-// killCoordinator kills the broker that coordinates the group of PARTITION. undo starts
-// the broker again.
+// killCoordinator kills the broker that coordinates the group of PARTITION. The
+// returned function starts the broker again.
 func (f *fleet) killCoordinator(ctx context.Context) (undo func() error, err error) {
 	node, err := coordinator(ctx, f.brokers())
 	if err != nil {

@@ -27,21 +27,21 @@ import (
 
 func main() {
 	var o options
-	flag.StringVar(&o.broker, "broker", "localhost:9094", "the brokers, separated by commas, which must be empty")
+	flag.StringVar(&o.broker, "broker", "localhost:9094", "the brokers, separated by commas; they must hold no data")
 	flag.StringVar(&o.processor, "processor", "dist/processor", "the program to measure")
 	flag.StringVar(&o.dir, "dir", os.TempDir(), "folder for stores and logs during a run")
 	flag.IntVar(&o.processors, "processors", 3, "processors that share the work")
 	flag.IntVar(&o.rate, "rate", 2000, "likes per second")
 	flag.IntVar(&o.trials, "trials", 20, "trials of each kind, in turn")
 	flag.StringVar(&o.events, "events", "none,kill,stop,restart,freeze",
-		"what happens: none measures the usual silence; kill, stop and freeze are SIGKILL, SIGTERM and SIGSTOP to a processor; "+
-			"restart restarts all, one after the other; cut drops a processor's packets, and needs -hosts; "+
-			"broker kills the broker that coordinates the group, and needs BROKERS=3")
+		"what happens: 'none' measures the usual silence; 'kill', 'stop' and 'freeze' send SIGKILL, SIGTERM and SIGSTOP to a processor; "+
+			"'restart' restarts all processors, one after the other; 'cut' drops a processor's packets, and needs -hosts; "+
+			"'broker' kills the broker that coordinates the group, and needs BROKERS=3")
 	flag.BoolVar(&o.hosts, "hosts", false,
 		"run up to three processors as on machines of their own; needs root on Linux, and deploy/bench.sh")
-	flag.DurationVar(&o.watch, "watch", 10*time.Second, "length of a trial, longer than the session of a group")
+	flag.DurationVar(&o.watch, "watch", 10*time.Second, "length of a trial; should exceed the group's session timeout")
 	flag.DurationVar(&o.settle, "settle", 8*time.Second,
-		"time before each trial and after each return, in which processors get their partitions")
+		"time for processors to get their partitions, before each trial and after each event is undone")
 	flag.DurationVar(&o.cost, "cost", 0,
 		"instead of events, measure the CPU of active tasks, of standbys and of a spare processor, each for this long")
 	flag.StringVar(&o.peers, "peers", "", "folder with probes.sh, which measures Kafka Streams after kill -9")
@@ -131,7 +131,8 @@ func measure(ctx context.Context, f *fleet, events []string) error {
 				return err
 			}
 			s.begin()
-			// A processor that is started here ends with its context, so it gets ctx, which lasts longest.
+			// Pass ctx, which outlasts the context named counting: a processor
+			// that is started here is stopped when its context ends.
 			undo, err := f.strike(ctx, event)
 			if err == nil {
 				err = sleep(counting, f.watch)

@@ -18,8 +18,8 @@ import (
 // repartition topic, as processors create them.
 const partitions = 3
 
-// A final count that comes later than lateAfter after the end of its window is late.
-// Usually a final count comes after seven seconds: the grace and the idle limit.
+// lateAfter is how long a final count may take, from the end of its window, before it
+// counts as late. Usually it takes seven seconds: the grace plus COUNTER_IDLE_AFTER.
 const lateAfter = 10 * time.Second
 
 // silence finds out for how long a video had no running count, and which final counts
@@ -29,8 +29,8 @@ type silence struct {
 
 	mu   sync.Mutex // guards the rest
 	last map[string]time.Time
-	most time.Duration      // since begin
-	late map[time.Time]bool // ends of the windows whose final counts were late, since begin
+	most time.Duration      // the longest silence in the current measurement
+	late map[time.Time]bool // ends of the windows whose final counts were late in the current measurement
 }
 
 func newSilence() *silence {
@@ -61,8 +61,9 @@ func (s *silence) begin() {
 	s.most, s.late = 0, make(map[time.Time]bool)
 }
 
-// longest returns the longest silence of a video since begin, and the number of windows
-// with late final counts. A silence that has not ended counts, too.
+// longest returns the longest silence of a video since the last call of
+// [silence.begin], and the number of windows with late final counts. A silence
+// that has not ended counts, too.
 func (s *silence) longest() (time.Duration, int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -11,9 +11,9 @@ import (
 	"distributed-counter/bench/program"
 )
 
-// countInMaps counts the likes of a topic in maps. It runs in a process of its own, the
-// contestant "ceiling", and prints how long the counting took, in nanoseconds, and the
-// peak memory of the process, in bytes.
+// countInMaps counts the likes of a topic in maps. It is the contestant "ceiling",
+// and runs in a process of its own. It prints two numbers: the nanoseconds that
+// the counting took, and the peak memory of the process in bytes.
 func countInMaps(ctx context.Context, o options, topic string) error {
 	cl, err := kgo.NewClient(kgo.SeedBrokers(o.broker), kgo.ConsumeTopics(topic),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()))

@@ -8,7 +8,7 @@ import (
 	"distributed-counter/bench/program"
 )
 
-// size is one point of the growth.
+// size is one combination of videos and partitions that -growth measures.
 type size struct{ videos, parts int }
 
 // sizes returns growing numbers of videos with the usual partitions, and

@@ -33,14 +33,14 @@ func main() {
 	flag.IntVar(&o.runs, "runs", 3, "runs of each contestant, in turn")
 	flag.IntVar(&o.warm, "warm", 3, "runs that warm up the broker, and are not measured")
 	flag.IntVar(&o.parts, "partitions", 3, "partitions of the ingestion topic and of the repartition topic")
-	flag.IntVar(&o.memory, "memory", 4096, "COUNTER_MEMORY_MIB of our processor; the default does not slow it down")
+	flag.IntVar(&o.memory, "memory", 4096, "COUNTER_MEMORY_MIB of our processor; the default is large enough not to slow it down")
 	flag.StringVar(&o.work, "work", "zipf,viral,flat,keyed", "workloads")
 	flag.StringVar(&o.who, "who", "ceiling,ours", "contestants")
 	flag.StringVar(&o.dir, "dir", os.TempDir(), "folder for stores during a run")
 	flag.StringVar(&o.peers, "peers", "", "folder with bench.sh, which runs all other contestants")
 	flag.StringVar(&o.profile, "cpuprofile", "", "file for a CPU profile of the processor; each run replaces it")
 	flag.DurationVar(&o.profiled, "cputime", 10*time.Second, "length of the profile, which starts when the processor is ready")
-	flag.StringVar(&o.audit, "audit", "", "the command for operators, such as dist/counter, to audit each run of ours")
+	flag.StringVar(&o.audit, "audit", "", "path of the command for operators, such as dist/counter; if set, it audits each run of our processor")
 	flag.BoolVar(&o.growth, "growth", false, "measure only our processor, with growing numbers of videos and partitions")
 	flag.StringVar(&o.ceiling, "ceiling", "", "count the likes of this topic in maps, and exit (used by bench itself)")
 	program.Main("bench", func(ctx context.Context) error { return run(ctx, o) })
@@ -85,8 +85,8 @@ func run(ctx context.Context, o options) error {
 }
 
 // warmUp runs our processor and discards the results. A broker that has just
-// started compiles its own code for some seconds of CPU time. The first
-// contestant would pay for that, and a fast one would suffer most.
+// started compiles its own code for some seconds of CPU time. That would slow
+// the first contestant down, the more so the faster the contestant is.
 func warmUp(ctx context.Context, o options) error {
 	o.likes, o.audit = min(o.likes, 2_000_000), ""
 	w, err := newWorkload(strings.Split(o.work, ",")[0], o)

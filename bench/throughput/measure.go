@@ -20,8 +20,8 @@ type result struct {
 	likes     int
 	ready     time.Duration // from start to ready
 	took      time.Duration // from ready to the last row
-	cpu       time.Duration // of the contestant, in the same time; for the ceiling, of its whole life
-	brokerCPU time.Duration // in the same time
+	cpu       time.Duration // the contestant's, from ready to the last row; for "ceiling", over its whole life
+	brokerCPU time.Duration // the broker's, over the same period
 	rss       int64         // peak resident memory, bytes
 	spread    string
 }
@@ -151,7 +151,7 @@ func measureOurs(ctx context.Context, o options, w *workload, n names) (result, 
 
 type readiness struct {
 	instant
-	err error // also that of the profile
+	err error // from waiting for the program, or from taking the profile
 }
 
 // whenReady waits until a program is ready, and returns that instant. If a profile
@@ -165,9 +165,9 @@ func whenReady(ctx context.Context, o options, p *program.Program) readiness {
 	return readiness{at, err}
 }
 
-// environment returns the processor's settings for a run: the broker, names and a folder
-// of the run's own, the numbers of partitions, the memory, and event times as the likes
-// have them. All other settings have their defaults.
+// environment returns the processor's settings for a run: the broker, the run's own
+// topics, group and folder, the numbers of partitions, and the memory. Event time is the
+// timestamp that the benchmark gave each like. All other settings have their defaults.
 func environment(o options, n names, dir string) []string {
 	env := []string{
 		"MODE=prod", "KAFKA_BROKERS=" + o.broker, "KAFKA_GROUP_ID_FOR_WORKER=" + n.group,

@@ -76,7 +76,7 @@ func (n output) await(ctx context.Context, o options) (instant, error) {
 		if sum != end {
 			last, end = now(o, n.pid), sum
 		}
-		// The ends of transactions have offsets, too, so there are at most sum rows.
+		// Transaction markers take offsets, too, so the sum is only an upper bound of the number of rows.
 		if uint64(sum) < n.want.rows || time.Since(last.at) < quiet {
 			continue
 		}

@@ -14,9 +14,8 @@ type rows struct {
 	starts map[string]time.Time // the few distinct starts of windows, by their text
 }
 
-// add adds a row: JSON without spaces between its tokens, and with ids that
-// need no escaping, like the ids of a workload. A missing field is an error; a
-// wrong one changes the answer.
+// add adds a row. The row must be JSON without spaces between its tokens, and its id must need no escaping,
+// which is true of a workload's ids. A missing field is an error; a wrong value changes r.answer.
 func (r *rows) add(value []byte) error {
 	length, ok := field(value, `"type":"`, '"')
 	minutes := minutesOf(length)

@@ -12,7 +12,7 @@ import (
 // workload is a sequence of likes, the same in every run.
 type workload struct {
 	name   string
-	likes  int // records; some of them may repeat others
+	likes  int // the number of records, including likes that are sent again
 	videos [][]byte
 	pick   func(r *rand.Rand) func() int
 	keyed  bool

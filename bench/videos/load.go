@@ -21,7 +21,7 @@ import (
 const (
 	hot        = 1_000   // videos that half of the requests are for
 	requests   = 2_000   // per second
-	changes    = 1_000   // running counts per second, meanwhile
+	changes    = 1_000   // running counts that are published per second during the requests
 	clients    = 16      // connections
 	partitions = 3       // of each topic
 	buffered   = 100_000 // the most records that wait to be sent
@@ -32,7 +32,7 @@ const (
 type publisher struct {
 	client *kgo.Client
 	topics likes.Topics
-	last   [hot]int64 // for each hot video, the last total that the method change published
+	last   [hot]int64 // for each hot video, the last total that [publisher.change] published
 }
 
 func newPublisher(o options) (*publisher, error) {
@@ -65,8 +65,8 @@ func (p *publisher) record(i int, total int64) *kgo.Record {
 	return &kgo.Record{Topic: p.topics.Live, Partition: at, Key: []byte(id), Value: l.Append(nil)}
 }
 
-// fill creates the topics and publishes counts of all videos. It skips the first videos if an earlier run has published
-// them, judging by the number of records in the topic.
+// fill creates the topics and publishes counts of all videos. It skips the videos that an
+// earlier run has published, and estimates their number from the records in the topic.
 func (p *publisher) fill(ctx context.Context, videos int) error {
 	admin := kadm.NewClient(p.client)
 	for _, topic := range append(p.topics.Aggregations[:], p.topics.Live) {
@@ -96,7 +96,7 @@ func (p *publisher) fill(ctx context.Context, videos int) error {
 	return failed
 }
 
-// change publishes new counts until ctx is done. Every second count is of a hot video.
+// change publishes new counts until ctx is done. Half of the counts are of hot videos.
 func (p *publisher) change(ctx context.Context, videos int) error {
 	ticker := time.NewTicker(time.Second / changes)
 	defer ticker.Stop()
@@ -135,7 +135,7 @@ func request(ctx context.Context, url string, o options) (a answers, err error) 
 	end := time.Now().Add(o.span)
 	for k := range clients {
 		wait.Go(func() {
-			time.Sleep(time.Duration(k) * time.Second / requests) // or all clients would send at the same instants
+			time.Sleep(time.Duration(k) * time.Second / requests) // so that the clients do not all send at once
 			ticker := time.NewTicker(time.Second * clients / requests)
 			defer ticker.Stop()
 			for i := 0; time.Now().Before(end); i++ {

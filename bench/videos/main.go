@@ -3,7 +3,8 @@
 // open streams of server-sent events. `make bench-videos` starts a broker for it and runs it.
 //
 // The command writes the running counts of the videos itself, as processors do. On a busy machine, look at the CPU time
-// of the gateway, and compare answers that have counts with answers that have none.
+// of the gateway, and compare the response times for counts with those in the
+// row "no counts", which is the baseline.
 package main
 
 import (
@@ -72,7 +73,8 @@ func run(ctx context.Context, o options) (err error) {
 	return nil
 }
 
-// measure starts a gateway, sends requests to it, and stops it or, if kind is "warm", kills it.
+// measure starts a gateway, sends requests to it, and stops it. If kind is
+// "warm", it kills the gateway instead, so that the next start follows a crash.
 func measure(ctx context.Context, o options, p *publisher, dir, kind string) (err error) {
 	addr, err := program.FreeAddr()
 	if err != nil {

@@ -111,7 +111,7 @@ func (s *streams) await(right func(video int, total int64) bool) error {
 }
 
 // end waits until each stream has delivered the last totals that were published, closes the streams, and returns the
-// delays of their events. A total of 0 in last stands for a video that has not changed.
+// delays of their events. In the argument last, a total of 0 stands for a video that has not changed.
 func (s *streams) end(last *[hot]int64) (program.Times, error) {
 	err := s.await(func(video int, total int64) bool { return last[video] == 0 || total == last[video] })
 	s.close()

@@ -17,18 +17,18 @@ import (
 type Report struct {
 	Kind    string `json:"kind"`
 	Reason  string `json:"reason"`  // the label under which the gateway counts dropped clients
-	Clients int    `json:"clients"` // at a time, at most
+	Clients int    `json:"clients"` // the most clients that are connected at a time
 
 	Connected int         `json:"connected"`
 	Refused   map[int]int `json:"refused"` // by status
 	Failed    int         `json:"failed"`  // neither connected nor refused
-	Pieces    int         `json:"pieces"`  // begun after the hello
+	Pieces    int         `json:"pieces"`  // pieces that the clients began to send after their first bytes
 	Dropped   int         `json:"dropped"` // by the gateway
-	Left      int         `json:"left"`    // by themselves, including at the end
+	Left      int         `json:"left"`    // clients that left by themselves, or when the attack ended
 }
 
-// Gather is how long it takes until as many clients of each kind are connected as
-// its rate and the gateway's limits allow.
+// Gather is how long an attack takes to reach its full strength. By then, each
+// kind has connected as many clients as its rate and the gateway's limits allow.
 const Gather = 7 * time.Second
 
 // Attack attacks the gateway at a loopback address until ctx ends. The function room
@@ -60,7 +60,8 @@ type crowd struct {
 	buffer  []byte
 }
 
-// attack keeps as many clients of a kind connected, and as busy, as the kind demands.
+// attack keeps the kind's number of clients connected until ctx ends, and makes
+// them behave as the kind describes.
 func (k *kind) attack(ctx context.Context, to string) (Report, error) {
 	c := &crowd{kind: k, to: to, sockets: make(map[int32]*socket), buffer: make([]byte, 16<<10),
 		report: Report{Kind: k.name, Reason: k.reason, Clients: k.clients, Refused: make(map[int]int)}}
@@ -114,7 +115,8 @@ func (c *crowd) connect(ctx context.Context) error {
 // watch adds a connected socket.
 func (c *crowd) watch(s *socket) error {
 	c.sockets[int32(s.fd)] = s
-	// Without events for reading and writing, each event means that the gateway has dropped the socket.
+	// Do not subscribe to events for reading or writing. Then each event means
+	// that the gateway has dropped the socket.
 	event := unix.EpollEvent{Events: unix.EPOLLRDHUP, Fd: int32(s.fd)}
 	if err := unix.EpollCtl(c.poll, unix.EPOLL_CTL_ADD, s.fd, &event); err != nil {
 		return fmt.Errorf("watch a socket: %w", err)

@@ -12,9 +12,9 @@ import (
 type kind struct {
 	name   string
 	reason string // the label under which the gateway counts dropped clients; "" if it counts none
-	from   string // the address they come from
-	// clients is how many are connected at a time, at most. Those that were dropped or
-	// have left are replaced; connects is the most new connections per second.
+	from   string // the address that the clients come from
+	// clients is the most clients that are connected at a time. Clients that were dropped
+	// or have left are replaced. The field connects limits the new connections per second.
 	clients  int
 	connects int
 	stays    time.Duration // the time until a client leaves silently; 0: it never leaves
@@ -33,8 +33,9 @@ type kind struct {
 
 // The clients' addresses. By default, the gateway accepts 1,000 clients from one
 // address. The kind "never read" reaches this limit, and "connect storm" exceeds it.
-// Half requests are not clients: their limit is 2,000 connections from one address.
-// "half a request" stays below it, since the gateway closes each after five seconds.
+// A connection with an unfinished request does not count as a client. Another limit
+// applies to it: 2,000 connections from one address. The kind "half a request" stays
+// below that limit, since the gateway closes each of its connections after five seconds.
 const (
 	deafFrom  = "127.0.0.2"
 	halfFrom  = "127.0.0.3"
@@ -46,10 +47,10 @@ const (
 const (
 	smallest = 4 << 10 // bytes of the receive buffer of a client that never reads
 	known    = 100     // rooms that such a client registers first; the gateway answers with 40 KB of counts
-	// again is how often it registers them: often enough to fill the kernel's buffers,
-	// but not so often that the gateway slows it down.
+	// again is how often such a client registers those rooms: often enough to fill
+	// the kernel's buffers, but not so often that the gateway slows the client down.
 	again      = 5
-	follows    = 20      // rooms that it stays in: 40 changes a second at 200 likes/s on 100 videos
+	follows    = 20      // rooms that such a client stays in: 40 changes a second at 200 likes/s on 100 videos
 	longList   = 10_000  // rooms in one list
 	hugeFrame  = 2 << 20 // announced bytes of a frame
 	bombBytes  = 8 << 20 // decompressed bytes of a message

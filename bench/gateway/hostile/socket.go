@@ -78,7 +78,7 @@ func (k *kind) upgrade(conn net.Conn) error {
 		"Sec-WebSocket-Key: MDEyMzQ1Njc4OWFiY2RlZg==\r\n%s\r\n", extensions); err != nil {
 		return err
 	}
-	const status = len("HTTP/1.1 ") // its offset; the gateway writes the head of an answer in one piece
+	const status = len("HTTP/1.1 ") // the status's offset; one read gets it, as the gateway writes the head at once
 	answer := make([]byte, 1024)
 	n, err := conn.Read(answer)
 	if err != nil {
@@ -94,8 +94,8 @@ func (k *kind) upgrade(conn net.Conn) error {
 	return nil
 }
 
-// detach duplicates the descriptor, so that the connection itself can be
-// closed.
+// detach returns a duplicate of the connection's descriptor. The socket then
+// stays open when conn is closed.
 func detach(conn *net.TCPConn) (fd int, err error) {
 	raw, err := conn.SyscallConn()
 	if err != nil {
@@ -105,7 +105,7 @@ func detach(conn *net.TCPConn) (fd int, err error) {
 	return fd, errors.Join(outer, err)
 }
 
-// push sends the rest of the last piece or, if there is none, begins the given one. It
+// push sends the unsent rest of the previous piece or, if nothing is left of it, begins the given piece. It
 // sends as much as the socket accepts at once, and reports whether it began the given
 // piece.
 func (s *socket) push(piece []byte, due time.Time) (begun bool) {
