@@ -5,7 +5,7 @@ export default defineConfig({
   publicDir: false,
   build: {
     target: 'es2022',
-    emptyOutDir: false, // the page is there
+    emptyOutDir: false, // dist/ already holds the built page
     lib: { entry: 'client/src/embed.ts', formats: ['es'], fileName: () => 'like-counter.js' },
   },
 })

@@ -19,7 +19,7 @@ function licences(): Plugin {
   }
 }
 
-/** Serves the views at the gateway's addresses. */
+/** Makes the development server serve the views at the same paths as the gateway does. */
 const views: Plugin = {
   name: 'views',
   configureServer(server) {
@@ -36,7 +36,7 @@ export default defineConfig({
   base: './',
   build: {
     target: 'es2022',
-    // One file: three more requests would cost a phone more than they save.
+    // Keep the script in one file: on a phone, three more requests would cost more time than splitting saves.
     modulePreload: false,
     rollupOptions: { input: ['index.html', 'generate.html', 'v/index.html'] },
     assetsInlineLimit: 0,

@@ -1,7 +1,7 @@
 import { defineConfig } from 'vitest/config'
 
 // Chromium against the real gateway, API and processor. Tests mostly wait for windows to
-// pass: three run side by side, in two files at a time, each with its own programs.
+// pass, so two files run at a time, with three concurrent tests in each. Each test has its own API and gateway.
 export default defineConfig({
   test: {
     include: ['browser/**/*.test.ts'],

@@ -6,7 +6,7 @@ const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.mi
 
 type Axe = { run(part: string): Promise<{ violations: { id: string; nodes: { html: string; failureSummary: string }[] }[] }> }
 
-/** Returns what axe finds wrong with a part of a page, for people who use it with other senses or devices. */
+/** Returns the accessibility problems that the checker axe finds in a part of a page. */
 export async function axeFindings(page: Page, part = 'html'): Promise<string[]> {
   await page.evaluate(axe) // not as a script element, which the page's policy forbids
   return page.evaluate(async (part) => {
@@ -30,7 +30,7 @@ export async function watchShifts(page: Page): Promise<void> {
   })
 }
 
-/** Returns how much has moved, as the sum of all layout shifts, and what. */
+/** Returns the sum of all layout shifts, and a text that lists the elements that have moved. */
 export async function shifts(page: Page): Promise<{ sum: number; what: string }> {
   const moved = await page.evaluate(() => (globalThis as unknown as Shifts).moved)
   return { sum: moved.reduce((sum, [value]) => sum + value, 0), what: JSON.stringify(moved) }

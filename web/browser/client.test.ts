@@ -31,7 +31,7 @@ test('the example page: its elements follow the likes, and the most liked video 
   await here.like(second, 2)
   await eventually(() => shown(page, second)).toBe('2 likes')
   await eventually(async () => {
-    await here.like(second, 1) // in every window, since a ranking soon gives way to the next
+    await here.like(second, 1) // on every try, because each window starts a new ranking
     return page.locator('#most').innerText()
   }).toContain(second)
 })
@@ -47,7 +47,7 @@ test('two gateways on one page: each element has the counts of the gateway whose
   const noise: string[] = []
   page.on('pageerror', (error) => noise.push(error.message))
   const other = here.origin.replace('127.0.0.1', 'other.example')
-  const own = '<script type="module" src="/my-like-counter.js"></script>' // it only has a similar name
+  const own = '<script type="module" src="/my-like-counter.js"></script>' // not a gateway's script, despite the similar name
   const code = (gateway: string, id: string) =>
     `<script type="module" src="${gateway}/like-counter.js"></script>${own}<like-counter video="${id}"></like-counter>`
   await page.goto(await here.site(`<!doctype html>${code(here.origin, first)}${code(other, second)}`))

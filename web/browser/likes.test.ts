@@ -40,7 +40,7 @@ test('likes sent by the page arrive as counts, exactly; two browsers see the sam
   await eventually(() => ledger(sender, 'counted')).toBe(71)
   expect(await ledger(sender, 'planned')).toBe(71)
   expect(await sender.locator('.ledger').innerText()).toContain('Every like that was sent is counted, once.')
-  // The windows of each length agree too, and stay so.
+  // The windows of each length add up to the same sums, and the total does not change afterward.
   for (const name of ['2 s', '10 s', '20 s']) {
     await sender.locator('.ledger').getByRole('radio', { name }).check()
     expect(await settled(sender), name).toEqual([71, 71, 71])

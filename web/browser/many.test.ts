@@ -8,7 +8,7 @@ import type { Place } from './world'
 const test = storiesWith(200)
 const atOnce = 16
 
-/** Sends that many likes to each video, as fast as the API accepts them. */
+/** Sends the given number of likes to every video, as fast as the API accepts them. */
 async function likeAll(here: Place, each: number): Promise<void> {
   const left = here.ids.flatMap((id) => Array<string>(each).fill(id)).sort(() => Math.random() - 0.5)
   const next = async () => {
@@ -42,7 +42,7 @@ test.sequential('two hundred videos, all of them liked at once: each is counted,
     const { work } = globalThis as unknown as { work: Work }
     return { ...work, seconds: (performance.now() - work.since) / 1000 }
   })
-  // Ten times a second for counts, five for the clock with such short windows, and some for the rest.
+  // Draws per second: ten for the counts, five for the clock (with windows this short), and a few for the rest.
   expect(work.commits / work.seconds, 'draws a second').toBeLessThan(25)
   expect(work.most, 'videos drawn at a time').toBeLessThanOrEqual(near + 20)
   expect(work.most, 'and something was drawn').toBeGreaterThan(0)

@@ -13,7 +13,7 @@ async function refuseSocketIO(page: Page, refused = () => true): Promise<void> {
   await page.route(/socket\.io/, (route) => (refused() ? route.fulfill({ status: 403 }) : route.continue()))
 }
 
-/** Records each text that the lamps show from now on. Returns a function that returns them. */
+/** Records each text that the lamps show from now on. The returned function gets the recorded texts. */
 async function watchLamps(page: Page): Promise<() => Promise<string[]>> {
   const seen = await page.locator('.connections').evaluateHandle((lamps) => {
     const texts = [lamps.textContent]
@@ -115,7 +115,7 @@ test('the page of a video that gets no likes stays live', async ({ here }) => {
   await page.route(/\/videos\/(likes|trending)/, (route) => route.abort()) // there is no fallback
   await page.goto(`${here.origin}/v/${here.ids[0]!}`)
   await eventually(() => total(page, here.ids[0]!)).toBe(0)
-  await eventually(() => answers).toBeGreaterThan(3) // longer than the page waits for a sign of life
+  await eventually(() => answers).toBeGreaterThan(3) // four answers take longer than the page waits for a sign of life
   await eventually(() => lamps(page)).toMatch(/^Live\s/)
 })
 

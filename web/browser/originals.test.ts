@@ -9,7 +9,7 @@ const test = storiesWith(8)
 const only = (row: number[]) => [row, ...Array.from({ length: 7 }, () => Array(10).fill(0))]
 
 describe('never again', () => {
-  // Runs first and alone, because only six of all liked videos are shown.
+  // Runs first and alone, because without the API the page shows only the six most liked videos of all tests.
   test.sequential('blank when the API is down', async ({ here }) => {
     const first = here.ids[0]!
     const page = await here.open()
@@ -171,7 +171,7 @@ describe('never again', () => {
     // The test advances the page's clock, an eighth of a pane at a time, so that no machine is too slow.
     await page.clock.pauseAt(Date.now() + 10_000)
     await send(page).click()
-    await page.clock.runFor(100) // until no other tab can have started at the same time
+    await page.clock.runFor(100) // the page first waits to see whether another tab starts at the same time
     await eventually(() => page.getByRole('button', { name: 'Stop' }).count()).toBe(1)
     for (const each of [5, 2]) {
       for (let eighth = 1; eighth <= 8; eighth++) {

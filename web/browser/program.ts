@@ -6,7 +6,7 @@ import { join } from 'node:path'
 const root = new URL('../..', import.meta.url).pathname
 const startWithin = 60_000
 
-/** Returns that many different free ports of this machine. */
+/** Returns n different free ports of this machine. */
 export async function freePorts(n: number): Promise<number[]> {
   const servers = Array.from({ length: n }, () => createServer().listen(0, '127.0.0.1'))
   await Promise.all(servers.map((server) => once(server, 'listening')))
@@ -52,7 +52,7 @@ export class Program {
     }
   }
 
-  /** Makes the program hang until thaw or stop. */
+  /** Makes the program hang until `thaw` or `stop` is called. */
   freeze(): void {
     this.#process!.kill('SIGSTOP')
   }

@@ -5,7 +5,7 @@ import { card, eventually, ready, total } from './sight'
 import { storiesWith } from './story'
 import type { Place } from './world'
 
-// Different readers: other devices, other writing directions, and long waits.
+// The page for different visitors: other devices, other writing directions, and long waits.
 
 const test = storiesWith(5)
 

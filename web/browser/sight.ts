@@ -40,11 +40,11 @@ const whole = (text: string | null): number | undefined => (text && /\d/.test(te
 /** Returns a video's lifetime total, as shown. */
 export const total = async (page: Page, id: string) => whole(await card(page, id).locator('[data-total]').textContent())
 
-/** Returns the running number of a window length. */
+/** Returns a video's running count, as shown. `row` selects the window length. */
 export const running = async (page: Page, id: string, row: number) =>
   whole(await card(page, id).locator(`[data-row="${row}"] [data-running] .count`).textContent())
 
-/** Returns the number of the last finished window of a length. */
+/** Returns a video's count in the last finished window, as shown. `row` selects the window length. */
 export const finished = async (page: Page, id: string, row: number) =>
   whole(await card(page, id).locator(`[data-row="${row}"] [data-finished]`).textContent())
 
@@ -93,7 +93,9 @@ export async function plan(page: Page, lines: number[][]): Promise<void> {
   await eventually(() => cell(page, lines.length - 1, 9).inputValue()).toBe(String(lines.at(-1)!.at(-1)))
 }
 
-/** Waits for the longest window to begin, so that the next likes are in the same window of ten and of five panes. */
+/**
+ * Waits for the longest window to begin, so that the next likes all fall into one window of ten panes and one of five.
+ */
 export const earlyInWindows = () => eventually(() => Date.now() % (10 * pane)).toBeLessThan(pane)
 
 export const send = (page: Page): Locator => page.getByRole('button', { name: /^(Send likes|Wait)$/ })

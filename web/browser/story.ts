@@ -2,8 +2,8 @@ import { test } from 'vitest'
 import { World, type Place, type MoreSettings } from './world'
 
 /**
- * Returns a test with a place of its own, with that many videos, in a world that the tests of the
- * file share. The tests may run concurrently: none sees another's likes.
+ * Returns a `test` function that gives each test its own Place, with the given number of videos. The tests of a file
+ * share one World. The tests may run concurrently: none sees another's likes.
  */
 export const storiesWith = (videos: number, more?: MoreSettings) =>
   test.extend<{ world: World; here: Place }>({

@@ -25,10 +25,10 @@ export async function tasks(page: Page, during: () => Promise<unknown>): Promise
   return found.map((e) => (e.tdur ?? Number.NaN) / 1000).sort((a, b) => b - a)
 }
 
-/** How often the page was drawn since an instant, and the most videos drawn at a time. */
+/** `commits` counts the page's draws since the time `since`. `most` is the most videos changed in one draw. */
 export type Work = { commits: number; most: number; since: number }
 
-/** Runs in a page before its own scripts: counts the drawing, in globalThis.work. */
+/** Counts the page's draws in globalThis.work. It must run in the page, before the page's own scripts. */
 export function countWork(): void {
   const work: Work = { commits: 0, most: 0, since: 0 }
   // The hook through which React reports to its developer tools.

@@ -6,7 +6,7 @@ import { pane } from './world'
 const test = storiesWith(3)
 const quiet = Array(10).fill(0)
 
-// Runs first and alone: without any known likes there is nothing to show.
+// Runs first and alone: it expects an empty page, but without the API the page would list other tests' liked videos.
 test.sequential('the API away: the page is there, counts go on, failed likes are shown; back again, all is well', async ({ here }) => {
   const first = here.ids[0]!
   await here.api.stop()
@@ -105,7 +105,7 @@ test('a gateway that hangs: the page shows since when, stands still, and continu
   await eventually(() => total(page, first)).toBe(2)
   here.gateway.freeze()
   await eventually(() => lamps(page)).toMatch(asOf)
-  // The first reason is that the gateway does not answer, the next that connecting again fails.
+  // At first the page reports that the gateway does not answer, and later that it has no connection.
   expect(await page.locator('.trouble').innerText()).toMatch(/The gateway does not answer|No connection to the gateway/)
   // An answer that was on its way may still correct the time a little.
   await page.waitForTimeout(pane)

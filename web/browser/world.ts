@@ -9,7 +9,7 @@ import { freePorts, Program } from './program'
 const titles = ['Stream processing made simple', 'Faust rocks', 'How to create distributed counter', 'Tides', 'Bread',
   'Plum', 'Trieste', 'Moss']
 
-/** The length of the shortest window in milliseconds. A plan takes ten of them. */
+/** The length of the shortest window in milliseconds. A plan of the like generator lasts ten such windows. */
 export const pane = 2000
 
 /** How many milliseconds a test waits for what it expects: enough for a busy machine. */
@@ -59,7 +59,7 @@ export class World {
     rmSync(this.#dir, { recursive: true, force: true })
   }
 
-  /** Returns a new place with that many videos. */
+  /** Returns a new Place with the given number of videos. */
   async place(videos: number, moreSettings?: MoreSettings): Promise<Place> {
     const n = ++this.#places
     const list = Array.from({ length: videos }, (_, i) => ({
@@ -82,8 +82,8 @@ export class World {
 }
 
 /**
- * The place of one test: videos that no other test likes, and an API and a gateway, each a
- * process of its own, so that stopping them affects no other test.
+ * What one test has to itself: videos that no other test likes, an API and a gateway. The API and the gateway are
+ * separate processes, so that stopping them affects no other test.
  */
 export class Place {
   readonly api: Program

@@ -7,7 +7,9 @@ const minute = 60_000
 const retryAfter = 2000
 const timeout = 5000
 
-/** The defaults until the gateway has sent its configuration: whole minutes, its usual events, no API. */
+/**
+ * The defaults until the gateway has sent its configuration: windows of whole minutes, the usual event names, no API.
+ */
 const defaults: Config = {
   api: '',
   liveEvent: 'live_counts',
@@ -21,14 +23,14 @@ const defaults: Config = {
 
 /**
  * Loads the page's configuration, such as the API's address and the windows, from config.json of
- * the page's own origin. It retries until there is an answer; until then the last known one applies.
+ * the page's own origin. It retries until it gets an answer; until then, the last known configuration applies.
  */
 export class Address {
   readonly config: Store<Config>
   readonly #base: string
   readonly #clock: Clock
 
-  /** base is the address of the page. */
+  /** `base` is the address of the page. */
   constructor(base: string, clock: Clock) {
     this.#base = base
     this.#clock = clock

@@ -7,7 +7,9 @@ import { Store } from './store'
 export type Health =
   | { is: 'connecting' }
   | { is: 'ready' }
-  /** Refusing: the API answers, and takes no likes. Away: it does not answer. Blocked: this page may not use it. */
+  /**
+   * 'refusing': the API answers but takes no likes. 'away': it does not answer. 'blocked': this page may not use it.
+   */
   | { is: 'refusing' | 'away' | 'blocked'; since: number; why: string }
 
 /**
@@ -26,12 +28,12 @@ const longestAdvice = 60_000 // milliseconds; a proxy may advise to wait for hou
 const listRetry = { first: 1000, last: 10_000 }
 
 /**
- * A client of the HTTP API. It sends likes, and requests the list of videos until the list has come, and regularly
- * after that.
+ * A client of the HTTP API. It sends likes, and requests the list of videos. It retries until the list arrives, and
+ * then refreshes the list regularly.
  */
 export class Api {
   readonly health = new Store<Health>({ is: 'connecting' })
-  /** The list; at first that of the last visit, if any. */
+  /** The list of videos. Until the API answers, it is the list stored during the last visit, if any. */
   readonly videos = new Store<readonly Video[] | undefined>(recall('local', 'videos', readVideos))
   readonly #address: Address
   #timer: ReturnType<typeof setTimeout> | undefined
@@ -55,7 +57,7 @@ export class Api {
 
   /**
    * Sends one like, or takes one back. However often it is sent with the same key, it counts once.
-   * keepalive lets it arrive even if the page is left.
+   * The option `keepalive` lets the request arrive even if the page is left.
    */
   async like({ id, key, back = false }: { id: string; key: string; back?: boolean }): Promise<Outcome> {
     // A browser resolves these two ids as path segments, and would send the like to another address.
@@ -81,7 +83,7 @@ export class Api {
       this.#ready()
       return { is: 'counted' }
     }
-    // Without the API's advice to send the like again: this page does that by itself.
+    // Remove the API's advice to send the like again, because this page does that by itself.
     const why = (await detail(answer)).replace(/: send it again with the same Idempotency-Key.*/, '')
     const temporary = answer.status === 429 || answer.status >= 500
     if (!temporary) return { is: 'refused', why, again: undefined }
@@ -97,7 +99,7 @@ export class Api {
       this.#fail(trouble)
       wait = Math.min(listRetry.first * 2 ** this.#fails++, listRetry.last)
     } else {
-      // The list does not need Kafka: only a like shows that likes are accepted again.
+      // The API serves the list without Kafka, so only a successful like shows that likes are accepted again.
       if (this.health.get().is !== 'refusing') this.#ready()
       this.#fails = 0
     }
@@ -168,7 +170,7 @@ export class Api {
     if (before.is === is && before.why === why) return
     const since = 'since' in before ? before.since : Date.now()
     this.health.set({ is, since, why })
-    // The list shows that the API is back, before a like does.
+    // Request the list soon, so that the page notices without another like when the API is back.
     if (is !== 'refusing' && this.#fails === 0) {
       clearTimeout(this.#timer)
       this.#timer = setTimeout(() => void this.#list(), listRetry.first)
@@ -176,7 +178,7 @@ export class Api {
   }
 }
 
-/** Returns the milliseconds of a Retry-After header, which has seconds or a date; a second if it has neither. */
+/** Converts a Retry-After header (seconds or a date) to milliseconds. Returns 1000 if it is missing or malformed. */
 function retryAfter(header: string | null): number {
   const seconds = header?.trim() || '1'
   const wait = /^\d+$/.test(seconds) ? Number(seconds) * 1000 : Date.parse(seconds) - Date.now()

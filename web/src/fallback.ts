@@ -103,7 +103,7 @@ export class Fallback extends Gateway {
     const ids = this.#ids
     if (!ids || this.#asking) return
     const waiting = this.#told.splice(0)
-    const streamed = this.#stream.works && waiting.length === 0 ? this.#streamed.length : 0 // leading ids in the stream
+    const streamed = this.#stream.works && waiting.length === 0 ? this.#streamed.length : 0 // how many of the first ids the stream covers
     const asked = Date.now()
     this.#asking = true
     const request = ids.length > 0 ? this.counts(ids) : this.trending({ limit: 1 }).then((state) => ({ ...state, videos: [] }))

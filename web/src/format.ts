@@ -19,7 +19,7 @@ export function length(ms: number): string {
   return ms % minute === 0 ? `${ms / minute} min` : `${ms / second} s`
 }
 
-/** Returns what a column of the like generator's plan is called: minute if it lasts a minute, else window. */
+/** Returns what a column of the like generator's plan is called: 'minute' if it lasts a minute, else 'window'. */
 export const part = (ms: number): 'minute' | 'window' => (ms === minute ? 'minute' : 'window')
 
 const minutes = new Intl.DateTimeFormat('en-GB', { hour: '2-digit', minute: '2-digit' })
@@ -54,8 +54,8 @@ export function left(until: number, now: number): string {
   return s < 3600 ? `${Math.floor(s / 60)}:${two(s)}` : `${Math.floor(s / 3600)}:${two(Math.floor(s / 60))}:${two(s)}`
 }
 
-// Control characters, and embeddings, overrides and isolates of text direction. With one of the
-// latter, a title could reverse the text beside it.
+// Control characters, and the characters that set the text direction (embeddings, overrides and isolates). By setting
+// the direction, a title could reverse the text beside it.
 const unsafe = /[\u0000-\u001f\u007f-\u009f\u202a-\u202e\u2066-\u2069]/g
 
 /** Returns a title or an id from outside without characters that change how other text is shown. */
@@ -64,7 +64,7 @@ export const plain = (text: string): string => text.replace(unsafe, '').trim()
 /** Returns a video's title. If the title is only the id, returns “Video” and the beginning of the id. */
 export const shortTitle = ({ id, title }: { id: string; title: string }): string => (title === id ? `Video ${id.slice(0, 8)}` : title)
 
-/** Quotes a title for use in a sentence, isolated: its writing direction does not affect the rest. */
+/** Quotes a title for use in a sentence, and isolates it so that its writing direction does not affect the sentence. */
 export const quoted = (title: string): string => `“\u2068${title}\u2069”`
 
 /** 1 like, 2 likes. */

@@ -23,8 +23,8 @@ const othersTurn = 5000 // milliseconds after which a request of another tab is 
 
 /**
  * The hearts of this browser, in all its tabs and over reloads. Each request has a key and is sent
- * until it is answered, but for nine minutes at most. The key follows from the browser and the number
- * of the request, so that tabs that send the same request add one like.
+ * until it is answered, but for nine minutes at most. The key consists of the browser's random name and the request's
+ * number. So if several tabs send the same request, it counts once.
  */
 export class Hearts {
   readonly all = new Store<ReadonlyMap<string, Heart>>(recall('local', 'hearts', readHearts) ?? new Map())
@@ -40,7 +40,7 @@ export class Hearts {
     remember('local', 'browser', this.#browser)
   }
 
-  /** Sends what had no answer when the page was left. */
+  /** Sends the requests again that had no answer when the page was left. */
   start(): void {
     for (const id of this.all.get().keys()) void this.#settle(id)
     addEventListener('storage', (event) => {
@@ -49,7 +49,7 @@ export class Hearts {
       this.all.set(recall('local', 'hearts', readHearts) ?? before)
       for (const [id, { answered }] of this.all.get()) {
         if (answered <= (before.get(id) ?? untouched).answered) continue
-        // Another tab has received the answer for which this one waits.
+        // Another tab has received the answer for which this tab waits.
         this.#trouble(id, undefined)
         this.#pausing.get(id)?.()
       }
@@ -73,7 +73,7 @@ export class Hearts {
     return this.all.get().get(id) ?? untouched
   }
 
-  /** Changes one heart. Other tabs may have changed others meanwhile. */
+  /** Changes one heart. Other tabs may have changed other hearts meanwhile, so it reads the storage first. */
   #change(id: string, change: (heart: Heart) => Heart): void {
     const all = new Map(recall('local', 'hearts', readHearts) ?? this.all.get())
     all.set(id, change(all.get(id) ?? untouched))
@@ -82,7 +82,7 @@ export class Hearts {
   }
 
   /**
-   * Changes a heart because of its request number answered + 1. If another tab has received the answer
+   * Changes a heart on behalf of the request with the number `answered + 1`. If another tab has received the answer
    * to that request meanwhile, the heart already belongs to the next request, and stays as it is.
    */
   #changeAfter(answered: number, id: string, change: (heart: Heart) => Heart): void {
@@ -129,8 +129,8 @@ export class Hearts {
   }
 
   /**
-   * Waits this long before the next request for a video, and at random up to half as long again:
-   * browsers that failed together should not all retry together.
+   * Waits before the next request for a video, for 1 to 1.5 times `ms` milliseconds. The time is random, so that
+   * browsers that failed together do not all retry together.
    */
   #wait(id: string, ms: number): Promise<void> {
     return new Promise((done) => {
@@ -145,7 +145,7 @@ export class Hearts {
   }
 }
 
-/** Returns a name for keys: letters and digits. randomUUID exists only on HTTPS pages. */
+/** Returns random letters and digits for use in keys. It avoids randomUUID, which exists only on HTTPS pages. */
 export function newName(): string {
   return Array.from(crypto.getRandomValues(new Uint8Array(20)), (byte) => (byte % 36).toString(36)).join('')
 }

@@ -10,14 +10,13 @@ type Observation = {
   known: Counts
 }
 
-/** Likes per second of one bar. observed means that the likes came while the page was watching. */
+/** Likes per second of one bar. `observed` means that the likes came while the page was watching. */
 export type Bar = { rate: number | undefined; observed: boolean }
 
 /**
- * The likes of a video over a span of time, in bars. From the first observation on, it is exact to
- * the bar: growth of the total is assigned to the time at which it was received or, after a
- * lost connection, evenly to the time without one. Likes taken back have no bar. Earlier likes are
- * inferred from the known windows.
+ * The likes of a video over a span of time, in bars. From the first observation on, an increase of the total goes to
+ * the bar in which it was received. After a lost connection, the increase is spread evenly over the outage. Likes taken
+ * back have no bar. Likes before the first observation are inferred from the known windows.
  */
 export class History {
   readonly #bar: number // milliseconds

@@ -15,7 +15,7 @@ export function useTitle(name: string): void {
   }, [name])
 }
 
-/** Reports whether an element is on the screen or near it. Others need no redrawing. */
+/** Reports whether an element is on the screen or near it. Elements farther away need no redrawing. */
 export function useOnScreen(element: RefObject<Element | null>): boolean {
   const [on, setOn] = useState(false)
   useEffect(() => {

@@ -18,7 +18,9 @@ export class Listing {
   readonly search = new Store('')
   readonly order = new Store<Order>(recall('local', 'order', oneOf(orders)) ?? 'list')
   readonly view = new Store<View>(recall('local', 'view', oneOf(views)) ?? 'cards')
-  /** Why the order is not by the present counts, if it is not. */
+  /**
+   * Explains why the videos are not ordered by their current counts. It is undefined if there is nothing to explain.
+   */
   readonly note = new Store<string | undefined>(undefined)
   readonly #all: Store<readonly Video[] | undefined>
   readonly #gateway: () => Gateway
@@ -26,7 +28,7 @@ export class Listing {
   #likes: ReadonlyMap<string, number> = new Map()
   #timer: ReturnType<typeof setTimeout> | undefined
 
-  /** The parameter all has the whole list. The function gateway returns the gateway whose counts decide the order. */
+  /** `all` holds the whole list of videos. `gateway` returns the gateway whose counts decide the order. */
   constructor(all: Store<readonly Video[] | undefined>, gateway: () => Gateway) {
     this.#all = all
     this.#gateway = gateway

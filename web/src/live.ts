@@ -9,7 +9,7 @@ import { nothingKnown, runOn, type Counts } from './windows'
 
 /**
  * Whether counts arrive. If not, `asOf` is the time up to which the known counts are correct, and
- * `why` is the reason, a sentence for people. Stale means that the connection is open, but brings nothing newer.
+ * `why` is the reason, a sentence for people. 'stale' means that the connection is open, but brings nothing newer.
  * `hangs` is true if connecting again may help. `requested` is true if counts are not pushed, but requested regularly.
  */
 export type Connection =
@@ -47,7 +47,7 @@ const reconnect = { reconnectionDelay: 500, reconnectionDelayMax: 5000, timeout:
 
 /**
  * The counts, as the gateway pushes them. This class does not depend on what is drawn: components
- * observe a video's Store, and the method watch chooses the videos. If the connection is lost, the
+ * observe a video's Store, and the method `watch` chooses the videos. If the connection is lost, the
  * class reconnects by itself, registers again, and receives what it missed. Meanwhile, a Fallback gets the counts.
  */
 export class LiveCounts {
@@ -168,7 +168,7 @@ export class LiveCounts {
     return this.#video(id).next
   }
 
-  /** Returns the likes over the last ten of the shortest windows. */
+  /** Returns a video's recent likes, over the length of the longest window. */
   historyOf(id: string): History {
     return this.#video(id).history
   }
@@ -188,8 +188,8 @@ export class LiveCounts {
     const asked = socket.timeout(answerIn).emitWithAck('register_room', { rooms: watched })
     this.#registered = asked.then(
       () => {
-        // The gateway sends the current counts of the rooms before its answer: show them before
-        // "live".
+        // The gateway sends the current counts of the rooms before its answer. Show those counts before the connection
+        // becomes 'live'.
         this.#told(watched)
         this.pulse.heard()
         this.#lostAt = undefined
@@ -232,7 +232,7 @@ export class LiveCounts {
     if (!this.#fallback) this.#registered = Promise.resolve(false)
     if (this.#link.is === 'live' && !this.#fallback?.way.get()) this.#lostAt ??= this.#asOf() ?? this.#clock.now()
     this.#link = { is: 'away' }
-    this.#feed = undefined // the next gateway has its own
+    this.#feed = undefined // the next gateway reports its own feed state
     this.#reckon()
   }
 
@@ -247,7 +247,7 @@ export class LiveCounts {
     this.#reckon()
   }
 
-  /** Derives connection from the socket, the fallback, the gateway's reports and its signs of life. */
+  /** Derives the field `connection` from the socket, the fallback, the gateway's reports and its signs of life. */
   #reckon(): void {
     if (this.#link.is !== 'live' || this.pulse.silentSince.get() !== undefined) {
       if (this.#socket) this.#fallsBack ??= setTimeout(() => this.#fallBack(), this.#link.is === 'live' ? 0 : fallBackAfter)
@@ -322,7 +322,7 @@ export class LiveCounts {
   #final(final: Final): void {
     const v = this.#video(final.id)
     const finals = v.next.finals.map((known, row) => (row === final.window ? final : known))
-    // Running counts are newer than a window that has ended.
+    // Keep a known total: a total from running counts is newer than that of a window that has ended.
     v.next = { ...v.next, total: v.next.total ?? final.total, finals }
     this.#change(final.id)
     for (const l of this.#listeners) l.final?.(final)
@@ -344,7 +344,7 @@ export class LiveCounts {
 
   /**
    * Publishes changes together, at most ten times a second. No call takes long, however many videos
-   * there are: those off screen take turns.
+   * there are, because each call publishes only a few of the videos that are off screen.
    */
   #publish(): void {
     clearTimeout(this.#draw)

@@ -13,7 +13,7 @@ import './style/video.css'
 import './style/forced.css'
 
 const services = new Services()
-// In a task of its own: a phone can draw in between.
+// Start the services in a separate browser task, so that a slow phone can draw the page in between.
 setTimeout(() => services.start())
 
 createRoot(document.getElementById('page')!).render(

@@ -18,7 +18,7 @@ export function Page() {
   const view = useStore(route.view)
   const before = useRef(view)
   useEffect(() => {
-    // The link that was followed is gone: the keyboard and screen readers go on where the new view begins.
+    // The clicked link is gone, so move the focus to the start of the new view, for the keyboard and screen readers.
     if (before.current !== view) document.querySelector<HTMLElement>('h1[tabindex], #videos')?.focus({ preventScroll: true })
     before.current = view
   }, [view])
@@ -62,7 +62,7 @@ function List() {
       <WindowsNow>
         <Title />
       </WindowsNow>
-      {/* On a narrow page, the list would push the most liked videos down when it loads, so they wait for it. */}
+      {/* On a narrow page, the list would push the most liked videos down when it loads, so they are hidden until then. */}
       <div className="beside" data-waiting={!known && !failed}>
         <Videos />
         <Trending />
@@ -87,7 +87,7 @@ function NoGenerator() {
   )
 }
 
-/** The page of the like generator, which is loaded only here, and only if the gateway has it. */
+/** The page of the like generator. The generator's script is loaded only here, and only if the gateway offers it. */
 function GeneratorPage() {
   const services = useServices()
   const { generator } = useStore(services.address.config)
@@ -124,7 +124,10 @@ function Videos() {
   )
 }
 
-/** So few videos need neither a search nor an order, and the browser lays out even those off screen. */
+/**
+ * A list of at most this many videos needs no search and no sorting, and the browser lays out even its off-screen
+ * cards.
+ */
 const few = 6
 
 function Listed() {
@@ -135,7 +138,7 @@ function Listed() {
   useStore(services.first)
   useStore(services.address.config)
   const { from, n } = services.shown()
-  const drawn = useGrowing(n, 2) // a phone needs a while for each
+  const drawn = useGrowing(n, 2) // two cards per frame, because a phone draws them slowly
   const shown = listed.slice(from, from + n)
   return (
     <>
@@ -172,7 +175,7 @@ function NotLoaded() {
   return 'why' in health && <p className="empty">The list of videos has not loaded: {health.why}. The page keeps trying.</p>
 }
 
-/** Announces changes to screen readers; never running numbers. */
+/** Announces changes to screen readers. It never announces running counts. */
 function Announcer() {
   const said = useStore(useServices().said)
   return (

@@ -9,7 +9,7 @@ type Known = { counts: Counts; row: number; now: number; ms: number; connected: 
 
 /**
  * Returns the last n windows of a length, the current one included, oldest first. The past ones are from a
- * history. The current one is from the pushed counts, and so is the one before it until the history has it.
+ * history. The current window is from the pushed counts. So is the previous window, until the history includes it.
  */
 export function slots(n: number, history: History | undefined, { counts, row, ...at }: Known): Slot[] {
   const current = running(counts, row, at)
@@ -26,14 +26,20 @@ export function slots(n: number, history: History | undefined, { counts, row, ..
   return all
 }
 
-/** Returns a round number that is at least the largest count of a chart, and even, so that half of it is round too. */
+/**
+ * Returns the top of a chart's scale: a round number that is at least `most`. It is even, so that half of it is round
+ * too.
+ */
 export function ceiling(most: number): number {
   if (most <= 4) return 4
   const ten = 10 ** Math.floor(Math.log10(most))
   return [1, 1.2, 1.6, 2, 3, 4, 5, 6, 8, 10].map((step) => step * ten).find((top) => top >= most && top % 2 === 0)!
 }
 
-/** Returns the starts at which a time axis has labels: five or six, at round times of this computer's time zone. */
+/**
+ * Returns the start times of the five or six windows that get a label on the time axis. They are round times in this
+ * computer's time zone.
+ */
 export function ticks(shown: readonly Slot[]): number[] {
   const [first, last] = [shown[0]!, shown.at(-1)!]
   const step = (last.end - first.start) / 6

@@ -9,7 +9,7 @@ const sleptAfter = 2000 // milliseconds without a check
  * its connections, and a socket notices only a minute later.
  */
 export class Pulse {
-  /** The time of the last sign, by our clock, if that is too long ago; otherwise undefined. */
+  /** While the server is silent for too long, the time of its last sign of life by our clock; otherwise undefined. */
   readonly silentSince = new Store<number | undefined>(undefined)
   #lastSignAt = Date.now()
   #lookedAt = Date.now()

@@ -8,7 +8,7 @@ export class Route {
   readonly view: Store<View>
   readonly #root: string
 
-  /** root is the address of the list. */
+  /** `root` is the address of the list. */
   constructor(root: string) {
     this.#root = root
     this.view = new Store(this.#named())
@@ -24,7 +24,7 @@ export class Route {
     return this.#root + (view === 'generator' ? 'generate' : `v/${encodeURIComponent(view.video)}`)
   }
 
-  /** Shows another view. The browser's back button returns to this one. */
+  /** Shows another view. The browser's back button returns to the current view. */
   go(view: View): void {
     history.pushState(null, '', this.of(view))
     this.view.set(view)

@@ -17,14 +17,14 @@ import { plain } from './format'
 const firstShown = 12
 const tableRows = 50
 
-/** With more videos than this, a list can be paged from its end, too, and the generator's plan has a scroll bar. */
+/** With more videos than this, a list has a second pager below it, and the generator's plan has a scroll bar. */
 export const many = 24
 
 /** Returns how many videos to show at a time, as last chosen in this tab or in another. */
 const recallShown = (): number =>
   recall('local', 'shown', (n) => (Number.isInteger(n) ? (n as number) : undefined)) ?? firstShown
 
-/** The address of the list. The document names it, since the page of a video is below it. */
+/** The address of the list. The HTML names it in data-root, because a video's page has a deeper path. */
 const root = (): string => new URL(document.documentElement.dataset['root'] ?? '.', document.baseURI).href
 
 /** The page's state and services, independent of drawing. */
@@ -36,14 +36,14 @@ export class Services {
   readonly api = new Api(this.address)
   readonly hearts = new Hearts((request) => this.api.like(request))
   /**
-   * The videos: those of the list or, if the API has never answered, those being liked now, whose
-   * titles are unknown. undefined until something is known.
+   * The videos of the API's list. If the API has never answered, they are the videos that are being liked now, without
+   * titles. The value is undefined until either is known.
    */
   readonly videos = new Store<readonly Video[] | undefined>(undefined)
   readonly trending = new Trending(this.videos, () => this.gateway())
   /** The videos that the search finds, in the chosen order. */
   readonly listing = new Listing(this.videos, () => this.gateway())
-  /** How many videos the user wants to see at a time. The method shown returns how many are shown. */
+  /** How many videos the user wants to see at a time. The method `shown` returns how many are actually shown. */
   readonly wanted = new Store(recallShown())
   /** The index of the first shown video in the listing. */
   readonly first = new Store(0)

@@ -3,7 +3,7 @@ import { newestRanking, readRankings, windowNames, type Ranked, type Trending as
 import { Store } from './store'
 
 const askEvery = 2000
-const totalsEvery = 60_000 // milliseconds; while no window has likes, totals can only fall
+const totalsEvery = 60_000 // milliseconds; long, because no total can rise while no window has likes
 export const places = 6
 
 /** The videos with the highest totals. `among` is the number of videos that were compared. */
@@ -22,7 +22,7 @@ export class Trending {
   readonly #gateway: () => Gateway
   #row = 0
   #turn = 0 // only the answer to the newest request counts
-  #ranked: readonly Ranked[] = [] // of the last window that had likes; the API's list may lack them
+  #ranked: readonly Ranked[] = [] // the top videos of the last window that had likes; the API's list may lack them
   #allTime: { list: AllTime; at: number } | undefined
   #timer: ReturnType<typeof setTimeout> | undefined
 

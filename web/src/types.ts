@@ -1,6 +1,6 @@
 // The gateway's and the API's messages, member by member as their Go programs write them. Nothing from
 // outside is trusted: each reader returns undefined if a value is malformed, and
-// ignores unknown members. It converts times to milliseconds since the epoch.
+// ignores unknown members. The readers convert times to milliseconds since the epoch.
 
 import { plain } from './format'
 
@@ -10,7 +10,7 @@ export type WindowName = (typeof windowNames)[number]
 /** A count of the half-open window [start, end), and how many likes were taken back in it. */
 export type Bounded = { start: number; end: number; count: number; unlikes?: number | undefined }
 
-/** Returns a window's likes less its unlikes, or 0 if there are more unlikes: they can be of older likes. */
+/** Returns a window's likes less its unlikes, but at least 0: an unlike can take back a like of an earlier window. */
 export const net = ({ count, unlikes = 0 }: Pick<Bounded, 'count' | 'unlikes'>): number => Math.max(0, count - unlikes)
 
 /** The running counts of a video: the value of a record in the running-counts topic. */
@@ -23,7 +23,7 @@ export type Final = Bounded & { id: string; window: number; late: number; total:
 export type Video = { id: string; title: string }
 
 /**
- * The page's configuration from the gateway. windows are in the order of windowNames. generator is true if
+ * The page's configuration from the gateway. `windows` is in the order of windowNames. `generator` is true if
  * there is a like generator.
  */
 export type Config = { api: string; liveEvent: string; windows: WindowConfig[]; maxRooms: number; generator: boolean }
@@ -46,7 +46,7 @@ type Members = Record<string, unknown>
 const members = (value: unknown): Members => (typeof value === 'object' && value !== null ? (value as Members) : {})
 const isText = (value: unknown): value is string => typeof value === 'string'
 const isCount = (value: unknown): value is number => Number.isInteger(value) && (value as number) >= 0
-// Below zero if more likes were taken back than sent, which only programs can do.
+// A total is below zero if more likes were taken back than sent. The page cannot cause that, but other API clients can.
 const isTotal = (value: unknown): value is number => Number.isInteger(value)
 
 function time(value: unknown): number {

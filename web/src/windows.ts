@@ -6,7 +6,7 @@ export type Counts = {
   told: boolean
   total: number | undefined
   running: readonly (Bounded | undefined)[]
-  /** The last known counts of the windows before those in the field running. */
+  /** The last known counts of the windows before those in `running`. */
   ended: readonly (Bounded | undefined)[]
   finals: readonly (Final | undefined)[]
 }
@@ -27,7 +27,7 @@ export function windowAt(now: number, ms: number): { start: number; end: number 
 
 /**
  * Returns the running count of the current window. No message announces that a window has ended:
- * once the end of the last known one has passed, the current one has no likes. While disconnected,
+ * once the last known window has ended, the current window is taken to have no likes. While disconnected,
  * the count is undefined rather than 0.
  */
 export function running(c: Counts, row: number, at: { now: number; ms: number; connected: boolean }) {
@@ -39,8 +39,8 @@ export function running(c: Counts, row: number, at: { now: number; ms: number; c
 
 /**
  * Returns the window before the current one. It is settled once its final count is known; until
- * then it has the last known count. A window without likes gets no final count: it is settled once
- * one would have come.
+ * then it has the last known count. A window without likes gets no final count: it is settled after closingTime, by
+ * which a final count would have arrived.
  */
 export function finished(c: Counts, row: number, at: { now: number; ms: number; connected: boolean }) {
   const end = running(c, row, at).start
@@ -62,5 +62,5 @@ export function runOn(c: Counts, running: readonly Bounded[]): Counts {
   return { ...c, running, ended }
 }
 
-/** How long after its end a window's final count may come: grace and idle limit, with a margin. */
+/** How long after its end a window's final count may come: COUNTER_GRACE plus COUNTER_IDLE_AFTER, with a margin. */
 export const closingTime = 10_000

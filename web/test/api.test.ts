@@ -8,10 +8,10 @@ const api = 'http://counter.example:3000/dev'
 const origin = 'http://counter.example:8000'
 const address = { config: new Store({ api } as Config) } as Address
 
-/** Answers a request as an API would. 'fails' is all that a page learns if it gets no answer that it may read. */
+/** Answers a request as an API would. 'fails' stands for no answer, or for an answer that the page may not read. */
 type Answers = (mode: RequestMode | undefined, url: string) => Response | 'fails'
 
-/** Imitates a browser's fetch. asked collects the requested URLs. */
+/** Imitates a browser's fetch. `asked` collects the requested URLs. */
 function browser(answers: Answers): { asked: string[] } {
   const asked: string[] = []
   vi.stubGlobal('fetch', async (url: string, { mode }: RequestInit) => {

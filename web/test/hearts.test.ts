@@ -150,7 +150,7 @@ test('an answer to another tab ends the trouble and the pause of this one', asyn
   for (const tab of tabs) tab.start()
   counter.answers = () => away
   tabs[0].press('cat')
-  await vi.advanceTimersByTimeAsync(40_000) // the pauses are half a minute and more now
+  await vi.advanceTimersByTimeAsync(40_000) // by now, each pause lasts at least half a minute
   expect(tabs.map((tab) => tab.troubles.get().has('cat'))).toEqual([true, true])
   counter.answers = () => counted
   tabs[1].retry()

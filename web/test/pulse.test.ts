@@ -14,7 +14,7 @@ afterEach(() => {
   vi.unstubAllGlobals()
 })
 
-/** Gives a pulse a sign of life every two seconds, that many times. */
+/** Returns a Pulse that gets the given number of signs of life, one every two seconds. */
 function beating(times: number): Pulse {
   const pulse = new Pulse()
   pulse.start()

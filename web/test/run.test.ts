@@ -157,7 +157,7 @@ test('a computer that slept does not catch up in one burst', async () => {
   w.end()
 })
 
-/** Installs a storage, as a browser keeps it over a reload. */
+/** Installs a fake storage that survives a reload, as a browser's storage does. */
 function keeps(storage: 'sessionStorage' | 'localStorage' = 'sessionStorage'): void {
   const kept = new Map<string, string>()
   vi.stubGlobal(storage, {
@@ -289,7 +289,7 @@ test('a window whose final count did not come shows the last known count as a lo
   const rest = [5, 10].map((n) => ({ ...first, end: start + n * minute }))
   hears.running!({ id: 'a', total: 3, windows: [first, ...rest], asOf: start })
   expect(await line(1000)).toEqual({ counted: 3, settled: false, least: false })
-  expect(await line(minute)).toEqual({ counted: 3, settled: false, least: false }) // it may still come
+  expect(await line(minute)).toEqual({ counted: 3, settled: false, least: false }) // the final count may still come
   expect(await line(minute / 2)).toEqual({ counted: 3, settled: false, least: true })
   hears.final!({ ...first, id: 'a', window: 0, count: 5, late: 0, total: 5 })
   expect(await line(1000), 'late').toEqual({ counted: 5, settled: true, least: false })

@@ -24,11 +24,11 @@ test('a finished window has its last known count until the final count comes, or
   const just = { now: minute(8) + 1000, ms, connected: true }
   const heard = of(7, 12)
   expect(finished(heard, 0, just)).toEqual({ ...window(7, 12), settled: false })
-  // The first like of the next window does not remove it.
+  // The first like of the next window does not remove the finished window's count.
   expect(finished(runOn(heard, [0, 1, 2].map(() => window(8, 1))), 0, just)).toEqual({ ...window(7, 12), settled: false })
   const told = { ...heard, finals: [final(7, 13), undefined, undefined] }
   expect(finished(told, 0, just)).toEqual({ ...window(7, 13), settled: true })
-  // Two windows later it no longer applies.
+  // Two windows later, that final count no longer applies.
   expect(finished(told, 0, { ...just, now: minute(9) + 30_000 })).toEqual({ ...window(8, 0), settled: true })
   expect(finished(nothingKnown, 0, { ...just, connected: false }).count).toBeUndefined()
 })

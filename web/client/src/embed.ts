@@ -6,11 +6,11 @@ import { LikeCounterElement } from './like-counter-element.js'
 const gatewayOf = (script: string): string => new URL('.', script).href
 
 // A page may have the scripts of several gateways, but can define an element only once. So the first script
-// defines it for all: an element belongs to the gateway whose script is the nearest before it.
+// defines it for all gateways, and each element uses the gateway of the nearest script before it.
 LikeCounterElement.gatewayOf = (element) => {
   const before = [...document.querySelectorAll<HTMLScriptElement>('script[src]')].filter(
     (script) =>
-      /\/like-counter\.js(\?|$)/.test(script.src) && // the page may have others with a similar name
+      /\/like-counter\.js(\?|$)/.test(script.src) && // the page may have other scripts with a similar name
       script.compareDocumentPosition(element) === Node.DOCUMENT_POSITION_FOLLOWING,
   )
   return gatewayOf(before.at(-1)?.src ?? import.meta.url)

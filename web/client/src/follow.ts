@@ -1,7 +1,7 @@
 import type { Freshness, VideoCounts, WindowCount, WindowName } from './gateway.js'
 import { Stream } from './stream.js'
 
-/** The likes of a video now. total is below zero if more likes were taken back than sent. */
+/** The current likes of a video. `total` is below zero if more likes were taken back than sent. */
 export type Likes = {
   id: string
   total: number
@@ -16,7 +16,7 @@ export type Listener = (likes: Likes) => void
 /** What Following needs of a gateway. */
 type Source = {
   counts: (ids: readonly string[]) => Promise<Freshness & { videos: VideoCounts[] }>
-  /** Returns as many of the ids as one stream can have. */
+  /** Returns the first ids, as many as fit into one stream. */
   streamable: (ids: readonly string[]) => readonly string[]
   /** Returns the URL of the stream of these videos. */
   url: (ids: readonly string[]) => string
@@ -27,8 +27,8 @@ type Video = { likes: Likes | undefined; listeners: Set<Listener>; pushed: numbe
 type Pushed = { video_uid: string; total: number; windows: Likes['windows']; as_of: string }
 
 /**
- * Follows videos over one stream of server-sent events. Videos that are not in the stream, because there is no
- * stream or there are too many videos, are requested regularly.
+ * Follows videos over one stream of server-sent events. If there is no stream, or if not all videos fit into it, the
+ * counts of the missing videos are requested regularly.
  */
 export class Following {
   readonly #gateway: Source
@@ -42,7 +42,7 @@ export class Following {
     // The stream sends nothing for a video without likes. So poll such a video, too, if its first request failed.
     poll: () => void this.#poll((id, { likes }) => !this.#stream.works || !this.#streamed.has(id) || !likes),
   })
-  #known: ReadonlySet<string> = new Set() // the videos when the stream was opened
+  #known: ReadonlySet<string> = new Set() // the videos that were followed when the stream was opened
   #streamed: ReadonlySet<string> = new Set()
   #stale = false
   #ahead = -Infinity // milliseconds to add to this computer's clock to get the gateway's time, or a little less
@@ -134,7 +134,10 @@ export class Following {
     for (const listener of [...video.listeners]) listener(likes)
   }
 
-  /** Returns the current window: no message announces that one has ended, and the next begins at zero. */
+  /**
+   * Returns the given window or, if it has ended, the current window with a count of zero. The gateway sends no message
+   * when a window ends.
+   */
   #current(window: WindowCount): WindowCount {
     const [start, end, now] = [Date.parse(window.start), Date.parse(window.end), Date.now() + this.#ahead]
     if (this.#stale || now < end) return window

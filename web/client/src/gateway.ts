@@ -1,10 +1,10 @@
-// The requests to a gateway. Answers are the gateway's own, member by member: its page /docs explains them.
+// The requests to a gateway. The answers have the same fields as the gateway's JSON; its page /docs explains them.
 
 export type WindowName = '1min' | '5min' | '10min'
 
 /**
- * The likes of a window, which begins at the instant start, and ends just before the instant end. The field
- * unlikes has the number of likes that were taken back in that time.
+ * The likes of a window, from `start` (inclusive) to `end` (exclusive). `unlikes` is the number of likes that were
+ * taken back in that time.
  */
 export type WindowCount = { count: number; unlikes?: number; start: string; end: string }
 
@@ -46,8 +46,8 @@ export class Gateway {
   readonly #atOnce: number
 
   /**
-   * The parameter url has the gateway's address, such as https://likes.example; without it, the page's own origin
-   * is used. The parameter atOnce has the most videos that one request may have. It must be given if
+   * `url` is the gateway's address, such as https://likes.example; without it, the page's own origin
+   * is used. `atOnce` is the maximum number of videos in one request. It must be given if
    * COUNTER_GATEWAY_ROOMS is not 200 at the gateway.
    */
   constructor(url: string | URL = '', atOnce = 200) {
@@ -66,7 +66,7 @@ export class Gateway {
     }
   }
 
-  /** Returns the final counts of a video's past windows, oldest first: by default of the last 60. */
+  /** Returns the final counts of a video's past windows, oldest first. The default is the last 60 windows. */
   history(id: string, period: { window?: WindowName; from?: Date; to?: Date } = {}): Promise<History> {
     const { window, from, to } = period
     return this.#get(`videos/${encodeURIComponent(id)}/likes/history`, { window, from: from?.toISOString(), to: to?.toISOString() })
@@ -94,7 +94,7 @@ export class Gateway {
     return this.#at(`videos/likes/stream?ids=${listed(ids)}`)
   }
 
-  /** Returns the URL of the stream of the rankings that the method trending returns. */
+  /** Returns the URL of the stream that pushes the same rankings as `trending` returns. */
   protected trendingStream({ window, limit }: { window?: WindowName; limit?: number }): string {
     return this.#at('videos/trending/stream', { window, limit, of: 'both' })
   }

@@ -18,7 +18,7 @@ export class LikeCounter extends Gateway {
 
   /**
    * Calls the listener with the likes of each video, at once if they are known, and after each change. Returns a
-   * function that ends this. Counts are pushed or, where that is impossible, requested every few seconds.
+   * function that unsubscribes. Counts are pushed or, where that is impossible, requested every few seconds.
    * All videos that one LikeCounter follows share one connection.
    */
   follow(ids: readonly string[], changed: Listener): () => void {
@@ -27,7 +27,8 @@ export class LikeCounter extends Gateway {
 
   /**
    * Calls the listener with the most liked videos, at once if they are known, and after each change. Returns a
-   * function that ends this. Rankings arrive as counts do. All listeners of the same rankings share one connection.
+   * function that unsubscribes. Rankings are pushed or requested, like the counts in `follow`. All listeners of the
+   * same rankings share one connection.
    */
   followTrending(of: TrendingQuery, changed: TrendingListener): () => void {
     const url = this.trendingStream(of)

@@ -1,7 +1,7 @@
 import { heart } from './heart.js'
 import { LikeCounter } from './index.js'
 
-// The element takes the page's font and color; ::part(heart) and ::part(count) may have others.
+// The element takes the page's font and color. A page can override them with ::part(heart) and ::part(count).
 const look = `
   :host { display: inline-flex; align-items: center; gap: 0.3em; font-variant-numeric: tabular-nums; white-space: nowrap }
   :host([hidden]) { display: none }
@@ -22,18 +22,18 @@ export function counterOf(gateway: string): LikeCounter {
 const Element = (globalThis.HTMLElement ?? Object) as typeof HTMLElement
 
 /**
- * <like-counter video="cat" gateway="https://likes.example"> shows a heart and the video's likes. While they
- * may be out of date, it has the attribute stale.
+ * <like-counter video="cat" gateway="https://likes.example"> shows a heart and the video's likes. While the number may
+ * be out of date, the element has the attribute `stale`.
  */
 export class LikeCounterElement extends Element {
   static readonly observedAttributes = ['video', 'gateway']
-  /** Returns the gateway of an element without the attribute gateway; '' is the page's own origin. */
+  /** Returns the gateway's URL for an element that has no attribute `gateway`; '' means the page's own origin. */
   static gatewayOf: (element: Element) => string = () => ''
   #stop: (() => void) | undefined
 
   connectedCallback(): void {
     if (!this.shadowRoot) {
-      const style = new CSSStyleSheet() // unlike a style element, every page's policy allows it
+      const style = new CSSStyleSheet() // a Content-Security-Policy may forbid a style element, but not this
       style.replaceSync(look)
       const root = this.attachShadow({ mode: 'open' })
       root.adoptedStyleSheets = [style]

@@ -1,12 +1,12 @@
 import { createContext, useContext, useEffect, useState } from 'react'
 import { LikeCounter, type Likes, type Trending, type TrendingQuery } from './index.js'
 
-/** The LikeCounter of the hooks: by default that of the page's own origin. */
+/** The LikeCounter that the hooks use. By default, it reads from the gateway at the page's own origin. */
 export const LikeCounterContext = createContext(new LikeCounter())
 
 /**
- * Returns the likes of videos in the order of the ids, and redraws when they change. Those that are not known
- * yet are undefined: const [cat, dog] = useLikes(['cat', 'dog'])
+ * Returns the likes of videos in the order of the ids, and redraws when they change. An entry is undefined until that
+ * video's likes are known. Example: const [cat, dog] = useLikes(['cat', 'dog'])
  */
 export function useLikes(ids: readonly string[]): readonly (Likes | undefined)[] {
   const counter = useContext(LikeCounterContext)

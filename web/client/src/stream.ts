@@ -15,7 +15,7 @@ export type Reader = {
 }
 
 const gather = 20 // milliseconds to collect updates, so that components that mount together share one stream
-const sleptAfter = 5000 // milliseconds; if a timer is later than this, the computer has slept
+const sleptAfter = 5000 // milliseconds; if a timer is overdue by more than this, the computer has slept
 
 const closed = 2 // EventSource.CLOSED, which Node.js does not have
 const page = typeof document === 'undefined' ? undefined : document
@@ -44,7 +44,7 @@ export class Stream {
     return this.#polls !== undefined
   }
 
-  /** Schedules a call of the reader's `begin` or `end`. Call it when the reader follows something else. */
+  /** Schedules a call of the reader's `begin` or `end`. Call it whenever what the reader follows changes. */
   update(): void {
     this.#begins ??= setTimeout(this.#begin, gather)
   }

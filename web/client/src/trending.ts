@@ -4,7 +4,7 @@ import { Stream } from './stream.js'
 /** Which rankings to follow: by default those of one minute, with ten videos each. */
 export type TrendingQuery = { window?: WindowName; limit?: number }
 
-/** The most liked videos of the current window, which is empty when it begins, and of the last closed one. */
+/** The most liked videos of the current window and of the last closed one. `now` is empty when a window begins. */
 export type Trending = {
   now: Ranking
   last: Ranking

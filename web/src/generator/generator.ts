@@ -66,7 +66,7 @@ export class Generator {
     addEventListener('pageshow', (event) => event.persisted && this.run.back())
   }
 
-  /** Runs the plan. A call while it starts or runs, here or in another tab, does nothing. */
+  /** Runs the plan. Does nothing if a plan is already starting or running, in this tab or in another. */
   send(): Promise<void> {
     return this.#begin(async () => {
       const timeout = new Promise((done) => setTimeout(done, snapshotIn))
@@ -88,7 +88,7 @@ export class Generator {
     this.#starting = false
   }
 
-  /** Keeps the lock while the run runs. */
+  /** Keeps the lock while the plan is being sent, and releases it afterward. */
   #hold(): void {
     const { phase, sent } = this.run.progress.get()
     if (phase !== 'running') {
@@ -117,7 +117,7 @@ export class Generator {
 
   /**
    * Writes numbers into the plan. During a run they apply from now on; past minutes stay as they
-   * were sent. Sets note if the effect is not obvious.
+   * were sent. Sets `note` if the effect is not obvious.
    */
   edit(...edits: readonly Edit[]): void {
     this.refusal.set(undefined)

@@ -3,9 +3,9 @@ import { Store } from '../store'
 import { closingTime, windowAt } from '../windows'
 
 /**
- * A run's likes in one window. `counted` is undefined while the count is not known. `least` means that
- * it is a lower bound: the window has closed, but the page has no final count, which is late or was sent
- * while the page was disconnected.
+ * A run's likes in one window. `counted` is undefined while the count is not known. `least` means that `counted` is a
+ * lower bound: the window has closed, but the page has no final count. That count is delayed, or was sent while the
+ * page was disconnected.
  */
 export type Line = {
   start: number
@@ -20,10 +20,10 @@ export type Line = {
 /** The lines for each window length, oldest first, and the sums over the whole run. */
 export type Book = { lines: readonly (readonly Line[])[]; planned: number; sent: number; counted: number | undefined }
 
-/** What is recorded of one window; counted and settled are by video. */
+/** What is recorded of one window. `counted` and `settled` are keyed by video id. */
 type Page = { planned: number; sent: number; counted: Map<string, number>; settled: Set<string> }
 
-type Sums = { planned: number; sent: number; from: number; to: number } // from the first like to the last, servers' time
+type Sums = { planned: number; sent: number; from: number; to: number } // `from`, `to`: first and last like, by the servers' clock
 
 const empty: Book = { lines: [[], [], []], planned: 0, sent: 0, counted: undefined }
 const noSums: Sums = { planned: 0, sent: 0, from: Number.MAX_SAFE_INTEGER, to: 0 }
@@ -34,8 +34,8 @@ const lookEvery = 1000 // milliseconds, while a window is open
 
 /**
  * Three records side by side: the likes that the plan required, that the API confirmed, and that
- * the counter counted. The counts include all likes of a video, also from other clients, since
- * the plan's first like of it was due.
+ * the counter counted. A video's counted likes include those from other clients. They begin when the plan's first like
+ * of that video is due.
  */
 export class Ledger {
   readonly book = new Store<Book>(empty)
@@ -62,16 +62,16 @@ export class Ledger {
     this.#now = now
     this.#tooMany = tooMany
     const look = () => {
-      // Stale counts all arrive later: only a lost connection loses some.
+      // While the connection is stale, counts are only delayed. Counts are missed only if the connection is lost.
       const { is } = live.connection.get()
       const connected = is === 'live' || is === 'stale'
       if (connected !== this.#completeSince < Number.MAX_SAFE_INTEGER) this.#completeSince = connected ? now() : Number.MAX_SAFE_INTEGER
       this.#change()
     }
     live.connection.subscribe(look)
-    look() // the ledger begins with its page, when counts may be live already
+    look() // counts may already be live when the generator's page creates the ledger
     live.listen({
-      // A window without likes never gets a final count, so its line would wait forever.
+      // Skip windows without likes: they never get a final count, so their lines would never be settled.
       running: (l) => l.windows.forEach((w, row) => w.count > 0 && this.#counted(l.id, row, w, false)),
       final: (f) => this.#counted(f.id, f.window, f, true),
     })
@@ -116,7 +116,7 @@ export class Ledger {
     return { pages, before, sums: this.#sums }
   }
 
-  /** Restores a ledger from a value that the method kept has returned. */
+  /** Restores a ledger from a value that the method `kept` has returned. */
   restore(kept: unknown): void {
     try {
       const { pages, before, sums } = kept as {

@@ -4,7 +4,7 @@ import { readCell, readPaste } from './plan'
 
 type Props = {
   name: string
-  place: string // row.minute, by which the table finds it
+  place: string // "row.minute"; the table finds the cell by this text
   value: number
   locked: boolean
   /** Why this cell's last number was refused, if it was. */
@@ -18,8 +18,8 @@ type Props = {
 }
 
 /**
- * An editable number. Enter, Tab, an arrow key or leaving saves; Escape restores. Anything but
- * a number from 0 to 100,000 is never saved, and the cell shows why until the next edit.
+ * An editable number. Pressing Enter, Tab or an arrow key saves it, and so does leaving the cell. Escape restores the
+ * old number. Anything but a number from 0 to 100,000 is never saved, and the cell shows why until the next edit.
  */
 export const PlanCell = memo(function PlanCell(p: Props) {
   const [typed, setTyped] = useState<string>()

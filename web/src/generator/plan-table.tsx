@@ -11,7 +11,7 @@ import { minuteOf } from './progress'
 const columns = Array.from({ length: minutes }, (_, m) => m)
 const half = minutes / 2
 
-/** The plan: a row per video, a number per minute, and sums that follow typing. */
+/** The plan: a row per video, a number per minute, and sums that change while the user types. */
 export function PlanTable({ videos }: { videos: readonly Video[] }) {
   const table = useRef<HTMLDivElement>(null)
   const { address } = useServices()

@@ -10,7 +10,7 @@ export type Row = readonly number[]
 
 const defaults: Row = [10, 20, 30, 40, 50, 11, 21, 31, 41, 51]
 
-/** Returns a video's first row: a base that is the same for all, plus up to 19 likes a minute of its own. */
+/** Returns a video's initial row: the defaults, all raised by the same random number from 0 to 19. */
 export function firstRow(random: () => number = Math.random): Row {
   const more = Math.floor(random() * 20)
   return defaults.map((n) => n + more)
@@ -53,8 +53,8 @@ export const sum = (row: Row): number => row.reduce((a, b) => a + b, 0)
 
 /**
  * Returns how many of a row's likes are due once this many minutes of the plan have passed. Each
- * minute's likes are spread evenly over it; phase, from 0 to below 1, keeps the rows from sending
- * at the same moments.
+ * minute's likes are spread evenly over that minute. `phase`, from 0 to below 1, shifts the row in time, so that rows
+ * do not send at the same moments.
  */
 export function due(row: Row, passed: number, phase: number): number {
   const whole = Math.min(Math.floor(passed), minutes)
@@ -79,7 +79,7 @@ export class Plan {
   readonly rows = new Store<Rows>(recall('session', 'plan', readRows) ?? new Map())
   readonly draft = new Store<Draft | undefined>(undefined)
 
-  /** Makes the rows cover exactly these videos: keeps existing rows, and adds first ones. */
+  /** Makes the rows cover exactly these videos: keeps existing rows, and adds initial rows for new videos. */
   cover(ids: readonly string[]): void {
     const before = this.rows.get()
     if (ids.length === before.size && ids.every((id) => before.has(id))) return

@@ -1,12 +1,12 @@
 import { minutes } from './plan'
 
 /**
- * The progress of a run. Likes are planned, then due, then sent: confirmed by the API. Failed
- * attempts are repeated with the same key, so that each like counts once.
+ * The progress of a run. A like is first planned, then due, and then sent, which means that the API has confirmed it.
+ * Failed attempts are repeated with the same key, so that each like counts once.
  */
 export type Progress = {
   phase: 'idle' | 'running' | 'stopped' | 'finished'
-  passed: number // of the plan, in minutes
+  passed: number // how many minutes of the plan have passed
   due: number
   sent: number
   failed: number // attempts

@@ -6,15 +6,17 @@ import { idle, readKept, type Kept, type Pending, type Progress } from './progre
 import { recall, remember } from '../storage'
 import { Store } from '../store'
 
-/** A browser opens six connections to a host: one stays free for clicks on hearts. */
+/**
+ * The most likes under way at a time. A browser opens six connections to a host; one stays free for clicks on hearts.
+ */
 const atOnce = 5
 const publishEvery = 200 // milliseconds
-const keepEvery = 1000 // milliseconds; if the browser crashes, the likes of that time are sent again
+const keepEvery = 1000 // milliseconds; if the browser crashes, the likes since the last save are sent again
 const pause = { first: 500, last: 10_000 } // after failures
 const rateOver = 5000 // milliseconds
 const longestBeat = 2000 // milliseconds
-// A browser that leaves a page may cancel requests before it fires pagehide: a like
-// without an answer counts as failed only this many milliseconds later, if the page is still there.
+// A browser that leaves a page may cancel requests before it fires pagehide. So a like without an answer counts as
+// failed only if the page is still open this many milliseconds later.
 const stillHere = 500
 
 export type RunConfig = {
@@ -26,8 +28,8 @@ export type RunConfig = {
 }
 
 /**
- * Sends the likes of the plan, those of minute i in minute i. The due likes follow from the present
- * plan and from the time that has passed, so an edit takes effect at once, and likes that
+ * Sends each like in the minute for which it is planned. The due likes are computed from the current plan and from the
+ * time that has passed, so an edit takes effect at once, and likes that
  * could not be sent stay due. sendDue must be called often.
  */
 export class Run {
@@ -148,7 +150,7 @@ export class Run {
     this.#left = true
   }
 
-  /** Undoes leave: the browser shows the same page again. */
+  /** Undoes `leave`. Call it when the browser shows the same page again. */
   back(): void {
     this.#left = false
     this.#publish()
@@ -156,7 +158,7 @@ export class Run {
 
   #enter(phase: Progress['phase']): void {
     this.#p.phase = phase
-    this.#keptAt = 0 // store now, regardless of the last time
+    this.#keptAt = 0 // store the progress now, even if it was just stored
   }
 
   #keep(): void {
@@ -196,7 +198,7 @@ export class Run {
     return true
   }
 
-  /** Sends due likes, the videos in turn, as far as connections are free. */
+  /** Sends due likes while connections are free. The videos take turns. */
   #dispatch(): void {
     if (!this.#resend()) return
     const begun = new Map(this.#sent)
@@ -284,5 +286,5 @@ export class Run {
 }
 
 
-/** Returns a row's phase. Golden-ratio steps spread any number of rows. */
+/** Returns a row's phase. Steps of the golden ratio spread the phases evenly for any number of rows. */
 const phase = (row: number): number => (row * 0.6180339887) % 1

@@ -2,15 +2,15 @@
 const every = 50
 
 /**
- * Calls back often, even while the page is in the background, where browsers let the timers of the
- * page itself fire once a second, or once a minute. It never stops.
+ * Calls back often, and never stops. It uses a worker, because browsers let the timers of a page in the background fire
+ * only once a second, or once a minute.
  */
 export function callOften(call: () => void): void {
   try {
-    // A separate file, so that a policy that allows only scripts of this origin allows it.
+    // The worker is a separate file, because the Content-Security-Policy allows only scripts of this origin.
     const worker = new Worker(new URL('./timer-worker.ts', import.meta.url), { type: 'module' })
     worker.onmessage = call
-    // No exception reports that its script did not load, or that a policy forbids it.
+    // If the worker's script does not load or a policy forbids it, there is no exception, only this event.
     worker.addEventListener('error', () => setInterval(call, every), { once: true })
   } catch {
     setInterval(call, every)

@@ -8,7 +8,7 @@ import { time } from '../format'
 /** `word` is the lamp's text, and `why` a sentence about what is wrong. */
 type State = { tone: 'good' | 'waiting' | 'bad'; word: string; why?: string; retry?: boolean }
 
-/** Shows at all times whether counts arrive and whether likes are accepted, and why not. */
+/** Shows at all times whether counts arrive and whether likes are accepted. If not, it shows the reason. */
 export function Connections() {
   const { api, live, said } = useServices()
   const counts = countsState(useStore(live.connection))
@@ -31,7 +31,10 @@ export function Connections() {
   )
 }
 
-/** Shows how old the counts are, and why, unless they are live. It replaces the lamps, which a full screen hides. */
+/**
+ * If the counts are not live, shows how old they are, and why. It stands in for the lamps, which full-screen mode
+ * hides.
+ */
 export function CountsTrouble() {
   const { tone, word, why } = countsState(useStore(useServices().live.connection))
   if (tone !== 'bad') return null

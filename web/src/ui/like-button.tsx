@@ -3,7 +3,10 @@ import { heart } from '../../client/src/heart'
 import { useSelected } from '../hooks'
 import { useServices } from '../services'
 
-/** Likes a video, once per browser; a second press takes the like back. Trouble is shown until it is over. */
+/**
+ * Likes a video, once per browser; a second press takes the like back. If a request fails, the reason is shown below
+ * the button.
+ */
 export function LikeButton({ id, title }: { id: string; title: string }) {
   const { hearts } = useServices()
   const liked = useSelected(hearts.all, (all) => all.get(id)?.liked ?? false)

@@ -9,7 +9,7 @@ import { bounds, clock, length, likes, number, part } from '../format'
 import { Choice } from './choice'
 import { useCountsTime } from './now'
 
-/** What the chart can show: the last n windows of a row. */
+/** What the chart can show: the last n windows of the length that `row` selects. */
 const spans = [
   { row: 0, n: 60 },
   { row: 2, n: 144 },
@@ -45,7 +45,7 @@ export function PastChart({ id }: { id: string }) {
 
 /**
  * Requests the last n windows of a video, and requests them again when another window has got its final count,
- * and when the gateway is back. The parameter newest has the start of the last window with a final count.
+ * and when the gateway is back. `newest` is the start of the last window with a final count.
  */
 function useHistory(id: string, row: number, n: number, newest: number | undefined) {
   const services = useServices()

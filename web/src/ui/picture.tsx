@@ -3,7 +3,7 @@ import { memo } from 'react'
 const width = 320
 const height = 132
 
-// Palettes, from dusk to noon, each of a background, three tones and a light.
+// Palettes, from dusk to noon, each with a background, three tones and a highlight.
 const inks = [
   ['#12343b', '#1f5c5c', '#3f8f86', '#9cc9b8', '#ffd7b5'],
   ['#2c1b3d', '#5b2a57', '#a0446e', '#e4889a', '#ffe3cf'],

@@ -51,7 +51,7 @@ function Copyable({ name, text, children }: { name: string; text: string; childr
   const [copied, setCopied] = useState(false)
   const copy = async () => {
     field.current!.select()
-    // The clipboard is for HTTPS pages only; the older command is for all.
+    // navigator.clipboard exists only on HTTPS pages; the older execCommand works on all pages.
     const done = await (navigator.clipboard?.writeText(text) ?? Promise.reject()).then(() => true, () => document.execCommand('copy'))
     if (!done) return // the text is selected: the user can copy it
     said.set(`${name} copied.`)

@@ -3,7 +3,7 @@ import type { ReactNode } from 'react'
 // The fixed part of the page. The HTML files have the same text, so that a browser shows it
 // before the script has loaded; a test compares them.
 
-/** The line at the top. root is the address of the list. */
+/** The line at the top. `root` is the address of the list. */
 export function Top({ root = './', children }: { root?: string; children?: ReactNode }) {
   return (
     <header className="top">

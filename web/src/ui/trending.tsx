@@ -9,7 +9,10 @@ import { Choice } from './choice'
 import { useCountsTime } from './now'
 import { VideoLink } from './view-link'
 
-/** The most liked videos of the current window. If it has no likes: of the last window, a longer one, or all time. */
+/**
+ * The most liked videos of the current window. If that window has no likes, the list falls back on the last window,
+ * then on longer windows, and then on all time.
+ */
 export function Trending() {
   const services = useServices()
   const { trending, address, videos, live } = services
@@ -24,8 +27,8 @@ export function Trending() {
   const ranking = list && 'window' in list ? list : undefined
   const running = ranking !== undefined && ranking.end > now
   const shownRow = ranking?.window ?? row
-  // Pushed counts are newer than the list: use them, so that the list is never behind the cards. They are
-  // of the current window, so none belongs in the list of a window that is over.
+  // Pushed counts are newer than the list: use them, so that the list is never behind the cards. But they belong to the
+  // current window, so ignore them if the list is for a window that is over.
   const pushedUntil = running ? now : Infinity
   const ranked = (list?.videos ?? [])
     .map((v) => ({ ...v, count: Math.max(v.count, pushed(live.newest(v.id), shownRow, pushedUntil)) }))
@@ -44,7 +47,7 @@ export function Trending() {
         <Choice name="Window" options={windows.map((w) => length(w.ms))} chosen={row} choose={setRow} />
       </div>
       <p className="quiet">{period}</p>
-      {/* The full height from the start, so that nothing below moves when a window begins. */}
+      {/* Reserve the full height from the start, so that nothing below moves when a window begins. */}
       <div className="ranks" style={{ '--places': Math.min(places, Math.max(known?.length ?? 0, 1)) } as CSSProperties}>
         {ranked.length > 0 ? (
           <ol>

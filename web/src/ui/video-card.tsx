@@ -10,10 +10,10 @@ import { RateChart } from './rate-chart'
 import { VideoLink } from './view-link'
 import { WindowNumber } from './window-number'
 
-/** few: so few videos are shown that each is treated as visible. */
+/** `few` is true if so few videos are shown that each is treated as visible. */
 type Props = { video: Video; drawn: boolean; few: boolean }
 
-/** Shows a video: its picture, its counts, and a heart to press. Until it is drawn, the card is empty. */
+/** Shows a video: its picture, its counts, and a heart to press. While the prop `drawn` is false, the card is empty. */
 export const VideoCard = memo(function VideoCard({ video, drawn, few }: Props) {
   const { live } = useServices()
   const card = useRef<HTMLLIElement>(null)
@@ -39,7 +39,7 @@ export const VideoCard = memo(function VideoCard({ video, drawn, few }: Props) {
   )
 })
 
-/** Screen readers can read an unseen card's numbers; its chart is drawn only when visible. */
+/** Shows a card's numbers even off screen, for screen readers. The chart is drawn only while `seen` is true. */
 function Numbers({ id, seen }: { id: string; seen: boolean }) {
   const { live } = useServices()
   const { counts, connected, total, fresh } = useCounts(id)

@@ -20,7 +20,7 @@ export function VideoPage({ id }: { id: string }) {
   const title = services.titleOf(id)
   useTitle(title)
   useEffect(() => services.live.look(id), [services, id])
-  // A title that comes later would push down what is below it.
+  // Wait for the list of videos: a title that arrived later would push down the content below it.
   if (!known && !failed) return null
   return (
     <>

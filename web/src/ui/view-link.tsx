@@ -2,7 +2,7 @@ import type { MouseEvent, ReactNode } from 'react'
 import type { View } from '../route'
 import { useServices } from '../services'
 
-/** A link to another view of the page, which changes without loading anew. */
+/** A link that switches to another view without reloading the page. */
 export function ViewLink({ to, className, children }: { to: View; className?: string; children: ReactNode }) {
   const { route } = useServices()
   const open = (event: MouseEvent) => {

@@ -8,8 +8,8 @@ import { useCountsTime } from './now'
 type Props = { row: number; counts: Counts; connected: boolean; seen: boolean; heading?: 'h2' | 'h4' }
 
 /**
- * The running number of one window length, and the finished one before it. Off screen, it is redrawn
- * only with its counts, which are published at each roll-over.
+ * Shows the count of the current window of one length, and the count of the window before it. Off screen, it is redrawn
+ * only when its counts are published, which also happens whenever a window ends.
  */
 export function WindowNumber({ row, counts, connected, seen, heading: Heading = 'h4' }: Props) {
   const { address } = useServices()
