@@ -6,7 +6,7 @@ apt_patience=300
 
 is_debian() { command -v apt-get >/dev/null && command -v dpkg >/dev/null; }
 
-# become_root sets as_root to the prefix of commands that install; fails if this user may not install.
+# become_root sets $as_root to "sudo", or to nothing for root. It fails if this user may not install packages.
 become_root() {
   as_root=""
   [ "$(id -u)" != 0 ] || return 0
@@ -18,7 +18,7 @@ become_root() {
 # apt_update brings the lists of packages up to date. Call become_root first.
 apt_update() {
   local end=$((SECONDS + apt_patience)) waiting="" message
-  # apt-get can wait by itself for the lock of the packages, but not for that of the lists.
+  # apt-get can wait for dpkg's lock, but not for the lock on the package lists. So this loop retries.
   until message=$($as_root env LC_ALL=C apt-get update -qq 2>&1); do
     if [[ $message != *"Could not get lock"* ]] || ((SECONDS >= end)); then
       printf '%s\n' "$message" >&2

@@ -3,13 +3,13 @@
 #   deploy/bench-compare.sh OLD WHAT ROUNDS [FLAGS…]
 # OLD is a commit, WHAT is throughput, latency, restore or gateway, FLAGS go to that benchmark. This
 # checkout's benchmark measures the programs of both commits. Old and new run in turn, ROUNDS times, each
-# on a Kafka of its own; only throughput has one Kafka for all, since a broker that has just started uses
-# more CPU. What they print is kept in dist/compare/; benchstat compares it.
+# on a Kafka of its own. Only the runs of WHAT=throughput share one Kafka, since a broker uses more CPU just
+# after its start. The output of the runs is kept in dist/compare/, and benchstat compares it.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . deploy/process.sh
 
-benchstat=golang.org/x/perf/cmd/benchstat@v0.0.0-20260908200009-22c9c6c9d4da # no dependency of the product
+benchstat=golang.org/x/perf/cmd/benchstat@v0.0.0-20260908200009-22c9c6c9d4da # pinned here, to keep it out of go.mod
 
 old=${1:-} what=${2:-} rounds=${3:-}
 shift 3 || die "usage: make bench-compare OLD=<commit> WHAT=throughput ROUNDS=5 BENCH=\"-work zipf\""
@@ -37,7 +37,7 @@ build "$tree/old" "$out/old"
 build "$PWD" "$out/new"
 go build -o "dist/$program" "$source"
 
-# measure SIDE FLAGS… runs the benchmark with the programs of a side, old or new.
+# measure SIDE FLAGS… runs the benchmark with the programs of one commit. SIDE is "old" or "new".
 measure() {
   local side=$1 programs
   shift

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Runs a benchmark on a separate Kafka, which is stopped afterwards. The first argument is the benchmark's
 # program in dist/, such as bench (made from bench/throughput) or bench-latency. The other arguments go to that
-# program (-h lists them). With PEERS=1, bench and bench-takeover also measure Kafka Streams, by the scripts in
-# PEERS_DIR.
+# program (-h lists them). With PEERS=1, the programs bench and bench-takeover also measure Kafka Streams,
+# using the scripts in PEERS_DIR.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 cd "$root"
@@ -29,7 +29,7 @@ broker_pid=()
 peers=()
 if [ "${PEERS:-}" = 1 ] && [[ $program == bench || $program == bench-takeover ]]; then
   [ -x "${PEERS_DIR:-}/bench.sh" ] || { echo "PEERS=1 needs PEERS_DIR, the folder of the peers' bench.sh" >&2; exit 1; }
-  # What these scripts build is kept. They read the broker's pid from a file, to measure its CPU.
+  # The scripts in PEERS_DIR keep their builds in PEERS_TMP. To measure the broker's CPU, they read its pid from a file.
   export PEERS_TMP=${PEERS_TMP:-$root/dist/peers}
   mkdir -p "$PEERS_TMP/kafka"
   printf '%s' "$pid" >"$PEERS_TMP/kafka/pid"

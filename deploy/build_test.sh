@@ -16,7 +16,8 @@ test_each_rocksdb_has_its_binding() {
   done
 }
 
-# With another binding, go.mod and go.sum differ only in its version, are complete, and verify what was fetched.
+# The go.mod and go.sum for another binding differ from the committed ones only in the binding's version. They are
+# complete, and their checksums match the fetched modules.
 test_each_binding_builds_from_its_own_go_mod() {
   local row tag
   want "the binding in go.mod" "$(rocksdb_row 7.8 | cut -d ' ' -f 2)" "$(rocksdb_in_go_mod)"
@@ -31,7 +32,7 @@ test_each_binding_builds_from_its_own_go_mod() {
   done < <(grep '^[0-9]' $rocksdb_table)
 }
 
-# compilers VERSION installs a C and a C++ compiler that find a RocksDB of that version and compile nothing else.
+# compilers VERSION installs fake C and C++ compilers. They pretend to find that version of RocksDB, and compile nothing.
 compilers() {
   # shellcheck disable=SC2016 # for the script to expand
   printf '#!/bin/sh\ncase "$*" in *-lrocksdb*) cat >/dev/null ;; *) echo "no such thing" >&2; exit 1 ;; esac\n' >"$dir/bin/gcc"
@@ -63,7 +64,7 @@ test_a_rocksdb_without_binding_is_not_used() {
   want "no cgo" "$(decide STORE=auto CGO_ENABLED=0)" "building without RocksDB: CGO_ENABLED is 0*store=memory"
 }
 
-# The output of apt-cache is translated.
+# apt-cache prints in the user's language, so deps.sh has to set the locale before it parses the output.
 test_in_german_apt_is_understood() {
   local tool
   machine german
@@ -76,7 +77,7 @@ test_in_german_apt_is_understood() {
   want "RocksDB 6.11, offered in German" "$(decide STORE=auto LC_ALL=)" "*: this release has RocksDB 6.11.4, but there are Go bindings only for 7.8+*"
 }
 
-# A newer RocksDB may lack functions that the binding calls. A changed RocksDB is checked again.
+# A newer RocksDB may lack functions that the binding calls. When the installed RocksDB changes, deps.sh checks again.
 test_a_binding_that_does_not_link_is_not_used() {
   machine new
   decide STORE=auto >/dev/null
@@ -86,7 +87,7 @@ test_a_binding_that_does_not_link_is_not_used() {
   want "RocksDB 9.10, again" "$(decide STORE=auto)" "store=memory"
 }
 
-# go.sh passes the decision on to go, in any folder.
+# go.sh runs the go command with the store and the binding that deps.sh chose, from any folder.
 test_go_runs_as_decided() {
   machine go
   printf 'asked=auto\nstore=rocksdb\nmodfile=dist/go.mod\n' >"$dir/dist/.store"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Checks the build without cgo, and so without RocksDB: its tests pass here, and the programs compile for the
-# systems that people try them on. For Windows, which differs most, the tests are compiled, too. Exits with
-# status 0, or at the first step that fails.
+# systems that people try them on. For Windows, which differs most, the tests are compiled, too. The script
+# stops at the first step that fails.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . deploy/process.sh

@@ -2,10 +2,10 @@
 # Checks what would be deployed, without running it:  deploy/check-platform.sh [STEP…]
 #   sam         template.yaml, by sam validate --lint, and by the output of AWS's translator
 #   checkov     template.yaml, for security risks; deploy/checkov.yaml has the exceptions. Fetches 220 MB once
-#   serverless  the plugin that runs the Lambda, and serverless.yml by the output of serverless package
-#   compose     docker-compose.yml and deploy/docker/three.yml, as docker compose reads them or, if that is
-#               missing, as its loader does
-#   kubernetes  deploy/kubernetes, as kustomize builds it, by schemas and against the programs
+#   serverless  the plugin that runs the Lambda; and serverless.yml, by the output of "serverless package"
+#   compose     docker-compose.yml and deploy/docker/three.yml, as docker compose reads them. If docker compose
+#               is missing, its loader (compose-go) reads them
+#   kubernetes  what kustomize builds from deploy/kubernetes: it must match the schemas, and fit the programs
 #   types       deploy/kubernetes, decoded strictly into the Go types of Kubernetes. Compiles these types once
 # All steps run, even if one fails. The exit status shows whether one did.
 set -uo pipefail

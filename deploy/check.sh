@@ -20,7 +20,7 @@ formatted() {
   [ -z "$files" ] || { say "gofmt -w is needed for:" "$files"; return 1; }
 }
 
-# tidy checks the committed go.mod, even if this machine builds from another one.
+# The function tidy checks the committed go.mod, even if this machine builds from dist/go.mod.
 tidy() {
   local flags
   flags=$(GOFLAGS='' go env GOFLAGS)

@@ -23,7 +23,7 @@ kafka=${COUNTER_KAFKA_ADDR:-localhost:9094}
 ! tcp_answers 127.0.0.1 "${kafka##*:}" || die "something serves Kafka at $kafka, perhaps make run on this data: stop it first"
 
 gone=()
-# remove KIND FLAG… removes a project's objects of a kind, by docker KIND rm FLAG….
+# remove KIND FLAG… removes the containers, volumes or networks of $project, by running "docker KIND rm FLAG…".
 remove() {
   local kind=$1 ids
   shift

@@ -4,8 +4,8 @@
 # They run without any library or file of the system. The same sources, compilers and libraries yield the same bytes, in
 # any folder.
 #   VERSION, COMMIT  what --version prints
-#   STORE            rocksdb: link RocksDB, which takes Debian 12, and the cross compiler for another architecture;
-#                    memory (default): without it
+#   STORE            rocksdb: link RocksDB. This requires Debian 12 and, for another architecture, a cross compiler;
+#                    memory (default): do not link RocksDB
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . deploy/process.sh
@@ -30,7 +30,7 @@ need_libraries() {
   (cd "$static" && "${apt[@]}" download "${packages[@]}")
   for package in "$static"/*.deb; do dpkg -x "$package" "$static"; done
   rm -r "$static/lists" "$static/cache"
-  mkdir "$static/include" # without the headers of the C library: the compiler needs those of its own
+  mkdir "$static/include" # only RocksDB's headers: the compiler must use the headers of its own C library
   ln -s ../usr/include/rocksdb "$static/include/"
   touch "$static/complete"
 }
@@ -66,6 +66,6 @@ case ${STORE:-memory} in
   *) die "STORE=$STORE: expected rocksdb or memory" ;;
 esac
 mkdir -p "$folder"
-# The tags select Go's own resolver and user lookup: those of the C library load other libraries when they run.
+# The tags select Go's own resolver and user lookup: the C library's versions would load shared libraries at run time.
 GOOS=$system GOARCH=$architecture GOFLAGS='' \
   go build -buildvcs=false -trimpath -tags netgo,osusergo -ldflags "$link" -o "$folder/" "$@"

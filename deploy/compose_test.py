@@ -13,7 +13,7 @@ import unittest
 import yaml
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
-LOADER = "github.com/compose-spec/compose-go/v2/cmd@v2.9.1"  # what docker compose itself reads files with
+LOADER = "github.com/compose-spec/compose-go/v2/cmd@v2.9.1"  # the library with which docker compose reads its files
 REPLICAS = {"docker-compose.yml": 2, "deploy/docker/three.yml": 3}
 # The folders that images declare as VOLUME: without a mount, each becomes an anonymous volume.
 VOLUMES = {"kafka": {"/etc/kafka/secrets", "/var/lib/kafka/data", "/mnt/shared/config"}, "prometheus": {"/prometheus"}}
@@ -36,7 +36,7 @@ def environment(service):
 
 
 def size(text):
-    """Returns the bytes of 512m, 2g, 450MiB or a plain number."""
+    """Returns the number of bytes in a size such as 512m, 2g, 450MiB or a plain number."""
     number, unit = re.fullmatch(r"(\d+)([kmg]?)(?:i?b)?", str(text).lower()).groups()
     return int(number) << {"": 0, "k": 10, "m": 20, "g": 30}[unit]
 

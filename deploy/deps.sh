@@ -4,7 +4,7 @@
 # RocksDB, the programs are built without cgo and keep their state in memory; a line reports the reason.
 #
 #   deploy/deps.sh go       only Go: the API and the gateway need no more
-#   deploy/deps.sh          what a build needs; deploy/go.sh reads from dist/.store what was found
+#   deploy/deps.sh          all that a build needs; writes what it found to dist/.store (the stamp), for deploy/go.sh
 #   deploy/deps.sh anew     the same, even if dist/.store is up to date
 #   deploy/deps.sh clients  Node.js and Python, for third-party Socket.IO clients
 #
@@ -34,15 +34,15 @@ need_go() {
   die "Go $found is too old: install Go $go_needed or newer, $where"
 }
 
-# at_least VERSION reports whether it is go_needed or newer.
+# at_least VERSION reports whether VERSION is $go_needed or newer.
 at_least() {
   local major=${1%%.*} minor=${1#*.}
   ((major > ${go_needed%%.*} || (major == ${go_needed%%.*} && minor >= ${go_needed#*.})))
 }
 
-# find_rocksdb finds the RocksDB that programs link with, or installs it where possible. It sets found to
-# the version, and row to the version's row in the table of Go bindings. If it fails, it sets why to the
-# reason, and remedy to what to do.
+# find_rocksdb finds the RocksDB that programs link with, or installs it where possible. It sets $found to
+# the version, and $row to the version's row in the table of Go bindings. If it fails, it sets $why to the
+# reason, and $remedy to what to do.
 find_rocksdb() {
   local offered
   why="" remedy="install a C++ compiler and RocksDB $(rocksdb_versions) with its headers (CGO_CFLAGS and CGO_LDFLAGS name its folders), and the zstd, lz4, zlib and snappy libraries"
@@ -50,7 +50,7 @@ find_rocksdb() {
     is_debian || { why="RocksDB's library or a C++ compiler is missing"; return 1; }
     remedy="apt-get install $packages"
     become_root || { why="RocksDB's library or a C++ compiler is missing, and installing takes root"; return 1; }
-    # Check the index before installing: a RocksDB without a binding would be of no use.
+    # Check which version apt offers before installing: a RocksDB without a binding would be of no use.
     apt_update || { why="apt-get update failed (see above)"; return 1; }
     offered=$(LC_ALL=C apt-cache policy librocksdb-dev | sed -n 's/.*Candidate: \([0-9][0-9.]*\).*/\1/p')
     [ -n "$offered" ] || { why="this release has no librocksdb-dev"; return 1; }
@@ -72,7 +72,7 @@ find_rocksdb() {
 }
 
 # use_rocksdb finds RocksDB, writes the stamp for it, and checks that a Go program links with it. If it
-# fails, it sets why and remedy, as find_rocksdb does.
+# fails, it sets $why and $remedy, as find_rocksdb does.
 use_rocksdb() {
   local tag modfile=""
   [ -z "$no_cgo" ] || { why="CGO_ENABLED is 0" remedy="unset it"; return 1; }
@@ -93,7 +93,7 @@ use_rocksdb() {
   say "RocksDB $found${modfile:+ (grocksdb $tag)}, $(go env GOVERSION)"
 }
 
-# asked prints what the stamp depends on besides files.
+# The function asked prints the settings that the stamp depends on: STORE, and those for cgo and the compilers.
 asked() { printf '%s' "asked=$store ${no_cgo:+no cgo} ${CC:-} ${CXX:-} ${CGO_CFLAGS:-} ${CGO_LDFLAGS:-}" | tr '\n' ' '; }
 
 # write_stamp NAME=VALUE…
@@ -104,7 +104,7 @@ write_stamp() {
 }
 
 # up_to_date reports whether the stamp is still valid: no setting or file that it depends on has changed,
-# and neither has the installed RocksDB, which does not matter if STORE is memory.
+# and neither has the installed RocksDB. With STORE=memory, the installed RocksDB is ignored.
 up_to_date() {
   local file
   [ "$(sed -n 1p $stamp 2>/dev/null)" = "$(asked)" ] || return 1

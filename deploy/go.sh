@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Runs a command, go or a script that calls it, so that it compiles for this machine's RocksDB:
+# Runs the go command, or a script that calls it, with the settings to compile for this machine's RocksDB:
 #   deploy/go.sh COMMAND…
-# It reads from dist/.store what deploy/deps.sh has found: whether go.mod's grocksdb suits, whether go needs
-# -modfile for another version of it, or whether state is kept in memory and no cgo is needed.
+# It reads from dist/.store what deploy/deps.sh has found: either the version of grocksdb in go.mod fits, or the go
+# command needs -modfile to use another version, or state is kept in memory and no cgo is needed.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
@@ -11,7 +11,7 @@ while IFS='=' read -r name value; do
   case $name=$value in
     store=memory) export CGO_ENABLED=0 ;;
     store=rocksdb) export CGO_ENABLED=1 ;;
-    # go test runs in each package's folder, so the path is absolute; quoted, it may have spaces.
+    # go test runs in each package's folder, so the path is absolute. It is quoted because it may have spaces.
     modfile=?*)
       GOFLAGS="$(go env GOFLAGS) '-modfile=$root/$value'"
       export GOFLAGS

@@ -4,8 +4,8 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . deploy/process.sh
 
-# The nearest target by edit distance (letters added, removed, replaced or swapped), if at most a third of the letters
-# is wrong.
+# Find the nearest target by edit distance (letters added, removed, replaced or swapped). Suggest it only if at most a
+# third of the letters are wrong.
 nearest=$(awk -v wanted="$1" '
   function min(a, b) { return a < b ? a : b }
   function distance(a, b,   i, j, d, cost) {

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Makes hosts for a benchmark that cuts off one of them from the network:  deploy/hosts.sh up COUNT | down
-# Each host is a network namespace of Linux with an address of its own, behind a bridge of this machine. It needs root
-# and iproute2. For host I:
+# Each host is a network namespace of Linux with an address of its own, behind a bridge of this machine. The script
+# needs root and iproute2. For host number I:
 #   ip netns exec likes-I COMMAND            runs a command there, at 198.18.77.I
 #   ip link set likes-I nomaster             from now on, all of its packets are dropped, both ways
 #   ip link set likes-I master likes-net     connects it again

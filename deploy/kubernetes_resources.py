@@ -10,12 +10,12 @@ import yaml
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 FOLDER = ROOT / "deploy/kubernetes"
 OVERLAYS = ["dev", "production"]
-KUSTOMIZE = "sigs.k8s.io/kustomize/kustomize/v5@v5.8.1"  # where there is no kubectl
+KUSTOMIZE = "sigs.k8s.io/kustomize/kustomize/v5@v5.8.1"  # used if kubectl is missing
 
 
 @functools.cache
 def built(overlay):
-    """Returns the resources of an overlay as kubectl or, without kubectl, as kustomize builds them."""
+    """Returns the resources of an overlay. kubectl builds them, or kustomize if kubectl is missing."""
     command = ["kubectl", "kustomize"] if shutil.which("kubectl") else ["go", "run", KUSTOMIZE, "build"]
     output = subprocess.run([*command, FOLDER / overlay], cwd=ROOT, stdout=subprocess.PIPE, check=True).stdout
     return list(yaml.safe_load_all(output))
@@ -49,7 +49,7 @@ def environment(resources, template):
     program = container(template)
     variables = {}
     for source in program["envFrom"]:
-        if "configMapRef" in source:  # the Secret is there only if somebody makes it
+        if "configMapRef" in source:  # skip the optional Secret: it exists only if somebody creates it
             variables |= named(resources, "ConfigMap", source["configMapRef"]["name"])["data"]
     return variables | {each["name"]: each.get("value", "1") for each in program.get("env", [])}
 

@@ -2,7 +2,7 @@
 
 The schemas are those of KEDA, of the Prometheus Operator, and of the three newest releases of Kubernetes. Strimzi
 publishes its schemas in no registry of packages. To check its resources, too, name a folder with its
-CustomResourceDefinitions, which is install/cluster-operator in its repository:  CRDS=FOLDER deploy/sam.sh python …
+CustomResourceDefinitions (install/cluster-operator in Strimzi's repository):  CRDS=FOLDER deploy/sam.sh python …
 """
 
 import collections
@@ -20,7 +20,7 @@ from jsonschema import Draft202012Validator
 from kubernetes_resources import OVERLAYS, ROOT, built
 from referencing import Registry, Resource
 
-KUBERNETES = "1.37.0"  # the newest release in this version of kubernetes-validate, a package that consists of schemas
+KUBERNETES = "1.37.0"  # the version of kubernetes-validate, a package of schemas; also the newest Kubernetes that it covers
 OPERATORS = {
     "github.com/kedacore/keda/v2@v2.20.2": "config/crd/bases",
     "github.com/prometheus-operator/prometheus-operator@v0.93.0": "example/prometheus-operator-crd",
@@ -56,7 +56,7 @@ def operators_validators(resources):
     validators = {}
     for text in (file.read_text() for folder in folders for file in folder.glob("*.yaml")):
         if {kind for _, kind in resources}.isdisjoint(re.findall(r"(?m)^    kind: (\w+)$", text)):
-            continue  # some are large
+            continue  # skip definitions that we do not use: some are large
         definition = yaml.load(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader))
         for version in definition["spec"]["versions"]:
             key = f"{definition['spec']['group']}/{version['name']}", definition["spec"]["names"]["kind"]
@@ -65,7 +65,7 @@ def operators_validators(resources):
 
 
 def strict(schema):
-    """Returns a schema of a CustomResourceDefinition that refuses unknown fields, as kubectl does."""
+    """Returns a copy of a CustomResourceDefinition's schema. The copy refuses unknown fields, as kubectl does."""
     if isinstance(schema, list):
         return [strict(each) for each in schema]
     if not isinstance(schema, dict):

@@ -22,7 +22,7 @@ ADMIN = (ROOT / "admin/server.go").read_text()
 
 
 def size(text):
-    """Returns the bytes of 512Mi, 2Gi or 1800MiB."""
+    """Returns the number of bytes in a size such as 512Mi, 2Gi or 1800MiB."""
     number, unit = re.fullmatch(r"(\d+)([MG])iB?", text).groups()
     return int(number) << {"M": 20, "G": 30}[unit]
 
@@ -48,7 +48,7 @@ def permissions():
     section = re.search(r"\n## Permissions\n(.*?)\n## ", page, re.S)[1]
 
     def names(text):
-        """Returns the full names in a text. A name such as `_5` or `-resize` continues the one before it."""
+        """Returns the full names in a text. A suffix such as `_5` or `-resize` is completed from an earlier name."""
         full = []
         for name in re.findall(r"`([^`]+)`", text):
             if name.startswith(("video_", "distirbuted-")):
@@ -74,7 +74,7 @@ def permissions():
 
 
 def each_overlay(test):
-    """Makes a test run for each overlay, with its resources."""
+    """Runs the decorated test once for each overlay, with the overlay's resources."""
 
     def run(self):
         for overlay in OVERLAYS:
@@ -85,7 +85,7 @@ def each_overlay(test):
 
 
 def each_pod(test):
-    """Makes a test run for each pod of each overlay, with its program and template."""
+    """Runs the decorated test once for each pod of each overlay, with the pod's program and template."""
 
     def run(self):
         for overlay in OVERLAYS:
@@ -113,7 +113,7 @@ class Overlays(unittest.TestCase):
         mounted = [each["mountPath"] for each in container(template).get("volumeMounts", [])]
         limit = variables.pop("GOMEMLIMIT", None)
         if "COUNTER_KAFKA_TLS_CA" in variables:
-            self.assertIn(variables["COUNTER_KAFKA_TLS_CA"], [f"{folder}/ca.crt" for folder in mounted])  # Strimzi's name
+            self.assertIn(variables["COUNTER_KAFKA_TLS_CA"], [f"{folder}/ca.crt" for folder in mounted])  # Strimzi names the file ca.crt
             variables["COUNTER_KAFKA_TLS_CA"] = certifi.where()
         if name == "processor":
             self.assertIn(variables["COUNTER_DATA_DIR"], mounted)
@@ -164,7 +164,7 @@ class Overlays(unittest.TestCase):
             {"allowPrivilegeEscalation": False, "readOnlyRootFilesystem": True, "capabilities": {"drop": ["ALL"]}},
         )
         self.assertIn("memory", program["resources"]["limits"])
-        if name == "processor":  # it uses all of its limit
+        if name == "processor":  # a processor uses all memory up to its limit, so it has to request that much
             self.assertEqual(program["resources"]["limits"]["memory"], program["resources"]["requests"]["memory"])
 
     def test_images_are_those_of_compose(self):
@@ -217,7 +217,7 @@ class Overlays(unittest.TestCase):
         for template in pods(resources).values():
             self.assertTrue(matches(policy["podSelector"], template["metadata"]["labels"]))
             self.assertIn(port_of(environment(resources, template)["KAFKA_BROKERS"]), allowed)
-        for each in of_kind(resources, "Kafka", "KafkaNodePool"):  # Strimzi gives its pods this label, too
+        for each in of_kind(resources, "Kafka", "KafkaNodePool"):  # Strimzi's pods would get the label, and the policy would apply to them
             self.assertNotIn("app.kubernetes.io/part-of", each["metadata"].get("labels", {}))
 
     @each_overlay

@@ -4,9 +4,9 @@
 #
 #   deploy/lambda.sh ARCHITECTURE [FOLDER]
 #
-# ARCHITECTURE is arm64 or x86_64, as AWS names them, for Linux; or own, for this machine and its system.
-# Creates FOLDER/bootstrap, FOLDER.zip and FOLDER.yaml, which is template.yaml restricted to the architecture of the
-# bootstrap: sam local runs it and sam deploy deploys it (samconfig.toml). The default folder is dist/videos.
+# ARCHITECTURE is "arm64" or "x86_64" (AWS's names) to build for Linux, or "own" to build for this machine's system.
+# Creates FOLDER/bootstrap, FOLDER.zip and FOLDER.yaml. The last is template.yaml, restricted to the architecture of the
+# bootstrap; "sam local" and "sam deploy" use it (see samconfig.toml). The default folder is dist/videos.
 # With VERSIONS=on, each build is deployed as a version of its own, even if only parameters have changed. By default the
 # template's parts between "[versions" and "versions]" are left out: with them, sam would keep the old parameters until
 # there is new code.

@@ -12,7 +12,7 @@ linter=dist/tools/golangci-lint-$version
 built_with() { go version "$linter" 2>/dev/null | cut -d ' ' -f 2; }
 if [ "$(built_with)" != "$(go env GOVERSION)" ]; then
   mkdir -p dist/tools
-  # GOFLAGS may name the product's go.mod, which go install refuses together with a version.
+  # Replace GOFLAGS: it may contain -modfile, and "go install PACKAGE@VERSION" refuses that flag.
   GOFLAGS=-buildvcs=false CGO_ENABLED=0 GOBIN=$PWD/dist/tools deploy/progress.sh \
     "building golangci-lint $version: some five minutes, once" \
     go install -v "github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$version"

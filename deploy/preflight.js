@@ -1,13 +1,14 @@
 'use strict';
 
 // A plugin that refuses to package what could not work after deployment: a bootstrap for another architecture, which
-// Lambda could not execute, and a function without brokers. serverless offline packages nothing and does not call it.
+// Lambda could not execute, and a function without brokers. The command "serverless offline" does not package
+// anything, so it does not call this plugin.
 
 const fs = require('node:fs');
 const path = require('node:path');
 const zlib = require('node:zlib');
 
-const machines = { 0x3e: 'x86_64', 0xb7: 'arm64' }; // e_machine of ELF, by AWS's names
+const machines = { 0x3e: 'x86_64', 0xb7: 'arm64' }; // maps ELF's e_machine to AWS's name for the architecture
 
 module.exports = class Preflight {
   constructor(serverless) {

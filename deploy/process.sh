@@ -14,7 +14,7 @@ process_born() {
   local line fields
   if [ -r /proc/self/stat ]; then
     { read -r line <"/proc/$1/stat"; } 2>/dev/null || return 1
-    read -ra fields <<<"${line##*) }" # the name before it may hold spaces
+    read -ra fields <<<"${line##*) }" # skip past the process's name, which may contain spaces
     [ "${fields[0]}" != Z ] && printf '%s\n' "${fields[19]}"
   else
     line=$(LC_ALL=C ps -o stat=,lstart= -p "$1") || return 1
@@ -66,7 +66,7 @@ process_stop() {
 # tcp_answers HOST PORT reports whether a program listens there.
 tcp_answers() { (exec 3<>"/dev/tcp/$1/$2") 2>/dev/null; }
 
-# http_status URL-PATH HOST PORT prints the status code of a GET, or nothing. Not every machine has curl.
+# http_status URL-PATH HOST PORT prints the status code of a GET, or nothing. It avoids curl, which may be missing.
 http_status() {
   local status
   {

@@ -9,7 +9,7 @@
 #   SHA256SUMS
 # The same commit, version of Go and Debian packages yield the same bytes, on any machine.
 #
-#   STORE  rocksdb: for Linux, processor and standalone are linked with RocksDB, which takes Debian 12
+#   STORE  rocksdb: the Linux builds of processor and standalone are linked with RocksDB; this requires Debian 12
 #          memory: without RocksDB; these programs keep state in memory, as they do on other systems
 #          auto (default): RocksDB on Debian 12, otherwise memory
 set -euo pipefail
@@ -30,9 +30,9 @@ need_node
 commit=$(git rev-parse HEAD)
 repository=$PWD out=$PWD/dist/release/$version tools=$PWD/dist/tools
 programs=(./functions ./gateway ./counter ./processor ./standalone)
-export VERSION=$version COMMIT=$commit GOFLAGS='' TZ=UTC # archives have local times
+export VERSION=$version COMMIT=$commit GOFLAGS='' TZ=UTC # TZ, because archives store local times
 
-# What is built comes from the commit, in a new folder, so that nothing else can get into it.
+# Build from a copy of the commit in a new folder, so that no uncommitted file can get into the release.
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 mkdir "$work/source"
@@ -84,7 +84,7 @@ licenses() {
   done
   printf '== The page\n\n%s\n\n' "$(cat web/dist/licences.txt)"
   [ "$store" = memory ] || for file in dist/static/amd64/usr/share/doc/*/copyright; do
-    [ ! -L "$(dirname "$file")" ] || continue # another package has it
+    [ ! -L "$(dirname "$file")" ] || continue # a link to another package's license
     printf '== %s\n\n%s\n\n' "$(basename "$(dirname "$file")")" "$(cat "$file")"
   done
 }

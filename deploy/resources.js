@@ -17,7 +17,7 @@ module.exports = async ({ resolveVariable }) => {
   const secret = await param('kafkaSecret');
   const subnets = list(await param('subnets'));
 
-  // Lambda's own lines, three for each request, would cost more than the request.
+  // Lambda itself logs three lines for each request, which would cost more than the request. WARN turns them off.
   const properties = { LoggingConfig: { LogFormat: 'JSON', SystemLogLevel: 'WARN' } };
   const Resources = { Refused: readable('DEFAULT_4XX', origin), Failed: readable('DEFAULT_5XX', origin) };
   if (concurrency > 0) properties.ReservedConcurrentExecutions = concurrency; // 0 would let none run
@@ -57,8 +57,8 @@ const throttle = (rate, burst) => ({
   ThrottlingBurstLimit: burst,
 });
 
-// readable lets pages read API Gateway's own errors of a kind, such as 429: without the header, a page could not tell
-// them from a lost connection.
+// readable adds a CORS header to one kind of API Gateway's own errors, such as 429. Without the header, a page could not
+// tell these errors from a lost connection.
 const readable = (kind, origin) => ({
   Type: 'AWS::ApiGateway::GatewayResponse',
   Properties: {
@@ -69,7 +69,7 @@ const readable = (kind, origin) => ({
 });
 
 // mayWrite allows what a producer of likes does: connect, describe the topic, and write each like to it
-// once. The topics of a cluster …:cluster/NAME/ID are …:topic/NAME/ID/TOPIC.
+// once. If a cluster's ARN is …:cluster/NAME/ID, then the ARN of a topic in it is …:topic/NAME/ID/TOPIC.
 function mayWrite(cluster, topic) {
   const [account, name] = cluster.split(':cluster/');
   if (!name) throw new Error(`mskCluster is "${cluster}": expected the ARN of a cluster of Amazon MSK`);

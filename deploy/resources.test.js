@@ -1,6 +1,7 @@
 'use strict';
 
-// node --test deploy, in the repository's root: packages as for a deployment, and checks the CloudFormation template.
+// These tests package the Lambda as for a deployment, and check the CloudFormation template. To run them:
+//   deploy/serverless.sh test
 
 const { after, before, test } = require('node:test');
 const assert = require('node:assert');
@@ -35,7 +36,7 @@ before(() => {
   build(arm64);
 });
 
-// serverless packages with the parameters, NAME=VALUE each, and returns the template.
+// serverless runs "serverless package" with the parameters (NAME=VALUE each), and returns the template's resources.
 function serverless(...params) {
   const args = ['node_modules/.bin/serverless', 'package', '--stage', 'dev', '--package', 'packaged'];
   for (const param of params) args.push('--param', param);
@@ -150,7 +151,7 @@ test('a bootstrap that Lambda could not execute is refused', () => {
   refused(/for arm64: dist\/videos.zip has a bootstrap for x86_64: make build-lambda ARCH=arm64/, () => packaged());
   build(arm64);
   refused(/for x86_64: dist\/videos.zip has a bootstrap for arm64/, () => packaged('architecture=x86_64'));
-  build(arm64, '\xcf\xfa\xed\xfe'); // of macOS
+  build(arm64, '\xcf\xfa\xed\xfe'); // the magic number of a macOS executable
   refused(/has a bootstrap for another system/, () => packaged());
   fs.rmSync(path.join(folder, 'dist', 'videos.zip'));
   refused(/has no bootstrap/, () => packaged());

@@ -62,8 +62,8 @@ sam=sam
 command -v sam >/dev/null || need_sam
 [ "${1:-}" != check ] || exit 0
 
-# This machine's KAFKA_BROKERS is valid here, not in a container; sam would let
-# the environment override the parameter.
+# The addresses in this machine's KAFKA_BROKERS do not work in a container. Unset the
+# variable, or sam would let it override the parameter KafkaBrokers.
 unset KAFKA_BROKERS
 exec "$sam" local start-api --config-file "$PWD/samconfig.toml" --template-file dist/sam-local/videos.yaml \
   --docker-network "$network" --port "$port" \

@@ -34,7 +34,7 @@ function libraries(text) {
   });
 }
 
-// merge returns one document for all programs, and for what else is in them.
+// merge returns one document with the components of all programs, plus the components in the parameter others.
 function merge(version, programs, others) {
   const components = new Map(others.map((each) => [each['bom-ref'], each]));
   const needs = new Map([[root, new Set(components.keys())]]);

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Runs the Lambda by serverless offline, on this machine without Docker, until Ctrl-C:
 #   deploy/serverless.sh [FLAG…]    flags of serverless offline start
-#   deploy/serverless.sh check      checks the prerequisites, and installs the packages of package-lock.json, the first
-#                                   time and when that has changed
+#   deploy/serverless.sh check      checks the prerequisites, and installs the packages of package-lock.json if they are
+#                                   missing or that file has changed
 #   deploy/serverless.sh test       tests the plugin, and what would be deployed
 # It serves http://localhost:3000/dev. If port 3000 is in use, such as by the API of docker compose up, it takes the
 # first free port from 3003 on. It needs dist/offline/videos:  deploy/lambda.sh own dist/offline/videos
@@ -37,5 +37,5 @@ if [ -z "${PORT:-}" ] && [[ " $* " != *" --httpPort"* ]] && tcp_answers 127.0.0.
   say "port 3000 is in use, perhaps by the API of docker compose up: http://localhost:$port/dev"
 fi
 default --httpPort "$port"
-default --lambdaPort "$(free_port $((port + 2)))" # for its own calls of functions; 3002 by default
+default --lambdaPort "$(free_port $((port + 2)))" # where serverless offline accepts direct invocations; 3002 by default
 exec "$node" node_modules/.bin/serverless offline start --stage dev "${flags[@]}"

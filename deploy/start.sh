@@ -3,8 +3,8 @@
 #   deploy/start.sh api
 #   deploy/start.sh gateway
 #   deploy/start.sh runner           only prints which RUNNER would be used
-#   deploy/start.sh processor [N]    processors 1…N that are not running; number i keeps its state in
-#                                    data/processor-i, or in a folder of the volume processors
+#   deploy/start.sh processor [N]    processors 1…N that are not running; processor i keeps its state in
+#                                    data/processor-i, or in a folder of the Docker volume "processors"
 #
 #   RUNNER      host: processes of this machine. They survive the terminal; logs and pids are in data/run.
 #               docker: containers of the compose project, which take config/.env, but not this environment.
@@ -12,8 +12,9 @@
 #   START_WAIT  seconds to wait for each (60; for containers 600, since images may have to be built)
 #   FOREGROUND  1: start only the first program that is not running yet; it logs to this terminal, and ends on Ctrl-C
 #
-# Settings come from the environment (make runs this under deploy/env.sh). If KAFKA_BROKERS is not set, and three
-# brokers of make start-kafka run or BROKERS is 3, programs use all three, and create topics with three copies.
+# Settings come from the environment (make runs this under deploy/env.sh). If make start-kafka has started three
+# brokers, or BROKERS is 3, programs use all three and create topics with three copies. Setting KAFKA_BROKERS turns this
+# off.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . deploy/process.sh
@@ -24,7 +25,7 @@ root=$PWD
 RUN=data/run
 wait=${START_WAIT:-60}
 
-# choose_runner resolves auto.
+# choose_runner sets $runner to "docker" or "host", according to RUNNER.
 choose_runner() {
   runner=${RUNNER:-auto}
   case $runner in
@@ -42,8 +43,8 @@ brokers_of_three() {
   export KAFKA_BROKERS=localhost:$port,localhost:$((port + 1)),localhost:$((port + 2)) COUNTER_REPLICATION=3
 }
 
-# in_fleet SERVICE [N] starts containers of a service of the compose project until N (1) run. Running ones stay as
-# they are, even if there are more.
+# in_fleet SERVICE [N] starts containers of a service of the compose project until N are running (by default 1).
+# Running containers stay as they are, even if there are more than N.
 in_fleet() {
   local flags=(--detach --wait --wait-timeout "${START_WAIT:-600}" --no-recreate --remove-orphans) project running count=${2:-1}
   project=$(fleet_project)
@@ -65,7 +66,7 @@ start() {
   while tcp_answers 127.0.0.1 $port; do port=$((port + 1)); done
   local fixed=${COUNTER_ADMIN_ADDR:-}
   local admin=${fixed:-localhost:$port} host=${fixed%:*}
-  # Without this check, await would take the answers of another program for those of this one.
+  # If another program listened at this address, the function await would mistake its /readyz for that of ours.
   [ -z "$fixed" ] || ! tcp_answers "${host:-localhost}" "${fixed##*:}" ||
     die "$name is not started: COUNTER_ADMIN_ADDR=$fixed is in use: unset it, and each program gets an address of its own"
   local program=(env "COUNTER_DATA_DIR=$2" "COUNTER_ADMIN_ADDR=$admin" "$3")
@@ -100,7 +101,7 @@ brokers() {
   printf '%s ' ${list//,/ }
 }
 
-# note_kafka CONSEQUENCE prints what to expect if no broker answers: the API is ready all the same.
+# note_kafka CONSEQUENCE prints a warning if no broker answers. It is needed because the API is ready even without Kafka.
 note_kafka() {
   local broker host
   for broker in $(brokers); do

@@ -13,7 +13,7 @@ running() {
   process_start "$1" sleep 60
 }
 
-# ended NAME… ends the processes that running has started.
+# ended NAME… stops processes that were started with the function "running".
 ended() {
   local name RUN=$dir/data/run
   for name in "$@"; do process_stop "$name" 5 >/dev/null; done

@@ -39,7 +39,7 @@ class Stack:
         source = yaml_parse(pathlib.Path(template).read_text())
         self.parameters = {name: each["Default"] for name, each in source["Parameters"].items() if "Default" in each}
         self.parameters |= {"KafkaBrokers": "broker.example:9092", **parameters}
-        # As sam package does it: the translator accepts no local folder.
+        # The translator accepts no local folder. So replace the folder with an S3 URL, as "sam package" does.
         source["Resources"]["VideosFunction"]["Properties"]["CodeUri"] = "s3://bucket/key"
         with contextlib.redirect_stdout(io.StringIO()):
             self.template = transform(source, self.parameters, NoManagedPolicies())
@@ -71,7 +71,7 @@ class Stack:
         return self.value(self.template["Conditions"][name])
 
     def value(self, node):
-        """Returns a part of the template with references to parameters, conditions and joins replaced by what they give."""
+        """Returns a part of the template, with its parameter references, conditions and joins evaluated."""
         if isinstance(node, list):
             return [each for each in map(self.value, node) if each is not NOTHING]
         if not isinstance(node, dict):

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Tests the whole deployment: a fleet of containers by compose, on ports, a network and volumes of its own, and likes
-# through all three entry points at once: the Lambda in SAM, the Lambda in serverless offline, and the API in a
-# container. In the middle, the process of a processor's container is killed with -9. The judge of make test-kafka reads
+# Tests the whole deployment. Compose starts a fleet of containers with its own ports, network and volumes. Likes are
+# sent through all three entry points at once: the Lambda in SAM, the Lambda in serverless offline, and the API in a
+# container. Meanwhile, one processor is killed with -9. The judge of make test-kafka reads
 # all topics from their first record on, recounts, and compares with what was acknowledged. The two gateways are checked too.
 # deploy/platform has the other checks: the images of both architectures, recorded events, an outage, and Prometheus.
 # The script first runs make check-platform, and the Go tests of features that the containers do not exercise. At the
@@ -20,7 +20,7 @@ need curl "apt-get install curl"
 dir=$(mktemp -d)
 RUN=$dir
 likes=${LIKES:-150}
-settle=90 # seconds, for the last window of ten panes of two seconds, and a slow machine
+settle=90 # seconds for the last window (ten panes of two seconds) to become final, even on a slow machine
 export FLEET=distributed-counter-test-$$ NETWORK=counter-test-$$ SUBNET=172.31.$(($$ % 256)).0/24 ENV_FILE=$dir/env BROKERS=1
 . deploy/docker/fleet.sh
 . deploy/platform/images.sh
@@ -81,7 +81,7 @@ door() {
   say "$1 answers at $2 after $((SECONDS - begin)) s"
 }
 
-# The last four arrive unchanged only if each entry point decodes exactly once.
+# The last four ids arrive unchanged only if each entry point decodes the URL's path exactly once.
 videos=(93f98662-8907-4f43-bb4c-280501481046 platform-a platform-b platform-c platform-d platform-e a+b 100% a%41 猫)
 declare -A encoded=([100%]=100%25 [a%41]=a%2541 [猫]=%E7%8C%AB)
 
@@ -119,7 +119,7 @@ beside() {
 volumes() { docker volume ls --quiet | sort; }
 
 volumes >"$dir/volumes"
-deploy/check-platform.sh # also fetches sam now; later, the download could exceed the wait for an entry point
+deploy/check-platform.sh # also fetches sam; if that happened later, the wait for sam's entry point could time out
 # These tests cover the Lambda's metrics, log, secret and ids, as well as alerts, dashboards, traces, and reading from a
 # broker in the same zone.
 CGO_ENABLED=0 go test ./functions ./settings ./docs ./deploy/grafana ./standalone/stack \
@@ -133,8 +133,9 @@ go build -o dist/judge ./chaos/judge/cmd/judge
 build_images
 compose up --detach --wait kafka || die "Kafka did not come up"
 
-# The judge must read all records, and processors delete repartition records that they no longer need: start it first.
-# Its input ends when the load is over.
+# The judge must read all records, and processors delete repartition records that they no longer need. So the judge
+# starts before the processors.
+# The judge's standard input is closed when all likes have been sent.
 mkfifo "$dir/end"
 dist/judge -brokers "localhost:$KAFKA_PORT" -answers "$dir/answers" -pane 2s -grace 5s -slack 10s -wait ${settle}s \
   <"$dir/end" >"$dir/verdict" 2>&1 &
@@ -164,7 +165,7 @@ sleep 5
 victim=$(fleet_containers "$FLEET" processor | sed -n 1p)
 replica=$(docker inspect --format '{{slice .Name 1}}' "$victim")
 pid=$(docker inspect --format '{{.State.Pid}}' "$victim")
-# Not by docker kill: Docker would not restart the container after that.
+# Do not use "docker kill": Docker would not restart the container after that.
 beside "kill -9 $pid"
 say "$replica (pid $pid) was killed with -9 in the middle"
 wait "${senders[@]}"
@@ -177,7 +178,7 @@ done
 say "$replica is healthy again, restarted $(docker inspect --format '{{.RestartCount}}' "$victim") time"
 
 # From here on all programs run undisturbed: "calm" makes the judge require that later windows become final in
-# time. Some of these likes are in such windows.
+# time. Some of the likes sent below fall into those windows.
 echo calm >&3
 likes=30 send api "http://localhost:$API_PORT/dev"
 sleep 5

@@ -11,7 +11,7 @@ packages=$(go list "$@" | wc -l)
 long="" again=""
 [ "$*" != ./... ] || long="; some twenty minutes the first time"
 # The packages whose tests call race.SkipSlow run once more, without the detector. If all packages are tested,
-# simulation does not run again: make simulate does that.
+# the package simulation is left out of this second run, because "make simulate" covers it.
 while [ -n "$race" ] && read -r path folder; do
   [[ "$*" != ./... || $path != */simulation ]] || continue
   ! grep -qs 'race\.SkipSlow(' "$folder"/*_test.go || again+=" $path"

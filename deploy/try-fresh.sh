@@ -5,13 +5,13 @@
 #   deploy/try-fresh.sh [WHERE…]
 #     bookworm, trixie  a fresh Debian 12 or 13, made by debootstrap, with git, make, curl, Go and no more. The user is
 #                       root. There is no /etc/hosts, so the name localhost does not resolve. Needs root and debootstrap
-#     pure              this machine without compilers, RocksDB and the right to install: a user without sudo, who has
-#                       git, make, Go and the usual tools. Needs nothing
+#     pure              this machine, as a user who has only git, make, Go and the usual tools: no compilers, no RocksDB
+#                       and no sudo. Needs nothing
 #   PKG    the packages to test (./...); - for none
 #   KEEP   1: keep the folder, and print its path
 #
 # It tests the last commit. Mirrors, proxies, certificates and Go's settings are those of this
-# machine. Mounts are in a separate namespace, and end with it. Ports are free ones.
+# machine. Mounts are in a separate namespace, and end with it. The script picks free ports.
 set -euo pipefail
 self=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)/${BASH_SOURCE[0]##*/}
 
@@ -97,7 +97,7 @@ inside() {
 
 # From here on, the script runs on this machine.
 
-# settings sets the variable carried to the settings that the fresh machine inherits, as NAME=VALUE.
+# The function settings fills the array $carried with the settings that the fresh machine inherits, as NAME=VALUE.
 settings() {
   local name
   carried=()
@@ -133,7 +133,7 @@ fresh_debian() {
   mirror=$(apt-get indextargets --format '$(ORIGIN) $(COMPONENT) $(REPO_URI)' 'Identifier: Packages' 2>/dev/null | sed -n 's/^Debian main //p' | head -1)
   timed debootstrap unshare "${apart[@]}" debootstrap --variant=minbase --include=git,make,curl,ca-certificates "$1" "$root" "${mirror:-http://deb.debian.org/debian}" >"$tmp/$1.log" 2>&1 ||
     { tail -20 "$tmp/$1.log"; return 1; }
-  # Take over how this machine resolves names, its proxies for apt, and its trusted certificates.
+  # Copy this machine's DNS settings, its proxies for apt, and its trusted certificates.
   rm -f "$root/etc/hosts"
   cp /etc/resolv.conf "$root/etc/resolv.conf"
   apt-config dump Acquire | grep -i 'proxy\|cainfo\|verify' >"$root/etc/apt/apt.conf.d/99carried" || true

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Looks for known vulnerabilities in what is shipped: in Go and its modules by govulncheck, which reports only those in
-# functions that the programs call, and in the page's packages by npm audit. Both ask databases on the internet, so
-# make check does not run this.
+# Looks for known vulnerabilities in what is shipped. govulncheck checks Go and its modules, and reports only
+# vulnerabilities in functions that the programs call. npm audit checks the page's packages. Both tools ask databases on
+# the internet, so "make check" does not run this script.
 #   deploy/vulnerabilities.txt  what is accepted, and why
 #   GOVULNDB                    another database for govulncheck, such as a mirror
 set -euo pipefail

@@ -1,5 +1,5 @@
 # Images of the programs: docker compose build, or docker build -f deploy/docker/Dockerfile --target processor .
-# (It needs BuildKit, which keeps what was compiled before, and compiles for another --platform without emulating it.)
+# (The build needs BuildKit, to cache what was compiled, and to compile for another --platform without emulation.)
 # Targets: processor, functions (the API), gateway (with the page), counter (for operators), standalone (everything in
 # one process). VERSION and COMMIT become labels; --version and likes_build_info report them, too.
 # For releases, deploy/image makes the same images without Docker: it reads the stage "base" and all later ones.
@@ -59,7 +59,7 @@ HEALTHCHECK --interval=5s --timeout=6s --start-period=30s --retries=3 CMD ["proc
 ENTRYPOINT ["processor"]
 
 FROM base AS functions
-# Load balancers get time to stop sending requests before the listener closes.
+# COUNTER_DRAIN gives load balancers time to stop sending requests before the listener closes.
 ENV COUNTER_DRAIN=5s
 COPY --from=plain /out/functions /usr/local/bin/
 COPY --from=plain /sbom/functions/sbom.cdx.json /
@@ -68,7 +68,7 @@ EXPOSE 3000
 ENTRYPOINT ["functions"]
 
 FROM base AS gateway
-# Without a volume, the folder is lost with the container. If the file system is read-only, too, counts stay in memory.
+# Without a volume, /data is lost with the container. With no volume and a read-only file system, counts stay in memory.
 COPY --from=source --chown=10001:10001 /empty /
 ENV COUNTER_DRAIN=5s COUNTER_GATEWAY_DIR=/data
 COPY --from=plain /out/gateway /usr/local/bin/

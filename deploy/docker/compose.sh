@@ -3,8 +3,8 @@
 #
 #   BROKERS     1 (docker-compose.yml) or 3 (deploy/docker/three.yml); by default as many as the running fleet has
 #
-# It adds what a file cannot contain: version and commit of the images, and whether main-net was created by hand,
-# in which case compose must not touch it.
+# It adds what a compose file cannot know: the version and commit of the images, and whether the network main-net was
+# created by hand. Compose must not touch a network that was created by hand.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . deploy/docker/fleet.sh
@@ -13,7 +13,7 @@ network=${NETWORK:-main-net}
 project=$(fleet_project)
 file=$(fleet_file "$project")
 
-# A network that any compose project created has compose's label.
+# Compose labels each network that it creates. So a network without the label was created by hand.
 if label=$(docker network inspect --format '{{index .Labels "com.docker.compose.network"}}' "$network" 2>/dev/null); then
   [ "$label" = main-net ] || export NETWORK_IS_MINE=true
 fi

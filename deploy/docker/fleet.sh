@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Manages our containers: sourced, never run. A fleet is a compose project, named after its number of brokers.
 
-# FLEET names another fleet, for tests.
+# Tests set FLEET, to get compose projects of their own.
 fleets=("${FLEET:-distributed-counter}" "${FLEET:-distributed-counter}-three")
 
 # fleet_containers PROJECT [SERVICE-PREFIX [FLAG…]] prints the ids of a project's containers. Flags are those of

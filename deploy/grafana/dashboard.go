@@ -9,11 +9,11 @@ import (
 // dashboard is a page of Grafana.
 type dashboard struct {
 	uid, title, text string
-	last             string // how much time it shows at first
+	last             string // the time range that is shown by default, such as "1h"
 	rows             []row
 }
 
-// row is a line of panels, with a heading above it unless that is empty.
+// row is a row of panels. A heading is shown above it unless the field heading is empty.
 type row struct {
 	heading string
 	height  int
@@ -24,20 +24,20 @@ type row struct {
 type panel struct {
 	title string
 	kind  kind
-	width int    // all panels of a row have 24 together
-	unit  string // by Grafana's name for it
+	width int    // the widths of a row's panels add up to 24
+	unit  string // Grafana's name for the unit, such as "s" or "bytes"
 	text  string // what it shows, what is normal, and what to do otherwise
 	lines []line
 
-	// From warn on, values are orange, and from alarm on red. If warn is greater than alarm, lower values are worse:
-	// below warn they are orange, and below alarm red. 0 stands for no bound.
+	// Values that reach warn are orange, and values that reach alarm are red. If warn > alarm > 0, lower values are
+	// worse: values below warn are orange, and values below alarm are red. 0 stands for no bound.
 	warn, alarm float64
-	empty       string // shown instead of "No data", where that is normal
-	last        string // how much time it shows, if not as much as the dashboard
+	empty       string // replaces "No data" in panels for which having no data is normal
+	last        string // the panel's own time range; if empty, the dashboard's range is used
 }
 
-// line is a query. Its name may have labels of the results in it. Without a color,
-// each result gets one of Grafana's.
+// line is a query of a panel. Its name may contain labels of the results, such as
+// {{instance}}. If color is empty, Grafana chooses a color for each result.
 type line struct{ name, color, query string }
 
 // kind is the type of a panel.
@@ -115,7 +115,7 @@ func (p panel) encode() object {
 	}
 	defaults := object{"unit": p.unit, "min": 0, "thresholds": object{"mode": "absolute", "steps": p.steps()}}
 	if p.unit == "locale" {
-		defaults["decimals"] = 0 // Prometheus estimates how much a counter has grown
+		defaults["decimals"] = 0 // Prometheus estimates a counter's growth, which yields fractions
 	}
 	if p.empty != "" {
 		defaults["noValue"] = p.empty
@@ -171,7 +171,8 @@ func (p panel) number() object {
 	return options
 }
 
-// look returns the color of line i. The first line is filled, so that it is seen behind the others.
+// look returns the color of line i. In a line chart, the area under the first line is filled, so that this line
+// stays visible when other lines cover it.
 func (p panel) look(i int) []object {
 	mode := "fixed"
 	if strings.Contains(p.lines[i].name, "{{") {

@@ -8,7 +8,7 @@ import (
 // fleet is for operators. From top to bottom: is anything wrong, since when, and where?
 var fleet = dashboard{
 	uid: "likes-fleet", title: "Likes: the fleet", last: "1h",
-	text: "Is every like counted, and in time? What is wrong is red; counter status names the cause and what to do.",
+	text: "Is every like counted, and in time? Problems are shown in red; the command 'counter status' names the cause and what to do.",
 	rows: []row{
 		{height: 4, panels: []panel{
 			{title: "Tasks held up", width: 3, kind: number, unit: "short", alarm: 1,
@@ -27,7 +27,7 @@ var fleet = dashboard{
 				text:  "How old the counts are that viewers see, at the gateway that is furthest behind. Two or three seconds are normal. Otherwise `counter status` shows whether brokers or processors are away, or a backlog is being counted.",
 				lines: []line{{query: `max(likes_gateway_staleness_seconds)`}}},
 			{title: "Free disk", width: 3, kind: number, unit: "bytes", warn: 5 << 30, alarm: 1 << 30,
-				text:  "Shows the processor that has the least free space. Delete what is not needed before the disk is full: below `COUNTER_DISK_RESERVE_MIB`, counting waits.",
+				text:  "The free space of the processor that has the least. Delete what is not needed before the disk is full: below `COUNTER_DISK_RESERVE_MIB`, counting waits.",
 				lines: []line{{query: `min(likes_disk_free_bytes)`}}},
 			{title: "Running", width: 6, kind: numbers, unit: "short", warn: 1, alarm: 0.5,
 				text: "Programs that Prometheus reaches. If one is missing, start it again: no count is lost.",
@@ -38,7 +38,7 @@ var fleet = dashboard{
 		}},
 		{height: 4, panels: []panel{
 			{title: "What should not happen, in the time shown", width: 24, kind: numbers, unit: "locale", warn: 1,
-				text: "Each of these numbers has a row under \"What to watch\" in docs/running.md, which states what to do. After an outage, late likes and tasks that began again are normal.",
+				text: "Each of these numbers has a row under \"What to watch\" in docs/running.md, which states what to do. After an outage, it is normal that likes are late and that tasks begin again.",
 				lines: []line{
 					{name: "likes deleted unread", query: happened(`likes_deleted_unread_total`)},
 					{name: "likes lost by Kafka", query: happened(`likes_truncated_records_total`)},
@@ -53,15 +53,15 @@ var fleet = dashboard{
 				text:  "\"What holds counting up\" in docs/running.md has a remedy for each cause. Counting goes on by itself when the cause ends.",
 				lines: []line{{name: "{{cause}}", color: "red", query: `sum by (cause) (likes_held_up_tasks) > 0`}}},
 			{title: "Watermark age", width: 8, unit: "s", alarm: 60,
-				text:  "For how long likes of an ingestion partition have not been summed. Less than five seconds are normal. No window can close before the partition with the oldest watermark goes on: `counter status` shows its processor.",
+				text:  "For how long likes of an ingestion partition have not been summed. Less than five seconds are normal. No window can close until the oldest watermark advances: `counter status` shows which processor has that partition.",
 				lines: []line{{name: "ingestion partition {{partition}}", query: `max by (partition) (likes_watermark_age_seconds{stage="partition"})`}}},
 			{title: "Oldest window", width: 8, unit: "s", alarm: 180,
-				text:  "For each repartition partition, how long ago its oldest open window began. A sawtooth between 10 and 70 seconds is normal. If a line keeps rising, `count` in `/readyz` of its processor names the ingestion partition that it waits for.",
+				text:  "For each repartition partition, how long ago its oldest open window began. A sawtooth between 10 and 70 seconds is normal. If a line keeps rising, open `/readyz` of that partition's processor: the check `count` names the ingestion partition that the task waits for.",
 				lines: []line{{name: "partition {{partition}}", query: `max by (partition) (likes_watermark_age_seconds{stage="count"})`}}},
 		}},
 		{heading: "Likes", height: 7, panels: []panel{
 			{title: "Likes per second", width: 8, unit: "short",
-				text: "Likes that the API sent to Kafka, and likes that processors summed. The two lines should coincide. Likes that other programs write into the topic are only summed. A like with a `count` is a single like here.",
+				text: "Likes that the API sent to Kafka, and likes that processors summed. The two lines should coincide. Likes that other programs write into the topic appear only in the line 'summed'. A record with a `count` header counts as one like here.",
 				lines: []line{
 					{name: "accepted", color: "blue",
 						query: `sum(rate(kafka_produce_records_total{topic="video_clicks_ingestion"}[$__rate_interval]))`},
@@ -73,17 +73,17 @@ var fleet = dashboard{
 					{name: "sums to count", color: "purple", query: `sum(likes_lag_records{stage="count"})`},
 					{name: "behind a transaction", color: "orange", query: `sum(likes_unstable_records)`}}},
 			{title: "Delay of final counts", width: 8, unit: "s", alarm: 60,
-				text: "From the end of a window until its counts are final. Ten seconds or less are normal. `counter status --watch` shows whether a backlog is being counted; if not, Kafka is slow, or throttles.",
+				text: "The time from the end of a window until its counts are final. Ten seconds or less are normal. `counter status --watch` shows whether a backlog is being counted; if not, Kafka is slow, or throttles.",
 				lines: []line{
 					{name: "mean", color: "blue", query: `sum(rate(likes_final_count_delay_seconds_sum[5m])) / sum(rate(likes_final_count_delay_seconds_count[5m]))`},
 					{name: "99 of 100 are faster than", color: "purple", query: quantile(0.99, `likes_final_count_delay_seconds`, `5m`)}}},
 		}},
 		{heading: "Processors", height: 7, panels: []panel{
 			{title: "Left to restore", width: 8, kind: areaChart, unit: "short",
-				text:  "Records that tasks have to read before they can start, after a restart or a takeover. It should fall to 0 within seconds; if a store was lost, within minutes.",
+				text:  "Records that tasks have to read before they can start, after a restart or a takeover. The number should fall to 0 within seconds, or within minutes if a store was lost.",
 				lines: []line{{name: "{{instance}}", query: `sum by (instance) (likes_restore_remaining_records)`}}},
 			{title: "Time lost to Kafka's quotas", width: 8, unit: "percentunit",
-				text:  "The share of time for which brokers make a processor wait. Normal is 0. Raise the quota of its user or client ids.",
+				text:  "The share of time for which brokers make a processor wait. Normal is 0. Otherwise, raise the quota of the processor's Kafka user or client ids.",
 				lines: []line{{name: "{{instance}}", query: `sum by (instance) (rate(likes_throttled_seconds_total[$__rate_interval]))`}}},
 			{title: "Length of transactions", width: 8, unit: "s",
 				text: "The 99th percentile. Half a second or less is normal. If it grows, the brokers are slow: look at their disks and CPU.",
@@ -93,10 +93,10 @@ var fleet = dashboard{
 		}},
 		{heading: "Gateways", height: 7, panels: []panel{
 			{title: "Age of counts", width: 8, unit: "s", alarm: 5,
-				text:  "Two or three seconds are normal. If all gateways rise, processors or brokers are away, or a backlog is being counted. If only one gateway rises, it cannot reach Kafka.",
+				text:  "Two or three seconds are normal. If the age rises at all gateways, processors or brokers are away, or a backlog is being counted. If it rises at only one gateway, that gateway cannot reach Kafka.",
 				lines: []line{{name: "{{instance}}", query: `max by (instance) (likes_gateway_staleness_seconds)`}}},
 			{title: "Viewers", width: 8, kind: areaChart, unit: "short",
-				text:  "Clients that follow counts, by Socket.IO or server-sent events. If they drop at one gateway, read its log.",
+				text:  "Clients that follow counts, by Socket.IO or server-sent events. If their number drops at one gateway, read that gateway's log.",
 				lines: []line{{name: "{{instance}}", query: `sum by (instance) (likes_gateway_clients)`}}},
 			{title: "From Kafka to viewers", width: 8, unit: "s",
 				text: "How old a count is when the gateway passes it on. Less than half a second is normal. If it grows, the gateway needs more CPU, or there should be more gateways.",
@@ -106,10 +106,10 @@ var fleet = dashboard{
 		}},
 		{heading: "API", height: 7, panels: []panel{
 			{title: "Requests per second", width: 8, kind: areaChart, unit: "short",
-				text:  "Answered requests, by resource: `likes` is one like each, `batch` up to 500.",
+				text:  "Answered requests, by resource: a request to `likes` has one like, and a request to `batch` has up to 500.",
 				lines: []line{{name: "{{resource}}", query: `sum by (resource) (rate(likes_api_requests_total[$__rate_interval]))`}}},
 			{title: "Refused per second", width: 8, kind: areaChart, unit: "short", empty: "Nothing is refused",
-				text: "503: Kafka does not confirm likes, see `counter status`. 429: more likes wait than `COUNTER_API_IN_FLIGHT` allows: add APIs. Connections: one client, or all clients together, had too many. The rest are mistakes of clients.",
+				text: "503: Kafka does not confirm likes, see `counter status`. 429: more likes are waiting than `COUNTER_API_IN_FLIGHT` allows, so add APIs. Connections: one client, or all clients together, had too many connections open. The rest are mistakes of clients.",
 				lines: []line{
 					{name: "503", color: "red",
 						query: `sum(rate(likes_api_requests_total{code="503"}[$__rate_interval])) > 0`},
@@ -119,7 +119,7 @@ var fleet = dashboard{
 					{name: "mistakes", color: "blue",
 						query: `sum(rate(likes_api_requests_total{code=~"4..",code!="429"}[$__rate_interval])) > 0`}}},
 			{title: "Time to answer a like", width: 8, unit: "s",
-				text: "Nearly all of this time is Kafka's: it waits until all copies in sync have the like. If it grows, look at the brokers.",
+				text: "Nearly all of this time is spent in Kafka, which waits until all in-sync replicas have the like. If the time grows, look at the brokers.",
 				lines: []line{
 					{name: "median", color: "blue", query: quantile(0.5, `likes_api_request_duration_seconds`, `$__rate_interval`, `resource=~"likes|batch"`)},
 					{name: "99 of 100 are faster than", color: "purple", query: quantile(0.99, `likes_api_request_duration_seconds`, `$__rate_interval`, `resource=~"likes|batch"`)}}},
@@ -129,21 +129,21 @@ var fleet = dashboard{
 				text:  "Resident memory of each program. A processor stays below `COUNTER_MEMORY_MIB`, unless it keeps its state in memory.",
 				lines: []line{{name: "{{instance}}", query: `process_resident_memory_bytes` + ours}}},
 			{title: "CPU", width: 8, unit: "short",
-				text:  "Cores that each program uses. If a processor uses all that it may, add processors.",
+				text:  "Cores that each program uses. If a processor reaches its CPU limit, add processors.",
 				lines: []line{{name: "{{instance}}", query: `rate(process_cpu_seconds_total[$__rate_interval])` + ours}}},
 			{title: "Free disk", width: 8, unit: "bytes", warn: 5 << 30, alarm: 1 << 30,
-				text:  "Of the folders in which processors keep their state.",
+				text:  "Free space in the folders in which processors keep their state.",
 				lines: []line{{name: "{{instance}}", query: `likes_disk_free_bytes`}}},
 		}},
 	},
 }
 
-// ours restricts a metric of all Go programs to the programs of the counter.
+// ours is a suffix for a query. It restricts a metric that every Go program has to the counter's programs.
 const ours = ` and on (instance, job) likes_build_info`
 
-// happened returns a query for how much a counter has grown in the time shown. That
-// includes what a processor had counted before its first scrape, which increase alone
-// would miss.
+// happened returns a query for how much a counter has grown in the time shown. The
+// result includes what a processor had counted before its first scrape. PromQL's
+// increase() alone would miss that part.
 func happened(metric string) string {
 	return `sum((` + metric + ` unless ` + metric + ` offset $__range) or increase(` + metric + `[$__range]))`
 }

@@ -1,10 +1,10 @@
-// Command grafana writes the dashboards for Grafana into the folder dashboards
-// beside it:
+// Command grafana writes the dashboards for Grafana into the folder
+// deploy/grafana/dashboards:
 //
 //	go run ./deploy/grafana
 //
-// fleet.go and videos.go describe what is on them, dashboard.go turns that into
-// what Grafana reads. Change a dashboard there, not in its JSON file.
+// fleet.go and videos.go describe the dashboards, and dashboard.go encodes them as
+// JSON. Change a dashboard in these Go files, not in its JSON file.
 package main
 
 import (
@@ -13,7 +13,7 @@ import (
 	"path/filepath"
 )
 
-// dashboards are all dashboards by the names of their files.
+// dashboards maps the name of each JSON file to its dashboard.
 var dashboards = map[string]dashboard{"fleet.json": fleet, "videos.json": videos}
 
 func main() {

@@ -7,7 +7,7 @@ var videos = dashboard{
 	rows: []row{
 		{height: 4, panels: []panel{
 			{title: "Likes per minute, now", width: 6, kind: number, unit: "locale",
-				text:  "Of all videos together, including likes sent with a count.",
+				text:  "The likes of all videos together. A record with a `count` header counts as that many likes.",
 				lines: []line{{query: `60 * sum(rate(likes_counted_total[$__rate_interval]))`}}},
 			{title: "Likes in the time shown", width: 6, kind: number, unit: "locale",
 				text:  "Choose the time at the top right. " + about,
@@ -24,7 +24,7 @@ var videos = dashboard{
 		}},
 		{height: 10, panels: []panel{
 			{title: "Likes per minute", width: 24, unit: "short",
-				text: "Of all videos together. The gray line is the same time a week earlier, as soon as there is one.",
+				text: "The likes of all videos together. The gray line shows the same time a week earlier; it appears once there is a week of data.",
 				lines: []line{
 					{name: "likes", color: "blue", query: `60 * sum(rate(likes_counted_total[$__rate_interval]))`},
 					{name: "a week earlier", color: "gray", query: `60 * sum(rate(likes_counted_total[$__rate_interval] offset 1w))`}}},
@@ -34,7 +34,7 @@ var videos = dashboard{
 				text:  "Each bar is an hour; the last one is not over yet. " + about,
 				lines: []line{{color: "blue", query: `sum(increase(likes_counted_total[1h] offset -1h))`}}},
 			{title: "Viewers", width: 12, unit: "short",
-				text: "Open pages and apps that follow counts, and how many videos they follow, at the gateway that has the most.",
+				text: "'viewers' is the number of open pages and apps that follow counts. 'videos' is the number of followed videos at the gateway that has the most of them.",
 				lines: []line{
 					{name: "viewers", color: "blue", query: `sum(likes_gateway_clients)`},
 					{name: "videos", color: "purple", query: `max(likes_gateway_rooms)`}}},
@@ -47,5 +47,5 @@ var videos = dashboard{
 	},
 }
 
-// about explains why totals of metrics differ from the counts of videos.
+// about is a note for panels. It explains why totals of metrics differ from the counts of videos.
 const about = "The totals on this page are approximate: after a restart, some likes are read again and count twice here, but not in the counts of videos."

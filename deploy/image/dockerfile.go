@@ -35,9 +35,9 @@ type healthcheck struct {
 
 // copying is a COPY instruction.
 type copying struct {
-	from     string // a stage
+	from     string // the stage to copy from
 	source   string
-	folder   string // in the image
+	folder   string // the destination in the image
 	uid, gid int
 }
 

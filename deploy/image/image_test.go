@@ -22,7 +22,8 @@ func ourDockerfile(t *testing.T) string {
 	return string(text)
 }
 
-// If the Dockerfile uses something that this command does not support, this test fails, rather than a release.
+// This test fails if the Dockerfile uses something that this command does not support. Otherwise the problem would
+// show only when a release is made.
 func TestEachProgramHasAStage(t *testing.T) {
 	for _, name := range []string{"functions", "gateway", "counter", "processor", "standalone"} {
 		s, err := readStage(ourDockerfile(t), name, map[string]string{"VERSION": "v1.2.3"})

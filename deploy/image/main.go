@@ -28,7 +28,7 @@ import (
 
 // release holds the inputs that all images share.
 type release struct {
-	dockerfile      string // its text
+	dockerfile      string // the text of the Dockerfile, not its path
 	files           string
 	version, commit string
 	time            time.Time

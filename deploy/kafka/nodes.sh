@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Kafka brokers as processes of this machine, from Kafka's own jars: sourced after process.sh, never run. $root must be
-# the folder of the repository.
+# Runs Kafka brokers as processes of this machine, from Kafka's own jars. Source this file after process.sh; do not run
+# it. $root must be the folder of the repository.
 
 version=${KAFKA_VERSION:-4.4.0} # docker-compose.yml has the same default
 host=${KAFKA_HOST:-127.0.0.1}
@@ -31,7 +31,7 @@ nodes_of_data() {
   printf '%d\n' "$have"
 }
 
-# settings_of I BROKERS sets the variable settings to all settings of broker I that do not depend on where it runs.
+# settings_of I BROKERS sets $settings to those settings of broker I that are the same on the host and in a container.
 # docker-compose.yml and deploy/docker/three.yml contain the same ones, but no zones.
 settings_of() {
   local copies=$2 in_sync=$((($2 + 1) / 2))
@@ -40,7 +40,7 @@ settings_of() {
     process.roles=broker,controller
     controller.listener.names=CONTROLLER
     listener.security.protocol.map=INTERNAL:PLAINTEXT,OUTSIDE:PLAINTEXT,CONTROLLER:PLAINTEXT
-    # One broker: nothing can be replicated. Three: one may fail.
+    # With one broker, nothing can be replicated. With three brokers, one may fail.
     default.replication.factor="$copies"
     min.insync.replicas=$in_sync
     offsets.topic.replication.factor="$copies"
@@ -48,8 +48,8 @@ settings_of() {
     transaction.state.log.min.isr=$in_sync
     share.coordinator.state.topic.replication.factor="$copies"
     share.coordinator.state.topic.min.isr=$in_sync
-    # With the default of fifty partitions each, the topics of offsets and transactions would take most of a start on a
-    # laptop.
+    # With the default of fifty partitions each, creating the topics of offsets and transactions would take most of the
+    # startup time on a laptop.
     offsets.topic.num.partitions=4
     transaction.state.log.num.partitions=4
     group.initial.rebalance.delay.ms=0
@@ -62,7 +62,7 @@ settings_of() {
     settings+=("broker.rack=zone-$1" replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector)
 }
 
-# prepare I BROKERS formats the broker's folder the first time, and sets command to the broker's command line.
+# prepare I BROKERS formats the broker's folder the first time, and sets $command to the broker's command line.
 prepare() {
   local i folder own control voters id
   folder=$(folder "$1") own=$((port + $1 - 1)) control=$((controller_port - $1 + 1))
@@ -99,7 +99,7 @@ need_java() {
   [ -e "$jars" ] || command -v mvn >/dev/null || die "Kafka needs Docker, or Maven to fetch its jars: $install"
 }
 
-# fetched reads Maven's output, and prints the progress every five seconds.
+# The function fetched reads Maven's output, and prints the progress every five seconds.
 fetched() {
   local line files=0 shown=$SECONDS
   while IFS= read -r line; do

@@ -10,18 +10,18 @@
 #   KAFKA_HEAP        limit of each broker's Java heap (1g)
 #   KAFKA_WAIT        seconds to wait for the start (120)
 #
-# On the host also:
+# These also apply if the brokers run on the host:
 #   KAFKA_DATA        folder for data, log and pid (data/kafka); brokers 2 and 3 have KAFKA_DATA-2 and -3
 #   KAFKA_CONTROLLER_PORT  KAFKA_PORT - 1; three brokers also use the two before it
 #
 # For tests, which have brokers of their own:
-#   KAFKA_HOST        on the host, the address of this machine at which the brokers listen (127.0.0.1)
-#   KAFKA_ADVERTISED_PORT  the port that the broker advertises to its clients (KAFKA_PORT), such as that of a
-#                     proxy between them
-#   KAFKA_FOREGROUND  1: become the broker, log to this terminal, end on a signal; the caller waits for
-#                     readiness
-#   KAFKA_NODE        with KAFKA_FOREGROUND=1 and BROKERS=3, which broker to become (1); the others take the
-#                     cluster's id from the first that has data
+#   KAFKA_HOST        with RUNNER=host, the address at which the brokers listen (127.0.0.1)
+#   KAFKA_ADVERTISED_PORT  the port that the broker advertises to its clients (KAFKA_PORT), such as the port of a
+#                     proxy in front of the broker
+#   KAFKA_FOREGROUND  1: the broker replaces this script's process, logs to this terminal, and ends on a signal;
+#                     the caller has to wait until it is ready
+#   KAFKA_NODE        with KAFKA_FOREGROUND=1 and BROKERS=3, which broker to run (1); a broker without data takes
+#                     the cluster's id from the first broker that has data
 #   KAFKA_CONTAINER   with RUNNER=docker, the name of a container and volume outside of the compose project
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
@@ -34,8 +34,8 @@ runner=${RUNNER:-auto}
 container=${KAFKA_CONTAINER:-}
 wait=${KAFKA_WAIT:-120}
 
-# choose_runner resolves auto, and fails if an explicit choice is not possible. If Kafka already runs on the host,
-# auto is host.
+# choose_runner turns RUNNER=auto into "docker" or "host", and fails if an explicit choice is not possible. If Kafka
+# already runs on the host, it chooses "host".
 choose_runner() {
   case $runner in
     auto)
@@ -62,9 +62,9 @@ in_fleet() {
   say "Kafka serves at $(addresses ${#services[@]}) after $SECONDS s; log: make logs; stop it with make stop-kafka"
 }
 
-# alone starts a broker in a test's own container, with the settings of a broker on the host. The broker talks to
-# itself over an internal listener: the advertised address may be that of a test's proxy, which no container can
-# reach.
+# The function alone starts a broker in a test's own container, with the settings of a broker on the host. The broker
+# talks to itself over an internal listener: the advertised address may be that of a test's proxy, which no container
+# can reach.
 alone() {
   local s name command
   settings_of 1 1

@@ -1,13 +1,14 @@
 #!/usr/bin/env bash
-# Stops the Kafka that start.sh started with the same KAFKA_DATA or in the compose project, and nothing else. Its data
-# stays.
+# Stops the Kafka that start.sh started, and nothing else: the brokers on the host that use the same KAFKA_DATA and, if
+# KAFKA_DATA is not set, the brokers of the compose project. Their data stays.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 . "$root/deploy/process.sh"
 . "$root/deploy/docker/fleet.sh"
 . "$root/deploy/kafka/nodes.sh"
 
-# All three stop at the same time: one by one, the last would find no majority of controllers to deregister from.
+# All three brokers stop at the same time. If they stopped one by one, the last broker could not deregister, because
+# no majority of controllers would be left.
 bound=30 # seconds until SIGKILL
 stopped=0
 for i in 1 2 3; do

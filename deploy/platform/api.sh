@@ -15,15 +15,15 @@ invoke_events() {
   say "sam local invoke: each of functions/events is answered 200"
 }
 
-# refuses URL reports whether a like is refused without a wait for Kafka. It checks the text of the answer, because the
-# response time depends on the machine.
+# refuses URL reports whether the API at URL refuses a like without waiting for Kafka. It checks the text of the
+# answer, because the response time depends on the machine.
 refuses() { [[ $(curl -s --max-time 15 -X POST "$1/videos/outage/likes") == *"Kafka has stored no likes for a while"* ]]; }
 
 # accepts URL reports whether a like is stored.
 accepts() { curl -sf --max-time 15 -o /dev/null -X POST "$1/videos/outage/likes"; }
 
-# healthy reports whether no container of the fleet is unhealthy. A container that was paused stays unhealthy until its
-# next health check.
+# The function healthy fails if any container of the fleet is unhealthy. A container that was paused stays unhealthy
+# until its next health check.
 healthy() {
   local ids
   mapfile -t ids < <(fleet_containers "$FLEET")

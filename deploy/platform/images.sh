@@ -22,7 +22,7 @@ check_image() {
   id=$(docker create --platform "linux/$3" "$1")
   docker export --output "$dir/image.tar" "$id"
   docker rm "$id" >/dev/null
-  size=$(wc -c <"$dir/image.tar") # some engines report the size of compressed layers
+  size=$(wc -c <"$dir/image.tar") # do not ask the engine: some engines report the size of the compressed layers
   ((size < largest[$2] * 1000000)) || die "$1 has $size bytes, and must stay below ${largest[$2]} MB"
   got=$(tar -tf "$dir/image.tar" | grep 'bin/.' | paste -sd' ')
   [ "$got" = "usr/local/bin/$2" ] || die "$1 should have $2 as its only program, but has: $got"

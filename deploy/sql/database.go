@@ -11,8 +11,8 @@ import (
 	"sync"
 )
 
-// database is a SQL database, used through its own client: so there is no driver to build in, and the client
-// takes its usual settings, such as PGPASSFILE.
+// database is a SQL database, used through its command-line client. So this program needs no driver, and the
+// client's usual settings, such as PGPASSFILE, apply.
 type database struct {
 	// client is a command that runs a script from its standard input. It prints rows as values with a | between
 	// them, and stops with an error at the first statement that fails.
@@ -20,8 +20,8 @@ type database struct {
 	one    sync.Mutex // DuckDB opens a file for one process at a time
 }
 
-// open returns the database at a URL of PostgreSQL or in a file: one of DuckDB if its name ends in .duckdb,
-// otherwise one of SQLite.
+// open returns the database at url, which is a PostgreSQL URL or the name of a file. A file is opened with DuckDB
+// if its name ends in .duckdb, and otherwise with SQLite.
 func open(url string) (*database, error) {
 	var client []string
 	switch {

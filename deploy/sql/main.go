@@ -43,8 +43,8 @@ func follow(ctx context.Context, db *database, topics likes.Topics, opts ...kgo.
 	client, err := kgo.NewClient(append(opts,
 		kgo.ConsumeTopics(topics.Aggregations[:]...),
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()),
-		// The group only shares the partitions between several copies of this program. The offsets that count
-		// are those in the database.
+		// The group only shares the partitions between several copies of this program. The offsets come
+		// from the database, not from the group.
 		kgo.ConsumerGroup(group),
 		kgo.DisableAutoCommit(),
 		kgo.AdjustFetchOffsetsFn(db.offsets),

@@ -195,7 +195,7 @@ func (k *kafka) write(end kgo.TransactionEndTry, records ...*kgo.Record) {
 	}
 }
 
-// copies runs the copy until the database has exactly these counts.
+// copies runs [follow] until the database has exactly the counts in want.
 func (k *kafka) copies(db *database, want [][]string) {
 	k.Helper()
 	ctx, cancel := context.WithCancel(k.Context())
@@ -251,7 +251,7 @@ func startPostgres(t *testing.T) string {
 		command := append(append(as[:len(as):len(as)], found[0], "-D", filepath.Join(dir, "data"), "-s"), arguments...)
 		c := exec.CommandContext(ctx, command[0], command[1:]...)
 		c.Dir = dir
-		if err := c.Run(); err != nil { // without its output, which the server would keep open
+		if err := c.Run(); err != nil { // do not capture the output: the server would keep the pipe open
 			t.Fatalf("%v: %v", command, err)
 		}
 	}

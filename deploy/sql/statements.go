@@ -12,7 +12,7 @@ import (
 	"distributed-counter/likes"
 )
 
-// tables creates what is missing. The statements here are understood by PostgreSQL, SQLite and DuckDB.
+// tables is the script that creates missing tables. PostgreSQL, SQLite and DuckDB all understand the statements here.
 const tables = `
 CREATE TABLE IF NOT EXISTS likes (
   video text, size text, window_start timestamptz, window_end timestamptz,
@@ -82,9 +82,10 @@ func statements(records []*kgo.Record, topics likes.Topics) (string, error) {
 	return b.String(), nil
 }
 
-// quote returns a text as a literal of SQL. Ids of videos come from outside; they have no control characters.
+// quote returns a text as a literal of SQL. Video ids come from clients, but they have no control characters,
+// so only quotes need escaping.
 func quote(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
 
-// timestamp returns an instant as a literal. All have the same length, so that SQLite, which keeps them as
-// text, can compare them.
+// timestamp returns an instant as a literal. All such literals have the same length, because SQLite keeps
+// and compares them as text.
 func timestamp(t time.Time) string { return t.UTC().Format("'2006-01-02 15:04:05.000Z'") }

@@ -17,7 +17,7 @@ spec:
           imagePullPolicy: IfNotPresent
           envFrom: [{configMapRef: {name: settings}}, {secretRef: {name: credentials, optional: true}}]
           env: [{name: GOMEMLIMIT, value: 1800MiB}]
-          resources: {requests: {cpu: 10m, memory: 32Mi}, limits: {memory: 2Gi}} # an audit by hand needs more memory
+          resources: {requests: {cpu: 10m, memory: 32Mi}, limits: {memory: 2Gi}} # the limit is high because "counter audit" may be run in this pod
           securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
 ---
 # This job fails if a final count is not exact. The alert KubeJobFailed of kube-prometheus-stack reports that. To audit
@@ -31,7 +31,7 @@ spec:
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:
-      backoffLimit: 0 # the result would be the same
+      backoffLimit: 0 # no retries: they would have the same result
       template:
         metadata: {labels: {app.kubernetes.io/name: audit}}
         spec:

@@ -21,7 +21,7 @@ spec:
           env:
             - {name: COUNTER_DRAIN, value: 10s}
             - {name: GOMEMLIMIT, valueFrom: {resourceFieldRef: {resource: requests.memory}}}
-            # From Kubernetes 1.35 on, a pod has the label of its node's zone. Without it, the setting is empty.
+            # From Kubernetes 1.35 on, a pod has a label with its node's zone. Without that label, the setting is empty.
             - {name: COUNTER_KAFKA_RACK, valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}}
           ports: [{name: admin, containerPort: 9100}, {name: http, containerPort: 8000}]
           resources: {requests: {cpu: 250m, memory: 512Mi}, limits: {memory: 1Gi}}
@@ -29,7 +29,7 @@ spec:
           readinessProbe: {httpGet: {path: /readyz, port: admin}, timeoutSeconds: 5, periodSeconds: 5}
           securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
           volumeMounts: [{name: data, mountPath: /data}]
-      volumes: [{name: data, emptyDir: {}}] # a copy of counts in Kafka, which a new pod reads again
+      volumes: [{name: data, emptyDir: {}}] # only a copy: a new pod reads the counts from Kafka again
 ---
 apiVersion: v1
 kind: Service

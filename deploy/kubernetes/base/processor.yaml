@@ -2,7 +2,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata: {name: processor}
 spec:
-  replicas: 3 # one may fail; more than there are partitions do not help
+  replicas: 3 # one may fail; more replicas than partitions do not help
   serviceName: processors
   podManagementPolicy: Parallel # no processor waits for another one
   persistentVolumeClaimRetentionPolicy:
@@ -25,7 +25,7 @@ spec:
           imagePullPolicy: IfNotPresent
           envFrom: [{configMapRef: {name: settings}}, {secretRef: {name: credentials, optional: true}}]
           env:
-            # From Kubernetes 1.35 on, a pod has the label of its node's zone. Without it, the setting is empty.
+            # From Kubernetes 1.35 on, a pod has a label with its node's zone. Without that label, the setting is empty.
             - {name: COUNTER_KAFKA_RACK, valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}}
           ports: [{name: admin, containerPort: 9100}, {name: peers, containerPort: 9200}]
           # Without COUNTER_MEMORY_MIB, a processor divides up the memory limit. 512 MiB are enough for 12 partitions.
@@ -38,8 +38,8 @@ spec:
     - metadata: {name: data}
       spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 10Gi}}}
 ---
-# Processors learn each other's addresses from Kafka, so they need no names. A StatefulSet needs a Service, and
-# Prometheus finds the processors by it.
+# Processors learn each other's addresses from Kafka, so they need no DNS names. This Service exists because a
+# StatefulSet needs one, and because Prometheus uses it to find the processors.
 apiVersion: v1
 kind: Service
 metadata: {name: processors}
@@ -54,5 +54,5 @@ kind: PodDisruptionBudget
 metadata: {name: processor}
 spec:
   maxUnavailable: 1
-  unhealthyPodEvictionPolicy: AlwaysAllow # nodes can be drained even while Kafka is away, when no processor is ready
+  unhealthyPodEvictionPolicy: AlwaysAllow # nodes can be drained even if no processor is ready because Kafka is away
   selector: {matchLabels: {app.kubernetes.io/name: processor}}

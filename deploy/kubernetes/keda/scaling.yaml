@@ -10,13 +10,13 @@ spec:
       metadata:
         serverAddress: http://prometheus-operated.monitoring:9090
         query: sum(likes_lag_records)
-        threshold: "100000" # for each processor: less than a second of work
-    - type: cpu # by the lag alone, busy processors that keep up would be removed
+        threshold: "100000" # records per processor, which is less than a second of work
+    - type: cpu # with the lag as its only trigger, KEDA would remove busy processors that keep up
       metricType: Utilization
       metadata: {value: "70"}
   advanced:
     horizontalPodAutoscalerConfig:
       behavior:
-        scaleDown: # each change moves partitions
+        scaleDown: # slowly, because each change moves partitions
           stabilizationWindowSeconds: 1800
           policies: [{type: Pods, value: 1, periodSeconds: 600}]

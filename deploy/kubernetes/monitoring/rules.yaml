@@ -54,28 +54,28 @@ spec:
           labels: {severity: page}
           annotations:
             summary: 'A window that began {{ $value | humanizeDuration }} ago is still open'
-            remedy: 'counter status; count in /readyz names the ingestion partition that a task waits for.'
+            remedy: 'Run counter status. The check "count" in /readyz names the ingestion partition that a task waits for.'
         - alert: FinalCountsLate
           expr: histogram_quantile(0.99, rate(likes_final_count_delay_seconds_bucket[10m])) > 60
           for: 5m
           labels: {severity: ticket}
           annotations:
             summary: 'Final counts of {{ $labels.instance }} come {{ $value | humanizeDuration }} after their windows'' ends'
-            remedy: 'counter status --watch: is a backlog being counted? If not, Kafka is slow or throttles.'
+            remedy: 'Run counter status --watch to see whether a backlog is being counted. If not, Kafka is slow or throttles.'
         - alert: TransactionOpen
           expr: min_over_time(likes_unstable_records[5m]) > 0
           for: 1m
           labels: {severity: page}
           annotations:
             summary: 'A transaction has been open for minutes, and hides the records after it'
-            remedy: 'counter transactions shows its producer, --abort ends it.'
+            remedy: 'Run counter transactions to see its producer. Add --abort to end the transaction.'
         - alert: LikesPileUp
           expr: deriv(likes_lag_records[5m]) > 0 and min_over_time(likes_lag_records[5m]) > 0
           for: 10m
           labels: {severity: ticket}
           annotations:
             summary: 'Likes come faster than {{ $labels.instance }} counts them'
-            remedy: 'counter status shows how many wait. Add processors, up to the number of partitions.'
+            remedy: 'counter status shows how many likes are waiting. Add processors, up to the number of partitions.'
         - alert: TasksInterrupted
           expr: increase(likes_tasks_interrupted_total[1h]) > 20
           labels: {severity: ticket}
@@ -93,7 +93,7 @@ spec:
           labels: {severity: ticket}
           annotations:
             summary: '{{ $value | humanize }} likes were counted in a later minute than their own'
-            remedy: 'Normal after an outage; else raise COUNTER_GRACE.'
+            remedy: 'This is normal after an outage. If there was none, raise COUNTER_GRACE.'
         - alert: LikesDeletedUnread
           expr: increase(likes_deleted_unread_total[1h]) > 0 or (likes_deleted_unread_total > 0 unless likes_deleted_unread_total offset 1h)
           labels: {severity: page}
@@ -116,7 +116,7 @@ spec:
           expr: increase(likes_passed_over_total[1h]) > 0 or (likes_passed_over_total > 0 unless likes_passed_over_total offset 1h)
           labels: {severity: ticket}
           annotations:
-            summary: 'Data in {{ $labels.topic }} could not be read, or no processor wrote it'
+            summary: 'Data in {{ $labels.topic }} was skipped: it could not be read, or it was not written by a processor'
             remedy: 'The log of {{ $labels.instance }} has offset and reason.'
         - alert: ClockWrong
           expr: abs(likes_clock_skew_seconds) > 1
@@ -138,7 +138,7 @@ spec:
           labels: {severity: page}
           annotations:
             summary: '{{ $labels.instance }} cannot reach Kafka, and shows old counts'
-            remedy: 'counter status from its machine: are the brokers away, or is the network to them down?'
+            remedy: 'Run counter status on the same machine: are the brokers away, or is the network to them down?'
         - alert: GatewayStale
           expr: likes_gateway_staleness_seconds > 5
           for: 1m

@@ -17,5 +17,5 @@ spec:
   maxReplicas: 20
   metrics: [{type: Resource, resource: {name: cpu, target: {type: Utilization, averageUtilization: 70}}}]
   behavior:
-    scaleDown: # the clients of a gateway that stops connect again, so one stops at a time
+    scaleDown: # one gateway at a time, because all of its clients have to reconnect
       policies: [{type: Pods, value: 1, periodSeconds: 300}]

@@ -6,7 +6,7 @@ resources: [../base, autoscaling.yaml, ingress.yaml, network.yaml]
 components:
   - ../kafka # needs Strimzi. Leave it out if you have brokers
   - ../monitoring # needs the Prometheus Operator
-  - ../keda # needs KEDA, and the line above
+  - ../keda # needs KEDA, and ../monitoring
 configMapGenerator:
   - name: settings
     behavior: merge
