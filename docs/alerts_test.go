@@ -10,7 +10,7 @@ import (
 )
 
 // TestAlertsFire runs the tests of the alerts with promtool. The environment
-// variable PROMTOOL may have the path of promtool.
+// variable PROMTOOL can give the path of promtool; otherwise it is looked up in PATH.
 func TestAlertsFire(t *testing.T) {
 	promtool := os.Getenv("PROMTOOL")
 	if promtool == "" {

@@ -27,12 +27,12 @@ type pkg struct {
 	Dir     string   // its folder in the module, such as "processor/window"
 	Name    string   // "main" for a program
 	Doc     string   // the first sentence of the package comment
-	Imports []string // without those of tests
+	Imports []string // what the package imports, not counting its tests
 	Tests   []string // what tests import
 }
 
-// TestMap checks that the file map has every package, and no path that does not
-// exist.
+// TestMap checks that the file map lists every package, and that every path in it
+// exists.
 func TestMap(t *testing.T) {
 	mapped := fileMap(t)
 	for _, p := range mapped {
@@ -52,8 +52,8 @@ func TestMap(t *testing.T) {
 }
 
 // TestFilesAndTypes checks the tables of the packages that are mapped in
-// detail: each has every Go file of its package, except doc.go and the tests, and
-// only files and types that exist.
+// detail. Each table must list every Go file of its package, except doc.go and the
+// tests. Every file and type that it names must exist.
 func TestFilesAndTypes(t *testing.T) {
 	_, section, found := strings.Cut(page(t), "\n## Files and key types\n")
 	if !found {
@@ -119,7 +119,7 @@ func TestRulesBite(t *testing.T) {
 	}
 }
 
-// TestPageHasTheRules checks that the page has the sentence of every rule.
+// TestPageHasTheRules checks that architecture.md quotes the text of every rule.
 func TestPageHasTheRules(t *testing.T) {
 	text := page(t)
 	said := []string{saysNoCgo, saysNoRocksDB, saysLambda, saysComment, saysRoot}
@@ -152,8 +152,8 @@ func TestNoCgo(t *testing.T) {
 
 const saysNoRocksDB = "With `CGO_ENABLED=0`, `processor` and `standalone` are linked without cgo too: only files with the constraint `cgo` use RocksDB. `gateway` is always built with `CGO_ENABLED=0`, because Pebble would use C otherwise."
 
-// TestNoRocksDB checks everything that is linked into the programs that keep
-// state, as they are built without a C compiler or RocksDB.
+// TestNoRocksDB checks that the programs that keep state do not link RocksDB
+// when they are built with CGO_ENABLED=0.
 func TestNoRocksDB(t *testing.T) {
 	for program, uses := range map[string]string{"processor": "processor/state", "standalone": "processor/state", "gateway": "gateway/store"} {
 		cmd := exec.Command("go", "list", "-deps", "./"+program)

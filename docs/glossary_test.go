@@ -10,8 +10,8 @@ import (
 	"unicode/utf8"
 )
 
-// glossary returns the words in the first column of the table under a heading of the
-// glossary, or of the page's first table if heading is empty.
+// glossary returns the words in the first column of a table in glossary.md. It reads
+// the table under the given heading, or the first table if heading is empty.
 func glossary(t *testing.T, heading string) []string {
 	t.Helper()
 	text, err := os.ReadFile("glossary.md")
@@ -40,8 +40,8 @@ func glossary(t *testing.T, heading string) []string {
 	return words
 }
 
-// goText returns all Go code of the module, except that in docs, as one text, in
-// lower case, with wrapped comments joined.
+// goText returns all Go code outside of docs as one text in lower case. The lines of
+// each comment are joined, so that a phrase is found even if it spans two lines.
 func goText(t *testing.T) string {
 	t.Helper()
 	var b strings.Builder
@@ -107,8 +107,8 @@ func TestGlossary(t *testing.T) {
 	}
 }
 
-// TestCommentsAreShort finds comments that are too wide for a window that takes
-// half of a screen.
+// TestCommentsAreShort checks that every line of a comment fits into an editor
+// that is half as wide as the screen.
 func TestCommentsAreShort(t *testing.T) {
 	const longest = 120
 	err := filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {

@@ -12,11 +12,11 @@ type rule struct {
 	text  string   // its line in docs/architecture.md
 	in    []string // packages to which it applies; if empty, to all
 	but   []string // packages to which it does not apply
-	alone string   // one package to which it does not apply, although it applies to the packages below it
+	alone string   // one package that is exempt from the rule; the packages below that one are not
 	never []string // what must not be imported
 	may   []string // what may be imported nevertheless
-	mains bool     // it does not apply to main packages
-	tests bool     // it applies to tests too
+	mains bool     // whether main packages are exempt
+	tests bool     // whether the rule also applies to tests
 
 	example example
 }
