@@ -3,7 +3,7 @@
 default:
   image: golang:1.26-bookworm
 
-# Each push has one pipeline: without this, its merge request would have another one.
+# Run one pipeline per push. Without these rules, the push's merge request would start a second pipeline.
 workflow:
   rules: [{if: $CI_COMMIT_BRANCH}, {if: $CI_COMMIT_TAG}]
 

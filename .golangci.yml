@@ -7,21 +7,21 @@ linters:
   enable:
     - staticcheck # finds real mistakes, and holds names, doc comments and error texts to Go's conventions
     - unused # code that nothing calls is read and maintained for nothing
-    - errcheck # an ignored error is a like that is not counted; `_ =` states that it may be ignored
+    - errcheck # an ignored error can lose a like; write `_ =` where an error may be ignored
     - errorlint # errors are wrapped, so == and type assertions miss them
     - bodyclose # the body of a response keeps its connection until it is closed
     - containedctx # a context in a struct outlives the call that it belongs to
     - noctx # a request without a context cannot be stopped
     - sloglint # logs are read by machines: fixed messages, keys in one form
-    - forbidigo # functions for which there is something better
+    - forbidigo # forbids functions that have a better replacement
     - lll # two files with short lines fit side by side on a screen
-    - misspell # one spelling, American, so that a search finds all
+    - misspell # one spelling, American, so that a search finds every use of a word
     - unconvert # a conversion to the same type makes readers look for a reason
     - usestdlibvars # http.MethodGet, not "GET"
     - predeclared # a variable named len or new makes the next line mean something else
     - durationcheck # a duration times a duration is never meant
     - wastedassign # a value that is never read is a mistake or a riddle
-    - nolintlint # an exception names its linter and its reason, and goes when it is no longer needed
+    - nolintlint # an exception names its linter and its reason, and is removed when it is no longer needed
   settings:
     staticcheck:
       checks:
@@ -43,7 +43,7 @@ linters:
         - (*net/http.Server).Close
         - (*os.File).Close
         - (*github.com/gorilla/websocket.Conn).Close
-        # A client that has gone: the next read of its connection reports it.
+        # These fail if the client has gone, and the next read of its connection reports that anyway.
         - (net/http.ResponseWriter).Write
         - (net.Conn).SetReadDeadline
         - (net.Conn).SetWriteDeadline
@@ -69,7 +69,7 @@ linters:
       tab-width: 4
     misspell:
       locale: US
-      ignore-rules: [distirbuted, strat] # in a consumer group's original name, and in a test of typing mistakes
+      ignore-rules: [distirbuted, strat] # the first is in a consumer group's original name, the second in a test of typos
     nolintlint:
       require-explanation: true
       require-specific: true

@@ -7,7 +7,7 @@ N      ?= 1 ## start processors 1 to N:  make start-processor N=3
 KAFKA_VERSION ?= ## the version of Apache Kafka, 4.1.1 or newer, by default the newest that is supported:  make start-kafka KAFKA_VERSION=4.1.1
 BROKERS ?= ## 1 or 3 Kafka brokers:  make start-kafka BROKERS=3
 RUNNER ?= auto ## where programs run, docker or host:  make start-kafka RUNNER=host
-ARCH   ?= own ## the Lambda's architecture, own, arm64 or x86_64:  make build-lambda ARCH=arm64
+ARCH   ?= own ## the Lambda's architecture: arm64, x86_64, or "own" for that of this machine:  make build-lambda ARCH=arm64
 PORT   ?= ## the port that serves the Lambda:  make start-serverless PORT=3005
 KILLS  ?= 200 ## the number of processors to kill:  make test-kafka-kills KILLS=2000
 SEEDS  ?= 1000 ## the number of random runs:  make simulate SEEDS=20
@@ -16,10 +16,10 @@ BENCH  ?= ## flags for the benchmark:  make bench BENCH="-work zipf -runs 1"
 OLD    ?= ## the commit to compare with:  make bench-compare OLD=HEAD~1
 WHAT   ?= throughput ## what bench-compare measures: throughput, latency, restore or gateway
 ROUNDS ?= 5 ## how many times bench-compare measures each side, in turn
-PEERS  ?= ## 1: also measure Kafka Streams, by the scripts in PEERS_DIR:  make bench PEERS=1
+PEERS  ?= ## set to 1 to also measure Kafka Streams, with the scripts in PEERS_DIR:  make bench PEERS=1
 
 # The programs' settings (docs/settings.md) come from the environment and from config/.env, which
-# is created by cp config/.env.dev config/.env. Only running programs get them: tests set their own.
+# is created by cp config/.env.dev config/.env. Only the targets that run programs use them; tests set their own.
 ENV := deploy/env.sh
 
 # Programs are compiled for the RocksDB of this machine, or without RocksDB: deploy/deps.sh decides,
@@ -52,7 +52,7 @@ run: build ## count likes, and show them; open http://localhost:8000
 	@$(ENV) deploy/run.sh
 
 .PHONY: demo
-demo: build ## like run, but with 2-second minutes and generated likes; starts from zero each time
+demo: build ## the same as "make run", but a minute lasts 2 seconds and likes are generated; starts from zero each time
 	@$(ENV) deploy/run.sh demo
 
 .PHONY: watch
@@ -66,7 +66,7 @@ status: ## what is wrong with the fleet at KAFKA_BROKERS, and what to do
 	@$(ENV) dist/counter status
 
 .PHONY: like
-like: ## like VIDEO, as curl would, and print the answer
+like: ## send a like for VIDEO, as curl would, and print the answer
 	@$(ENV) deploy/like.sh "$(strip $(VIDEO))"
 
 .PHONY: test
@@ -156,7 +156,7 @@ test-upgrade: deps ## upgrades under load: the last release to this checkout and
 	$(GO) test ./chaos -run 'Upgrade$$' -count 1 -timeout 20m -v -args -kafka -long
 
 .PHONY: soak
-soak: deps ## DURATION on a real Kafka at 1,000 likes/s: are memory, goroutines and disk flat?
+soak: deps ## count 1,000 likes/s on a real Kafka for DURATION: are memory, goroutines and disk flat?
 	$(GO) test ./chaos -run TestSoak -count 1 -timeout 0 -v -args -soak $(DURATION) -keep $(CURDIR)/data/soak
 
 .PHONY: test-clients
@@ -204,7 +204,7 @@ bench: build ## likes/s, CPU and memory; four workloads, compared with a plain c
 	@PEERS=$(PEERS) deploy/bench.sh bench $(BENCH)
 
 .PHONY: bench-latency
-bench-latency: build ## from a like to its acknowledgement, and to its running count, at 5,000 likes/s
+bench-latency: build ## the time from a like to its acknowledgement, and to its running count, at 5,000 likes/s
 	@$(GO) build -o dist/bench-latency ./bench/latency
 	@deploy/bench.sh bench-latency $(BENCH)
 
@@ -247,7 +247,7 @@ bench-function: ## the Lambda: its start, a warm like compared with a plain prod
 	@emulator=$$(deploy/sam.sh emulator) && deploy/bench.sh bench-function -emulator "$$emulator" $(BENCH)
 
 .PHONY: bench-compare
-bench-compare: deps ## this checkout against the commit OLD, in turn, compared by benchstat
+bench-compare: deps ## measure this checkout and the commit OLD in turn, and compare them with benchstat
 	@deploy/go.sh deploy/bench-compare.sh "$(strip $(OLD))" "$(strip $(WHAT))" "$(strip $(ROUNDS))" $(BENCH)
 
 ##@ Building and tidying up
@@ -280,7 +280,7 @@ release: ## VERSION, built from the last commit for Linux, macOS, Windows, conta
 	@deploy/release.sh "$(strip $(VERSION))"
 
 .PHONY: test-release
-test-release: ## run the Linux programs of make release; those for the other architecture run in an emulator
+test-release: ## run the Linux programs that "make release" built; those for the other architecture run in an emulator
 	@deploy/test-release.sh "$(strip $(VERSION))"
 
 .PHONY: clean

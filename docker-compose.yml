@@ -13,12 +13,12 @@
 #   dashboards   http://localhost:3030, and Prometheus :9090, with the profile monitoring
 #
 # Settings come from config/.env.prod. If config/.env exists, its settings take precedence, and those below take
-# precedence over both. make with RUNNER=docker uses the same project, so you can mix the two. deploy/docker/three.yml is
-# the same with three brokers.
+# precedence over both. With RUNNER=docker, the Makefile uses the same compose project, so you can mix make and
+# docker compose commands. deploy/docker/three.yml is the same fleet with three brokers.
 name: distributed-counter
 
-# With on-failure, nothing would start again after a reboot: when the machine shuts down, the engine stops all containers,
-# and they end with status 0.
+# With "restart: on-failure", nothing would start again after a reboot: when the machine shuts down, the engine stops all
+# containers, and they end with status 0.
 x-service: &service
   restart: unless-stopped
   logging: {driver: json-file, options: {max-size: 10m, max-file: "3"}}
@@ -34,7 +34,7 @@ x-program: &program
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
-  stop_grace_period: 30s # a clean stop takes a second, after the 5 s in which the API and the gateways still take requests
+  stop_grace_period: 30s # the API and the gateways still take requests for 5 s; then a clean stop takes a second
 
 x-build: &build
   context: .
@@ -95,7 +95,8 @@ services:
       KAFKA_NUM_PARTITIONS: 3
       KAFKA_AUTO_CREATE_TOPICS_ENABLE: "false"
       KAFKA_HEAP_OPTS: -Xms256m -Xmx1g
-    # Kafka's own tools would start a Java VM for each check. A program that connects a moment too early tries again.
+    # Check only that the port is open, because Kafka's own tools would start a Java VM for each check. If a program
+    # connects before the broker is fully ready, it tries again.
     healthcheck:
       test: [CMD, bash, -c, "exec 3<>/dev/tcp/localhost/9092"]
       interval: 5s
@@ -164,7 +165,7 @@ services:
       GF_USERS_DEFAULT_THEME: system
       GF_ANALYTICS_REPORTING_ENABLED: "false"
       GF_ANALYTICS_CHECK_FOR_UPDATES: "false"
-      GF_PLUGINS_PREINSTALL_DISABLED: "true" # the image has the plugin for Prometheus, and would replace it
+      GF_PLUGINS_PREINSTALL_DISABLED: "true" # otherwise Grafana would replace the image's plugin for Prometheus
     ports: ["127.0.0.1:${GRAFANA_PORT:-3030}:3000"]
     volumes:
       - ./deploy/grafana/datasources:/etc/grafana/provisioning/datasources:ro

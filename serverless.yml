@@ -1,5 +1,5 @@
-# The Lambda by the Serverless Framework, or its maintained fork osls (package.json): a REST API, as in
-# template.yaml. make start-serverless runs it on this machine, http://localhost:3000/dev.
+# Deploys the Lambda with the Serverless Framework, or its maintained fork osls (see package.json). It is a
+# REST API, as in template.yaml. "make start-serverless" runs it on this machine, at http://localhost:3000/dev.
 #
 #   make build-lambda ARCH=arm64
 #   npx serverless deploy --stage prod --param kafkaBrokers=HOST:PORT,…
@@ -12,15 +12,16 @@ params:
     runtime: provided.al2 # AWS creates new functions on it until January 31, 2027; the same bootstrap runs on provided.al2023
     memorySize: 256 # MB; more memory also gives the function more CPU
     timeout: 10 # seconds; a like is answered after COUNTER_API_DEADLINE (4s) at the latest
-    # How many instances of the function may run at the same time. They are reserved from the account's limit;
-    # 0 reserves none, which is needed if that limit is 10, as in a new account. The bound protects the brokers.
+    # How many instances of the function may run at the same time. This bound protects the brokers. The instances are
+    # reserved from the account's concurrency limit. If that limit is 10, as in a new account, set 0 to reserve none.
     # Each instance has its own Kafka client, with up to three connections to each broker: one to write, one for
     # other requests, and one to find the brokers at the start and after an outage. So 100 instances have at most
-    # 300 connections per broker; with IAM, Amazon MSK accepts 3000, and 100 new ones a second. If a like takes
-    # 25 ms, 100 instances answer some 4000 a second.
+    # 300 connections per broker; with IAM, Amazon MSK accepts 3000 connections, and 100 new ones a second.
+    # If a like takes 25 ms, 100 instances answer about 4000 likes a second.
     concurrency: 100
-    # How many requests the API accepts per second, and at one instant (burst); more are answered 429. Set both
-    # to what the concurrency can answer. With higher values Lambda would refuse requests, and the API would
+    # How many requests the API accepts per second, and at one instant (burst); more
+    # are answered 429. Set both to what the instances allowed by "concurrency" can
+    # answer. With higher values Lambda would refuse requests, and the API would
     # answer 500.
     requestsPerSecond: 4000
     burst: 100
@@ -33,14 +34,15 @@ params:
     kafkaTlsCa: "" # a PEM file, such as /opt/ca.pem from the layer, if the system does not trust the brokers' certificates
     kafkaTlsCaLayer: "" # the ARN of a layer version that has this file
     kafkaSasl: none # plain, scram-sha-256, scram-sha-512 or aws-msk-iam; all of them need kafkaTls=on
-    # For plain and scram-…: the ARN of a secret of Secrets Manager with the members username and password, as Amazon
-    # MSK has them for SCRAM. The function reads it for each new connection, so a new password needs no deployment.
+    # For plain and scram-…: the ARN of a secret in Secrets Manager with the members
+    # "username" and "password", the format that Amazon MSK uses for SCRAM. The function
+    # reads the secret for each new connection, so a new password needs no deployment.
     kafkaSecret: ""
     kafkaSecretKey: "" # the ARN of the KMS key that encrypts the secret, if it is not the account's own
     # For aws-msk-iam: the ARN of the cluster to which the function's role may write likes.
     mskCluster: ""
-    # The subnets and security groups from which the function reaches the brokers, separated by commas, if the brokers
-    # are in a VPC, as those of Amazon MSK are.
+    # If the brokers are in a VPC, as those of Amazon MSK are: the subnets and security
+    # groups from which the function reaches them. Both lists are separated by commas.
     subnets: ""
     securityGroups: ""
     # The address of an OpenTelemetry collector that takes traces of likes by OTLP over HTTP.
@@ -104,7 +106,7 @@ plugins:
   - serverless-offline
 
 custom:
-  bootstraps: dist/offline # the bootstraps that the plugin runs; those of make build-lambda stay as they are
+  bootstraps: dist/offline # the binaries that ./functions/offline runs; those from "make build-lambda" stay untouched
   serverless-offline:
     httpPort: 3000
     noPrependStageInUrl: false

@@ -26,7 +26,7 @@ Parameters:
     Type: String
     Default: arm64
     AllowedValues: [arm64, x86_64]
-    Description: The ARCH of make build-lambda, for which the bootstrap was built. dist/videos.yaml allows no other.
+    Description: The architecture of the bootstrap, as set by ARCH in make build-lambda. dist/videos.yaml allows no other.
   KafkaBrokers:
     Type: String
     AllowedPattern: '[^:,\s]+:\d+(,[^:,\s]+:\d+)*'
@@ -51,12 +51,12 @@ Parameters:
     Type: String
     Default: ""
     Description: >-
-      The ARN of a secret of Secrets Manager with the members username and password, as Amazon MSK has them for SCRAM.
+      The ARN of a secret in Secrets Manager with the fields username and password (Amazon MSK's format for SCRAM).
       The function reads it for each new connection, so a new password needs no deployment.
   KafkaSecretKey:
     Type: String
     Default: ""
-    Description: The ARN of the KMS key that encrypts the secret, if it is not the account's own. Amazon MSK requires one.
+    Description: The ARN of the KMS key that encrypts the secret; empty for the default key, which Amazon MSK does not accept.
   MskCluster:
     Type: String
     Default: arn:aws:kafka:::cluster/none/none
@@ -64,7 +64,7 @@ Parameters:
   Subnets:
     Type: CommaDelimitedList
     Default: ""
-    Description: The subnets from which the function reaches the brokers, if they are in a VPC, as those of Amazon MSK are.
+    Description: The subnets from which the function reaches brokers in a VPC. Amazon MSK's brokers are always in a VPC.
   SecurityGroups:
     Type: CommaDelimitedList
     Default: ""
@@ -93,12 +93,12 @@ Parameters:
     Default: 100
     MinValue: 0
     Description: >-
-      How many instances of the function may run at the same time. They are reserved from the account's limit; 0
-      reserves none, which is needed if that limit is 10, as in a new account. The bound protects the brokers. Each
+      How many instances of the function may run at the same time. They are reserved from the account's limit. If that
+      limit is 10, as in a new account, enter 0, which reserves none. Bounding the instances protects the brokers. Each
       instance has its own Kafka client, with up to three connections to each broker: one to write, one for other
       requests, and one to find the brokers at the start and after an outage. So 100 instances have at most 300
-      connections per broker; with IAM, Amazon MSK accepts 3000, and 100 new ones a second. If a like takes 25 ms, 100
-      instances answer some 4000 a second.
+      connections per broker. With IAM, a broker of Amazon MSK accepts 3000 connections, and 100 new ones a second. If a
+      like takes 25 ms, 100 instances answer some 4000 a second.
   RequestsPerSecond:
     Type: Number
     Default: 4000
@@ -110,8 +110,8 @@ Parameters:
     MinValue: 1
     Description: >-
       How many requests the API accepts at one instant. Set it to at most Concurrency, or to at most the account's limit
-      if Concurrency is 0. Then the API answers 429. With a higher value Lambda would refuse requests, and the API would
-      answer 500.
+      if Concurrency is 0. Then the API answers excess requests with 429. With a higher value Lambda would refuse
+      requests, and the API would answer 500.
 
   # The features below cost money, and are off by default.
   RequestsPerAddress:
@@ -120,11 +120,11 @@ Parameters:
     MinValue: 0
     Description: >-
       How many requests AWS WAF lets through from one address in five minutes; more are answered 429. 0 sets no bound and
-      creates no firewall; otherwise the least is 10.
+      creates no firewall; any other value must be at least 10.
   AlarmTopic:
     Type: String
     Default: ""
-    Description: The ARN of an SNS topic that is notified when likes are refused, or the function fails, is slow or throttled.
+    Description: The ARN of an SNS topic that is notified if likes are refused, or if the function fails, is slow or is throttled.
   Tracing:
     Type: String
     Default: "off"
@@ -134,15 +134,15 @@ Parameters:
     Type: String
     Default: ""
     Description: >-
-      The address of an OpenTelemetry collector that takes traces of likes by OTLP over HTTP, such as http://localhost:4318 with
-      a layer that has one.
+      The address of an OpenTelemetry collector that takes traces of likes by OTLP over HTTP. If a Lambda layer runs the
+      collector, enter http://localhost:4318.
   AccessLog:
     Type: String
     Default: "off"
     AllowedValues: ["off", "on"]
     Description: >-
-      With on, the API logs each request. API Gateway needs a role for that, which an account has once per region (CloudWatch
-      log role ARN, in the settings of API Gateway).
+      With on, the API logs each request. API Gateway needs a role for that. Set the role once per account and region,
+      as "CloudWatch log role ARN" in the settings of API Gateway.
   # [versions: only with make build-lambda VERSIONS=on
   ProvisionedConcurrency:
     Type: Number
@@ -155,7 +155,7 @@ Parameters:
     AllowedValues: ["false", "true"]
     Description: >-
       With true, a new version gets a tenth of the requests for five minutes, and then all. If an alarm goes off meanwhile,
-      the old one gets them again; there are alarms only with AlarmTopic.
+      the old version gets all requests again. Alarms exist only if AlarmTopic is set.
   # versions]
 
 Conditions:
@@ -238,7 +238,7 @@ Resources:
       Tracing: !If [IsTraced, Active, PassThrough]
       # [versions
       AutoPublishAlias: live
-      AutoPublishCodeSha256: newest # each build has another text here, so that the new version has the new settings
+      AutoPublishCodeSha256: newest # each build replaces this value, so that SAM publishes a version with the new settings
       ProvisionedConcurrencyConfig: !If
         - HasProvisioned
         - {ProvisionedConcurrentExecutions: !Ref ProvisionedConcurrency}
@@ -345,7 +345,7 @@ Resources:
                     - ec2:DeleteNetworkInterface
                     - ec2:AssignPrivateIpAddresses
                     - ec2:UnassignPrivateIpAddresses
-                  Resource: "*" # Lambda does this before there is a network interface to name
+                  Resource: "*" # Lambda needs these rights before a network interface exists that could be named
                 # Lambda needs these rights, the function's code does not.
                 - Effect: Deny
                   Action: *interfaces
@@ -440,7 +440,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Condition: HasAlarms
     Properties:
-      AlarmDescription: More requests come at once than instances may run. Raise Concurrency, or lower Burst.
+      AlarmDescription: More requests arrive at once than the allowed number of instances can handle. Raise Concurrency, or lower Burst.
       Namespace: AWS/Lambda
       MetricName: Throttles
       Dimensions: *function
@@ -458,7 +458,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Condition: HasAlarms
     Properties:
-      AlarmDescription: One of a hundred requests takes longer than a second. Is Kafka slow, or the function's MemorySize too small?
+      AlarmDescription: At least 1% of the requests take longer than a second. Is Kafka slow, or the function's MemorySize too small?
       Namespace: AWS/Lambda
       MetricName: Duration
       Dimensions: *function

@@ -5,7 +5,8 @@
 //	GET /metrics        Prometheus metrics
 //	GET /debug/pprof/…  profiles for go tool pprof; Serve has them, Handler does not
 //
-// A part need not care how the states of all parts become one answer. No part is
-// polled: each has a [Check] and updates it when its state changes. The package
+// A part is any component of the process. It need not care how the states of
+// all parts become one answer. No part is polled: each has a [Check] and
+// updates it when its state changes. The package
 // does not depend on likes or Kafka.
 package admin

@@ -43,7 +43,7 @@ func (h *Health) Check(name string) *Check {
 // Ready marks the part as doing its work.
 func (c *Check) Ready() { c.set(ready, "", "") }
 
-// ReadyWith is Ready with a note, which /readyz shows beside the state.
+// ReadyWith is like [Check.Ready], but adds a note, which /readyz shows beside the state.
 func (c *Check) ReadyWith(note string) { c.set(ready, "", note) }
 
 // NotReady marks the part as not doing its work for now. The reason is one line
@@ -72,7 +72,7 @@ func (c *Check) set(s state, reason, note string) {
 // Report is the state of a process at one moment.
 type Report struct {
 	Ready  bool
-	Checks []CheckReport // by name
+	Checks []CheckReport // sorted by name
 }
 
 // CheckReport is the state of one check.

@@ -38,9 +38,8 @@ type Config struct {
 const writeTimeout = 2 * time.Minute
 
 // Serve answers requests until ctx ends, and then returns nil. It logs its
-// address, since with port 0 the system chooses the port. It always serves
-// profiles, too: they must show the process that misbehaves, not one that was
-// restarted to enable them.
+// address, since with port 0 the system chooses the port. Profiles are always
+// enabled: a restart to enable them would end the very process that misbehaves.
 func Serve(ctx context.Context, cfg Config) error {
 	if cfg.Log == nil {
 		cfg.Log = slog.New(slog.DiscardHandler)

@@ -79,8 +79,8 @@ func (d *Decoder) RunningCounts(value []byte) (RunningCounts, error) {
 	return l, nil
 }
 
-// scanner reads a record from its beginning. Once something is not as an Encoder writes
-// it, other is set, and the results of all methods mean nothing.
+// scanner reads a record from its beginning. As soon as the record differs from what an Encoder
+// writes, the field other is set. From then on, the results of all methods mean nothing.
 type scanner struct {
 	rest  []byte
 	other bool
@@ -127,7 +127,7 @@ func (s *scanner) text() []byte {
 
 func (s *scanner) video() VideoID {
 	id := string(s.text())
-	if plain(id) < len(id) { // encoding/json replaces escapes, and what is not UTF-8
+	if plain(id) < len(id) { // ids with escapes or invalid UTF-8 are left to encoding/json, which replaces both
 		escaped := func(r rune) bool { return r < ' ' || r == '\\' }
 		s.other = s.other || !utf8.ValidString(id) || strings.ContainsFunc(id, escaped)
 	}

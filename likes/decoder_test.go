@@ -10,8 +10,8 @@ import (
 	"distributed-counter/likes"
 )
 
-// FuzzDecoder checks that a decoder returns what encoding/json does, whatever it has read
-// before.
+// FuzzDecoder checks that a decoder returns what encoding/json does, whatever the decoder
+// has read before.
 func FuzzDecoder(f *testing.F) {
 	files, err := filepath.Glob("testdata/*.json")
 	if err != nil || len(files) == 0 {
@@ -78,8 +78,8 @@ func sameTime(a, b *time.Time) bool {
 	return same
 }
 
-// What an encoder writes is parsed without encoding/json, which would allocate more than the
-// id.
+// What an encoder writes is parsed without encoding/json, so the video id is the only
+// allocation.
 func TestDecoderAllocatesOnlyTheID(t *testing.T) {
 	final, live := exampleFinal(), exampleLive()
 	final.Unlikes, final.Total = 4, -2

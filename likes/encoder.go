@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 )
 
-// Encoder appends the JSON of records, as their Append methods do, and caches
+// Encoder appends the JSON of records, as their Append methods do. It caches
 // the text of the times that it wrote last, so that the bounds of a window are
 // formatted once for all of its records. The zero value is ready to use. It is
 // not safe for concurrent use.

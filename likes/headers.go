@@ -13,7 +13,7 @@ const (
 	// KeyHeader identifies the like, so that it counts once even if it is sent
 	// again. The key has 1 to [MaxKey] printable ASCII characters. All records with
 	// the same key must go to the same partition, or the like counts several times.
-	// A producer without a rule of its own uses [Partition] of the key.
+	// A producer without its own rule for this should apply [Partition] to the key.
 	KeyHeader = "idempotency-key"
 	// CountHeader is the number of likes that the record stands for: an integer
 	// from −[MaxCount] to [MaxCount], and not 0. A negative number takes likes
@@ -39,9 +39,9 @@ var (
 // Headers holds the parsed headers of an ingestion record. The zero Headers
 // stands for a record without headers.
 type Headers struct {
-	// Key is the idempotency key, nil if there is none. It aliases the record.
+	// Key is the idempotency key, nil if there is none. It shares the record's memory.
 	Key []byte
-	// Count is the number of likes, 0 if there is no such header: see Likes.
+	// Count is the number of likes, or 0 if there is no such header: see [Headers.Likes].
 	Count int64
 }
 
@@ -80,8 +80,8 @@ func (h *Headers) Likes() int64 {
 	return h.Count
 }
 
-// CheckKey returns [ErrKey], wrapped with what was found, unless text is an
-// idempotency key.
+// CheckKey returns nil if text is a valid idempotency key. Otherwise it returns
+// [ErrKey], wrapped with what was found.
 func CheckKey(text []byte) error {
 	if len(text) == 0 || len(text) > MaxKey {
 		return fmt.Errorf("%w: it has %d bytes", ErrKey, len(text))
@@ -93,8 +93,8 @@ func CheckKey(text []byte) error {
 	return fmt.Errorf("%w: byte %d is 0x%02x", ErrKey, i, text[i])
 }
 
-// CheckCount returns [ErrCount], wrapped with n, unless a record can stand for n
-// likes.
+// CheckCount returns nil if a record can stand for n likes. Otherwise it returns
+// [ErrCount], wrapped with n.
 func CheckCount(n int64) error {
 	if n == 0 || n < -MaxCount || n > MaxCount {
 		return fmt.Errorf("%w: %d", ErrCount, n)

@@ -108,7 +108,7 @@ func FuzzParseCount(f *testing.F) {
 	})
 }
 
-// Headers are parsed once per like.
+// Headers are parsed for every like, so parsing must not allocate.
 func TestHeadersAllocateNothing(t *testing.T) {
 	key, count := []byte("5f2b0f5e-0a8e-4d0c-8a36-3b2f0e6d9a11"), []byte("-12")
 	if n := testing.AllocsPerRun(100, func() {

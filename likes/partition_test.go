@@ -8,7 +8,7 @@ import (
 	"distributed-counter/likes"
 )
 
-// Partitions of the default videos. Clients rely on them.
+// The partitions of the default videos must not change: clients rely on them.
 func TestPartition(t *testing.T) {
 	for _, tt := range []struct {
 		id   string

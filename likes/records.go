@@ -27,9 +27,9 @@ type Final struct {
 	// Late is the number of likes in Count that were read after their own pane had
 	// closed. They are counted in the first pane that was open then.
 	Late uint64 `json:"late"`
-	// Total is the video's total at the end of this window: all likes less all
-	// unlikes in panes up to and including the window's last. It is negative if
-	// more likes were taken back than given: show 0 then.
+	// Total is the video's total at the end of this window: all likes minus all
+	// unlikes, up to and including the window's last pane. It is negative if more
+	// likes were taken back than given; a reader should then show 0.
 	Total int64 `json:"total"`
 	// Unlikes is the number of likes taken back in the window.
 	Unlikes uint64 `json:"unlikes,omitempty"`
@@ -51,8 +51,8 @@ func ParseFinal(value []byte) (Final, error) {
 	return f, nil
 }
 
-// ErasedUntil is the header of a tombstone: a record without a value, in any topic
-// of counts, for a video that an operator has erased. The header holds the instant
+// ErasedUntil is the name of a header. When an operator erases a video, the video's
+// tombstones (records without a value) in the topics of counts have it. It holds the instant
 // up to which the likes are erased, in milliseconds since the epoch. Later likes
 // count from zero.
 const ErasedUntil = "erased-until"
@@ -82,7 +82,7 @@ type WindowCount struct {
 	Start time.Time `json:"start"`
 	End   time.Time `json:"end"` // exclusive
 	Count uint64    `json:"count"`
-	// Late is as in a Final. The member is left out if it is 0.
+	// Late has the same meaning as Final.Late. The member is left out if it is 0.
 	Late uint64 `json:"late,omitempty"`
 	// Unlikes is how many likes were taken back. The member is left out if it is 0.
 	Unlikes uint64 `json:"unlikes,omitempty"`
@@ -97,7 +97,7 @@ func (w *WindowCount) InTime() uint64 { return w.Count - min(w.Late, w.Count) }
 // time.
 func (f *Final) InTime() uint64 { return f.Count - min(f.Late, f.Count) }
 
-// Net returns the likes less the unlikes, late ones included.
+// Net returns the likes minus the unlikes, late ones included.
 func (w *WindowCount) Net() int64 { return int64(w.Count) - int64(w.Unlikes) }
 
 // Append appends the record's JSON to dst. It allocates nothing if dst has room.

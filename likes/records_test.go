@@ -119,7 +119,7 @@ func TestAppendAllocatesNothing(t *testing.T) {
 	}
 }
 
-// Later versions may add members.
+// Parsing ignores unknown members, because later versions may add some.
 func TestParseIgnoresUnknownMembers(t *testing.T) {
 	final, err := likes.ParseFinal([]byte(`{"new":{},"type":"1min","video_uid":"cat","count":1,"window_start":"2026-11-22T10:04:00Z","window_end":"2026-11-22T10:05:00Z","total":2,"late":0}`))
 	want := likes.Final{Type: "1min", Video: "cat", Count: 1, Start: start, End: start.Add(time.Minute), Total: 2}
@@ -152,8 +152,8 @@ func addIDs(f *testing.F) {
 	}
 }
 
-// For any id the JSON is valid, its members have the documented order, and
-// encoding/json decodes it to the same value, unless the id is not UTF-8.
+// For any id, the JSON is valid and its members have the documented order. If the id
+// is valid UTF-8, encoding/json also decodes the JSON to the same value.
 func FuzzFinal(f *testing.F) {
 	addIDs(f)
 	f.Fuzz(func(t *testing.T, id string, count, late, unlikes uint64, total, pane int64) {

@@ -29,9 +29,9 @@ func DefaultTopics() Topics {
 	}.WithInternal()
 }
 
-// WithInternal returns t with the names that derive from others: Positions from
-// that of the ingestion topic, Changelog and Resize from that of the repartition
-// topic.
+// WithInternal returns t with the derived names filled in. Positions is derived from
+// the name of the ingestion topic. Changelog and Resize are derived from the name of
+// the repartition topic.
 func (t Topics) WithInternal() Topics {
 	t.Positions = t.Ingestion + "-positions"
 	t.Changelog = t.Repartition + "-changelog"

@@ -35,7 +35,7 @@ var ErrDots = errors.New(`video id "." or "..": no URL can hold it`)
 // those of the Unicode category Cc, which includes DEL and the C1 range: terminals
 // interpret them too.
 //
-// The API calls CheckVideoID for each like. It allocates nothing if the id is valid.
+// CheckVideoID allocates nothing if the id is valid, because the API calls it for each like.
 func CheckVideoID(text []byte) error {
 	switch {
 	case len(text) == 0:
@@ -43,7 +43,7 @@ func CheckVideoID(text []byte) error {
 	case len(text) > MaxVideoID:
 		return fmt.Errorf("%w: %d", errTooLong, len(text))
 	}
-	if printable(text) { // as nearly every id is
+	if printable(text) { // the fast path: nearly every id is printable ASCII
 		return nil
 	}
 	if !utf8.Valid(text) {

@@ -61,7 +61,7 @@ func TestCheckVideoID(t *testing.T) {
 	}
 }
 
-// "." and ".." are refused from clients, but counted if a record has them.
+// The ids "." and ".." are refused if a client sends them, but a record with such an id is counted.
 func TestParseAddressableID(t *testing.T) {
 	for _, tt := range []struct {
 		text, reason string
@@ -92,7 +92,7 @@ func TestParseAddressableID(t *testing.T) {
 	}
 }
 
-// The API runs both checks for each like.
+// The API runs both checks for each like, so they must not allocate.
 func TestCheckVideoIDAllocatesNothing(t *testing.T) {
 	for _, id := range []string{"93f98662-8907-4f43-bb4c-280501481046", strings.Repeat("é", 64)} {
 		text := []byte(id)

@@ -35,7 +35,7 @@ func (p Pane) Start(length time.Duration) time.Time {
 // Window describes one of [Windows]. Windows are tumbling and aligned to the
 // epoch: a window of n panes starts at each multiple of n panes.
 type Window struct {
-	// Name is the type in a [Final], such as "1min". It does not change with
+	// Name is the value of Final.Type, such as "1min". It does not change with
 	// COUNTER_PANE.
 	Name string
 	// Panes is the length, in panes.

@@ -1,6 +1,6 @@
-// Package process starts and stops a program: arguments, settings, logger,
-// signals, the options of its Kafka clients, metrics, health and the admin
-// server that serves both.
+// Package process starts and stops a program: it handles arguments, settings, the
+// logger, signals, and the options of Kafka clients, and it runs the admin server,
+// which serves metrics and health.
 //
 // Programs that use this package do all of this in the same way. A main function
 // passes a [Program] to [Main]. Which parts a program has, and what they need, is
@@ -9,7 +9,7 @@
 // A program stops in this order, after SIGINT or SIGTERM:
 //
 //  1. /readyz answers 503 "shutting down", so that balancers send requests elsewhere;
-//  2. for COUNTER_DRAIN the program still takes requests;
+//  2. the program still takes requests for the time that COUNTER_DRAIN sets;
 //  3. the context of Run ends: listeners close, and requests that have begun are finished;
 //  4. Run returns, and only then does the admin server close.
 //

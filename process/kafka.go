@@ -43,8 +43,8 @@ type clientMetrics struct {
 	once sync.Once
 }
 
-// OnNewClient registers the metrics with the first client. Each client calls it
-// before its other hooks.
+// OnNewClient registers the metrics when the first client is created. Each client
+// calls this hook before its other hooks.
 func (m *clientMetrics) OnNewClient(cl *kgo.Client) {
 	m.once.Do(func() { m.Metrics.OnNewClient(cl) })
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // written is a hook that reports when a batch has been counted. A client calls
-// this hook after that of the metrics, and perhaps only after ProduceSync has
+// this hook after the hook that updates the metrics, and perhaps only after ProduceSync has
 // returned.
 type written chan struct{}
 

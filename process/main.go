@@ -19,10 +19,10 @@ type Program struct {
 	// Run does the program's work until ctx ends, and then stops cleanly.
 	Run func(ctx context.Context, p *Process) error
 	// Logger returns the program's logger. If nil, the program logs to standard
-	// error, in the format and from the level of the settings.
+	// error, with the format and the level that the settings give.
 	Logger func(s *settings.Settings) *slog.Logger
-	// Finish, if not nil, is called when everything else has ended. Only an error
-	// of the program is printed after it.
+	// Finish, if not nil, is called when everything else has ended. After that,
+	// nothing is printed except the program's error, if there is one.
 	Finish func()
 }
 

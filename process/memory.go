@@ -51,9 +51,9 @@ func ContainerMemory(root string) (int64, bool) {
 		default:
 			continue
 		}
-		// The limits of a group's parents apply, too. In a container, the group's
-		// path may be the one on the host, although the container has only the
-		// group's own files, at the root.
+		// The limits of a group's parents apply, too. Walking up also covers a
+		// container in which the group's path is the one on the host, while the
+		// group's files are at the root.
 		for group := path.Clean("/" + parts[2]); ; group = path.Dir(group) {
 			read(path.Join(folder, group, limit))
 			if group == "/" {

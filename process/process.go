@@ -22,22 +22,22 @@ type Process struct {
 	Log      *slog.Logger
 	Registry *prometheus.Registry
 	Health   *admin.Health
-	// Kafka holds the options of every Kafka client: those of Observe, and those
-	// of [settings.Settings.KafkaOptions].
+	// Kafka holds the options for every Kafka client: the options in the field
+	// Observe, and those that [settings.Settings.KafkaOptions] returns.
 	Kafka []kgo.Opt
 	// Observe holds the options that give a Kafka client metrics and, at the
-	// debug level, a log. Clients of an embedded broker need no others.
+	// debug level, a log. Clients of an embedded broker need no other options.
 	Observe []kgo.Opt
 	// Tracer records traces of likes. It is nil if the settings name no
 	// collector, or disable traces.
 	Tracer *trace.Tracer
 
 	admin    net.Listener
-	starting *admin.Check // until the parts have checks of their own
+	starting *admin.Check // keeps the process not ready until Opened is called
 }
 
 // Start opens the admin listener and prepares what the parts share. [Process.Run]
-// closes the listener. If Run is not called, Close must be.
+// closes the listener. A caller that does not call Run must call [Process.Close].
 func Start(s settings.Settings, log *slog.Logger) (*Process, error) {
 	kafka, err := s.KafkaOptions()
 	if err != nil {
@@ -86,9 +86,10 @@ func (p *Process) Close() error {
 	return p.admin.Close()
 }
 
-// Run calls work and serves health and metrics until work returns. When ctx
-// ends, the process becomes not ready, and COUNTER_DRAIN later the context of
-// work ends. Run returns the errors of work and of the admin server.
+// Run calls the function work, and serves health and metrics until that function
+// returns. When ctx ends, the process becomes not ready. After COUNTER_DRAIN has
+// passed, the function's context ends, too. Run returns the errors of the function
+// and of the admin server.
 func (p *Process) Run(ctx context.Context, work func(context.Context) error) error {
 	// These two contexts keep the values of ctx, but do not end with it.
 	working, stopWork := context.WithCancel(context.WithoutCancel(ctx))

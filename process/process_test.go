@@ -14,8 +14,8 @@ import (
 	"distributed-counter/settings"
 )
 
-// begin starts a process on a free port and runs work in it. stop does what a
-// signal does; ended receives the result of Run.
+// begin starts a process on a free port and runs the function work in it. Calling stop has
+// the effect of a signal, and the channel ended receives the result of Run.
 func begin(t *testing.T, drain time.Duration, work func(context.Context) error) (url string, stop func(), ended <-chan error) {
 	t.Helper()
 	s, _, err := settings.Load([]string{"COUNTER_ADMIN_ADDR=127.0.0.1:0", "COUNTER_DRAIN=" + drain.String()})
@@ -63,7 +63,7 @@ func eventually(t *testing.T, url string, status int) string {
 }
 
 // First the process becomes not ready, but takes requests for COUNTER_DRAIN.
-// Then the work stops. Health and metrics are served until it has stopped.
+// Then the work stops. Health and metrics are served until the work has stopped.
 func TestStopInOrder(t *testing.T) {
 	stopping, finish := make(chan time.Time, 1), make(chan struct{})
 	const drain = 300 * time.Millisecond

@@ -41,7 +41,7 @@ func build() (v, c string) {
 	return v, c
 }
 
-// buildInfo returns the metric by which queries relate other metrics to a version.
+// buildInfo returns the metric likes_build_info. Queries join it with other metrics to get their version.
 func buildInfo() prometheus.Collector {
 	v, c := build()
 	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{

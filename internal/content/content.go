@@ -45,8 +45,8 @@ func NewWeak(contentType, cacheControl string, body, tagged []byte) *Content {
 	return c
 }
 
-// writers are pooled: each takes 800 kB, and every change of a count makes new
-// content.
+// writers is a pool of gzip writers. They are reused because each takes 800 kB, and
+// every change of a count makes new content.
 var writers = sync.Pool{New: func() any { return gzip.NewWriter(nil) }}
 
 func compress(body []byte) []byte {
@@ -70,7 +70,7 @@ func (c *Content) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if len(body) >= shortest {
 		h.Add("Vary", "Accept-Encoding")
 		if acceptsGzip(r.Header) && c.gzipped() != nil {
-			// A strong tag identifies the bytes, so the compressed form has its own.
+			// A strong tag identifies the bytes, so the compressed form has its own tag.
 			body, tag, encoding = c.gzipped(), strings.TrimSuffix(c.tag, `"`)+`-gz"`, "gzip"
 		}
 	}
@@ -83,7 +83,7 @@ func (c *Content) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.Set("Content-Type", c.contentType)
 	h.Set("Content-Length", strconv.Itoa(len(body)))
 	w.WriteHeader(http.StatusOK)
-	if r.Method != http.MethodHead { // net/http drops the body of HEAD, a Lambda does not
+	if r.Method != http.MethodHead { // net/http would drop the body of an answer to HEAD, but a Lambda would not
 		_, _ = w.Write(body) // an error means that the client is gone
 	}
 }
@@ -111,8 +111,8 @@ func notModified(w http.ResponseWriter, r *http.Request, tag string) bool {
 	return false
 }
 
-// acceptsGzip reports whether Accept-Encoding has gzip with a weight above zero
-// or, if it does not name gzip, the wildcard.
+// acceptsGzip reports whether Accept-Encoding gives gzip a weight above zero. If
+// the header does not name gzip, the weight of the wildcard "*" decides.
 func acceptsGzip(h http.Header) bool {
 	named, accepted, wildcard := false, false, false
 	for _, line := range h.Values("Accept-Encoding") {

@@ -15,7 +15,7 @@ type Request struct {
 	Summary      string
 	Parameters   []Parameter
 	Body         string // an example, as JSON; "" if the body is ignored
-	Answer       string // an example of the answer 200, as JSON
+	Answer       string // an example of the answer with status 200, as JSON
 }
 
 // Parameter is a parameter of a request.

@@ -2,8 +2,8 @@
 // read: the requests of the API (OpenAPI 3.1), and events and records of topics (AsyncAPI 3.0, with a
 // JSON Schema for each). The gateway serves them at /docs.
 //
-// The documents are written by hand. With package conform, the tests of each program check that it sends
-// and receives what the documents describe.
+// The documents are written by hand. With package conform, the tests of each program check that the
+// program sends and receives what the documents describe.
 package reference
 
 import (

@@ -13,7 +13,7 @@ type Column struct {
 	// narrow. The column with the greatest Spare is left out first.
 	Spare int
 	// Cut allows the column to be narrower than its texts, whose ends are
-	// then cut off. At most one column may have it.
+	// then cut off. At most one column may set Cut.
 	Cut bool
 }
 
@@ -23,7 +23,7 @@ type Cell struct {
 	Color Color
 }
 
-// Grid is rows of cells in columns, under a head.
+// Grid is a table: rows of cells under a header row.
 type Grid struct {
 	Columns []Column
 	Rows    [][]Cell
@@ -43,8 +43,8 @@ const (
 	minCut    = 12 // the least width of a column with Cut
 )
 
-// Lines returns the grid as lines, the head first, each indented by indent
-// columns.
+// Lines returns the grid as lines, the header row first. Each line begins with
+// indent spaces.
 func (g *Grid) Lines(s Screen, indent int) []string {
 	widths := make([]int, len(g.Columns))
 	for i, c := range g.Columns {

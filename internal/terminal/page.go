@@ -28,7 +28,7 @@ func NewPage(w io.Writer, getenv func(string) string) *Page { return &Page{to: w
 
 // Show replaces the text of the page. Lines that do not fit are left out.
 func (p *Page) Show(lines func(Screen) []string) error {
-	s := ScreenOf(p.to, p.getenv) // its size may have changed
+	s := ScreenOf(p.to, p.getenv) // the terminal's size may have changed
 	text := lines(s)
 	var b strings.Builder
 	if s.Terminal {

@@ -26,7 +26,7 @@ const colorOff = "\x1b[0m"
 // Screen is what a text is laid out for.
 type Screen struct {
 	Columns int // at least 40
-	Rows    int // of a terminal
+	Rows    int // 0 unless the screen is a terminal
 	Colors  bool
 	// Terminal is false if the text goes to a file or to another program.
 	Terminal bool
@@ -37,7 +37,7 @@ const (
 	minColumns  = 40  // the least width that text is laid out for, even on a narrower terminal
 )
 
-// ScreenOf returns the screen that w writes to. It has colors if it is a
+// ScreenOf returns the screen that w writes to. The screen has colors if w is a
 // terminal that supports them, and NO_COLOR is not set (https://no-color.org).
 func ScreenOf(w io.Writer, getenv func(string) string) Screen {
 	file, ok := w.(*os.File)
@@ -61,8 +61,8 @@ func (s Screen) Paint(c Color, text string) string {
 
 // Wrap returns a text as lines that fit on the screen. It breaks between words;
 // only a word that is longer than a line is cut. All lines but the first are
-// indented by indent columns. The first is not, but leaves room for the caller to
-// put a text of that width before it.
+// indented by indent columns. The first line is not indented, but is short enough
+// for the caller to put a text of that width before it.
 func (s Screen) Wrap(text string, indent int) []string {
 	width := max(s.Columns-1-indent, minColumns/2)
 	var lines []string

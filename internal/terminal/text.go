@@ -7,8 +7,8 @@ import (
 )
 
 // Plain replaces characters that are not printable by "?", so that a text cannot
-// control the terminal. Ids have no control characters, but may have others that
-// change the direction of a line.
+// control the terminal. Video ids have no control characters, but they may have
+// characters that change the writing direction of a line.
 func Plain(text string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsPrint(r) {
@@ -67,8 +67,8 @@ func Fit(text string, width int) string {
 	return b.String() + strings.Repeat(" ", max(0, width-used))
 }
 
-// Cut splits a text into lines of at most width columns, but at least one
-// character, so that a command can be read on a narrow terminal too.
+// Cut splits a text into lines of at most width columns, so that a command can be
+// read on a narrow terminal too. A character wider than that gets a line of its own.
 func Cut(text string, width int) []string {
 	var lines []string
 	begin, used := 0, 0
@@ -95,7 +95,7 @@ func Number(n uint64) string {
 		return strconv.FormatUint(n, 10)
 	}
 	unit := -1
-	tenths := n // of the unit
+	tenths := n // after the loop: n in tenths of the chosen unit
 	for tenths >= 10_000 && unit < len(units)-1 {
 		if unit++; unit == 0 {
 			tenths = n / 100

@@ -15,8 +15,8 @@ const (
 	StateHeader = "tracestate"
 )
 
-// Context is a place in a trace that is recorded: the id of the trace, and the id of the span
-// that is the parent of the next one.
+// Context is a place in a recorded trace. It holds the id of the trace, and the id of the span
+// that will be the parent of the next span.
 type Context struct {
 	trace [16]byte
 	span  [8]byte // zero where a trace begins
@@ -54,7 +54,7 @@ func parse(text string) (c Context, sampled, ok bool) {
 	return c, flags[0]&sampledFlag != 0, true
 }
 
-// newTrace returns the context of a trace that begins.
+// newTrace returns the context of a new trace.
 func newTrace() (c Context) {
 	binary.BigEndian.PutUint64(c.trace[:8], rand.Uint64())
 	binary.BigEndian.PutUint64(c.trace[8:], rand.Uint64()|1) // zero is not an id

@@ -36,10 +36,10 @@ func (t *Tracer) send(ctx context.Context, spans []*Span) error {
 	request.Header.Set("Content-Type", "application/x-protobuf")
 	response, err := t.client.Do(request)
 	if err != nil {
-		return &temporaryError{err} // it names the URL
+		return &temporaryError{err} // err already names the URL
 	}
 	defer response.Body.Close()
-	const longest = 200 // of the answer, in bytes
+	const longest = 200 // bytes of the answer that are read
 	text, _ := io.ReadAll(io.LimitReader(response.Body, longest))
 	err = fmt.Errorf("the collector answers %s: %q", response.Status, text)
 	switch response.StatusCode {

@@ -8,12 +8,12 @@ type Sampler struct {
 	// Share is the share of traces that are recorded, from 0 to 1. Whether a trace is among them
 	// depends on its id only, so that all programs record the same traces.
 	Share float64
-	// FollowParent makes the sender of a request decide, if it sends a trace context.
+	// FollowParent leaves the decision to the sender of a request, if the request has a trace context.
 	FollowParent bool
 }
 
-// records reports whether a trace is recorded. sent is true if the trace context came from a
-// sender, and sampled is what that sender decided.
+// records reports whether a trace is recorded. The argument sent is true if the trace context came
+// with a request or record. In that case, sampled is true if its sender records the trace.
 func (s Sampler) records(c Context, sent, sampled bool) bool {
 	if sent && s.FollowParent {
 		return sampled

@@ -28,11 +28,11 @@ type Span struct {
 	failure    string      // why it failed; empty if it did not
 }
 
-// Context returns the place of the span in its trace, from which the next span follows.
+// Context returns the place of the span in its trace. Pass it to [Tracer.Start] to start a child span.
 func (s *Span) Context() Context { return s.context }
 
-// Set adds attributes, each a text or an integer. An attribute that OpenTelemetry defines should
-// have its name from there.
+// Set adds attributes, each a text or an integer. If OpenTelemetry defines an attribute, use
+// OpenTelemetry's name for it.
 func (s *Span) Set(attributes ...slog.Attr) {
 	if s != nil {
 		s.attributes = append(s.attributes, attributes...)

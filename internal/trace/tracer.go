@@ -22,15 +22,15 @@ type Config struct {
 	// Service is the name of this program in traces.
 	Service string
 	Sampler Sampler
-	// Log receives a line when the collector refuses traces or does not answer, and one when it
-	// takes them again.
+	// Log receives a line when the collector refuses traces or does not answer, and another line
+	// when the collector accepts traces again.
 	Log     *slog.Logger
 	Metrics prometheus.Registerer // nil: not registered
 }
 
 const (
-	// maxWaiting bounds the spans that wait to be sent, and so the spans per second. They take
-	// about 2 MB.
+	// maxWaiting bounds the spans that wait to be sent, and so the spans sent per second. This many
+	// spans take about 2 MB.
 	maxWaiting = 4096
 	// sendEvery is the time between two requests to the collector.
 	sendEvery = time.Second
@@ -50,10 +50,10 @@ type Tracer struct {
 	stop    context.CancelFunc
 	stopped chan struct{} // closed when run has returned
 
-	sending  chan struct{} // has a value while spans are sent; guards the next two
+	sending  chan struct{} // holds a value while spans are being sent; guards failing and failedAt
 	failing  bool          // the last request failed
 	failedAt time.Time
-	slow     atomic.Bool // the last request failed, or a Flush did not wait for its end
+	slow     atomic.Bool // the last request failed, or a Flush gave up waiting for it
 
 	mu      sync.Mutex // guards waiting
 	waiting []*Span
@@ -84,7 +84,7 @@ func New(cfg Config) (*Tracer, error) {
 }
 
 // Begin returns the context in which the span of a request starts, and reports whether its trace is
-// recorded. header is the request's trace context. If it is empty or malformed, a trace begins.
+// recorded. header is the request's trace context. If it is empty or malformed, a new trace begins.
 func (t *Tracer) Begin(header string) (Context, bool) {
 	if t == nil {
 		return Context{}, false
@@ -96,7 +96,7 @@ func (t *Tracer) Begin(header string) (Context, bool) {
 	return c, t.cfg.Sampler.records(c, sent, sampled)
 }
 
-// Continue is Begin for a record that was read from a topic. No trace begins there.
+// Continue is like [Tracer.Begin], for a record that was read from a topic. It never begins a new trace.
 func (t *Tracer) Continue(header []byte) (Context, bool) {
 	if t == nil {
 		return Context{}, false
@@ -138,7 +138,7 @@ func (t *Tracer) run(ctx context.Context) {
 	}
 }
 
-// Close sends the spans that wait, for two seconds at most, and ends the Tracer.
+// Close tries for at most two seconds to send the waiting spans, and ends the Tracer.
 func (t *Tracer) Close() {
 	if t == nil {
 		return
@@ -162,7 +162,7 @@ func (t *Tracer) Flush(ctx context.Context) {
 	t.flush(ctx, pauseAfterFailure)
 }
 
-// flush is Flush, but it sends nothing if a request has failed less than pause ago.
+// flush is like Flush. After a failed request, it sends nothing for the duration that the argument pause gives.
 func (t *Tracer) flush(ctx context.Context, pause time.Duration) {
 	select {
 	case t.sending <- struct{}{}:

@@ -69,8 +69,8 @@ func TestSpansAreSent(t *testing.T) {
 	}
 }
 
-// What the collector refuses for now is sent again; what it refuses for good is dropped. An outage
-// is logged once.
+// Spans are sent again after a temporary refusal by the collector, and dropped after a permanent one.
+// An outage is logged once.
 func TestCollectorRefuses(t *testing.T) {
 	for _, tc := range []struct {
 		status, sent int
@@ -101,7 +101,7 @@ func TestCollectorRefuses(t *testing.T) {
 	}
 }
 
-// While a collector does not answer, only one call of Flush waits for it, not each of them: a
+// While a collector does not answer, only one call of Flush waits for it. This matters because a
 // Lambda calls Flush before each answer.
 func TestSlowCollectorDelaysOneCall(t *testing.T) {
 	asked, release := make(chan struct{}, 1), make(chan struct{})
@@ -121,7 +121,7 @@ func TestSlowCollectorDelaysOneCall(t *testing.T) {
 	defer close(release)
 	parent, _ := tr.Begin("")
 	tr.Start(parent, trace.Server, "like").End()
-	<-asked // by the tracer itself
+	<-asked // the tracer's own goroutine has sent a request
 	flush := func(patience time.Duration) error {
 		ctx, cancel := context.WithTimeout(t.Context(), patience)
 		defer cancel()

@@ -1,5 +1,5 @@
 // Package unreadable finds the way past batches of records that nobody can read:
-// they are damaged, not compressed as they state, or too large once they are
+// they are damaged, not compressed as their header states, or too large once they are
 // decompressed.
 //
 // A Kafka client stops forever at such a batch, and does not report where the batch
@@ -22,10 +22,11 @@ import (
 // patience bounds the requests for one batch.
 const patience = 10 * time.Second
 
-// Behind checks the batch at the offset next of a partition. If nobody can read the
-// batch, Behind returns the offset after it, from which the partition can be read
-// again. Otherwise it returns next. To find out, it fetches the batch again, and
-// uses the client's decompressor.
+// Behind checks the batch that a reader of a partition would get next; the argument
+// next is the reader's offset. If nobody can read the batch, Behind returns the offset
+// after it, from which the partition can be read again. Otherwise it returns the
+// reader's offset unchanged. To find out, it fetches the batch again, and uses the
+// client's decompressor.
 func Behind(ctx context.Context, cl *kgo.Client, topic string, partition int32, next int64) (int64, error) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
@@ -35,7 +36,7 @@ func Behind(ctx context.Context, cl *kgo.Client, topic string, partition int32, 
 	}
 	p := kmsg.NewFetchRequestTopicPartition()
 	p.Partition, p.FetchOffset = partition, next
-	p.PartitionMaxBytes = 1 // the answer has at least one whole batch
+	p.PartitionMaxBytes = 1 // a broker sends at least one whole batch, however low this limit is
 	t := kmsg.NewFetchRequestTopic()
 	t.Topic, t.TopicID, t.Partitions = topic, listed[topic].ID, []kmsg.FetchRequestTopicPartition{p}
 	req := kmsg.NewPtrFetchRequest()
@@ -61,12 +62,12 @@ func Behind(ctx context.Context, cl *kgo.Client, topic string, partition int32, 
 	return endOf(got.RecordBatches, next, got.HighWatermark), nil
 }
 
-// endOf returns the offset after the first batch of an answer, the batch at the
-// offset next. If the header of the batch is damaged, too, endOf returns next+1.
+// endOf returns the offset after the first batch of an answer. The argument next is the
+// offset that was fetched. If the header of the batch is damaged, too, endOf returns next+1.
 func endOf(batch []byte, next, limit int64) int64 {
 	const lastAt, header = 23, 61
 	if len(batch) < header {
-		return next // nothing came
+		return next // the answer has no batch
 	}
 	end := int64(binary.BigEndian.Uint64(batch)) + int64(binary.BigEndian.Uint32(batch[lastAt:])) + 1
 	if end <= next || end > limit {

@@ -16,8 +16,8 @@ type Document struct {
 }
 
 // New returns a Document for an OpenAPI or AsyncAPI document that encoding/json has decoded. It makes the
-// schemas strict: an object may only have members that its schema names, unless additionalProperties is
-// set. Clients must accept other members, since later versions may add some, but a test must notice them.
+// schemas strict: unless a schema sets additionalProperties, an object may have only the members that the schema
+// names. Clients must accept other members, since later versions may add some, but a test must notice them.
 func New(document map[string]any) (*Document, error) {
 	closeObjects(document)
 	c := jsonschema.NewCompiler()
@@ -63,7 +63,7 @@ func (d *Document) Check(value string, path ...string) error {
 
 func (d *Document) schema(path []string) (*jsonschema.Schema, error) {
 	pointer := "#"
-	for _, member := range path { // RFC 6901, in a URL
+	for _, member := range path { // escape each member for a JSON pointer (RFC 6901), and then for a URL
 		member = strings.NewReplacer("~", "~0", "/", "~1").Replace(member)
 		pointer += "/" + strings.NewReplacer("%", "%25", "{", "%7B", "}", "%7D", " ", "%20").Replace(member)
 	}

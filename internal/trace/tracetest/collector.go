@@ -16,7 +16,7 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// Span is a span that a collector has got.
+// Span is a span that a collector has received.
 type Span struct {
 	Service, Name     string
 	Trace, ID, Parent string // in hexadecimal digits, as in a traceparent header
@@ -44,7 +44,7 @@ func New(t testing.TB) *Collector {
 	return c
 }
 
-// Answer sets the status with which requests are answered. Spans are collected with 200 only.
+// Answer sets the status with which requests are answered. Spans are collected only while it is 200.
 func (c *Collector) Answer(status int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
