@@ -30,7 +30,7 @@ choose_runner() {
   runner=${RUNNER:-auto}
   case $runner in
     auto) runner=host; [ -z "$(fleet_containers "$(fleet_project)" kafka)" ] || ! has_compose || runner=docker ;;
-    docker) need_docker golang:1.26-bookworm debian:bookworm-slim ;;
+    docker) need_docker golang:1.26-bookworm ;;
     host) ;;
     *) die "RUNNER=$runner: expected docker, host or auto" ;;
   esac
