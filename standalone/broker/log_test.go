@@ -53,5 +53,8 @@ func TestBrokerLogIsBounded(t *testing.T) {
 		for i := range 5000 { // clients can create topics
 			log.Logf(kfake.LogLevelWarn, "persist batch %s-%d: %v", fmt.Sprint("topic-", i), 0, full)
 		}
+		if n := len(log.kinds); n > maxRepeated {
+			t.Errorf("the log remembers %d kinds of messages, want at most %d", n, maxRepeated)
+		}
 	})
 }
