@@ -30,7 +30,7 @@ func gatewayRows() []setting {
 			header(func(s *Settings) *string { return &s.GatewayAddressHeader })),
 		row("COUNTER_GATEWAY_PEERS", "", gateway, "the addresses of all gateways behind one balancer, this one included, or one name for all of them: gateways pass requests of polling clients on to each other; not needed if the balancer is sticky, or if clients use WebSocket only",
 			peers(func(s *Settings) *[]string { return &s.GatewayPeers })),
-		row("COUNTER_PAGE_API", "", gateway, "the address to which the page sends likes; without a host, it is on the host that served the page",
+		row("COUNTER_PAGE_API", "", gateway, "the address to which the page sends likes; if the address names no host, the page uses the host from which it was loaded",
 			pageAPI(func(s *Settings) *string { return &s.PageAPI })).
 			follows("the port of COUNTER_API_ADDR, with the first of COUNTER_API_STAGES", func(s *Settings) string {
 				_, port, _ := net.SplitHostPort(s.APIAddr)

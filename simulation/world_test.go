@@ -44,7 +44,7 @@ type world struct {
 	calm       time.Time      // windows that end after it must be final in time; zero if that is not checked
 	finals     map[span]count // final counts, once judged
 
-	rebuilt  bool  // an interference whose field rebuilds is true has happened
+	rebuilt  bool  // an administrator has made processors rebuild a topic; see interference.rebuilds
 	lostSums bool  // the repartition topic was deleted, or has lost its end
 	forgot   bool  // records with idempotency keys may be deleted or lost
 	copied   bool  // the topics are copies, and processors must refuse them

@@ -89,8 +89,9 @@ func (r *Resizer) createTopic(ctx context.Context, name string, t topic) (window
 // suspended for a long time deletes nothing that another command has created or needs.
 //
 // If remove has no permission to delete the first topic, it deletes none. It waits
-// until the topics are no longer listed. While the copy is listed, processors refuse to
-// start, and the next command would assume that a resize was interrupted.
+// until the topics are no longer listed. That matters for the temporary topic of a resize:
+// while Kafka lists that topic, processors refuse to start,
+// and the next command would assume that a resize was interrupted.
 func (r *Resizer) remove(ctx context.Context, l *lock, mark []byte, names ...string) error {
 	old, err := r.identify(ctx, names)
 	if err != nil || len(old) == 0 {

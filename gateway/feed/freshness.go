@@ -31,8 +31,9 @@ const (
 	// its offsets twice a second.
 	staleAfter = 3500 * time.Millisecond
 	// settle is the longest time that a like takes through all stages of a healthy
-	// system. The offsets of each stage are compared with the ends of its own input,
-	// so no comparison notices a like that is between two stages.
+	// system. Each stage is compared with the end offsets that its input had at one
+	// instant. A like that was still in an earlier stage lies beyond those offsets, and may
+	// not be in the counts yet. So the feed subtracts settle from that instant.
 	settle = time.Second
 	// silentAfter is the time without an answer after which Kafka counts as away.
 	silentAfter = 2 * time.Second
@@ -80,7 +81,7 @@ type freshness struct {
 	behind    bool       // the feed has not read all that it can read
 	last      offsets    // the ends of the repartition topic, nil while they are not visible
 	grown     time.Time  // when the repartition topic was last found longer than before
-	confirmed time.Time  // the counts include every like that came before this instant minus settle
+	confirmed time.Time  // the counts include every like that came before confirmed.Add(-settle)
 }
 
 // add evaluates a sample.

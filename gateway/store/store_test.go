@@ -140,7 +140,7 @@ func TestDamagedAndLockedFolders(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := Open(Config{Dir: "/gateway", MemoryBytes: 1 << 20, fs: fs}); err == nil || !strings.Contains(err.Error(), "another process") {
-		t.Errorf("a second store in the folder: %v, want that another process uses it", err)
+		t.Errorf("opening the folder a second time: got %v, want an error that mentions another process", err)
 	}
 	if err := s.Close(); err != nil {
 		t.Fatal(err)

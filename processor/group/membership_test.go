@@ -173,7 +173,8 @@ func TestMemberThatLeavesIsNotRemoved(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			cluster := newCluster(t)
 			a, b := start(t, cluster), start(t, cluster)
-			// A member that still waits for its assignment does not join again after a goodbye.
+			// Wait until member a has its assignment. If it were still joining, the goodbye of member b
+			// would not make it join again.
 			eventually(t, "both own three partitions", func() bool {
 				return a.owns() == 3 && b.owns() == 3 && a.connected() == 1 && !a.joins()
 			})

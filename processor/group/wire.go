@@ -43,7 +43,7 @@ const (
 var (
 	errOtherProcess = errors.New("another process listens at this address")
 	errUnknown      = errors.New("the peer does not know this process yet")
-	errProtocol     = errors.New("not in the protocol of processors")
+	errProtocol     = errors.New("the peer does not follow the protocol of processors")
 )
 
 // notice is the message that a member is joining a group again, or has left

@@ -148,7 +148,7 @@ func TestStoppedProcessorHandsOver(t *testing.T) {
 			t.Errorf("running counts stood still for %v, want less than the %v that the group took to decide", longest, decision)
 		}
 		if f.log.with("task interrupted") > interrupted {
-			t.Error("a task that was taken over logged that as a fault")
+			t.Error("a task logged the handover as a fault")
 		}
 		stop()
 		s.cl.Close()

@@ -53,8 +53,8 @@ type Position struct {
 	Replay int64
 	// At is the progress before the record at Replay was folded.
 	At Progress
-	// Running is the id of the topic that has running counts of every video with
-	// published counts. If the current topic of running counts has another id,
+	// Running is the id of the last topic of running counts that was known to be complete:
+	// it had a record for every video that has final counts. If the current topic of running counts has another id,
 	// that topic lacks the videos that have had no likes since it was created.
 	Running TopicID
 	// Written is set if Kafka has lost later positions, but has kept some of the final counts
@@ -78,8 +78,9 @@ func (l *LastFinal) covers(pane likes.Pane, id string) bool {
 	return l.Video != "" && (pane < l.Pane || pane == l.Pane && id <= l.Video)
 }
 
-// SkipFinals notes that the final counts of likes.Windows[win] are in their topic
-// already, up to that of the given video in the window that ends with the given pane.
+// SkipFinals notes the last final count that is already in the topic of likes.Windows[win].
+// The arguments name its video and the last pane of its window. Publishing then skips that
+// final count and all earlier ones.
 // It returns false if the position already covered these final counts.
 func (p *Position) SkipFinals(win int, pane likes.Pane, video string) bool {
 	if p.covers(pane, []byte(video)) || p.Written[win].covers(pane, video) {

@@ -18,7 +18,7 @@ export function PlanTable({ videos }: { videos: readonly Video[] }) {
   const name = part(useStore(address.config).windows[0]!.ms)
   const drawn = useGrowing(videos.length, 8)
 
-  /** Moves to a neighboring cell: this one loses the focus, which saves it. */
+  /** Moves the focus to a neighboring cell. The cell that loses the focus saves its value. */
   const move = (event: KeyboardEvent, row: number, minute: number) => {
     const cell = table.current?.querySelector<HTMLInputElement>(`[data-cell="${row}.${minute}"]`)
     if (!cell) return false

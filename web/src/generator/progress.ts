@@ -24,7 +24,7 @@ export function minuteOf({ phase, passed }: Progress): number {
   return phase === 'running' || phase === 'stopped' ? Math.min(Math.floor(passed), minutes) : 0
 }
 
-/** A like that was sent and is not confirmed. `at` is the time of its first attempt. */
+/** A like that was posted, but that the API has not confirmed yet. `at` is the time of its first attempt. */
 export type Pending = { id: string; key: string; at: number }
 
 /** A run in the form that survives a reload. */
