@@ -90,6 +90,9 @@ func (t *countTask) reconcile(ctx context.Context, r *leadership, head state.Hea
 	if !leads {
 		return holdf("%s/%d has lost counts that are still in this standby's store: the processor that leads the partition will write them again if its own store has them (%v)", topic, t.partition, why)
 	}
+	if err := t.checkOwner(ctx, r.store); err != nil {
+		return err
+	}
 	if found && last.Incomplete() && behind(&head.Position, &last) {
 		// The changelog has counts from a newer store, including videos that this store lacks. A
 		// replay from this store's position would count their likes again.
@@ -110,6 +113,26 @@ func isPartial(ctx context.Context, store state.Store, pos *window.Position) (bo
 	if pos.Incomplete() {
 		return true, nil
 	}
+	return anyVideo(ctx, store, func(id []byte, v *window.Video) bool { return v.Newest >= pos.Unpublished(id) })
+}
+
+// checkOwner returns an error that ends the process if a store has a video of another
+// partition. Then the topics were created again with another number of partitions, and
+// the totals in the store would never be found.
+func (t *countTask) checkOwner(ctx context.Context, store state.Store) error {
+	cfg := t.w.cfg
+	foreign, err := anyVideo(ctx, store, func(id []byte, _ *window.Video) bool {
+		return likes.Partition(id, cfg.LogPartitions) != int(t.partition)
+	})
+	if err != nil || !foreign {
+		return err
+	}
+	return stopf("the store count-%d was filled when %s had another number of partitions than %d: stop all processors, delete the topics %[2]s and %[4]s, set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS to the previous number, and start them again",
+		t.partition, cfg.Topics.Repartition, cfg.LogPartitions, cfg.Topics.Changelog)
+}
+
+// anyVideo reports whether match returns true for a video of a store.
+func anyVideo(ctx context.Context, store state.Store, match func(id []byte, v *window.Video) bool) (bool, error) {
 	for after, more := "", true; more; {
 		if err := ctx.Err(); err != nil {
 			return false, err
@@ -121,7 +144,7 @@ func isPartial(ctx context.Context, store state.Store, pos *window.Position) (bo
 		more = len(page) == restoreBatch
 		for i := range page {
 			after = page[i].ID
-			if page[i].Video.Newest >= pos.Unpublished([]byte(after)) {
+			if match([]byte(after), &page[i].Video) {
 				return true, nil
 			}
 		}

@@ -11,6 +11,7 @@ import (
 
 	"distributed-counter/internal/race"
 	"distributed-counter/likes"
+	"distributed-counter/processor/pipeline"
 )
 
 // refuses starts a processor, and checks that it ends with an error that contains the given remedy.
@@ -75,6 +76,19 @@ func TestRemediesBySetting(t *testing.T) {
 		{"set LIKES_1_MIN_AGGREGATION_TOPIC_PARTITIONS=1",
 			func(s *storage) { s.cfg.OutputPartitions[0] = 2 },
 			func(s *storage) { s.cfg.OutputPartitions[0] = 1 }},
+		{"set LIKES_5_MIN_AGGREGATION_TOPIC_NAME to another topic",
+			func(s *storage) { s.cfg.OutputPartitions[1] = 2 },
+			func(s *storage) { s.cfg.Topics.Aggregations[1] = "other" }},
+		{"has 3 partitions, expected 2: set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS=3",
+			func(s *storage) { s.deleteTopic(s.cfg.Topics.Repartition); s.cfg.LogPartitions = 2 },
+			func(s *storage) { s.cfg.LogPartitions = 3 }},
+		{"start more brokers",
+			func(s *storage) { s.deleteTopic(s.cfg.Topics.Dead); s.cfg.Replication = 2 },
+			func(s *storage) {
+				if _, _, err := s.cluster.AddNode(-1, 9093); err != nil {
+					s.t.Fatal(err)
+				}
+			}},
 		{"lower COUNTER_REPLICATION",
 			func(s *storage) { s.deleteTopic(s.cfg.Topics.Dead); s.cfg.Replication = 3 },
 			func(s *storage) { s.cfg.Replication = 1 }},
@@ -100,27 +114,58 @@ func TestRemediesBySetting(t *testing.T) {
 	}
 }
 
-// A processor of another group gets topics of its own, but at first keeps the stores
-// of the old topics. It must not fill its new changelog from these stores.
+// A processor of another group, or with other panes, gets topics of its own, but at first
+// keeps the stores of the old topics. It must not fill its new changelog from these stores.
 func TestRemedyOfOwnTopics(t *testing.T) {
 	race.SkipSlow(t)
+	for name, change := range map[string]func(*pipeline.Config){
+		"group": func(cfg *pipeline.Config) { cfg.Group = "other" },
+		"pane":  func(cfg *pipeline.Config) { cfg.Pane /= 2 },
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s := counted(t)
+				first := s.cfg
+				change(&s.cfg)
+				s.refuses("topics and a COUNTER_DATA_DIR of its own")
+				s.cfg.Topics = likes.Topics{
+					Ingestion: "likes", Repartition: "sums", Live: "running", Dead: "dead", Aggregations: [...]string{"1", "5", "10"},
+				}.WithInternal()
+				s.refuses("topics and a COUNTER_DATA_DIR of its own")
+				s.cfg.Stores = new(disks)
+				s.start()
+				s.like("cat", 1)
+				time.Sleep(30 * time.Second)
+				s.want("cat", 1)
+				s.stop()
+				s.cfg = first
+				s.goesOn()
+			})
+		})
+	}
+}
+
+// Both topics of COUNT are deleted, and a processor creates them with fewer partitions. It
+// must not fill the new changelog from its stores, because videos now belong to other partitions.
+func TestRemedyForStoresOfOtherPartitions(t *testing.T) {
+	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
-		s := counted(t)
-		first := s.cfg
-		s.cfg.Group = "other"
-		s.refuses("topics and a COUNTER_DATA_DIR of its own")
-		s.cfg.Topics = likes.Topics{
-			Ingestion: "likes", Repartition: "sums", Live: "running", Dead: "dead", Aggregations: [...]string{"1", "5", "10"},
-		}.WithInternal()
-		s.refuses("topics and a COUNTER_DATA_DIR of its own")
-		s.cfg.Stores = new(disks)
-		s.start()
-		s.like("cat", 1)
-		time.Sleep(30 * time.Second)
-		s.want("cat", 1)
+		s := newStorage(t)
+		videos := s.finalVideos(30)
 		s.stop()
-		s.cfg = first
-		s.goesOn()
+		deleteBoth := func() {
+			s.deleteTopic(s.cfg.Topics.Repartition)
+			s.deleteTopic(s.cfg.Topics.Changelog)
+		}
+		deleteBoth()
+		s.cfg.LogPartitions = 2
+		s.refuses("set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS to the previous number")
+		deleteBoth()
+		s.cfg.LogPartitions = 3
+		s.start()
+		s.likeEach(videos, 1)
+		time.Sleep(2 * time.Minute) // the longest window closes
+		s.wantEach(videos, 2)
 	})
 }
 

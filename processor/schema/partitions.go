@@ -18,7 +18,8 @@ func (c *Config) CheckPartitions(count func(topic string) int, brokers []string)
 		if log == 0 {
 			there = t.Changelog
 		}
-		return fmt.Errorf("topic %s has %d partitions, expected %d: set %s_PARTITIONS=%[2]d, or set %[4]s_NAME to another topic", there, max(log, changelog), n, RepartitionSetting)
+		// Another name for the topic is no remedy: stores may hold counts of the old partitions.
+		return fmt.Errorf("topic %s has %d partitions, expected %d: set %s_PARTITIONS=%[2]d", there, max(log, changelog), n, RepartitionSetting)
 	}
 	for _, s := range c.All() {
 		have := count(s.Name)
