@@ -40,6 +40,8 @@ var causes = []string{
 	causeDisk, causeData, causeKeys, causeMemory, causeUpstream, causeOther,
 }
 
+const remedyLeader = "start the brokers that hold the partition"
+
 // holdUpOf returns the hold-up that has caused an error of a task. The text of
 // the hold-up does not repeat the error.
 func holdUpOf(err error) holdUp {
@@ -63,7 +65,7 @@ func holdUpOf(err error) holdUp {
 	case is(kerr.UnknownTopicOrPartition, kerr.UnknownTopicID):
 		return holdUp{causeTopic, "a topic was deleted: the processors create it again within half a minute"}
 	case is(kerr.LeaderNotAvailable, kerr.NotLeaderForPartition):
-		return holdUp{causeLeader, "start the brokers that hold the partition"}
+		return holdUp{causeLeader, remedyLeader}
 	}
 	return holdUp{causeOther, ""}
 }
@@ -115,7 +117,8 @@ func (h *holdUps) update(ctx context.Context, admin *kadm.Client, l *look) {
 	found, open := make(map[topicPartition]holdUp), make(map[topicPartition]openTransaction)
 	for at := range h.known {
 		if o, ok := l.ends.Lookup(at.topic, at.partition); !ok || o.Err != nil {
-			found[at] = holdUp{causeLeader, fmt.Sprintf("%s/%d has no leader that answers: start the brokers that hold it", at.topic, at.partition)}
+			text := fmt.Sprintf("%s/%d has no leader that answers: %s", at.topic, at.partition, remedyLeader)
+			found[at] = holdUp{causeLeader, text}
 		}
 	}
 	if h.known == nil {

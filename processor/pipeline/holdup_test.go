@@ -3,16 +3,11 @@ package pipeline_test
 import (
 	"cmp"
 	"fmt"
-	"os"
-	"path/filepath"
-	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
-	gocmp "github.com/google/go-cmp/cmp"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -102,38 +97,6 @@ func TestHoldUpsHaveNames(t *testing.T) {
 				}
 			})
 		})
-	}
-}
-
-// docs/running.md has a row for each cause that the metric can name, and each row
-// has a test that names its cause.
-func TestEachHoldUpHasARowAndATest(t *testing.T) {
-	manual, err := os.ReadFile("../../docs/running.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, table, _ := strings.Cut(string(manual), "| cause | `/readyz` and the log | do |\n|---|---|---|\n")
-	table, _, _ = strings.Cut(table, "\n\n")
-	var rows []string
-	for line := range strings.Lines(table) {
-		rows = append(rows, strings.TrimSpace(strings.Split(line, "|")[1]))
-	}
-	if diff := gocmp.Diff(slices.Sorted(slices.Values(pipeline.Causes)), slices.Sorted(slices.Values(rows))); diff != "" {
-		t.Errorf("causes of the metric (-) and rows of docs/running.md (+):\n%s", diff)
-	}
-	files, _ := filepath.Glob("*_test.go")
-	var tests []string
-	for _, name := range files {
-		text, err := os.ReadFile(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		tests = append(tests, strings.Split(string(text), "\nfunc Test")[1:]...)
-	}
-	for _, cause := range rows {
-		if !slices.ContainsFunc(tests, func(test string) bool { return strings.Contains(test, strconv.Quote(cause)) }) {
-			t.Errorf("no test names the cause %q", cause)
-		}
 	}
 }
 

@@ -32,6 +32,8 @@ type storage struct {
 	cfg     pipeline.Config
 	log     *lines
 	cl      *kgo.Client
+	kafka   []kfake.Opt // more options of the cluster
+	login   []kgo.Opt   // how the test's own clients log in
 
 	// twice makes [storage.truncate] imitate two unclean elections: the partition has no record
 	// of epoch 1 any more, and the second new leader has more records of epoch 0 than
@@ -42,8 +44,12 @@ type storage struct {
 	ended         chan error
 }
 
-func newStorage(t *testing.T) *storage {
-	s := &storage{t: t, dir: t.TempDir(), net: new(kfake.VirtualNetwork), log: new(lines)}
+func newStorage(t *testing.T) *storage { return newStorageWith(t, nil) }
+
+// newStorageWith is like newStorage, and takes options of the cluster and a login for
+// the test's own clients.
+func newStorageWith(t *testing.T, kafka []kfake.Opt, login ...kgo.Opt) *storage {
+	s := &storage{t: t, dir: t.TempDir(), net: new(kfake.VirtualNetwork), log: new(lines), kafka: kafka, login: login}
 	s.startKafka()
 	t.Cleanup(func() { s.cluster.Close() })
 	s.cfg = processor(t, s.cluster.ListenAddrs(), s.net)
@@ -52,8 +58,8 @@ func newStorage(t *testing.T) *storage {
 	s.cfg.Client = []kgo.Opt{kgo.Dialer((&link{VirtualNetwork: s.net, request: time.Millisecond}).dial)}
 	s.cfg.Pane = 10 * time.Second
 	s.cfg.Log = slog.New(slog.NewTextHandler(s.log, nil))
-	cl, err := kgo.NewClient(kgo.SeedBrokers(s.cfg.Brokers...), kgo.Dialer(s.net.DialContext), kgo.RecordPartitioner(kgo.ManualPartitioner()),
-		kgo.DisableIdempotentWrite(), kgo.MetadataMinAge(100*time.Millisecond))
+	cl, err := kgo.NewClient(append(s.login, kgo.SeedBrokers(s.cfg.Brokers...), kgo.Dialer(s.net.DialContext), kgo.RecordPartitioner(kgo.ManualPartitioner()),
+		kgo.DisableIdempotentWrite(), kgo.MetadataMinAge(100*time.Millisecond))...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -69,8 +75,8 @@ func newStorage(t *testing.T) *storage {
 }
 
 func (s *storage) startKafka() {
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.Ports(9092), kfake.ListenFn(s.net.Listen), kfake.DataDir(s.dir),
-		kfake.BrokerConfigs(map[string]string{"log.cleaner.backoff.ms": "999999999999"}))
+	cluster, err := kfake.NewCluster(append(s.kafka, kfake.NumBrokers(1), kfake.Ports(9092), kfake.ListenFn(s.net.Listen), kfake.DataDir(s.dir),
+		kfake.BrokerConfigs(map[string]string{"log.cleaner.backoff.ms": "999999999999"}))...)
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -262,8 +268,8 @@ func (s *storage) finals(video string) (sum, total uint64) {
 // read calls the function see for each committed record that a topic has now.
 func (s *storage) read(topic string, see func(*kgo.Record)) {
 	s.t.Helper()
-	cl, err := kgo.NewClient(kgo.SeedBrokers(s.cfg.Brokers...), kgo.Dialer(s.net.DialContext),
-		kgo.ConsumeTopics(topic), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
+	cl, err := kgo.NewClient(append(s.login, kgo.SeedBrokers(s.cfg.Brokers...), kgo.Dialer(s.net.DialContext),
+		kgo.ConsumeTopics(topic), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), kgo.FetchIsolationLevel(kgo.ReadCommitted()))...)
 	if err != nil {
 		s.t.Fatal(err)
 	}

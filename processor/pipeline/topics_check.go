@@ -103,7 +103,7 @@ func (w *worker) warnOfFewCopies(listed kadm.TopicDetails) {
 		if have := detail.Partitions.NumReplicas(); have >= w.cfg.Replication {
 			w.fewCopies.Delete(detail.Topic)
 		} else if _, known := w.fewCopies.Swap(detail.Topic, true); !known {
-			w.cfg.Log.Warn("a topic has fewer copies than COUNTER_REPLICATION: reassign its partitions to more brokers", "topic", detail.Topic, "copies", have, "expected", w.cfg.Replication)
+			w.cfg.Log.Warn("a topic has fewer copies than COUNTER_REPLICATION: assign its partitions to more brokers with kafka-reassign-partitions.sh", "topic", detail.Topic, "copies", have, "expected", w.cfg.Replication)
 		}
 	}
 }
@@ -121,5 +121,6 @@ func (w *worker) warnOfOldTransactions(ctx context.Context) {
 			return
 		}
 	}
-	w.cfg.Log.Warn("brokers without transaction.version 2 (KIP-890) can, rarely, let an aborted record through: upgrade to Kafka 4, or raise the feature")
+	w.cfg.Log.Warn("brokers without transaction.version 2 (KIP-890) can, rarely, let an aborted record through: upgrade them to Kafka 4 if they are older, then run the command in mend",
+		"mend", "kafka-features.sh --bootstrap-server "+w.cfg.Brokers[0]+" upgrade --feature transaction.version=2")
 }

@@ -1,0 +1,262 @@
+package pipeline_test
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/admin"
+	"distributed-counter/internal/race"
+	"distributed-counter/likes"
+	"distributed-counter/processor/disk"
+	"distributed-counter/processor/pipeline"
+)
+
+// holdUps has the cases of TestRemediesForHoldUps.
+var holdUps = []struct {
+	cause  string
+	remedy string                        // as the log has it
+	begin  func(*repair) (follow func()) // begins the hold-up; follow does what the remedy demands
+}{
+	{"open transaction", "wait until Kafka ends it", func(r *repair) func() {
+		stranger, err := kgo.NewClient(kgo.SeedBrokers(r.cfg.Brokers...), kgo.Dialer(r.net.DialContext),
+			kgo.TransactionalID("stranger"), kgo.TransactionTimeout(45*time.Second), kgo.RecordPartitioner(kgo.ManualPartitioner()))
+		if err != nil {
+			r.t.Fatal(err)
+		}
+		defer stranger.Close()
+		if err := stranger.BeginTransaction(); err != nil {
+			r.t.Fatal(err)
+		}
+		if err := stranger.ProduceSync(r.t.Context(), &kgo.Record{Topic: r.cfg.Topics.Ingestion, Value: []byte("cat")}).FirstErr(); err != nil {
+			r.t.Fatal(err)
+		}
+		return func() {}
+	}},
+	{"no leader", "start the brokers that hold the partition", func(r *repair) func() {
+		return r.fault(kmsg.ListOffsets, kfake.Fault{Topic: r.cfg.Topics.Ingestion, Partitions: []int32{0}, Err: kerr.LeaderNotAvailable})
+	}},
+	{"topic missing", "the processors create it again", func(r *repair) func() {
+		r.deleteTopic(r.cfg.Topics.Live)
+		return func() {}
+	}},
+	{"permission", "grant this user the missing permission", func(r *repair) func() {
+		return r.fault(kmsg.Produce, kfake.Fault{Topic: r.cfg.Topics.Repartition, Err: kerr.TopicAuthorizationFailed})
+	}},
+	{"throttled", "raise the quota", func(r *repair) func() { return r.answer(kmsg.Produce, overQuota) }},
+	{"disk full", "delete files", func(r *repair) func() {
+		free := r.guardDisk(10, 100)
+		return func() { free.Store(1000 << 20) }
+	}},
+	{"disk full", "lower COUNTER_DISK_RESERVE_MIB", func(r *repair) func() {
+		stores := r.cfg.Stores
+		r.guardDisk(10, 100)
+		return func() { r.cfg.Stores = stores; r.guardDisk(10, 5) }
+	}},
+	{"data missing", "is damaged…delete the topic: the processors rebuild it", damaged(likes.DefaultTopics().Repartition)},
+	{"data missing", "is damaged…delete the topic: the processors rebuild it", damaged(likes.DefaultTopics().Positions)},
+	{"data missing", "is damaged…and only then delete the topic", func(r *repair) func() {
+		// The store lacks the damaged batch, so the processor has to read it.
+		r.stop()
+		older := r.cfg.Stores
+		r.cfg.Stores = new(disks)
+		r.start()
+		r.like(1)
+		time.Sleep(20 * time.Second)
+		r.cfg.Stores = older
+		return damaged(r.cfg.Topics.Changelog)(r)
+	}},
+	{"data missing", "start the version that wrote it", func(r *repair) func() {
+		// No later version exists. So the test makes the record readable instead.
+		r.stop()
+		undo := r.changeBatch(r.cfg.Topics.Repartition, r.partitionOf("cat"), laterVersion(r.t))
+		r.start()
+		return func() { r.stop(); undo(); r.start() }
+	}},
+	{"keys full", "raise COUNTER_DEDUPE_MIB", func(r *repair) func() {
+		r.tooManyKeys()
+		return func() { r.cfg.Keys.Most *= 2; r.restart() }
+	}},
+	{"keys full", "lower COUNTER_DEDUPE_WINDOW", func(r *repair) func() {
+		r.tooManyKeys()
+		return func() { r.cfg.Keys.Window = 3 * time.Second; r.restart() }
+	}},
+	{"memory full", "raise COUNTER_MEMORY_MIB", func(r *repair) func() {
+		return r.tooManyVideos(func() { r.cfg.Memory.Videos *= 3; r.restart() })
+	}},
+	{"memory full", "add processors", func(r *repair) func() {
+		return r.tooManyVideos(func() { r.addProcessor(); r.addProcessor() })
+	}},
+	{"ingestion partition", "run counter status to see which processor sums that partition", func(r *repair) func() {
+		return r.fault(kmsg.Produce, kfake.Fault{Topic: r.cfg.Topics.Repartition, Err: kerr.NotEnoughReplicas})
+	}},
+	{"other", "context deadline exceeded", func(r *repair) func() {
+		return r.fault(kmsg.Produce, kfake.Fault{Topic: r.cfg.Topics.Repartition, Err: kerr.NotEnoughReplicas})
+	}},
+	{"other", "Kafka does not answer: look at the brokers", func(r *repair) func() {
+		l := &link{VirtualNetwork: r.net, request: time.Millisecond}
+		r.cfg.Client = []kgo.Opt{kgo.Dialer(l.dial)}
+		r.restart()
+		l.hangs.Store(true)
+		return func() { l.hangs.Store(false) }
+	}},
+}
+
+// Each row of the table of hold-ups in docs/running.md is true. The test begins the
+// hold-up, sends likes, and waits for the row's line, metric and remedy. Then it follows
+// the remedy, and recounts.
+func TestRemediesForHoldUps(t *testing.T) {
+	race.SkipSlow(t)
+	rows := holdUpRows(t)
+	for _, tc := range holdUps {
+		t.Run(tc.cause+", "+tc.remedy, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				r := newRepair(newStorage(t))
+				tasks := func() float64 { return held(t, r.cfg, "partition", tc.cause) + held(t, r.cfg, "count", tc.cause) }
+				follow := tc.begin(r)
+				r.like(2)
+				r.await("the metric names the cause, and the processor is not ready", func() bool { return tasks() > 0 && !r.health.ready() })
+				r.line(rows[tc.cause])
+				r.line(tc.remedy)
+				follow()
+				r.recount()
+				if tasks() > 0 {
+					t.Errorf("%v tasks are still held up after the remedy", tasks())
+				}
+			})
+		})
+	}
+}
+
+// docs/running.md has a row for each cause that the metric can name, and each row has a
+// case in TestRemediesForHoldUps.
+func TestEachHoldUpHasARowAndATest(t *testing.T) {
+	var rows, tested []string
+	for cause := range holdUpRows(t) {
+		rows = append(rows, cause)
+	}
+	for _, tc := range holdUps {
+		tested = append(tested, tc.cause)
+	}
+	for what, got := range map[string][]string{"rows of docs/running.md": rows, "cases of the test": tested} {
+		slices.Sort(got)
+		if diff := cmp.Diff(slices.Sorted(slices.Values(pipeline.Causes)), slices.Compact(got)); diff != "" {
+			t.Errorf("causes of the metric (-) and %s (+):\n%s", what, diff)
+		}
+	}
+}
+
+// holdUpRows returns the line that docs/running.md quotes for each cause. It is empty for
+// a cause whose lines differ.
+func holdUpRows(t *testing.T) map[string]string {
+	manual, err := os.ReadFile("../../docs/running.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, table, _ := strings.Cut(string(manual), "| cause | `/readyz` and the log | do |\n|---|---|---|\n")
+	table, _, _ = strings.Cut(table, "\n\n")
+	rows := make(map[string]string)
+	for _, row := range regexp.MustCompile("(?m)^\\| (.+?) \\| (?:`(.+?)`)?").FindAllStringSubmatch(table, -1) {
+		rows[row[1]] = row[2]
+	}
+	return rows
+}
+
+// overQuota answers a processor's Produce request like a broker that holds it back
+// because of a quota. kfake has no quotas.
+func overQuota(r kmsg.Request) kmsg.Response {
+	req := r.(*kmsg.ProduceRequest)
+	if req.TransactionID == nil { // the test's own likes
+		return nil
+	}
+	resp := req.ResponseKind().(*kmsg.ProduceResponse)
+	resp.ThrottleMillis = 15_000
+	for _, t := range req.Topics {
+		topic := kmsg.ProduceResponseTopic{Topic: t.Topic, TopicID: t.TopicID}
+		for _, p := range t.Partitions {
+			partition := kmsg.NewProduceResponseTopicPartition()
+			partition.Partition, partition.ErrorCode = p.Partition, kerr.RequestTimedOut.Code
+			topic.Partitions = append(topic.Partitions, partition)
+		}
+		resp.Topics = append(resp.Topics, topic)
+	}
+	return resp
+}
+
+// guardDisk restarts the processor on a disk with some MiB of free space, and a reserve in
+// MiB. It returns the number of free bytes.
+func (r *repair) guardDisk(free, reserve uint64) *atomic.Uint64 {
+	bytes := new(atomic.Uint64)
+	bytes.Store(free << 20)
+	guard, err := disk.New(disk.Config{Dir: "data", Reserve: reserve << 20, Free: func(string) (uint64, error) { return bytes.Load(), nil },
+		Check: new(admin.Health).Check("disk"), Metrics: prometheus.NewRegistry(), Log: r.cfg.Log})
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	r.cfg.Stores = guard.Stores(r.cfg.Stores)
+	r.restart()
+	return bytes
+}
+
+// damaged returns a function that damages the newest records of a topic, of which Kafka
+// has a single copy. The remedy is to delete the topic.
+func damaged(topic string) func(*repair) func() {
+	return func(r *repair) func() {
+		r.stop()
+		r.changeBatch(topic, r.partitionOf("cat"), flipBit)
+		r.start()
+		return func() { r.deleteTopic(topic) }
+	}
+}
+
+// tooManyKeys sends four likes with keys to a processor that has room for two keys. Each
+// like is sent twice.
+func (r *repair) tooManyKeys() {
+	r.cfg.Keys.Most = 2
+	r.restart()
+	for _, key := range []string{"a", "b", "c", "d"} {
+		r.likeWithKey(key)
+		r.likeWithKey(key)
+		r.sent++
+		time.Sleep(5 * time.Second)
+	}
+}
+
+// tooManyVideos likes more videos in each pane than a processor has memory for, until the
+// test ends. The result calls follow, and checks that the processor then has enough memory.
+func (r *repair) tooManyVideos(follow func()) func() {
+	const videos = 300
+	r.cfg.Memory.Videos = 3 * 20_000
+	r.restart()
+	go func() {
+		for i := 0; r.t.Context().Err() == nil; time.Sleep(time.Second) {
+			for range videos / 10 {
+				i++
+				r.cl.Produce(r.t.Context(), &kgo.Record{Topic: r.cfg.Topics.Ingestion, Value: fmt.Appendf(nil, "video %d", i%videos)}, nil)
+			}
+		}
+	}()
+	r.t.Cleanup(func() { time.Sleep(time.Second) }) // until that goroutine has ended
+	return func() {
+		follow()
+		time.Sleep(30 * time.Second)
+		before := counters(r.t, r.cfg)["likes_parts_total"]
+		time.Sleep(20 * time.Second)
+		if n := counters(r.t, r.cfg)["likes_parts_total"] - before; n > 0 {
+			r.t.Errorf("after the remedy, the videos were counted in %v more parts, want none", n)
+		}
+	}
+}

@@ -1,0 +1,246 @@
+package pipeline_test
+
+import (
+	"context"
+	"net"
+	"regexp"
+	"strings"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/internal/race"
+)
+
+// A processor runs on, and logs a remedy. The test follows it, and recounts. After a
+// restart, the processor does not log the remedy again.
+func TestRemediesInTheLog(t *testing.T) {
+	race.SkipSlow(t)
+	for _, tc := range []struct {
+		remedy string
+		begin  func(*repair) (follow func())
+	}{
+		{"raise its retention.ms", func(r *repair) func() { return r.expire("retention.ms", "5000", "60000") }},
+		{"or retention.bytes", func(r *repair) func() { return r.expire("retention.bytes", "1", "100000") }},
+		{"--add-config retention.ms=86400000", func(r *repair) func() {
+			r.alter(r.cfg.Topics.Ingestion, "retention.ms", "900000")
+			return func() {
+				command := regexp.MustCompile(`--entity-name (\S+) --add-config (\S+)=(\d+)`).FindStringSubmatch(r.line("weaker than ours"))
+				r.alter(command[1], command[2], command[3])
+			}
+		}},
+		{"set VIDEO_EVENTS_INGESTION_TOPIC_PARTITIONS to the topic's number of partitions", func(r *repair) func() {
+			r.grow(r.cfg.Topics.Ingestion)
+			r.restart()
+			return func() { r.cfg.IngestionPartitions = 4; r.restart() }
+		}},
+		{"upgrade --feature transaction.version=2", func(r *repair) func() {
+			r.stop()
+			r.setTransactionVersion(0)
+			r.start()
+			return func() { r.setTransactionVersion(2) }
+		}},
+		{"set COUNTER_SESSION_TIMEOUT to what the brokers allow", func(r *repair) func() {
+			r.cfg.SessionTimeout = time.Second
+			r.restart()
+			return func() { r.cfg.SessionTimeout = 6 * time.Second; r.restart() } // the least that kfake allows
+		}},
+		{"set COUNTER_TRANSACTION_TIMEOUT to at most transaction.max.timeout.ms", func(r *repair) func() {
+			r.cfg.TransactionTimeout = time.Hour
+			r.restart()
+			return func() { r.cfg.TransactionTimeout = 15 * time.Minute; r.restart() } // the most that kfake allows
+		}},
+		{"synchronize them", func(r *repair) func() {
+			appendTimes(r.cluster)
+			r.cfg.Client, r.cfg.ClockWrong = append(r.cfg.Client, kgo.DisableFetchCRCValidation()), time.Minute
+			r.login = []kgo.Opt{kgo.DisableFetchCRCValidation()}
+			r.restart()
+			return func() { r.cfg.ClockWrong = 0; r.restart() }
+		}},
+		{"set COUNTER_PEER_ADDR to a free address of this machine", func(r *repair) func() {
+			r.cfg.PeerNetwork, r.cfg.PeerAddr = r.net, "localhost:9092" // the broker's
+			r.restart()
+			return func() { r.cfg.PeerAddr = "localhost:9200"; r.restart() }
+		}},
+		{"open the port", func(r *repair) func() {
+			wall := r.behindFirewall()
+			return func() { wall.open.Store(true); r.awaitPeer() }
+		}},
+		{"or set COUNTER_PEER_ADDR on that processor", func(r *repair) func() {
+			r.behindFirewall()
+			return func() { r.cfg.PeerAddr = "localhost:9202"; r.restart(); r.awaitPeer() }
+		}},
+	} {
+		t.Run(tc.remedy, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				r := newRepair(newStorage(t))
+				r.follow(tc.remedy, tc.begin(r))
+			})
+		})
+	}
+}
+
+// follow waits for a remedy in the log, calls do, and recounts. It checks that the next
+// start does not log the remedy again.
+func (r *repair) follow(remedy string, do func()) {
+	r.t.Helper()
+	r.like(2)
+	r.line(remedy)
+	do()
+	before := r.log.with(remedy)
+	r.restart()
+	r.recount()
+	r.wantLine(remedy, before)
+}
+
+// A processor lacks a permission, and its log names it.
+func TestRemediesForPermissions(t *testing.T) {
+	race.SkipSlow(t)
+	for _, tc := range []struct {
+		remedy  string
+		missing kmsg.ACLOperation
+		grant   bool
+	}{
+		{"grant this user Alter on that topic", kmsg.ACLOperationAlter, true},
+		{"or add partitions to it", kmsg.ACLOperationAlter, false},
+		{"grant Delete on it", kmsg.ACLOperationDelete, true},
+	} {
+		t.Run(tc.remedy, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				missing, given := split(permissions(), func(a kfake.ACL) bool { return a.Operation == tc.missing })
+				s := newStorageWith(t, []kfake.Opt{kfake.EnableSASL(), kfake.EnableACLs(),
+					kfake.Superuser("PLAIN", "admin", "admin"), kfake.User("PLAIN", "processor", "processor", given...)}, user("admin"))
+				s.cfg.Client, s.cfg.KeepSums = append(s.cfg.Client, user("processor")), s.cfg.Pane
+				r := newRepair(s)
+				if tc.missing == kmsg.ACLOperationAlter {
+					r.grow(r.cfg.Topics.Ingestion)
+					r.send(&kgo.Record{Topic: r.cfg.Topics.Ingestion, Partition: 3, Value: []byte("cat")})
+					r.sent++
+					r.line("has no partition 3 yet: grant this user Alter on the topic, or add partitions to it")
+				}
+				r.follow(tc.remedy, func() {
+					if tc.grant {
+						grant(t, r.cl, missing)
+					} else {
+						r.grow(r.cfg.Topics.Positions)
+					}
+				})
+			})
+		})
+	}
+}
+
+// The tasks of a processor hang without an error, as in a call to a dead disk. The
+// processor ends, and advises a restart.
+func TestRemedyForAStuckTask(t *testing.T) {
+	race.SkipSlow(t)
+	synctest.Test(t, func(t *testing.T) {
+		s := newStorage(t)
+		var hangs atomic.Bool
+		ended := make(chan struct{})
+		defer func() { close(ended); time.Sleep(time.Minute) }() // until the tasks of the first process have ended
+		s.cfg.Hold = func() error {
+			if hangs.Load() {
+				<-ended
+			}
+			return nil
+		}
+		r := newRepair(s)
+		hangs.Store(true)
+		r.like(2)
+		select {
+		case err := <-r.ended:
+			r.stopProcessor()
+			r.stopProcessor = nil
+			if err == nil || !strings.Contains(err.Error(), "restart the process") {
+				t.Fatalf("the processor ended with %v, want an error with the remedy", err)
+			}
+		case <-time.After(patient):
+			t.Fatal("the processor still runs")
+		}
+		hangs.Store(false)
+		r.cfg.Stores = new(disks) // the tasks that hang have the old ones open
+		r.start()
+		r.recount()
+	})
+}
+
+// expire lets retention delete likes while the processor is away. The result raises the
+// retention, and lets the processor be away for as long again.
+func (r *repair) expire(setting, low, high string) (follow func()) {
+	away := func(value string) {
+		r.alter(r.cfg.Topics.Ingestion, setting, value)
+		time.Sleep(20 * time.Second) // until the earlier likes are in final counts
+		r.stop()
+		r.storage.like("cat", 2)
+		time.Sleep(20 * time.Second)
+		r.cluster.ApplyRetention()
+		r.start()
+	}
+	away(low)
+	r.sent += uint64(2 - counters(r.t, r.cfg)["likes_deleted_unread_total"])
+	return func() {
+		away(high)
+		r.sent += 2
+	}
+}
+
+// grow gives a topic a fourth partition.
+func (r *repair) grow(topic string) {
+	r.t.Helper()
+	if _, err := kadm.NewClient(r.cl).UpdatePartitions(r.t.Context(), 4, topic); err != nil {
+		r.t.Fatal(err)
+	}
+	r.cl.PurgeTopicsFromClient(topic)
+}
+
+// setTransactionVersion sends the request that kafka-features.sh would send.
+func (r *repair) setTransactionVersion(level int16) {
+	r.t.Helper()
+	const upgrade, downgrade = 1, 2
+	update := kmsg.UpdateFeaturesRequestFeatureUpdate{Feature: "transaction.version", MaxVersionLevel: level, UpgradeType: upgrade}
+	if level == 0 {
+		update.UpgradeType = downgrade
+	}
+	req := kmsg.NewPtrUpdateFeaturesRequest()
+	req.FeatureUpdates = append(req.FeatureUpdates, update)
+	if resp, err := req.RequestWith(r.t.Context(), r.cl); err != nil || resp.ErrorCode != 0 {
+		r.t.Fatalf("set transaction.version to %d: %+v, %v", level, resp, err)
+	}
+}
+
+// firewall is a network that refuses connections to port 9200 until it is open.
+type firewall struct {
+	*kfake.VirtualNetwork
+	open atomic.Bool
+}
+
+func (f *firewall) DialContext(ctx context.Context, network, addr string) (net.Conn, error) {
+	if strings.HasSuffix(addr, ":9200") && !f.open.Load() {
+		return nil, syscall.EHOSTUNREACH
+	}
+	return f.VirtualNetwork.DialContext(ctx, network, addr)
+}
+
+// behindFirewall puts the processor behind a firewall, and adds another one.
+func (r *repair) behindFirewall() *firewall {
+	wall := &firewall{VirtualNetwork: r.net}
+	r.cfg.PeerNetwork, r.cfg.PeerAddr = wall, "localhost:9201"
+	r.addProcessor()
+	r.cfg.PeerAddr = "localhost:9200"
+	r.restart()
+	return wall
+}
+
+// awaitPeer waits until the other processor is connected to this one.
+func (r *repair) awaitPeer() {
+	r.t.Helper()
+	r.await("the processors are connected", func() bool { return connectedPeers(r.t, r.peer) == 1 })
+}

@@ -1,0 +1,195 @@
+package pipeline_test
+
+import (
+	"context"
+	"encoding/binary"
+	"fmt"
+	"hash/crc32"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/processor/pipeline"
+)
+
+// repair is a storage in which a test follows a remedy, and then recounts.
+type repair struct {
+	*storage
+	health *parts
+	sent   uint64               // likes of "cat" that must be counted
+	peer   *prometheus.Registry // metrics of the processor that was added last
+}
+
+// newRepair returns a repair whose running processor has counted seven likes. Five of
+// them are in a final count.
+func newRepair(s *storage) *repair {
+	r := &repair{storage: s, health: new(parts)}
+	s.cfg.Health = r.health
+	s.cfg.CommitInterval, s.cfg.LiveInterval = time.Second, time.Second // fake time passes faster
+	s.start()
+	r.like(5)
+	time.Sleep(10 * time.Second)
+	r.like(2)
+	time.Sleep(time.Second)
+	return r
+}
+
+func (r *repair) like(n int) {
+	r.t.Helper()
+	r.storage.like("cat", n)
+	r.sent += uint64(n)
+}
+
+func (r *repair) send(record *kgo.Record) {
+	r.t.Helper()
+	if err := r.cl.ProduceSync(r.t.Context(), record).FirstErr(); err != nil {
+		r.t.Fatal(err)
+	}
+}
+
+func (r *repair) restart() {
+	r.stop()
+	r.start()
+}
+
+// addProcessor starts another processor with the same settings.
+func (r *repair) addProcessor() {
+	cfg := r.cfg
+	r.peer = prometheus.NewRegistry()
+	cfg.Stores, cfg.Metrics, cfg.Health = new(disks), r.peer, health{}
+	ctx, stop := context.WithCancel(context.Background())
+	ended := make(chan error, 1)
+	go func() { ended <- pipeline.Run(ctx, cfg) }()
+	r.t.Cleanup(func() {
+		stop()
+		if err := <-ended; err != nil {
+			r.t.Errorf("the other processor ended: %v", err)
+		}
+	})
+}
+
+// await waits for up to two minutes until a condition holds.
+func (r *repair) await(what string, is func() bool) {
+	r.t.Helper()
+	for end := time.Now().Add(2 * time.Minute); !is(); time.Sleep(500 * time.Millisecond) {
+		if time.Now().After(end) {
+			r.t.Fatalf("not within two minutes: %s", what)
+		}
+	}
+}
+
+// line waits for a line of the log that matches a pattern, and returns it. In the
+// pattern, … stands for any text.
+func (r *repair) line(pattern string) (found string) {
+	r.t.Helper()
+	r.await("a log line with "+pattern, func() bool {
+		for found = range strings.Lines(strings.ReplaceAll(r.log.all(), `\"`, `"`)) {
+			if matches(found, pattern) {
+				return true
+			}
+		}
+		return false
+	})
+	return found
+}
+
+func matches(line, pattern string) (ok bool) {
+	for part := range strings.SplitSeq(pattern, "…") {
+		if _, line, ok = strings.Cut(line, part); !ok {
+			break
+		}
+	}
+	return ok
+}
+
+// recount sends another like. It checks that the processor becomes ready, and that each
+// like is counted once.
+func (r *repair) recount() {
+	r.t.Helper()
+	r.like(1)
+	time.Sleep(20 * time.Second)
+	r.await("the processor is ready", r.health.ready)
+	r.await("all likes are counted", func() bool { sum, _ := r.finals("cat"); return sum >= r.sent })
+	r.want("cat", r.sent)
+}
+
+// fault makes Kafka refuse requests until end is called.
+func (r *repair) fault(key kmsg.Key, f kfake.Fault) (end func()) {
+	f.Keys, f.Count = []kmsg.Key{key}, -1
+	return r.cluster.Fault(f).Remove
+}
+
+// answer makes Kafka call respond for each request of a kind, until end is called. If
+// respond returns nil, Kafka answers as usual.
+func (r *repair) answer(key kmsg.Key, respond func(kmsg.Request) kmsg.Response) (end func()) {
+	ended := make(chan struct{})
+	r.cluster.ControlKey(key.Int16(), func(req kmsg.Request) (kmsg.Response, error, bool) {
+		select {
+		case <-ended:
+			return nil, nil, false
+		default:
+		}
+		r.cluster.KeepControl()
+		resp := respond(req)
+		return resp, nil, resp != nil
+	})
+	return func() { close(ended) }
+}
+
+// changeBatch changes the last batch with records in a partition, on the broker's disk.
+// It returns a function that undoes the change.
+func (r *repair) changeBatch(topic string, partition int32, change func(batch []byte)) (undo func()) {
+	r.t.Helper()
+	path := filepath.Join(r.dir, "partitions", fmt.Sprintf("%s-%d", topic, partition), "0.dat")
+	log, err := os.ReadFile(path)
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	const attributesAt, control = 21, 1 << 5
+	var from, to int
+	for at := 0; at < len(log); {
+		end := at + 12 + int(binary.BigEndian.Uint32(log[at+8:]))
+		if binary.BigEndian.Uint16(log[at+attributesAt:])&control == 0 {
+			from, to = at, end
+		}
+		at = end
+	}
+	write := func(batch []byte) {
+		f, err := os.OpenFile(path, os.O_WRONLY, 0)
+		if err != nil {
+			r.t.Fatal(err)
+		}
+		defer f.Close()
+		if _, err := f.WriteAt(batch, int64(from)); err != nil {
+			r.t.Fatal(err)
+		}
+	}
+	changed := append([]byte(nil), log[from:to]...)
+	change(changed)
+	write(changed)
+	return func() { write(log[from:to]) }
+}
+
+// flipBit damages a batch.
+func flipBit(batch []byte) { batch[len(batch)-2] ^= 1 }
+
+// laterVersion returns a function that gives the first record of a batch the encoding of
+// a version that does not exist yet.
+func laterVersion(t *testing.T) func(batch []byte) {
+	const checksumAt, recordsAt = 17, 61
+	return func(batch []byte) {
+		var first kmsg.Record
+		if err := first.UnsafeReadFrom(batch[recordsAt:]); err != nil {
+			t.Fatal(err)
+		}
+		first.Value[0] = 7 // Value is a part of batch
+		binary.BigEndian.PutUint32(batch[checksumAt:], crc32.Checksum(batch[checksumAt+4:], crc32.MakeTable(crc32.Castagnoli)))
+	}
+}
