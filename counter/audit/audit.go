@@ -2,11 +2,13 @@ package audit
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/chaos/record"
 )
@@ -82,6 +84,7 @@ type Sums struct {
 
 type auditor struct {
 	cfg   Config
+	cl    *kgo.Client // the client of admin
 	admin *kadm.Client
 }
 
@@ -92,18 +95,49 @@ func newAuditor(cfg Config) (*auditor, error) {
 	if err != nil {
 		return nil, fmt.Errorf("create client: %w", err)
 	}
-	return &auditor{cfg, kadm.NewClient(cl)}, nil
+	return &auditor{cfg, cl, kadm.NewClient(cl)}, nil
 }
 
 // Run audits a running counter, and changes nothing. An error means that there
 // is no result.
 func Run(ctx context.Context, cfg Config) (*Report, error) {
-	began := time.Now()
 	a, err := newAuditor(cfg)
 	if err != nil {
 		return nil, err
 	}
 	defer a.admin.Close()
+	before, err := a.changelogID(ctx)
+	if err != nil {
+		return nil, err
+	}
+	report, err := a.run(ctx)
+	if after, failed := a.changelogID(ctx); failed == nil && after != before {
+		return nil, errReplaced
+	}
+	return report, err
+}
+
+// errReplaced is the error of an audit that may have read parts of old and of new topics.
+// Its findings would be false.
+var errReplaced = errors.New("the changelog was replaced meanwhile, for example by counter resize: try again")
+
+// changelogID returns the id that the changelog has now, or zero if there is no such topic.
+// It does not use the admin client, whose answer may be some seconds old.
+func (a *auditor) changelogID(ctx context.Context) (id [16]byte, err error) {
+	req := kmsg.NewPtrMetadataRequest()
+	req.Topics = []kmsg.MetadataRequestTopic{{Topic: &a.cfg.Topics.Changelog}}
+	resp, err := req.RequestWith(ctx, a.cl)
+	if err != nil {
+		return id, fmt.Errorf("list topic %s: %w", a.cfg.Topics.Changelog, err)
+	}
+	for _, topic := range resp.Topics {
+		id = topic.TopicID
+	}
+	return id, nil
+}
+
+func (a *auditor) run(ctx context.Context) (*Report, error) {
+	began := time.Now()
 	c, err := a.cut(ctx)
 	if err != nil {
 		return nil, err
@@ -114,7 +148,7 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := newRecount(c, p, &cfg)
+	r := newRecount(c, p, &a.cfg)
 	if err := r.read(ctx, &a.cfg); err != nil {
 		return nil, err
 	}

@@ -103,7 +103,7 @@ func (a *auditor) cutPartition(ctx context.Context, c *cut, partition int) error
 		return err
 	}
 	if len(changelog) != len(c.owners) {
-		return fmt.Errorf("the number of partitions of %s has just changed: try again", a.cfg.Topics.Changelog)
+		return fmt.Errorf("the number of partitions of %s has just changed", a.cfg.Topics.Changelog)
 	}
 	pos, err := a.position(ctx, changelog[partition])
 	if err != nil {
