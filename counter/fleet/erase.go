@@ -42,9 +42,6 @@ func (f *Fleet) owners(ctx context.Context) (int, error) {
 	if err != nil {
 		return 0, fmt.Errorf("list topics: %w", err)
 	}
-	if err := listed.Error(); err != nil {
-		return 0, fmt.Errorf(`list topics: %w: "counter status" shows what is missing`, err)
-	}
 	t := f.cfg.Topics
 	resize, err := f.admin.ListTopics(ctx, t.Resize)
 	if err != nil {
@@ -52,6 +49,9 @@ func (f *Fleet) owners(ctx context.Context) (int, error) {
 	}
 	if resize[t.Resize].Err == nil {
 		return 0, errors.New("the counts are being moved to another number of partitions: finish counter resize first")
+	}
+	if err := listed.Error(); err != nil { // a resize deletes topics, too, so it is checked first
+		return 0, fmt.Errorf(`list topics: %w: "counter status" shows what is missing`, err)
 	}
 	return min(len(listed[t.Repartition].Partitions), len(listed[t.Changelog].Partitions)), nil
 }
