@@ -142,11 +142,11 @@ func (f *Feed) read() offsets {
 	return maps.Clone(f.next)
 }
 
-// isHidden reports whether an error means that a topic or group does not exist, or that
-// the gateway has no permission to see it.
+// isHidden reports whether an error means that a topic does not exist, or that
+// the gateway has no permission to see a topic or group.
 func isHidden(err error) bool {
 	return errors.Is(err, kerr.TopicAuthorizationFailed) || errors.Is(err, kerr.GroupAuthorizationFailed) ||
-		errors.Is(err, kerr.UnknownTopicOrPartition) || errors.Is(err, kerr.GroupIDNotFound)
+		errors.Is(err, kerr.UnknownTopicOrPartition)
 }
 
 func list(
@@ -170,6 +170,9 @@ func committed(ctx context.Context, kafka *kadm.Client, group, topic string) (of
 	fetched, err := kafka.FetchOffsets(ctx, group)
 	if err == nil {
 		err = fetched.Error()
+	}
+	if errors.Is(err, kerr.GroupIDNotFound) {
+		return nil, nil
 	}
 	if err != nil {
 		return nil, fmt.Errorf("fetch offsets of group %s: %w", group, err)
