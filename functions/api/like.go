@@ -128,8 +128,7 @@ func (p *places) give(n int) { p.taken.Add(-int64(n)) }
 func parseID(escaped string) (likes.VideoID, error) {
 	text, err := url.PathUnescape(escaped)
 	if err != nil {
-		return "", problem{status: http.StatusBadRequest,
-			detail: "the video id is not percent-encoded (RFC 3986): write a percent sign as %25"}
+		return "", problem{status: http.StatusBadRequest, detail: "the video id is not percent-encoded (RFC 3986)"}
 	}
 	id, err := likes.ParseAddressableID([]byte(text))
 	switch {

@@ -161,8 +161,7 @@ func unavailable(err error, keyed bool) error {
 func notStored(err error) (cause, remedy string) {
 	switch {
 	case errors.Is(err, kerr.UnknownTopicOrPartition):
-		return "the topic for likes does not exist",
-			"start a processor, or restart one that runs, since processors create the topic at their start; then "
+		return "the topic for likes does not exist", "start a processor if none runs, since processors create the topic; then "
 	case errors.Is(err, errOutage):
 		return "Kafka has stored no likes for a while", "wait a second, then "
 	case errors.Is(err, errClosed):
