@@ -33,6 +33,7 @@ type console struct {
 	out, err io.Writer
 	environ  []string
 	output   outputFormat
+	network  []kgo.Opt // replaces TCP, in tests; may be nil
 
 	settings settings.Settings
 	kafka    []kgo.Opt // how to reach the brokers
@@ -104,6 +105,7 @@ func (c *console) load() (err error) {
 		return err
 	}
 	c.kafka, err = c.settings.KafkaOptions()
+	c.kafka = append(c.kafka, c.network...)
 	return err
 }
 

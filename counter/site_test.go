@@ -1,0 +1,343 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"io"
+	"log/slog"
+	"net"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/sasl/plain"
+
+	"distributed-counter/counter/audit"
+	"distributed-counter/internal/race"
+	"distributed-counter/likes"
+	"distributed-counter/processor/pipeline"
+	"distributed-counter/processor/state"
+	"distributed-counter/processor/window"
+	"distributed-counter/settings"
+)
+
+// site is a Kafka and processors under fake time. In it, tests follow the remedies of the
+// commands, the API and the gateway. They are in this package because they recount with
+// "counter audit", which no other package may import.
+type site struct {
+	*testing.T
+	net     kfake.VirtualNetwork
+	cluster *kfake.Cluster
+	cl      *kgo.Client
+	topics  likes.Topics
+	environ []string    // of the commands and the processors
+	log     siteLog     // of the processors and gateways
+	away    atomic.Bool // the broker cannot be reached
+	stores  *siteStores // of the first processor
+	running []func()    // stop the processors
+
+	hooks   []kgo.Hook // of the commands' Kafka clients
+	input   io.Reader  // of the next command; nil answers yes
+	sent    int64      // likes of "cat" that must be counted
+	partial bool       // Kafka lacks likes that were counted, so an audit would find fault
+}
+
+// inSite runs a test in a site whose running processor has counted seven likes. Five of
+// them are in a final count.
+func inSite(t *testing.T, test func(*site)) {
+	race.SkipSlow(t)
+	synctest.Test(t, func(t *testing.T) {
+		s := &site{T: t, topics: likes.DefaultTopics(), environ: []string{
+			"KAFKA_BROKERS=localhost:9092", "COUNTER_PANE=10s", "COUNTER_ADMIN_ADDR=127.0.0.1:0",
+			"COUNTER_KAFKA_SASL=plain", "COUNTER_KAFKA_USER=admin", "COUNTER_KAFKA_PASSWORD=admin",
+		}}
+		s.startKafka()
+		defer func() {
+			s.stop()
+			s.cl.Close()
+			s.cluster.Close()
+			if t.Failed() {
+				t.Logf("the log:\n%s", s.log.String())
+			}
+		}()
+		s.start()
+		s.like(5)
+		time.Sleep(10 * time.Second)
+		s.like(2)
+		time.Sleep(2 * time.Second)
+		test(s)
+	})
+}
+
+// startKafka starts a Kafka without topics. Its user guest has no permissions.
+func (s *site) startKafka() {
+	var err error
+	s.cluster, err = kfake.NewCluster(kfake.NumBrokers(1), kfake.Ports(9092), kfake.ListenFn(s.listen),
+		kfake.EnableSASL(), kfake.EnableACLs(), kfake.Superuser("PLAIN", "admin", "admin"), kfake.User("PLAIN", "guest", "guest"),
+		kfake.BrokerConfigs(map[string]string{"log.cleaner.backoff.ms": "999999999999"}))
+	s.check(err)
+	s.cl = s.client(kgo.DisableIdempotentWrite())
+	s.stores, s.sent = new(siteStores), 0
+}
+
+func (s *site) check(err error) {
+	s.Helper()
+	if err != nil {
+		s.Fatal(err)
+	}
+}
+
+// kafka returns the options with which programs reach the broker.
+func (s *site) kafka() []kgo.Opt {
+	return []kgo.Opt{kgo.Dialer(s.dial), kgo.SASL(plain.Auth{User: "admin", Pass: "admin"}.AsMechanism())}
+}
+
+// client returns a client that writes each record to the partition that the record names.
+func (s *site) client(more ...kgo.Opt) *kgo.Client {
+	cl, err := kgo.NewClient(slices.Concat(s.kafka(), more, []kgo.Opt{kgo.SeedBrokers("localhost:9092"), kgo.Dialer(s.net.DialContext),
+		kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.MetadataMinAge(100 * time.Millisecond)})...)
+	s.check(err)
+	return cl
+}
+
+func (s *site) listen(network, addr string) (net.Listener, error) {
+	l, err := s.net.Listen(network, addr)
+	return localListener{l}, err
+}
+
+// localListener makes the broker report that its clients are on this machine. Only then
+// does "counter status" ask processors at a local address for their health.
+type localListener struct{ net.Listener }
+
+func (l localListener) Accept() (net.Conn, error) {
+	conn, err := l.Listener.Accept()
+	return localConn{conn}, err
+}
+
+type localConn struct{ net.Conn }
+
+func (localConn) RemoteAddr() net.Addr { return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)} }
+
+func (s *site) dial(ctx context.Context, network, addr string) (net.Conn, error) {
+	conn, err := s.net.DialContext(ctx, network, addr)
+	if err != nil {
+		return nil, &net.OpError{Op: "dial", Net: network, Err: syscall.ECONNREFUSED}
+	}
+	if s.away.Load() {
+		conn.Close()
+		return nil, &net.OpError{Op: "dial", Net: network, Err: syscall.ECONNREFUSED}
+	}
+	return &siteConn{conn, s}, nil
+}
+
+// siteConn is a connection that breaks while the broker is away. Each read takes a
+// millisecond: Kafka's client repeats some requests without a pause, and fake time would
+// stand still.
+type siteConn struct {
+	net.Conn
+	s *site
+}
+
+func (c *siteConn) Read(b []byte) (int, error) {
+	time.Sleep(time.Millisecond)
+	return c.Conn.Read(b)
+}
+
+func (c *siteConn) Write(b []byte) (int, error) {
+	if c.s.away.Load() {
+		c.Close()
+	}
+	return c.Conn.Write(b)
+}
+
+// set changes settings, each NAME=value. Processors get them at their next start.
+func (s *site) set(settings ...string) { s.environ = append(s.environ, settings...) }
+
+// processor returns the configuration of a processor with the site's settings.
+func (s *site) processor() pipeline.Config {
+	v, _, err := settings.Load(s.environ)
+	s.check(err)
+	stores := s.stores
+	if len(s.running) > 0 {
+		stores = new(siteStores)
+	}
+	return pipeline.Config{
+		Brokers: []string{"localhost:9092"}, Client: s.kafka(), Group: v.Group, Topics: v.Topics, Replication: 1,
+		IngestionPartitions: v.Partitions.Ingestion, LogPartitions: v.Partitions.Log, OutputPartitions: v.Partitions.Aggregations,
+		IngestionRetention: v.IngestionRetention, Pane: v.Pane, Grace: v.Grace, IdleAfter: v.IdleAfter,
+		CommitInterval: time.Second, LiveInterval: time.Second, LiveBudget: v.LiveBudget, // fake time passes faster
+		Keys:   window.KeyConfig{Window: v.DedupeWindow, Most: 1 << 10},
+		Stores: stores, Health: stores, Metrics: prometheus.NewRegistry(), Log: s.log.logger(),
+	}
+}
+
+// start starts a processor, and gives it time to begin its work.
+func (s *site) start() {
+	s.launch(s.processor())
+	time.Sleep(5 * time.Second)
+}
+
+func (s *site) launch(cfg pipeline.Config) {
+	ctx, cancel := context.WithCancel(context.Background())
+	ended := make(chan error, 1)
+	go func() { ended <- pipeline.Run(ctx, cfg) }()
+	s.running = append(s.running, func() {
+		cancel()
+		if err := <-ended; err != nil {
+			s.Errorf("a processor ended: %v", err)
+		}
+	})
+}
+
+// stop stops all processors.
+func (s *site) stop() {
+	for _, stop := range s.running {
+		stop()
+	}
+	s.running = nil
+}
+
+func (s *site) restart() {
+	s.stop()
+	s.start()
+}
+
+// refuses checks that a processor ends with an error that has a remedy.
+func (s *site) refuses(remedy string) {
+	s.Helper()
+	ctx, cancel := context.WithTimeout(s.Context(), time.Minute)
+	defer cancel()
+	if err := pipeline.Run(ctx, s.processor()); err == nil || !strings.Contains(err.Error(), remedy) {
+		s.Fatalf("a processor ended with %v, want an error with %q", err, remedy)
+	}
+}
+
+func (s *site) produce(r *kgo.Record) {
+	s.Helper()
+	s.check(s.cl.ProduceSync(context.Background(), r).FirstErr())
+}
+
+func (s *site) like(n int) {
+	s.Helper()
+	for range n {
+		s.produce(&kgo.Record{Topic: s.topics.Ingestion, Value: []byte("cat")})
+		s.sent++
+	}
+}
+
+func (s *site) deleteTopic(topic string) {
+	s.Helper()
+	s.check(s.cluster.DeleteTopic(topic))
+	s.cl.PurgeTopicsFromClient(topic)
+}
+
+// fault makes Kafka refuse requests about a topic until end is called.
+func (s *site) fault(key kmsg.Key, f kfake.Fault) (end func()) {
+	f.Keys, f.Count = []kmsg.Key{key}, -1
+	return s.cluster.Fault(f).Remove
+}
+
+// execute runs a command line, and returns its exit status and all that it printed, with
+// single spaces between the words. It ends "counter watch" after five seconds.
+func (s *site) execute(command string) (status int, printed string) {
+	limit := 10 * time.Minute
+	if command == "watch" {
+		limit = 5 * time.Second
+	}
+	ctx, cancel := context.WithTimeout(s.Context(), limit)
+	defer cancel()
+	var out siteLog
+	c := &console{in: s.input, out: &out, err: &out, environ: s.environ, network: []kgo.Opt{kgo.Dialer(s.dial), kgo.WithHooks(s.hooks...)}}
+	if s.input, s.hooks = nil, nil; c.in == nil {
+		c.in = strings.NewReader("yes\n")
+	}
+	status = run(ctx, strings.Fields(command), c)
+	return status, strings.Join(strings.Fields(out.String()), " ")
+}
+
+// await repeats a command for up to five minutes, until done returns true. It returns what
+// the command printed last.
+func (s *site) await(command, want string, done func(status int, printed string) bool) string {
+	s.Helper()
+	for end := time.Now().Add(5 * time.Minute); ; time.Sleep(3 * time.Second) {
+		status, printed := s.execute(command)
+		if done(status, printed) {
+			return printed
+		}
+		if time.Now().After(end) {
+			s.Fatalf("counter %s: status %d, want %s: %s", command, status, want, printed)
+		}
+	}
+}
+
+// prints waits until a command prints a text, and returns all that it printed.
+func (s *site) prints(command, text string) string {
+	s.Helper()
+	return s.await(command, "the text "+text, func(_ int, printed string) bool { return strings.Contains(printed, text) })
+}
+
+// works waits until a command succeeds, and returns what it printed.
+func (s *site) works(command string) string {
+	s.Helper()
+	return s.await(command, "0", func(status int, _ string) bool { return status == exitGood })
+}
+
+// recount starts a processor if none runs, and sends another like. It checks that each like
+// is counted once.
+func (s *site) recount() {
+	s.Helper()
+	if len(s.running) == 0 {
+		s.start()
+	}
+	s.like(1)
+	time.Sleep(20 * time.Second)
+	var got audit.Inspection
+	s.await("inspect cat -o json", "all likes in final counts", func(status int, printed string) bool {
+		return status == exitGood && json.Unmarshal([]byte(printed), &got) == nil && got.Published >= s.sent
+	})
+	if got.Published != s.sent || got.Open != 0 {
+		s.Errorf("%d likes are published and %d open, want %d and 0", got.Published, got.Open, s.sent)
+	}
+	if status, printed := s.execute("audit"); status != exitGood && !s.partial {
+		s.Errorf("counter audit: status %d: %s", status, printed)
+	}
+}
+
+// siteStores holds the stores of a processor in memory, and ignores its health.
+type siteStores [5]state.Disk
+
+func (d *siteStores) Open(p int) (state.Store, error) { return d[p].Open() }
+func (d *siteStores) Destroy(p int) error             { return d[p].Destroy() }
+func (d *siteStores) Partitions() ([]int, error)      { return nil, nil }
+func (d *siteStores) Set(string, error)               {}
+func (d *siteStores) Note(string, string)             {}
+
+// siteLog is a text that several goroutines write.
+type siteLog struct {
+	mu   sync.Mutex // guards text
+	text bytes.Buffer
+}
+
+func (l *siteLog) Write(b []byte) (int, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.text.Write(b)
+}
+
+func (l *siteLog) String() string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.text.String()
+}
+
+func (l *siteLog) logger() *slog.Logger { return slog.New(slog.NewTextHandler(l, nil)) }
