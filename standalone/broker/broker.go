@@ -55,7 +55,7 @@ func Open(l net.Listener, cfg Config) (*Broker, error) {
 	b := &Broker{cfg: cfg, listener: listen(l), cleaner: newCleaner(cfg.Dir, cfg.SegmentBytes)}
 	if err := b.open(); err != nil {
 		b.Close()
-		return nil, fmt.Errorf("start the embedded broker on %s: %w: move that folder away to start without data, or set COUNTER_DATA_DIR to another folder", cfg.Dir, err)
+		return nil, fmt.Errorf("start the embedded broker on %s: %w: move that folder away, which keeps only the totals that are in RocksDB, or set COUNTER_DATA_DIR to another folder to start from nothing", cfg.Dir, err)
 	}
 	return b, nil
 }

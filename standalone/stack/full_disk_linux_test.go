@@ -8,11 +8,32 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"distributed-counter/internal/race"
 )
 
 // TestFullTmpfs fills a real file system to the last byte.
 func TestFullTmpfs(t *testing.T) {
-	dir := t.TempDir()
+	dir, setFull := smallDisk(t)
+	surviveFullDisk(t, small(t, filepath.Join(dir, "data"), "COUNTER_DISK_RESERVE_MIB=8"), nil, setFull)
+}
+
+// The folder of a first start cannot be made on a full disk. The test follows both remedies.
+func TestRemediesForAFullDiskAtTheStart(t *testing.T) {
+	race.SkipSlow(t)
+	t.Parallel()
+	dir, setFull := smallDisk(t)
+	setFull(true)
+	a := &attempt{T: t, dir: filepath.Join(dir, "data"), settings: []string{"COUNTER_DISK_RESERVE_MIB=8"}}
+	a.refuses("free space, or set COUNTER_DATA_DIR to a folder on another disk")
+	(&attempt{T: t, dir: t.TempDir()}).counts(1)
+	setFull(false)
+	a.counts(1)
+}
+
+// smallDisk mounts a small file system. It returns its folder, and a function that fills or frees it.
+func smallDisk(t *testing.T) (dir string, setFull func(bool)) {
+	dir = t.TempDir()
 	if err := unix.Mount("tmpfs", dir, "tmpfs", 0, "size=48m"); errors.Is(err, unix.EPERM) {
 		t.Skip("only root may mount a small disk")
 	} else if err != nil {
@@ -24,7 +45,7 @@ func TestFullTmpfs(t *testing.T) {
 		}
 	})
 	ballast := filepath.Join(dir, "ballast")
-	setFull := func(full bool) {
+	return dir, func(full bool) {
 		if !full {
 			if err := os.Remove(ballast); err != nil {
 				t.Fatal(err)
@@ -43,5 +64,4 @@ func TestFullTmpfs(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	surviveFullDisk(t, small(t, filepath.Join(dir, "data"), "COUNTER_DISK_RESERVE_MIB=8"), nil, setFull)
 }

@@ -1,0 +1,140 @@
+package stack_test
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"net"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"distributed-counter/internal/race"
+	"distributed-counter/processor/state"
+	"distributed-counter/standalone/stack"
+)
+
+// attempt is the folder and the further settings of a start.
+type attempt struct {
+	*testing.T
+	dir      string
+	settings []string
+	kept     int64 // likes that only the stores have, and no final count
+}
+
+func (a *attempt) set(setting string) { a.settings = append(a.settings, setting) }
+
+func (a *attempt) check(err error) {
+	a.Helper()
+	if err != nil {
+		a.Fatal(err)
+	}
+}
+
+// A start fails, and its error names a remedy. After that remedy, the stack starts and
+// counts. If it still has its folder, it also has the like from before.
+func TestRemediesAtTheStart(t *testing.T) {
+	race.SkipSlow(t)
+	t.Parallel()
+	var all sync.WaitGroup // the cases mostly wait, so all run at once
+	elsewhere := func(a *attempt) func() { return func() { a.dir = a.TempDir() } }
+	for _, tc := range []struct {
+		remedy string
+		likes  uint64 // in final counts, with one like before and one after the remedy
+		begin  func(*attempt) (follow func())
+	}{
+		{"end the program that listens there", 2, func(a *attempt) func() { l := a.takePort(); return func() { a.check(l.Close()) } }},
+		{"set COUNTER_API_ADDR to another address", 2, func(a *attempt) func() {
+			a.takePort()
+			return func() { a.set("COUNTER_API_ADDR=127.0.0.1:0") }
+		}},
+		{"end that process", 2, func(a *attempt) func() { return a.lock(a.dir) }},
+		{"end that process, or set COUNTER_DATA_DIR to another folder", 1, func(a *attempt) func() { a.lock(a.dir); return elsewhere(a) }},
+		{"are in use by other processes: set COUNTER_DATA_DIR to another folder", 1, func(a *attempt) func() {
+			for i := range 100 {
+				a.lock(filepath.Join(a.dir, fmt.Sprint(i+1)))
+			}
+			a.dir = filepath.Join(a.dir, "*")
+			return elsewhere(a)
+		}},
+		{"set COUNTER_DATA_DIR to a folder that this user may write to", 2, func(a *attempt) func() {
+			right := a.dir
+			a.dir = filepath.Join(a.dir, "member") // a file
+			return func() { a.dir = right }
+		}},
+		{"move that folder away, which keeps only the totals that are in RocksDB", 1, func(a *attempt) func() {
+			folder := a.damageBroker()
+			if _, err := os.Stat(filepath.Join(a.dir, "count-0")); err == nil { // a build without RocksDB has no such folder
+				a.kept = 1
+			}
+			return func() { a.check(os.Rename(folder, filepath.Join(a.TempDir(), "away"))) }
+		}},
+		{"set COUNTER_DATA_DIR to another folder to start from nothing", 1, func(a *attempt) func() { a.damageBroker(); return elsewhere(a) }},
+	} {
+		all.Go(func() {
+			t.Run(tc.remedy, func(t *testing.T) {
+				a := &attempt{T: t, dir: t.TempDir()}
+				a.counts(1)
+				follow := tc.begin(a)
+				a.refuses(tc.remedy)
+				follow()
+				a.counts(tc.likes)
+			})
+		})
+	}
+	all.Wait()
+}
+
+// counts starts a stack, sends a like, and checks that the final counts have n likes.
+func (a *attempt) counts(n uint64) {
+	a.Helper()
+	place, stop := start(a.T, small(a.T, a.dir, a.settings...))
+	defer stop()
+	like(a.T, place, "cat")
+	c := read(a.T, place, func(c *counts) bool { return c.sums["1min cat"] >= n })
+	if sum, total := c.sums["1min cat"], c.totals["cat"]; sum != n || total != int64(n)+a.kept {
+		a.Errorf("final counts add up to %d, and the total is %d; want %d and %d", sum, total, n, int64(n)+a.kept)
+	}
+}
+
+// refuses checks that a start fails with an error that has a remedy, and returns that error.
+func (a *attempt) refuses(remedy string) string {
+	a.Helper()
+	ctx, cancel := context.WithTimeout(a.Context(), time.Minute)
+	defer cancel()
+	err := run(ctx, small(a.T, a.dir, a.settings...), slog.New(slog.DiscardHandler), stack.Config{})
+	if err == nil || !strings.Contains(err.Error(), remedy) {
+		a.Fatalf("the start ended with %v, want an error with %q", err, remedy)
+	}
+	return err.Error()
+}
+
+// takePort listens at the address of the API.
+func (a *attempt) takePort() net.Listener {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	a.check(err)
+	a.Cleanup(func() { l.Close() })
+	a.set("COUNTER_API_ADDR=" + l.Addr().String())
+	return l
+}
+
+// lock locks a folder as another process does, until end is called.
+func (a *attempt) lock(folder string) (end func()) {
+	dir, err := state.OpenDir(folder, state.Config{Kind: state.InMemory})
+	a.check(err)
+	end = sync.OnceFunc(func() { a.check(dir.Close()) })
+	a.Cleanup(end)
+	return end
+}
+
+// damageBroker damages the data of the embedded broker, and returns the folder that the error
+// of a start names.
+func (a *attempt) damageBroker() (folder string) {
+	a.check(os.WriteFile(filepath.Join(a.dir, "kafka", "meta.json"), []byte("{"), 0o644))
+	_, folder, _ = strings.Cut(a.refuses("start the embedded broker on "), " on ")
+	folder, _, _ = strings.Cut(folder, ": ")
+	return folder
+}
