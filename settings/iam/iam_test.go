@@ -286,3 +286,28 @@ func TestEnvironmentThatDoesNotFit(t *testing.T) {
 		})
 	}
 }
+
+// The settings or the environment do not fit IAM, and the error names a remedy. After the
+// remedy, the broker accepts the client.
+func TestRemediesForIAM(t *testing.T) {
+	kafka, ca := iamBroker(t, &guard{admit: allRoles().admit})
+	podIdentity := map[string]string{"AWS_CONTAINER_CREDENTIALS_FULL_URI": container(t, time.Hour), "AWS_CONTAINER_AUTHORIZATION_TOKEN": "let me"}
+	t.Setenv("AWS_ACCESS_KEY_ID", "")
+	for remedy, wrong := range map[string][]string{
+		"set COUNTER_KAFKA_TLS=on, too": nil,
+		"remove them":                   {"COUNTER_KAFKA_TLS=on", "COUNTER_KAFKA_USER=x", "COUNTER_KAFKA_PASSWORD=x"},
+		"use EKS Pod Identity instead":  {"COUNTER_KAFKA_TLS=on"},
+	} {
+		t.Setenv("AWS_WEB_IDENTITY_TOKEN_FILE", "token")
+		s, _, err := settings.Load(append(wrong, "COUNTER_KAFKA_SASL=aws-msk-iam"))
+		if err == nil {
+			_, err = s.KafkaOptions()
+		}
+		if err == nil || !strings.Contains(err.Error(), remedy) {
+			t.Errorf("got %v, want an error with %q", err, remedy)
+		}
+		if err := iamClient(t, kafka, ca, podIdentity).Ping(t.Context()); err != nil { // this client follows all three remedies
+			t.Errorf("%s: %v", remedy, err)
+		}
+	}
+}
