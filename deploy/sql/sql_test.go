@@ -142,10 +142,24 @@ func TestUnreadableRecordStopsTheCopy(t *testing.T) {
 	}
 }
 
-func TestDatabaseIsNamed(t *testing.T) {
-	if db, err := open(""); err == nil {
-		t.Errorf("open without a URL: %v, want an error", db)
+// The program lacks a database, and then the database's client. Once it has both, it copies the counts.
+func TestRemedies(t *testing.T) {
+	if _, err := open(""); err == nil || !strings.Contains(err.Error(), "set DATABASE_URL") {
+		t.Errorf("open without a URL: %v, want an error with the remedy", err)
 	}
+	url, installed := inFile(t, "sqlite3", "likes.db"), os.Getenv("PATH")
+	t.Setenv("PATH", t.TempDir())
+	if _, err := open(url); err == nil || !strings.Contains(err.Error(), "install sqlite3") {
+		t.Errorf("open without the client: %v, want an error with the remedy", err)
+	}
+	t.Setenv("PATH", installed)
+	db, err := open(url)
+	if err != nil {
+		t.Fatal(err)
+	}
+	k := newKafka(t)
+	k.write(kgo.TryCommit, k.final("cat", 0, 3, 3))
+	k.copies(db, [][]string{{"cat", "1min", "3", "0", "3"}})
 }
 
 // kafka is a broker with the topics of final counts.
