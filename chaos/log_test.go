@@ -64,6 +64,12 @@ func (t *tenant) obey(message string) {
 	if command == "" {
 		t.Fatalf("no command in the message: %s", message)
 	}
+	t.run(command)
+}
+
+// run runs one of Kafka's own commands.
+func (t *tenant) run(command string) {
+	t.Helper()
 	kafka := exec.Command("bash", "-c", command)
 	kafka.Env = append(os.Environ(), "PATH="+filepath.Join(root(t.T), "deploy", "kafka", "bin")+":"+os.Getenv("PATH"))
 	out, err := kafka.CombinedOutput()

@@ -14,6 +14,7 @@ root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
 case ${0##*/} in
   kafka-configs.sh) class=ConfigCommand ;;
   kafka-consumer-groups.sh) class=consumer.group.ConsumerGroupCommand ;;
+  kafka-features.sh) class=FeatureCommand ;;
   kafka-leader-election.sh) class=LeaderElectionCommand ;;
   kafka-reassign-partitions.sh) class=reassign.ReassignPartitionsCommand ;;
   kafka-topics.sh) class=TopicCommand ;;
