@@ -1,0 +1,193 @@
+package docs_test
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+// imperative matches the beginning of a clause that asks the reader to act. Its second
+// group is the verb.
+var imperative = regexp.MustCompile(`(^|[:;.?] |, (?:or |and |then )?)(add|assign|begin|build|change|delete|end|finish|free|` +
+	`give|grant|install|let|lower|make sure|move|open|raise|reassign|remove|request|restart|run|send|set|[Ss]tart|stop|synchronize|` +
+	`take|try|upgrade|use|wait|write|counter [a-z]+ --[a-z]+|kafka-[a-z-]+\.sh)(?: |$)`)
+
+// notRemedies lists the beginnings of clauses that only look like remedies.
+var notRemedies = []string{"send …", "let an aborted record", "open the page", "open transaction", "open for "}
+
+// attempt matches the beginning of an error that states what was attempted, and wraps the cause.
+var attempt = regexp.MustCompile(`^[^:]*: %w`)
+
+// notMessages lists the folders and files whose texts are for developers, or are documentation.
+var notMessages = []string{
+	"bench/", "chaos/", "deploy/grafana/", "deploy/image/", "deploy/kubernetes/", "deploy/sbom/", "settings/table",
+	"gateway/server/reference", "gateway/server/routes.go", "gateway/socketio/testserver/", "gateway/socketio/sockettest/",
+	"processor/state/statetest/",
+}
+
+// message is a text in a program that may be shown.
+type message struct{ place, text string }
+
+// remedies returns the indexes in a text at which remedies begin.
+func remedies(text string) (all []int) {
+	for _, m := range imperative.FindAllStringSubmatchIndex(text, -1) {
+		begins := func(prefix string) bool { return strings.HasPrefix(text[m[4]:], prefix) }
+		if (m[4] > 0 || !attempt.MatchString(text)) && !slices.ContainsFunc(notRemedies, begins) {
+			all = append(all, m[4])
+		}
+	}
+	return all
+}
+
+// TestRemedies checks remedies.md against the code. Each remedy in a message has a row,
+// each row quotes exactly one message, and its tests exist.
+func TestRemedies(t *testing.T) {
+	text, err := os.ReadFile("remedies.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	rows := make(map[string][]string) // the quotes, by folder
+	for _, section := range strings.Split(string(text), "\n## ")[1:] {
+		dir, table, _ := strings.Cut(section, "\n")
+		for _, row := range regexp.MustCompile("(?m)^\\| `(.+)` \\| (.+) \\|$").FindAllStringSubmatch(table, -1) {
+			rows[dir] = append(rows[dir], row[1])
+			checkTests(t, dir, row[2])
+		}
+	}
+	for _, p := range packages(t) {
+		all := messages(t, p.Dir)
+		quotes := make(map[string][]string) // by the text of their message
+		for _, quote := range rows[p.Dir] {
+			texts := quoted(all, quote)
+			if len(texts) != 1 {
+				t.Errorf("%s has %d messages with %q, want 1: correct the row in docs/remedies.md", p.Dir, len(texts), quote)
+				continue
+			}
+			quotes[texts[0]] = append(quotes[texts[0]], quote)
+		}
+		for _, m := range all {
+			for _, at := range remedies(m.text) {
+				covers := func(quote string) bool { i := strings.Index(m.text, quote); return i <= at && at < i+len(quote) }
+				if !slices.ContainsFunc(quotes[m.text], covers) {
+					t.Errorf("%s: write a test that follows %q, and add a row to docs/remedies.md", m.place, m.text[at:])
+				}
+			}
+		}
+		delete(rows, p.Dir)
+	}
+	for dir := range rows {
+		t.Errorf("docs/remedies.md has a section %s, which is not a package", dir)
+	}
+}
+
+// quoted returns the different texts that a quote may stand for. A quote of a whole text
+// stands for that text only.
+func quoted(all []message, quote string) (texts []string) {
+	for _, m := range all {
+		if m.text == quote {
+			return []string{quote}
+		}
+		if strings.Contains(m.text, quote) && !slices.Contains(texts, m.text) {
+			texts = append(texts, m.text)
+		}
+	}
+	return texts
+}
+
+// checkTests checks that the tests in a cell of the table exist. A test without a folder
+// is in the folder of its message.
+func checkTests(t *testing.T, dir, cell string) {
+	tests := regexp.MustCompile(`(?:([a-z/]+)\.)?(Test\w+)`).FindAllStringSubmatch(cell, -1)
+	if len(tests) == 0 {
+		t.Errorf("docs/remedies.md names no test in %q", cell)
+	}
+	for _, test := range tests {
+		in := dir
+		if test[1] != "" {
+			in = test[1]
+		}
+		files, _ := filepath.Glob(path.Join(root, in, "*_test.go"))
+		declares := func(name string) bool {
+			code, err := os.ReadFile(name)
+			return err == nil && strings.Contains(string(code), "\nfunc "+test[2]+"(")
+		}
+		if !slices.ContainsFunc(files, declares) {
+			t.Errorf("docs/remedies.md names %s, which %s does not have", test[2], in)
+		}
+	}
+}
+
+// messages returns the texts of several words in a package, except the help of commands,
+// flags and metrics.
+func messages(t *testing.T, dir string) (all []message) {
+	files, _ := filepath.Glob(path.Join(root, dir, "*.go"))
+	set := token.NewFileSet()
+	for _, name := range files {
+		excluded := func(prefix string) bool { return strings.HasPrefix(name, root+"/"+prefix) }
+		if strings.HasSuffix(name, "_test.go") || slices.ContainsFunc(notMessages, excluded) {
+			continue
+		}
+		file, err := parser.ParseFile(set, name, nil, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		ast.Inspect(file, func(n ast.Node) bool {
+			text, is := literal(n)
+			if is && strings.Contains(text, " ") {
+				all = append(all, message{set.Position(n.Pos()).String(), text})
+			}
+			return !is && !isHelp(n)
+		})
+	}
+	return all
+}
+
+// literal returns the text of a string literal, or of a sum that contains one. Other
+// operands of the sum appear as ….
+func literal(n ast.Node) (text string, is bool) {
+	switch n := n.(type) {
+	case *ast.BasicLit:
+		text, err := strconv.Unquote(n.Value)
+		return text, err == nil && n.Kind == token.STRING
+	case *ast.BinaryExpr:
+		left, isLeft := literal(n.X)
+		right, isRight := literal(n.Y)
+		return left + right, n.Op == token.ADD && (isLeft || isRight)
+	}
+	return "…", false
+}
+
+// isHelp reports whether a node is the help of a command or a metric, or defines a flag.
+func isHelp(n ast.Node) bool {
+	switch n := n.(type) {
+	case *ast.KeyValueExpr:
+		key, ok := n.Key.(*ast.Ident)
+		return ok && slices.Contains([]string{"Use", "Short", "Long", "Example", "Help"}, key.Name)
+	case *ast.CallExpr:
+		method, ok := n.Fun.(*ast.SelectorExpr)
+		return ok && strings.HasSuffix(method.Sel.Name, "Var")
+	}
+	return false
+}
+
+// The search finds the remedies of a message, and takes no attempt for one.
+func TestRemediesAreFound(t *testing.T) {
+	for text, want := range map[string]int{
+		"read store: locked: stop it, or set COUNTER_DATA_DIR": 2,
+		"start the brokers": 1,
+		"start the broker on %s: %w: move that folder away": 1,
+		"write the journal: %w":                             0,
+	} {
+		if got := len(remedies(text)); got != want {
+			t.Errorf("%q has %d remedies, want %d", text, got, want)
+		}
+	}
+}
