@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/audit"
+	"distributed-counter/likes"
 )
 
 // replace returns a change that increases a JSON member in the first final count of the video "cat".
@@ -130,5 +131,19 @@ func TestParseTime(t *testing.T) {
 	}
 	if _, err := parseTime("yesterday", now); err == nil {
 		t.Error(`"yesterday" is accepted as a time`)
+	}
+}
+
+// Processors do not use partitions that somebody adds to the repartition topic or to the changelog.
+// The commands ignore these partitions, too.
+func TestAuditWithUnusedPartitions(t *testing.T) {
+	topics := likes.DefaultTopics()
+	for _, topic := range []string{topics.Repartition, topics.Changelog} {
+		t.Run(topic, func(t *testing.T) {
+			inSite(t, func(s *site) {
+				s.grow(topic)
+				s.recount()
+			})
+		})
 	}
 }

@@ -76,7 +76,7 @@ func (c *cut) bounds(ingestion int32) (low, high int64) {
 const cutAttempts = 10
 
 func (a *auditor) cut(ctx context.Context) (*cut, error) {
-	changelog, err := a.offsets(ctx, a.cfg.Topics.Changelog)
+	changelog, err := a.used(ctx, a.cfg.Topics.Changelog)
 	if err != nil {
 		return nil, err
 	}
@@ -98,7 +98,7 @@ func (a *auditor) cut(ctx context.Context) (*cut, error) {
 // cutPartition reads the newest position of a repartition partition, and the likes
 // that the position does not cover.
 func (a *auditor) cutPartition(ctx context.Context, c *cut, partition int) error {
-	changelog, err := a.offsets(ctx, a.cfg.Topics.Changelog)
+	changelog, err := a.used(ctx, a.cfg.Topics.Changelog)
 	if err != nil {
 		return err
 	}
@@ -111,12 +111,12 @@ func (a *auditor) cutPartition(ctx context.Context, c *cut, partition int) error
 	}
 	// The end is read after the position, so that everything that the position
 	// covers lies before it.
-	repartition, err := a.offsets(ctx, a.cfg.Topics.Repartition)
+	repartition, err := a.used(ctx, a.cfg.Topics.Repartition)
 	if err != nil {
 		return err
 	}
 	if len(repartition) != len(changelog) {
-		return fmt.Errorf("%s has %d partitions, its changelog has %d", a.cfg.Topics.Repartition, len(repartition), len(changelog))
+		return fmt.Errorf("the number of partitions of %s has just changed", a.cfg.Topics.Repartition)
 	}
 	c.owners[partition] = owner{pos: pos}
 	c.pane = time.Duration(pos.PaneMS) * time.Millisecond
@@ -236,4 +236,20 @@ func (a *auditor) offsets(ctx context.Context, topic string) ([]reader.Range, er
 		all[p] = reader.Range{Topic: topic, Partition: int32(p), From: from, To: to}
 	}
 	return all, nil
+}
+
+// used is like offsets, but leaves out partitions that processors do not use. If somebody has
+// added partitions to the repartition topic or to the changelog, the new partitions stay empty.
+func (a *auditor) used(ctx context.Context, topic string) ([]reader.Range, error) {
+	t := a.cfg.Topics
+	ranges, err := a.offsets(ctx, topic)
+	if err != nil || topic != t.Repartition && topic != t.Changelog {
+		return ranges, err
+	}
+	other := t.Repartition
+	if topic == other {
+		other = t.Changelog
+	}
+	others, err := a.offsets(ctx, other)
+	return ranges[:min(len(ranges), len(others))], err
 }

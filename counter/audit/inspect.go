@@ -105,7 +105,7 @@ func (a *auditor) inspect(ctx context.Context, video string) (*Inspection, error
 // none, or if the video was erased after it. All records of the video must be in one
 // partition. Records for which parse returns an error are skipped.
 func newest[T any](ctx context.Context, a *auditor, topic, video string, parse func([]byte) (T, error)) (*T, error) {
-	ranges, err := a.offsets(ctx, topic)
+	ranges, err := a.used(ctx, topic)
 	if err != nil {
 		return nil, err
 	}
