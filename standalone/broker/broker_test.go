@@ -165,3 +165,27 @@ func TestTimeoutDuringARestart(t *testing.T) {
 		t.Errorf("committed: %q, after a commit that returned the error %v", got, err)
 	}
 }
+
+// A reader of committed records gets no aborted ones, even if they fill its responses.
+func TestAbortedRecordsInAFullResponse(t *testing.T) {
+	t.Parallel()
+	b := open(t, t.TempDir())
+	b.create("facts", 1)
+	const responseBytes = 1000
+	cl := b.client(kgo.TransactionalID("writer"), kgo.DefaultProduceTopic("facts"))
+	must(t, cl.BeginTransaction())
+	for range responseBytes / 10 {
+		b.produce(cl, kgo.StringRecord("aborted"))
+	}
+	must(t, cl.EndTransaction(t.Context(), kgo.TryAbort))
+	b.produce(b.client(), &kgo.Record{Topic: "facts", Value: []byte("committed")})
+	reader := b.client(kgo.ConsumeTopics("facts"), kgo.FetchIsolationLevel(kgo.ReadCommitted()),
+		kgo.FetchMaxBytes(responseBytes))
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+	fetches := reader.PollFetches(ctx)
+	must(t, fetches.Err())
+	if got := values(fetches.Records()); len(got) != 1 || got[0] != "committed" {
+		t.Errorf("the first records are %q, want only the committed one", got)
+	}
+}

@@ -2,6 +2,7 @@ package broker
 
 import (
 	"errors"
+	"math"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -32,11 +33,28 @@ func (b *Broker) inspect(in *instance, req kmsg.Request) (kmsg.Response, error) 
 		}
 	case *kmsg.DeleteRecordsRequest:
 		keepLast(in.cluster, req)
+	case *kmsg.FetchRequest:
+		limitByPartition(req)
 	}
 	if err != nil {
 		in.log.Logf(kfake.LogLevelError, "cannot write the decision to commit: %v", err)
 	}
 	return nil, err
+}
+
+// limitByPartition moves the size limit of a fetch of committed records to each of its
+// partitions. If a response reaches the limit of the whole request, kfake leaves out the
+// list of aborted transactions, and the client takes their records for committed ones.
+func limitByPartition(req *kmsg.FetchRequest) {
+	if req.IsolationLevel == 0 {
+		return
+	}
+	for _, t := range req.Topics {
+		for i, p := range t.Partitions {
+			t.Partitions[i].PartitionMaxBytes = min(p.PartitionMaxBytes, req.MaxBytes)
+		}
+	}
+	req.MaxBytes = math.MaxInt32
 }
 
 // keepLast changes a request so that it spares the last record of each partition.
