@@ -69,7 +69,10 @@ type survey struct {
 }
 
 // outcome is how a transaction has ended.
-type outcome struct{ aborted bool }
+type outcome struct {
+	epoch   int16 // of its producer
+	aborted bool
+}
 
 type candidate struct {
 	key        string
@@ -89,8 +92,11 @@ func (s *survey) add(b *batch) {
 	}
 	var o *outcome
 	if b.inTransaction() {
-		if o = s.open[b.ProducerID]; o == nil {
-			o = new(outcome)
+		if o = s.open[b.ProducerID]; o != nil && o.epoch != b.ProducerEpoch {
+			o.aborted, o = true, nil // kfake has aborted it at a start, without a marker
+		}
+		if o == nil {
+			o = &outcome{epoch: b.ProducerEpoch}
 			s.open[b.ProducerID] = o
 		}
 	}
