@@ -35,6 +35,8 @@ type Range struct {
 type UnreadableError struct {
 	Range // From and To of the batch
 	Err   error
+	// Damaged is set if the bytes of the batch have changed since it was written.
+	Damaged bool
 }
 
 // Error names the batch and the reason.
@@ -149,9 +151,10 @@ func (r *Reader) passOver(ctx context.Context, err error) error {
 	var answer *kerr.Error
 	silent := errors.Is(err, context.DeadlineExceeded)
 	if !errors.As(err, &answer) && r.cl != nil && ctx.Err() == nil {
-		end, found := unreadable.Behind(ctx, r.cl, r.r.Topic, r.r.Partition, r.next)
+		end, damaged, found := unreadable.Check(ctx, r.cl, r.r.Topic, r.r.Partition, r.next)
 		if found == nil && end > r.next {
-			bad := &UnreadableError{Range{Topic: r.r.Topic, Partition: r.r.Partition, From: r.next, To: end}, err}
+			batch := Range{Topic: r.r.Topic, Partition: r.r.Partition, From: r.next, To: end}
+			bad := &UnreadableError{batch, err, damaged}
 			r.jump(end)
 			return bad
 		}
@@ -173,7 +176,15 @@ func (r *Reader) Close() {
 
 // All reads a range, and passes each record to the function "see". It skips batches that nobody can read.
 func All(ctx context.Context, kafka []kgo.Opt, brokers []string, r Range, see func(*kgo.Record) error) error {
-	reader := Open(kafka, brokers, r)
+	return all(ctx, Open(kafka, brokers, r), true, see)
+}
+
+// AllIntact is like [All], but returns an [UnreadableError] at a damaged batch.
+func AllIntact(ctx context.Context, kafka []kgo.Opt, brokers []string, r Range, see func(*kgo.Record) error) error {
+	return all(ctx, Open(kafka, brokers, r), false, see)
+}
+
+func all(ctx context.Context, reader *Reader, skipDamaged bool, see func(*kgo.Record) error) error {
 	defer reader.Close()
 	for {
 		records, err := reader.Next(ctx)
@@ -181,7 +192,7 @@ func All(ctx context.Context, kafka []kgo.Opt, brokers []string, r Range, see fu
 		switch {
 		case errors.Is(err, io.EOF):
 			return nil
-		case errors.As(err, &bad):
+		case errors.As(err, &bad) && (skipDamaged || !bad.Damaged):
 		case err != nil:
 			return err
 		}

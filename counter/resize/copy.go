@@ -173,16 +173,24 @@ func (r *Resizer) copyRange(
 	})
 }
 
-// readAll reads a partition, and counts what was read.
+// readAll reads a partition, and counts what was read. It fails at a damaged batch, whose
+// counts would be lost with the old topics. Only running counts may be damaged: the changelog
+// has the same counts.
 func (r *Resizer) readAll(ctx context.Context, from reader.Range, see func(*kgo.Record) error) error {
-	at := from.From
-	err := reader.All(ctx, r.cfg.Kafka, r.cfg.Brokers, from, func(rec *kgo.Record) error {
+	at, read := from.From, reader.AllIntact
+	if from.Topic == r.cfg.Topics.Live {
+		read = reader.All
+	}
+	err := read(ctx, r.cfg.Kafka, r.cfg.Brokers, from, func(rec *kgo.Record) error {
 		if rec.Offset >= at+progressEvery {
 			r.read(rec.Offset - at)
 			at = rec.Offset
 		}
 		return see(rec)
 	})
+	if bad := (*reader.UnreadableError)(nil); errors.As(err, &bad) && from.Topic != r.cfg.Topics.Resize {
+		return fmt.Errorf("%w: let another replica lead the partition; if there is no other replica, start the processors, and follow the remedy in their log", err)
+	}
 	if err == nil && from.To > at {
 		r.read(from.To - at)
 	}

@@ -11,6 +11,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -28,11 +29,20 @@ const patience = 10 * time.Second
 // reader's offset unchanged. To find out, it fetches the batch again, and uses the
 // client's decompressor.
 func Behind(ctx context.Context, cl *kgo.Client, topic string, partition int32, next int64) (int64, error) {
+	behind, _, err := Check(ctx, cl, topic, partition, next)
+	return behind, err
+}
+
+// Check is like [Behind]. It also reports whether the batch is damaged: then its checksum
+// shows that its bytes have changed since it was written.
+func Check(
+	ctx context.Context, cl *kgo.Client, topic string, partition int32, next int64,
+) (behind int64, damaged bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	listed, err := kadm.NewClient(cl).ListTopics(ctx, topic)
 	if err != nil {
-		return next, fmt.Errorf("find the leader of %s/%d: %w", topic, partition, err)
+		return next, false, fmt.Errorf("find the leader of %s/%d: %w", topic, partition, err)
 	}
 	p := kmsg.NewFetchRequestTopicPartition()
 	p.Partition, p.FetchOffset = partition, next
@@ -43,23 +53,34 @@ func Behind(ctx context.Context, cl *kgo.Client, topic string, partition int32, 
 	req.MaxBytes, req.Topics = 1, []kmsg.FetchRequestTopic{t}
 	answer, err := cl.Broker(int(listed[topic].Partitions[partition].Leader)).RetriableRequest(ctx, req)
 	if err != nil {
-		return next, fmt.Errorf("fetch a batch of %s/%d: %w", topic, partition, err)
+		return next, false, fmt.Errorf("fetch a batch of %s/%d: %w", topic, partition, err)
 	}
 	resp, ok := answer.(*kmsg.FetchResponse)
 	if !ok || len(resp.Topics) == 0 || len(resp.Topics[0].Partitions) == 0 {
-		return next, fmt.Errorf("fetch a batch of %s/%d: the answer does not include the partition", topic, partition)
+		return next, false, fmt.Errorf("fetch a batch of %s/%d: the answer does not include the partition", topic, partition)
 	}
 	got := &resp.Topics[0].Partitions[0]
 	decompressor, ok := cl.OptValue(kgo.WithDecompressor).(kgo.Decompressor)
 	if !ok {
-		return next, errors.New("the client has no decompressor")
+		return next, false, errors.New("the client has no decompressor")
 	}
 	opts := kgo.ProcessFetchPartitionOpts{Offset: next, KeepControlRecords: true}
 	read, after := kgo.ProcessFetchPartition(opts, got, decompressor, nil)
 	if len(read.Records) > 0 || after > next || got.ErrorCode != 0 {
-		return next, kerr.ErrorForCode(got.ErrorCode)
+		return next, false, kerr.ErrorForCode(got.ErrorCode)
 	}
-	return endOf(got.RecordBatches, next, got.HighWatermark), nil
+	return endOf(got.RecordBatches, next, got.HighWatermark), !intact(got.RecordBatches), nil
+}
+
+// intact reports whether the first batch of an answer matches its checksum.
+func intact(batch []byte) bool {
+	const lengthAt, lengthEnd, crcAt, crcEnd = 8, 12, 17, 21
+	if len(batch) < crcEnd {
+		return false
+	}
+	size := lengthEnd + int64(binary.BigEndian.Uint32(batch[lengthAt:]))
+	return size >= crcEnd && size <= int64(len(batch)) &&
+		crc32.Checksum(batch[crcEnd:size], crc32.MakeTable(crc32.Castagnoli)) == binary.BigEndian.Uint32(batch[crcAt:])
 }
 
 // endOf returns the offset after the first batch of an answer. The argument next is the

@@ -1,0 +1,83 @@
+package resize_test
+
+import (
+	"bytes"
+	"context"
+	"net"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/race"
+)
+
+// rottingConn changes a byte in each record of the video "rotten", while rots is set.
+type rottingConn struct {
+	net.Conn
+	rots *atomic.Bool
+}
+
+func (c rottingConn) Read(b []byte) (int, error) {
+	n, err := c.Conn.Read(b)
+	if c.rots.Load() {
+		copy(b, bytes.ReplaceAll(b[:n], []byte("rotten"), []byte("rottEn")))
+	}
+	return n, err
+}
+
+// A resize deletes the old changelog. So it refuses to copy a changelog that is damaged.
+// After either remedy it succeeds, and keeps the counts in the damaged batch.
+func TestDamagedChangelog(t *testing.T) {
+	race.SkipSlow(t)
+	for remedy, follow := range map[string]func(*counter){
+		"let another replica lead": func(*counter) {},
+		"follow the remedy in their log": func(c *counter) { // the scrub's remedy is to delete the changelog
+			if err := c.cluster.DeleteTopic(c.cfg.Topics.Changelog); err != nil {
+				c.Fatal(err)
+			}
+			c.start()()
+		},
+	} {
+		t.Run(remedy, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c := newCounter(t, 0)
+				c.cfg.CommitInterval, c.cfg.LiveInterval = time.Second, time.Second // so that minutes take little CPU time
+				like := func() {
+					if err := c.cl.ProduceSync(t.Context(), kgo.StringRecord("rotten")).FirstErr(); err != nil {
+						t.Fatal(err)
+					}
+					c.sent++
+				}
+				stop := c.start()
+				like()
+				time.Sleep(3 * time.Minute) // until the like is published
+				stop()
+				var rots atomic.Bool
+				r := c.open(kgo.Dialer(func(ctx context.Context, network, addr string) (net.Conn, error) {
+					conn, err := c.net.DialContext(ctx, network, addr)
+					return rottingConn{conn, &rots}, err
+				}))
+				plan, err := r.Plan(t.Context(), 2)
+				if err != nil {
+					t.Fatal(err)
+				}
+				rots.Store(true)
+				if err = r.Run(t.Context(), plan); err == nil || !strings.Contains(err.Error(), remedy) {
+					t.Fatalf("the resize ended with %v, want an error with the remedy", err)
+				}
+				rots.Store(false)
+				follow(c)
+				if err := <-c.command(t.Context(), 2); err != nil {
+					t.Fatal(err)
+				}
+				c.partitions = 2
+				like()
+				c.finish()
+			})
+		})
+	}
+}
