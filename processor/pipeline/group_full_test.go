@@ -1,0 +1,32 @@
+package pipeline_test
+
+import (
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// A processor whose groups have no room for it shows the broker's reason. It counts as soon
+// as there is room.
+func TestGroupThatIsFull(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newStorage(t)
+		health := new(parts)
+		s.cfg.Health = health
+		full := s.cluster.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.JoinGroup}, TopLevel: true, Err: kerr.GroupMaxSizeReached, Count: -1})
+		s.start()
+		s.like("cat", 3)
+		time.Sleep(20 * time.Second)
+		if why := health.of("count"); !strings.Contains(why, kerr.GroupMaxSizeReached.Error()) {
+			t.Errorf("not ready: %q, want the broker's reason", why)
+		}
+		full.Remove()
+		time.Sleep(time.Minute)
+		s.want("cat", 3)
+	})
+}
