@@ -46,10 +46,21 @@ func ours(value []byte) bool { return len(value) > 0 && value[0] > 0 && value[0]
 // [holdError]: without the record, counts would be missing.
 func (t *task) passRecord(rec *kgo.Record, reason error) error {
 	if ours(rec.Value) {
-		return holdf("%s/%d holds a record at offset %d that this processor cannot read (%v): start the version that wrote it; if no version of the processor wrote the record, %s", rec.Topic, rec.Partition, rec.Offset, reason, t.rebuildRemedy(rec.Topic))
+		return t.unknownRecord(rec, reason)
 	}
 	t.w.passOver(t.log, rec.Topic, rec.Offset, len(rec.Value), fmt.Errorf("no processor wrote it: %w", reason))
 	return nil
+}
+
+// unknownRecord returns the [holdError] for a record that cannot be parsed, but that a
+// processor may have written.
+func (t *task) unknownRecord(rec *kgo.Record, reason error) error {
+	return holdf("%s/%d holds a record at offset %d that this processor cannot read (%v): start the version that wrote it; if no version of the processor wrote the record, %s", rec.Topic, rec.Partition, rec.Offset, reason, t.rebuildRemedy(rec.Topic))
+}
+
+// damagedAt returns the [holdError] for a batch whose bytes have changed since it was written.
+func (t *task) damagedAt(topic string, offset int64, reason error) error {
+	return holdf("%s/%d is damaged at offset %d (%v): let another replica lead the partition; if there is no other replica, %s", topic, t.partition, offset, reason, t.rebuildRemedy(topic))
 }
 
 // rebuildRemedy returns what an operator should do if an internal topic cannot be read.
@@ -70,7 +81,7 @@ func (t *task) passKey(rec *kgo.Record) {
 // limits for decompression, and their headers state the right number of records.
 func (t *task) passBatch(topic string, b *unreadableBatch) error {
 	if !b.intact {
-		return holdf("%s/%d is damaged at offset %d (%v): let another replica lead the partition; if there is no other replica, %s", topic, t.partition, b.first, b.reason, t.rebuildRemedy(topic))
+		return t.damagedAt(topic, b.first, b.reason)
 	}
 	t.w.passOver(t.log, topic, b.first, len(b.bytes), fmt.Errorf("no processor wrote it: %w", b.reason))
 	return nil

@@ -221,3 +221,40 @@ func TestManyReplacedVideosOnASlowLink(t *testing.T) {
 		s.wantCounts(videos)
 	})
 }
+
+// Batches that cannot be read lie in all topics that a task searches after the positions are
+// lost, and after the changelog got a new leader. The task skips them.
+func TestUnreadableBatchesInASearch(t *testing.T) {
+	race.SkipSlow(t)
+	synctest.Test(t, func(t *testing.T) {
+		s := newStorage(t)
+		s.start()
+		s.like("cat", 7)
+		time.Sleep(25 * time.Second)
+		s.like("cat", 1)
+		s.stop()
+		topics, home := s.cfg.Topics, s.partitionOf("cat")
+		bomb := poison{2, 1, append(binary.AppendUvarint(nil, 2<<30), 0)}
+		bomb.produce(t, s.cl, topics.Repartition, home)
+		bomb.produce(t, s.cl, topics.Changelog, home)
+		bomb.produce(t, s.cl, topics.Aggregations[0], 0)
+		s.deleteTopic(topics.Positions)
+		if err := s.cluster.MoveTopicPartition(topics.Changelog, home, 0); err != nil {
+			t.Fatal(err)
+		}
+		s.start()
+		s.like("cat", 1)
+		time.Sleep(25 * time.Second)
+		var total int64
+		s.read(topics.Live, func(r *kgo.Record) {
+			running, err := likes.ParseRunningCounts(r.Value)
+			if err != nil {
+				t.Error(err)
+			}
+			total = running.Total
+		})
+		if total != 9 {
+			t.Errorf("the total is %d, want 9", total)
+		}
+	})
+}

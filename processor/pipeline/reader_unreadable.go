@@ -87,7 +87,7 @@ func (s *subscription) readAround(ctx context.Context) {
 		}
 		var f fetched
 		from := next
-		f, next, err = s.readStretch(ctx, leader, next, size)
+		f, next, err = s.requests().readStretch(ctx, leader, next, size, s.r.memory)
 		switch {
 		case errors.Is(err, errNoMemory):
 			err = nil
@@ -146,16 +146,18 @@ func (s *subscription) waitForTask(ctx context.Context, n int) bool {
 
 // readStretch reads up to size bytes of a partition, or up to the first batch
 // that cannot be read. It returns the offset to continue at.
-func (s *subscription) readStretch(ctx context.Context, from source, next int64, size int32) (fetched, int64, error) {
-	got, err := s.requests().fetch(ctx, from, next, size)
+func (r requests) readStretch(
+	ctx context.Context, from source, next int64, size int32, memory *readerMemory,
+) (fetched, int64, error) {
+	got, err := r.fetch(ctx, from, next, size)
 	if err != nil {
 		return fetched{}, next, err
 	}
 	opts := kgo.ProcessFetchPartitionOpts{
 		KeepControlRecords: true, Offset: next, IsolationLevel: kgo.ReadCommitted(),
-		Topic: s.at.topic, Partition: s.at.partition,
+		Topic: r.at.topic, Partition: r.at.partition,
 	}
-	read, after := kgo.ProcessFetchPartition(opts, got, s.r.memory, nil)
+	read, after := kgo.ProcessFetchPartition(opts, got, memory, nil)
 	f := fetched{records: read.Records}
 	stuck := after == next && len(got.RecordBatches) > 0 // fewer records than the header states
 	switch {

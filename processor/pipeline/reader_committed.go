@@ -1,0 +1,117 @@
+package pipeline
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/processor/window"
+)
+
+const (
+	// readTimeout bounds how long readCommitted waits for the next records. A broker
+	// aborts an open transaction of ours sooner, unless Config.TransactionTimeout is
+	// longer.
+	readTimeout = 2 * transactionTimeout
+	// readPause is the time until readCommitted asks again, if no records have come.
+	readPause = 50 * time.Millisecond
+	// readMemory limits the decompressed batches of one response, as in [readerMemory].
+	readMemory = 8 << 20
+)
+
+// readCommitted calls the callback for the committed records and the control records of a
+// partition, from an offset to the end that the partition has now. An offset of
+// -1 stands for the partition's start. readCommitted sends single requests, since the
+// reader serves one task per partition.
+//
+// It skips batches that cannot be read. But at a damaged batch in an internal topic it
+// returns a [holdError], since a processor may have written that batch.
+func (w *worker) readCommitted(
+	ctx context.Context, topic string, partition int32, from int64, see func(*kgo.Record) error,
+) error {
+	start, end, err := w.bounds(ctx, topic, partition)
+	if err != nil {
+		return err
+	}
+	at := topicPartition{topic, partition}
+	r := committedReader{w: w, requests: requests{w.reader.single, at}, epoch: window.NoEpoch}
+	for r.next = max(from, start); r.next < end; {
+		records, err := r.await(ctx)
+		if err != nil {
+			return fmt.Errorf("read %s/%d from offset %d: %w", topic, partition, r.next, err)
+		}
+		for _, rec := range records {
+			if rec.Offset >= end {
+				break
+			}
+			if err := see(rec); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// committedReader is the state of one call of readCommitted.
+type committedReader struct {
+	w        *worker
+	requests requests
+	leader   source
+	size     int32 // bytes that the next request asks for; 0 until the leader is known
+	next     int64
+	epoch    int32 // leader epoch of the last record
+}
+
+// await repeats its request until the reader has advanced, for at most readTimeout.
+func (r *committedReader) await(ctx context.Context) ([]*kgo.Record, error) {
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
+	var last error // the last error that the end of ctx has not caused
+	for from := r.next; ; {
+		records, err := r.read(ctx)
+		var held *holdError
+		var lost *kgo.ErrDataLoss
+		var answer *kerr.Error
+		switch {
+		case r.next > from:
+			return records, nil
+		case errors.As(err, &held), errors.As(err, &lost), errors.As(err, &answer) && !answer.Retriable:
+			return nil, err
+		case err != nil && ctx.Err() == nil:
+			last, r.size = err, 0
+		}
+		if !sleep(ctx, readPause) {
+			return nil, cmp.Or(last, ctx.Err())
+		}
+	}
+}
+
+// read sends one request for records. Each request asks for more than the one before.
+func (r *committedReader) read(ctx context.Context) (records []*kgo.Record, err error) {
+	if r.size == 0 {
+		if _, r.leader, err = r.requests.locate(ctx, r.next, r.epoch); err != nil {
+			return nil, err
+		}
+	}
+	r.size = min(max(2*r.size, minStretch), maxStretch)
+	memory := &readerMemory{inner: r.w.reader.memory.inner, most: readMemory}
+	f, after, err := r.requests.readStretch(ctx, r.leader, r.next, r.size, memory)
+	switch b, at := f.unreadable, r.requests.at; {
+	case b == nil:
+	case slices.Contains(r.w.cfg.Topics.Aggregations[:], at.topic):
+		r.w.passOver(r.w.cfg.Log.With("partition", at.partition), at.topic, b.first, len(b.bytes), b.reason)
+	case !b.intact:
+		return nil, (&task{w: r.w, partition: at.partition}).damagedAt(at.topic, b.first, b.reason)
+	}
+	if n := len(f.records); n > 0 {
+		r.epoch = f.records[n-1].LeaderEpoch
+	}
+	r.next = after
+	return f.records, err
+}
