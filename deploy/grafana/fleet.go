@@ -44,6 +44,7 @@ var fleet = dashboard{
 					{name: "likes lost by Kafka", query: happened(`likes_truncated_records_total`)},
 					{name: "dead letters", query: happened(`likes_dead_letters_total`)},
 					{name: "data passed over", query: happened(`likes_passed_over_total`)},
+					{name: "damaged changelogs", query: `sum(max_over_time(likes_damaged_changelogs[$__range]))`},
 					{name: "late likes", query: happened(`likes_late_total`)},
 					{name: "tasks began again", query: happened(`likes_tasks_interrupted_total`) + ` or vector(0)`},
 					{name: "processors removed", query: happened(`likes_removed_peers_total`)}}},

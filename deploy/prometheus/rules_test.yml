@@ -22,6 +22,7 @@ tests:
       - {series: 'likes_truncated_records_total{instance="p"}', values: '0x80'}
       - {series: 'likes_dead_letters_total{instance="p"}', values: '0x80'}
       - {series: 'likes_passed_over_total{instance="p",topic="video_clicks_ingestion"}', values: '0x80'}
+      - {series: 'likes_damaged_changelogs{instance="p"}', values: '0x80'}
       - {series: 'likes_clock_skew_seconds{instance="p"}', values: '0.2x80'}
       - {series: 'likes_disk_free_bytes{instance="p"}', values: '20000000000x80'}
       - {series: 'likes_gateway_kafka_up{instance="g"}', values: '1x80'}
@@ -52,6 +53,7 @@ tests:
       - {series: 'likes_truncated_records_total{instance="p"}', values: '0x40 7x40'}
       - {series: 'likes_dead_letters_total{instance="p"}', values: '0x40 7x40'}
       - {series: 'likes_passed_over_total{instance="p",topic="video_clicks_ingestion"}', values: '0x40 7x40'}
+      - {series: 'likes_damaged_changelogs{instance="p"}', values: '1x80'}
       - {series: 'likes_clock_skew_seconds{instance="p"}', values: '-3x80'}
       - {series: 'likes_disk_free_bytes{instance="p"}', values: '1000000x80'}
       - {series: 'likes_gateway_kafka_up{instance="g"}', values: '0x80'}
@@ -60,6 +62,7 @@ tests:
       - expr: 'group by (alertname) (ALERTS{alertstate="firing"})'
         eval_time: 20m
         exp_samples: &all
+          - {labels: '{alertname="ChangelogDamaged"}', value: 1}
           - {labels: '{alertname="ClockWrong"}', value: 1}
           - {labels: '{alertname="DataPassedOver"}', value: 1}
           - {labels: '{alertname="DeadLetters"}', value: 1}

@@ -93,6 +93,8 @@ func (c *countRun) lead(ctx context.Context) error {
 	defer tick.Stop()
 	due := time.NewTimer(0) // fires when running counts are due
 	defer due.Stop()
+	replaced, stopScrub := c.startScrub(ctx)
+	defer stopScrub()
 	for {
 		if c.txnDone == nil {
 			if c.counter.Full() {
@@ -124,6 +126,8 @@ func (c *countRun) lead(ctx context.Context) error {
 			if err := c.finishTxn(ctx, err); err != nil {
 				return err
 			}
+		case videos := <-replaced:
+			c.repair.addAll(videos)
 		case <-due.C:
 		case <-tick.C:
 			c.limitVideos()

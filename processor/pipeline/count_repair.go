@@ -35,6 +35,12 @@ func (r *changelogRepair) add(video []byte, foreign bool) {
 	r.videos[string(video)] = foreign
 }
 
+func (r *changelogRepair) addAll(videos map[string]bool) {
+	for video, foreign := range videos {
+		r.add([]byte(video), foreign)
+	}
+}
+
 // checkChangelog looks for foreign and for lost records in the changelog after a
 // transaction. Its arguments are the transaction's last changelog record, and the
 // number of its changelog records. The offsets show whether any records

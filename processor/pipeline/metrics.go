@@ -22,6 +22,8 @@ type metrics struct {
 	commitSeconds             *prometheus.HistogramVec
 	finalDelay                prometheus.Histogram
 	parts                     prometheus.Counter
+	scrubs                    prometheus.Counter
+	damagedChangelogs         prometheus.Gauge
 	throttled                 prometheus.Counter
 	heldUp, memory            *prometheus.GaugeVec
 	tasks                     taskMetrics
@@ -61,6 +63,9 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 			Help: "Time from the end of a window to the commit of its final counts.", Buckets: prometheus.ExponentialBuckets(1, 2, 16)}),
 		parts:     counter("parts_total", "Times that the repartition topic was read again for another part of the videos, since not all videos fit into memory."),
 		throttled: counter("throttled_seconds_total", "How long brokers have made this process wait because of a quota."),
+		scrubs:    counter("scrubs_total", "Times that a partition of the changelog was checked from its start to its end."),
+		damagedChangelogs: prometheus.NewGauge(prometheus.GaugeOpts{Namespace: "likes", Name: "damaged_changelogs",
+			Help: "Partitions of the changelog in which the scrub has found data that would stop a restore."}),
 		heldUp: prometheus.NewGaugeVec(prometheus.GaugeOpts{Namespace: "likes", Name: "held_up_tasks",
 			Help: "Tasks that are not ready, by cause. A stage that has not joined its group counts as one task."}, []string{"stage", "cause"}),
 		memory: prometheus.NewGaugeVec(prometheus.GaugeOpts{Namespace: "likes", Name: "memory_bytes",
@@ -76,7 +81,7 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 	for _, c := range append(m.peers.All(), m.read, m.dead, m.lost, m.truncated, m.ahead, m.repeated,
 		m.counted, m.late, m.unlikes, m.published,
 		m.announced, m.passedOver, m.skew, m.interrupted, m.transactions, m.commitSeconds, m.finalDelay,
-		m.throttled, m.heldUp, m.memory, m.parts) {
+		m.throttled, m.heldUp, m.memory, m.parts, m.scrubs, m.damagedChangelogs) {
 		if err := r.Register(c); err != nil {
 			return nil, fmt.Errorf("register metrics: %w", err)
 		}

@@ -91,6 +91,8 @@ type worker struct {
 	fewSince            time.Time // since when there have been too few brokers; zero while there are enough
 	peers               *group.Peers
 	host                group.Host // the host at which other processors reach this machine
+
+	scrubTurn chan struct{} // full while a scrub reads or pauses, so that all scrubs share one pace
 }
 
 func newWorker(cfg Config, m *metrics, clock *brokerClock) (*worker, error) {
@@ -101,6 +103,7 @@ func newWorker(cfg Config, m *metrics, clock *brokerClock) (*worker, error) {
 		return nil, fmt.Errorf("create compressor: %w", err)
 	}
 	w := &worker{cfg: &cfg, metrics: m, ids: make(map[string]window.TopicID), clock: clock, compressor: compressor}
+	w.scrubTurn = make(chan struct{}, 1)
 	read := []string{cfg.Topics.Ingestion, cfg.Topics.Positions, cfg.Topics.Repartition, cfg.Topics.Changelog}
 	for _, topic := range read {
 		m.passedOver.WithLabelValues(topic) // at 0, so that an alert sees the first increase

@@ -118,6 +118,12 @@ spec:
           annotations:
             summary: 'Data in {{ $labels.topic }} was skipped: it could not be read, or it was not written by a processor'
             remedy: 'The log of {{ $labels.instance }} has offset and reason.'
+        - alert: ChangelogDamaged
+          expr: likes_damaged_changelogs > 0
+          labels: {severity: ticket}
+          annotations:
+            summary: 'The changelog is damaged: the stores of {{ $labels.instance }} are the only copy of some counts'
+            remedy: 'Keep the stores, and follow the line "a restore would fail" in the log of {{ $labels.instance }}.'
         - alert: ClockWrong
           expr: abs(likes_clock_skew_seconds) > 1
           for: 5m

@@ -1,0 +1,209 @@
+package pipeline
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/likes"
+	"distributed-counter/processor/schema"
+	"distributed-counter/processor/window"
+)
+
+const (
+	// scrubAfter is the time from a takeover to the first round of a scrub. It is also
+	// the time until a scrub tries again after an error.
+	scrubAfter = time.Minute
+	// scrubRest is the time between two rounds.
+	scrubRest = time.Hour
+	// scrubBytes is how much a scrub asks for at once. It gets at least one whole batch.
+	scrubBytes = 64 << 10
+	// After each response, all scrubs of the process pause for scrubPause, plus
+	// scrubRecordPause for each record in the response.
+	scrubPause       = time.Second
+	scrubRecordPause = time.Millisecond
+	// scrubMemory limits the decompressed batches of one response, as in [readerMemory].
+	scrubMemory = 1 << 20
+	// maxScrubVideos is the number of videos without counts at which a scrub hands them to
+	// its task, even if the round has not ended.
+	maxScrubVideos = 10_000
+)
+
+// scrub slowly reads a partition of the changelog from its start to its end, again and again.
+// Otherwise only a restore from nothing would read old records, and would find damage
+// when no store is left to repair it. Decision 34 has the reasons.
+type scrub struct {
+	t        *task
+	requests requests
+	replaced chan map[string]bool // to the task, which writes these videos again
+	videos   map[string]bool      // as in [changelogRepair], for the records read so far
+	next     int64                // offset of the next record to check; -1 before a round
+	end      int64                // the round ends at this offset
+	damaged  bool                 // the record at next would stop a restore
+}
+
+// startScrub starts the scrub of the task's partition. The channel delivers videos whose
+// last record has no counts. stop ends the scrub, and waits for it.
+func (t *countTask) startScrub(ctx context.Context) (replaced <-chan map[string]bool, stop func()) {
+	s := &scrub{
+		t: t.task, requests: requests{t.w.reader.single, topicPartition{t.w.cfg.Topics.Changelog, t.partition}},
+		replaced: make(chan map[string]bool), videos: make(map[string]bool), next: -1,
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	var running sync.WaitGroup
+	running.Go(func() { s.run(ctx) })
+	return s.replaced, func() { cancel(); running.Wait() }
+}
+
+func (s *scrub) run(ctx context.Context) {
+	defer func() {
+		if s.damaged {
+			s.t.w.metrics.damagedChangelogs.Dec() // the next scrub finds the damage again
+		}
+	}()
+	for pause := scrubAfter; sleep(ctx, pause); {
+		pause = scrubAfter
+		var damage *holdError
+		switch err := s.round(ctx); {
+		case err == nil:
+			s.t.w.metrics.scrubs.Inc()
+			s.next, pause = -1, scrubRest
+		case errors.As(err, &damage):
+			if !s.damaged {
+				s.damaged = true
+				s.t.w.metrics.damagedChangelogs.Inc()
+				s.t.log.Error("a restore would fail on the changelog: counting goes on, keep the stores until this is mended", "err", err)
+			}
+		case errors.Is(err, kerr.OffsetOutOfRange):
+			s.next = -1
+		case ctx.Err() == nil:
+			s.t.log.Debug("cannot scrub the changelog", "err", err) // the task reports what is wrong with Kafka
+		}
+	}
+}
+
+// round begins or continues a round. At a record that would stop a restore, it returns a
+// [holdError], and the next call reads that record again. The end of a round is fixed when
+// the round begins, since the changelog may grow faster than the scrub reads.
+func (s *scrub) round(ctx context.Context) (err error) {
+	if s.next < 0 {
+		clear(s.videos)
+		if s.end, err = s.t.offset(ctx, s.t.w.admin.ListCommittedOffsets, s.requests.at.topic); err != nil {
+			return err
+		}
+	}
+	next, leader, err := s.requests.locate(ctx, s.next, window.NoEpoch)
+	if err != nil {
+		return err
+	}
+	for s.next = next; s.next < s.end; {
+		if err := s.step(ctx, leader); err != nil {
+			return err
+		}
+		if len(s.videos) >= maxScrubVideos {
+			s.handOver(ctx)
+		}
+	}
+	s.handOver(ctx)
+	return ctx.Err()
+}
+
+// step waits for its turn, checks the next records, and pauses.
+func (s *scrub) step(ctx context.Context, leader source) error {
+	select {
+	case s.t.w.scrubTurn <- struct{}{}:
+		defer func() { <-s.t.w.scrubTurn }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	from := s.next
+	records, err := s.read(ctx, leader)
+	if s.damaged && s.next > from {
+		s.damaged = false
+		s.t.w.metrics.damagedChangelogs.Dec()
+		s.t.log.Info("the changelog can be read again", "offset", from)
+	}
+	if !sleep(ctx, scrubPause+time.Duration(records)*scrubRecordPause) {
+		return ctx.Err()
+	}
+	return err
+}
+
+// read checks the records of one response, and returns their number.
+func (s *scrub) read(ctx context.Context, leader source) (records int, err error) {
+	topic := s.requests.at.topic
+	memory := &readerMemory{inner: s.t.w.reader.memory.inner, most: scrubMemory}
+	f, after, err := s.requests.readStretch(ctx, leader, s.next, scrubBytes, memory)
+	switch {
+	case errors.Is(err, kerr.CorruptMessage):
+		return 0, s.t.damagedAt(topic, s.next, err)
+	case err != nil && !errors.Is(err, errNoMemory):
+		return 0, err
+	case f.unreadable != nil && !f.unreadable.intact:
+		return 0, s.t.damagedAt(topic, f.unreadable.first, f.unreadable.reason)
+	case after == s.next:
+		// Kafka has lost the end of the changelog since the round began.
+		return 0, fmt.Errorf("no record at offset %d: %w", after, kerr.OffsetOutOfRange)
+	}
+	for _, rec := range f.records {
+		if err := s.check(rec); err != nil {
+			s.next = rec.Offset
+			return len(f.records), err
+		}
+	}
+	s.next = after
+	return len(f.records), nil
+}
+
+// check returns a [holdError] if a restore would stop at a record. It notes the videos whose
+// last record has no counts. Other foreign records do no harm, and were reported when they came.
+func (s *scrub) check(rec *kgo.Record) error {
+	var err error
+	_, erased := schema.ErasedUntil(rec)
+	switch {
+	case rec.Attrs.IsControl():
+	case string(rec.Key) == string(positionKey):
+		_, err = window.ParsePosition(rec.Value)
+	case likes.CheckVideoID(rec.Key) != nil:
+	case schema.IsNoCounts(rec):
+		s.videos[string(rec.Key)] = false
+	case erased:
+		delete(s.videos, string(rec.Key))
+	default:
+		if _, err = window.ParseVideo(rec.Value); err != nil {
+			s.videos[string(rec.Key)] = true
+		} else {
+			delete(s.videos, string(rec.Key))
+		}
+	}
+	if err != nil && ours(rec.Value) {
+		return s.t.unknownRecord(rec, err)
+	}
+	return nil
+}
+
+// handOver gives the task the videos whose last record had no counts. A video may have got a
+// newer record since. That does no harm: the task writes the counts that it has now.
+func (s *scrub) handOver(ctx context.Context) {
+	foreign := 0
+	for _, is := range s.videos {
+		if is {
+			foreign++
+		}
+	}
+	if foreign > 0 {
+		s.t.w.metrics.passedOver.WithLabelValues(s.requests.at.topic).Add(float64(foreign))
+		s.t.log.Warn("another program has replaced counts in the changelog: writing them again from the store",
+			"topic", s.requests.at.topic, "videos", foreign)
+	}
+	select {
+	case s.replaced <- s.videos:
+		s.videos = make(map[string]bool)
+	case <-ctx.Done():
+	}
+}
