@@ -33,6 +33,7 @@ var interferences = []interference{
 	{"delete-groups", func(w *world, _ random) { w.whileStopped(w.deleteGroups) }, false},
 	{"adopt", (*world).adopt, true},
 	{"cut-power", (*world).cutPower, true},
+	{"elect-unclean", (*world).electUnclean, true},
 	{"resize", (*world).resize, true},
 	{"erase", (*world).erase, true},
 }

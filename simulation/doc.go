@@ -59,6 +59,7 @@
 //     fault "intrude"), or end without a response
 //   - the broker is away, or returns errors, before or after it has handled a
 //     request
+//   - the leaders of partitions move among three brokers
 //   - ingestion partitions are added; a processor reads slowly
 //   - gateways are stopped, killed or cut off, hang, or read slowly; viewers change
 //     their rooms, disconnect without notice, or do not read for a while
@@ -67,6 +68,8 @@
 //     200, and sometimes the 200 is lost on its way to the client
 //   - strangers write into the topics of the processors, in transactions that stay
 //     open for a while and are then committed or aborted
+//   - strangers write hostile batches: these decompress to too much, are not compressed
+//     as they state, have an unknown codec, or are damaged
 //   - the clocks of the broker and of the processors are wrong by up to a minute
 //   - memory is too small for the videos of a window, links are narrow, disks are slow
 //     or full, stores take long to open, or a stranger floods the ingestion topic
@@ -75,7 +78,8 @@
 //
 //   - an administrator deletes a topic, records or groups, resizes the counter,
 //     moves it to copies of its topics, or erases videos
-//   - several topics lose their newest records in a power cut
+//   - several topics lose their newest records: in a power cut while the processors are
+//     stopped, or in an unclean election while they run
 //   - something holds up counting
 //
 // # What must hold
@@ -95,7 +99,7 @@
 //	    ingestion topic equals the totals; a store that is rebuilt from the
 //	    changelog equals the store that was kept
 //	I6  every record that is not a like is in the dead letter topic, byte for
-//	    byte, with the reason
+//	    byte, with the reason. So is every hostile batch of the ingestion topic
 //	I7  a viewer gets only counts of the videos that it watches. These counts equal
 //	    committed records, and come in the order of those records. The viewer has
 //	    each count, or a newer one, at most two seconds after the count becomes
@@ -124,11 +128,16 @@
 // # What it cannot do
 //
 // All goroutines of a world have the same fake time. A clock that is wrong is
-// always wrong by the same amount. kfake does not cut off the end of a partition
-// while it runs, and elects no unclean leader. The observer's client would stop at a
-// batch that cannot be read. These cases are tested in processor/pipeline and, on
-// Apache Kafka, in chaos. All processes share one heap, so a world cannot measure
-// the resident memory of a processor. The tests in the folders processor and chaos measure it.
+// always wrong by the same amount. kfake cannot shorten a partition while it runs,
+// so an unclean election restarts all brokers. A partition never loses only a part
+// of a transaction's records.
+//
+// No batch has fewer records than its header states, since the client would request it
+// again without a pause, and fake time would stand still. Only the ingestion topic gets
+// damaged batches. The tests in processor/pipeline and in chaos have the other cases.
+//
+// All processes share one heap, so a world cannot measure the resident memory of a
+// processor. The tests in the folders processor and chaos measure it.
 //
 // # What a seed repeats
 //

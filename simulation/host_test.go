@@ -75,6 +75,9 @@ func (h *host) start() *life {
 	if h.w.mutate != nil {
 		l.wire.mutate = func(f *frame) { h.w.mutate(l, f) }
 	}
+	if h.w.plan.hostileEvery > 0 {
+		l.wire.spoil = spoilBatches
+	}
 	cfg := h.w.cfg
 	cfg.Member = h.name
 	cfg.ClockWrong = h.clockWrong

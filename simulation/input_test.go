@@ -117,16 +117,25 @@ func (j *judge) dead() {
 		}
 		letters[at] = r
 	}
-	sent := 0
+	sent, rest := 0, 0 // rest counts the records that are left of a hostile batch
 	for _, r := range j.snapshot.topic(j.w.topics.Ingestion) {
 		reason := invalidReason(r)
+		if rest > 0 {
+			rest--
+			continue
+		}
 		if reason == "" {
 			continue
 		}
-		sent++
 		at := fmt.Sprintf("%s/%d@%d", r.Topic, r.Partition, r.Offset)
 		d := letters[at]
 		delete(letters, at)
+		if b := hostileKind(r); b != nil {
+			j.deadBatch(at, b, d)
+			rest = b.offsets - 1
+			continue
+		}
+		sent++
 		switch {
 		case d == nil:
 			j.addViolation("I6: no dead letter for %s, which is not a like: %s", at, reason)

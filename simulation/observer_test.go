@@ -68,7 +68,7 @@ func observe(opts []kgo.Opt, brokers, topics []string) *observer {
 		kgo.ConsumeTopics(topics...),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
 		kgo.FetchIsolationLevel(kgo.ReadUncommitted()),
-		kgo.KeepControlRecords(),
+		kgo.KeepControlRecords(), kgo.WithDecompressor(knowsHostile{kgo.DefaultDecompressor()}),
 		kgo.MetadataMaxAge(2*time.Second), kgo.MetadataMinAge(100*time.Millisecond),
 		kgo.FetchMaxBytes(64<<20), kgo.FetchMaxPartitionBytes(16<<20),
 	)...)

@@ -27,6 +27,7 @@ type plan struct {
 	memory, bandwidth, flood                          int
 	diskDelay                                         time.Duration
 	gateways, viewers                                 int
+	moveEvery, hostileEvery                           time.Duration
 	interferences                                     []string // what an administrator does after the faults
 	holdUps                                           []string // they follow the interferences, one at a time
 
@@ -67,6 +68,8 @@ func (p *plan) fields() []planField {
 		{"flood", &p.flood, "records that a stranger writes at once into the ingestion topic"},
 		{"gateways", &p.gateways, "gateways g1, g2, …, which have faults of their own"},
 		{"viewers", &p.viewers, "viewers that watch through the gateways"},
+		{"move-every", &p.moveEvery, "time between two moves of leaders among three brokers, on average; with 0s, no leader moves"},
+		{"hostile-every", &p.hostileEvery, "time between two batches that cannot be read, on average; with 0s, there are none"},
 		{"interferences", &p.interferences, "what an administrator does after the faults, one by one: " + strings.Join(interferenceNames(), " ")},
 		{"hold-ups", &p.holdUps, "what holds up counting after the faults, one by one: " + strings.Join(holdUpNames(), " ")},
 		{"skip-faults", &p.skipFaults, "kinds of fault that do not strike: " + strings.Join(faultNames(), " ")},
@@ -190,6 +193,7 @@ func randomPlan(seed uint64) plan {
 	if slices.Contains(p.interferences, "adopt") {
 		p.skew, p.hostSkew = 0, 0 // otherwise the broker would give the copies new times
 	}
+	p.mischief(w.rand("mischief", 0))
 	p.standbys = pick(r, []int{0, 1, 1, 1, 2})
 	p.scarcity(w.rand("scarcity", 0))
 	return p

@@ -3,7 +3,6 @@ package simulation_test
 import (
 	"encoding/binary"
 	"fmt"
-	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -15,14 +14,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// startCluster starts the broker. In a world with a power cut, the broker keeps its data on
-// disk, and loads that data when it starts again.
+// startCluster starts the brokers. In a world in which partitions lose their newest records, the
+// brokers keep their data on disk, and load that data when they start again.
 func (w *world) startCluster() {
-	opts := []kfake.Opt{kfake.NumBrokers(1), kfake.Ports(9092), kfake.ListenFn(w.net.Listen),
+	opts := []kfake.Opt{kfake.Ports([]int{9092, 9093, 9094}[:w.plan.brokers()]...), kfake.ListenFn(w.net.Listen),
 		// Turn off kfake's cleaner, because it can lose the newest value of a key. The broker that is
 		// embedded in standalone runs without a cleaner, too.
 		kfake.BrokerConfigs(map[string]string{"log.cleaner.backoff.ms": "999999999999"})}
-	if slices.Contains(w.plan.interferences, "cut-power") {
+	if w.plan.losesEnds() {
 		if w.disk == "" {
 			dir, err := os.MkdirTemp("", "simulation")
 			if err != nil {
@@ -40,6 +39,14 @@ func (w *world) startCluster() {
 	if w.plan.skew != 0 || w.plan.hostSkew != 0 {
 		w.stampRecords()
 	}
+	if w.plan.losesEnds() || w.plan.moveEvery > 0 {
+		w.answerEpochs()
+	}
+}
+
+// losesEnds reports whether partitions lose their ends in the world of a plan.
+func (p *plan) losesEnds() bool {
+	return slices.Contains(p.interferences, "cut-power") || slices.Contains(p.interferences, "elect-unclean")
 }
 
 // cutPower restarts the broker after a power cut. Several topics have lost their newest
@@ -47,12 +54,19 @@ func (w *world) startCluster() {
 // later. By then, new likes may have the offsets of lost ones.
 func (w *world) cutPower(rng random) { w.whileStopped(func() { w.loseEnds(rng) }) }
 
+// electUnclean gives partitions to brokers that lack their newest records, while the processors
+// run. kfake cannot shorten a partition while it runs, so all brokers restart at that instant.
+func (w *world) electUnclean(rng random) {
+	w.counters.add("unclean elections")
+	w.loseEnds(rng)
+}
+
 // losesChangelog reports whether Kafka loses the changelog or its end in this world. In such a
 // world, Kafka does not lose the end of the repartition topic: if both are lost, late likes can
 // count twice or not at all, as README.md states.
 func (w *world) losesChangelog() bool {
 	return slices.Contains(w.plan.interferences, "delete-changelog") ||
-		slices.Contains(w.plan.interferences, "cut-power") && w.rand("changelog", 0).oneIn(2)
+		w.plan.losesEnds() && w.rand("changelog", 0).oneIn(2)
 }
 
 func (w *world) loseEnds(rng random) {
@@ -65,6 +79,7 @@ func (w *world) loseEnds(rng random) {
 	w.lostSums = w.lostSums || slices.Contains(topics, w.topics.Repartition)
 	w.cluster.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Produce}, Err: kerr.NotEnoughReplicas, Count: -1})
 	time.Sleep(time.Second) // let the requests in flight arrive
+	w.cluster.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.EndTxn, kmsg.InitProducerID}, Err: kerr.CoordinatorNotAvailable, Count: -1})
 	ends := make(map[topicPartition]int64)
 	share := pick(rng, []int64{1, 10}) // if little is lost, new likes soon have offsets beyond the old end
 	for _, topic := range topics {
@@ -77,23 +92,19 @@ func (w *world) loseEnds(rng random) {
 			ends[topicPartition{topic, p.Partition}] = p.HighWatermark - rng.Int64N(most+1)
 		}
 	}
+	before := w.partitionLeaders()
 	w.cluster.Close()
 	for at, end := range ends {
 		w.truncate(at, end)
 	}
 	w.startCluster()
+	w.restoreEpochs(before)
 	for at := range ends {
 		end := w.cluster.PartitionInfo(at.topic, at.partition).HighWatermark
 		w.note("%s/%d has lost its end from offset %d", at.topic, at.partition, end)
 		ends[at] = end
-		if err := w.cluster.MoveTopicPartition(at.topic, at.partition, 0); err != nil { // begins an epoch
-			panic(err)
-		}
+		w.elect(at, w.rand(at.topic, int(at.partition)))
 	}
-	w.cluster.ControlKey(kmsg.OffsetForLeaderEpoch.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
-		w.cluster.KeepControl()
-		return endsOfEpochs(r.(*kmsg.OffsetForLeaderEpochRequest), ends), nil, true
-	})
 	w.observer.cutOff(ends)
 	time.Sleep(rng.around(5 * time.Second))
 }
@@ -102,6 +113,9 @@ func (w *world) loseEnds(rng random) {
 // If a transaction is open at that offset, truncate cuts at the next offset at which none is open.
 func (w *world) truncate(at topicPartition, end int64) {
 	names, err := filepath.Glob(filepath.Join(w.disk, "partitions", fmt.Sprintf("%s-%d", at.topic, at.partition), "*.dat"))
+	if err == nil && len(names) == 0 && end == 0 {
+		return // the partition never had a record
+	}
 	if err != nil || len(names) != 1 {
 		panic(fmt.Sprintf("simulation: %s/%d has the files %q: %v", at.topic, at.partition, names, err))
 	}
@@ -127,27 +141,6 @@ func (w *world) truncate(at topicPartition, end int64) {
 	}
 }
 
-// endsOfEpochs answers a request for the ends of epochs as Kafka does: the first epoch
-// of a partition ends where the partition was cut. kfake returns this end only after
-// the next record is written.
-func endsOfEpochs(r *kmsg.OffsetForLeaderEpochRequest, ends map[topicPartition]int64) kmsg.Response {
-	resp := r.ResponseKind().(*kmsg.OffsetForLeaderEpochResponse)
-	for _, t := range r.Topics {
-		rt := kmsg.NewOffsetForLeaderEpochResponseTopic()
-		rt.Topic = t.Topic
-		for _, p := range t.Partitions {
-			rp := kmsg.NewOffsetForLeaderEpochResponseTopicPartition()
-			rp.Partition, rp.LeaderEpoch, rp.EndOffset = p.Partition, p.LeaderEpoch, math.MaxInt64
-			if end, cut := ends[topicPartition{t.Topic, p.Partition}]; cut && p.LeaderEpoch == 0 {
-				rp.EndOffset = end
-			}
-			rt.Partitions = append(rt.Partitions, rp)
-		}
-		resp.Topics = append(resp.Topics, rt)
-	}
-	return resp
-}
-
 // cutOff notes that partitions have lost their ends, and resumes reading each partition at its new end.
 func (o *observer) cutOff(ends map[topicPartition]int64) {
 	next := make(map[string]map[int32]kgo.Offset)
@@ -168,7 +161,9 @@ func (o *observer) cutOff(ends map[topicPartition]int64) {
 			}
 		}
 		o.past[at] = append(o.past[at], h.records[end:]...)
-		o.parts[at] = &history{records: slices.Clone(h.records[:end]), open: make(map[int64][]*seen)}
+		if int64(len(h.records)) > end { // otherwise a transaction may still be open
+			o.parts[at] = &history{records: slices.Clone(h.records[:end]), open: make(map[int64][]*seen)}
+		}
 	}
 	o.mu.Unlock()
 	o.cl.AddConsumePartitions(next)

@@ -57,6 +57,8 @@ func (s *shrinker) shrinkSizes() (changed bool) {
 		func(p *plan) { p.hostSkew = 0 },
 		func(p *plan) { p.memory, p.bandwidth, p.diskDelay, p.flood = 0, 0, 0, 0 },
 		func(p *plan) { p.interferences = nil },
+		func(p *plan) { p.moveEvery = 0 },
+		func(p *plan) { p.hostileEvery = 0 },
 		func(p *plan) { p.chaos = max(leastChaos, p.chaos/2).Truncate(time.Second) },
 		func(p *plan) { p.hosts = 2 },
 		func(p *plan) { p.ingestionPartitions = 1 },

@@ -23,6 +23,7 @@ import (
 type wire struct {
 	net       *kfake.VirtualNetwork
 	mutate    func(f *frame)               // changes requests in flight; for mutation tests
+	spoil     func(response []byte)        // changes responses in flight; may be nil
 	transfer  func(f *frame) time.Duration // how long a frame takes because of its size
 	throttled atomic.Bool                  // the broker asks producers to pause
 
@@ -240,6 +241,9 @@ func (l *link) answer(f *frame) bool {
 	corr := int32(binary.BigEndian.Uint32(f.raw[4:]))
 	if version, ok := l.produces.LoadAndDelete(corr); ok && l.w.throttled.Load() {
 		throttle(f, version.(int16))
+	}
+	if l.w.spoil != nil {
+		l.w.spoil(f.raw)
 	}
 	l.mu.Lock()
 	t := l.fired[corr]

@@ -29,6 +29,7 @@ type world struct {
 	strikes    int // the number of strikes so far
 	net        kfake.VirtualNetwork
 	cluster    *kfake.Cluster
+	epochs     epochs
 	disk       string          // the broker's data folder, or "" if it has none
 	cfg        pipeline.Config // the configuration that all processors share; each adds its own fields
 	topics     likes.Topics
@@ -242,6 +243,9 @@ func (l *logs) Handle(_ context.Context, r slog.Record) error {
 		if strings.Contains(line, sign.text) {
 			l.w.counters.add(sign.what)
 		}
+	}
+	if strings.Contains(line, "a restore would fail") {
+		l.w.addViolation("the scrub reports damage, but there is none: %s", line)
 	}
 	l.w.note("%s", line)
 	return nil

@@ -1,0 +1,171 @@
+package simulation_test
+
+import (
+	"bytes"
+	"compress/gzip"
+	"context"
+	"encoding/binary"
+	"hash/crc32"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// hostileBatch is a kind of batch that processors cannot read.
+type hostileBatch struct {
+	name    string
+	codec   kgo.CompressionCodecType
+	offsets int    // how many records its header states
+	records []byte // as they are sent
+	reason  string // a part of the reason in its dead letter
+	// spoil, if set, changes the batch on its way to a processor: kfake would refuse
+	// to store such a batch.
+	spoil func(batch []byte)
+}
+
+// The layout of a batch.
+const batchCRCAt, batchCRCFrom, batchCodecAt, batchHeader = 17, 21, 22, 61
+
+// hostileValue begins the value of each record that the observer sees in place of a hostile
+// batch. The name of the kind follows.
+const hostileValue = strangerValue + "batch: "
+
+var hostileBatches = sync.OnceValue(func() []hostileBatch {
+	var zeros bytes.Buffer
+	w := gzip.NewWriter(&zeros)
+	_, _ = w.Write(make([]byte, 17<<20)) // a buffer does not fail
+	_ = w.Close()
+	return []hostileBatch{
+		{"claims two gigabytes", kgo.CodecSnappy, 1, append(binary.AppendUvarint(nil, 2<<30), 0), "once decompressed", nil},
+		{"inflates too much", kgo.CodecGzip, 2, zeros.Bytes(), "once decompressed", nil},
+		{"is not compressed", kgo.CodecGzip, 3, []byte("no gzip"), "decompress", nil},
+		{"has an unknown codec", kgo.CodecNone, 1, standIns("has an unknown codec", 1), "codec", func(batch []byte) {
+			batch[batchCodecAt] |= 7
+			seal(batch)
+		}},
+		{"is damaged", kgo.CodecNone, 2, standIns("is damaged", 2), "crc", func(batch []byte) { batch[batchCRCAt] ^= 1 }},
+	}
+})
+
+// standIns encodes the n records that the observer sees in place of a hostile batch.
+func standIns(name string, n int) (records []byte) {
+	for i := range n {
+		r := kmsg.Record{OffsetDelta: int32(i), Value: []byte(hostileValue + name)}
+		r.Length = int32(len(r.AppendTo(nil)) - 1) // without the length itself, which is 0 and takes a byte
+		records = r.AppendTo(records)
+	}
+	return records
+}
+
+// hostileKind returns the kind of batch that a record stands for, or nil.
+func hostileKind(r *seen) *hostileBatch {
+	if name, ok := bytes.CutPrefix(r.Value, []byte(hostileValue)); ok {
+		for i, b := range hostileBatches() {
+			if b.name == string(name) {
+				return &hostileBatches()[i]
+			}
+		}
+	}
+	return nil
+}
+
+func seal(batch []byte) {
+	binary.BigEndian.PutUint32(batch[batchCRCAt:], crc32.Checksum(batch[batchCRCFrom:], crc32.MakeTable(crc32.Castagnoli)))
+}
+
+// knowsHostile is the observer's decompressor. It returns stand-ins for a hostile batch, so
+// that the observer gets each offset.
+type knowsHostile struct{ kgo.Decompressor }
+
+// Decompress implements [kgo.Decompressor].
+func (d knowsHostile) Decompress(src []byte, codec kgo.CompressionCodecType) ([]byte, error) {
+	if codec != kgo.CodecNone {
+		for _, b := range hostileBatches() {
+			if bytes.Equal(src, b.records) {
+				return standIns(b.name, b.offsets), nil
+			}
+		}
+	}
+	return d.Decompressor.Decompress(src, codec)
+}
+
+// spoilBatches changes the hostile batches in a response that kfake could not store as they are.
+func spoilBatches(response []byte) {
+	for _, b := range hostileBatches() {
+		for from := 0; b.spoil != nil; {
+			at := bytes.Index(response[from:], b.records)
+			if at < 0 {
+				break
+			}
+			from += at + len(b.records)
+			// The same bytes are in the dead letter, which no processor reads.
+			b.spoil(response[from-len(b.records)-batchHeader : from])
+		}
+	}
+}
+
+// sendHostileBatches writes hostile batches while faults strike. Half of them go to the ingestion
+// topic, and the others to the topics of the processors. A damaged batch there might have been a
+// processor's, and would stop its partition. So only the ingestion topic gets damaged batches.
+func (w *world) sendHostileBatches() {
+	if w.plan.hostileEvery == 0 {
+		return
+	}
+	cl := w.client(kgo.ClientID("stranger"))
+	defer cl.Close()
+	rng, t := w.rand("hostile batches", 0), w.topics
+	w.whileFaultsStrike(rng, w.plan.hostileEvery, func() {
+		b, topic := pick(rng, hostileBatches()), pick(rng, []string{t.Positions, t.Repartition, t.Changelog})
+		if rng.oneIn(2) || b.name == "is damaged" {
+			topic = t.Ingestion
+		}
+		if partitions := w.cluster.PartitionInfos(topic); len(partitions) > 0 {
+			at := topicPartition{topic, int32(rng.IntN(len(partitions)))}
+			w.note("a stranger writes a batch that %s into %s/%d, error: %v", b.name, topic, at.partition, w.produceBatch(cl, at, &b))
+		}
+	})
+}
+
+func (w *world) produceBatch(cl *kgo.Client, at topicPartition, hostile *hostileBatch) error {
+	now := time.Now().UnixMilli()
+	b := kmsg.RecordBatch{
+		Length: int32(batchHeader - 12 + len(hostile.records)), PartitionLeaderEpoch: -1, Magic: 2,
+		Attributes: int16(hostile.codec), LastOffsetDelta: int32(hostile.offsets - 1), FirstTimestamp: now, MaxTimestamp: now,
+		ProducerID: -1, ProducerEpoch: -1, FirstSequence: -1, NumRecords: int32(hostile.offsets), Records: hostile.records,
+	}
+	raw := b.AppendTo(nil)
+	seal(raw)
+	req := kmsg.NewPtrProduceRequest()
+	req.Acks, req.TimeoutMillis = -1, 1000
+	req.Topics = []kmsg.ProduceRequestTopic{{
+		Topic: at.topic, TopicID: w.cluster.TopicInfo(at.topic).TopicID,
+		Partitions: []kmsg.ProduceRequestTopicPartition{{Partition: at.partition, Records: raw}},
+	}}
+	resp, err := req.RequestWith(context.Background(), cl.Broker(int(w.cluster.LeaderFor(at.topic, at.partition))))
+	if err == nil {
+		err = kerr.ErrorForCode(resp.Topics[0].Partitions[0].ErrorCode)
+	}
+	if err == nil {
+		w.counters.add("hostile batches")
+	}
+	return err
+}
+
+// deadBatch checks I6 for a hostile batch. Its dead letter has the records of the batch as
+// they were sent, the number of its offsets, and the reason.
+func (j *judge) deadBatch(at string, b *hostileBatch, letter *seen) {
+	j.w.counters.add("dead letters of whole batches")
+	switch {
+	case letter == nil:
+		j.addViolation("I6: no dead letter for %s, a batch that %s", at, b.name)
+	case len(letter.Value) < batchHeader || !bytes.Equal(letter.Value[batchHeader:], b.records) ||
+		header(letter.Headers, "dead.batch") != strconv.Itoa(b.offsets) ||
+		!strings.Contains(header(letter.Headers, "dead.reason"), b.reason):
+		j.addViolation("I6: the dead letter of %s, a batch that %s, has %d bytes and the headers %q", at, b.name, len(letter.Value), letter.Headers)
+	}
+}
