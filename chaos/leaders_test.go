@@ -1,0 +1,72 @@
+//go:build unix
+
+package chaos_test
+
+import (
+	"math/rand/v2"
+	"slices"
+	"testing"
+)
+
+// TestLeaders moves the leaders of a counter's topics among three brokers, and elects leaders
+// that lack the newest records. The seed chooses the order, the topics and the brokers.
+func TestLeaders(t *testing.T) {
+	random := rand.New(rand.NewPCG(needLong(t), 0))
+	brokers := startBrokers(t, workDir(t), false)
+	w := newTenant(t, brokers[0], build(t, nil, "./processor"), "COUNTER_REPLICATION=3")
+	w.begin()
+	acts := []func(*tenant, []*broker, []int32, []string){moveLeaders, moveLeaders, electUnclean, electUnclean}
+	random.Shuffle(len(acts), func(i, j int) { acts[i], acts[j] = acts[j], acts[i] })
+	for _, act := range acts {
+		all := []string{
+			w.topics.Ingestion, w.topics.Positions, w.topics.Repartition, w.topics.Changelog, w.topics.Live,
+			w.topics.Finals[0],
+		}
+		ids := []int32{1, 2, 3}
+		random.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
+		random.Shuffle(len(ids), func(i, j int) { ids[i], ids[j] = ids[j], ids[i] })
+		act(w, brokers, ids, all[:1+random.IntN(len(all))])
+		w.awaitReady()
+		w.count(10)
+	}
+	w.afterLostTotals()
+}
+
+// moveLeaders gives some topics to the brokers with the given ids, while likes are counted.
+// The first of these brokers leads.
+func moveLeaders(t *tenant, _ []*broker, ids []int32, topics []string) {
+	t.Logf("broker %d takes over %v", ids[0], topics)
+	for _, topic := range topics {
+		t.like(10)
+		t.assign(topic, ids...)
+	}
+}
+
+// electUnclean makes some topics lose their newest records while the processor runs. The first
+// two of the given brokers have the only copies. The second is down while likes are counted, and
+// takes over when the first is killed.
+func electUnclean(t *tenant, brokers []*broker, ids []int32, topics []string) {
+	t.Logf("broker %d takes over %v from broker %d, and lacks their newest records", ids[1], topics, ids[0])
+	ahead, behind := brokers[ids[0]-1], brokers[ids[1]-1]
+	for _, topic := range topics {
+		t.assign(topic, ids[:2]...)
+		t.alter(topic, "min.insync.replicas", "1")
+		t.alter(topic, "unclean.leader.election.enable", "true")
+	}
+	t.count(50)
+	behind.kill()
+	t.count(100)
+	ahead.kill()
+	behind.launch()
+	eventually(t.T, kafkaWithin, "the broker that is behind leads", func() bool {
+		return !slices.ContainsFunc(topics, func(topic string) bool { return !t.leads(ids[1], topic) })
+	})
+	t.excuseLosses()
+	t.count(300) // new likes get the offsets of the lost ones
+	ahead.launch()
+	for _, topic := range topics {
+		t.assign(topic, ids[1], ids[0], ids[2])
+		t.alter(topic, "min.insync.replicas", "2")
+		t.alter(topic, "unclean.leader.election.enable", "")
+	}
+}

@@ -1,0 +1,31 @@
+//go:build unix
+
+package chaos_test
+
+import (
+	"testing"
+	"time"
+)
+
+// TestRottenChangelog damages the changelog on the disk of the only broker, while the only
+// processor runs. The scrub finds the damage. After its remedy, a restore has all totals.
+func TestRottenChangelog(t *testing.T) {
+	needLong(t)
+	b := startBroker(t, workDir(t), true)
+	w := newTenant(t, b, build(t, nil, "./processor", "./counter"))
+	began := time.Now()
+	w.begin()
+	b.damage(w.topics.Changelog)
+	w.count(10)
+	w.awaitLine(began, "a restore would fail", "is damaged", "only then delete the topic")
+	if n := w.scrape(w.processor.admin)["likes_damaged_changelogs"]; n == 0 {
+		t.Error("likes_damaged_changelogs is 0")
+	}
+	w.count(10)
+	deleted := time.Now()
+	w.deleteTopic(w.topics.Changelog)
+	w.awaitLine(deleted, "writing them again from the store")
+	w.count(10)
+	w.afterLostTotals()
+	w.mustBeExact()
+}
