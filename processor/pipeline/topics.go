@@ -64,7 +64,7 @@ func (w *worker) tryTopics(ctx context.Context) error {
 		return err
 	}
 	if err := w.checkPartitions(listed); err != nil { // before a missing topic is created
-		return err
+		return errors.Join(err, w.checkExisting(ctx, specs, listed))
 	}
 	for _, s := range specs {
 		if errors.Is(listed[s.Name].Err, kerr.UnknownTopicOrPartition) {

@@ -3,6 +3,7 @@ package pipeline
 import (
 	"context"
 	"errors"
+	"slices"
 	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -30,9 +31,10 @@ func (w *worker) checkPartitions(listed kadm.TopicDetails) error {
 	return nil
 }
 
-// checkSettings returns an error with a remedy if a setting of an existing topic could
-// lose counts. For each other setting that is weaker than ours, it logs one warning.
+// checkSettings returns an error that names each setting of an existing topic that could
+// lose counts, with its remedy. For each other setting that is weaker than ours, it logs one warning.
 func (w *worker) checkSettings(specs []schema.Topic, configs kadm.ResourceConfigs) error {
+	var dangerous []error
 	for i := range specs {
 		found, err := specs[i].Differences(configs)
 		if err != nil {
@@ -40,7 +42,8 @@ func (w *worker) checkSettings(specs []schema.Topic, configs kadm.ResourceConfig
 		}
 		for _, d := range found {
 			if d.Dangerous {
-				return stopf("topic %s has %s=%s, expected %s, without which counts would be lost: run %s, or set %s_NAME to another topic", d.Topic.Name, d.Key, d.Have, d.Want, d.Mend(w.cfg.Brokers), d.Topic.Setting)
+				dangerous = append(dangerous, stopf("topic %s has %s=%s, expected %s, without which counts would be lost: run %s, or set %s_NAME to another topic", d.Topic.Name, d.Key, d.Have, d.Want, d.Mend(w.cfg.Brokers), d.Topic.Setting))
+				continue
 			}
 			if _, few := w.fewCopies.Load(d.Topic.Name); few && d.Key == "min.insync.replicas" {
 				continue // with so few copies, our value would stop all writes
@@ -55,6 +58,16 @@ func (w *worker) checkSettings(specs []schema.Topic, configs kadm.ResourceConfig
 			}
 			w.cfg.Log.Warn("an existing topic keeps a setting that is weaker than ours", attrs...)
 		}
+	}
+	return errors.Join(dangerous...)
+}
+
+// checkExisting is checkSettings for the topics that exist already. It returns nil if Kafka does
+// not describe them.
+func (w *worker) checkExisting(ctx context.Context, specs []schema.Topic, listed kadm.TopicDetails) error {
+	specs = slices.DeleteFunc(slices.Clone(specs), func(s schema.Topic) bool { return listed[s.Name].Err != nil })
+	if configs, err := w.describeTopics(ctx, specs); err == nil {
+		return w.checkSettings(specs, configs)
 	}
 	return nil
 }

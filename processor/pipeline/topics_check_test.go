@@ -259,3 +259,28 @@ func TestPartitionsThatWereAdded(t *testing.T) {
 		}
 	})
 }
+
+// If several topics are wrong, one error names all of them, each with its remedy.
+func TestOneErrorNamesAllWrongTopics(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		cfg, network := broker(t)
+		admin := adminOf(t, cfg, network)
+		for topic, partitions := range map[string]int32{cfg.Topics.Repartition: 5, cfg.Topics.Positions: 3} {
+			if _, err := admin.CreateTopic(t.Context(), partitions, 1, configOf("retention.ms", "900000"), topic); err != nil {
+				t.Fatal(err)
+			}
+		}
+		ctx, stop := context.WithTimeout(t.Context(), 10*time.Second)
+		defer stop()
+		err := pipeline.Run(ctx, cfg)
+		for _, want := range []string{
+			"set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS=5",
+			cfg.Topics.Repartition + " --add-config retention.ms=-1",
+			cfg.Topics.Positions + " --add-config retention.ms=-1",
+		} {
+			if err == nil || !strings.Contains(err.Error(), want) {
+				t.Errorf("got %v, want an error with %q", err, want)
+			}
+		}
+	})
+}

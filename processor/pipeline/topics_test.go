@@ -30,7 +30,7 @@ func TestTopicsThatDoNotFit(t *testing.T) {
 		config     map[string]string
 		want       string
 	}{
-		{"partitions", topics.Repartition, 5, nil,
+		{"partitions", topics.Repartition, 5, map[string]string{"retention.ms": "-1"},
 			"topic video_clicks_partitioned has 5 partitions, expected 3: set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS=5"},
 		{"policy", topics.Live, 3, map[string]string{"cleanup.policy": "delete"},
 			"topic video_likes_live has cleanup.policy=delete, expected compact, without which counts would be lost: run kafka-configs.sh --bootstrap-server localhost:9092 --alter --entity-type topics --entity-name video_likes_live --add-config cleanup.policy=compact, or set VIDEO_LIKES_LIVE_TOPIC_NAME to another topic"},
