@@ -13,6 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -219,4 +220,23 @@ func header(r *kgo.Record, key string) string {
 		}
 	}
 	return ""
+}
+
+// Kafka's format reserves the upper bits of a batch's attributes, and clients ignore them. A batch
+// with such bits can be read, so its likes count.
+func TestReservedAttributesAreIgnored(t *testing.T) {
+	race.SkipSlow(t)
+	synctest.Test(t, func(t *testing.T) {
+		const reserved = 0x7f80
+		cfg, network := broker(t)
+		cfg.Metrics = prometheus.NewRegistry()
+		defer start(t, cfg)()
+		time.Sleep(10 * time.Second)
+		cl := reading(t, cfg, network, cfg.Topics.Dead)
+		poison{reserved, 2, append(record(0, "cat"), record(1, "dog")...)}.produce(t, cl, cfg.Topics.Ingestion, 0)
+		time.Sleep(time.Second)
+		if got := counters(t, cfg)["likes_counted_total"]; got != 2 {
+			t.Errorf("%v likes were counted, want 2", got)
+		}
+	})
 }
