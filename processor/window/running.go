@@ -22,9 +22,11 @@ type RunningCounts struct {
 
 // TakeRunning returns the running counts of up to limit videos whose counts
 // have changed since they were last taken, in the order of their ids. If more
-// videos have changed, half of limit goes to those with the most new likes, and
-// half to those that have waited longest, so that none starves. The table must
-// have the state as of the counter's position. The ids are valid until the next call of Fold.
+// videos have changed, up to half of limit goes to those with the most new likes. Up to a
+// quarter goes to those that began to wait last, so that a burst of many videos does not
+// delay the likes after it. The rest goes to those that have waited longest, so that none
+// starves. The table must have the state as of the counter's position. The ids are valid
+// until the next call of Fold.
 //
 // The returned videos no longer wait. So if the transaction with their
 // counts is not known to have committed, the caller must drop the counter.
@@ -130,7 +132,12 @@ func rankOf(likes uint64) uint8 { return uint8(min(bits.Len64(likes), ranks)) }
 // so the queues are bounded by the videos with unpublished likes.
 type runningQueues struct {
 	queues [ranks]queue
+	// latest has the videos that began to wait last, in that order. Some may no longer wait.
+	latest []*tally
 }
+
+// maxLatest bounds runningQueues.latest. When the list is full, its older half is dropped.
+const maxLatest = 2048
 
 type queue struct {
 	tallies   []*tally
@@ -145,6 +152,12 @@ func (a *runningQueues) add(t *tally, n uint64) {
 	rank := rankOf(t.unsent)
 	if rank <= t.rank {
 		return
+	}
+	if t.rank == 0 {
+		if len(a.latest) == maxLatest {
+			a.latest = slices.Delete(a.latest, 0, maxLatest/2)
+		}
+		a.latest = append(a.latest, t)
 	}
 	t.rank = rank
 	a.queues[0].push(t, 1)
@@ -210,6 +223,23 @@ func (a *runningQueues) pick(limit int) []*tally {
 	for rank := uint8(ranks); rank > 1; rank-- {
 		take(rank, limit/2)
 	}
+	picked = a.pickLatest(picked, len(picked)+limit/4)
 	take(1, limit)
+	if !a.any() {
+		a.latest = slices.Delete(a.latest, 0, len(a.latest))
+	}
+	return picked
+}
+
+// pickLatest appends the videos that began to wait last, until picked has upTo videos.
+func (a *runningQueues) pickLatest(picked []*tally, upTo int) []*tally {
+	n := len(a.latest)
+	for ; n > 0 && len(picked) < upTo; n-- {
+		if t := a.latest[n-1]; t.rank > 0 {
+			t.sent(t.unsent)
+			picked = append(picked, t)
+		}
+	}
+	a.latest = slices.Delete(a.latest, n, len(a.latest))
 	return picked
 }

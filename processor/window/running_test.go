@@ -53,7 +53,7 @@ func TestAnnouncementsAreBoundedByVideos(t *testing.T) {
 }
 
 // Half of the running counts are of the videos with the most new likes, so that
-// viewers see at once that a video goes viral. The other half are of the videos
+// viewers see at once that a video goes viral. At least a quarter are of the videos
 // that have waited longest, so that no count goes stale.
 func TestBusiestAndOldestAreAnnouncedFirst(t *testing.T) {
 	c := window.NewCounter(window.Position{Identity: modelIdentity, Published: never, At: window.Progress{Frontier: never}})
@@ -94,6 +94,49 @@ func TestBusiestAndOldestAreAnnouncedFirst(t *testing.T) {
 	for i := range quiet {
 		if id := fmt.Sprintf("quiet %02d", i); seen[id] != 1 {
 			t.Errorf("%s had running counts %d times, want once", id, seen[id])
+		}
+	}
+}
+
+// A million videos wait for their running counts. A single like that comes after them
+// does not wait in that line, and the line still moves.
+func TestBurstDoesNotDelayLaterLikes(t *testing.T) {
+	race.SkipSlow(t)
+	c := window.NewCounter(window.Position{Identity: modelIdentity, Published: never, At: window.Progress{Frontier: never}})
+	s := window.NewCombiner(window.CombinerConfig{RepartitionPartitions: 1}, window.IngestionPosition{Identity: modelIdentity})
+	like := func(format string, from, to int) {
+		for i := from; i < to; i++ {
+			if err := s.Add(s.Next(), 1, fmt.Appendf(nil, format, i)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		for _, b := range s.Flush(1).Batches[0] {
+			if _, err := c.Fold(c.Next(), b); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	const burst, step, limit, others = 1_000_000, 10_000, 500, 100
+	for i := 0; i < burst; i += step {
+		like("burst %07d", i, i+step)
+	}
+	for round := range 10 {
+		like("other %d", 0, others)
+		running, err := c.TakeRunning(newShelf(), limit)
+		if err != nil || len(running) != limit {
+			t.Fatalf("got %d running counts, %v, want %d", len(running), err, limit)
+		}
+		later, oldest := 0, 0
+		for _, r := range running {
+			if r.ID[0] == 'o' {
+				later++
+			} else if r.ID < fmt.Sprintf("burst %07d", step) {
+				oldest++
+			}
+		}
+		if later != others || oldest < limit/4 {
+			t.Fatalf("round %d: running counts of %d later videos and %d of the oldest, want %d and at least %d",
+				round, later, oldest, others, limit/4)
 		}
 	}
 }
