@@ -226,7 +226,7 @@ bench-takeover: build ## how long running counts stand still when a processor is
 .PHONY: bench-pane
 bench-pane: build ## a pane with 1,000,000 videos: how long it takes to publish, and what it delays
 	@$(GO) build -o dist/bench-latency ./bench/latency
-	@deploy/bench.sh bench-latency -pane 1000000 $(BENCH)
+	@deploy/bench.sh bench-latency -pane 1000000 -warm 60s $(BENCH)
 
 .PHONY: bench-growth
 bench-growth: build ## 10,000 to 10,000,000 videos, 3 to 48 partitions: the cost of a like

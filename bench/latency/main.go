@@ -41,6 +41,7 @@ func main() {
 	flag.DurationVar(&o.round, "round", 5*time.Second, "length of a round")
 	flag.IntVar(&o.many, "pane", 0, "publish a pane with this many videos, and measure how long that takes and what it delays")
 	flag.BoolVar(&o.constant, "constant", false, "serve a constant response (used by the benchmark itself)")
+	flag.IntVar(&o.memory, "memory", 4096, "with -pane, the processor's COUNTER_MEMORY_MIB")
 	program.Main("bench latency", func(ctx context.Context) error { return run(ctx, o) })
 }
 
@@ -58,7 +59,11 @@ type options struct {
 	rounds    int
 	round     time.Duration
 	many      int
+	memory    int
 	constant  bool
+
+	pane      time.Duration // with -pane, the length of a pane
+	paneStart time.Time     // with -pane, the start of the pane with the many videos
 }
 
 func run(ctx context.Context, o options) error {
@@ -68,6 +73,7 @@ func run(ctx context.Context, o options) error {
 	if flag.NArg() > 0 || o.probes < 1 || o.rate <= o.probes || o.videos < 2 || o.rounds < 1 {
 		return errors.New("usage: latency [flags], with -probes and -rounds at least 1, -rate above -probes, and -videos at least 2; see -h")
 	}
+	o.pane, o.paneStart = choosePane(time.Now().Add(startWithin + o.warm))
 	return measure(ctx, o)
 }
 
@@ -134,7 +140,8 @@ func measure(ctx context.Context, o options) (err error) {
 func (o options) settings(dir string) []string {
 	env := []string{"KAFKA_BROKERS=" + o.broker, "COUNTER_DATA_DIR=" + dir}
 	if o.many > 0 {
-		env = append(env, "COUNTER_PANE="+pane.String(), "COUNTER_GRACE="+grace.String())
+		env = append(env, "COUNTER_PANE="+o.pane.String(), "COUNTER_GRACE="+grace.String(),
+			fmt.Sprint("COUNTER_MEMORY_MIB=", o.memory))
 	}
 	return env
 }

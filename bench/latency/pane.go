@@ -2,18 +2,30 @@ package main
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// The processor's settings. Its pane is shorter than the default; its grace is the
-// default.
-const (
-	pane  = 10 * time.Second
-	grace = 5 * time.Second
-)
+// grace is the processor's default.
+const grace = 5 * time.Second
+
+// choosePane returns a pane length of about ten seconds, and the start of a pane that is
+// the ninth of ten. That start is within a second after earliest. With a fixed length, a
+// run would have to wait up to ten panes for it.
+func choosePane(earliest time.Time) (pane time.Duration, start time.Time) {
+	at := earliest.UnixMilli()
+	for ms := int64(10_000); ; ms++ {
+		if wait := (18*ms - at%(10*ms)) % (10 * ms); wait < 1000 {
+			return time.Duration(ms) * time.Millisecond, time.UnixMilli(at + wait)
+		}
+	}
+}
+
+// startWithin is the time that the processor gets for its start, before the warm-up.
+const startWithin = 5 * time.Second
 
 // The background load, which is sent in addition to the likes of the crowd's videos.
 const (
@@ -67,11 +79,10 @@ func publication(ctx context.Context, o options) error {
 	run(func() error { p.probes(ctx, busy, busyLikes); return nil })
 
 	began := time.Now()
-	due := began.Add(o.warm).Truncate(10 * pane).Add(8 * pane) // the pane's start; moved to its due time below
-	if due.Before(began.Add(o.warm)) {
-		due = due.Add(10 * pane)
+	if time.Until(o.paneStart) <= o.warm/2 {
+		return errors.New("the processor was ready too late for the warm-up: raise -warm")
 	}
-	if err := sleep(ctx, time.Until(due)); err != nil {
+	if err := sleep(ctx, time.Until(o.paneStart)); err != nil {
 		return err
 	}
 	burst := time.Now()
@@ -79,12 +90,11 @@ func publication(ctx context.Context, o options) error {
 		return err
 	}
 	sent := time.Since(burst)
-	due = due.Add(pane + grace)
 	if err := c.wait(ctx, len(many)); err != nil {
 		return err
 	}
 	return report{c: c, single: single, busy: busy, began: began.Add(o.warm / 2), burst: burst, sent: sent,
-		due: due}.print(o)
+		due: o.paneStart.Add(o.pane + grace)}.print(o)
 }
 
 func sleep(ctx context.Context, d time.Duration) error {

@@ -20,12 +20,12 @@ type report struct {
 func (r report) print(o options) error {
 	one, five, ten, announced := r.c.of(finals[0]), r.c.of(finals[1]), r.c.of(finals[2]), r.c.of(live)
 	fmt.Printf("%d likes of as many videos in a pane of %v, sent in %.1f s, in addition to %d likes/s on %d other videos\n",
-		o.many, pane, r.sent.Seconds(), othersRate, o.videos)
+		o.many, o.pane, r.sent.Seconds(), othersRate, o.videos)
 	for _, x := range []struct {
 		name string
 		rows rows
 		due  time.Time
-	}{{"the pane", one, r.due}, {"five panes", five, r.due.Add(pane)}, {"ten panes", ten, r.due.Add(pane)}} {
+	}{{"the pane", one, r.due}, {"five panes", five, r.due.Add(o.pane)}, {"ten panes", ten, r.due.Add(o.pane)}} {
 		first, last := x.rows.first.Sub(x.due).Seconds(), x.rows.last.Sub(x.due).Seconds()
 		fmt.Printf("final counts of %-11s %8d, the first %.1f s after they were due, the last %.1f s\n", x.name+":", x.rows.n, first, last)
 		program.PrintLine(os.Stdout, "Pane/final="+x.name, program.Value{N: first, Unit: "first-s"},
@@ -44,7 +44,8 @@ func (r report) print(o options) error {
 		from, to time.Time
 	}{
 		{"before", r.began, r.burst},
-		{"after the many likes, nothing due", r.burst, one.first},
+		{"while the many likes are sent", r.burst, r.burst.Add(r.sent)},
+		{"after the many likes, nothing due", r.burst.Add(r.sent), one.first},
 		{"while the pane is published", one.first, one.last},
 		{"while five and ten panes are published", later(one.last, five.first), later(five.last, ten.last)},
 	} {
