@@ -29,8 +29,9 @@ func (e *holdError) Error() string { return e.text }
 
 func holdf(format string, args ...any) error { return &holdError{fmt.Sprintf(format, args...)} }
 
-// holdPause is the time between two attempts of a task that is held.
-const holdPause = 10 * time.Second
+// holdPause is the time between two attempts of a task that is held. It is short
+// enough that counting goes on within ten seconds after the cause has ended.
+const holdPause = 5 * time.Second
 
 // maxVersion is the highest version that an encoding of ours will ever have. Each
 // encoding begins with its version. Neither text nor the usual binary formats begin

@@ -100,12 +100,11 @@ func stopf(format string, args ...any) error { return &stopError{fmt.Sprintf(for
 // run works until ctx is done or another process has taken over, and returns nil
 // then. If trying again would change nothing, it returns an error. After any other
 // interruption, the work starts over from the state in Kafka: no cached offset is
-// trusted. Before each further attempt, run calls the function ask to check that the partition
-// is still assigned to this process. The task repeats that check until it succeeds,
-// or until the partition is revoked.
+// trusted. The task begins again at most once in againInterval, the first time
+// almost at once.
 func (t *task) run(ctx context.Context, ask func(context.Context) error) error {
-	backoff := minBackoff
 	var logged time.Time
+	var again time.Time // when the task last began again
 	for {
 		began := time.Now()
 		err := t.hold()
@@ -130,7 +129,7 @@ func (t *task) run(ctx context.Context, ask func(context.Context) error) error {
 		// follow fail in the same way.
 		level := slog.LevelDebug
 		if t.stall.interrupted(err) {
-			backoff, logged = minBackoff, time.Time{}
+			logged = time.Time{}
 		}
 		if time.Since(logged) >= logAgain {
 			level, logged = slog.LevelWarn, time.Now()
@@ -139,8 +138,9 @@ func (t *task) run(ctx context.Context, ask func(context.Context) error) error {
 			// The guard of the disk logs this.
 			level, logged = slog.LevelDebug, time.Time{}
 		}
+		wait := max(time.Until(again.Add(againInterval)), minBackoff)
 		if held := (*holdError)(nil); errors.As(err, &held) {
-			backoff = holdPause // an operator or another processor has to act first
+			wait = holdPause // an operator or another processor has to act first
 		}
 		log := t.log
 		if remedy := t.w.cfg.throttle.causeOf(err).text; remedy != "" {
@@ -148,15 +148,28 @@ func (t *task) run(ctx context.Context, ask func(context.Context) error) error {
 		}
 		log.Log(ctx, level, "task interrupted, beginning again", "after", time.Since(began).Round(time.Millisecond),
 			"err", err)
-		for {
-			if !t.pause(ctx, backoff) {
-				return nil
-			}
-			backoff = min(4*backoff, maxBackoff)
-			if err = ask(ctx); err == nil {
-				break
-			}
-			t.log.Debug("the group does not confirm the assignment", "err", err)
+		led := t.leads()
+		if !t.pause(ctx, wait) || !t.confirm(ctx, ask) {
+			return nil
+		}
+		if t.leads() == led { // otherwise the task was a standby, and begins to lead
+			again = time.Now()
+			t.log.Debug("task begins again")
+		}
+	}
+}
+
+// confirm calls ask until the group confirms that this process is still its member. It
+// reports whether ctx lasted that long. ctx ends if the partition is revoked.
+func (t *task) confirm(ctx context.Context, ask func(context.Context) error) bool {
+	for backoff := minBackoff; ; backoff = min(4*backoff, maxBackoff) {
+		err := ask(ctx)
+		if err == nil {
+			return true
+		}
+		t.log.Debug("the group does not confirm the assignment", "err", err)
+		if !t.pause(ctx, backoff) {
+			return false
 		}
 	}
 }
