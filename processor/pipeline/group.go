@@ -27,7 +27,7 @@ type member struct {
 	mu      sync.Mutex // guards the fields below, except tasks; also guards [runningTask.revoked]
 	joined  bool       // the group has made an assignment to us, possibly an empty one
 	leaving bool       // no further task may start
-	logged  reminder   // when a warning about held-up tasks is due
+	logged  reminders  // when a warning about held-up tasks is due
 	refused error      // why the last attempt to join failed; nil once the group let us in
 	asked   time.Time  // when this member last joined again to get partitions, see askForPartitions
 	running map[int32]*runningTask

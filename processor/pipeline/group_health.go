@@ -45,13 +45,13 @@ func (m *member) report() {
 			unready = fmt.Errorf("partition %d %w", t.partition, trouble)
 		}
 		// If an attempt of the task has failed, the task itself has logged why.
-		if t.stall.late() && t.stall.failure() == nil && m.logged.due() {
+		if t.stall.late() && t.stall.failure() == nil && m.logged.due(h.cause) {
 			t.log.Warn("counting is held up", "cause", h.cause, "err", trouble)
 		}
 	}
 	m.w.metrics.setHeldUp(m.stage.name, held)
 	if len(held) == 0 {
-		m.logged.over()
+		m.logged = nil
 	}
 	if unready != nil {
 		m.w.cfg.Health.Set(m.stage.name, unready)

@@ -135,10 +135,12 @@ func (h *holdUps) update(ctx context.Context, admin *kadm.Client, l *look) {
 		}
 		h.known[at] = true
 		stable, ok := offsetOf(l.stable, o.Topic, o.Partition)
-		if !ok || stable >= o.Offset {
+		txn, wasOpen := h.open[at]
+		if !ok && wasOpen {
+			stable = txn.stable // a missing answer does not end the transaction
+		} else if !ok || stable >= o.Offset {
 			return
 		}
-		txn := h.open[at]
 		if txn.since.IsZero() || txn.stable != stable {
 			txn = openTransaction{stable: stable, since: l.clock}
 		}

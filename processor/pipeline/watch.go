@@ -28,14 +28,16 @@ func offsetOf(l kadm.ListedOffsets, topic string, partition int32) (int64, bool)
 	return o.Offset, ok && o.Err == nil
 }
 
-// lookTimeout bounds a call of [worker.look]. It is short, since the
+// lookTimeout bounds a call of [worker.look] if the brokers are near. It is short, since the
 // watermarks of partitions without traffic advance only after each call. With
 // a long timeout, one unreachable broker would delay all these watermarks.
 const lookTimeout = 3 * time.Second
 
 // look requests the offsets from the brokers. It returns an error if no broker answers.
-func (w *worker) look(ctx context.Context) (look, error) {
-	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
+// usual is the average duration of the calls that succeeded, and look updates it. A long
+// duration extends the timeout, so that a broker that is far away does not seem absent.
+func (w *worker) look(ctx context.Context, usual *time.Duration) (look, error) {
+	ctx, cancel := context.WithTimeout(ctx, min(lookTimeout+*usual*2, requestTimeout))
 	defer cancel()
 	t := w.cfg.Topics
 	l := look{clock: time.Now()}
@@ -49,6 +51,9 @@ func (w *worker) look(ctx context.Context) (look, error) {
 	if len(l.ends) == 0 && err != nil {
 		return l, fmt.Errorf("list offsets: %w", err)
 	}
+	if err == nil && ctx.Err() == nil {
+		*usual += (time.Since(l.clock) - *usual) / 4
+	}
 	return l, nil
 }
 
@@ -59,9 +64,10 @@ const awayAfter = 10 * time.Second
 // watch looks at Kafka once a second, and judges the tasks by what it sees.
 func (w *worker) watch(ctx context.Context, members []*member, fatal chan<- error) {
 	var outage, growth reminder
+	var usual time.Duration
 	answered := time.Now()
 	for {
-		l, err := w.look(ctx)
+		l, err := w.look(ctx, &usual)
 		if ctx.Err() != nil {
 			return
 		}
@@ -140,4 +146,17 @@ func (r *reminder) over() bool {
 	was := !r.logged.IsZero()
 	r.logged = time.Time{}
 	return was
+}
+
+// reminders has a reminder for each cause of a hold-up, so that a new cause is logged at once.
+type reminders map[string]*reminder
+
+func (r *reminders) due(cause string) bool {
+	if *r == nil {
+		*r = make(reminders)
+	}
+	if (*r)[cause] == nil {
+		(*r)[cause] = new(reminder)
+	}
+	return (*r)[cause].due()
 }
