@@ -234,7 +234,7 @@ func (w *world) heal() {
 	if err := w.behind(again); err != nil {
 		w.addViolation("the processors have not caught up within two minutes after their restart: %v", err)
 	}
-	w.waitUntilReady(resumed, "the last fault")
+	w.waitUntilReady(resumed+w.plan.farRestore(), "the last fault")
 }
 
 // behind returns nil if every task has committed, after the given instant, an offset near

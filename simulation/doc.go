@@ -71,6 +71,7 @@
 //   - strangers write hostile batches: these decompress to too much, are not compressed
 //     as they state, have an unknown codec, or are damaged
 //   - the clocks of the broker and of the processors are wrong by up to a minute
+//   - each message to or from the broker takes up to a second
 //   - memory is too small for the videos of a window, links are narrow, disks are slow
 //     or full, stores take long to open, or a stranger floods the ingestion topic
 //
@@ -109,8 +110,11 @@
 //	I8  is not used
 //	I9  when something holds up counting, a processor reports within 30 seconds
 //	    that it is not ready, and why, and keeps reporting this until the hold-up ends.
-//	    At most 15 seconds later all processors are ready again. In calm times,
-//	    no processor stays unready for more than 5 seconds. No process exits by itself
+//	    A metric shows the hold-up, and a warning names it, at most once a minute.
+//	    Counting goes on within 10 seconds after the hold-up, and all processors are
+//	    ready within 15 seconds; a slow network adds to both. In calm times, no processor
+//	    stays unready for more than 5 seconds. No task begins again twice within 2 seconds.
+//	    No process exits by itself
 //	I10 the videos and the fetched records that a processor holds take at most twice
 //	    their memory limits, according to its metric likes_memory_bytes
 //	I11 in calm times a like is in a running count within a second. Two things extend

@@ -185,7 +185,8 @@ const (
 
 // holdUp holds up counting, and checks I9: within 30 seconds a processor reports
 // that it is not ready, and why, and keeps reporting this until the hold-up
-// ends. No processor exits, and afterwards all become ready again by themselves.
+// ends. The log and a metric show it, too. No processor exits. Afterwards, counting
+// goes on and all processors become ready again by themselves.
 func (w *world) holdUp(name string) {
 	i := slices.IndexFunc(holdUps, func(h holdUp) bool { return h.name == name })
 	if i < 0 {
@@ -193,7 +194,7 @@ func (w *world) holdUp(name string) {
 	}
 	w.note("hold-up: %s", name)
 	w.counters.add("hold-ups")
-	lives := w.running()
+	lives, began := w.running(), time.Now()
 	end := holdUps[i].begin(w)
 	time.Sleep(noticed)
 	for range int(observed / time.Second) {
@@ -201,11 +202,19 @@ func (w *world) holdUp(name string) {
 			w.addViolation("I9: %s has held up counting for %v, but the processors report %q, and do not mention %q", name, noticed, why, holdUps[i].sign)
 			break
 		}
+		if w.heldUpTasks() == 0 {
+			w.addViolation("I9: %s has held up counting for %v, but no metric shows it", name, noticed)
+			break
+		}
 		time.Sleep(time.Second)
 	}
+	w.checkWarnings(holdUps[i], began)
 	end()
 	w.note("the hold-up has ended")
-	w.waitUntilReady(resumed, "the end of the hold-up "+name)
+	var counting sync.WaitGroup
+	defer counting.Wait()
+	counting.Go(func() { w.checkCountingResumes(holdUps[i]) })
+	w.waitUntilReady(resumed+w.plan.farRestore(), "the end of the hold-up "+name)
 	for _, l := range lives {
 		if !l.isRunning() {
 			w.addViolation("I9: %s has exited because of the hold-up %s", l.h.name, name)

@@ -50,6 +50,7 @@ type life struct {
 	h      *host
 	wire   *wire
 	health *health
+	heldUp *prometheus.Registry // has only the metric likes_held_up_tasks
 	cancel context.CancelFunc
 	done   chan struct{}
 
@@ -87,7 +88,8 @@ func (h *host) start() *life {
 		cfg.Client = append(cfg.Client, h.w.plan.clockOptions()...)
 	}
 	cfg.Stores = stores{l}
-	metrics, memory := memoryMetric{prometheus.NewRegistry()}, h.w.memory()
+	l.heldUp = prometheus.NewRegistry()
+	metrics, memory := memoryMetric{prometheus.NewRegistry(), l.heldUp}, h.w.memory()
 	cfg.Metrics, cfg.Memory = metrics, memory
 	if h.w.unbounded {
 		cfg.Memory.Videos = 0

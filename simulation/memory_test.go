@@ -33,17 +33,23 @@ func (w *world) memory() pipeline.Memory {
 }
 
 // memoryMetric is a registry that accepts only the metric likes_memory_bytes. Gathering all metrics
-// every second would make long worlds slow.
-type memoryMetric struct{ *prometheus.Registry }
+// every second would make long worlds slow. It passes the metric of hold-ups on to heldUp.
+type memoryMetric struct {
+	*prometheus.Registry
+	heldUp *prometheus.Registry
+}
 
 // Register implements [prometheus.Registerer] for collectors that each describe one metric.
 func (r memoryMetric) Register(c prometheus.Collector) error {
 	described := make(chan *prometheus.Desc, 1)
 	c.Describe(described)
-	if !strings.Contains((<-described).String(), `"likes_memory_bytes"`) {
-		return nil
+	switch desc := (<-described).String(); {
+	case strings.Contains(desc, `"likes_memory_bytes"`):
+		return r.Registry.Register(c)
+	case strings.Contains(desc, `"likes_held_up_tasks"`):
+		return r.heldUp.Register(c)
 	}
-	return r.Registry.Register(c)
+	return nil
 }
 
 // watchMemory checks I10 once a second, until the processor has ended. Videos and fetches may each

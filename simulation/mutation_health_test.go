@@ -28,6 +28,27 @@ func TestQuotaOnlyDelays(t *testing.T) {
 	heldUp("quota").run(t)
 }
 
+// Without a permission, each attempt of a task fails at once. The judge checks that the
+// task does not begin again more often than once in two seconds.
+func TestTasksBeginAgainSlowly(t *testing.T) {
+	t.Parallel()
+	s := heldUp("no-permission")
+	script := s.script
+	s.script = func(w *world) {
+		w.background.Go(func() {
+			time.Sleep(6 * time.Second) // the hold-up has begun
+			w.crowd.post("cat")
+		})
+		script(w)
+	}
+	s.check = func(t *testing.T, w *world) {
+		if n := w.counters.n["tasks that began again"]; n < 10 {
+			t.Errorf("tasks began again %d times, want at least 10: the story proves nothing", n)
+		}
+	}
+	s.run(t)
+}
+
 // The mistake: a processor that is held up reports that it is ready.
 func TestMutationReadyWhileHeldUp(t *testing.T) {
 	t.Parallel()

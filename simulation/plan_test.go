@@ -195,6 +195,7 @@ func randomPlan(seed uint64) plan {
 	}
 	p.mischief(w.rand("mischief", 0))
 	p.standbys = pick(r, []int{0, 1, 1, 1, 2})
+	p.distance(w.rand("distance", 0))
 	p.scarcity(w.rand("scarcity", 0))
 	return p
 }

@@ -22,6 +22,11 @@ func (p *plan) slack() time.Duration {
 	return messages * p.latency
 }
 
+// runningRound is how long the budget needs for a running count of every video.
+func (p *plan) runningRound() time.Duration {
+	return time.Duration(p.videos) * time.Second / time.Duration(cmp.Or(p.liveBudget, liveBudget))
+}
+
 // prompt checks I11: in calm times, a running count soon includes each like.
 func (j *judge) prompt() {
 	if j.calm.IsZero() {
@@ -35,7 +40,7 @@ func (j *judge) prompt() {
 		slices.SortFunc(times, time.Time.Compare)
 	}
 	p := j.w.plan
-	within := time.Second + p.slack() + time.Duration(p.videos)*time.Second/time.Duration(cmp.Or(p.liveBudget, liveBudget))
+	within := time.Second + p.slack() + p.runningRound()
 	for _, r := range j.snapshot.topic(j.w.topics.Ingestion) {
 		if r.settled.Before(j.calm) || invalidReason(r) != "" || header(r.Headers, "idempotency-key") != "" {
 			continue // a like with a key may have been counted before

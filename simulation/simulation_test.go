@@ -154,7 +154,7 @@ func (w *world) runChaos() []string {
 	for _, h := range w.hosts[:max(2, len(w.hosts)-1)] {
 		h.start()
 	}
-	time.Sleep(5 * time.Second)
+	time.Sleep(5*time.Second + w.plan.farStart())
 	ctx, stop := context.WithCancel(context.Background())
 	var liking sync.WaitGroup
 	liking.Go(func() {
@@ -173,6 +173,7 @@ func (w *world) runChaos() []string {
 		w.interfere(name)
 	}
 	for _, name := range w.plan.holdUps {
+		time.Sleep(w.plan.farRestore()) // the backlog of the faults would be a hold-up, too
 		w.holdUp(name)
 	}
 	time.Sleep(w.plan.slack() + 2*time.Second) // meanwhile, the backlog of windows is published
@@ -203,7 +204,7 @@ func (w *world) verdict() []string {
 func (w *world) waitForWindows() {
 	longest := 10 * w.plan.pane
 	end := w.brokerNow().Truncate(longest).Add(longest)
-	time.Sleep(end.Sub(w.brokerNow()) + w.plan.grace + w.plan.idle + 4*time.Second)
+	time.Sleep(end.Sub(w.brokerNow()) + w.plan.grace + w.plan.idle + 4*time.Second + w.plan.farRestore())
 }
 
 // stopProcessors stops all processors, and lets the observer read the rest.
@@ -234,7 +235,8 @@ func wantAllFaults(t *testing.T, sum *counters) {
 		"gateways that were killed", "faults of gateways", "values that viewers got in time", "windows that viewers did not miss", "times that the broker was away", "errors that the broker returned",
 		"hostile batches", "dead letters of whole batches", "leaders that moved", "unclean elections",
 		"measurements of memory taken by videos", "measurements of memory taken by fetches", "counts in several parts",
-		"frames on a narrow link", "waits for a slow disk", "floods",
+		"frames on a narrow link", "waits for a slow disk", "floods", "tasks that began again",
+		"likes right after a hold-up", "worlds with a far broker",
 	} {
 		if sum.n[what] == 0 {
 			t.Errorf("no %s in any world: the worlds no longer test this", what)

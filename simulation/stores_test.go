@@ -21,7 +21,7 @@ func (w *world) compareStores() {
 	w.newHosts(1)
 	fresh := w.hosts[len(w.hosts)-1]
 	fresh.start()
-	time.Sleep(12 * time.Second) // join both groups, restore
+	time.Sleep(12*time.Second + w.plan.farStart()) // join both groups, restore
 	fresh.stop()
 	o := recountRepartition(w.observer.snapshot(), w.topics.Repartition, w.plan.pane)
 	for p := range w.plan.repartitionPartitions {

@@ -44,7 +44,7 @@ const deadline = 800 * time.Millisecond
 func (c *crowd) begin(w *world) {
 	c.w, c.acked, c.unknown = w, make(map[string]likesSent), make(map[string]likesSent)
 	for i := range c.wires {
-		c.wires[i] = w.newWire()
+		c.wires[i] = w.newWireWith(min(w.plan.latency, deadline/4)) // otherwise hardly a like would be acknowledged
 	}
 	var err error
 	if c.api, err = api.New(api.Config{Brokers: w.cluster.ListenAddrs(), Topic: w.topics.Ingestion, Deadline: deadline,

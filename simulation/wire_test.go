@@ -25,6 +25,7 @@ type wire struct {
 	mutate    func(f *frame)               // changes requests in flight; for mutation tests
 	spoil     func(response []byte)        // changes responses in flight; may be nil
 	transfer  func(f *frame) time.Duration // how long a frame takes because of its size
+	distance  func() time.Duration         // how long bytes are under way, see nearLatency; may be nil
 	throttled atomic.Bool                  // the broker asks producers to pause
 
 	mu       sync.Mutex    // guards the rest
@@ -133,6 +134,7 @@ func (w *wire) dial(ctx context.Context, network, address string) (net.Conn, err
 		return nil, err
 	}
 	ours, near := net.Pipe()
+	near, far = w.overCable(near), w.overCable(far)
 	l := &link{w: w, near: near, far: far, fired: make(map[int32]*trigger)}
 	w.mu.Lock()
 	if w.down != nil {

@@ -65,6 +65,7 @@ type world struct {
 	mu         sync.Mutex // guards the rest
 	wires      []*wire
 	notes      []string
+	warnings   []warning
 	violations []string
 }
 
@@ -86,6 +87,9 @@ func newWorld(p plan) *world {
 	}
 	if p.skew != 0 || p.hostSkew != 0 {
 		w.counters.add("worlds with a wrong clock")
+	}
+	if p.latency > nearLatency {
+		w.counters.add("worlds with a far broker")
 	}
 	w.observer = observe(append(p.clockOptions(), kgo.Dialer(w.net.DialContext)), w.cluster.ListenAddrs(), slices.Concat(w.topics.Aggregations[:],
 		[]string{w.topics.Ingestion, w.topics.Repartition, w.topics.Live, w.topics.Dead, w.topics.Changelog}))
@@ -125,19 +129,27 @@ func (w *world) close() {
 	}
 }
 
-func (w *world) newWire() *wire {
+func (w *world) newWire() *wire { return w.newWireWith(w.plan.latency) }
+
+// newWireWith returns a wire that delays each message by at most latency.
+func (w *world) newWireWith(latency time.Duration) *wire {
 	wire := &wire{net: &w.net, transfer: w.transferTime, links: make(map[*link]bool)}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.plan.latency > 0 {
+	if latency > 0 {
 		rng := w.rand("latency", len(w.wires))
 		var mu sync.Mutex
-		wire.delay = func(*frame) time.Duration {
+		delay := func() time.Duration {
 			mu.Lock()
 			defer mu.Unlock()
-			return rng.N(w.plan.latency)
+			return rng.N(latency)
 		}
-		wire.usual = wire.delay
+		if latency > nearLatency {
+			wire.distance = delay
+		} else {
+			wire.delay = func(*frame) time.Duration { return delay() }
+			wire.usual = wire.delay
+		}
 	}
 	w.wires = append(w.wires, wire)
 	return wire
@@ -217,6 +229,7 @@ type logs struct {
 	w     *world
 	name  string
 	attrs []slog.Attr
+	again time.Time // when the logger's task last began again; only that task uses it
 }
 
 func (l *logs) Enabled(context.Context, slog.Level) bool { return true }
@@ -228,15 +241,27 @@ func (l *logs) Handle(_ context.Context, r slog.Record) error {
 	for _, a := range l.attrs {
 		add(a)
 	}
-	r.Attrs(add)
+	source := b.String()
+	r.Attrs(func(a slog.Attr) bool {
+		if a.Key == "cause" {
+			source += " " + a.Value.String()
+		}
+		return add(a)
+	})
 	line := b.String()
+	if r.Level >= slog.LevelWarn {
+		l.w.addWarning(source, line)
+	}
+	if r.Message == "task begins again" {
+		l.beginsAgain(line)
+	}
 	l.w.counters.add("log lines")
 	for _, sign := range []struct{ text, what string }{
 		{"restoring from nothing", "restores from nothing"},
 		{"PRODUCER_FENCED", "tasks that were fenced"},
 		{"INVALID_PRODUCER_EPOCH", "tasks that were fenced"},
 		{"counting them in several parts", "counts in several parts"},
-		{"task interrupted", "tasks that began again"},
+		{"task begins again", "tasks that began again"},
 		{"a standby takes over stage=count", "standbys that took over"},
 		{"a standby takes over stage=partition", "standbys that took over an ingestion partition"},
 	} {
@@ -252,6 +277,6 @@ func (l *logs) Handle(_ context.Context, r slog.Record) error {
 }
 
 func (l *logs) WithAttrs(a []slog.Attr) slog.Handler {
-	return &logs{l.w, l.name, slices.Concat(l.attrs, a)}
+	return &logs{w: l.w, name: l.name, attrs: slices.Concat(l.attrs, a)}
 }
 func (l *logs) WithGroup(string) slog.Handler { return l }
