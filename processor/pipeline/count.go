@@ -69,6 +69,7 @@ type countRun struct {
 	announced   bool      // running counts were sent more recently than a chunk, so a chunk has the next turn
 	allUpTo     string    // id of the last video that [countRun.announceAll] has sent
 	allowance   allowance
+	turn        turnSize
 	senders     busySenders
 	traced      tracedLikes
 
@@ -288,24 +289,13 @@ func (c *countRun) write(ctx context.Context) error {
 	return c.announceAll(ctx)
 }
 
-// untilRunning returns how long running counts have to wait: for the next LiveInterval, and then
-// for the sums that are on their way. After a time without likes, running
-// counts do not wait at all.
-func (c *countRun) untilRunning() time.Duration {
-	now, interval := time.Now(), c.w.cfg.LiveInterval
-	if wait := nextBeat(c.takenAt, interval).Sub(now); wait > 0 {
-		return wait
-	}
-	return c.senders.wait(now, interval)
-}
-
 // announce begins a transaction with running counts if it is time for them.
 func (c *countRun) announce(ctx context.Context) error {
 	if c.untilRunning() > 0 || c.folded < c.runningFrom || !c.counter.HasRunning() {
 		return nil
 	}
 	c.takenAt = time.Now()
-	running, err := c.counter.TakeRunning(c.store, min(c.allowance.now(), c.size.records()))
+	running, err := c.counter.TakeRunning(c.store, min(c.allowance.now(), c.room()))
 	if err != nil {
 		return fmt.Errorf("take running counts: %w", err)
 	}
@@ -324,7 +314,7 @@ func (c *countRun) publish(ctx context.Context) error {
 	if c.folded < c.runningFrom && !c.full() {
 		return nil // a publication includes running counts, which would still be too low
 	}
-	chunk, err := c.counter.Plan(c.store, min(cmp.Or(c.w.cfg.PartRecords, partRecords), c.size.records()))
+	chunk, err := c.counter.Plan(c.store, min(cmp.Or(c.w.cfg.PartRecords, partRecords), c.room()))
 	if err != nil || chunk == nil {
 		return err
 	}
@@ -352,6 +342,7 @@ func (c *countRun) finishTxn(ctx context.Context, err error) error {
 	if err != nil {
 		return err
 	}
+	c.turn.done(c.producer.records.Size(), time.Since(c.txnBegan), c.producer.txn.RoundTrip())
 	c.w.metrics.committed(c.stage.name, time.Since(c.txnBegan))
 	c.traced.committed()
 	if mended := c.repair.mended; mended != nil {

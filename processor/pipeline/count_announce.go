@@ -16,7 +16,7 @@ func (c *countRun) announceAll(ctx context.Context) error {
 	if c.counter.Position().Running == topic || c.folded < c.runningFrom || c.counter.Partial() {
 		return nil
 	}
-	limit := min(c.allowance.now()/2, c.size.records())
+	limit := min(c.allowance.now()/2, c.room())
 	if limit == 0 {
 		return nil
 	}

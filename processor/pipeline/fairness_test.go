@@ -3,6 +3,7 @@ package pipeline_test
 import (
 	"bytes"
 	"context"
+	"encoding/binary"
 	"fmt"
 	"net"
 	"sync"
@@ -14,6 +15,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/race"
 	"distributed-counter/likes"
@@ -24,10 +26,13 @@ import (
 type link struct {
 	*kfake.VirtualNetwork
 	request time.Duration // the delay of each request
+	commit  time.Duration // extra time of a transaction; each write and the commit take half of it
 	bytes   int           // how many bytes all connections together can send per second; 0 sets no limit
+	quota   int           // bytes per second that the broker accepts on average; 0 sets no limit
 	hangs   atomic.Bool   // nothing arrives any more, but connections stay open
 
-	mu   sync.Mutex // guards free
+	mu   sync.Mutex // guards the rest
+	paid time.Time  // when the quota covers everything sent so far
 	free time.Time  // when everything sent so far has arrived
 }
 
@@ -66,7 +71,7 @@ func (c *linkConn) deliver() {
 	for {
 		select {
 		case b := <-c.sent:
-			time.Sleep(c.link.request + c.link.queue(len(b)))
+			time.Sleep(c.link.request + c.link.replicate(b) + c.link.queue(len(b)))
 			if c.link.hangs.Load() {
 				continue
 			}
@@ -74,6 +79,7 @@ func (c *linkConn) deliver() {
 				_ = c.Close()
 				return
 			}
+			time.Sleep(c.link.throttle(len(b)))
 		case <-c.closed:
 			return
 		}
@@ -99,6 +105,30 @@ func (l *link) queue(bytes int) time.Duration {
 	}
 	l.free = l.free.Add(time.Duration(bytes) * time.Second / time.Duration(l.bytes))
 	return time.Until(l.free)
+}
+
+// replicate returns how long a request waits for the broker's followers.
+func (l *link) replicate(request []byte) time.Duration {
+	if key := kmsg.Key(binary.BigEndian.Uint16(request[4:])); key == kmsg.Produce || key == kmsg.EndTxn {
+		return l.commit / 2
+	}
+	return 0
+}
+
+// throttle returns how long the broker ignores a connection after a request of the given size.
+// As in Apache Kafka, a producer may use the quota of ten seconds at once. Small requests are
+// free, since most of them carry no records.
+func (l *link) throttle(bytes int) time.Duration {
+	if l.quota == 0 || bytes < 1000 {
+		return 0
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if unused := time.Now().Add(-10 * time.Second); l.paid.Before(unused) {
+		l.paid = unused
+	}
+	l.paid = l.paid.Add(time.Duration(bytes) * time.Second / time.Duration(l.quota))
+	return time.Until(l.paid)
 }
 
 // counters returns the counters and gauges of a processor, by name, each summed

@@ -33,7 +33,8 @@ type Producer struct {
 	topics      topics
 	sequences   map[topicPartition]int32 // sequence number of each partition's next record in this epoch
 	hooks       []kgo.HookProduceBatchWritten
-	failed      error // error of a failed transaction; once it is set, Commit always fails
+	failed      error         // error of a failed transaction; once it is set, Commit always fails
+	roundTrip   time.Duration // see the method RoundTrip
 }
 
 // identity is the id and the epoch by which the brokers know a producer.
@@ -105,10 +106,16 @@ func (p *Producer) Commit(ctx context.Context, records *Records) error {
 		return nil
 	}
 	if p.failed = p.write(ctx, records); p.failed == nil {
+		began := time.Now()
 		p.failed = p.end(ctx)
+		p.roundTrip = time.Since(began)
 	}
 	return p.failed
 }
+
+// RoundTrip returns how long Kafka took to confirm the last commit, once the records
+// were written. That request is small, so its duration shows how far away the broker is.
+func (p *Producer) RoundTrip() time.Duration { return p.roundTrip }
 
 // These are the newest request versions that do not rely on KIP-890.
 const (

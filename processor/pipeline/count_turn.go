@@ -1,0 +1,62 @@
+package pipeline
+
+import (
+	"cmp"
+	"time"
+
+	"distributed-counter/likes"
+)
+
+// turnSize bounds the transactions of a COUNT task that keeps up. Running counts wait for
+// the transaction under way, so it must be short even on a narrow link. A smaller
+// transaction does not make the broker's round trips shorter, so their time is not counted.
+type turnSize struct {
+	bytes     int           // the limit; 0 means firstTurn
+	roundTrip time.Duration // of a small request, on average
+}
+
+const (
+	// firstTurn is the limit, in bytes, until a transaction has shown how fast the link is.
+	firstTurn = 64 << 10
+	// turnTime is how long the bytes of a transaction should take if the broker is near.
+	turnTime = 125 * time.Millisecond
+	// turnGrowth is how many times larger than the last transaction the next one may be.
+	turnGrowth = 8
+)
+
+func (s *turnSize) limit() int { return cmp.Or(s.bytes, firstTurn) }
+
+// done notes a committed transaction: its size, its duration, and the duration of its last request.
+func (s *turnSize) done(bytes int, took, roundTrip time.Duration) {
+	s.roundTrip += (roundTrip - s.roundTrip) / 4
+	if bytes < s.limit()/2 {
+		return // a small transaction does not show how fast the link is
+	}
+	// Even the smallest transaction takes two round trips. If these are long, short turns
+	// would gain little, and would slow the publication down.
+	fixed := 2 * s.roundTrip
+	goal := turnTime + fixed
+	next := int64(bytes) * int64(goal) / int64(max(took-fixed, goal/turnGrowth))
+	s.bytes = int(min(max(next, leastTransaction), mostTransaction))
+}
+
+// room returns how many records the next transaction may have. In a backlog, running counts
+// are old anyway, and large transactions catch up sooner.
+func (c *countRun) room() int {
+	records := c.size.records()
+	if p := c.counter.Position().Published; p != likes.Never && c.w.behind((p + 1).Start(c.w.cfg.Pane)) {
+		return records
+	}
+	return min(records, max(c.turn.limit()/c.size.record, 1))
+}
+
+// untilRunning returns how long running counts have to wait: for the next LiveInterval, and then
+// for the sums that are on their way. After a time without likes, running
+// counts do not wait at all.
+func (c *countRun) untilRunning() time.Duration {
+	now, interval := time.Now(), c.w.cfg.LiveInterval
+	if wait := nextBeat(c.takenAt, interval).Sub(now); wait > 0 {
+		return wait
+	}
+	return c.senders.wait(now, interval)
+}

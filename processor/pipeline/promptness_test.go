@@ -1,0 +1,100 @@
+package pipeline_test
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/race"
+	"distributed-counter/likes"
+	"distributed-counter/processor/pipeline"
+)
+
+// Many videos get a like in the last minute of a ten-minute window, so each has three final
+// counts. These come in time, and other likes get their running counts in time meanwhile.
+func TestBothKindsOfCountsComeInTime(t *testing.T) {
+	race.SkipSlow(t)
+	for _, tt := range []struct {
+		name    string
+		link    *link
+		videos  int
+		budget  int
+		running time.Duration // from a like to its running count, at most
+	}{
+		{"more videos than the budget", &link{request: time.Millisecond}, 20_000, 400, time.Second},
+		{"1 MB a second", &link{request: time.Millisecond, bytes: 1_000_000}, 4_000, 5000, time.Second},
+		{"a quota", &link{request: time.Millisecond, quota: 400_000}, 6_000, 5000, time.Second},
+		// A like passes two transactions, so a second is out of reach. It may also wait for one
+		// transaction before the first, and for two before the second.
+		{"transactions of 500 ms", &link{commit: 500 * time.Millisecond}, 4_000, 5000, 3500 * time.Millisecond},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				cfg, network := broker(t)
+				tt.link.VirtualNetwork = network
+				cfg.Client, cfg.LiveBudget = []kgo.Opt{kgo.Dialer(tt.link.dial)}, tt.budget
+				// The world begins with a ten-minute window.
+				end := time.Now().Add(10 * time.Minute)
+				time.Sleep(7 * time.Minute)
+				defer start(t, cfg)()
+				time.Sleep(time.Until(end.Add(-15 * time.Second)))
+				final, running := delays(t, cfg, kgo.Dialer(network.DialContext), tt.videos, end)
+				t.Logf("final counts after %v, running counts after %v", final, running)
+				if most := cfg.Grace + cfg.IdleAfter + 5*time.Second; final > most {
+					t.Errorf("a final count came %v after its window's end, want at most %v", final, most)
+				}
+				if running > tt.running {
+					t.Errorf("a running count came %v after its like, want at most %v", running, tt.running)
+				}
+			})
+		})
+	}
+}
+
+// delays likes many videos at once. From a second later on, it sends single likes as probes, until
+// well after end. It returns the longest delay of a final count after end, and the longest
+// delay of a probe's running count.
+func delays(t *testing.T, cfg pipeline.Config, dialer kgo.Opt, videos int, end time.Time) (final, running time.Duration) {
+	t.Helper()
+	cl, err := kgo.NewClient(kgo.SeedBrokers(cfg.Brokers...), dialer, kgo.ProducerLinger(0),
+		kgo.ProducerBatchCompression(kgo.NoCompression()), kgo.DefaultProduceTopic(cfg.Topics.Ingestion),
+		kgo.ConsumeTopics(append(cfg.Topics.Aggregations[:], cfg.Topics.Live)...), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer cl.Close()
+	for i := range videos {
+		cl.Produce(t.Context(), &kgo.Record{Value: fmt.Appendf(nil, "one of many videos, number %09d", i)}, nil)
+	}
+	const probes, every = 300, 110 * time.Millisecond
+	first := time.Now().Add(time.Second)
+	sent := make(map[string]time.Time)
+	for i := range probes {
+		video, at := fmt.Sprint("probe ", i), first.Add(time.Duration(i)*every)
+		sent[video] = at
+		defer time.AfterFunc(time.Until(at), func() { cl.Produce(t.Context(), &kgo.Record{Value: []byte(video)}, nil) }).Stop()
+	}
+	ctx, cancel := context.WithDeadline(t.Context(), end.Add(time.Minute))
+	defer cancel()
+	for missing := videos * len(likes.Windows); missing > 0 || len(sent) > 0; {
+		cl.PollFetches(ctx).EachRecord(func(r *kgo.Record) {
+			video := string(r.Key)
+			if at, waits := sent[video]; waits && r.Topic == cfg.Topics.Live {
+				running = max(running, time.Since(at))
+				delete(sent, video)
+			} else if r.Topic != cfg.Topics.Live && strings.HasPrefix(video, "one of many") {
+				final = time.Since(end)
+				missing--
+			}
+		})
+		if ctx.Err() != nil {
+			t.Fatalf("%d final counts and %d running counts are missing", missing, len(sent))
+		}
+	}
+	return final, running
+}
