@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"syscall"
+	"testing"
 	"time"
 )
 
@@ -13,6 +14,29 @@ import (
 func diskFull(t *tenant) {
 	t.stop()
 	disk := t.processor.data
+	mountSmallDisk(t.T, disk)
+	t.store = append(t.store, "COUNTER_DISK_RESERVE_MIB=8")
+	t.processor.start()
+	t.count(10)
+
+	began := time.Now()
+	free := fillDisk(t.T, disk)
+	t.like(20)
+	t.awaitHoldUp(began, "disk", "is full")
+	t.processor.kill()
+	began = time.Now()
+	t.processor.start()
+	t.awaitHoldUp(began, "disk", "is full")
+	free()
+	t.awaitCounts()
+}
+
+// mountSmallDisk mounts a disk of 64 MiB at a folder, until the test ends.
+func mountSmallDisk(t *testing.T, disk string) {
+	t.Helper()
+	if err := os.MkdirAll(disk, 0o755); err != nil {
+		t.Fatal(err)
+	}
 	if err := syscall.Mount("tmpfs", disk, "tmpfs", 0, "size=64m"); errors.Is(err, syscall.EPERM) {
 		t.Skip("only root may mount a small disk")
 	} else if err != nil {
@@ -23,22 +47,18 @@ func diskFull(t *tenant) {
 			t.Error(err)
 		}
 	})
-	t.store = append(t.store, "COUNTER_DISK_RESERVE_MIB=8")
-	t.processor.start()
-	t.count(10)
+}
 
-	began, ballast := time.Now(), filepath.Join(disk, "ballast")
+// fillDisk fills a small disk to the last byte. It returns a function that frees the space.
+func fillDisk(t *testing.T, disk string) (free func()) {
+	t.Helper()
+	ballast := filepath.Join(disk, "ballast")
 	if err := os.WriteFile(ballast, make([]byte, 64<<20), 0o644); !errors.Is(err, syscall.ENOSPC) {
 		t.Fatalf("fill the disk: error %v, want ENOSPC", err)
 	}
-	t.like(20)
-	t.awaitHoldUp(began, "disk", "is full")
-	t.processor.kill()
-	began = time.Now()
-	t.processor.start()
-	t.awaitHoldUp(began, "disk", "is full")
-	if err := os.Remove(ballast); err != nil {
-		t.Fatal(err)
+	return func() {
+		if err := os.Remove(ballast); err != nil {
+			t.Fatal(err)
+		}
 	}
-	t.awaitCounts()
 }
