@@ -17,6 +17,9 @@ var strangersActs = []act{
 	{"aborted-transaction", func(t *tenant) { t.transaction(t.topics.Ingestion).end(kgo.TryAbort) }},
 	{"open-transaction-in-ingestion", openTransaction(func(t judge.Topics) string { return t.Ingestion })},
 	{"open-transaction-in-sums", openTransaction(func(t judge.Topics) string { return t.Repartition })},
+	{"open-transaction-in-running-counts", openTransaction(func(t judge.Topics) string { return t.Live })},
+	{"open-transaction-in-final-counts", openTransactionsInFinals},
+	{"open-transaction-in-dead-letters", openTransactionInDeadLetters},
 	{"open-transaction-in-positions-at-a-start", openTransactionAtStart(func(t judge.Topics) string { return t.Positions })},
 	{"open-transaction-in-changelog-at-a-start", openTransactionAtStart(func(t judge.Topics) string { return t.Changelog })},
 	{"foreign-record-in-sums", foreignRecord(func(t judge.Topics) string { return t.Repartition })},
@@ -76,6 +79,31 @@ func openTransaction(in func(judge.Topics) string) func(t *tenant) {
 		x.cl.Close()
 		t.awaitCounts()
 	}
+}
+
+// openTransactionsInFinals leaves a transaction open in each topic of final counts, until the
+// processor has named it.
+func openTransactionsInFinals(t *tenant) {
+	began := time.Now()
+	open := make(map[string]*transaction)
+	for _, topic := range t.topics.Finals {
+		open[topic] = t.transaction(topic)
+	}
+	t.like(20)
+	for topic, x := range open {
+		t.awaitHoldUp(began, "open in "+topic+"/0", x.id)
+		x.end(kgo.TryAbort)
+	}
+	t.awaitCounts()
+}
+
+// openTransactionInDeadLetters shows that no count waits for the topic of dead letters.
+func openTransactionInDeadLetters(t *tenant) {
+	x := t.transaction(t.topics.Dead)
+	t.produce(t.topics.Ingestion, &kgo.Record{Value: []byte("not\na like")})
+	t.count(20)
+	x.end(kgo.TryAbort)
+	t.awaitDead(1)
 }
 
 // openTransactionAtStart is like openTransaction, but for a topic that a starting

@@ -107,6 +107,7 @@ type holdUp struct {
 var holdUps = []holdUp{
 	{"open-likes", "transaction open in", func(w *world) func() { return w.openTransaction(w.topics.Ingestion) }},
 	{"open-sums", "transaction open in", func(w *world) func() { return w.openTransaction(w.topics.Repartition) }},
+	{"open-running-counts", "transaction open in", func(w *world) func() { return w.openTransaction(w.topics.Live) }},
 	{"no-leader-of-likes", "leader", func(w *world) func() { return w.leaderless(w.topics.Ingestion) }},
 	{"no-leader-of-sums", "leader", func(w *world) func() { return w.leaderless(w.topics.Repartition) }},
 	{"no-permission", "AUTHORIZATION_FAILED", func(w *world) func() {

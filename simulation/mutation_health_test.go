@@ -28,6 +28,13 @@ func TestQuotaOnlyDelays(t *testing.T) {
 	heldUp("quota").run(t)
 }
 
+// A stranger's open transaction hides running counts from all readers. The processors can
+// still write them, and report the hold-up all the same.
+func TestHiddenCountsAreAHoldUp(t *testing.T) {
+	t.Parallel()
+	heldUp("open-running-counts").run(t)
+}
+
 // Without a permission, each attempt of a task fails at once. The judge checks that the
 // task does not begin again more often than once in two seconds.
 func TestTasksBeginAgainSlowly(t *testing.T) {

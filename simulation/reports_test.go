@@ -28,7 +28,7 @@ func (l *logs) beginsAgain(line string) {
 	l.again = time.Now()
 }
 
-// warning is a line of a log, at the level Warn or above.
+// warning is a line of a processor's log, at the level Warn or above.
 type warning struct {
 	at     time.Time
 	source string // the process and the message; also the task and the cause, if the line has them

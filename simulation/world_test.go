@@ -249,7 +249,7 @@ func (l *logs) Handle(_ context.Context, r slog.Record) error {
 		return add(a)
 	})
 	line := b.String()
-	if r.Level >= slog.LevelWarn {
+	if r.Level >= slog.LevelWarn && strings.HasPrefix(l.name, "p") { // I9 is about processors
 		l.w.addWarning(source, line)
 	}
 	if r.Message == "task begins again" {

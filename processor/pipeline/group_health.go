@@ -49,6 +49,10 @@ func (m *member) report() {
 			t.log.Warn("counting is held up", "cause", h.cause, "err", trouble)
 		}
 	}
+	if h := m.w.hidden.Load(); h != nil && m.stage.name == stageCount && unready == nil {
+		held[h.cause]++
+		unready = fmt.Errorf("readers get no new counts: %s", h.text)
+	}
 	m.w.metrics.setHeldUp(m.stage.name, held)
 	if len(held) == 0 {
 		m.logged = nil

@@ -78,6 +78,7 @@ type worker struct {
 	ingestionPartitions atomic.Int32              // number of ingestion partitions that are summed
 	limits              batchLimits
 	holdUps             holdUps
+	hidden              atomic.Pointer[holdUp] // what hides new counts from readers; nil if nothing does
 	jobs                backgroundJobs
 	undeletableTopics   sync.Map // topics, by name, for which a missing permission to delete records was logged
 	stores              storeUse
@@ -150,6 +151,7 @@ func (w *worker) work(ctx context.Context, abandon func()) error {
 	defer stopWatching()
 	if err == nil {
 		watching.Go(func() { w.watch(watched, members, fatal) })
+		watching.Go(func() { w.watchOutputs(watched) })
 		watching.Go(func() { w.watchTopics(watched) })
 		watching.Go(func() { w.watchIdentity(watched, fatal) })
 		select {

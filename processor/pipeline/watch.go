@@ -40,19 +40,23 @@ func (w *worker) look(ctx context.Context, usual *time.Duration) (look, error) {
 	ctx, cancel := context.WithTimeout(ctx, min(lookTimeout+*usual*2, requestTimeout))
 	defer cancel()
 	t := w.cfg.Topics
+	l, err := w.lookAt(ctx, t.Ingestion, t.Positions, t.Repartition, t.Changelog)
+	if err == nil && ctx.Err() == nil && l.ends.Error() == nil {
+		*usual += (time.Since(l.clock) - *usual) / 4
+	}
+	return l, err
+}
+
+// lookAt requests the offsets of some topics. It returns an error if no broker answers.
+func (w *worker) lookAt(ctx context.Context, topics ...string) (look, error) {
 	l := look{clock: time.Now()}
 	var both sync.WaitGroup
-	both.Go(func() {
-		l.stable, _ = w.admin.ListCommittedOffsets(ctx, t.Ingestion, t.Positions, t.Repartition, t.Changelog)
-	})
+	both.Go(func() { l.stable, _ = w.admin.ListCommittedOffsets(ctx, topics...) })
 	var err error
-	l.ends, err = w.admin.ListEndOffsets(ctx, t.Ingestion, t.Positions, t.Repartition, t.Changelog)
+	l.ends, err = w.admin.ListEndOffsets(ctx, topics...)
 	both.Wait()
 	if len(l.ends) == 0 && err != nil {
 		return l, fmt.Errorf("list offsets: %w", err)
-	}
-	if err == nil && ctx.Err() == nil {
-		*usual += (time.Since(l.clock) - *usual) / 4
 	}
 	return l, nil
 }
@@ -148,7 +152,7 @@ func (r *reminder) over() bool {
 	return was
 }
 
-// reminders has a reminder for each cause of a hold-up, so that a new cause is logged at once.
+// reminders has a reminder for each cause of trouble, so that a new cause is logged at once.
 type reminders map[string]*reminder
 
 func (r *reminders) due(cause string) bool {
