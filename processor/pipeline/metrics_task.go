@@ -9,7 +9,7 @@ import (
 // taskMetrics are gauges with a value for each task. They are set once a second,
 // so that they keep rising while a task stands still, and are deleted when the
 // partition is assigned elsewhere.
-type taskMetrics struct{ lag, unstable, restoring, age, standby *prometheus.GaugeVec }
+type taskMetrics struct{ lag, unstable, restoring, estimate, age, standby *prometheus.GaugeVec }
 
 func newTaskMetrics() taskMetrics {
 	gauge := func(name, help string) *prometheus.GaugeVec {
@@ -20,6 +20,7 @@ func newTaskMetrics() taskMetrics {
 		lag:       gauge("lag_records", "Records that a task still has to process, up to the partition's end."),
 		unstable:  gauge("unstable_records", "Records of a task's partition that cannot be read yet, because a transaction before them is open."),
 		restoring: gauge("restore_remaining_records", "Records that a task still has to read before it can start its work."),
+		estimate:  gauge("restore_remaining_seconds", "Estimated time until a task has read the records that it needs to start its work."),
 		age: gauge("watermark_age_seconds",
 			"Age of the watermark of an ingestion partition (stage partition), and of the frontier, where open windows begin (stage count)."),
 		standby: gauge("standby_lag_records", "Records that a standby task still has to read, of the changelog (stage count) or the topic of positions (stage partition). Only partitions that this process follows have a value."),
@@ -27,7 +28,7 @@ func newTaskMetrics() taskMetrics {
 }
 
 func (m *taskMetrics) all() []*prometheus.GaugeVec {
-	return []*prometheus.GaugeVec{m.lag, m.unstable, m.restoring, m.age, m.standby}
+	return []*prometheus.GaugeVec{m.lag, m.unstable, m.restoring, m.estimate, m.age, m.standby}
 }
 
 // forget deletes the gauges of a task.
@@ -58,7 +59,9 @@ func (m *taskMetrics) observe(stage, topic string, t *task, l *look) {
 	if stable, ok := offsetOf(l.stable, topic, t.partition); ok && known {
 		m.unstable.WithLabelValues(stage, p).Set(float64(max(end-stable, 0)))
 	}
-	m.restoring.WithLabelValues(stage, p).Set(float64(t.stall.remaining()))
+	records, rest := t.stall.remaining()
+	m.restoring.WithLabelValues(stage, p).Set(float64(records))
+	m.estimate.WithLabelValues(stage, p).Set(rest.Seconds())
 	if age, ok := t.stall.watermarkAge(); ok {
 		m.age.WithLabelValues(stage, p).Set(age.Seconds())
 	}

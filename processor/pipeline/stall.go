@@ -241,8 +241,15 @@ func (r restoring) String() string {
 		return ""
 	}
 	part := float64(r.next-r.first) / float64(r.end-r.first)
-	rest := time.Duration(float64(time.Since(r.began)) * (1 - part) / part)
-	return fmt.Sprintf(": %.0f %% of %s, about %v to go", 100*part, r.topic, rest.Round(time.Second))
+	return fmt.Sprintf(": %.0f %% of %s, about %v to go", 100*part, r.topic, r.rest().Round(time.Second))
+}
+
+// rest estimates how long the remaining records will take, at the speed so far.
+func (r restoring) rest() time.Duration {
+	if r.end <= r.next || r.next <= r.first {
+		return 0
+	}
+	return time.Duration(float64(time.Since(r.began)) * float64(r.end-r.next) / float64(r.next-r.first))
 }
 
 // read notes the progress of a task that is being restored, or that counts only some of its videos
@@ -271,11 +278,12 @@ func (d *stallDetector) watermarkAge() (time.Duration, bool) {
 	return time.Since(d.watermark), !d.watermark.IsZero()
 }
 
-// remaining returns how many records a restoring task still has to read.
-func (d *stallDetector) remaining() int64 {
+// remaining returns how many records a restoring task still has to read, and about how long
+// that will take.
+func (d *stallDetector) remaining() (int64, time.Duration) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return max(d.restoring.end-d.restoring.next, 0)
+	return max(d.restoring.end-d.restoring.next, 0), d.restoring.rest()
 }
 
 // position returns the next offset, and whether it is known.

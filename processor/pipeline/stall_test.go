@@ -91,8 +91,8 @@ func TestRestoreShowsItsProgress(t *testing.T) {
 		if got, want := fmt.Sprint(d.problem()), "is being restored: 25 % of changelog, about 30s to go"; got != want {
 			t.Errorf("%q, want %q", got, want)
 		}
-		if got := d.remaining(); got != 750 {
-			t.Errorf("%d records to go, want 750", got)
+		if records, rest := d.remaining(); records != 750 || rest != 30*time.Second {
+			t.Errorf("%d records and %v to go, want 750 and 30s", records, rest)
 		}
 	})
 }
