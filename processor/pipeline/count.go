@@ -33,7 +33,7 @@ func (w *worker) count(ctx context.Context, base *task) (err error) {
 	}()
 	// Until the repartition topic has been replayed to its end, running counts
 	// would be lower than those already published.
-	announceFrom, err := t.offset(ctx, w.admin.ListCommittedOffsets, w.cfg.Topics.Repartition)
+	announceFrom, err := t.offset(ctx, atStable, w.cfg.Topics.Repartition)
 	if err != nil {
 		return err
 	}

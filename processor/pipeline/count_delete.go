@@ -6,7 +6,6 @@ import (
 	"errors"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/processor/window"
@@ -31,9 +30,7 @@ func (c *countRun) tidy(ctx context.Context) {
 	c.deleteTo, c.deletedAt = c.counter.Position().Replay, time.Now()
 	c.w.background(func() {
 		topic := c.w.cfg.Topics.Repartition
-		old, err := c.offset(ctx, func(ctx context.Context, topics ...string) (kadm.ListedOffsets, error) {
-			return c.w.admin.ListOffsetsAfterMilli(ctx, time.Now().Add(-keep).UnixMilli(), topics...)
-		}, topic)
+		old, err := c.offset(ctx, atTime(time.Now().Add(-keep).UnixMilli()), topic)
 		if err != nil {
 			c.log.Debug("cannot find old records", "topic", topic, "err", err)
 			return

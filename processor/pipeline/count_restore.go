@@ -147,7 +147,7 @@ func (t *countTask) follow(ctx context.Context, r *leadership, head *state.Head)
 	defer sub.close()
 	var f *state.Follower
 	if !t.leads() {
-		end, err := t.offset(ctx, t.w.admin.ListEndOffsets, topic)
+		end, err := t.offset(ctx, atEnd, topic)
 		if err == nil {
 			f, err = t.newFollower(ctx, r, head, end)
 		}

@@ -93,7 +93,7 @@ func (s *scrub) run(ctx context.Context) {
 func (s *scrub) round(ctx context.Context) (err error) {
 	if s.next < 0 {
 		clear(s.videos)
-		if s.end, err = s.t.offset(ctx, s.t.w.admin.ListCommittedOffsets, s.requests.at.topic); err != nil {
+		if s.end, err = s.t.offset(ctx, atStable, s.requests.at.topic); err != nil {
 			return err
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/likes"
@@ -20,18 +19,11 @@ func (r *partitionRun) readKeys(ctx context.Context) error {
 	if from == next {
 		return nil
 	}
-	since := r.combiner.KeysSince()
-	list := func(ctx context.Context, topics ...string) (kadm.ListedOffsets, error) {
-		return r.w.admin.ListOffsetsAfterMilli(ctx, since, topics...)
-	}
-	if since < 0 { // Kafka does not look up offsets for a time before 1970
-		list = r.w.admin.ListStartOffsets
-	}
-	start, err := r.offset(ctx, list, topic)
+	start, err := r.offset(ctx, atTime(r.combiner.KeysSince()), topic)
 	if err != nil {
 		return err
 	}
-	end, err := r.offset(ctx, r.w.admin.ListEndOffsets, topic)
+	end, err := r.offset(ctx, atEnd, topic)
 	if err != nil {
 		return err
 	}

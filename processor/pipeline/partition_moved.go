@@ -30,7 +30,7 @@ func (r *partitionRun) truncated(lost *kgo.ErrDataLoss) {
 // outOfRange handles a position that is before the partition's start or beyond its end.
 func (r *partitionRun) outOfRange(ctx context.Context) error {
 	topic, next := r.w.cfg.Topics.Ingestion, r.combiner.Next()
-	start, err := r.offset(ctx, r.w.admin.ListStartOffsets, topic)
+	start, err := r.offset(ctx, atStart, topic)
 	if err != nil {
 		return err
 	}
@@ -41,7 +41,7 @@ func (r *partitionRun) outOfRange(ctx context.Context) error {
 		r.combiner.Skip(start - 1)
 		return nil
 	}
-	end, err := r.offset(ctx, r.w.admin.ListEndOffsets, topic)
+	end, err := r.offset(ctx, atEnd, topic)
 	if err != nil {
 		return err
 	}
@@ -68,7 +68,7 @@ func (r *partitionRun) move(from, to int64, epoch int32) {
 // after the position was written: all of its records are new.
 func (t *partitionTask) continueInNewTopic(ctx context.Context, p *producer, pos *window.IngestionPosition) error {
 	topic := t.w.cfg.Topics.Ingestion
-	start, err := t.offset(ctx, t.w.admin.ListStartOffsets, topic)
+	start, err := t.offset(ctx, atStart, topic)
 	if err != nil {
 		return err
 	}

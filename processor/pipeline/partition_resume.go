@@ -20,7 +20,7 @@ import (
 func (t *partitionTask) resumeFromBatches(
 	ctx context.Context, id window.Identity, first int64,
 ) (window.IngestionPosition, []window.Resumption, bool, error) {
-	start, err := t.offset(ctx, t.w.admin.ListStartOffsets, t.w.cfg.Topics.Ingestion)
+	start, err := t.offset(ctx, atStart, t.w.cfg.Topics.Ingestion)
 	if err != nil {
 		return window.IngestionPosition{}, nil, false, err
 	}
@@ -173,9 +173,9 @@ func (w *worker) lastPosition(ctx context.Context, partition int32) (pos window.
 // bounds returns the first offset of a partition, and its end offset.
 func (w *worker) bounds(ctx context.Context, topic string, partition int32) (start, end int64, err error) {
 	t := &task{w: w, partition: partition}
-	if start, err = t.offset(ctx, w.admin.ListStartOffsets, topic); err != nil {
+	if start, err = t.offset(ctx, atStart, topic); err != nil {
 		return 0, 0, err
 	}
-	end, err = t.offset(ctx, w.admin.ListEndOffsets, topic)
+	end, err = t.offset(ctx, atEnd, topic)
 	return start, end, err
 }

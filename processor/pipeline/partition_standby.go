@@ -12,7 +12,7 @@ import (
 // keys of about the last second are missing. If the positions show that no like has
 // a key, the standby reads no likes. A standby writes nothing to Kafka.
 func (t *partitionTask) standBy(ctx context.Context, sub *subscription, last *committedPosition) error {
-	end, err := t.offset(ctx, t.w.admin.ListEndOffsets, sub.at.topic)
+	end, err := t.offset(ctx, atEnd, sub.at.topic)
 	if err != nil {
 		return err
 	}

@@ -51,15 +51,9 @@ func (r requests) locate(ctx context.Context, next int64, epoch int32) (int64, s
 		return 0, from, fmt.Errorf("find the leader: %w", err)
 	}
 	if next < 0 {
-		starts, err := admin.ListStartOffsets(ctx, r.at.topic)
-		if err != nil {
+		if next, err = listOffset(ctx, r.cl, atStart, r.at); err != nil {
 			return 0, from, fmt.Errorf("find the start: %w", err)
 		}
-		start, _ := starts.Lookup(r.at.topic, r.at.partition)
-		if start.Err != nil {
-			return 0, from, fmt.Errorf("find the start: %w", start.Err)
-		}
-		next = start.Offset
 	}
 	if epoch != window.NoEpoch {
 		err = r.validate(ctx, admin, next, epoch)

@@ -328,24 +328,6 @@ func (t *task) positionIn(topic string) string {
 	return fmt.Sprintf("the position in %s/%d", topic, t.partition)
 }
 
-// offset returns an offset of the task's partition of a topic. list is a function
-// such as kadm's ListStartOffsets.
-func (t *task) offset(
-	ctx context.Context, list func(context.Context, ...string) (kadm.ListedOffsets, error), topic string,
-) (int64, error) {
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
-	defer cancel()
-	listed, err := list(ctx, topic)
-	if err != nil {
-		return 0, fmt.Errorf("list offsets of %s: %w", topic, err)
-	}
-	o, ok := listed.Lookup(topic, t.partition)
-	if !ok {
-		return 0, fmt.Errorf("list offsets of %s: no partition %d", topic, t.partition)
-	}
-	return o.Offset, o.Err
-}
-
 // deleteBefore deletes a partition's records below an offset, in the background.
 // If that fails, a later call deletes them. A missing permission is logged once
 // per topic, because the topic grows until the permission is granted.

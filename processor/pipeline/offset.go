@@ -1,0 +1,64 @@
+package pipeline
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// whichOffset selects an offset of a partition, in the terms of a ListOffsets request.
+type whichOffset struct {
+	timestamp int64
+	isolation int8
+}
+
+var (
+	atStart  = whichOffset{timestamp: -2}
+	atEnd    = whichOffset{timestamp: -1}
+	atStable = whichOffset{timestamp: -1, isolation: 1} // the last stable offset
+)
+
+// atTime selects the first record of the given Unix millisecond or later. If there is no
+// such record, it selects the end.
+func atTime(ms int64) whichOffset {
+	if ms < 0 { // Kafka does not look up offsets for a time before 1970
+		return atStart
+	}
+	return whichOffset{timestamp: ms}
+}
+
+// offset returns an offset of the task's partition of a topic.
+func (t *task) offset(ctx context.Context, which whichOffset, topic string) (int64, error) {
+	return listOffset(ctx, t.w.client, which, topicPartition{topic, t.partition})
+}
+
+// listOffset returns an offset of one partition. kadm would ask for all partitions of the
+// topic, and would fail if any of them had no leader.
+func listOffset(ctx context.Context, cl kmsg.Requestor, which whichOffset, at topicPartition) (int64, error) {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	partition := kmsg.NewListOffsetsRequestTopicPartition()
+	partition.Partition, partition.Timestamp = at.partition, which.timestamp
+	req := kmsg.NewPtrListOffsetsRequest()
+	req.IsolationLevel, req.TimeoutMillis = which.isolation, int32(requestTimeout.Milliseconds())
+	req.Topics = []kmsg.ListOffsetsRequestTopic{
+		{Topic: at.topic, Partitions: []kmsg.ListOffsetsRequestTopicPartition{partition}},
+	}
+	resp, err := req.RequestWith(ctx, cl)
+	if err == nil && (len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) != 1) {
+		err = kerr.UnknownTopicOrPartition
+	}
+	if err == nil {
+		err = kerr.ErrorForCode(resp.Topics[0].Partitions[0].ErrorCode)
+	}
+	if err != nil {
+		return 0, fmt.Errorf("list offsets of %s/%d: %w", at.topic, at.partition, err)
+	}
+	offset := resp.Topics[0].Partitions[0].Offset
+	if offset < 0 && which.timestamp >= 0 {
+		return listOffset(ctx, cl, atEnd, at)
+	}
+	return offset, nil
+}

@@ -1,0 +1,40 @@
+package pipeline_test
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// A processor starts while one ingestion partition has no leader. The likes of the other
+// partitions get their running counts all the same.
+func TestMissingLeaderDelaysOnlyItsPartition(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newTrial(t)
+		like := func(key string) { // with a key, so that the next start looks for the old keys
+			record := &kgo.Record{Topic: r.cfg.Topics.Ingestion, Partition: 1, Value: []byte(key),
+				Headers: []kgo.RecordHeader{{Key: "idempotency-key", Value: []byte(key)}}}
+			if err := r.cl.ProduceSync(t.Context(), record).FirstErr(); err != nil {
+				t.Fatal(err)
+			}
+		}
+		like("before")
+		time.Sleep(time.Minute) // until it is published
+		r.stop()
+		r.cluster.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.ListOffsets}, Topic: r.cfg.Topics.Ingestion,
+			Partitions: []int32{0}, Err: kerr.NotLeaderForPartition, Count: -1})
+		r.cfg.Metrics = prometheus.NewRegistry()
+		defer start(t, r.cfg)()
+		like("after")
+		time.Sleep(5 * time.Second)
+		if n := counters(t, r.cfg)["likes_running_counts_total"]; n != 1 {
+			t.Errorf("%v running counts, want 1", n)
+		}
+	})
+}
