@@ -32,6 +32,8 @@ type member struct {
 	asked   time.Time  // when this member last joined again to get partitions, see askForPartitions
 	running map[int32]*runningTask
 	tasks   sync.WaitGroup
+
+	outsideAt time.Time // since when the member has been outside its group; guarded by mu
 }
 
 type runningTask struct {

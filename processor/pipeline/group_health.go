@@ -28,6 +28,7 @@ func (m *member) report() {
 	if !m.joined {
 		held[holdUpOf(m.refused).cause]++ // a stage outside its group has no tasks, but counts as one held-up task
 	}
+	m.warnIfOutside(unready)
 	for _, t := range m.tasksOf() {
 		if t.stall.settle() {
 			t.log.Info("at work again")
@@ -44,8 +45,7 @@ func (m *member) report() {
 		if unready == nil {
 			unready = fmt.Errorf("partition %d %w", t.partition, trouble)
 		}
-		// If an attempt of the task has failed, the task itself has logged why.
-		if t.stall.late() && t.stall.failure() == nil && m.logged.due(h.cause) {
+		if t.stall.late() && !m.explained(t, h) && m.logged.due(h.cause) {
 			t.log.Warn("counting is held up", "cause", h.cause, "err", trouble)
 		}
 	}
@@ -62,6 +62,31 @@ func (m *member) report() {
 		return
 	}
 	m.w.cfg.Health.Note(m.stage.name, m.duties())
+}
+
+// explained reports whether the log already names a task's hold-up. A task logs why its
+// attempts fail. But its error may not show the cause, and it logs nothing while it waits
+// for the group.
+func (m *member) explained(t *task, h holdUp) bool {
+	err := t.stall.failure()
+	if err == nil {
+		return false
+	}
+	recent := time.Since(time.UnixMilli(t.interruptedAt.Load())) < logAgain
+	return m.w.away.Load() || recent && h.cause == m.w.cfg.throttle.causeOf(err).cause
+}
+
+// warnIfOutside logs once a minute that the member cannot join its group although a broker
+// answers. That happens if the group's coordinator is down. The caller holds mu.
+func (m *member) warnIfOutside(why error) {
+	if m.joined || m.leaving || m.outsideAt.IsZero() {
+		m.outsideAt = time.Now()
+	}
+	if time.Since(m.outsideAt) >= lateAfter && !m.w.away.Load() && !lasting(m.refused) && m.logged.due("group") {
+		h := holdUpOf(m.refused)
+		m.w.cfg.Log.Warn("counting is held up outside the group", "stage", m.stage.name, "cause", h.cause,
+			"remedy", cmp.Or(h.text, remedyBrokers), "err", why)
+	}
 }
 
 const remedyMemory = "raise COUNTER_MEMORY_MIB, or add processors"
@@ -152,11 +177,17 @@ func (m *member) OnGroupManageError(err error) {
 	m.mu.Unlock()
 	m.report()
 	level := slog.LevelDebug
-	if refused := (*kerr.Error)(nil); errors.As(err, &refused) && !refused.Retriable && !rejoins(refused) && !logged {
+	if lasting(err) && !logged {
 		level = slog.LevelWarn
 	}
 	m.w.cfg.Log.Log(context.Background(), level, "cannot join the group, trying again",
 		"group", m.stage.group, "err", err)
+}
+
+// lasting reports whether the group has refused a member for a reason that a retry will not change.
+func lasting(err error) bool {
+	refused, ok := errors.AsType[*kerr.Error](err)
+	return ok && !refused.Retriable && !rejoins(refused)
 }
 
 // rejoins reports whether an error only makes the member join the group again.

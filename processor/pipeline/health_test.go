@@ -180,6 +180,26 @@ func TestKafkaIsAway(t *testing.T) {
 	})
 }
 
+// A broker answers, but the groups have no coordinator, and transactions have none either.
+// That happens if most brokers are down. The log names the remedy, again and again.
+func TestCoordinatorsAreAway(t *testing.T) {
+	race.SkipSlow(t)
+	synctest.Test(t, func(t *testing.T) {
+		r := newTrial(t)
+		fault := r.cluster.Fault(kfake.Fault{Err: kerr.CoordinatorNotAvailable, Count: -1,
+			Keys: []kmsg.Key{kmsg.Heartbeat, kmsg.JoinGroup, kmsg.EndTxn, kmsg.InitProducerID}})
+		time.Sleep(2 * time.Minute)
+		before := r.log.with("look at the brokers")
+		time.Sleep(3 * time.Minute)
+		if n := r.log.with("look at the brokers") - before; before == 0 || n < 3 || n > 2*4 {
+			t.Errorf("%d lines with the remedy at first, and %d in three minutes; want one a minute for each stage\n%s",
+				before, n, r.log.all())
+		}
+		fault.Remove()
+		r.recovers()
+	})
+}
+
 // Another program writes into one of our topics and does not end the
 // transaction. Readers of committed records get no further, so nothing is
 // counted.

@@ -66,9 +66,14 @@ func holdUpOf(err error) holdUp {
 		return holdUp{causeTopic, "a topic was deleted: the processors create it again within half a minute"}
 	case is(kerr.LeaderNotAvailable, kerr.NotLeaderForPartition):
 		return holdUp{causeLeader, remedyLeader}
+	case is(context.DeadlineExceeded):
+		return holdUp{causeOther, remedyBrokers}
 	}
 	return holdUp{causeOther, ""}
 }
+
+// remedyBrokers is the remedy if requests get no useful answer.
+const remedyBrokers = "look at the brokers: start those that are down, and check that enough copies are in sync"
 
 // openFor is how long the last stable offset of a partition may stand still behind
 // the end offset before an open transaction is reported. With the default

@@ -79,6 +79,7 @@ type worker struct {
 	limits              batchLimits
 	holdUps             holdUps
 	hidden              atomic.Pointer[holdUp] // what hides new counts from readers; nil if nothing does
+	away                atomic.Bool            // no broker answers, and the method watch logs that
 	jobs                backgroundJobs
 	undeletableTopics   sync.Map // topics, by name, for which a missing permission to delete records was logged
 	stores              storeUse

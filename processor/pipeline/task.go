@@ -48,7 +48,8 @@ type task struct {
 	yields   atomic.Bool // another process takes over: the task ends at its next interruption
 	relieved atomic.Bool // the task has ended because another process took over
 
-	videoBytes atomic.Int64 // memory of COUNT's videos with unpublished likes
+	interruptedAt atomic.Int64 // when the last attempt failed, in Unix milliseconds
+	videoBytes    atomic.Int64 // memory of COUNT's videos with unpublished likes
 
 	// differs is the reason why COUNT's store does not match the changelog. It
 	// is kept until the mismatch is repaired, because a later check could miss
@@ -124,6 +125,7 @@ func (t *task) run(ctx context.Context, ask func(context.Context) error) error {
 		if stop := (*stopError)(nil); errors.As(err, &stop) {
 			return fmt.Errorf("stage %s, partition %d: %w", t.stage.name, t.partition, err)
 		}
+		t.interruptedAt.Store(time.Now().UnixMilli())
 		t.w.metrics.interrupted.WithLabelValues(t.stage.name).Inc()
 		// An outage is logged once, and then once a minute: the attempts that
 		// follow fail in the same way.

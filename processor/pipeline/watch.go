@@ -86,7 +86,8 @@ func (w *worker) watch(ctx context.Context, members []*member, fatal chan<- erro
 		} else if time.Since(answered) >= awayAfter {
 			w.cfg.Health.Set("kafka", err)
 		}
-		if err != nil && time.Since(answered) >= awayAfter && outage.due() {
+		w.away.Store(err != nil && time.Since(answered) >= awayAfter)
+		if w.away.Load() && outage.due() {
 			w.cfg.Log.Warn("Kafka does not answer: look at the brokers, counting goes on once they are back", "brokers", w.cfg.Brokers, "err", err)
 		}
 		for _, m := range members {
