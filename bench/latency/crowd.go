@@ -21,6 +21,7 @@ type crowd struct {
 	rows      map[string]*rows
 	silence   []silence
 	announced rows
+	running   map[string]bool // the videos that have a running count
 	lastLive  map[int32]time.Time
 }
 
@@ -45,6 +46,7 @@ type silence struct {
 
 func newCrowd(ids []string) *crowd {
 	c := &crowd{ids: make(map[string]struct{}), rows: make(map[string]*rows), lastLive: make(map[int32]time.Time)}
+	c.running = make(map[string]bool, len(ids))
 	for _, id := range ids {
 		c.ids[id] = struct{}{}
 	}
@@ -65,7 +67,9 @@ func (c *crowd) see(r *kgo.Record, at time.Time) error {
 			c.silence = append(c.silence, silence{at, at.Sub(last)})
 		}
 		c.lastLive[r.Partition] = at
-		if ours {
+		// A processor that counts in parts may repeat a running count.
+		if ours && !c.running[string(r.Key)] {
+			c.running[string(r.Key)] = true
 			c.announced.add(at)
 		}
 	case ours:
@@ -103,13 +107,15 @@ func (c *crowd) wait(ctx context.Context, many int) error {
 	for {
 		missing := 0
 		for _, topic := range append([]string{live}, finals...) {
-			missing += many - c.of(topic).n
+			n := c.of(topic).n
+			if n > many {
+				return fmt.Errorf("%s has %d records more than expected", topic, n-many)
+			}
+			missing += many - n
 		}
 		switch {
 		case missing == 0:
 			return nil
-		case missing < 0:
-			return fmt.Errorf("%d records more than expected", -missing)
 		case time.Now().After(deadline):
 			return fmt.Errorf("%d records are missing after %v", missing, publishedWithin)
 		}
