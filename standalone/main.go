@@ -5,11 +5,14 @@
 // It prints the address of the page and a command that sends a like. It shows the
 // counts, as a table on a terminal and as log lines elsewhere. Package stack runs
 // the parts.
+//
+// On Windows, the broker keeps its data in memory, so each start counts from zero.
 package main
 
 import (
 	"context"
 	"os"
+	"runtime"
 	"time"
 
 	"golang.org/x/term"
@@ -19,9 +22,13 @@ import (
 	"distributed-counter/standalone/stack"
 )
 
+// windowsMemoryBytes bounds the records that the broker takes on Windows.
+const windowsMemoryBytes = 256 << 20
+
 func main() {
 	p := process.Program{Name: "standalone", Run: run}
-	if term.IsTerminal(int(os.Stdout.Fd())) && os.Getenv("TERM") != "dumb" {
+	// The table needs escape sequences, which not every console of Windows understands.
+	if term.IsTerminal(int(os.Stdout.Fd())) && os.Getenv("TERM") != "dumb" && runtime.GOOS != "windows" {
 		t := new(terminal)
 		p.Logger, p.Run, p.Finish = t.logger, t.run, t.finish
 	}
@@ -31,7 +38,7 @@ func main() {
 // run shows the counts as log lines.
 func run(ctx context.Context, p *process.Process) error {
 	s := p.Settings
-	err := stack.Run(ctx, stack.Config{Process: p, Show: func(ctx context.Context, at stack.Place) error {
+	cfg := stack.Config{Process: p, Show: func(ctx context.Context, at stack.Place) error {
 		// Read all counts that are written from now on. Windows that were already due at this
 		// start may be published before the stack is ready, and would otherwise be missed.
 		from := show.Source{Brokers: at.Kafka, From: show.Since(time.Now())}
@@ -44,7 +51,13 @@ func run(ctx context.Context, p *process.Process) error {
 			return nil
 		}
 		return show.Windows(ctx, from, s.Topics, p.Log)
-	}})
+	}}
+	if runtime.GOOS == "windows" {
+		p.Log.Warn("on Windows, all counts are lost when this program stops: to keep them, use WSL or Apache Kafka")
+		cfg.MemoryBytes = windowsMemoryBytes
+		return stack.Run(ctx, cfg)
+	}
+	err := stack.Run(ctx, cfg)
 	if err == nil {
 		p.Log.Info("stopped; all counts are kept", "data", s.DataDir)
 	}

@@ -17,7 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// Config configures a [Broker]. All fields except SegmentBytes must be set.
+// Config configures a [Broker]. Dir, Space and Log must be set.
 type Config struct {
 	// Dir is the folder that holds the data. Only one broker at a time may use it.
 	Dir string
@@ -29,6 +29,9 @@ type Config struct {
 	// MiB. A topic can override this size. A cleaning is due when the data has
 	// grown by at least eight times this size.
 	SegmentBytes int64
+	// MemoryBytes, if not 0, keeps all data in memory and none in Dir. Nothing is cleaned
+	// then: [Broker.Run] fails when the broker has taken that many bytes of records.
+	MemoryBytes int64
 }
 
 // Broker is a single Kafka broker. Its methods must not be called concurrently.
@@ -38,6 +41,7 @@ type Broker struct {
 	decision *decision
 	cleaner  *cleaner
 	running  *instance // nil after a restart has failed
+	memory   *memory   // nil if the data is on disk
 }
 
 const (
@@ -61,6 +65,10 @@ func Open(l net.Listener, cfg Config) (*Broker, error) {
 }
 
 func (b *Broker) open() (err error) {
+	if b.cfg.MemoryBytes > 0 {
+		b.memory = newMemory(b.cfg.MemoryBytes)
+		return b.serve()
+	}
 	if err := os.MkdirAll(b.cfg.Dir, 0o755); err != nil {
 		return err
 	}
@@ -90,8 +98,11 @@ func (b *Broker) Close() {
 
 // Run keeps the size of the data bounded until ctx ends. Once per interval, it cleans
 // the data if a cleaning is due. It returns an error only if the broker has stopped
-// serving.
+// serving, or if its memory is full.
 func (b *Broker) Run(ctx context.Context, interval time.Duration) error {
+	if b.memory != nil {
+		return b.memory.wait(ctx)
+	}
 	tick := time.NewTicker(interval)
 	defer tick.Stop()
 	for {
@@ -154,7 +165,7 @@ type instance struct {
 	stopping atomic.Bool
 }
 
-func (b *Broker) start() (err error) {
+func (b *Broker) start() error {
 	if err := restartTimeouts(b.cfg.Dir); err != nil {
 		// The disk may be full. Recovery removes the session file and ends all open
 		// transactions.
@@ -162,18 +173,22 @@ func (b *Broker) start() (err error) {
 			return errors.Join(err, failed)
 		}
 	}
+	return b.serve(kfake.DataDir(b.cfg.Dir))
+}
+
+// serve starts an instance of kfake.
+func (b *Broker) serve(opts ...kfake.Opt) (err error) {
 	in := &instance{log: &brokerLog{log: b.cfg.Log.With("from", "embedded broker")}, listener: b.listener.forInstance()}
-	in.cluster, err = kfake.NewCluster(
+	in.cluster, err = kfake.NewCluster(append(opts,
 		kfake.NumBrokers(1),
 		kfake.ClusterID("embedded"),
-		kfake.DataDir(b.cfg.Dir),
 		kfake.ListenFn(func(string, string) (net.Listener, error) { return in.listener, nil }),
 		kfake.BrokerConfigs(map[string]string{
 			"log.cleaner.backoff.ms": fmt.Sprint(noCleaner.Milliseconds()),
 			"log.segment.bytes":      fmt.Sprint(b.cfg.SegmentBytes),
 		}),
 		kfake.WithLogger(in.log),
-	)
+	)...)
 	if err != nil {
 		return err
 	}

@@ -16,6 +16,9 @@
 // wait for the disk. But there is no second copy, so a power failure may lose the last
 // seconds, and may leave a transaction incomplete.
 //
+// kfake renames files that it has open, which Windows refuses. There, the broker must keep
+// its data in memory (memory.go), and loses it at each stop.
+//
 // Callers need not care about any of this. The package depends on the layout of kfake's files;
 // only files.go and state.go know that layout. Decision 33 in docs/decisions explains this design.
 package broker

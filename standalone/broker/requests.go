@@ -17,6 +17,12 @@ func (b *Broker) inspect(in *instance, req kmsg.Request) (kmsg.Response, error) 
 	if in.stopping.Load() {
 		return nil, errStopping
 	}
+	if fetch, ok := req.(*kmsg.FetchRequest); ok {
+		limitByPartition(fetch)
+	}
+	if b.memory != nil {
+		return b.memory.inspect(req), nil
+	}
 	var err error
 	switch req := req.(type) {
 	case *kmsg.ProduceRequest:
@@ -33,8 +39,6 @@ func (b *Broker) inspect(in *instance, req kmsg.Request) (kmsg.Response, error) 
 		}
 	case *kmsg.DeleteRecordsRequest:
 		keepLast(in.cluster, req)
-	case *kmsg.FetchRequest:
-		limitByPartition(req)
 	}
 	if err != nil {
 		in.log.Logf(kfake.LogLevelError, "cannot write the decision to commit: %v", err)

@@ -39,6 +39,8 @@ type Config struct {
 	Free func(dir string) (uint64, error)
 	// SegmentBytes is passed to [broker.Config]. With a smaller value, the broker cleans more often.
 	SegmentBytes int64
+	// MemoryBytes is passed to [broker.Config]. If it is not 0, each Run counts from zero.
+	MemoryBytes int64
 }
 
 // Place holds the addresses of a running stack.
@@ -58,6 +60,9 @@ type Place struct {
 func Run(ctx context.Context, cfg Config) (err error) {
 	p := cfg.Process
 	s := &p.Settings
+	if cfg.MemoryBytes > 0 {
+		s.Store = "memory" // a store on disk would outlive its topics
+	}
 	dir, err := state.OpenDir(s.DataDir, setup.Stores(*s))
 	if err != nil {
 		return err
@@ -79,7 +84,8 @@ func Run(ctx context.Context, cfg Config) (err error) {
 	}
 	defer on.close()
 	kafka, err := broker.Open(on.kafka, broker.Config{
-		Dir: filepath.Join(s.DataDir, "kafka"), Space: guard.Err, Log: p.Log, SegmentBytes: cfg.SegmentBytes,
+		Dir: filepath.Join(s.DataDir, "kafka"), Space: guard.Err, Log: p.Log,
+		SegmentBytes: cfg.SegmentBytes, MemoryBytes: cfg.MemoryBytes,
 	})
 	if err != nil {
 		return err

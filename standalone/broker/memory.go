@@ -1,0 +1,53 @@
+package broker
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// memory bounds the data of a broker that has no files. Cleaning works on files, so this
+// broker can only stop taking records.
+type memory struct {
+	left int64         // bytes of records that the broker still takes
+	full chan struct{} // closed when left is used up
+	err  error         // tells the user that the memory is full
+}
+
+func newMemory(bytes int64) *memory {
+	err := fmt.Errorf("the embedded broker has filled its %d MiB of memory: "+
+		"start again to count from zero, or use WSL or Apache Kafka to keep counts", bytes>>20)
+	return &memory{left: bytes, full: make(chan struct{}), err: err}
+}
+
+// inspect counts the bytes of a produce request. It returns a refusal if the memory was
+// full before, and otherwise nil. Calls must not be concurrent.
+func (m *memory) inspect(req kmsg.Request) kmsg.Response {
+	produce, ok := req.(*kmsg.ProduceRequest)
+	if !ok {
+		return nil
+	}
+	if m.left <= 0 {
+		return refusal(produce, m.err)
+	}
+	for _, t := range produce.Topics {
+		for _, p := range t.Partitions {
+			m.left -= int64(len(p.Records))
+		}
+	}
+	if m.left <= 0 {
+		close(m.full)
+	}
+	return nil
+}
+
+// wait returns an error when the memory is full, or nil when ctx ends.
+func (m *memory) wait(ctx context.Context) error {
+	select {
+	case <-m.full:
+		return m.err
+	case <-ctx.Done():
+		return nil
+	}
+}
