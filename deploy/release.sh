@@ -15,7 +15,6 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . deploy/process.sh
-. deploy/node.sh
 
 version=${1:-}
 [[ $version =~ ^v[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$ ]] || die "VERSION=$version: expected a semantic version, such as v1.2.3"
@@ -26,9 +25,8 @@ if [ "$store" = auto ]; then
 fi
 authorities=/usr/share/ca-certificates/mozilla
 [ -d $authorities ] || die "$authorities is missing: the images need Debian's package ca-certificates"
-need_node
 commit=$(git rev-parse HEAD)
-repository=$PWD out=$PWD/dist/release/$version tools=$PWD/dist/tools
+repository=$PWD out=$PWD/dist/release/$version
 programs=(./functions ./gateway ./counter ./processor ./standalone)
 export VERSION=$version COMMIT=$commit GOFLAGS='' TZ=UTC # TZ, because archives store local times
 
@@ -47,22 +45,6 @@ compile() {
     linux/*) STORE=$store deploy/compile.sh "$1" "$2" "${programs[@]:3}" ;;
     *) STORE=memory deploy/compile.sh "$1" "$2" "${programs[@]:3}" ;;
   esac
-}
-
-# libraries prints the Debian source packages that are linked, with their versions.
-libraries() {
-  local package source
-  for package in dist/static/*/*.deb; do
-    [ -e "$package" ] || continue
-    # A package has no field Source if its source has the same name. The field has no version if the source has the same
-    # version.
-    source=$(dpkg-deb --field "$package" Source)
-    [ -n "$source" ] || source=$(dpkg-deb --field "$package" Package)
-    case $source in
-      *" ("*) printf '%s\n' "$source" | tr -d '()' ;;
-      *) printf '%s %s\n' "$source" "$(dpkg-deb --field "$package" Version)" ;;
-    esac
-  done | sort -u
 }
 
 # licenses prints the licenses of everything in the programs. It fails if a module has none.
@@ -143,30 +125,23 @@ for architecture in arm64 x86_64; do
 done
 
 say "listing what the programs are made of"
-gomod=v1.10.0
-[ -x "$tools/cyclonedx-gomod-$gomod" ] || {
-  GOBIN=$tools CGO_ENABLED=0 go install "github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod@$gomod"
-  mv "$tools/cyclonedx-gomod" "$tools/cyclonedx-gomod-$gomod"
-}
-boms=()
-for program in "$work"/distributed-counter-"$version"-{linux,windows}-amd64/{functions,gateway,counter,processor,standalone}*; do
-  boms+=("$work/bom.${#boms[@]}")
-  "$tools/cyclonedx-gomod-$gomod" bin -json -noserial -notimestamp -short-purls -std -version "$version" -output "${boms[-1]}" "$program"
-done
-{ libraries && dpkg-query --show --showformat '${source:Package} ${source:Version}\n' ca-certificates; } >"$work/libraries"
-"$node" deploy/sbom.js "$version" "$work/libraries" "${boms[@]}" >"$out/sbom.cdx.json"
+parts=("$work/distributed-counter-$version"-*/{functions,gateway,counter,processor,standalone}*)
+[ "$store" = memory ] || parts+=(dist/static/*/*.deb)
+go run ./deploy/sbom -version "$version" -page web -installed ca-certificates "${parts[@]}" >"$out/sbom.cdx.json"
 
 changes=$(notes "${version#v}")
 [ -n "$changes" ] || { say "CHANGELOG.md has no section ${version#v}: the notes have the section Unreleased"; changes=$(notes Unreleased); }
 {
   printf '%s\n\n' "$changes"
   if [ "$store" = rocksdb ]; then
-    printf 'The programs for Linux keep state in RocksDB %s, which they contain. ' "$(sed -n 's/^rocksdb \([0-9.]*\).*/\1/p' "$work/libraries")"
+    rocksdb=$(dpkg-deb --field dist/static/amd64/librocksdb-dev_*.deb Version)
+    printf 'The programs for Linux keep state in RocksDB %s, which they contain. ' "${rocksdb%%-*}"
     printf 'Those for macOS and Windows keep it in memory, and read it from Kafka again at each start.\n'
   else
     printf 'These programs keep state in memory, and read it from Kafka again at each start.\n'
   fi
-  printf 'They need nothing else: unpack the archive for your system, and read README.txt. Built with %s from commit %s.\n' "$(go env GOVERSION)" "$commit"
+  printf 'On Windows, standalone loses all counts when it stops.\n'
+  printf 'The programs need nothing else: unpack the archive for your system, and read README.txt. Built with %s from commit %s.\n' "$(go env GOVERSION)" "$commit"
 } >"$out/notes.md"
 (cd "$out" && sha256sum -- * >"$work/sums" && mv "$work/sums" SHA256SUMS)
 say "dist/release/$version:"

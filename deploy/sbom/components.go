@@ -67,14 +67,18 @@ func goModules(program string) ([]component, error) {
 	return all, nil
 }
 
-// debianSource returns the source package of a .deb file, because Debian tracks vulnerabilities by source package.
-func debianSource(file string) ([]component, error) {
+// debianFile returns the source package of a .deb file.
+func debianFile(file string) ([]component, error) { return debianSource("dpkg-deb", file) }
+
+// debianSource asks dpkg-deb or dpkg-query for the source of a package. Debian tracks
+// vulnerabilities by source package.
+func debianSource(tool, pkg string) ([]component, error) {
 	const format = "--showformat=${source:Package} ${source:Version}"
-	cmd := exec.CommandContext(context.Background(), "dpkg-deb", "--show", format, file)
+	cmd := exec.CommandContext(context.Background(), tool, "--show", format, pkg)
 	cmd.Stderr = os.Stderr
 	out, err := cmd.Output()
 	if err != nil {
-		return nil, fmt.Errorf("dpkg-deb: %w", err)
+		return nil, fmt.Errorf("%s: %w", tool, err)
 	}
 	name, version, _ := strings.Cut(string(out), " ")
 	purl := "pkg:deb/debian/" + name + "@" + url.QueryEscape(version) + "?arch=source"

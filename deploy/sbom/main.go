@@ -1,6 +1,6 @@
 // Command sbom prints a software bill of materials in the format of CycloneDX 1.6:
 //
-//	sbom -version VERSION [-page web] FILE…
+//	sbom -version VERSION [-page web] [-installed PACKAGE] FILE…
 //
 // Each FILE is one of our programs, or a Debian package (.deb) whose libraries are linked
 // into them. Scanners find the Go modules of a program by themselves, but they miss static
@@ -26,14 +26,15 @@ const product = "distributed-counter"
 func main() {
 	version := flag.String("version", "development", "the version of the programs")
 	page := flag.String("page", "", "the folder of the page, if the programs contain it")
+	installed := flag.String("installed", "", "a Debian package of this machine whose files are shipped")
 	flag.Parse()
-	if err := run(os.Stdout, *version, *page, flag.Args()); err != nil {
+	if err := run(os.Stdout, *version, *page, *installed, flag.Args()); err != nil {
 		fmt.Fprintln(os.Stderr, "sbom:", err)
 		os.Exit(1)
 	}
 }
 
-func run(w io.Writer, version, page string, files []string) error {
+func run(w io.Writer, version, page, installed string, files []string) error {
 	if len(files) == 0 {
 		return errors.New("no files: name the programs, and the Debian packages that are linked into them")
 	}
@@ -41,7 +42,7 @@ func run(w io.Writer, version, page string, files []string) error {
 	for _, file := range files {
 		find := goModules
 		if strings.HasSuffix(file, ".deb") {
-			find = debianSource
+			find = debianFile
 		}
 		found, err := find(file)
 		if err != nil {
@@ -53,6 +54,13 @@ func run(w io.Writer, version, page string, files []string) error {
 		found, err := npmPackages(page)
 		if err != nil {
 			return fmt.Errorf("list the packages of the page in %s: %w", page, err)
+		}
+		all = append(all, found...)
+	}
+	if installed != "" {
+		found, err := debianSource("dpkg-query", installed)
+		if err != nil {
+			return fmt.Errorf("find the installed package %s: %w", installed, err)
 		}
 		all = append(all, found...)
 	}

@@ -14,11 +14,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// listed returns the components of the document for the page and the files.
-func listed(t *testing.T, page string, files ...string) []component {
+// listed returns the components of the document for the page, an installed package and the files.
+func listed(t *testing.T, page, installed string, files ...string) []component {
 	t.Helper()
 	var out bytes.Buffer
-	if err := run(&out, "v1.2.3", page, files); err != nil {
+	if err := run(&out, "v1.2.3", page, installed, files); err != nil {
 		t.Fatal(err)
 	}
 	var document struct{ Components []component }
@@ -35,7 +35,7 @@ func TestProgramsAndPage(t *testing.T) {
 		t.Fatalf("%v: %s", err, out)
 	}
 	byName := make(map[string][]component)
-	all := listed(t, "../../web", program, program)
+	all := listed(t, "../../web", "", program, program)
 	for _, c := range all {
 		byName[c.Name] = append(byName[c.Name], c)
 	}
@@ -78,15 +78,18 @@ func TestDebianPackage(t *testing.T) {
 	}
 	const purl = "pkg:deb/debian/zlib@1%3A1.2-1?arch=source"
 	want := []component{{Ref: purl, Type: "library", Name: "zlib", Version: "1:1.2-1", URL: purl}}
-	if diff := cmp.Diff(want, listed(t, "", file)); diff != "" {
+	if diff := cmp.Diff(want, listed(t, "", "", file)); diff != "" {
 		t.Errorf("components (-want +got):\n%s", diff)
+	}
+	if got := listed(t, "", "dpkg", file); len(got) != 2 || !strings.HasPrefix(got[0].URL, "pkg:deb/debian/dpkg@1.") {
+		t.Errorf("components with the installed package dpkg: %+v, want dpkg and zlib", got)
 	}
 }
 
 // An unreadable file must be an error. Otherwise an incomplete list would look complete.
 func TestUnreadableFileIsAnError(t *testing.T) {
 	var out bytes.Buffer
-	if err := run(&out, "v1.2.3", "", []string{"main.go"}); err == nil || out.Len() > 0 {
+	if err := run(&out, "v1.2.3", "", "", []string{"main.go"}); err == nil || out.Len() > 0 {
 		t.Errorf("run printed %d bytes and returned %v, want nothing and an error", out.Len(), err)
 	}
 }
