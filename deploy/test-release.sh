@@ -4,6 +4,8 @@
 #   - each program and the Lambda function print the version
 #   - skopeo can read each image, and the image has the same program as the release's archive
 #   - standalone counts likes in an empty environment, and has the same total after kill -9 and a restart
+#   - each image starts, with its own user, environment and entry point, and the image of standalone counts a like.
+#     That takes root, since chroot stands in for a container engine
 # It installs qemu-user-static, skopeo, curl and unzip if they are missing.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -32,10 +34,10 @@ eventually() {
   done
 }
 
-# start_standalone starts the program on free ports, and sets api and page to its addresses.
+# start_standalone COMMAND… starts the program on free ports, and sets api and page to its addresses. The command may
+# begin with variables, as that of env does.
 start_standalone() {
-  process_start standalone env -i COUNTER_{API,GATEWAY,ADMIN,KAFKA}_ADDR=127.0.0.1:0 "COUNTER_DATA_DIR=$RUN/data-$architecture" \
-    COUNTER_PANE=1s COUNTER_LOG_FORMAT=json "${emulator[@]}" "$folder/standalone"
+  process_start standalone env -i COUNTER_{API,GATEWAY,ADMIN,KAFKA}_ADDR=127.0.0.1:0 COUNTER_PANE=1s COUNTER_LOG_FORMAT=json "$@"
   eventually "standalone is ready" grep -qs '"msg":"ready"' "$RUN/standalone.log"
   api=$(sed -n 's/.*"msg":"starting".*"api":"\([^"]*\)".*/\1/p' "$RUN/standalone.log")
   page=$(sed -n 's/.*"msg":"ready".*"open":"\([^"]*\)".*/\1/p' "$RUN/standalone.log")
@@ -55,17 +57,37 @@ prints_version() {
   [[ $("${emulator[@]}" "$1" --version) == *"$version"* ]] || die "$1 --version does not print $version"
 }
 
-# check_image PROGRAM
+# check_image PROGRAM unpacks an image, and checks its files.
 check_image() {
   local copy=$RUN/image-$architecture-$1 blob
   skopeo copy --quiet --insecure-policy --override-arch "$architecture" "oci-archive:$release/image-$version-$1.tar" "dir:$copy"
   mkdir "$copy/root"
   for blob in "$copy"/*; do
-    ! gzip -t "$blob" 2>/dev/null || tar -xzf "$blob" -C "$copy/root" --no-same-owner
+    ! gzip -t "$blob" 2>/dev/null || tar -xzf "$blob" -C "$copy/root"
   done
   cmp "$copy/root/usr/local/bin/$1" "$folder/$1"
   [ -x "$copy/root/usr/local/bin/$1" ] && [ -s "$copy/root/etc/ssl/certs/ca-certificates.crt" ] || die "the image of $1 is incomplete"
-  rm -r "$copy"
+}
+
+# start_image PROGRAM starts what check_image has unpacked.
+start_image() {
+  local root=$RUN/image-$architecture-$1/root config variables command
+  config=(skopeo inspect --override-arch "$architecture" --config "oci-archive:$release/image-$version-$1.tar" --format)
+  read -ra variables <<<"$("${config[@]}" '{{range .Config.Env}}{{.}} {{end}}' | sed 's/COUNTER_ADMIN_ADDR=[^ ]*//')"
+  command=("$(type -P chroot)" "--userspec=$("${config[@]}" '{{.Config.User}}')" "$root")
+  if [ -n "${emulator:-}" ]; then
+    cp "${emulator[0]}" "$root/emulator"
+    command+=(/emulator "/usr/local/bin/$1")
+  else
+    command+=("$("${config[@]}" '{{index .Config.Entrypoint 0}}')")
+  fi
+  [[ $(env -i "${variables[@]}" "${command[@]}" --version) == *"$version"* ]] || die "the image of $1 does not print $version"
+  [ "$1" = standalone ] || return 0
+  start_standalone "${variables[@]}" "${command[@]}"
+  like 1
+  eventually "the image has counted a like" has_finals 1
+  process_stop standalone 30 >/dev/null
+  say "linux/$architecture: the image of standalone has counted a like"
 }
 
 (cd "$release" && sha256sum --check --quiet SHA256SUMS)
@@ -77,17 +99,19 @@ for pair in amd64:x86_64 arm64:aarch64; do
   for program in functions gateway counter processor standalone; do
     prints_version "$folder/$program"
     check_image $program
+    if [ "$(id -u)" = 0 ]; then start_image $program; else say "not tried: starting the image of $program, which takes root"; fi
   done
   unzip -q "$release/lambda-$version-${architecture/amd64/x86_64}.zip" -d "$folder"
   prints_version "$folder/bootstrap"
 
-  start_standalone
+  standalone=("COUNTER_DATA_DIR=$RUN/data-$architecture" "${emulator[@]}" "$folder/standalone")
+  start_standalone "${standalone[@]}"
   for key in 1 2 3; do like $key; done
   eventually "three likes are in final counts" has_finals 3
   like 4
   kill -KILL "$(process_pid standalone)"
   wait 2>/dev/null
-  start_standalone
+  start_standalone "${standalone[@]}"
   for key in 4 5; do like $key; done
   eventually "five likes are in final counts" has_finals 5
   eventually "the total is 5" has_total 5
