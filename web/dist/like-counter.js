@@ -1,4 +1,3 @@
-// client/src/heart.ts
 var e = typeof document > "u" ? void 0 : document, t = class {
 	works = !1;
 	#e;
@@ -38,7 +37,9 @@ var e = typeof document > "u" ? void 0 : document, t = class {
 		if (e?.removeEventListener("visibilitychange", this.#a), t && e?.addEventListener("visibilitychange", this.#a), t && !e?.hidden) return this.#e.begin();
 		this.#n?.close(), this.#n = void 0, this.works = !1, clearTimeout(this.#i), this.#i = void 0, this.#e.end?.();
 	};
-}, n = class {
+}, 
+// client/src/follow.ts
+n = class {
 	#e;
 	#t = /* @__PURE__ */ new Map();
 	#n = new t({
@@ -55,7 +56,7 @@ var e = typeof document > "u" ? void 0 : document, t = class {
 	#r = /* @__PURE__ */ new Set();
 	#i = /* @__PURE__ */ new Set();
 	#a = !1;
-	#o = -Infinity;
+	#o = -1e400;
 	#s;
 	constructor(e) {
 		this.#e = e;
@@ -167,7 +168,9 @@ var e = typeof document > "u" ? void 0 : document, t = class {
 			for (let e of this.#t.values()) e.likes && this.#m(e, e.likes);
 		}, t + 1);
 	}
-}, r = 7e3, i = class {
+}, 
+// client/src/gateway.ts
+r = 7e3, i = class {
 	#e;
 	#t;
 	constructor(e = "", t = 200) {
@@ -217,14 +220,16 @@ var e = typeof document > "u" ? void 0 : document, t = class {
 		});
 	}
 	groups(e) {
-		let t = [], n = Infinity;
+		let t = [], n = 1e400;
 		for (let i of e) {
 			let e = encodeURIComponent(i).length + 1;
 			(n + e > r || t.at(-1).length === this.#t) && (t.push([]), n = 0), t.at(-1).push(i), n += e;
 		}
 		return t;
 	}
-}, a = (e) => e.map(encodeURIComponent).join(","), o = 1e3, s = class {
+}, a = (e) => e.map(encodeURIComponent).join(","), 
+// client/src/trending.ts
+o = 1e3, s = class {
 	#e;
 	#t = /* @__PURE__ */ new Set();
 	#n = new t({
@@ -281,7 +286,9 @@ var e = typeof document > "u" ? void 0 : document, t = class {
 			for (let e of [...this.#t]) e(r);
 		}
 	}
-}, c = class extends i {
+}, 
+// client/src/index.ts
+c = class extends i {
 	#e = new n({
 		counts: (e) => this.counts(e),
 		streamable: (e) => this.groups(e)[0] ?? [],
@@ -298,12 +305,9 @@ var e = typeof document > "u" ? void 0 : document, t = class {
 		});
 		return this.#t.set(n, r), r.follow(t);
 	}
-}, l = "\n  :host { display: inline-flex; align-items: center; gap: 0.3em; font-variant-numeric: tabular-nums; white-space: nowrap }\n  :host([hidden]) { display: none }\n  :host([stale]) { opacity: 0.6 }\n  svg { width: 1.1em; height: 1.1em; fill: #d6336c }\n  i { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%) }", u = /* @__PURE__ */ new Map();
-function d(e) {
-	let t = u.get(e) ?? new c(e);
-	return u.set(e, t), t;
-}
-var f = globalThis.HTMLElement ?? Object, p = class e extends f {
+}, 
+// client/src/like-counter-element.ts
+l = "\n  :host { display: inline-flex; align-items: center; gap: 0.3em; font-variant-numeric: tabular-nums; white-space: nowrap }\n  :host([hidden]) { display: none }\n  :host([stale]) { opacity: 0.6 }\n  svg { width: 1.1em; height: 1.1em; fill: #d6336c }\n  i { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%) }", u = /* @__PURE__ */ new Map(), d = globalThis.HTMLElement ?? Object, f = class e extends d {
 	static observedAttributes = ["video", "gateway"];
 	static gatewayOf = () => "";
 	#e;
@@ -323,14 +327,15 @@ var f = globalThis.HTMLElement ?? Object, p = class e extends f {
 		this.#e && this.#t();
 	}
 	#t() {
+		var t, n;
 		this.#e?.();
-		let [t, n] = this.shadowRoot.querySelectorAll("span, i");
-		t.textContent = "–";
-		let r = this.getAttribute("video"), i = d(this.getAttribute("gateway") ?? e.gatewayOf(this));
-		this.#e = i.follow(r ? [r] : [], ({ total: e, stale: r }) => {
-			t.textContent = Math.max(0, e).toLocaleString(), n.textContent = e === 1 ? " like" : " likes", this.toggleAttribute("stale", r);
+		let [r, i] = this.shadowRoot.querySelectorAll("span, i");
+		r.textContent = "–";
+		let a = this.getAttribute("video"), o = (t = this.getAttribute("gateway") ?? e.gatewayOf(this), n = u.get(t) ?? new c(t), u.set(t, n), n);
+		this.#e = o.follow(a ? [a] : [], ({ total: e, stale: t }) => {
+			r.textContent = Math.max(0, e).toLocaleString(), i.textContent = e === 1 ? " like" : " likes", this.toggleAttribute("stale", t);
 		});
 	}
-}, m = (e) => new URL(".", e).href;
-p.gatewayOf = (e) => m([...document.querySelectorAll("script[src]")].filter((t) => /\/like-counter\.js(\?|$)/.test(t.src) && t.compareDocumentPosition(e) === Node.DOCUMENT_POSITION_FOLLOWING).at(-1)?.src ?? import.meta.url), customElements.get("like-counter") || customElements.define("like-counter", p);
+};
+f.gatewayOf = (e) => ((e) => new URL(".", e).href)([...document.querySelectorAll("script[src]")].filter((t) => /\/like-counter\.js(\?|$)/.test(t.src) && t.compareDocumentPosition(e) === Node.DOCUMENT_POSITION_FOLLOWING).at(-1)?.src ?? import.meta.url), customElements.get("like-counter") || customElements.define("like-counter", f);
 export { c as LikeCounter };

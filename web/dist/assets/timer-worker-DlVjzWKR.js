@@ -1,1 +1,0 @@
-(function(){setInterval(()=>postMessage(0),50)})();
