@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
@@ -49,11 +50,16 @@ func (l *lock) write(ctx context.Context, key, value []byte) error {
 	if err == nil {
 		return nil
 	}
-	// A command that is interrupted here writes one more mark, to delete its copy.
-	aborting, cancel := context.WithTimeout(context.WithoutCancel(ctx), requestTimeout)
+	// A command that is interrupted here writes one more mark, to delete its copy. So this
+	// transaction must end. If the commit has had no answer, the client can only repeat it.
+	end := kgo.TryAbort
+	if errors.Is(err, errCommit) && (errors.Is(err, writing.Err()) || errors.Is(err, kerr.UnknownServerError)) {
+		end = kgo.TryCommit
+	}
+	ending, cancel := context.WithTimeout(context.WithoutCancel(ctx), requestTimeout)
 	defer cancel()
-	_ = l.cl.AbortBufferedRecords(aborting)
-	_ = l.cl.EndTransaction(aborting, kgo.TryAbort)
+	_ = l.cl.AbortBufferedRecords(ending)
+	_ = l.cl.EndTransaction(ending, end)
 	if ctx.Err() != nil || errors.Is(err, context.DeadlineExceeded) || errors.Is(err, kgo.ErrRecordTimeout) {
 		return err
 	}

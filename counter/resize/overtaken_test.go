@@ -3,6 +3,7 @@ package resize_test
 import (
 	"bytes"
 	"context"
+	"errors"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -48,6 +49,29 @@ func TestInterruptedBesideAnother(t *testing.T) {
 			t.Errorf("the second command: %v", err)
 		}
 		c.partitions = 2
+		c.finish()
+	})
+}
+
+// A command is interrupted while it waits for the answer to a commit. It still deletes its copy.
+func TestInterruptedInACommit(t *testing.T) {
+	race.SkipSlow(t)
+	synctest.Test(t, func(t *testing.T) {
+		c := newCounter(t, 1)
+		stop := c.start()
+		c.like(time.Minute)
+		stop()
+		ctx, interrupt := context.WithCancel(t.Context())
+		c.cluster.ControlKey(kmsg.EndTxn.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
+			c.cluster.DropControl()
+			interrupt()
+			c.cluster.SleepControl(func() { time.Sleep(time.Second) })
+			return nil, nil, false
+		})
+		err := <-c.command(ctx, 5)
+		if left := c.cluster.TopicInfo(c.cfg.Topics.Resize) != nil; !errors.Is(err, context.Canceled) || left {
+			t.Errorf("the command returned %v; its copy is left: %t; want an interruption, and no copy", err, left)
+		}
 		c.finish()
 	})
 }

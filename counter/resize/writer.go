@@ -2,6 +2,7 @@ package resize
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -146,6 +147,9 @@ func (w *writer) check() error {
 	return nil
 }
 
+// errCommit marks an error of the request that commits a transaction.
+var errCommit = errors.New("commit")
+
 // commit writes records in one transaction of a client. It ends with ctx, even if the
 // client would go on trying forever.
 func commit(ctx context.Context, cl *kgo.Client, records ...*kgo.Record) error {
@@ -182,7 +186,7 @@ func commit(ctx context.Context, cl *kgo.Client, records ...*kgo.Record) error {
 		}
 	}
 	if err := cl.EndTransaction(ctx, kgo.TryCommit); err != nil {
-		return fmt.Errorf("commit: %w", err)
+		return fmt.Errorf("%w: %w", errCommit, err)
 	}
 	return nil
 }
