@@ -30,8 +30,8 @@ GO          := deploy/go.sh go
 VERSION    := $(shell git describe --tags --always --dirty 2>/dev/null || echo devel)
 COMMIT     := $(shell git rev-parse --short HEAD 2>/dev/null || echo unknown)
 LDFLAGS     = -ldflags "-X distributed-counter/process.version=$(VERSION) -X distributed-counter/process.commit=$(COMMIT)"
-BUILD       = deploy/progress.sh "building the processor: half a minute the first time" $(GO) build -v -buildvcs=false $(LDFLAGS) -o dist/
-BUILD_PLAIN = deploy/deps.sh go && CGO_ENABLED=0 deploy/progress.sh "building: a minute the first time" go build -v -buildvcs=false $(LDFLAGS) -o dist/
+BUILD       = deploy/progress.sh "building the processor: about a minute the first time" $(GO) build -v -buildvcs=false $(LDFLAGS) -o dist/
+BUILD_PLAIN = deploy/deps.sh go && CGO_ENABLED=0 deploy/progress.sh "building: a few minutes the first time" go build -v -buildvcs=false $(LDFLAGS) -o dist/
 
 .DEFAULT_GOAL := help
 .PHONY: help

@@ -61,6 +61,6 @@ rocksdb_in_go_mod() { sed -n 's|.*github.com/linxGnu/grocksdb \(v[^ ]*\).*|\1|p'
 rocksdb_fits() {
   mkdir -p dist/.binding # the dot keeps it out of ./...
   printf 'package main\n\nimport _ "github.com/linxGnu/grocksdb"\n\nfunc main() {}\n' >dist/.binding/main.go
-  deploy/progress.sh "compiling RocksDB's binding: half a minute the first time" \
+  deploy/progress.sh "compiling RocksDB's binding: about a minute the first time" \
     deploy/go.sh go build -v -buildvcs=false -o dist/.binding/ ./dist/.binding/main.go
 }
