@@ -156,7 +156,7 @@ export class Fallback extends Gateway {
   }
 
   #heard(feed: FeedState | undefined): void {
-    if (!this.#ids) return
+    if (!this.#ids || !this.#stream.opened) return // an answer may arrive after the page was hidden
     this.heardAt = Date.now()
     this.#pulse.heard()
     this.way.set({ by: this.#stream.works ? 'events' : 'requests', feed })

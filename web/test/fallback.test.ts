@@ -1,6 +1,13 @@
 import { afterEach, expect, test, vi } from 'vitest'
 import { Fallback } from '../src/fallback'
 
+// The client looks for the document when it is imported.
+const page = vi.hoisted(() => {
+  const document = { hidden: false, addEventListener: vi.fn(), removeEventListener: vi.fn() }
+  vi.stubGlobal('document', document)
+  return document
+})
+
 afterEach(() => {
   vi.useRealTimers()
   vi.unstubAllGlobals()
@@ -17,7 +24,8 @@ async function following() {
   vi.spyOn(Math, 'random').mockReturnValue(0.999) // the longest time between polls
   const gateway = { total: 0, final: null as object | null }
   const streams: EventTarget[] = []
-  vi.stubGlobal('document', { hidden: false })
+  page.hidden = false
+  vi.stubGlobal('document', page)
   vi.stubGlobal('EventSource', class extends EventTarget {
     constructor() {
       super()
@@ -61,4 +69,17 @@ test.for(['running', 'final'] as const)('a stream that misses a %s count is repl
   send('feed_state', state)
   await vi.advanceTimersByTimeAsync(20_000)
   expect([streams.length, fallback.way.get()?.by]).toEqual([2, 'events'])
+})
+
+test('an answer that arrives after the page was hidden does not restore the connection', async () => {
+  const { fallback } = await following()
+  const answer = await fetch('')
+  const asked = vi.fn(() => new Promise((done) => setTimeout(done, 500, answer)))
+  vi.stubGlobal('fetch', asked)
+  while (asked.mock.calls.length === 0) await vi.advanceTimersByTimeAsync(10)
+  page.hidden = true
+  const [, visibilityChanged] = page.addEventListener.mock.lastCall as [string, () => void]
+  visibilityChanged()
+  await vi.advanceTimersByTimeAsync(1000)
+  expect(fallback.way.get()).toBeUndefined()
 })
