@@ -23,6 +23,7 @@ fi
 RUN=$(mktemp -d)
 trap 'process_stop standalone 0 >/dev/null; rm -rf "$RUN"' EXIT
 patience=120 # seconds
+since=$(date -u +%FT%TZ) # without a start, a history has only the last 60 windows
 
 # eventually WHAT COMMAND… waits until a command succeeds.
 eventually() {
@@ -46,7 +47,7 @@ start_standalone() {
 like() { curl -fsS -o /dev/null --retry 10 -X POST -H "Idempotency-Key: \"$1\"" "$api/videos/cat/likes"; }
 has_total() { [[ $(curl -s "${page%/}/videos/cat/likes") == *"\"total\":$1,"* ]]; }
 has_finals() { # reports whether the final counts add up to $1
-  curl -s "${page%/}/videos/cat/likes/history?window=1min&format=csv" | awk -F , -v want="$1" '
+  curl -s "${page%/}/videos/cat/likes/history?window=1min&format=csv&from=$since" | awk -F , -v want="$1" '
     NR == 1 { for (i = 1; i <= NF; i++) if ($i == "count") column = i }
     NR > 1 { sum += $column }
     END { exit sum != want }'
@@ -115,7 +116,7 @@ for pair in amd64:x86_64 arm64:aarch64; do
   for key in 4 5; do like $key; done
   eventually "five likes are in final counts" has_finals 5
   eventually "the total is 5" has_total 5
-  if grep -q 'RocksDB' "$release/notes.md"; then
+  if grep -q '^The programs for Linux keep state in RocksDB' "$release/notes.md"; then
     [ -n "$(find "$RUN/data-$architecture" -name 'OPTIONS-*')" ] || die "standalone has no store in RocksDB"
   fi
   process_stop standalone 30 >/dev/null
