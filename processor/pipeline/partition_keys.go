@@ -29,16 +29,17 @@ func (r *partitionRun) readKeys(ctx context.Context) error {
 	}
 	began, epoch := time.Now(), r.combiner.Position().Epoch
 	from, next = max(from, start), min(next, end) // Kafka may have lost records that were read
+	single := requests{r.w.reader.single, topicPartition{topic, r.partition}}
+	records := &committedReader{w: r.w, requests: single}
 	for at := from; at < next; r.stall.read(topic, from, at, next) {
 		keys := keyReader{
-			requests: requests{r.w.reader.single, topicPartition{topic, r.partition}},
-			memory:   r.w.reader.memory, fetch: r.w.cfg.Memory.KeyFetch,
+			requests: single, memory: r.w.reader.memory, fetch: r.w.cfg.Memory.KeyFetch,
 			combiner: r.combiner, from: at, next: next, epoch: epoch,
 		}
 		if at = keys.read(ctx, func(at int64) { r.stall.read(topic, from, at, next) }); at >= next {
 			break
 		}
-		if at, err = r.readKeysByClient(ctx, at, next, epoch); err != nil {
+		if at, err = r.readKeysOfRecords(ctx, records, at, next, epoch); err != nil {
 			return fmt.Errorf("read idempotency keys: %w", err)
 		}
 	}
@@ -49,22 +50,20 @@ func (r *partitionRun) readKeys(ctx context.Context) error {
 	return nil
 }
 
-// readKeysByClient lets the Kafka client read one fetch, from the offset at which a
-// keyReader has stopped. It takes the keys of the records before the task's position
-// (the parameter next), and returns the offset at which to go on.
-func (r *partitionRun) readKeysByClient(ctx context.Context, at, next int64, epoch int32) (int64, error) {
-	sub := r.w.reader.subscribe(r.w.cfg.Topics.Ingestion, r.partition, kgo.NewOffset().At(at))
-	defer sub.close()
-	f, err := sub.wait(ctx)
-	if err == nil {
-		err = sub.failed(f)
-	}
+// readKeysOfRecords reads one response, from the offset at which a keyReader has stopped. It takes
+// the keys of the records before the task's position (the parameter next), and returns the offset
+// at which to go on.
+func (r *partitionRun) readKeysOfRecords(
+	ctx context.Context, reader *committedReader, at, next int64, epoch int32,
+) (int64, error) {
+	reader.next, reader.epoch = at, window.NoEpoch
+	records, err := reader.await(ctx)
 	if err != nil {
 		return at, err
 	}
 	hasher := r.combiner.KeyHasher()
 	var keys []window.OldKey
-	for _, rec := range f.records {
+	for _, rec := range records {
 		if rec.Offset >= next || epoch != window.NoEpoch && rec.LeaderEpoch > epoch {
 			break // this record was not counted yet, even if it has the offset of a lost record that was
 		}
@@ -75,13 +74,7 @@ func (r *partitionRun) readKeysByClient(ctx context.Context, at, next int64, epo
 		}
 	}
 	r.combiner.Remember(keys)
-	if n := len(f.records); n > 0 {
-		at = f.records[n-1].Offset + 1
-	}
-	if f.unreadable != nil {
-		at = f.unreadable.next
-	}
-	return at, nil
+	return reader.next, nil
 }
 
 // keyAndCount parses the headers of an ingestion record.

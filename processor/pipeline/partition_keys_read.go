@@ -15,7 +15,7 @@ import (
 // keyReader takes the idempotency keys of old records. It parses the batches of
 // Kafka's responses itself, and allocates nothing for each record, so it needs only
 // a fraction of the CPU time that the client would need. It stops at everything that is not simple,
-// such as an aborted transaction or a damaged batch; the Kafka client then reads that part.
+// such as an aborted transaction or a damaged batch; a [committedReader] then reads that part.
 //
 // One goroutine fetches, one parses, and the caller's goroutine passes the keys
 // to the combiner.

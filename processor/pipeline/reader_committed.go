@@ -58,7 +58,7 @@ func (w *worker) readCommitted(
 	return nil
 }
 
-// committedReader is the state of one call of readCommitted.
+// committedReader reads the committed records of a partition with single requests.
 type committedReader struct {
 	w        *worker
 	requests requests
@@ -104,6 +104,7 @@ func (r *committedReader) read(ctx context.Context) (records []*kgo.Record, err 
 	f, after, err := r.requests.readStretch(ctx, r.leader, r.next, r.size, memory)
 	switch b, at := f.unreadable, r.requests.at; {
 	case b == nil:
+	case at.topic == r.w.cfg.Topics.Ingestion: // the batch became a dead letter when it was first read
 	case slices.Contains(r.w.cfg.Topics.Aggregations[:], at.topic):
 		r.w.passOver(r.w.cfg.Log.With("partition", at.partition), at.topic, b.first, len(b.bytes), b.reason)
 	case !b.intact:

@@ -8,6 +8,7 @@ import (
 	"hash/crc32"
 	"log/slog"
 	"net"
+	"strconv"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -237,6 +238,45 @@ func TestReservedAttributesAreIgnored(t *testing.T) {
 		time.Sleep(time.Second)
 		if got := counters(t, cfg)["likes_counted_total"]; got != 2 {
 			t.Errorf("%v likes were counted, want 2", got)
+		}
+	})
+}
+
+// At a start, a processor reads the keys of old likes again. Unreadable batches between these likes
+// do not delay the new likes.
+func TestUnreadableBatchesDelayNoStart(t *testing.T) {
+	race.SkipSlow(t)
+	synctest.Test(t, func(t *testing.T) {
+		s := newStorage(t)
+		s.start()
+		like := func(key string) {
+			r := &kgo.Record{Topic: s.cfg.Topics.Ingestion, Value: []byte("cat"),
+				Headers: []kgo.RecordHeader{{Key: "idempotency-key", Value: []byte(key)}}}
+			if err := s.cl.ProduceSync(t.Context(), r).FirstErr(); err != nil {
+				t.Fatal(err)
+			}
+		}
+		const old = 50
+		for i := range old {
+			like(strconv.Itoa(i))
+			poison{codec: 1, claimed: 3, records: []byte("no gzip")}.produce(t, s.cl, s.cfg.Topics.Ingestion, 0)
+		}
+		time.Sleep(10 * time.Second)
+		s.stop()
+		s.start()
+		like(strconv.Itoa(old - 1))
+		like("new")
+		time.Sleep(3 * time.Second)
+		var total int64
+		s.read(s.cfg.Topics.Live, func(r *kgo.Record) {
+			running, err := likes.ParseRunningCounts(r.Value)
+			if err != nil {
+				t.Error(err)
+			}
+			total = running.Total
+		})
+		if total != old+1 {
+			t.Errorf("the total is %d, want %d", total, old+1)
 		}
 	})
 }
