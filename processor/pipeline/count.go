@@ -201,19 +201,18 @@ func (c *countRun) fold() error {
 		c.w.metrics.counted.Add(float64(sum.Likes))
 		c.w.metrics.late.Add(float64(sum.Late))
 		c.w.metrics.unlikes.Add(float64(sum.Unlikes))
-		c.leaveParts()
-		if !c.inParts {
-			c.stall.advance(c.folded)
-		}
-		if first := f.records[0].Offset; c.inParts || first < c.runningFrom {
-			c.stall.read(topic, first, c.folded, max(c.folded, c.runningFrom))
-		}
+		c.advance(f.records[0].Offset)
 	}
 	if len(c.rest.records) == 0 {
 		c.batches.processed()
 	}
 	if f.unreadable != nil {
-		return c.passBatch(topic, f.unreadable)
+		if err := c.passBatch(topic, f.unreadable); err != nil {
+			return err
+		}
+		// The batch may be the last one for a while. The task has nothing left to read then.
+		c.folded = f.unreadable.next
+		c.advance(f.unreadable.first)
 	}
 	return c.batches.failed(f)
 }

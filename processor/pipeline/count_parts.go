@@ -36,6 +36,17 @@ func (c *countRun) nextPart() {
 	c.subscribe()
 }
 
+// advance notes that everything from the offset first up to c.folded is folded.
+func (c *countRun) advance(first int64) {
+	c.leaveParts()
+	if !c.inParts {
+		c.stall.advance(c.folded)
+	}
+	if c.inParts || first < c.runningFrom {
+		c.stall.read(c.w.cfg.Topics.Repartition, first, c.folded, max(c.folded, c.runningFrom))
+	}
+}
+
 // leaveParts ends the counting in parts once the counter holds all videos again,
 // and has folded at least as far as the counters of all earlier parts.
 func (c *countRun) leaveParts() {

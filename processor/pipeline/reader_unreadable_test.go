@@ -16,6 +16,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -278,5 +279,30 @@ func TestUnreadableBatchesDelayNoStart(t *testing.T) {
 		if total != old+1 {
 			t.Errorf("the total is %d, want %d", total, old+1)
 		}
+	})
+}
+
+// If the last batch of a repartition partition is unreadable, COUNT has nothing left to read. It is
+// not stuck, so the process must not exit.
+func TestUnreadableLastBatchIsNoStall(t *testing.T) {
+	race.SkipSlow(t)
+	synctest.Test(t, func(t *testing.T) {
+		s := newStorage(t)
+		s.start()
+		s.like("cat", 1)
+		time.Sleep(time.Second)
+		// While PARTITION cannot commit, no batch follows the unreadable one.
+		fault := s.cluster.Fault(kfake.Fault{
+			Keys: []kmsg.Key{kmsg.Produce}, Topic: s.cfg.Topics.Positions, Err: kerr.TopicAuthorizationFailed, Count: -1,
+		})
+		s.stop()
+		poison{codec: 1, claimed: 3, records: []byte("no gzip")}.produce(t, s.cl, s.cfg.Topics.Repartition, 0)
+		s.start()
+		time.Sleep(90 * time.Second)
+		fault.Remove()
+		s.like("cat", 1)
+		time.Sleep(time.Minute)
+		s.want("cat", 2)
+		s.stop()
 	})
 }
