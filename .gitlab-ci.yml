@@ -13,7 +13,7 @@ check:
   stage: check
   timeout: 2h
   rules: [{if: $CI_PIPELINE_SOURCE != "schedule"}]
-  variables: {GIT_DEPTH: 0} # deploy/try-fresh.sh clones this clone
+  variables: {GIT_DEPTH: 0} # deploy/try-fresh.sh needs the full history
   script: [.ci/run]
 
 # Also runs on a schedule, to find vulnerabilities that have become known since the last push.

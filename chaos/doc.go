@@ -21,7 +21,7 @@
 // that Kafka has lost, and requires all others.
 //
 // Longer tests run only with make test-kafka-long. In them, leaders move among three brokers
-// and unclean elections lose records, as a seed chooses. A broker's disk damages the changelog,
+// and unclean elections lose records; a seed chooses the order. A broker's disk damages the changelog,
 // and networks pass data in one direction only. Two of the longer tests upgrade
 // under load; "make test-upgrade" also runs these two. One upgrades the fleet from the last
 // release and downgrades it again; the other upgrades the brokers.

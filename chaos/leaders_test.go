@@ -43,8 +43,8 @@ func moveLeaders(t *tenant, _ []*broker, ids []int32, topics []string) {
 }
 
 // electUnclean makes some topics lose their newest records while the processor runs. The first
-// two of the given brokers have the only copies. The second is down while likes are counted, and
-// takes over when the first is killed.
+// two of the given brokers have the only copies. The second broker is down while likes are counted, and takes
+// over when the first broker is killed.
 func electUnclean(t *tenant, brokers []*broker, ids []int32, topics []string) {
 	t.Logf("broker %d takes over %v from broker %d, and lacks their newest records", ids[1], topics, ids[0])
 	ahead, behind := brokers[ids[0]-1], brokers[ids[1]-1]

@@ -13,7 +13,7 @@ import (
 )
 
 // TestRemediesOnThreeBrokers follows the remedies that need real replicas or Kafka's own
-// commands. The topics have one copy each, and the brokers have the transactions of Kafka 3.
+// commands. The topics have one copy each, and the brokers use the transaction protocol of Kafka 3.
 func TestRemediesOnThreeBrokers(t *testing.T) {
 	needLong(t)
 	brokers := startBrokers(t, workDir(t), false)

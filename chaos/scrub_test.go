@@ -8,7 +8,8 @@ import (
 )
 
 // TestRottenChangelog damages the changelog on the disk of the only broker, while the only
-// processor runs. The scrub finds the damage. After its remedy, a restore has all totals.
+// processor runs. The scrub finds the damage. After the test has followed the logged remedy, a restore finds
+// all totals.
 func TestRottenChangelog(t *testing.T) {
 	needLong(t)
 	b := startBroker(t, workDir(t), true)

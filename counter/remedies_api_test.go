@@ -34,7 +34,7 @@ type server struct {
 	deafUntil *atomic.Int64
 }
 
-// serve starts an API at which a number of likes may wait for Kafka.
+// serve starts an API that lets at most inFlight likes wait for Kafka.
 func (s *site) serve(inFlight int) server {
 	deafUntil := new(atomic.Int64)
 	kafka := append(s.kafka(), kgo.Dialer(func(ctx context.Context, network, addr string) (net.Conn, error) {
@@ -69,7 +69,8 @@ func (a server) answer(r *http.Request) *httptest.ResponseRecorder {
 	return w
 }
 
-// refuses checks that the API refuses a request with a remedy, and returns the answer.
+// refuses checks that the API refuses a request, and that its answer names the given remedy. It returns the
+// answer.
 func (a server) refuses(r *http.Request, remedy string) []byte {
 	a.Helper()
 	w := a.answer(r)

@@ -51,8 +51,8 @@ func (s *site) view(change func(*gateway.Config)) *viewer {
 	return v
 }
 
-// gets checks the status of an answer, and a text in its first bytes. The caller may keep a
-// stream open until it calls end.
+// gets checks the status of an answer, and a text in its first bytes. If the answer is a stream, it stays open
+// until the caller calls the returned function.
 func (v *viewer) gets(path string, status int, text string) (end func() error) {
 	v.Helper()
 	resp, err := v.http.Get("http://gateway" + path)

@@ -89,7 +89,7 @@ func TestRemediesForAnInterruptedResize(t *testing.T) {
 	}
 }
 
-// A resize runs during an audit, at one moment after the other. The audit reports no false
+// A resize runs during an audit, each time at a later point of the audit. The audit reports no false
 // findings, but asks for another try.
 func TestRemedyForAResizeDuringAnAudit(t *testing.T) {
 	inSite(t, func(s *site) {
@@ -144,7 +144,7 @@ func TestRemediesOfEraseAndAdopt(t *testing.T) {
 	})
 }
 
-// resize runs a command that resizes, and takes the setting that the command prints.
+// resize runs a command that resizes, and applies the setting that the command prints.
 func (s *site) resize(command string) {
 	s.Helper()
 	status, printed := s.execute(command)
@@ -172,8 +172,8 @@ type meanwhile func()
 
 func (m meanwhile) Read([]byte) (int, error) { m(); return 0, io.EOF }
 
-// writeDuringResize lets another program write into the topic of running counts, when the
-// next command produces its first record for which when returns true.
+// writeDuringResize lets another program write into the topic of running counts. The write happens as soon as
+// the next command produces a record that the given function accepts.
 func (s *site) writeDuringResize(when func(*kgo.Record) bool) {
 	write := sync.OnceFunc(func() {
 		s.cl.PurgeTopicsFromClient(s.topics.Live) // the topic may be new
@@ -214,8 +214,8 @@ func (s *site) read(topic string) (all []*kgo.Record) {
 	return all
 }
 
-// markIncomplete ends a partition of the changelog as a processor does that is stopped while it
-// writes the changelog again.
+// markIncomplete marks a partition of the changelog as incomplete, as if a processor had been stopped while it
+// was writing the changelog again.
 func (s *site) markIncomplete(partition int32) {
 	var last window.Position
 	for _, r := range s.read(s.topics.Changelog) {

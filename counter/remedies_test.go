@@ -203,7 +203,7 @@ func TestRemediesForSettings(t *testing.T) {
 	})
 }
 
-// The audit refuses a time that is too short, and accepts it with either end moved.
+// The audit refuses a period that is too short. It accepts the period with an earlier start or a later end.
 func TestRemediesOfAudit(t *testing.T) {
 	inSite(t, func(s *site) {
 		time.Sleep(200 * time.Second)

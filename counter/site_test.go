@@ -32,7 +32,7 @@ import (
 )
 
 // site is a Kafka and processors under fake time. In it, tests follow the remedies of the
-// commands, the API and the gateway. They are in this package because they recount with
+// commands, the API and the gateway. These tests are in this package because they recount with
 // "counter audit", which no other package may import.
 type site struct {
 	*testing.T
@@ -44,7 +44,7 @@ type site struct {
 	log     siteLog     // of the processors and gateways
 	away    atomic.Bool // the broker cannot be reached
 	stores  *siteStores // of the first processor
-	running []func()    // stop the processors
+	running []func()    // functions that stop the processors
 
 	hooks   []kgo.Hook // of the commands' Kafka clients
 	input   io.Reader  // of the next command; nil answers yes
@@ -79,7 +79,7 @@ func inSite(t *testing.T, test func(*site)) {
 	})
 }
 
-// startKafka starts a Kafka without topics. Its user guest has no permissions.
+// startKafka starts a Kafka without topics. Its user "guest" has no permissions.
 func (s *site) startKafka() {
 	var err error
 	s.cluster, err = kfake.NewCluster(kfake.NumBrokers(1), kfake.Ports(9092), kfake.ListenFn(s.listen),

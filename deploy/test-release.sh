@@ -5,7 +5,7 @@
 #   - skopeo can read each image, and the image has the same program as the release's archive
 #   - standalone counts likes in an empty environment, and has the same total after kill -9 and a restart
 #   - each image starts, with its own user, environment and entry point, and the image of standalone counts a like.
-#     That takes root, since chroot stands in for a container engine
+#     This check needs root, since chroot stands in for a container engine
 # It installs qemu-user-static, skopeo, curl and unzip if they are missing.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -23,7 +23,7 @@ fi
 RUN=$(mktemp -d)
 trap 'process_stop standalone 0 >/dev/null; rm -rf "$RUN"' EXIT
 patience=120 # seconds
-since=$(date -u +%FT%TZ) # without a start, a history has only the last 60 windows
+since=$(date -u +%FT%TZ) # without the parameter 'from', a history has only the last 60 windows
 
 # eventually WHAT COMMAND… waits until a command succeeds.
 eventually() {
@@ -36,7 +36,7 @@ eventually() {
 }
 
 # start_standalone COMMAND… starts the program on free ports, and sets api and page to its addresses. The command may
-# begin with variables, as that of env does.
+# begin with assignments of the form NAME=value, which env applies.
 start_standalone() {
   process_start standalone env -i COUNTER_{API,GATEWAY,ADMIN,KAFKA}_ADDR=127.0.0.1:0 COUNTER_PANE=1s COUNTER_LOG_FORMAT=json "$@"
   eventually "standalone is ready" grep -qs '"msg":"ready"' "$RUN/standalone.log"

@@ -125,7 +125,7 @@ func checkTests(t *testing.T, dir, cell string) {
 	}
 }
 
-// messages returns the texts of several words in a package, except the help of commands,
+// messages returns the strings in a package that have more than one word, except the help of commands,
 // flags and metrics.
 func messages(t *testing.T, dir string) (all []message) {
 	files, _ := filepath.Glob(path.Join(root, dir, "*.go"))
@@ -178,7 +178,7 @@ func isHelp(n ast.Node) bool {
 	return false
 }
 
-// The search finds the remedies of a message, and takes no attempt for one.
+// The search finds the remedies of a message, and does not mistake the description of an attempt for a remedy.
 func TestRemediesAreFound(t *testing.T) {
 	for text, want := range map[string]int{
 		"read store: locked: stop it, or set COUNTER_DATA_DIR": 2,

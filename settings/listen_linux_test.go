@@ -11,9 +11,9 @@ import (
 	"distributed-counter/settings"
 )
 
-// A user without privileges cannot listen on a low port, but on the one that the error names.
+// A user without privileges cannot listen on a low port, but can listen on the port that the error names.
 func TestRemedyForALowPort(t *testing.T) {
-	runtime.LockOSThread() // the thread ends with the test, and its changes with it
+	runtime.LockOSThread() // the thread ends with the test, so changes to the thread affect no other test
 	// In a network of its own, no port is in use, and ports below 1024 need a privilege.
 	if err := unix.Unshare(unix.CLONE_NEWNET); errors.Is(err, unix.EPERM) {
 		t.Skip("only root may create a network")

@@ -14,8 +14,8 @@ import (
 const nearLatency = 200 * time.Millisecond
 
 // distance moves the broker of some slow worlds farther away: messages take up to a second.
-// Faults strike less often there, so that tasks have time to begin again. The commands of
-// an administrator would time out.
+// Faults strike less often there, so that tasks have time to begin again. Worlds with an administrator are left
+// as they are, since the administrator's commands would time out.
 func (p *plan) distance(r random) {
 	if p.latency >= 50*time.Millisecond && len(p.interferences) == 0 && r.oneIn(2) {
 		p.latency, p.chaos, p.faultEvery = time.Second, 4*time.Minute, 20*time.Second

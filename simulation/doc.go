@@ -68,8 +68,8 @@
 //     200, and sometimes the 200 is lost on its way to the client
 //   - strangers write into the topics of the processors, in transactions that stay
 //     open for a while and are then committed or aborted
-//   - strangers write hostile batches: these decompress to too much, are not compressed
-//     as they state, have an unknown codec, or are damaged
+//   - strangers write hostile batches: these are too large once decompressed, are not
+//     compressed as their header states, have an unknown codec, or are damaged
 //   - the clocks of the broker and of the processors are wrong by up to a minute
 //   - each message to or from the broker takes up to a second
 //   - memory is too small for the videos of a window, links are narrow, disks are slow
@@ -112,7 +112,7 @@
 //	    that it is not ready, and why, and keeps reporting this until the hold-up ends.
 //	    A metric shows the hold-up, and a warning names it, at most once a minute.
 //	    Counting goes on within 10 seconds after the hold-up, and all processors are
-//	    ready within 15 seconds; a slow network adds to both. In calm times, no processor
+//	    ready within 15 seconds; a slow network extends both limits. In calm times, no processor
 //	    stays unready for more than 5 seconds. No task begins again twice within 2 seconds.
 //	    No process exits by itself
 //	I10 the videos and the fetched records that a processor holds take at most twice
@@ -136,8 +136,8 @@
 // so an unclean election restarts all brokers. A partition never loses only a part
 // of a transaction's records.
 //
-// No batch has fewer records than its header states, since the client would request it
-// again without a pause, and fake time would stand still. Only the ingestion topic gets
+// No batch has fewer records than its header states, since the client would request such a batch again without
+// a pause, and fake time would stand still. Only the ingestion topic gets
 // damaged batches. The tests in processor/pipeline and in chaos have the other cases.
 //
 // All processes share one heap, so a world cannot measure the resident memory of a

@@ -94,7 +94,8 @@ func (d knowsHostile) Decompress(src []byte, codec kgo.CompressionCodecType) ([]
 	return d.Decompressor.Decompress(src, codec)
 }
 
-// spoilBatches changes the hostile batches in a response that kfake could not store as they are.
+// spoilBatches changes hostile batches in a response. It handles the kinds that kfake would refuse to store in
+// their hostile form.
 func spoilBatches(response []byte) {
 	for _, b := range hostileBatches() {
 		for from := 0; b.spoil != nil; {
@@ -110,8 +111,8 @@ func spoilBatches(response []byte) {
 }
 
 // sendHostileBatches writes hostile batches while faults strike. Half of them go to the ingestion
-// topic, and the others to the topics of the processors. A damaged batch there might have been a
-// processor's, and would stop its partition. So only the ingestion topic gets damaged batches.
+// topic, and the others to the topics of the processors. In those topics, a damaged batch might have been
+// written by a processor, so it would stop its partition. So only the ingestion topic gets damaged batches.
 func (w *world) sendHostileBatches() {
 	if w.plan.hostileEvery == 0 {
 		return

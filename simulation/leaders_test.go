@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// mischief adds hostile batches to every second plan, and leaders that move to every third.
+// mischief adds hostile batches to every second plan, and moving leaders to every third plan.
 // A plan with a skewed broker gets no hostile batches: processors read around them with
 // single requests, to which [skewed] does not apply.
 func (p *plan) mischief(r random) {
@@ -31,7 +31,8 @@ func (p *plan) brokers() int {
 	return 1
 }
 
-// whileFaultsStrike calls do at random times until the faults end. The average pause is every.
+// whileFaultsStrike calls do at random times until the faults end. The given duration is the average pause
+// between two calls.
 func (w *world) whileFaultsStrike(rng random, every time.Duration, do func()) {
 	for end := time.Now().Add(w.plan.chaos); ; do() {
 		pause := rng.around(every)

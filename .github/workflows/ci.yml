@@ -20,7 +20,7 @@ jobs:
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with: {persist-credentials: false, fetch-depth: 0} # deploy/try-fresh.sh clones this clone
+        with: {persist-credentials: false, fetch-depth: 0} # deploy/try-fresh.sh needs the full history
       - run: .ci/run
 
   vulnerabilities:

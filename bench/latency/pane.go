@@ -9,12 +9,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// grace is the processor's default.
+// grace is the default of COUNTER_GRACE.
 const grace = 5 * time.Second
 
-// choosePane returns a pane length of about ten seconds, and the start of a pane that is
-// the ninth of ten. That start is within a second after earliest. With a fixed length, a
-// run would have to wait up to ten panes for it.
+// choosePane returns a pane length of about ten seconds, and the start of a pane that is the ninth in its
+// window of ten panes. That start is at most a second after the argument earliest. With a fixed length, a run
+// would have to wait up to ten panes for such a start.
 func choosePane(earliest time.Time) (pane time.Duration, start time.Time) {
 	at := earliest.UnixMilli()
 	for ms := int64(10_000); ; ms++ {

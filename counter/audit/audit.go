@@ -117,8 +117,8 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	return report, err
 }
 
-// errReplaced is the error of an audit that may have read parts of old and of new topics.
-// Its findings would be false.
+// errReplaced is returned if the topics were replaced during an audit. The audit may have read partly the old
+// topics and partly the new ones, so its findings would be false.
 var errReplaced = errors.New("the changelog was replaced meanwhile, for example by counter resize: try again")
 
 // changelogID returns the id that the changelog has now, or zero if there is no such topic.

@@ -238,7 +238,7 @@ func (a *auditor) offsets(ctx context.Context, topic string) ([]reader.Range, er
 	return all, nil
 }
 
-// used is like offsets, but leaves out partitions that processors do not use. If somebody has
+// used is like [auditor.offsets], but leaves out partitions that processors do not use. If somebody has
 // added partitions to the repartition topic or to the changelog, the new partitions stay empty.
 func (a *auditor) used(ctx context.Context, topic string) ([]reader.Range, error) {
 	t := a.cfg.Topics

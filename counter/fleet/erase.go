@@ -50,7 +50,7 @@ func (f *Fleet) owners(ctx context.Context) (int, error) {
 	if resize[t.Resize].Err == nil {
 		return 0, errors.New("the counts are being moved to another number of partitions: finish counter resize first")
 	}
-	if err := listed.Error(); err != nil { // a resize deletes topics, too, so it is checked first
+	if err := listed.Error(); err != nil { // checked after the resize, because a resize also deletes topics
 		return 0, fmt.Errorf(`list topics: %w: "counter status" shows what is missing`, err)
 	}
 	return min(len(listed[t.Repartition].Partitions), len(listed[t.Changelog].Partitions)), nil

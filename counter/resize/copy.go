@@ -173,9 +173,9 @@ func (r *Resizer) copyRange(
 	})
 }
 
-// readAll reads a partition, and counts what was read. It fails at a damaged batch, whose
-// counts would be lost with the old topics. Only running counts may be damaged: the changelog
-// has the same counts.
+// readAll reads a partition, and reports its progress. It fails at a damaged batch, because the counts in that
+// batch would be lost when the old topics are deleted. In the topic of running counts it skips damaged batches,
+// since the changelog has the same counts.
 func (r *Resizer) readAll(ctx context.Context, from reader.Range, see func(*kgo.Record) error) error {
 	at, read := from.From, reader.AllIntact
 	if from.Topic == r.cfg.Topics.Live {

@@ -51,7 +51,8 @@ func (l *lock) write(ctx context.Context, key, value []byte) error {
 		return nil
 	}
 	// A command that is interrupted here writes one more mark, to delete its copy. So this
-	// transaction must end. If the commit has had no answer, the client can only repeat it.
+	// transaction must end. If the outcome of the commit is unknown, the client cannot abort: it can only
+	// repeat the commit.
 	end := kgo.TryAbort
 	if errors.Is(err, errCommit) && (errors.Is(err, writing.Err()) || errors.Is(err, kerr.UnknownServerError)) {
 		end = kgo.TryCommit

@@ -33,8 +33,8 @@ func Behind(ctx context.Context, cl *kgo.Client, topic string, partition int32, 
 	return behind, err
 }
 
-// Check is like [Behind]. It also reports whether the batch is damaged: then its checksum
-// shows that its bytes have changed since it was written.
+// Check is like [Behind]. It also reports whether the batch is damaged, that is, whether its checksum shows
+// that its bytes have changed since it was written.
 func Check(
 	ctx context.Context, cl *kgo.Client, topic string, partition int32, next int64,
 ) (behind int64, damaged bool, err error) {

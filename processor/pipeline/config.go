@@ -224,8 +224,8 @@ const (
 	// publishes as soon as maxDuePanes panes are due, since its predecessor stopped
 	// folding there, too.
 	maxDuePanes = 3
-	// againInterval is the least time between two attempts of a task that both follow an
-	// interruption. Each attempt fences and restores, which costs the brokers work.
+	// againInterval is the least time between two restarts of a task after interruptions. Each attempt fences
+	// and restores, which costs the brokers work.
 	againInterval = 2 * time.Second
 	// minBackoff and maxBackoff bound the pause before a failed request is sent again.
 	minBackoff = 50 * time.Millisecond

@@ -210,7 +210,8 @@ func (c *countRun) fold() error {
 		if err := c.passBatch(topic, f.unreadable); err != nil {
 			return err
 		}
-		// The batch may be the last one for a while. The task has nothing left to read then.
+		// Count the skipped batch as progress. It may be the last one for a while, and the task would otherwise
+		// seem stuck.
 		c.folded = f.unreadable.next
 		c.advance(f.unreadable.first)
 	}

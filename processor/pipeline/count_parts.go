@@ -36,7 +36,7 @@ func (c *countRun) nextPart() {
 	c.subscribe()
 }
 
-// advance notes that everything from the offset first up to c.folded is folded.
+// advance notes that the records from the given offset up to c.folded have been folded.
 func (c *countRun) advance(first int64) {
 	c.leaveParts()
 	if !c.inParts {

@@ -116,8 +116,8 @@ func isPartial(ctx context.Context, store state.Store, pos *window.Position) (bo
 	return anyVideo(ctx, store, func(id []byte, v *window.Video) bool { return v.Newest >= pos.Unpublished(id) })
 }
 
-// checkOwner returns an error that ends the process if a store has a video of another
-// partition. Then the topics were created again with another number of partitions, and
+// checkOwner checks that all videos in a store belong to the task's partition. If one does not, it returns an
+// error that ends the process: the topics were created again with another number of partitions, and
 // the totals in the store would never be found.
 func (t *countTask) checkOwner(ctx context.Context, store state.Store) error {
 	cfg := t.w.cfg

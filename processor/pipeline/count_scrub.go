@@ -29,26 +29,26 @@ const (
 	scrubRecordPause = time.Millisecond
 	// scrubMemory limits the decompressed batches of one response, as in [readerMemory].
 	scrubMemory = 1 << 20
-	// maxScrubVideos is the number of videos without counts at which a scrub hands them to
-	// its task, even if the round has not ended.
+	// maxScrubVideos bounds the videos without counts that a scrub collects. At this number, the scrub hands
+	// the videos to its task, even if the round has not ended.
 	maxScrubVideos = 10_000
 )
 
 // scrub slowly reads a partition of the changelog from its start to its end, again and again.
-// Otherwise only a restore from nothing would read old records, and would find damage
-// when no store is left to repair it. Decision 34 has the reasons.
+// Without it, old records would be read only by a restore that has no store. By then, no store might be left to
+// repair the damage. Decision 34 has the reasons.
 type scrub struct {
 	t        *task
 	requests requests
-	replaced chan map[string]bool // to the task, which writes these videos again
+	replaced chan map[string]bool // sends videos to the task, which writes their counts again
 	videos   map[string]bool      // as in [changelogRepair], for the records read so far
 	next     int64                // offset of the next record to check; -1 before a round
 	end      int64                // the round ends at this offset
-	damaged  bool                 // the record at next would stop a restore
+	damaged  bool                 // a restore would stop at the offset in the field next
 }
 
 // startScrub starts the scrub of the task's partition. The channel delivers videos whose
-// last record has no counts. stop ends the scrub, and waits for it.
+// last record has no counts. The returned function ends the scrub, and waits for it.
 func (t *countTask) startScrub(ctx context.Context) (replaced <-chan map[string]bool, stop func()) {
 	s := &scrub{
 		t: t.task, requests: requests{t.w.reader.single, topicPartition{t.w.cfg.Topics.Changelog, t.partition}},

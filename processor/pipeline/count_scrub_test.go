@@ -66,8 +66,8 @@ func (s *storage) wantMetric(name string, want float64) {
 	}
 }
 
-// wantAfterRestore deletes the stores, and checks that the total of a video goes on
-// from a number.
+// wantAfterRestore deletes the stores, and checks that the total of a video continues from the given number of
+// likes.
 func (s *storage) wantAfterRestore(video string, likes uint64) {
 	s.t.Helper()
 	s.stop()
@@ -79,7 +79,7 @@ func (s *storage) wantAfterRestore(video string, likes uint64) {
 }
 
 // A single processor finds old data in the changelog that would stop a restore. It reports
-// that once, and counts on. After the remedy in its message, a restore finds all counts.
+// that once, and keeps counting. After the remedy in its message, a restore finds all counts.
 func TestScrubFindsDamage(t *testing.T) {
 	race.SkipSlow(t)
 	deleteChangelog := func(s *storage) { s.deleteTopic(s.cfg.Topics.Changelog) }

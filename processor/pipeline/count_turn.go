@@ -7,18 +7,18 @@ import (
 	"distributed-counter/likes"
 )
 
-// turnSize bounds the transactions of a COUNT task that keeps up. Running counts wait for
-// the transaction under way, so it must be short even on a narrow link. A smaller
+// turnSize bounds the size of a COUNT task's transactions while the task is not in a backlog. Running counts
+// wait for the transaction under way, so that transaction must be short even on a narrow link. A smaller
 // transaction does not make the broker's round trips shorter, so their time is not counted.
 type turnSize struct {
 	bytes     int           // the limit; 0 means firstTurn
-	roundTrip time.Duration // of a small request, on average
+	roundTrip time.Duration // average duration of a small request
 }
 
 const (
 	// firstTurn is the limit, in bytes, until a transaction has shown how fast the link is.
 	firstTurn = 64 << 10
-	// turnTime is how long the bytes of a transaction should take if the broker is near.
+	// turnTime is how long sending the bytes of a transaction should take if the broker is near.
 	turnTime = 125 * time.Millisecond
 	// turnGrowth is how many times larger than the last transaction the next one may be.
 	turnGrowth = 8

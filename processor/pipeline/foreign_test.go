@@ -222,8 +222,8 @@ func TestManyReplacedVideosOnASlowLink(t *testing.T) {
 	})
 }
 
-// Batches that cannot be read lie in all topics that a task searches after the positions are
-// lost, and after the changelog got a new leader. The task skips them.
+// A task searches topics after the positions are lost, and after the changelog gets a new leader. All these
+// topics have batches that cannot be read, and the task skips those batches.
 func TestUnreadableBatchesInASearch(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {

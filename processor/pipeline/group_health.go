@@ -64,8 +64,8 @@ func (m *member) report() {
 	m.w.cfg.Health.Note(m.stage.name, m.duties())
 }
 
-// explained reports whether the log already names a task's hold-up. A task logs why its
-// attempts fail. But its error may not show the cause, and it logs nothing while it waits
+// explained reports whether the log already names a task's hold-up. A task logs why its attempts fail. But the
+// logged error may not show the cause, and the task logs nothing while it waits
 // for the group.
 func (m *member) explained(t *task, h holdUp) bool {
 	err := t.stall.failure()

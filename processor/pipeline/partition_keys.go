@@ -50,8 +50,8 @@ func (r *partitionRun) readKeys(ctx context.Context) error {
 	return nil
 }
 
-// readKeysOfRecords reads one response, from the offset at which a keyReader has stopped. It takes
-// the keys of the records before the task's position (the parameter next), and returns the offset
+// readKeysOfRecords reads one response, from the offset at which a keyReader has stopped. It remembers the keys
+// of the records before the task's position (the parameter next), and returns the offset
 // at which to go on.
 func (r *partitionRun) readKeysOfRecords(
 	ctx context.Context, reader *committedReader, at, next int64, epoch int32,

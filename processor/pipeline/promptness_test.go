@@ -29,8 +29,8 @@ func TestBothKindsOfCountsComeInTime(t *testing.T) {
 		{"more videos than the budget", &link{request: time.Millisecond}, 20_000, 400, time.Second},
 		{"1 MB a second", &link{request: time.Millisecond, bytes: 1_000_000}, 4_000, 5000, time.Second},
 		{"a quota", &link{request: time.Millisecond, quota: 400_000}, 6_000, 5000, time.Second},
-		// A like passes two transactions, so a second is out of reach. It may also wait for one
-		// transaction before the first, and for two before the second.
+		// A like passes two transactions, so a limit of 1 s is out of reach. It may also wait for one other
+		// transaction before its first transaction, and for two others before its second.
 		{"transactions of 500 ms", &link{commit: 500 * time.Millisecond}, 4_000, 5000, 3500 * time.Millisecond},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -56,8 +56,9 @@ func TestBothKindsOfCountsComeInTime(t *testing.T) {
 	}
 }
 
-// delays likes many videos at once. From a second later on, it sends single likes as probes, until
-// well after end. It returns the longest delay of a final count after end, and the longest
+// delays sends likes for many videos at once. A second later it begins to send single likes as probes, until
+// well after the given end. It returns the longest delay of a final count, measured from that end, and the
+// longest
 // delay of a probe's running count.
 func delays(t *testing.T, cfg pipeline.Config, dialer kgo.Opt, videos int, end time.Time) (final, running time.Duration) {
 	t.Helper()

@@ -15,9 +15,8 @@ import (
 )
 
 const (
-	// readTimeout bounds how long readCommitted waits for the next records. A broker
-	// aborts an open transaction of ours sooner, unless Config.TransactionTimeout is
-	// longer.
+	// readTimeout bounds how long readCommitted waits for the next records. With the default of
+	// Config.TransactionTimeout, a broker aborts an open transaction of ours before this time is over.
 	readTimeout = 2 * transactionTimeout
 	// readPause is the time until readCommitted asks again, if no records have come.
 	readPause = 50 * time.Millisecond
@@ -72,7 +71,7 @@ type committedReader struct {
 func (r *committedReader) await(ctx context.Context) ([]*kgo.Record, error) {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
-	var last error // the last error that the end of ctx has not caused
+	var last error // the last error, not counting errors that come after ctx has ended
 	for from := r.next; ; {
 		records, err := r.read(ctx)
 		var held *holdError
@@ -92,7 +91,8 @@ func (r *committedReader) await(ctx context.Context) ([]*kgo.Record, error) {
 	}
 }
 
-// read sends one request for records. Each request asks for more than the one before.
+// read sends one request for records. Each request asks for twice as many bytes as the one before, up to
+// maxStretch.
 func (r *committedReader) read(ctx context.Context) (records []*kgo.Record, err error) {
 	if r.size == 0 {
 		if _, r.leader, err = r.requests.locate(ctx, r.next, r.epoch); err != nil {

@@ -159,8 +159,8 @@ func TestEachHoldUpHasARowAndATest(t *testing.T) {
 	}
 }
 
-// holdUpRows returns the line that docs/running.md quotes for each cause. It is empty for
-// a cause whose lines differ.
+// holdUpRows returns the line that docs/running.md quotes for each cause. The line is empty if a cause has no
+// single log line.
 func holdUpRows(t *testing.T) map[string]string {
 	manual, err := os.ReadFile("../../docs/running.md")
 	if err != nil {
@@ -196,8 +196,8 @@ func overQuota(r kmsg.Request) kmsg.Response {
 	return resp
 }
 
-// guardDisk restarts the processor on a disk with some MiB of free space, and a reserve in
-// MiB. It returns the number of free bytes.
+// guardDisk restarts the processor on a disk with the given free space and reserve, both in MiB. It returns the
+// number of free bytes.
 func (r *repair) guardDisk(free, reserve uint64) *atomic.Uint64 {
 	bytes := new(atomic.Uint64)
 	bytes.Store(free << 20)
@@ -236,7 +236,7 @@ func (r *repair) tooManyKeys() {
 }
 
 // tooManyVideos likes more videos in each pane than a processor has memory for, until the
-// test ends. The result calls follow, and checks that the processor then has enough memory.
+// test ends. The returned function calls follow, and checks that the processor then has enough memory.
 func (r *repair) tooManyVideos(follow func()) func() {
 	const videos = 300
 	r.cfg.Memory.Videos = 3 * 20_000

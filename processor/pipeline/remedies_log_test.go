@@ -172,8 +172,8 @@ func TestRemedyForAStuckTask(t *testing.T) {
 	})
 }
 
-// expire lets retention delete likes while the processor is away. The result raises the
-// retention, and lets the processor be away for as long again.
+// expire lets retention delete likes while the processor is away. The returned function raises the retention,
+// and lets the processor be away for as long again.
 func (r *repair) expire(setting, low, high string) (follow func()) {
 	away := func(value string) {
 		r.alter(r.cfg.Topics.Ingestion, setting, value)
@@ -216,7 +216,7 @@ func (r *repair) setTransactionVersion(level int16) {
 	}
 }
 
-// firewall is a network that refuses connections to port 9200 until it is open.
+// firewall is a network that refuses connections to port 9200 until the test opens that port.
 type firewall struct {
 	*kfake.VirtualNetwork
 	open atomic.Bool

@@ -79,7 +79,7 @@ type worker struct {
 	limits              batchLimits
 	holdUps             holdUps
 	hidden              atomic.Pointer[holdUp] // what hides new counts from readers; nil if nothing does
-	away                atomic.Bool            // no broker answers, and the method watch logs that
+	away                atomic.Bool            // set while no broker answers; [worker.watch] logs the outage
 	jobs                backgroundJobs
 	undeletableTopics   sync.Map // topics, by name, for which a missing permission to delete records was logged
 	stores              storeUse
@@ -94,7 +94,7 @@ type worker struct {
 	peers               *group.Peers
 	host                group.Host // the host at which other processors reach this machine
 
-	scrubTurn chan struct{} // full while a scrub reads or pauses, so that all scrubs share one pace
+	scrubTurn chan struct{} // a lock that a scrub holds while it reads or pauses, so all scrubs share one pace
 }
 
 func newWorker(cfg Config, m *metrics, clock *brokerClock) (*worker, error) {

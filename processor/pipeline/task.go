@@ -101,8 +101,8 @@ func stopf(format string, args ...any) error { return &stopError{fmt.Sprintf(for
 // run works until ctx is done or another process has taken over, and returns nil
 // then. If trying again would change nothing, it returns an error. After any other
 // interruption, the work starts over from the state in Kafka: no cached offset is
-// trusted. The task begins again at most once in againInterval, the first time
-// almost at once.
+// trusted. After the first interruption, the task begins again almost immediately. After that, it begins again
+// at most once per againInterval.
 func (t *task) run(ctx context.Context, ask func(context.Context) error) error {
 	var logged time.Time
 	var again time.Time // when the task last began again
@@ -161,8 +161,8 @@ func (t *task) run(ctx context.Context, ask func(context.Context) error) error {
 	}
 }
 
-// confirm calls ask until the group confirms that this process is still its member. It
-// reports whether ctx lasted that long. ctx ends if the partition is revoked.
+// confirm calls ask until the group confirms that this process is still its member. It returns false if ctx
+// ends first, which happens if the partition is revoked.
 func (t *task) confirm(ctx context.Context, ask func(context.Context) error) bool {
 	for backoff := minBackoff; ; backoff = min(4*backoff, maxBackoff) {
 		err := ask(ctx)

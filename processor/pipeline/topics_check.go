@@ -31,8 +31,8 @@ func (w *worker) checkPartitions(listed kadm.TopicDetails) error {
 	return nil
 }
 
-// checkSettings returns an error that names each setting of an existing topic that could
-// lose counts, with its remedy. For each other setting that is weaker than ours, it logs one warning.
+// checkSettings checks the settings of existing topics. It returns an error that names each setting that could
+// lose counts, and the remedy. For each other setting that is weaker than ours, it logs one warning.
 func (w *worker) checkSettings(specs []schema.Topic, configs kadm.ResourceConfigs) error {
 	var dangerous []error
 	for i := range specs {

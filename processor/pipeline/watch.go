@@ -34,8 +34,8 @@ func offsetOf(l kadm.ListedOffsets, topic string, partition int32) (int64, bool)
 const lookTimeout = 3 * time.Second
 
 // look requests the offsets from the brokers. It returns an error if no broker answers.
-// usual is the average duration of the calls that succeeded, and look updates it. A long
-// duration extends the timeout, so that a broker that is far away does not seem absent.
+// The argument usual holds the average duration of successful calls, and this method updates it. A high average
+// extends the timeout, so that a broker that is far away does not seem absent.
 func (w *worker) look(ctx context.Context, usual *time.Duration) (look, error) {
 	ctx, cancel := context.WithTimeout(ctx, min(lookTimeout+*usual*2, requestTimeout))
 	defer cancel()

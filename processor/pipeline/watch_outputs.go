@@ -28,7 +28,7 @@ func (w *worker) watchOutputs(ctx context.Context) {
 			if time.Since(txn.since) < lateAfter {
 				continue
 			}
-			if found == nil || txn.text < found.text { // of several transactions, always the same one
+			if found == nil || txn.text < found.text { // if several are open, always report the same one
 				found = &holdUp{causeTransaction, txn.text}
 			}
 			if logged.due(at.topic) {

@@ -7,8 +7,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 )
 
-// A look that lacks the last stable offset does not make the processor forget since when a
-// transaction is open.
+// If Kafka's answer lacks the last stable offset, the processor still remembers how long a transaction has been
+// open.
 func TestOpenTransactionOutlastsAMissingAnswer(t *testing.T) {
 	at := func(offset int64) kadm.ListedOffsets {
 		return kadm.ListedOffsets{"sums": {0: {Topic: "sums", Offset: offset}}}

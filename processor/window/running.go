@@ -23,7 +23,7 @@ type RunningCounts struct {
 // TakeRunning returns the running counts of up to limit videos whose counts
 // have changed since they were last taken, in the order of their ids. If more
 // videos have changed, up to half of limit goes to those with the most new likes. Up to a
-// quarter goes to those that began to wait last, so that a burst of many videos does not
+// quarter goes to those that began to wait most recently, so that a burst of many videos does not
 // delay the likes after it. The rest goes to those that have waited longest, so that none
 // starves. The table must have the state as of the counter's position. The ids are valid
 // until the next call of Fold.
@@ -132,7 +132,8 @@ func rankOf(likes uint64) uint8 { return uint8(min(bits.Len64(likes), ranks)) }
 // so the queues are bounded by the videos with unpublished likes.
 type runningQueues struct {
 	queues [ranks]queue
-	// latest has the videos that began to wait last, in that order. Some may no longer wait.
+	// latest has the videos that began to wait most recently, with the newest at the end. Some may no longer
+	// wait.
 	latest []*tally
 }
 
@@ -231,7 +232,7 @@ func (a *runningQueues) pick(limit int) []*tally {
 	return picked
 }
 
-// pickLatest appends the videos that began to wait last, until picked has upTo videos.
+// pickLatest appends the videos that began to wait most recently, until the length of picked is upTo.
 func (a *runningQueues) pickLatest(picked []*tally, upTo int) []*tally {
 	n := len(a.latest)
 	for ; n > 0 && len(picked) < upTo; n-- {

@@ -93,7 +93,7 @@ func (s *survey) add(b *batch) {
 	var o *outcome
 	if b.inTransaction() {
 		if o = s.open[b.ProducerID]; o != nil && o.epoch != b.ProducerEpoch {
-			o.aborted, o = true, nil // kfake has aborted it at a start, without a marker
+			o.aborted, o = true, nil // kfake aborted the earlier transaction at a start, without a marker
 		}
 		if o == nil {
 			o = &outcome{epoch: b.ProducerEpoch}

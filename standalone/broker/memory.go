@@ -21,8 +21,8 @@ func newMemory(bytes int64) *memory {
 	return &memory{left: bytes, full: make(chan struct{}), err: err}
 }
 
-// inspect counts the bytes of a produce request. It returns a refusal if the memory was
-// full before, and otherwise nil. Calls must not be concurrent.
+// inspect counts the bytes of a produce request. It returns a refusal if earlier requests have filled the
+// memory, and otherwise nil. Calls must not be concurrent.
 func (m *memory) inspect(req kmsg.Request) kmsg.Response {
 	produce, ok := req.(*kmsg.ProduceRequest)
 	if !ok {

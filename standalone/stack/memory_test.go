@@ -15,7 +15,7 @@ import (
 	"distributed-counter/standalone/stack"
 )
 
-// As on Windows, the broker counts without any file, and each start begins at zero.
+// As on Windows, the broker works without any file, and each start begins at zero.
 func TestBrokerInMemory(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
