@@ -53,7 +53,7 @@ func (v verifier) admit(token []byte) (key string, err error) {
 	if age := time.Since(signed); age < -time.Minute || age > 5*time.Minute {
 		return "", fmt.Errorf("signed %s ago, want -1m to 5m", age)
 	}
-	query := url.Values{"Action": {"kafka-cluster:Connect"}, "X-Amz-Expires": {"300"}}
+	query := url.Values{"Action": {"kafka-cluster:Connect"}, "X-Amz-Expires": {"900"}}
 	request, err := http.NewRequest(http.MethodGet, "https://127.0.0.1/?"+query.Encode(), nil)
 	if err != nil {
 		return "", err
