@@ -15,7 +15,7 @@ func timeRows() []setting {
 				5*time.Second)),
 		row("COUNTER_LIVE_INTERVAL", "100ms", processor, "the time between two running counts of a video that is liked all the time; running counts have the least delay if this equals COUNTER_COMMIT_INTERVAL",
 			duration(func(s *Settings) *time.Duration { return &s.LiveInterval }, 10*time.Millisecond, time.Minute)),
-		row("COUNTER_LIVE_BUDGET", "5000", processor, "the most running counts that are published per second for each repartition partition; if more are waiting, the busiest videos get up to half of this budget, the videos with the newest likes get up to a quarter, and the videos that have waited longest get the rest",
+		row("COUNTER_LIVE_BUDGET", "5000", processor, "the most running counts that are published per second for each repartition partition; if more are waiting, the busiest videos get up to half of this budget, the videos that began to wait most recently get up to a quarter, and the videos that have waited longest get the rest",
 			integer(func(s *Settings) *int { return &s.LiveBudget }, 1, 1_000_000)),
 		row("COUNTER_EVENT_TIME", "append", processor, "the kind of timestamp that likes get, if a processor creates the ingestion topic. With 'append', the broker sets the time when it stores a like. With 'create', the producer sets the time, which may be up to half of COUNTER_INGESTION_RETENTION in the past; this is for backfills by trusted producers",
 			oneOf(func(s *Settings, v string) { s.EventTime = v }, "append", "create")),
