@@ -20,6 +20,7 @@ import (
 // same arguments.
 func TestMain(m *testing.M) {
 	if tagged {
+		race.OneThread()
 		os.Exit(m.Run())
 	}
 	code, err := runTagged()
