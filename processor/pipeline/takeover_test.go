@@ -61,7 +61,10 @@ func (m *machine) DialContext(ctx context.Context, network, addr string) (net.Co
 	dead := m.dead
 	m.mu.Unlock()
 	if dead {
-		time.Sleep(time.Second) // without a pause, fake time would stand still
+		select {
+		case <-time.After(time.Second): // without a pause, fake time would stand still
+		case <-ctx.Done(): // the client is closed, and no goroutine may outlive the test
+		}
 		return nil, errors.New("this process is dead")
 	}
 	conn, err := m.VirtualNetwork.DialContext(ctx, network, addr)
