@@ -121,6 +121,14 @@ func isPartial(ctx context.Context, store state.Store, pos *window.Position) (bo
 // the totals in the store would never be found.
 func (t *countTask) checkOwner(ctx context.Context, store state.Store) error {
 	cfg := t.w.cfg
+	// If the new number divides the old one, no store has a video of another partition. Then only
+	// the stores of partitions that no longer exist reveal the change.
+	for _, p := range t.w.stores.all() {
+		if int(p) >= cfg.LogPartitions {
+			return stopf("%s has lost counts and has only %d partitions, but this processor has the store count-%d: if counter resize has removed that partition, delete the folder count-%[3]d; otherwise stop all processors, delete the topics %[4]s and %[1]s, set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS to the previous number, and start them again",
+				cfg.Topics.Changelog, cfg.LogPartitions, p, cfg.Topics.Repartition)
+		}
+	}
 	foreign, err := anyVideo(ctx, store, func(id []byte, _ *window.Video) bool {
 		return likes.Partition(id, cfg.LogPartitions) != int(t.partition)
 	})

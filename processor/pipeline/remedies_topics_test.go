@@ -169,6 +169,50 @@ func TestRemedyForStoresOfOtherPartitions(t *testing.T) {
 	})
 }
 
+// listedDisks are disks that list the partitions of their stores.
+type listedDisks struct {
+	*disks
+	partitions []int
+}
+
+func (d listedDisks) Partitions() ([]int, error) { return d.partitions, nil }
+
+// With one partition instead of three, each video of the first store is still in its place. The
+// processor must refuse nevertheless, or it would lose the totals in its other stores.
+func TestRemedyForStoresOfPartitionsThatAreGone(t *testing.T) {
+	race.SkipSlow(t)
+	synctest.Test(t, func(t *testing.T) {
+		s := newStorage(t)
+		stores := s.cfg.Stores.(*disks)
+		videos := s.finalVideos(30)
+		s.stop()
+		deleteBoth := func() {
+			s.deleteTopic(s.cfg.Topics.Repartition)
+			s.deleteTopic(s.cfg.Topics.Changelog)
+		}
+		deleteBoth()
+		s.cfg.LogPartitions, s.cfg.Stores = 1, listedDisks{stores, []int{0, 1, 2}}
+		s.refuses("set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS to the previous number")
+		deleteBoth()
+		s.cfg.LogPartitions = 3
+		s.start()
+		s.likeEach(videos, 1)
+		time.Sleep(2 * time.Minute) // the longest window closes
+		s.wantEach(videos, 2)
+
+		// The same check refuses a store that a resize has left behind.
+		s.stop()
+		s.deleteTopic(s.cfg.Topics.Changelog)
+		s.cfg.Stores = listedDisks{stores, []int{0, 1, 2, 3}}
+		s.refuses("delete the folder count-3")
+		s.cfg.Stores = stores
+		s.start()
+		s.likeEach(videos, 1)
+		time.Sleep(2 * time.Minute)
+		s.wantEach(videos, 3)
+	})
+}
+
 // Another program writes a record that seems to come from a later version of the processor.
 // The record holds up its partition until the topic is deleted, as the log advises.
 func TestRemedyForRecordOfNoVersion(t *testing.T) {
