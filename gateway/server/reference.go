@@ -45,7 +45,7 @@ func openAPI(base, api string) map[string]any {
 		counts := object{"description": "The counts.", "content": route.content()}
 		responses := object{
 			"200": counts,
-			"400": object{"description": "The request is wrong; the member 'detail' explains why.", "content": errorContent},
+			"400": object{"description": "The request is wrong; 'detail' explains why.", "content": errorContent},
 			"503": object{"description": "Not all counts have been read yet, the gateway cannot read its disk, " +
 				"or there are too many clients: try again later.", "content": errorContent},
 		}
