@@ -34,9 +34,15 @@ func testLosses(t *testing.T, b *broker, bin string, random *rand.Rand, losses [
 					tenant.stop()
 					tenant.like(20)
 				}
-				cut.lose(c.topics(tenant.topics))
+				lost := c.topics(tenant.topics)
+				epoch := tenant.leaderEpoch(lost[0])
+				cut.lose(lost)
 				ready()
 				<-cut.over
+				if slices.Contains(needEpoch, c.name) && strings.HasPrefix(os.Getenv("KAFKA_VERSION"), "3.") &&
+					tenant.leaderEpoch(lost[0]) == epoch {
+					t.Skip("Kafka 3 has kept its leader epoch through the crash (KAFKA-18106)")
+				}
 				tenant.excuseLosses()
 				c.after(tenant)
 				if c.auditable(tenant.topics) {
@@ -93,6 +99,21 @@ var losses = []loss{
 	{"positions-lost", false, func(t judge.Topics) []string { return []string{t.Positions} }, (*tenant).afterLostState},
 	{"sums-lost", false, func(t judge.Topics) []string { return []string{t.Repartition} }, (*tenant).afterLostState},
 	{"final-counts-lost", false, func(t judge.Topics) []string { return t.Finals[:] }, (*tenant).afterLostState},
+}
+
+// needEpoch names the losses that only a new leader epoch reveals.
+var needEpoch = []string{"ingestion-lost-while-away", "changelog-and-store-lost"}
+
+// leaderEpoch returns the leader epoch of a topic's first partition.
+func (t *tenant) leaderEpoch(topic string) (epoch int32) {
+	t.Helper()
+	eventually(t.T, patience, topic+" has a leader", func() bool {
+		topics, err := t.admin.ListTopics(t.Context(), topic)
+		first, ok := topics[topic].Partitions[0]
+		epoch = first.LeaderEpoch
+		return err == nil && ok && first.Leader >= 0
+	})
+	return epoch
 }
 
 // TestLossesTogether makes each counter lose the newest records of several topics at
