@@ -194,7 +194,7 @@ check-security: ## known vulnerabilities in what is shipped, by govulncheck and 
 
 .PHONY: simulate
 simulate: deps ## SEEDS random runs with crashes, each checked against a plain recount
-	$(GO) test ./simulation -count 1 -timeout 0 -args -seeds $(SEEDS)
+	$(GO) test -tags synctests ./simulation -count 1 -timeout 0 -args -seeds $(SEEDS)
 
 ##@ Is it fast? On a separate Kafka, from its jars
 

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Runs go test, and shows the progress:  deploy/go.sh deploy/test.sh PACKAGE…
 # The race detector needs cgo: without a C compiler, the tests run without the detector.
+# The package internal/faketime explains the build tag "synctests".
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . deploy/process.sh
@@ -20,7 +21,7 @@ packages=$((packages + $(wc -w <<<"$again")))
 say "testing $((packages)) packages, $detector$long"
 programs=$(go list -f '{{if .GoFiles}}{{.ImportPath}}{{end}}' "$@") # go build refuses packages that have only tests
 # shellcheck disable=SC2086 # $race is a word or none, and $programs are words
-[ -z "$programs" ] || deploy/progress.sh "compiling, before the first test can run" go build -v $race $programs
+[ -z "$programs" ] || deploy/progress.sh "compiling, before the first test can run" go build -v -tags synctests $race $programs
 
 # follow numbers the packages as they finish. After half a minute of silence it prints the progress.
 follow() {
@@ -53,8 +54,8 @@ follow() {
 # shellcheck disable=SC2086 # $race and $again are words or nothing
 test_all() {
   local status=0
-  go test -timeout 20m $race "$@" || status=$?
-  [ -z "$again" ] || go test -timeout 20m $again || status=$?
+  go test -tags synctests -timeout 20m $race "$@" || status=$?
+  [ -z "$again" ] || go test -tags synctests -timeout 20m $again || status=$?
   return $status
 }
 test_all "$@" 2>&1 | follow

@@ -3,10 +3,7 @@ package pipeline_test
 import (
 	"testing"
 
-	"distributed-counter/internal/race"
+	"distributed-counter/internal/faketime"
 )
 
-func TestMain(m *testing.M) {
-	race.OneThread()
-	m.Run()
-}
+func TestMain(m *testing.M) { faketime.Main(m) }

@@ -1,0 +1,39 @@
+package docs_test
+
+import (
+	"bytes"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// A test that uses a Kafka client under fake time hangs now and then, unless
+// its package calls faketime.Main.
+func TestFakeTimeHasItsBuildTag(t *testing.T) {
+	needs, has := make(map[string]bool), make(map[string]bool)
+	err := filepath.WalkDir("..", func(name string, entry fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return err
+		case entry.Name() == "node_modules" || entry.Name() == "dist" || entry.Name() == "docs":
+			return fs.SkipDir
+		case !strings.HasSuffix(name, "_test.go"):
+			return nil
+		}
+		text, err := os.ReadFile(name)
+		dir := filepath.Dir(name)
+		needs[dir] = needs[dir] || bytes.Contains(text, []byte("kfake.VirtualNetwork"))
+		has[dir] = has[dir] || bytes.Contains(text, []byte("faketime.Main("))
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for dir, needed := range needs {
+		if needed && !has[dir] {
+			t.Errorf("the tests in %s use Kafka under fake time: call faketime.Main in their TestMain", dir)
+		}
+	}
+}

@@ -1,0 +1,67 @@
+// Package faketime runs the tests of packages that use a Kafka client under [testing/synctest].
+//
+// Fake time moves only while all goroutines are blocked, and a goroutine that waits for a mutex
+// does not count as blocked. The client holds some of its mutexes while it waits for the network.
+// If another goroutine then wants that mutex, time stops and the test hangs. With the build tag
+// "synctests", franz-go uses channels instead of mutexes.
+package faketime
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"testing"
+
+	"distributed-counter/internal/race"
+)
+
+// Main runs a package's tests with the build tag "synctests", and exits. Call it from TestMain.
+//
+// The command "make test" sets the tag, but a plain go test does not. A test binary without the
+// tag builds a second one with the tag, and runs it with the same arguments.
+func Main(m *testing.M) {
+	if tagged {
+		if race.Enabled {
+			// The detector can crash if two threads fire fake timers at the same instant
+			// (https://go.dev/issue/78156). It finds races on one thread, too.
+			runtime.GOMAXPROCS(1)
+		}
+		os.Exit(m.Run())
+	}
+	code, err := runTagged()
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		code = 1
+	}
+	os.Exit(code)
+}
+
+// runTagged builds and runs the tests in the working directory, and returns their exit status.
+func runTagged() (code int, err error) {
+	dir, err := os.MkdirTemp("", "faketime")
+	if err != nil {
+		return 0, fmt.Errorf("create a folder for the test binary: %w", err)
+	}
+	defer os.RemoveAll(dir)
+	binary := filepath.Join(dir, filepath.Base(os.Args[0]))
+	args := []string{"test", "-c", "-tags", "synctests", "-o", binary}
+	if race.Enabled {
+		args = append(args, "-race")
+	}
+	if mode := testing.CoverMode(); mode != "" {
+		args = append(args, "-covermode", mode) // otherwise the binary refuses the arguments of -cover
+	}
+	if out, err := exec.Command("go", append(args, ".")...).CombinedOutput(); err != nil {
+		return 0, fmt.Errorf("build the tests with -tags synctests: %w\n%s", err, out)
+	}
+	cmd := exec.Command(binary, os.Args[1:]...)
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
+	err = cmd.Run()
+	if exit := (*exec.ExitError)(nil); errors.As(err, &exit) {
+		return max(1, exit.ExitCode()), nil
+	}
+	return 0, err
+}
