@@ -49,7 +49,7 @@ func later(*Settings) string { return "" }
 
 func processRows() []setting {
 	return []setting{
-		row("MODE", "prod", servers, "with dev, for trying things out, a processor makes up likes, the page has a like generator, and pages of every origin may use the API",
+		row("MODE", "prod", servers, "dev is for trying things out: a processor generates likes, the page has a like generator, and the API accepts requests from any origin",
 			oneOf(func(s *Settings, v string) { s.Dev = v == "dev" }, "prod", "dev")),
 		row("LOG_LEVEL", "info", all, "the lowest level that is logged",
 			level(func(s *Settings) *slog.Level { return &s.LogLevel })),
@@ -90,7 +90,7 @@ func processRows() []setting {
 			follows("an eighth of COUNTER_MEMORY_MIB", later),
 		row("COUNTER_STORE_WRITE_BUFFER_MIB", "", processor, "the size of RocksDB's write buffer, for the store of each repartition partition; while one buffer is written to disk, a second one fills",
 			integer(func(s *Settings) *int { return &s.StoreWriteBufferMiB }, 1, 1<<10)).
-			follows("an eighth of COUNTER_MEMORY_MIB for all partitions, at most 8 for each", later),
+			follows("an eighth of COUNTER_MEMORY_MIB, divided among all write buffers; at most 8 MiB per buffer", later),
 		row("COUNTER_DISK_RESERVE_MIB", "128", "processor, gateway", "the space that must stay free on the disk of COUNTER_DATA_DIR and on that of COUNTER_GATEWAY_DIR: with less, nothing is written there; a processor waits until there is space again, a gateway keeps changes in memory",
 			integer(func(s *Settings) *int { return &s.DiskReserveMiB }, 1, 1<<20)),
 	}
@@ -102,7 +102,7 @@ func topicRows() []setting {
 		longest  = 249
 	)
 	return []setting{
-		row("VIDEO_EVENTS_INGESTION_TOPIC_NAME", "video_clicks_ingestion", kafkaClients, "the ingestion topic, with a record for each like, or for several of a video; how far it has been read is kept in <name>-positions",
+		row("VIDEO_EVENTS_INGESTION_TOPIC_NAME", "video_clicks_ingestion", kafkaClients, "the ingestion topic; each record stands for one like, or for several likes of the same video; how far it has been read is kept in <name>-positions",
 			topic(func(s *Settings) *string { return &s.Topics.Ingestion }, suffixed)),
 		row("VIDEO_EVENTS_INGESTION_TOPIC_PARTITIONS", "3", processor, "the number of partitions of the ingestion topic; to have more later, add them to the topic first, with kafka-topics.sh --alter",
 			integer(func(s *Settings) *int { return &s.Partitions.Ingestion }, 1, 1000)),

@@ -44,8 +44,8 @@ func (s stores) Destroy(p int) error {
 
 func (s stores) Partitions() ([]int, error) { return nil, nil }
 
-// errFull is the error of a full disk. It also wraps state.ErrDamaged, because a processor
-// must ignore reports of damage while the disk is full.
+// errFull is the error of a full disk. It also wraps state.ErrDamaged, to test that a
+// processor ignores reports of damage while the disk is full.
 var errFull = fmt.Errorf("%w: %w", state.ErrNoSpace, state.ErrDamaged)
 
 // store is a store whose Apply adds two moments at which a process can be killed:

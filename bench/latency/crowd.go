@@ -67,7 +67,7 @@ func (c *crowd) see(r *kgo.Record, at time.Time) error {
 			c.silence = append(c.silence, silence{at, at.Sub(last)})
 		}
 		c.lastLive[r.Partition] = at
-		// A processor that counts in parts may repeat a running count.
+		// A processor that is short of memory counts in several passes, and may repeat a running count.
 		if ours && !c.running[string(r.Key)] {
 			c.running[string(r.Key)] = true
 			c.announced.add(at)

@@ -139,8 +139,8 @@ func (s *stream) advance(ctx context.Context, until int64) (n int64, err error) 
 	return n, nil
 }
 
-// maxAhead is how far a time that a producer has set for a like may be ahead of the
-// processors' clocks. The ingestion topic refuses likes that are more than 5 s ahead of
+// A producer may set a like's timestamp itself. That timestamp is at most maxAhead ahead of
+// the processors' clocks. The ingestion topic refuses likes that are more than 5 s ahead of
 // a broker's clock, and the clocks of hosts differ a little.
 const maxAhead = 10 * time.Second
 

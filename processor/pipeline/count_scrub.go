@@ -29,14 +29,14 @@ const (
 	scrubRecordPause = time.Millisecond
 	// scrubMemory limits the decompressed batches of one response, as in [readerMemory].
 	scrubMemory = 1 << 20
-	// maxScrubVideos bounds the videos without counts that a scrub collects. At this number, the scrub hands
-	// the videos to its task, even if the round has not ended.
+	// A scrub collects the videos whose last record has no counts. Once it has maxScrubVideos of them,
+	// it hands them to its task, even if the round has not ended.
 	maxScrubVideos = 10_000
 )
 
 // scrub slowly reads a partition of the changelog from its start to its end, again and again.
-// Without it, old records would be read only by a restore that has no store. By then, no store might be left to
-// repair the damage. Decision 34 has the reasons.
+// Without it, old records would be read only when a store is rebuilt from nothing. By then, no store
+// might be left to repair the damage. Decision 34 has the reasons.
 type scrub struct {
 	t        *task
 	requests requests

@@ -84,7 +84,7 @@ func (m *member) warnIfOutside(why error) {
 	}
 	if time.Since(m.outsideAt) >= lateAfter && !m.w.away.Load() && !lasting(m.refused) && m.logged.due("group") {
 		h := holdUpOf(m.refused)
-		m.w.cfg.Log.Warn("counting is held up outside the group", "stage", m.stage.name, "cause", h.cause,
+		m.w.cfg.Log.Warn("counting is held up: this processor is not in its consumer group", "stage", m.stage.name, "cause", h.cause,
 			"remedy", cmp.Or(h.text, remedyBrokers), "err", why)
 	}
 }

@@ -1,6 +1,6 @@
 // Package setup turns the settings from the environment into the configuration
-// of a processor. It also passes what the pipeline reports about itself on to
-// the health checks that the admin server shows.
+// of a processor. It also forwards the pipeline's status to the health checks
+// of the admin server.
 //
 // Callers need not care which setting becomes which field. Two programs,
 // processor and standalone, start a processor, and a setting must mean the same

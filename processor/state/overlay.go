@@ -12,8 +12,8 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// overlay is the combined result of several publications: the newest state of their videos, their rows,
-// and the last head. Several goroutines may read it, once it no longer changes.
+// overlay combines several publications. It holds each video's newest state, its count in each pane,
+// and the [Head] of the last publication. Several goroutines may read it, once it no longer changes.
 type overlay struct {
 	videos    videoTable
 	panes     map[likes.Pane][]block // the blocks of each pane, sorted by key; a block never changes

@@ -161,7 +161,7 @@ func TestVideoAtTheEndsOfTime(t *testing.T) {
 	}
 }
 
-// The limit is a number of records, but a plan always makes progress.
+// A plan makes progress even if its limit of records is too small for one video.
 func TestPlanWithoutRoomMakesProgress(t *testing.T) {
 	for _, limit := range []int{-1, 0, 1} {
 		c := window.NewCounter(window.Position{Identity: modelIdentity, Published: 5, At: window.Progress{Frontier: 5}})

@@ -21,9 +21,9 @@ type Chunk struct {
 	// Position is written last.
 	Position Position
 
-	endsPart bool // all that a partial counter can publish is published
+	endsPart bool // the counter holds only a [part] of the videos, and this is its last chunk
 	records  int  // number of records, not counting the position
-	// The map last points to a video's newest state in Panes. It has only
+	// last maps a video to its newest state in Panes. The map has only
 	// the videos that also have likes in a later due pane.
 	last   map[*tally]*Video
 	memory *chunkMemory
@@ -100,7 +100,7 @@ func (c *Counter) Plan(published Table, limit int) (*Chunk, error) {
 // planPane adds a pane to the chunk. It reports whether the chunk is complete. If so,
 // it has also set the chunk's position.
 func (c *Counter) planPane(chunk *Chunk, published Table, number likes.Pane, limit int) (done bool, err error) {
-	end := "" // last id that a partial counter has of the pane; "" means no end
+	end := "" // the last id of the counter's [part]; "" means no end
 	if c.panes.find(number) != nil {
 		end = c.part.last
 	}
@@ -114,7 +114,8 @@ func (c *Counter) planPane(chunk *Chunk, published Table, number likes.Pane, lim
 		chunk.endsPart = true
 		c.setPosition(chunk, number, end)
 	case c.part.limited || number+1 == c.progress.Frontier || chunk.Records() > limit:
-		chunk.endsPart = c.part.after != "" // a part that began at a cursor lacks videos of the next pane
+		// A part that began at a cursor lacks the ids up to that cursor, so it cannot publish the next pane.
+		chunk.endsPart = c.part.after != ""
 		c.setPosition(chunk, number+1, "")
 	default:
 		return false, nil
@@ -160,7 +161,7 @@ func (c *Counter) firstDue(chunk *Chunk, published Table, from likes.Pane) (like
 			}
 			continue
 		}
-		// No published pane is in a window that ends here: skip to the next open one.
+		// The windows that end here contain no published pane, so skip to the next open pane.
 		if len(open) == 0 || open[0].number >= c.progress.Frontier {
 			return 0, false, nil
 		}

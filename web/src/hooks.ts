@@ -29,7 +29,10 @@ export function useOnScreen(element: RefObject<Element | null>): boolean {
   return on
 }
 
-/** Returns a part of a value; only a change of the part redraws. The part must compare equal with Object.is. */
+/**
+ * Returns a part of a value; only a change of the part redraws. For an unchanged value, `part` must
+ * return the same result each time (by Object.is), not a new object.
+ */
 export function useSelected<T, P>(value: Store<T>, part: (whole: T) => P): P {
   return useSyncExternalStore(value.subscribe, () => part(value.get()))
 }
