@@ -133,7 +133,7 @@ addresses() {
 
 free_port() {
   ! tcp_answers 127.0.0.1 "$port" ||
-    die "localhost:$port is in use, perhaps by another Kafka or by make run: stop that, or choose another port with KAFKA_PORT="
+    die "localhost:$port is in use, perhaps by another Kafka or by make run: stop that, or choose another port with KAFKA_PORT=PORT, and set KAFKA_BROKERS=localhost:PORT for the programs"
 }
 
 case ${BROKERS:-1} in 1 | 3) ;; *) die "BROKERS=$BROKERS: expected 1 or 3" ;; esac
