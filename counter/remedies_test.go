@@ -86,6 +86,7 @@ func TestRemediesOfStatus(t *testing.T) {
 				if want := "end it with counter transactions --abort"; !strings.Contains(s.log.String(), want) {
 					s.Errorf("the processor has not logged %q", want)
 				}
+				s.prints("transactions", "stranger")
 				s.prints("transactions --abort", "transaction aborted")
 			}
 		}},
@@ -270,6 +271,7 @@ func overload(s *site) (follow func()) {
 	s.Cleanup(func() { time.Sleep(time.Second) }) // until that goroutine has ended
 	return func() {
 		defer func() { cancel(); s.sent += <-sent }()
+		s.prints("status --watch", "add processors")
 		startSlow()
 		startSlow()
 		s.works("status")

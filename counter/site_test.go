@@ -248,10 +248,10 @@ func (s *site) fault(key kmsg.Key, f kfake.Fault) (end func()) {
 }
 
 // execute runs a command line, and returns its exit status and all that it printed, with
-// single spaces between the words. It ends "counter watch" after five seconds.
+// single spaces between the words. It ends a command that watches after five seconds.
 func (s *site) execute(command string) (status int, printed string) {
 	limit := 10 * time.Minute
-	if command == "watch" {
+	if strings.HasSuffix(command, "watch") {
 		limit = 5 * time.Second
 	}
 	ctx, cancel := context.WithTimeout(s.Context(), limit)

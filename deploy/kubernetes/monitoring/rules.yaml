@@ -99,7 +99,7 @@ spec:
           labels: {severity: page}
           annotations:
             summary: 'Kafka deleted {{ $value | humanize }} likes before they were read: they are lost'
-            remedy: 'Raise COUNTER_INGESTION_RETENTION, add processors.'
+            remedy: 'Raise COUNTER_INGESTION_RETENTION and retention.ms of the ingestion topic, and add processors.'
         - alert: LikesTruncated
           expr: increase(likes_truncated_records_total[1h]) > 0 or (likes_truncated_records_total > 0 unless likes_truncated_records_total offset 1h)
           labels: {severity: ticket}
