@@ -37,7 +37,11 @@ test('a generator whose script does not load explains that, and the rest of the 
   await page.goBack()
   await page.unroute('**/assets/generator*.js')
   await page.getByRole('link', { name: 'Load the page again' }).click()
-  await eventually(() => send(page).count()).toBe(1)
+  await ready(page)
+  await plan(page, [[3, ...quiet.slice(1)], quiet, quiet])
+  await send(page).click()
+  await page.getByRole('link', { name: 'All videos' }).click()
+  await eventually(() => total(page, here.ids[0]!)).toBe(3)
 })
 
 test.for([390, 1440])('%d px: nothing moves on a first visit to its address', async (width, { here }) => {

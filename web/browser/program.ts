@@ -34,6 +34,11 @@ export class Program {
     return `${this.#name}:\n${this.#log}`
   }
 
+  /** Changes a setting for the next start. */
+  set(name: string, value: string): void {
+    this.#env[name] = value
+  }
+
   /** Starts the program, and waits until it is ready. */
   async start(): Promise<void> {
     const child = spawn(join(root, 'dist', this.#name), { env: this.#env, stdio: ['ignore', 'pipe', 'pipe'] })
