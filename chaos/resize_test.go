@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"strings"
+	"testing"
 	"time"
 )
 
@@ -67,4 +68,34 @@ func (t *tenant) startAsResized() {
 	t.store = append(t.store, fmt.Sprintf("VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS=%d", len(t.partitionsOf(t.topics.Repartition))))
 	t.processor.start()
 	t.awaitReady()
+}
+
+// TestResizeOfADamagedReplica damages the changelog on the disk of its leader. The resize refuses
+// to copy it. When another replica leads, the resize succeeds and keeps all totals.
+func TestResizeOfADamagedReplica(t *testing.T) {
+	needLong(t)
+	brokers := startBrokers(t, workDir(t), false)
+	w := newTenant(t, brokers[0], build(t, nil, "./processor", "./counter"), "COUNTER_REPLICATION=3")
+	w.begin()
+	w.assign(w.topics.Changelog, 1, 2, 3)
+	w.count(10)
+	w.stop()
+	resize := []string{"resize", "--partitions", fmt.Sprint(tenantPartitions + 1), "--yes"}
+	for { // without --yes, the command only checks that it could begin
+		if _, _, errOut := w.counter(resize[:3]...); !w.settle(errOut) {
+			break
+		}
+	}
+	brokers[0].damage(w.topics.Changelog)
+	const remedy = "let another replica lead the partition"
+	if status, _, errOut := w.counter(resize...); status == good || !strings.Contains(errOut, remedy) {
+		t.Fatalf("counter resize: status %d: %s, want an error with %q", status, errOut, remedy)
+	}
+	w.assign(w.topics.Changelog, 2, 3, 1)
+	if status, _, errOut := w.counter(resize...); status != good {
+		t.Fatalf("counter resize after the remedy: status %d: %s", status, errOut)
+	}
+	w.startAsResized()
+	w.count(10)
+	w.mustBeExact()
 }

@@ -14,14 +14,22 @@ import (
 	"testing"
 )
 
+// verbs lists the words with which a remedy begins.
+const verbs = `add|assign|begin|build|change|delete|end|finish|free|give|grant|install|let|lower|make sure|move|open|` +
+	`raise|reassign|remove|request|restart|run|send|set|[Ss]tart|stop|synchronize|take|try|upgrade|use|wait|write`
+
 // imperative matches the beginning of a clause that asks the reader to act. Its second
 // group is the verb.
-var imperative = regexp.MustCompile(`(^|[:;.?] |, (?:or |and |then )?)(add|assign|begin|build|change|delete|end|finish|free|` +
-	`give|grant|install|let|lower|make sure|move|open|raise|reassign|remove|request|restart|run|send|set|[Ss]tart|stop|synchronize|` +
-	`take|try|upgrade|use|wait|write|counter [a-z]+ --[a-z]+|kafka-[a-z-]+\.sh)(?: |$)`)
+var imperative = regexp.MustCompile(`(^|[:;.?] |, (?:or |and |then )?)` +
+	`(` + verbs + `|counter [a-z]+ --[a-z]+|kafka-[a-z-]+\.sh)(?: |$)`)
 
 // notRemedies lists the beginnings of clauses that only look like remedies.
-var notRemedies = []string{"send …", "let an aborted record", "open the page", "open transaction", "open for "}
+var notRemedies = []string{
+	"send …", "let an aborted record", "open the page", "open transaction", "open for ",
+	"make check: ", "make check-security: ", "make test-platform: ", "make test-platform needs", "make run printed",
+	"make start-kafka? ", "make alone lists", "make bench-compare OLD=<commit>", "restart policy", "open packet",
+	"use strict", "start - ", "Send likes'",
+}
 
 // attempt matches the beginning of an error that states what was attempted, and wraps the cause.
 var attempt = regexp.MustCompile(`^[^:]*: %w`)
@@ -37,7 +45,7 @@ var notMessages = []string{
 type message struct{ place, text string }
 
 // remedies returns the indexes in a text at which remedies begin.
-func remedies(text string) (all []int) {
+func remedies(imperative *regexp.Regexp, text string) (all []int) {
 	for _, m := range imperative.FindAllStringSubmatchIndex(text, -1) {
 		begins := func(prefix string) bool { return strings.HasPrefix(text[m[4]:], prefix) }
 		if (m[4] > 0 || !attempt.MatchString(text)) && !slices.ContainsFunc(notRemedies, begins) {
@@ -47,44 +55,56 @@ func remedies(text string) (all []int) {
 	return all
 }
 
-// TestRemedies checks remedies.md against the code. Each remedy in a message has a row,
+// TestRemedies checks remedies.md against the Go code. Each remedy in a message has a row,
 // each row quotes exactly one message, and its tests exist.
 func TestRemedies(t *testing.T) {
-	text, err := os.ReadFile("remedies.md")
+	all := make(map[string][]message)
+	for _, p := range packages(t) {
+		all[p.Dir] = messages(t, p.Dir)
+	}
+	checkPage(t, "remedies.md", all, imperative)
+}
+
+// checkPage checks a page of remedies against the messages, which are listed by the title of their section.
+func checkPage(t *testing.T, page string, all map[string][]message, imperative *regexp.Regexp) {
+	text, err := os.ReadFile(page)
 	if err != nil {
 		t.Fatal(err)
 	}
-	rows := make(map[string][]string) // the quotes, by folder
+	rows := make(map[string][]string) // the quotes, by title
 	for _, section := range strings.Split(string(text), "\n## ")[1:] {
-		dir, table, _ := strings.Cut(section, "\n")
+		title, table, _ := strings.Cut(section, "\n")
+		if _, known := all[title]; !known {
+			t.Errorf("docs/%s has a section %s, which is not a package or file that it covers", page, title)
+		}
 		for _, row := range regexp.MustCompile("(?m)^\\| `(.+)` \\| (.+) \\|$").FindAllStringSubmatch(table, -1) {
-			rows[dir] = append(rows[dir], row[1])
-			checkTests(t, dir, row[2])
+			rows[title] = append(rows[title], row[1])
+			checkTests(t, page, title, row[2])
 		}
 	}
-	for _, p := range packages(t) {
-		all := messages(t, p.Dir)
-		quotes := make(map[string][]string) // by the text of their message
-		for _, quote := range rows[p.Dir] {
-			texts := quoted(all, quote)
-			if len(texts) != 1 {
-				t.Errorf("%s has %d messages with %q, want 1: correct the row in docs/remedies.md", p.Dir, len(texts), quote)
-				continue
-			}
-			quotes[texts[0]] = append(quotes[texts[0]], quote)
-		}
-		for _, m := range all {
-			for _, at := range remedies(m.text) {
-				covers := func(quote string) bool { i := strings.Index(m.text, quote); return i <= at && at < i+len(quote) }
-				if !slices.ContainsFunc(quotes[m.text], covers) {
-					t.Errorf("%s: write a test that follows %q, and add a row to docs/remedies.md", m.place, m.text[at:])
-				}
-			}
-		}
-		delete(rows, p.Dir)
+	for title, messages := range all {
+		checkRows(t, page, title, rows[title], messages, imperative)
 	}
-	for dir := range rows {
-		t.Errorf("docs/remedies.md has a section %s, which is not a package", dir)
+}
+
+// checkRows checks the quotes in a section against the messages of its package or file.
+func checkRows(t *testing.T, page, section string, rows []string, all []message, imperative *regexp.Regexp) {
+	quotes := make(map[string][]string) // by the text of their message
+	for _, quote := range rows {
+		texts := quoted(all, quote)
+		if len(texts) != 1 {
+			t.Errorf("%s has %d messages with %q, want 1: correct the row in docs/%s", section, len(texts), quote, page)
+			continue
+		}
+		quotes[texts[0]] = append(quotes[texts[0]], quote)
+	}
+	for _, m := range all {
+		for _, at := range remedies(imperative, m.text) {
+			covers := func(quote string) bool { i := strings.Index(m.text, quote); return i <= at && at < i+len(quote) }
+			if !slices.ContainsFunc(quotes[m.text], covers) {
+				t.Errorf("%s: write a test that follows %q, and add a row to docs/%s", m.place, m.text[at:], page)
+			}
+		}
 	}
 }
 
@@ -103,11 +123,19 @@ func quoted(all []message, quote string) (texts []string) {
 }
 
 // checkTests checks that the tests in a cell of the table exist. A test without a folder
-// is in the folder of its message.
-func checkTests(t *testing.T, dir, cell string) {
+// is in the folder of its message. A test outside Go is a link to its file. A cell may instead
+// give the reason why there is no test.
+func checkTests(t *testing.T, page, dir, cell string) {
 	tests := regexp.MustCompile(`(?:([a-z/]+)\.)?(Test\w+)`).FindAllStringSubmatch(cell, -1)
-	if len(tests) == 0 {
-		t.Errorf("docs/remedies.md names no test in %q", cell)
+	links := regexp.MustCompile(`\[([^]]+)]\(([^)]+)\)`).FindAllStringSubmatch(cell, -1)
+	excused := strings.HasPrefix(cell, "No test can: ") || strings.HasPrefix(cell, "No test yet: ")
+	if len(tests)+len(links) == 0 && !excused {
+		t.Errorf("docs/%s names neither a test nor a reason in %q", page, cell)
+	}
+	for _, link := range links {
+		if code, err := os.ReadFile(link[2]); err != nil || !strings.Contains(string(code), "('"+link[1]) {
+			t.Errorf("docs/%s names the test %q, which %s does not have", page, link[1], link[2])
+		}
 	}
 	for _, test := range tests {
 		in := dir
@@ -120,7 +148,7 @@ func checkTests(t *testing.T, dir, cell string) {
 			return err == nil && strings.Contains(string(code), "\nfunc "+test[2]+"(")
 		}
 		if !slices.ContainsFunc(files, declares) {
-			t.Errorf("docs/remedies.md names %s, which %s does not have", test[2], in)
+			t.Errorf("docs/%s names %s, which %s does not have", page, test[2], in)
 		}
 	}
 }
@@ -186,7 +214,7 @@ func TestRemediesAreFound(t *testing.T) {
 		"start the broker on %s: %w: move that folder away": 1,
 		"write the journal: %w":                             0,
 	} {
-		if got := len(remedies(text)); got != want {
+		if got := len(remedies(imperative, text)); got != want {
 			t.Errorf("%q has %d remedies, want %d", text, got, want)
 		}
 	}

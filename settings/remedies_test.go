@@ -4,28 +4,24 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kfake"
-	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/processor/setup/counttest"
 	"distributed-counter/settings"
 )
 
 // Settings for the login contradict each other, and the error names a remedy. After the
-// remedy, a broker accepts the client.
+// remedy, a processor logs in and counts.
 func TestRemediesForLogins(t *testing.T) {
 	var secret atomic.Value
 	secret.Store(fmt.Sprintf(`{"username":%q,"password":%q}`, user, password))
 	extension(t, &secret)
 	server, ca := certificate(t)
-	kafka, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.TLS(server), kfake.EnableSASL(),
-		kfake.Superuser("PLAIN", user, password), kfake.Superuser("SCRAM-SHA-256", user, password), kfake.Superuser("SCRAM-SHA-512", user, password))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer kafka.Close()
+	var all sync.WaitGroup // the cases mostly wait, so all run at once
 	named := []string{"USER=" + user, "PASSWORD=" + password}
 	for _, tc := range []struct {
 		wrong  []string // without the prefix COUNTER_KAFKA_; an empty value removes a setting
@@ -40,7 +36,7 @@ func TestRemediesForLogins(t *testing.T) {
 		{[]string{"SASL=plain"}, "or COUNTER_KAFKA_SECRET", []string{"SECRET=" + secretID}},
 		{append(named, "SASL=plain", "SECRET="+secretID), "remove COUNTER_KAFKA_USER and COUNTER_KAFKA_PASSWORD", []string{"USER=", "PASSWORD="}},
 	} {
-		options := func(changes ...string) ([]kgo.Opt, error) {
+		load := func(changes ...string) settings.Settings {
 			var environ []string
 			for _, setting := range slices.Concat([]string{"TLS=on", "TLS_CA=" + ca}, tc.wrong, changes) {
 				environ = append(environ, "COUNTER_KAFKA_"+setting)
@@ -49,22 +45,20 @@ func TestRemediesForLogins(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			return s.KafkaOptions()
+			return s
 		}
-		if _, err := options(); err == nil || !strings.Contains(err.Error(), tc.remedy) {
+		wrong, right := load(), load(tc.follow...)
+		if _, err := wrong.KafkaOptions(); err == nil || !strings.Contains(err.Error(), tc.remedy) {
 			t.Errorf("%q: %v, want an error with %q", tc.wrong, err, tc.remedy)
 		}
-		opts, err := options(tc.follow...)
-		if err != nil {
-			t.Fatalf("%s: %v", tc.remedy, err)
-		}
-		client, err := kgo.NewClient(append(opts, kgo.SeedBrokers(kafka.ListenAddrs()...))...)
+		kafka, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.TLS(server), kfake.EnableSASL(),
+			kfake.Superuser("PLAIN", user, password), kfake.Superuser("SCRAM-SHA-256", user, password),
+			kfake.Superuser("SCRAM-SHA-512", user, password))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := client.Ping(t.Context()); err != nil {
-			t.Errorf("%s: %v", tc.remedy, err)
-		}
-		client.Close()
+		t.Cleanup(kafka.Close)
+		all.Go(func() { t.Run(tc.remedy, func(t *testing.T) { counttest.Recount(t, right, kafka.ListenAddrs()) }) })
 	}
+	all.Wait()
 }

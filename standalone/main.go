@@ -53,7 +53,8 @@ func run(ctx context.Context, p *process.Process) error {
 		return show.Windows(ctx, from, s.Topics, p.Log)
 	}}
 	if runtime.GOOS == "windows" {
-		p.Log.Warn("on Windows, all counts are lost when this program stops: to keep them, use WSL or Apache Kafka")
+		p.Log.Warn("on Windows, all counts are lost when this program stops: to keep them, use WSL, " +
+			"or run the programs processor, functions and gateway with Apache Kafka")
 		cfg.MemoryBytes = windowsMemoryBytes
 		return stack.Run(ctx, cfg)
 	}

@@ -80,7 +80,7 @@ var holdUps = []struct {
 		return damaged(r.cfg.Topics.Changelog)(r)
 	}},
 	{"data missing", "start the version that wrote it", func(r *repair) func() {
-		// No later version exists. So the test makes the record readable instead.
+		// This case makes the record readable again. The tests of package standalone build a later version.
 		r.stop()
 		undo := r.changeBatch(r.cfg.Topics.Repartition, r.partitionOf("cat"), laterVersion(r.t))
 		r.start()

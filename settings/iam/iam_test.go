@@ -13,6 +13,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -25,6 +26,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/processor/setup/counttest"
 	"distributed-counter/settings"
 	"distributed-counter/settings/iam"
 )
@@ -108,16 +110,21 @@ func iamBroker(t *testing.T, g *guard) (kafka *kfake.Cluster, ca string) {
 	return kafka, ca
 }
 
-// iamClient returns a client with the options that programs use. The
-// only AWS variables that are set are AWS_REGION and those in environ.
-func iamClient(t *testing.T, kafka *kfake.Cluster, ca string, environ map[string]string) *kgo.Client {
-	t.Helper()
+// setRole sets AWS_REGION and the variables in environ, and clears all other variables of AWS.
+func setRole(t *testing.T, environ map[string]string) {
 	for _, name := range []string{"AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN", "AWS_WEB_IDENTITY_TOKEN_FILE",
 		"AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", "AWS_CONTAINER_CREDENTIALS_FULL_URI", "AWS_CONTAINER_AUTHORIZATION_TOKEN",
 		"AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE", "AWS_EC2_METADATA_SERVICE_ENDPOINT", "AWS_EC2_METADATA_DISABLED"} {
 		t.Setenv(name, environ[name])
 	}
 	t.Setenv("AWS_REGION", region)
+}
+
+// iamClient returns a client with the options that programs use. The
+// only AWS variables that are set are AWS_REGION and those in environ.
+func iamClient(t *testing.T, kafka *kfake.Cluster, ca string, environ map[string]string) *kgo.Client {
+	t.Helper()
+	setRole(t, environ)
 	s, _, err := settings.Load([]string{"COUNTER_KAFKA_TLS=on", "COUNTER_KAFKA_TLS_CA=" + ca, "COUNTER_KAFKA_SASL=aws-msk-iam"})
 	if err != nil {
 		t.Fatal(err)
@@ -288,26 +295,34 @@ func TestEnvironmentThatDoesNotFit(t *testing.T) {
 }
 
 // The settings or the environment do not fit IAM, and the error names a remedy. After the
-// remedy, the broker accepts the client.
+// remedy, a processor logs in and counts.
 func TestRemediesForIAM(t *testing.T) {
-	kafka, ca := iamBroker(t, &guard{admit: allRoles().admit})
-	podIdentity := map[string]string{"AWS_CONTAINER_CREDENTIALS_FULL_URI": container(t, time.Hour), "AWS_CONTAINER_AUTHORIZATION_TOKEN": "let me"}
-	t.Setenv("AWS_ACCESS_KEY_ID", "")
-	for remedy, wrong := range map[string][]string{
-		"set COUNTER_KAFKA_TLS=on, too": nil,
-		"remove them":                   {"COUNTER_KAFKA_TLS=on", "COUNTER_KAFKA_USER=x", "COUNTER_KAFKA_PASSWORD=x"},
-		"use EKS Pod Identity instead":  {"COUNTER_KAFKA_TLS=on"},
+	for _, tc := range []struct {
+		remedy    string
+		wrong     []string // settings; an empty value removes one
+		tokenFile string   // set by IAM roles for service accounts, and not by EKS Pod Identity
+	}{
+		{"set COUNTER_KAFKA_TLS=on, too", []string{"COUNTER_KAFKA_TLS=", "COUNTER_KAFKA_TLS_CA="}, ""},
+		{"remove them", []string{"COUNTER_KAFKA_USER=x", "COUNTER_KAFKA_PASSWORD=x"}, ""},
+		{"use EKS Pod Identity instead", nil, "token"},
 	} {
-		t.Setenv("AWS_WEB_IDENTITY_TOKEN_FILE", "token")
-		s, _, err := settings.Load(append(wrong, "COUNTER_KAFKA_SASL=aws-msk-iam"))
-		if err == nil {
-			_, err = s.KafkaOptions()
-		}
-		if err == nil || !strings.Contains(err.Error(), remedy) {
-			t.Errorf("got %v, want an error with %q", err, remedy)
-		}
-		if err := iamClient(t, kafka, ca, podIdentity).Ping(t.Context()); err != nil { // this client follows all three remedies
-			t.Errorf("%s: %v", remedy, err)
-		}
+		t.Run(tc.remedy, func(t *testing.T) {
+			kafka, ca := iamBroker(t, &guard{admit: allRoles().admit})
+			right := []string{"COUNTER_KAFKA_TLS=on", "COUNTER_KAFKA_TLS_CA=" + ca, "COUNTER_KAFKA_SASL=aws-msk-iam"}
+			setRole(t, map[string]string{"AWS_WEB_IDENTITY_TOKEN_FILE": tc.tokenFile})
+			s, _, err := settings.Load(slices.Concat(right, tc.wrong))
+			if err == nil {
+				_, err = s.KafkaOptions()
+			}
+			if err == nil || !strings.Contains(err.Error(), tc.remedy) {
+				t.Errorf("got %v, want an error with %q", err, tc.remedy)
+			}
+			setRole(t, map[string]string{
+				"AWS_CONTAINER_CREDENTIALS_FULL_URI": container(t, time.Hour), "AWS_CONTAINER_AUTHORIZATION_TOKEN": "let me"})
+			if s, _, err = settings.Load(right); err != nil {
+				t.Fatal(err)
+			}
+			counttest.Recount(t, s, kafka.ListenAddrs())
+		})
 	}
 }

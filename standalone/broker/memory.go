@@ -17,7 +17,8 @@ type memory struct {
 
 func newMemory(bytes int64) *memory {
 	err := fmt.Errorf("the embedded broker has filled its %d MiB of memory: "+
-		"start again to count from zero, or use WSL or Apache Kafka to keep counts", bytes>>20)
+		"start again to count from zero; to keep counts, use WSL, "+
+		"or run the programs processor, functions and gateway with Apache Kafka", bytes>>20)
 	return &memory{left: bytes, full: make(chan struct{}), err: err}
 }
 

@@ -2,6 +2,7 @@ package stack_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net"
@@ -137,4 +138,30 @@ func (a *attempt) damageBroker() (folder string) {
 	_, folder, _ = strings.Cut(a.refuses("start the embedded broker on "), " on ")
 	folder, _, _ = strings.Cut(folder, ": ")
 	return folder
+}
+
+// The disk fails for a moment while the broker restarts after a cleaning, and the stack ends.
+// After the next start, it has the likes from before.
+func TestRemedyForAFailedRestart(t *testing.T) {
+	race.SkipSlow(t)
+	t.Parallel()
+	a := &attempt{T: t, dir: t.TempDir()}
+	a.counts(1)
+	meta, saved := filepath.Join(a.dir, "kafka", "meta.json"), filepath.Join(t.TempDir(), "meta.json")
+	ended := make(chan error, 1)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	defer cancel()
+	s := small(t, a.dir)
+	go func() {
+		ended <- run(ctx, s, testLog(t), stack.Config{SegmentBytes: 1024, Show: func(context.Context, stack.Place) error {
+			// The broker has read the file, and cleans only when the stack is ready.
+			return errors.Join(os.Rename(meta, saved), os.Mkdir(meta, 0o755)) // it can be neither read nor written
+		}})
+	}()
+	if err := <-ended; err == nil || !strings.Contains(err.Error(), "start the program again") {
+		t.Fatalf("the stack ended with %v, want an error with the remedy", err)
+	}
+	a.check(os.Remove(meta))
+	a.check(os.Rename(saved, meta))
+	a.counts(2)
 }
