@@ -11,13 +11,14 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"hash/crc32"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/internal/recordbatch"
 )
 
 // patience bounds the requests for one batch.
@@ -69,18 +70,8 @@ func Check(
 	if len(read.Records) > 0 || after > next || got.ErrorCode != 0 {
 		return next, false, kerr.ErrorForCode(got.ErrorCode)
 	}
-	return endOf(got.RecordBatches, next, got.HighWatermark), !intact(got.RecordBatches), nil
-}
-
-// intact reports whether the first batch of an answer matches its checksum.
-func intact(batch []byte) bool {
-	const lengthAt, lengthEnd, crcAt, crcEnd = 8, 12, 17, 21
-	if len(batch) < crcEnd {
-		return false
-	}
-	size := lengthEnd + int64(binary.BigEndian.Uint32(batch[lengthAt:]))
-	return size >= crcEnd && size <= int64(len(batch)) &&
-		crc32.Checksum(batch[crcEnd:size], crc32.MakeTable(crc32.Castagnoli)) == binary.BigEndian.Uint32(batch[crcAt:])
+	batch, _ := recordbatch.Cut(got.RecordBatches)
+	return endOf(got.RecordBatches, next, got.HighWatermark), !recordbatch.Intact(batch), nil
 }
 
 // endOf returns the offset after the first batch of an answer. The argument next is the

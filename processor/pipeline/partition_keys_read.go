@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/recordbatch"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
 )
@@ -106,7 +107,7 @@ func (k *keyReader) fetchAll(ctx context.Context, leader source, responses chan<
 // it could parse, or 0 if there is none.
 func (k *keyReader) take(batches []byte) (after int64, err error) {
 	for {
-		raw, rest := cutBatch(batches)
+		raw, rest := recordbatch.Cut(batches)
 		if raw == nil {
 			return after, nil
 		}
@@ -175,7 +176,7 @@ func (k *keyReader) send() {
 // endOf returns the offset after the last whole batch, or 0 if there is none.
 func endOf(batches []byte) int64 {
 	var last []byte
-	for raw, rest := cutBatch(batches); raw != nil; raw, rest = cutBatch(rest) {
+	for raw, rest := recordbatch.Cut(batches); raw != nil; raw, rest = recordbatch.Cut(rest) {
 		last = raw
 	}
 	var b kmsg.RecordBatch

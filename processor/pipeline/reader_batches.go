@@ -1,14 +1,14 @@
 package pipeline
 
 import (
-	"encoding/binary"
 	"errors"
-	"hash/crc32"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/internal/recordbatch"
 )
 
 // Attributes of a batch. See
@@ -20,30 +20,13 @@ const (
 	attrControl       = 0b10_0000
 )
 
-var castagnoli = crc32.MakeTable(crc32.Castagnoli)
-
 // errNotSimple is the error for a response that only the client can decode.
 var errNotSimple = errors.New("only the Kafka client can decode this response")
-
-// cutBatch returns the first batch of a response, and the bytes that follow it. Both
-// are nil if the batch is not whole.
-func cutBatch(in []byte) (batch, rest []byte) {
-	const lengthAt, header = 8, 61
-	if len(in) < header {
-		return nil, nil
-	}
-	size := 12 + int64(binary.BigEndian.Uint32(in[lengthAt:]))
-	if size < header || size > int64(len(in)) {
-		return nil, nil
-	}
-	return in[:size:size], in[size:]
-}
 
 // parseBatch parses the header of a whole batch. It reports false if the batch is damaged, or
 // in a format from before Kafka 0.11.
 func parseBatch(raw []byte, b *kmsg.RecordBatch) bool {
-	const crcFrom = 21 // the checksum covers all bytes from here on
-	return b.ReadFrom(raw) == nil && b.Magic == 2 && int32(crc32.Checksum(raw[crcFrom:], castagnoli)) == b.CRC
+	return b.ReadFrom(raw) == nil && b.Magic == 2 && recordbatch.Intact(raw)
 }
 
 // afterBatch returns the offset after a batch.
@@ -60,7 +43,7 @@ type plainBatches struct {
 func cutPlain(response []byte, from int64) plainBatches {
 	p := plainBatches{from: from, next: from}
 	var b kmsg.RecordBatch
-	for raw, rest := cutBatch(response); raw != nil; raw, rest = cutBatch(rest) {
+	for raw, rest := recordbatch.Cut(response); raw != nil; raw, rest = recordbatch.Cut(rest) {
 		if !parseBatch(raw, &b) || b.Attributes&attrCodec != 0 || b.NumRecords < 0 || afterBatch(&b) <= p.next {
 			break
 		}
@@ -120,7 +103,7 @@ func (d *decoder) next(at topicPartition) ([]*kgo.Record, error) {
 
 func (d *decoder) nextBatch() {
 	var raw []byte
-	raw, d.batches.bytes = cutBatch(d.batches.bytes)
+	raw, d.batches.bytes = recordbatch.Cut(d.batches.bytes)
 	b := &d.batch
 	_ = b.ReadFrom(raw) // cannot fail: cutPlain has parsed this batch before
 	d.attrs = kgo.NewRecordAttrs(kgo.RecordAttrsOpts{

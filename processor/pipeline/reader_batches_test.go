@@ -1,14 +1,14 @@
 package pipeline
 
 import (
-	"encoding/binary"
 	"fmt"
-	"hash/crc32"
 	"slices"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/internal/recordbatch"
 )
 
 // rawBatch returns a batch with a correct checksum, even if its records are malformed.
@@ -19,7 +19,7 @@ func rawBatch(first int64, attributes int16, n int32, records []byte) []byte {
 		ProducerID: 7, NumRecords: n, Records: records,
 	}
 	raw := b.AppendTo(nil)
-	binary.BigEndian.PutUint32(raw[17:], crc32.Checksum(raw[21:], castagnoli))
+	recordbatch.Seal(raw)
 	return raw
 }
 

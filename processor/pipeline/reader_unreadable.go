@@ -5,11 +5,12 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"hash/crc32"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/recordbatch"
 )
 
 // unreadableBatch is a batch of records that no attempt can read: it is damaged,
@@ -195,8 +196,8 @@ func reasonOf(err error) error {
 // later than where the following batch begins, and no later than the end of the partition.
 func firstBatch(in []byte, next, end int64) *unreadableBatch {
 	const (
-		lengthAt, crcAt, crcFrom, lastAt, timestampAt = 8, 17, 21, 23, 35
-		header                                        = 61
+		lengthAt, lastAt, timestampAt = 8, 23, 35
+		header                        = 61
 	)
 	b := &unreadableBatch{first: next, next: next + 1, bytes: in}
 	if len(in) < header {
@@ -211,7 +212,7 @@ func firstBatch(in []byte, next, end int64) *unreadableBatch {
 			after = min(after, int64(binary.BigEndian.Uint64(rest)))
 		}
 	}
-	b.intact = crc32.Checksum(b.bytes[crcFrom:], castagnoli) == binary.BigEndian.Uint32(b.bytes[crcAt:])
+	b.intact = recordbatch.Intact(b.bytes)
 	b.next = max(min(after, end), next+1)
 	b.first = min(max(first, next), b.next-1)
 	return b

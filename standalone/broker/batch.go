@@ -10,6 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/internal/recordbatch"
 )
 
 // batch is a batch of records in Kafka's format, version 2.
@@ -18,7 +20,6 @@ type batch struct{ kmsg.RecordBatch }
 // The layout of a batch.
 const (
 	lengthEnd   = 12 // the length field counts the bytes from here on
-	checksumEnd = 21 // the checksum covers the bytes from here on
 	headerBytes = 61
 
 	codecBits        = 0x07
@@ -145,12 +146,11 @@ func (b *batch) compress(c kgo.Compressor, buffer *bytes.Buffer) {
 func (b *batch) encode(dst []byte) []byte {
 	b.Length = int32(headerBytes - lengthEnd + len(b.Records))
 	dst = b.AppendTo(dst)
-	raw := dst[len(dst)-headerBytes-len(b.Records):]
-	binary.BigEndian.PutUint32(raw[checksumEnd-4:], crc32.Checksum(raw[checksumEnd:], castagnoli))
+	recordbatch.Seal(dst[len(dst)-headerBytes-len(b.Records):])
 	return dst
 }
 
 // decode reads a batch, and reports whether it is intact. The batch points into raw.
 func (b *batch) decode(raw []byte) bool {
-	return b.ReadFrom(raw) == nil && uint32(b.CRC) == crc32.Checksum(raw[checksumEnd:], castagnoli)
+	return b.ReadFrom(raw) == nil && recordbatch.Intact(raw)
 }
