@@ -84,6 +84,8 @@ func (t *countTask) applyChanges(r *leadership, sub *subscription, head *state.H
 		if err := t.passBatch(sub.at.topic, fetch.unreadable); err != nil {
 			return err
 		}
+		f.Read(fetch.unreadable.next-1, now)
+		t.standby.next.Store(fetch.unreadable.next)
 	}
 	return sub.failed(fetch)
 }

@@ -67,6 +67,7 @@ func (t *partitionTask) followPositions(sub *subscription, last *committedPositi
 		if err := t.passBatch(sub.at.topic, fetch.unreadable); err != nil {
 			return err
 		}
+		t.standby.next.Store(fetch.unreadable.next)
 	}
 	return sub.failed(fetch)
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -33,6 +34,8 @@ type run struct {
 	full  atomic.Bool // its disk is full
 	stop  context.CancelFunc
 	done  chan error
+
+	metrics *prometheus.Registry
 }
 
 func newFleet(t *testing.T, n int) *fleet {
@@ -56,7 +59,8 @@ func (f *fleet) start(i int) {
 	ctx, stop := context.WithCancel(context.Background())
 	one, r := f.cfg, &f.runs[i]
 	one.Client, one.PeerNetwork, one.PeerAddr = []kgo.Opt{kgo.Dialer(f.vnet.DialContext)}, f.vnet, fmt.Sprintf("localhost:%d", 9301+i)
-	one.Stores, one.Metrics = r.disks, prometheus.NewRegistry()
+	r.metrics = prometheus.NewRegistry()
+	one.Stores, one.Metrics = r.disks, r.metrics
 	one.Hold = func() error {
 		if r.full.Load() {
 			return state.ErrNoSpace
@@ -174,6 +178,38 @@ func TestStandbyWaitsForSpace(t *testing.T) {
 		if f.log.with(follows) == before {
 			t.Error("no standby has begun again, although there is space: it never closed its store, or still waits")
 		}
+		for i := range f.runs {
+			f.end(t, i)
+		}
+	})
+}
+
+// If the last batch of the topic that a standby follows is unreadable, the standby has nothing
+// left to read. So it has no lag.
+func TestStandbysPassAnUnreadableLastBatch(t *testing.T) {
+	race.SkipSlow(t)
+	synctest.Test(t, func(t *testing.T) {
+		f := newFleet(t, 2)
+		time.Sleep(20 * time.Second)
+		cl := reading(t, f.cfg, f.vnet, f.cfg.Topics.Dead)
+		// While no task can commit, no batch follows the unreadable ones.
+		fault := f.cluster.Fault(kfake.Fault{
+			Keys: []kmsg.Key{kmsg.InitProducerID, kmsg.EndTxn}, Err: kerr.TransactionalIDAuthorizationFailed, Count: -1,
+		})
+		time.Sleep(15 * time.Second)
+		for _, topic := range []string{f.cfg.Topics.Positions, f.cfg.Topics.Changelog} {
+			for p := range int32(3) {
+				poison{codec: 1, claimed: 3, records: []byte("no gzip")}.produce(t, cl, topic, p)
+			}
+		}
+		time.Sleep(10 * time.Second)
+		for i := range f.runs {
+			lag, found := counters(t, pipeline.Config{Metrics: f.runs[i].metrics})["likes_standby_lag_records"]
+			if !found || lag != 0 {
+				t.Errorf("processor %d has standbys: %v, and they are %v records behind; want true and 0", i, found, lag)
+			}
+		}
+		fault.Remove()
 		for i := range f.runs {
 			f.end(t, i)
 		}
