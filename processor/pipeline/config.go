@@ -105,6 +105,10 @@ type Config struct {
 	throttle *throttle // a hook of all clients
 	lifetime kgo.Opt   // gives all clients a context; once that is done, their requests fail at once
 
+	// DataDir is the folder of the stores. The processor records there how many partitions
+	// the stores were filled with. It is empty if the stores are in memory.
+	DataDir string
+
 	Stores  Stores
 	Log     *slog.Logger
 	Metrics prometheus.Registerer

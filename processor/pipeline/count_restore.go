@@ -107,6 +107,7 @@ func (t *countTask) openStore() (state.Store, state.Head, error) {
 	if err != nil {
 		return nil, head, fmt.Errorf("open store: %w", err)
 	}
+	t.w.markPartitions() // only now, since nothing may be written to a full disk
 	return store, head, nil
 }
 

@@ -67,11 +67,12 @@ func (t *countTask) reconcile(ctx context.Context, r *leadership, head state.Hea
 		return err
 	}
 	wipe := !head.HasPosition || found && !last.Incomplete() && !behind(&last, &head.Position)
+	var faults storeFaults
 	if leads && !wipe {
-		if wipe, err = isPartial(ctx, r.store, &head.Position); err != nil {
+		if faults, err = t.inspect(ctx, r.store, &head.Position); err != nil {
 			return err
 		}
-		if wipe && !found {
+		if wipe = faults.partial; wipe && !found {
 			return t.noPosition("this processor's store of the partition is not up to date")
 		}
 	}
@@ -90,7 +91,7 @@ func (t *countTask) reconcile(ctx context.Context, r *leadership, head state.Hea
 	if !leads {
 		return holdf("%s/%d has lost counts that are still in this standby's store: the processor that leads the partition will write them again if its own store has them (%v)", topic, t.partition, why)
 	}
-	if err := t.checkOwner(ctx, r.store); err != nil {
+	if err := t.checkOwner(&head.Position, faults); err != nil {
 		return err
 	}
 	if found && last.Incomplete() && behind(&head.Position, &last) {
@@ -105,59 +106,6 @@ func (t *countTask) reconcile(ctx context.Context, r *leadership, head state.Hea
 		return err
 	}
 	return t.complete(ctx, r, head, last.Published, why)
-}
-
-// isPartial reports whether a store was only partly brought up to date. Such a store
-// was filled from an incomplete changelog, or has newer counts than its position shows.
-func isPartial(ctx context.Context, store state.Store, pos *window.Position) (bool, error) {
-	if pos.Incomplete() {
-		return true, nil
-	}
-	return anyVideo(ctx, store, func(id []byte, v *window.Video) bool { return v.Newest >= pos.Unpublished(id) })
-}
-
-// checkOwner checks that all videos in a store belong to the task's partition. If one does not, it returns an
-// error that ends the process: the topics were created again with another number of partitions, and
-// the totals in the store would never be found.
-func (t *countTask) checkOwner(ctx context.Context, store state.Store) error {
-	cfg := t.w.cfg
-	// If the new number divides the old one, no store has a video of another partition. Then only
-	// the stores of partitions that no longer exist reveal the change.
-	for _, p := range t.w.stores.all() {
-		if int(p) >= cfg.LogPartitions {
-			return stopf("%s has lost counts and has only %d partitions, but this processor has the store count-%d: if counter resize has removed that partition, delete the folder count-%[3]d; otherwise stop all processors, delete the topics %[4]s and %[1]s, set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS to the previous number, and start them again",
-				cfg.Topics.Changelog, cfg.LogPartitions, p, cfg.Topics.Repartition)
-		}
-	}
-	foreign, err := anyVideo(ctx, store, func(id []byte, _ *window.Video) bool {
-		return likes.Partition(id, cfg.LogPartitions) != int(t.partition)
-	})
-	if err != nil || !foreign {
-		return err
-	}
-	return stopf("the store count-%d was filled when %s had another number of partitions than %d: stop all processors, delete the topics %[2]s and %[4]s, set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS to the previous number, and start them again",
-		t.partition, cfg.Topics.Repartition, cfg.LogPartitions, cfg.Topics.Changelog)
-}
-
-// anyVideo reports whether match returns true for a video of a store.
-func anyVideo(ctx context.Context, store state.Store, match func(id []byte, v *window.Video) bool) (bool, error) {
-	for after, more := "", true; more; {
-		if err := ctx.Err(); err != nil {
-			return false, err
-		}
-		page, err := store.List(after, restoreBatch)
-		if err != nil {
-			return false, err
-		}
-		more = len(page) == restoreBatch
-		for i := range page {
-			after = page[i].ID
-			if match([]byte(after), &page[i].Video) {
-				return true, nil
-			}
-		}
-	}
-	return false, nil
 }
 
 // rewriteAll handles a changelog that has lost its end while this task led, and has

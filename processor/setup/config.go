@@ -36,12 +36,13 @@ func Disk(p *process.Process, free func(dir string) (uint64, error)) (*disk.Guar
 func Config(p *process.Process, dir *state.Dir, guard *disk.Guard) pipeline.Config {
 	s, memory := p.Settings, divide(p.Settings)
 	var stores pipeline.Stores = dir
+	var dataDir string
 	if dir.Kind() == state.InMemory {
 		const note = "state is kept in memory and rebuilt from Kafka at each start"
 		p.Log.Info(note)
 		p.Health.Check("store").ReadyWith(note)
 	} else {
-		stores = guard.Stores(dir)
+		stores, dataDir = guard.Stores(dir), dir.Path()
 	}
 	return pipeline.Config{
 		Brokers: s.Brokers,
@@ -79,6 +80,7 @@ func Config(p *process.Process, dir *state.Dir, guard *disk.Guard) pipeline.Conf
 
 		Tracer: p.Tracer,
 
+		DataDir: dataDir,
 		Stores:  stores,
 		Log:     p.Log,
 		Metrics: p.Registry,

@@ -59,6 +59,9 @@ func loggedConfig(t *testing.T, log io.Writer, environ ...string) (pipeline.Conf
 // zero in every process.
 func TestConfigLeavesNothingOut(t *testing.T) {
 	cfg, _ := config(t, "MODE=dev", "COUNTER_EVENT_TIME=create")
+	if _, inMemory := cfg.Stores.(*state.Dir); inMemory != (cfg.DataDir == "") {
+		t.Errorf("stores in memory: %v, DataDir: %q; want a folder only for stores on disk", inMemory, cfg.DataDir)
+	}
 	v := reflect.ValueOf(cfg)
 	for i := range v.NumField() {
 		field := v.Type().Field(i)
@@ -66,8 +69,10 @@ func TestConfigLeavesNothingOut(t *testing.T) {
 			continue
 		}
 		// These are set by the caller, are for tests only, or exist only in a started
-		// process.
-		others := []string{"Client", "Hold", "PartRecords", "KeepSums", "ClockWrong", "AdminAddr", "PeerNetwork", "Tracer"}
+		// process. DataDir was checked above.
+		others := []string{
+			"Client", "Hold", "PartRecords", "KeepSums", "ClockWrong", "AdminAddr", "PeerNetwork", "Tracer", "DataDir",
+		}
 		if v.Field(i).IsZero() && !slices.Contains(others, field.Name) {
 			t.Errorf("%s is not set", field.Name)
 		}

@@ -22,7 +22,8 @@ import (
 //	member      the name of this directory as a member of the consumer group
 //	count-<p>/  the store of partition p, if stores are in RocksDB
 //
-// Anything else in the directory is left alone.
+// Dir leaves anything else in the directory alone, such as the files changelog-*
+// that package pipeline writes.
 type Dir struct {
 	stores
 	path   string

@@ -1,0 +1,106 @@
+package pipeline
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"distributed-counter/likes"
+	"distributed-counter/processor/state"
+	"distributed-counter/processor/window"
+)
+
+// storeFaults are the reasons why a store cannot complete the changelog.
+type storeFaults struct {
+	// partial is set if the store was only partly brought up to date. Such a store was
+	// filled from an incomplete changelog, or has newer counts than its position shows.
+	partial bool
+	// foreign is set if the store has a video of another partition. It is valid only if partial is not set.
+	foreign bool
+}
+
+// inspect reads all videos of a store once, and returns the store's faults.
+func (t *countTask) inspect(ctx context.Context, store state.Store, pos *window.Position) (storeFaults, error) {
+	faults := storeFaults{partial: pos.Incomplete()}
+	for after, more := "", true; more && !faults.partial; {
+		if err := ctx.Err(); err != nil {
+			return faults, err
+		}
+		page, err := store.List(after, restoreBatch)
+		if err != nil {
+			return faults, err
+		}
+		more = len(page) == restoreBatch
+		for i := range page {
+			after = page[i].ID
+			id := []byte(after)
+			faults.partial = faults.partial || page[i].Video.Newest >= pos.Unpublished(id)
+			faults.foreign = faults.foreign || likes.Partition(id, t.w.cfg.LogPartitions) != int(t.partition)
+		}
+	}
+	return faults, nil
+}
+
+// checkOwner checks that a store was filled with the present number of partitions. If it was not,
+// checkOwner returns an error that ends the process: the topics were created again with another
+// number of partitions, and some totals would never be found.
+func (t *countTask) checkOwner(pos *window.Position, faults storeFaults) error {
+	cfg := t.w.cfg
+	// If the new number divides the old one, no store has a video of another partition. Then only the
+	// stores of partitions that no longer exist, or the marker of the old changelog, reveal the change.
+	for _, p := range t.w.stores.all() {
+		if int(p) >= cfg.LogPartitions {
+			return stopf("%s has lost counts and has only %d partitions, but this processor has the store count-%d: if counter resize has removed that partition, delete the folder count-%[3]d; otherwise stop all processors, delete the topics %[4]s and %[1]s, set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS to the previous number, and start them again",
+				cfg.Topics.Changelog, cfg.LogPartitions, p, cfg.Topics.Repartition)
+		}
+	}
+	changed, err := cfg.hadOtherPartitions(pos.To)
+	if err != nil || !changed && !faults.foreign {
+		return err
+	}
+	return stopf("the store count-%d was filled when %s had another number of partitions than %d: stop all processors, delete the topics %[2]s and %[4]s, set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS to the previous number, and start them again",
+		t.partition, cfg.Topics.Repartition, cfg.LogPartitions, cfg.Topics.Changelog)
+}
+
+// markerPrefix returns how the name of a changelog's marker begins. A marker is an empty file
+// beside the stores. Its name ends with the number of partitions with which the changelog was used.
+// Each changelog has its own marker, so a start with a wrong number overwrites nothing.
+func markerPrefix(changelog window.TopicID) string {
+	return fmt.Sprintf("changelog-%x-partitions-", changelog)
+}
+
+// markPartitions writes the marker of the present changelog. Counting does not depend
+// on the marker, so a failure is only logged.
+func (w *worker) markPartitions() {
+	if w.cfg.DataDir == "" {
+		return
+	}
+	name := markerPrefix(w.ids[w.cfg.Topics.Changelog]) + strconv.Itoa(w.cfg.LogPartitions)
+	if err := os.WriteFile(filepath.Join(w.cfg.DataDir, name), nil, 0o644); err != nil {
+		w.cfg.Log.Warn("cannot record the number of partitions beside the stores", "err", err)
+	}
+}
+
+// hadOtherPartitions reports whether markers show that a changelog was used only with other numbers
+// of partitions than the present one. It reports false if the changelog has no marker.
+func (c *Config) hadOtherPartitions(changelog window.TopicID) (bool, error) {
+	if c.DataDir == "" {
+		return false, nil
+	}
+	files, err := os.ReadDir(c.DataDir)
+	if err != nil {
+		return false, fmt.Errorf("look for the changelog's number of partitions: %w", err)
+	}
+	other := false
+	for _, f := range files {
+		n, found := strings.CutPrefix(f.Name(), markerPrefix(changelog))
+		if found && n == strconv.Itoa(c.LogPartitions) {
+			return false, nil
+		}
+		other = other || found
+	}
+	return other, nil
+}
