@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
@@ -58,9 +59,11 @@ func (c *console) fleet() (*fleet.Fleet, error) {
 	if _, p, err := net.SplitHostPort(s.AdminAddr); err == nil && p != "0" {
 		port = p
 	}
+	const defaultTimeout = 10 * time.Second // a processor without the setting uses no longer timeout
 	return fleet.Open(fleet.Config{
 		Brokers: s.Brokers, Kafka: c.kafka, Topics: s.Topics, Group: s.Group,
-		Pane: s.Pane, Grace: s.Grace, IdleAfter: s.IdleAfter, TransactionTimeout: s.TransactionTimeout, AdminPort: port,
+		Pane: s.Pane, Grace: s.Grace, IdleAfter: s.IdleAfter, AdminPort: port,
+		TransactionTimeout: cmp.Or(s.TransactionTimeout, defaultTimeout),
 	})
 }
 

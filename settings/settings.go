@@ -49,8 +49,8 @@ type Settings struct {
 
 	Pane               time.Duration // length of the shortest window, whole milliseconds
 	Grace              time.Duration // how long after its end a window stays open
-	SessionTimeout     time.Duration // a processor that is silent for this long loses its partitions
-	TransactionTimeout time.Duration // a broker aborts a transaction that is open for this long
+	SessionTimeout     time.Duration // a processor that is silent for this long loses its partitions; 0: not set
+	TransactionTimeout time.Duration // a broker aborts a transaction that is open for this long; 0: not set
 	IdleAfter          time.Duration // how far the watermark of an idle partition stays behind the clock
 	CommitInterval     time.Duration // between transactions of the partition stage
 	LiveInterval       time.Duration // between running counts of one video

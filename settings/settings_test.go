@@ -28,7 +28,6 @@ func TestDefaults(t *testing.T) {
 		DataDir:        "data",
 		Store:          "auto",
 		DiskReserveMiB: 128, Pane: time.Minute, Grace: 5 * time.Second, IdleAfter: 2 * time.Second,
-		SessionTimeout: 6 * time.Second, TransactionTimeout: 10 * time.Second,
 		CommitInterval: 100 * time.Millisecond, LiveInterval: 100 * time.Millisecond, LiveBudget: 5000,
 		EventTime: "append", IngestionRetention: 24 * time.Hour, DedupeWindow: 10 * time.Minute, DevInterval: 20 * time.Second,
 		APIDeadline: 4 * time.Second, APIOrigins: []string{"http://localhost:8000", "http://127.0.0.1:8000"},

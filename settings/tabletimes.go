@@ -21,12 +21,14 @@ func timeRows() []setting {
 			oneOf(func(s *Settings, v string) { s.EventTime = v }, "append", "create")),
 		row("COUNTER_INGESTION_RETENTION", "24h", processor, "how long the ingestion topic keeps likes: if all processors are down for longer, likes are lost",
 			duration(func(s *Settings) *time.Duration { return &s.IngestionRetention }, time.Minute, 366*24*time.Hour)),
-		row("COUNTER_SESSION_TIMEOUT", "6s", processor, "how long a processor may be silent before others take its partitions over; brokers allow no less than their group.min.session.timeout.ms",
+		row("COUNTER_SESSION_TIMEOUT", "", processor, "how long a processor may be silent before others take its partitions over; brokers allow no less than their group.min.session.timeout.ms",
 			duration(func(s *Settings) *time.Duration { return &s.SessionTimeout }, 100*time.Millisecond,
-				30*time.Minute)),
-		row("COUNTER_TRANSACTION_TIMEOUT", "10s", processor, "how long a transaction may be open before a broker aborts it; brokers allow no more than their transaction.max.timeout.ms",
+				30*time.Minute)).
+			follows("6s, or what the brokers allow", later),
+		row("COUNTER_TRANSACTION_TIMEOUT", "", processor, "how long a transaction may be open before a broker aborts it; brokers allow no more than their transaction.max.timeout.ms",
 			duration(func(s *Settings) *time.Duration { return &s.TransactionTimeout }, 100*time.Millisecond,
-				15*time.Minute)),
+				15*time.Minute)).
+			follows("10s, or less if the brokers require it", later),
 		row("COUNTER_DEDUPE_WINDOW", "10m", processor, "how long the idempotency key of a like is remembered: a like that is sent again within this time counts once; at most COUNTER_INGESTION_RETENTION, since each processor reads the keys again from the ingestion topic when it starts",
 			duration(func(s *Settings) *time.Duration { return &s.DedupeWindow }, 100*time.Millisecond, 24*time.Hour)),
 		row("COUNTER_DEDUPE_MIB", "", processor, "the most memory for the keys of one ingestion partition, 32 bytes each; when it is full, that partition is not counted until the setting is raised, because forgetting a key could count a like twice",

@@ -60,7 +60,8 @@ type Config struct {
 	// SessionTimeout is the time without a heartbeat after which the group gives a
 	// member's partitions to others, and TransactionTimeout the time after which a
 	// broker aborts an open transaction. A field that is 0 means the default: 6 s
-	// for the session, 10 s for the transaction. Brokers have bounds for both.
+	// for the session, 10 s for the transaction. Brokers have bounds for both. If they
+	// refuse a default, the processor adopts a timeout that they allow.
 	SessionTimeout, TransactionTimeout time.Duration
 
 	// Keys bounds how many idempotency keys each ingestion partition remembers,
@@ -102,6 +103,7 @@ type Config struct {
 	// Tracer records traces of likes. May be nil.
 	Tracer *trace.Tracer
 
+	adopted  *adoptedTimeouts
 	throttle *throttle // a hook of all clients
 	lifetime kgo.Opt   // gives all clients a context; once that is done, their requests fail at once
 

@@ -85,7 +85,7 @@ func (c *countRun) askForGaps(ctx context.Context) {
 // fences the task, which then begins again.
 func (c *countRun) ask(ctx context.Context, ingestion int) error {
 	topic := c.w.cfg.Topics.Positions
-	p, err := newProducer(ctx, c.w.cfg, &c.w.limits, c.stage.name, window.TransactionalID(topic, int32(ingestion)))
+	p, err := c.w.newProducer(ctx, c.stage.name, window.TransactionalID(topic, int32(ingestion)))
 	if err != nil {
 		return err
 	}

@@ -1,7 +1,6 @@
 package pipeline
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -78,7 +77,7 @@ func (w *worker) join(ctx context.Context, s *stage, fatal chan<- error) (*membe
 	}
 	m.mu.Lock() // callbacks wait until m.cl is set
 	defer m.mu.Unlock()
-	session := cmp.Or(w.cfg.SessionTimeout, sessionTimeout)
+	session := w.sessionTimeout()
 	cl, err := kgo.NewClient(append(w.cfg.clientOptions(s.name),
 		kgo.ConsumerGroup(s.group),
 		kgo.ConsumeTopics(s.topic),

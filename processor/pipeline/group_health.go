@@ -168,8 +168,12 @@ func (m *member) watch(l *look) error {
 // password, the error is logged as a warning. Repeats of the same error are not.
 // An absent broker causes no warning here, because other components log it.
 func (m *member) OnGroupManageError(err error) {
+	adopts := false // if set, [worker.watchSession] logs the refusal
 	if errors.Is(err, kerr.InvalidSessionTimeout) {
-		err = fmt.Errorf("%w: set COUNTER_SESSION_TIMEOUT to what the brokers allow, from group.min.session.timeout.ms to group.max.session.timeout.ms", err)
+		err = withSessionRemedy(err)
+		if adopts = m.w.cfg.SessionTimeout == 0; adopts {
+			wake(m.w.sessionRefused)
+		}
 	}
 	m.mu.Lock()
 	logged := m.refused != nil && m.refused.Error() == err.Error()
@@ -177,7 +181,7 @@ func (m *member) OnGroupManageError(err error) {
 	m.mu.Unlock()
 	m.report()
 	level := slog.LevelDebug
-	if lasting(err) && !logged {
+	if lasting(err) && !logged && !adopts {
 		level = slog.LevelWarn
 	}
 	m.w.cfg.Log.Log(context.Background(), level, "cannot join the group, trying again",

@@ -1,7 +1,6 @@
 package pipeline
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -40,7 +39,8 @@ const recordOverhead = 1 << 10
 // newProducer returns the producer of a transactional id, and so fences the id:
 // an open transaction of an earlier owner is aborted, and all later requests of
 // that owner fail.
-func newProducer(ctx context.Context, cfg *Config, limits *batchLimits, stage, id string) (*producer, error) {
+func (w *worker) newProducer(ctx context.Context, stage, id string) (*producer, error) {
+	cfg, limits := w.cfg, &w.limits
 	most := func(topic string) int32 {
 		if topic == cfg.Topics.Dead {
 			return limits.of(topic, schema.MaxDead)
@@ -53,9 +53,7 @@ func newProducer(ctx context.Context, cfg *Config, limits *batchLimits, stage, i
 	}
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	txn, err := transaction.Fence(ctx, cl, transaction.Config{
-		ID: id, Timeout: cmp.Or(cfg.TransactionTimeout, transactionTimeout),
-	})
+	txn, err := w.fenceID(ctx, cl, id)
 	if err != nil {
 		cl.Close()
 		if errors.Is(err, kerr.InvalidTransactionTimeout) {

@@ -29,8 +29,12 @@ func Run(ctx context.Context, cfg Config) error {
 		return err
 	}
 	clock := &brokerClock{wrong: cfg.ClockWrong}
+	cfg.adopted = new(adoptedTimeouts)
 	for {
 		err := run(ctx, cfg, m, clock)
+		if errors.Is(err, errSessionChanged) {
+			continue // if ctx is done, run returns nil at once
+		}
 		replaced := (*topicsReplaced)(nil)
 		if !errors.As(err, &replaced) {
 			return err
@@ -42,7 +46,8 @@ func Run(ctx context.Context, cfg Config) error {
 	}
 }
 
-// run does the work of Run, but also returns if topics are deleted while they are in use.
+// run does the work of Run, but also returns if topics are deleted while they are in use,
+// or if the session timeout changes.
 func run(ctx context.Context, cfg Config, m *metrics, clock *brokerClock) error {
 	clients, abandon := context.WithCancel(context.WithoutCancel(ctx))
 	defer abandon()
@@ -95,6 +100,8 @@ type worker struct {
 	host                group.Host // the host at which other processors reach this machine
 
 	scrubTurn chan struct{} // a lock that a scrub holds while it reads or pauses, so all scrubs share one pace
+
+	sessionRefused chan struct{} // gets a value when a group refuses the default session timeout
 }
 
 func newWorker(cfg Config, m *metrics, clock *brokerClock) (*worker, error) {
@@ -105,7 +112,7 @@ func newWorker(cfg Config, m *metrics, clock *brokerClock) (*worker, error) {
 		return nil, fmt.Errorf("create compressor: %w", err)
 	}
 	w := &worker{cfg: &cfg, metrics: m, ids: make(map[string]window.TopicID), clock: clock, compressor: compressor}
-	w.scrubTurn = make(chan struct{}, 1)
+	w.scrubTurn, w.sessionRefused = make(chan struct{}, 1), make(chan struct{}, 1)
 	read := []string{cfg.Topics.Ingestion, cfg.Topics.Positions, cfg.Topics.Repartition, cfg.Topics.Changelog}
 	for _, topic := range read {
 		m.passedOver.WithLabelValues(topic) // at 0, so that an alert sees the first increase
@@ -155,6 +162,7 @@ func (w *worker) work(ctx context.Context, abandon func()) error {
 		watching.Go(func() { w.watchOutputs(watched) })
 		watching.Go(func() { w.watchTopics(watched) })
 		watching.Go(func() { w.watchIdentity(watched, fatal) })
+		watching.Go(func() { w.watchSession(watched, members, fatal) })
 		select {
 		case <-ctx.Done():
 		case err = <-fatal:

@@ -233,7 +233,7 @@ func (t *task) fence(ctx context.Context, topic string) (*producer, *kgo.Record,
 	if t.w.limits.outdated() {
 		t.w.learnLimits(ctx)
 	}
-	p, err := newProducer(ctx, t.w.cfg, &t.w.limits, t.stage.name, window.TransactionalID(topic, t.partition))
+	p, err := t.w.newProducer(ctx, t.stage.name, window.TransactionalID(topic, t.partition))
 	if err != nil {
 		return nil, nil, err
 	}

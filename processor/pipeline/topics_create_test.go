@@ -147,8 +147,8 @@ func TestBrokersThatComeLate(t *testing.T) {
 	}
 }
 
-// Brokers bound the timeouts of groups and transactions. The error about a
-// value out of bounds names the setting to change.
+// Brokers bound the timeouts of groups and transactions. If the operator has set a
+// value out of bounds, the error names the setting to change.
 func TestTimeoutsThatBrokersRefuse(t *testing.T) {
 	for _, mended := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
@@ -172,7 +172,7 @@ func TestTimeoutsThatBrokersRefuse(t *testing.T) {
 				return resp, nil, true
 			})
 			health := new(parts)
-			cfg.Health, cfg.SessionTimeout = health, 10*time.Second
+			cfg.Health, cfg.SessionTimeout, cfg.TransactionTimeout = health, 10*time.Second, 10*time.Second
 			if mended {
 				cfg.TransactionTimeout = 5 * time.Second
 			}
