@@ -8,6 +8,7 @@ import (
 	"hash/crc32"
 	"os"
 	"strings"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -41,10 +42,18 @@ func (t *tenant) checkMemory() {
 // 128 KiB.
 func (w *world) sendBombs(topic string, size, n int) {
 	w.Helper()
+	const zstd = 4
+	w.sendBatch(topic, rawBatch(zstd, bombFrame(size)), n)
+}
+
+// sendBatch sends a record batch to partition 0 of a topic, n times. It reports whether the broker
+// has set the time of the last batch.
+func (w *world) sendBatch(topic string, batch []byte, n int) (appendTime bool) {
+	w.Helper()
 	// Limit the version, since later versions of a produce request identify topics by id, not by name.
 	cl := w.dial(kgo.MaxVersions(kversion.V3_9_0()))
+	defer cl.Close()
 	for range n {
-		batch := bombBatch(size)
 		partition := kmsg.NewProduceRequestTopicPartition()
 		partition.Records = batch
 		to := kmsg.NewProduceRequestTopic()
@@ -59,15 +68,19 @@ func (w *world) sendBombs(topic string, size, n int) {
 		if err != nil {
 			w.Fatalf("send a batch of %d bytes: %v", len(batch), err)
 		}
+		appendTime = resp.Topics[0].Partitions[0].LogAppendTime >= 0
 	}
+	return appendTime
 }
 
-// bombBatch returns a record batch that is compressed by zstd.
-func bombBatch(size int) []byte {
-	const zstd, noProducer = 4, -1
+// rawBatch returns a record batch with one record, which is encoded already.
+func rawBatch(attributes int16, record []byte) []byte {
+	const noProducer = -1
+	now := time.Now().UnixMilli()
 	b := kmsg.RecordBatch{
-		Magic: 2, Attributes: zstd, NumRecords: 1, ProducerID: noProducer, ProducerEpoch: noProducer, FirstSequence: noProducer,
-		PartitionLeaderEpoch: -1, Records: bombFrame(size),
+		Magic: 2, Attributes: attributes, NumRecords: 1, Records: record, PartitionLeaderEpoch: -1,
+		ProducerID: noProducer, ProducerEpoch: noProducer, FirstSequence: noProducer,
+		FirstTimestamp: now, MaxTimestamp: now,
 	}
 	const beforeLength, beforeChecksum = 12, 21
 	b.Length = int32(len(b.AppendTo(nil)) - beforeLength)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/chaos/judge"
 )
@@ -28,6 +29,7 @@ var strangersActs = []act{
 	{"foreign-record-in-running-counts", foreignRecord(func(t judge.Topics) string { return t.Live })},
 	{"bomb", bomb},
 	{"many-bombs", manyBombs},
+	{"reserved-attributes", reservedAttributes},
 }
 
 // transaction is an open transaction of another program.
@@ -156,6 +158,31 @@ func manyBombs(t *tenant) {
 	t.count(10)
 	t.awaitDead(n)
 	t.checkMemory()
+}
+
+// reservedAttributes sends likes in batches with an attribute that Kafka does not define. If the producer
+// sets a batch's time, Kafka keeps the attribute, and the batch becomes a dead letter. If Kafka sets
+// the time, it clears the attribute, and the like counts.
+func reservedAttributes(t *tenant) {
+	began, dead := time.Now(), 0
+	for _, kind := range []string{"CreateTime", "LogAppendTime"} {
+		t.alter(t.topics.Ingestion, "message.timestamp.type", kind)
+		eventually(t.T, patience, "the broker applies "+kind, func() bool {
+			l := &like{video: fmt.Sprintf("like-%05d", len(t.likes))}
+			r := kmsg.Record{Value: []byte(l.video)}
+			r.Length = int32(len(r.AppendTo(nil)) - 1)
+			appendTime := t.sendBatch(t.topics.Ingestion, rawBatch(0x4000, r.AppendTo(nil)), 1)
+			if appendTime {
+				t.likes = append(t.likes, l) // if a dead letter with this video had counted, too, the recount would fail
+			} else {
+				dead++
+			}
+			return appendTime == (kind == "LogAppendTime")
+		})
+	}
+	t.awaitCounts()
+	t.awaitLine(began, "unknown attributes")
+	t.awaitDead(dead)
 }
 
 // awaitDead waits until n more records have become dead letters.

@@ -56,11 +56,15 @@ const (
 	smallRecords = 50_000
 )
 
-// Readable reports whether the batch in a letter is small and whole. Processors must
-// not skip such a batch.
+// Readable reports whether the batch in a letter is small and whole, and has only attributes
+// that Kafka defines. Processors must not skip such a batch.
 func (l *Letter) Readable() bool {
 	decompressor, err := smallDecompressor()
 	if err != nil || l.Batch == 0 {
+		return false
+	}
+	const definedBits = 0x7f
+	if b := new(kmsg.RecordBatch); b.ReadFrom(l.value) == nil && b.Magic == 2 && b.Attributes&^definedBits != 0 {
 		return false
 	}
 	fetched := kmsg.NewFetchResponseTopicPartition()

@@ -36,6 +36,7 @@ func TestReadableLetter(t *testing.T) {
 		{"whole", batchOf(0, 2, cat+dog), true},
 		{"cut", batchOf(0, 3, cat+dog), false},
 		{"damaged", damaged, false},
+		{"reserved attributes", batchOf(0x100, 2, cat+dog), false},
 		{"not compressed as it states", batchOf(gzip, 2, cat+dog), false},
 		{"two gigabytes", batchOf(snappy, 2, "\x80\x80\x80\x80\x08\x00"), false},
 	} {

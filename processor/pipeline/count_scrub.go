@@ -51,7 +51,7 @@ type scrub struct {
 // last record has no counts. The returned function ends the scrub, and waits for it.
 func (t *countTask) startScrub(ctx context.Context) (replaced <-chan map[string]bool, stop func()) {
 	s := &scrub{
-		t: t.task, requests: requests{t.w.reader.single, topicPartition{t.w.cfg.Topics.Changelog, t.partition}},
+		t: t.task, requests: t.w.reader.requests(topicPartition{t.w.cfg.Topics.Changelog, t.partition}),
 		replaced: make(chan map[string]bool), videos: make(map[string]bool), next: -1,
 	}
 	ctx, cancel := context.WithCancel(ctx)

@@ -29,7 +29,7 @@ func (r *partitionRun) readKeys(ctx context.Context) error {
 	}
 	began, epoch := time.Now(), r.combiner.Position().Epoch
 	from, next = max(from, start), min(next, end) // Kafka may have lost records that were read
-	single := requests{r.w.reader.single, topicPartition{topic, r.partition}}
+	single := r.w.reader.requests(topicPartition{topic, r.partition})
 	records := &committedReader{w: r.w, requests: single}
 	for at := from; at < next; r.stall.read(topic, from, at, next) {
 		keys := keyReader{

@@ -7,6 +7,8 @@ import (
 	"sync"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/recordbatch"
 )
 
 // reader reads partitions for tasks, with one client that is in no group. It
@@ -27,6 +29,8 @@ type reader struct {
 	inZone bool           // the client reads from replicas in its own zone; single requests cannot do that
 	done   chan struct{}  // closed once run has closed the client
 	around sync.WaitGroup // goroutines that run readAround or readBacklog
+	// ingestion is the name of the ingestion topic. It is set before the reader runs.
+	ingestion string
 	// leftToClient maps a partition to the last time that readBacklog could not read it.
 	leftToClient sync.Map
 
@@ -54,6 +58,7 @@ func newReader(single *kgo.Client, m Memory, topics []string, opts []kgo.Opt) (*
 	for _, topic := range topics {
 		none[topic] = nil
 	}
+	opts = append(opts, recordbatch.StopAtReserved(single)...)
 	cl, err := kgo.NewClient(append(readerOptions(opts),
 		kgo.WithDecompressor(memory),
 		kgo.WithHooks(memory),

@@ -23,10 +23,10 @@ const (
 // errNotSimple is the error for a response that only the client can decode.
 var errNotSimple = errors.New("only the Kafka client can decode this response")
 
-// parseBatch parses the header of a whole batch. It reports false if the batch is damaged, or
-// in a format from before Kafka 0.11.
+// parseBatch parses the header of a whole batch. It reports false if the batch is damaged, has
+// reserved attributes, or is in a format from before Kafka 0.11.
 func parseBatch(raw []byte, b *kmsg.RecordBatch) bool {
-	return b.ReadFrom(raw) == nil && b.Magic == 2 && recordbatch.Intact(raw)
+	return b.ReadFrom(raw) == nil && b.Magic == 2 && recordbatch.Intact(raw) && !recordbatch.Reserved(raw)
 }
 
 // afterBatch returns the offset after a batch.

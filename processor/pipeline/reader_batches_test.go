@@ -85,6 +85,7 @@ func TestPlainBatchesEndAtWhatIsNotSimple(t *testing.T) {
 	damaged[len(damaged)-3]++
 	for name, second := range map[string][]byte{
 		"compressed": rawBatch(2, 1, 2, rawRecords(2)), "damaged": damaged, "repeated": good,
+		"reserved attributes": rawBatch(2, 0x100, 2, rawRecords(2)),
 	} {
 		got := cutPlain(slices.Concat(good, second, rawBatch(4, 0, 2, rawRecords(2))), 0)
 		if len(got.bytes) != len(good) || got.next != 2 {

@@ -39,7 +39,7 @@ func (w *worker) readCommitted(
 		return err
 	}
 	at := topicPartition{topic, partition}
-	r := committedReader{w: w, requests: requests{w.reader.single, at}, epoch: window.NoEpoch}
+	r := committedReader{w: w, requests: w.reader.requests(at), epoch: window.NoEpoch}
 	for r.next = max(from, start); r.next < end; {
 		records, err := r.await(ctx)
 		if err != nil {

@@ -19,9 +19,16 @@ import (
 type requests struct {
 	cl *kgo.Client
 	at topicPartition
+	// strict makes a batch with reserved attributes unreadable. It is set only for the ingestion
+	// topic. If a later Kafka used these attributes in an internal topic, counts would be lost.
+	strict bool
 }
 
-func (s *subscription) requests() requests { return requests{s.r.single, s.at} }
+func (r *reader) requests(at topicPartition) requests {
+	return requests{cl: r.single, at: at, strict: at.topic == r.ingestion}
+}
+
+func (s *subscription) requests() requests { return s.r.requests(s.at) }
 
 // source is where a partition can be read.
 type source struct {

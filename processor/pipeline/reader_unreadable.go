@@ -14,7 +14,7 @@ import (
 )
 
 // unreadableBatch is a batch of records that no attempt can read: it is damaged,
-// or too large once it is decompressed.
+// too large once it is decompressed, or has an unknown codec or unknown attributes.
 type unreadableBatch struct {
 	first, next int64     // offset of its first record, and the offset after its last record
 	timestamp   time.Time // the timestamp of its newest record, according to the batch's header
@@ -154,6 +154,13 @@ func (r requests) readStretch(
 	if err != nil {
 		return fetched{}, next, err
 	}
+	if at := firstReserved(got.RecordBatches); r.strict && at == 0 {
+		b := firstBatch(got.RecordBatches, next, got.HighWatermark)
+		b.reason = errBatchReserved
+		return fetched{unreadable: b}, b.next, nil
+	} else if r.strict && at > 0 {
+		got.RecordBatches = got.RecordBatches[:at]
+	}
 	opts := kgo.ProcessFetchPartitionOpts{
 		KeepControlRecords: true, Offset: next, IsolationLevel: kgo.ReadCommitted(),
 		Topic: r.at.topic, Partition: r.at.partition,
@@ -174,10 +181,22 @@ func (r requests) readStretch(
 	return f, after, nil
 }
 
+// firstReserved returns the position of the first batch with reserved attributes in a
+// response, or -1 if there is none.
+func firstReserved(response []byte) int {
+	for raw, rest := recordbatch.Cut(response); raw != nil; raw, rest = recordbatch.Cut(rest) {
+		if recordbatch.Reserved(raw) {
+			return len(response) - len(rest) - len(raw)
+		}
+	}
+	return -1
+}
+
 var (
 	errBatchTooLarge = fmt.Errorf("the batch has more than %d MiB once decompressed, or its records take more than %d MiB of memory",
 		maxBatchInflated>>20, maxBatchMemory>>20)
-	errBatchCut = errors.New("the batch's header states more records than there are")
+	errBatchCut      = errors.New("the batch's header states more records than there are")
+	errBatchReserved = errors.New("the batch has unknown attributes")
 )
 
 func reasonOf(err error) error {

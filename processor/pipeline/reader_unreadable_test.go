@@ -14,7 +14,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -22,6 +21,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/race"
+	"distributed-counter/internal/recordbatch"
 	"distributed-counter/likes"
 	"distributed-counter/processor/pipeline"
 )
@@ -98,6 +98,8 @@ func TestUnreadableBatchesHoldNothingUp(t *testing.T) {
 		{"two gigabytes in a few bytes", poison{snappyCodec, 1, append(binary.AppendUvarint(nil, 2<<30), 0)}, "more than 16 MiB once decompressed"},
 		{"too much for memory", poison{gzipCodec, 1, gzipped(record(0, strings.Repeat("\x00", 20<<20)))}, "more than 16 MiB once decompressed"},
 		{"not compressed as its header states", poison{gzipCodec, 3, []byte("no gzip")}, "decompress"},
+		{"attribute 7", poison{0x0080, 2, append(record(0, "cat"), record(1, "cat")...)}, "unknown attributes"},
+		{"attribute 14, compressed", poison{0x4000 | gzipCodec, 1, gzipped(record(0, "cat"))}, "unknown attributes"},
 		{"damaged on disk", poison{0, 2, append(record(0, "damaged"), record(1, "cat")...)}, "crc"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
@@ -224,22 +226,33 @@ func header(r *kgo.Record, key string) string {
 	return ""
 }
 
-// Kafka's format reserves the upper bits of a batch's attributes, and clients ignore them. A batch
-// with such bits can be read, so its likes count.
-func TestReservedAttributesAreIgnored(t *testing.T) {
+// A batch with reserved attributes is passed over in the ingestion topic only. In an internal
+// topic, a processor may have written it.
+func TestReservedAttributesInInternalTopicsAreRead(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
-		const reserved = 0x7f80
-		cfg, network := broker(t)
-		cfg.Metrics = prometheus.NewRegistry()
-		defer start(t, cfg)()
-		time.Sleep(10 * time.Second)
-		cl := reading(t, cfg, network, cfg.Topics.Dead)
-		poison{reserved, 2, append(record(0, "cat"), record(1, "dog")...)}.produce(t, cl, cfg.Topics.Ingestion, 0)
-		time.Sleep(time.Second)
-		if got := counters(t, cfg)["likes_counted_total"]; got != 2 {
-			t.Errorf("%v likes were counted, want 2", got)
+		s := newStorage(t)
+		s.cluster.ControlKey(int16(kmsg.Produce), func(r kmsg.Request) (kmsg.Response, error, bool) {
+			s.cluster.KeepControl()
+			for _, topic := range r.(*kmsg.ProduceRequest).Topics {
+				for _, p := range topic.Partitions {
+					if transactional := p.Records[22]&0x10 != 0; transactional {
+						p.Records[21] |= 1
+						recordbatch.Seal(p.Records)
+					}
+				}
+			}
+			return nil, nil, false
+		})
+		for range 2 {
+			s.cfg.Stores = new(disks) // the counts must come from the changelog
+			s.start()
+			s.like("cat", 2)
+			time.Sleep(30 * time.Second)
+			s.stop()
 		}
+		s.want("cat", 4)
+		s.wantLine("passed over data", 0)
 	})
 }
 

@@ -126,6 +126,7 @@ func newWorker(cfg Config, m *metrics, clock *brokerClock) (*worker, error) {
 		w.admin.Close()
 		return nil, err
 	}
+	w.reader.ingestion = cfg.Topics.Ingestion
 	return w, nil
 }
 

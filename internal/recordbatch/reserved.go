@@ -1,0 +1,129 @@
+package recordbatch
+
+import (
+	"context"
+	"encoding/binary"
+	"io"
+	"net"
+	"sync"
+
+	"github.com/twmb/franz-go/pkg/kbin"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+const (
+	magicAt      = 16
+	attributesAt = 21
+
+	codecBits    = 0x0007 // with all of these bits set, the codec is unknown
+	controlBit   = 0x0020
+	reservedBits = 0xff80 // Kafka defines bits 0 to 6
+)
+
+// Reserved reports whether a whole batch is intact and has attributes that Kafka does not
+// define. It reports false for a control batch, since only brokers write those.
+func Reserved(batch []byte) bool {
+	attributes := binary.BigEndian.Uint16(batch[attributesAt:])
+	return attributes&reservedBits != 0 && attributes&controlBit == 0 && batch[magicAt] == 2 && Intact(batch)
+}
+
+// StopAtReserved returns the options of a client that connects as cl does, but cannot read a batch for which
+// [Reserved] reports true. These options must come last.
+//
+// A franz-go client ignores reserved attributes, and does not show them to its caller. So the
+// connection gives each such batch an unknown codec before the client sees it. The client
+// then fails at that batch, and the caller can fetch the true bytes with cl.
+func StopAtReserved(cl *kgo.Client) []kgo.Opt {
+	dial := cl.OptValue(kgo.Dialer).(func(context.Context, string, string) (net.Conn, error))
+	return []kgo.Opt{
+		kgo.DialTLSConfig(nil), // dial includes TLS, and a client refuses to have both options
+		kgo.Dialer(func(ctx context.Context, network, host string) (net.Conn, error) {
+			conn, err := dial(ctx, network, host)
+			if err != nil {
+				return nil, err
+			}
+			return &markingConn{Conn: conn}, nil
+		}),
+	}
+}
+
+// markingConn is a connection to a broker. In responses to fetches, it gives
+// an unknown codec to each batch with reserved attributes.
+type markingConn struct {
+	net.Conn
+	fetches sync.Map // the version of each fetch that has no response yet, by correlation id
+
+	size   [4]byte // the field that precedes each response
+	due    int     // bytes of the response that follows; 0 if a size follows
+	unread []byte  // what was read from Conn, but not returned yet
+}
+
+// Write writes one whole request.
+func (c *markingConn) Write(request []byte) (int, error) {
+	r := kbin.Reader{Src: request}
+	r.Int32() // the size
+	if key, version, id := r.Int16(), r.Int16(), r.Int32(); r.Ok() && key == kmsg.Fetch.Int16() {
+		c.fetches.Store(id, version)
+	}
+	return c.Conn.Write(request)
+}
+
+// Read returns no byte of a response before the whole response has come. After an error,
+// the connection must be closed.
+func (c *markingConn) Read(b []byte) (int, error) {
+	switch {
+	case len(c.unread) > 0:
+	case c.due == 0:
+		// Return the size alone, so that the client can refuse a response that is too large.
+		if n, err := io.ReadFull(c.Conn, c.size[:]); err != nil {
+			return copy(b, c.size[:n]), err
+		}
+		c.due, c.unread = max(int(int32(binary.BigEndian.Uint32(c.size[:]))), 0), c.size[:]
+	case len(b) >= c.due: // the client reads this way, so no byte is copied
+		return c.readResponse(b[:c.due])
+	default:
+		response := make([]byte, c.due)
+		if _, err := c.readResponse(response); err != nil {
+			return 0, err
+		}
+		c.unread = response
+	}
+	n := copy(b, c.unread)
+	c.unread = c.unread[n:]
+	return n, nil
+}
+
+func (c *markingConn) readResponse(response []byte) (int, error) {
+	c.due = 0
+	n, err := io.ReadFull(c.Conn, response)
+	if err != nil {
+		return n, err
+	}
+	r := kbin.Reader{Src: response}
+	if version, ok := c.fetches.LoadAndDelete(r.Int32()); ok {
+		mark(&r, version.(int16))
+	}
+	return n, nil
+}
+
+// mark changes the batches with reserved attributes in a response to a fetch, in place.
+func mark(r *kbin.Reader, version int16) {
+	resp := kmsg.FetchResponse{Version: version}
+	if resp.IsFlexible() {
+		kmsg.SkipTags(r)
+	}
+	if resp.UnsafeReadFrom(r.Src) != nil {
+		return // the client will report the error
+	}
+	for _, topic := range resp.Topics {
+		for _, p := range topic.Partitions {
+			for batch, rest := Cut(p.RecordBatches); batch != nil; batch, rest = Cut(rest) {
+				if Reserved(batch) {
+					batch[attributesAt+1] |= codecBits
+					Seal(batch)
+				}
+			}
+		}
+	}
+}
