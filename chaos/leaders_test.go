@@ -8,6 +8,33 @@ import (
 	"testing"
 )
 
+// TestMovedLeaders is the short form of TestLeaders, for every run of CI. It moves the leaders of
+// a counter's topics once, while likes are counted. The seed chooses the order and the broker.
+func TestMovedLeaders(t *testing.T) {
+	random := rand.New(rand.NewPCG(needKafka(t), 0))
+	brokers := startBrokers(t, workDir(t), false)
+	w := newTenant(t, brokers[0], build(t, nil, "./processor", "./counter"), "COUNTER_REPLICATION=3")
+	w.begin()
+	// A topic's two partitions begin with different leaders, so at least one leader of each topic moves.
+	ids, topics := w.shuffled(random)
+	moveLeaders(w, brokers, ids, topics)
+	w.awaitReady()
+	w.count(10)
+	w.mustBeExact()
+}
+
+// shuffled returns the ids of three brokers and the topics whose leaders are moved, both in random order.
+func (t *tenant) shuffled(random *rand.Rand) (ids []int32, topics []string) {
+	topics = []string{
+		t.topics.Ingestion, t.topics.Positions, t.topics.Repartition, t.topics.Changelog, t.topics.Live,
+		t.topics.Finals[0],
+	}
+	ids = []int32{1, 2, 3}
+	random.Shuffle(len(topics), func(i, j int) { topics[i], topics[j] = topics[j], topics[i] })
+	random.Shuffle(len(ids), func(i, j int) { ids[i], ids[j] = ids[j], ids[i] })
+	return ids, topics
+}
+
 // TestLeaders moves the leaders of a counter's topics among three brokers, and elects leaders
 // that lack the newest records. The seed chooses the order, the topics and the brokers.
 func TestLeaders(t *testing.T) {
@@ -18,13 +45,7 @@ func TestLeaders(t *testing.T) {
 	acts := []func(*tenant, []*broker, []int32, []string){moveLeaders, moveLeaders, electUnclean, electUnclean}
 	random.Shuffle(len(acts), func(i, j int) { acts[i], acts[j] = acts[j], acts[i] })
 	for _, act := range acts {
-		all := []string{
-			w.topics.Ingestion, w.topics.Positions, w.topics.Repartition, w.topics.Changelog, w.topics.Live,
-			w.topics.Finals[0],
-		}
-		ids := []int32{1, 2, 3}
-		random.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
-		random.Shuffle(len(ids), func(i, j int) { ids[i], ids[j] = ids[j], ids[i] })
+		ids, all := w.shuffled(random)
 		act(w, brokers, ids, all[:1+random.IntN(len(all))])
 		w.awaitReady()
 		w.count(10)
