@@ -26,8 +26,14 @@ const (
 func (f *Fleet) takeOver(ctx context.Context, partition int32, records func() ([]*kgo.Record, error)) error {
 	id := fmt.Sprintf("%s/%d", f.cfg.Topics.Changelog, partition)
 	var err error
+	timeout := takeoverWithin
 	for range takeovers {
-		if err = f.tryTakeOver(ctx, id, records); err == nil || !fenced(err) {
+		err = f.tryTakeOver(ctx, id, timeout, records)
+		if errors.Is(err, kerr.InvalidTransactionTimeout) && timeout > time.Second {
+			timeout /= 2 // the brokers allow only shorter transactions
+			continue
+		}
+		if err == nil || !fenced(err) {
 			break
 		}
 		select {
@@ -56,12 +62,14 @@ func fenced(err error) bool {
 	return false
 }
 
-func (f *Fleet) tryTakeOver(ctx context.Context, id string, plan func() ([]*kgo.Record, error)) error {
+func (f *Fleet) tryTakeOver(
+	ctx context.Context, id string, timeout time.Duration, plan func() ([]*kgo.Record, error),
+) error {
 	cl, err := kgo.NewClient(append([]kgo.Opt{
 		kgo.SeedBrokers(f.cfg.Brokers...),
 		kgo.ClientID("distributed-counter-operator"),
 		kgo.TransactionalID(id),
-		kgo.TransactionTimeout(takeoverWithin),
+		kgo.TransactionTimeout(timeout),
 		kgo.RecordPartitioner(kgo.ManualPartitioner()),
 		kgo.ProducerBatchCompression(kgo.NoCompression()),
 		kgo.ProducerLinger(0),

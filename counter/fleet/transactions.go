@@ -230,7 +230,7 @@ const patience = time.Minute
 // Fence requests a producer id under a transactional id, as a successor of its
 // owner would. It returns nil once the open transaction has ended.
 func (f *Fleet) Fence(ctx context.Context, id string) error {
-	const timeout = 10 * time.Second // the request needs a transaction timeout, but no transaction follows
+	const timeout = time.Second // the request needs a transaction timeout, but no transaction follows
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	for {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -18,16 +19,12 @@ type lock struct {
 
 func (r *Resizer) lock(ctx context.Context) (*lock, error) {
 	topic := r.cfg.Topics.Resize
-	cl, err := kgo.NewClient(r.options(
-		kgo.TransactionalID(topic), kgo.RecordPartitioner(kgo.ManualPartitioner()),
+	cl, err := r.takeID(ctx, topic,
+		kgo.RecordPartitioner(kgo.ManualPartitioner()),
 		kgo.UnknownTopicRetries(-1), kgo.RecordDeliveryTimeout(deliveryTimeout), kgo.RetryTimeout(deliveryTimeout),
-	)...)
+	)
 	if err != nil {
-		return nil, fmt.Errorf("create producer: %w", err)
-	}
-	if err := takeID(ctx, cl); err != nil {
-		cl.Close()
-		return nil, fmt.Errorf("take transactional id %s: %w", topic, err)
+		return nil, err
 	}
 	if err := r.cfg.Fence(ctx, r.writerID()); err != nil { // an interrupted command may have left its transaction open
 		cl.Close()
@@ -67,11 +64,28 @@ func (l *lock) write(ctx context.Context, key, value []byte) error {
 	return fmt.Errorf("%w (has another resize begun?)", err)
 }
 
-// takeID takes a client's transactional id from its previous owner. It waits until Kafka
-// has ended the transaction that the owner had open.
-func takeID(ctx context.Context, cl *kgo.Client) error {
+// transactionTimeouts are tried in their order, until the brokers allow one.
+var transactionTimeouts = []time.Duration{
+	40 * time.Second, 20 * time.Second, 10 * time.Second, 5 * time.Second, 3 * time.Second, time.Second,
+}
+
+// takeID takes a transactional id from its previous owner, and returns a client with that id. It waits
+// until Kafka has ended the transaction that the owner had open.
+func (r *Resizer) takeID(ctx context.Context, id string, opts ...kgo.Opt) (cl *kgo.Client, err error) {
 	ctx, cancel := context.WithTimeout(ctx, openPatience)
 	defer cancel()
-	_, _, err := cl.ProducerID(ctx)
-	return err
+	for _, timeout := range transactionTimeouts {
+		own := []kgo.Opt{kgo.TransactionalID(id), kgo.TransactionTimeout(timeout)}
+		if cl, err = kgo.NewClient(r.options(append(own, opts...)...)...); err != nil {
+			return nil, fmt.Errorf("create producer: %w", err)
+		}
+		if _, _, err = cl.ProducerID(ctx); err == nil {
+			return cl, nil
+		}
+		cl.Close()
+		if !errors.Is(err, kerr.InvalidTransactionTimeout) {
+			break
+		}
+	}
+	return nil, fmt.Errorf("take transactional id %s: %w", id, err)
 }

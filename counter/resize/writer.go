@@ -48,8 +48,7 @@ func (r *Resizer) writerID() string { return r.cfg.Topics.Resize + "/writer" }
 // the lock. Create the topics first, because a client never learns that a topic was
 // recreated. The writer works until ctx is done.
 func (r *Resizer) newWriter(ctx context.Context, l *lock, topics map[string]topic) (*writer, error) {
-	cl, err := kgo.NewClient(r.options(
-		kgo.TransactionalID(r.writerID()),
+	cl, err := r.takeID(ctx, r.writerID(),
 		kgo.RecordPartitioner(kgo.ManualPartitioner()),
 		kgo.ProducerBatchCompression(kgo.NoCompression()), // a resize has to be quick
 		kgo.MaxBufferedRecords(writerRecords),
@@ -61,17 +60,12 @@ func (r *Resizer) newWriter(ctx context.Context, l *lock, topics map[string]topi
 			}
 			return maxBatch
 		}),
-	)...)
+	)
 	if err != nil {
-		return nil, fmt.Errorf("create producer: %w", err)
+		return nil, err
 	}
-	if err = takeID(ctx, cl); err != nil {
-		err = fmt.Errorf("take transactional id %s: %w", r.writerID(), err)
-	} else {
-		// From here on, a command that takes the lock also takes the id from this writer.
-		err = l.mark(ctx, writeKey)
-	}
-	if err != nil {
+	// From here on, a command that takes the lock also takes the id from this writer.
+	if err := l.mark(ctx, writeKey); err != nil {
 		cl.Close()
 		return nil, err
 	}

@@ -1,0 +1,21 @@
+package main
+
+import (
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+)
+
+// The commands that write in transactions work on brokers that allow only short transactions.
+func TestCommandsFollowTheBrokersTimeout(t *testing.T) {
+	inSite(t, func(s *site) {
+		s.stop()
+		bound := []kadm.AlterConfig{{Name: "transaction.max.timeout.ms", Value: kadm.StringPtr("4000")}}
+		_, err := kadm.NewClient(s.cl).AlterBrokerConfigs(s.Context(), bound)
+		s.check(err)
+		s.resize(resizeTo5)
+		s.start()
+		s.works("erase dog")
+		s.recount()
+	})
+}
