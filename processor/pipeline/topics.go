@@ -92,6 +92,7 @@ func (w *worker) tryTopics(ctx context.Context) error {
 	for _, s := range specs {
 		w.ids[s.Name] = listed[s.Name].ID
 	}
+	w.logIgnored(listed, configs)
 	w.limits.learn(configs)
 	w.warnOfOldTransactions(ctx)
 	have, want := len(listed[w.cfg.Topics.Positions].Partitions), len(listed[w.cfg.Topics.Ingestion].Partitions)

@@ -121,6 +121,28 @@ func (w *worker) warnOfFewCopies(listed kadm.TopicDetails) {
 	}
 }
 
+// logIgnored logs the settings that have no effect because an existing topic keeps likes longer, or has
+// more copies. That does no harm. The opposite cases get a warning elsewhere.
+func (w *worker) logIgnored(listed kadm.TopicDetails, configs kadm.ResourceConfigs) {
+	topic := w.cfg.Topics.Ingestion
+	ignored := func(setting, topic string, value any) {
+		w.cfg.Log.Info("a setting has no effect on a topic that exists", "setting", setting, "topic", topic,
+			"topic_has", value)
+	}
+	described, _ := configs.On(topic, nil) // checkSettings has found the topic
+	for _, c := range described.Configs {
+		ms, err := strconv.ParseInt(c.MaybeValue(), 10, 64)
+		if c.Key == "retention.ms" && err == nil && (ms < 0 || ms > w.cfg.IngestionRetention.Milliseconds()) {
+			ignored("COUNTER_INGESTION_RETENTION", topic, "retention.ms="+c.MaybeValue())
+		}
+	}
+	for _, detail := range listed.Sorted() {
+		if have := detail.Partitions.NumReplicas(); have > w.cfg.Replication {
+			ignored("COUNTER_REPLICATION", detail.Topic, have)
+		}
+	}
+}
+
 // warnOfOldTransactions logs a warning if the brokers lack the transactions of
 // KIP-890: then a record that was under way when its transaction was aborted
 // can join the next transaction of the same producer.

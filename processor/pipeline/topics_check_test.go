@@ -284,3 +284,24 @@ func TestOneErrorNamesAllWrongTopics(t *testing.T) {
 		}
 	})
 }
+
+// If an existing topic keeps likes longer, or has more copies, the log names the settings that have no effect.
+func TestIgnoredSettingsAreNamed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		_, cfg, network := clusterWith(t, nil, 9092, 9093)
+		log := new(lines)
+		cfg.Log = slog.New(slog.NewTextHandler(log, nil))
+		forever := configOf("retention.ms", "-1")
+		_, err := adminOf(t, cfg, network).CreateTopic(t.Context(), 3, 2, forever, cfg.Topics.Ingestion)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer start(t, cfg)()
+		time.Sleep(5 * time.Second)
+		for _, setting := range []string{"COUNTER_INGESTION_RETENTION", "COUNTER_REPLICATION"} {
+			if log.with("setting="+setting) != 1 {
+				t.Errorf("want one line with %s in the log: %s", setting, log.all())
+			}
+		}
+	})
+}
