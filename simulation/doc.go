@@ -77,8 +77,8 @@
 //
 // After the faults, at most one of these things happens in a random world:
 //
-//   - an administrator deletes a topic, records or groups, resizes the counter,
-//     moves it to copies of its topics, or erases videos
+//   - an administrator alters topics, deletes a topic, records or groups,
+//     resizes the counter, moves it to copies of its topics, or erases videos
 //   - several topics lose their newest records: in a power cut while the processors are
 //     stopped, or in an unclean election while they run
 //   - something holds up counting

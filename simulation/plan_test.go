@@ -179,7 +179,8 @@ func randomPlan(seed uint64) plan {
 		p.skew = pick(r, []time.Duration{-time.Minute, -7 * time.Second, 7 * time.Second, time.Minute})
 	}
 	if p.gateways == 0 && r.oneIn(2) {
-		p.interferences = []string{pick(r, interferenceNames())}
+		// alterTopics has its own random choice below, so that older seeds keep their interferences.
+		p.interferences = []string{pick(r, interferenceNames()[:len(interferences)-1])}
 		if p.interferences[0] == "erase" {
 			p.skew = 0 // erase asks Kafka for the newest like's time, and kfake's answer lacks the skew
 		}
@@ -197,5 +198,9 @@ func randomPlan(seed uint64) plan {
 	p.standbys = pick(r, []int{0, 1, 1, 1, 2})
 	p.distance(w.rand("distance", 0))
 	p.scarcity(w.rand("scarcity", 0))
+	plain := p.gateways == 0 && len(p.interferences) == 0 && len(p.holdUps) == 0 && p.latency < 50*time.Millisecond
+	if plain && w.rand(alterTopics, 0).oneIn(2) {
+		p.interferences = []string{alterTopics}
+	}
 	return p
 }
