@@ -18,8 +18,8 @@ type act struct {
 	do   func(t *tenant)
 }
 
-// destructive lists the acts that delete data that an audit needs: likes, or the totals of videos.
-var destructive = []string{"ingestion-made-anew", "count-anew", "records-deleted", "adopt"}
+// destructive lists the acts that delete data that an audit needs: likes, final counts, or the totals of videos.
+var destructive = []string{"ingestion-made-anew", "final-counts-deleted", "count-anew", "records-deleted", "adopt"}
 
 func acts() []act { return slices.Concat(administratorsActs, strangersActs, operatorsActs) }
 

@@ -3,6 +3,7 @@
 package chaos_test
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -15,6 +16,7 @@ var administratorsActs = []act{
 	{"ingestion-made-anew", ingestionMadeAnew},
 	{"running-counts-made-anew", runningCountsMadeAnew},
 	{"running-counts-in-one-partition", runningCountsInOnePartition},
+	{"final-counts-deleted", finalCountsDeleted},
 	{"finite-retention", finiteRetention},
 	{"count-anew", countAnew},
 	{"small-limits", smallLimits},
@@ -73,6 +75,20 @@ func runningCountsInOnePartition(t *tenant) {
 	t.obey(t.awaitRefusal(t.topics.Live, "1 partition"))
 	t.startAgain()
 	t.awaitAllRunning()
+}
+
+// finalCountsDeleted deletes a topic of final counts. The processor must log that, and
+// create the topic again.
+func finalCountsDeleted(t *tenant) {
+	began, topic := time.Now(), t.topics.Finals[1]
+	t.deleteTopic(topic)
+	t.awaitLine(began, "topics were deleted while in use", topic)
+	t.awaitReady()
+	t.count(10)
+	last := t.likes[len(t.likes)-1].video
+	eventually(t.T, patience, "the new topic has the last like's final count", func() bool {
+		return slices.ContainsFunc(t.read(topic), func(r *kgo.Record) bool { return string(r.Key) == last })
+	})
 }
 
 // finiteRetention sets a retention with which sums could expire before they are
