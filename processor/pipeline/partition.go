@@ -236,7 +236,7 @@ func (r *partitionRun) add() {
 		}
 	}
 	if r.unreadable != nil && len(r.rest) == 0 && !r.full() {
-		r.combiner.ReadEpoch(window.NoEpoch)
+		r.combiner.ReadEpoch(r.unreadable.epoch)
 		r.combiner.Skip(r.unreadable.next - 1)
 		r.addDeadBatch(r.unreadable)
 		r.unreadable = nil

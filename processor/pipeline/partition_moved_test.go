@@ -67,6 +67,24 @@ func TestIngestionTruncatedAfterAnUnreadableBatch(t *testing.T) {
 	})
 }
 
+// The last batch that a processor reads before it stops is unreadable. Its position must
+// keep that batch's leader epoch, or the next start would not notice a loss.
+func TestIngestionTruncatedBeforeALastUnreadableBatch(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newStorage(t)
+		s.start()
+		s.like("cat", 5)
+		poison{1, 3, []byte("not compressed")}.produce(t, s.cl, s.cfg.Topics.Ingestion, 0)
+		time.Sleep(10 * time.Second)
+		s.stop()
+		s.truncate(s.cfg.Topics.Ingestion, 0, 4)
+		s.like("cat", 20)
+		s.start()
+		time.Sleep(time.Minute)
+		s.want("cat", 25)
+	})
+}
+
 // An ingestion topic that is deleted and created again is read from its start,
 // and all counts are kept.
 func TestIngestionCreatedAnew(t *testing.T) {

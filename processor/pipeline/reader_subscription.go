@@ -7,8 +7,6 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
-
-	"distributed-counter/processor/window"
 )
 
 // subscription holds the records of one partition, for one task.
@@ -70,7 +68,7 @@ func (s *subscription) push(f fetched) {
 		s.next, s.epoch = f.batches.next, f.batches.epoch
 	}
 	if f.unreadable != nil {
-		s.next, s.epoch = f.unreadable.next, window.NoEpoch
+		s.next, s.epoch = f.unreadable.next, f.unreadable.epoch
 	}
 	s.queue = append(s.queue, f)
 	if (len(s.queue) >= maxFetches || s.r.memory.full()) && !s.paused {

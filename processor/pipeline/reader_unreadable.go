@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/recordbatch"
+	"distributed-counter/processor/window"
 )
 
 // unreadableBatch is a batch of records that no attempt can read: it is damaged,
@@ -18,6 +19,7 @@ import (
 type unreadableBatch struct {
 	first, next int64     // offset of its first record, and the offset after its last record
 	timestamp   time.Time // the timestamp of its newest record, according to the batch's header
+	epoch       int32     // its leader epoch; window.NoEpoch if the header cannot be trusted
 	bytes       []byte    // the batch as it is stored in Kafka
 	intact      bool      // the checksum proves that these are the bytes that were written
 	reason      error
@@ -155,7 +157,7 @@ func (r requests) readStretch(
 		return fetched{}, next, err
 	}
 	if at := firstReserved(got.RecordBatches); r.strict && at == 0 {
-		b := firstBatch(got.RecordBatches, next, got.HighWatermark)
+		b := firstBatch(got.RecordBatches, next, got.HighWatermark, from.epoch)
 		b.reason = errBatchReserved
 		return fetched{unreadable: b}, b.next, nil
 	} else if r.strict && at > 0 {
@@ -172,7 +174,7 @@ func (r requests) readStretch(
 	case errors.Is(read.Err, errNoMemory):
 		return f, after, errNoMemory
 	case after == next && unreadable(read.Err), read.Err == nil && stuck:
-		f.unreadable = firstBatch(got.RecordBatches, next, got.HighWatermark)
+		f.unreadable = firstBatch(got.RecordBatches, next, got.HighWatermark, from.epoch)
 		f.unreadable.reason = reasonOf(read.Err)
 		after = f.unreadable.next
 	case !unreadable(read.Err):
@@ -213,12 +215,12 @@ func reasonOf(err error) error {
 // offset in this batch, and the parameter end is the partition's end offset. The
 // header of the batch may be damaged, too. So whatever the header states, the batch ends no
 // later than where the following batch begins, and no later than the end of the partition.
-func firstBatch(in []byte, next, end int64) *unreadableBatch {
+func firstBatch(in []byte, next, end int64, leaderEpoch int32) *unreadableBatch {
 	const (
-		lengthAt, lastAt, timestampAt = 8, 23, 35
-		header                        = 61
+		lengthAt, epochAt, lastAt, timestampAt = 8, 12, 23, 35
+		header                                 = 61
 	)
-	b := &unreadableBatch{first: next, next: next + 1, bytes: in}
+	b := &unreadableBatch{first: next, next: next + 1, epoch: window.NoEpoch, bytes: in}
 	if len(in) < header {
 		return b
 	}
@@ -232,6 +234,11 @@ func firstBatch(in []byte, next, end int64) *unreadableBatch {
 		}
 	}
 	b.intact = recordbatch.Intact(b.bytes)
+	// A damaged header may state an earlier epoch than the true one. That would look like a
+	// loss of records, and likes would be counted again. The leader's present epoch is always safe.
+	if epoch := int32(binary.BigEndian.Uint32(in[epochAt:])); b.intact || epoch == leaderEpoch {
+		b.epoch = epoch
+	}
 	b.next = max(min(after, end), next+1)
 	b.first = min(max(first, next), b.next-1)
 	return b
