@@ -28,6 +28,7 @@ var administratorsActs = []act{
 
 func deadLettersMadeAnew(t *tenant) {
 	t.createTopic(t.topics.Dead, t.deleteTopic(t.topics.Dead))
+	t.incomplete = t.incomplete || t.dead > 0 // an audit would miss the deleted letters
 	t.dead = 0
 	t.produce(t.topics.Ingestion, &kgo.Record{})
 	t.awaitDead(1)
