@@ -3,12 +3,7 @@ package pipeline
 import (
 	"cmp"
 	"context"
-	"errors"
 	"time"
-
-	"github.com/twmb/franz-go/pkg/kgo"
-
-	"distributed-counter/processor/window"
 )
 
 // Kafka can lose the end of the changelog. If the processor that leads the partition next
@@ -37,24 +32,4 @@ func (c *countRun) tidy(ctx context.Context) {
 		}
 		c.deleteBefore(ctx, topic, min(below, old))
 	})
-}
-
-// hasFirstSums reports whether the repartition partition is empty, or has all records
-// since counting began. A topic that was created again, or that "counter resize" has
-// filled, begins in the middle of the chain: all earlier likes are published already.
-func (t *countTask) hasFirstSums(ctx context.Context) (bool, error) {
-	topic, has := t.w.cfg.Topics.Repartition, true
-	errFound := errors.New("only the first batch is needed")
-	err := t.w.readCommitted(ctx, topic, t.partition, -1, func(r *kgo.Record) error {
-		b, err := window.ParseBatch(r.Value)
-		if r.Attrs.IsControl() || err != nil || b.Topic != t.w.ids[topic] {
-			return nil
-		}
-		has = b.From == 0
-		return errFound
-	})
-	if errors.Is(err, errFound) {
-		err = nil
-	}
-	return has, err
 }

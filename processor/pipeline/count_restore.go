@@ -320,19 +320,7 @@ func (t *countTask) takePosition(ctx context.Context, r *leadership, head state.
 		}
 		return t.noPosition(noStore)
 	}
-	if whole, err := t.hasFirstSums(ctx); err != nil {
-		return err
-	} else if !whole {
-		return t.noPosition(noStore)
-	}
-	r.position = window.Position{
-		Identity: t.countIdentity(), Published: likes.Never,
-		At: window.Progress{Frontier: likes.Never}, Running: t.w.ids[topics.Live],
-	}
-	if _, err := t.skipWritten(ctx, &r.position); err != nil {
-		return err
-	}
-	return t.writePosition(ctx, r)
+	return t.writeFirstPosition(ctx, r)
 }
 
 // writePosition writes the position to the changelog and the store.

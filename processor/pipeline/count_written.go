@@ -35,10 +35,24 @@ func (t *countTask) checkEnd(ctx context.Context, r *leadership, head *state.Hea
 	return t.writePosition(ctx, r)
 }
 
-// skipWritten looks for final counts that are in their topics although the
+// skipWritten calls [countTask.findWritten], and logs an error if it finds final counts.
+func (t *countTask) skipWritten(ctx context.Context, pos *window.Position) (bool, error) {
+	ahead, err := t.findWritten(ctx, pos)
+	if ahead {
+		t.logWritten()
+	}
+	return ahead, err
+}
+
+func (t *countTask) logWritten() {
+	t.log.Error("Kafka has final counts that are newer than the changelog: their likes are counted again, and no final count is written twice; find out whether a broker lost its disk, or the changelog was deleted",
+		"topic", t.w.cfg.Topics.Changelog)
+}
+
+// findWritten looks for final counts that are in their topics although the
 // position does not cover them. It records them in [window.Position.Written], and
 // reports whether there are any.
-func (t *countTask) skipWritten(ctx context.Context, pos *window.Position) (bool, error) {
+func (t *countTask) findWritten(ctx context.Context, pos *window.Position) (bool, error) {
 	ahead := false
 	for i, topic := range t.w.cfg.Topics.Aggregations {
 		for p := range max(1, t.w.cfg.OutputPartitions[i]) {
@@ -49,10 +63,6 @@ func (t *countTask) skipWritten(ctx context.Context, pos *window.Position) (bool
 				return false, fmt.Errorf("find the last final counts of %s/%d: %w", topic, p, err)
 			}
 		}
-	}
-	if ahead {
-		t.log.Error("Kafka has final counts that are newer than the changelog: their likes are counted again, and no final count is written twice; find out whether a broker lost its disk, or the changelog was deleted",
-			"topic", t.w.cfg.Topics.Changelog)
 	}
 	return ahead, nil
 }

@@ -1,0 +1,114 @@
+package pipeline
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/likes"
+	"distributed-counter/processor/window"
+)
+
+// A task that has neither a store nor a position begins all totals at 0. That is right at the
+// very first start. It is also right if Kafka still has every like that was ever counted,
+// in the repartition topic or in the ingestion topic. In all other cases the process
+// ends, so that a processor with a store of the partition can take over.
+
+// writeFirstPosition writes a position at the start of the repartition topic, unless
+// totals would be lost.
+func (t *countTask) writeFirstPosition(ctx context.Context, r *leadership) error {
+	first, err := t.firstSums(ctx)
+	if err != nil {
+		return err
+	}
+	if first != nil && first.From != 0 {
+		// The topic was created again, or "counter resize" has filled it.
+		return t.noPosition(noStore)
+	}
+	r.position = window.Position{
+		Identity: t.countIdentity(), Published: likes.Never,
+		At: window.Progress{Frontier: likes.Never}, Running: t.w.ids[t.w.cfg.Topics.Live],
+	}
+	published, err := t.findWritten(ctx, &r.position)
+	if err != nil {
+		return err
+	}
+	if published && first == nil {
+		if all, err := t.w.hasAllLikes(ctx); err != nil {
+			return err
+		} else if !all {
+			return t.noPosition(noStore)
+		}
+	}
+	if published {
+		t.logWritten()
+	}
+	return t.writePosition(ctx, r)
+}
+
+// firstSums returns the first batch of the repartition partition, or nil if it has none.
+func (t *countTask) firstSums(ctx context.Context) (first *window.Batch, err error) {
+	topic := t.w.cfg.Topics.Repartition
+	errFound := errors.New("only the first batch is needed")
+	err = t.w.readCommitted(ctx, topic, t.partition, -1, func(r *kgo.Record) error {
+		b, err := window.ParseBatch(r.Value)
+		if r.Attrs.IsControl() || err != nil || b.Topic != t.w.ids[topic] {
+			return nil
+		}
+		first = &b
+		return errFound
+	})
+	if errors.Is(err, errFound) {
+		err = nil
+	}
+	return first, err
+}
+
+// hasAllLikes reports whether the ingestion topic still has all likes that were counted, as
+// far as the topic of positions shows.
+func (w *worker) hasAllLikes(ctx context.Context) (bool, error) {
+	topics := w.cfg.Topics
+	starts, err := w.startOffsets(ctx, topics.Ingestion, topics.Positions)
+	if err != nil {
+		return false, err
+	}
+	positions := make(map[int32]window.IngestionPosition)
+	for p := range starts[topics.Positions] {
+		err := w.readCommitted(ctx, topics.Positions, p, -1, func(r *kgo.Record) error {
+			if pos, err := window.ParseIngestionPosition(r.Value); err == nil && string(r.Key) == string(positionKey) {
+				positions[p] = pos
+			}
+			return nil
+		})
+		if err != nil {
+			return false, err
+		}
+		// The base changes only if Kafka has lost records, or the topic was replaced.
+		if pos, found := positions[p]; found && (pos.From != w.ids[topics.Ingestion] || pos.Base != 0) {
+			return false, nil
+		}
+	}
+	for p, start := range starts[topics.Ingestion] {
+		if start.Offset > positions[p].First {
+			return false, nil
+		}
+	}
+	return true, nil
+}
+
+// startOffsets returns the first offset of each partition of some topics.
+func (w *worker) startOffsets(ctx context.Context, topics ...string) (kadm.ListedOffsets, error) {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	starts, err := w.admin.ListStartOffsets(ctx, topics...)
+	if err == nil {
+		err = starts.Error()
+	}
+	if err != nil {
+		return nil, fmt.Errorf("list the start offsets of %v: %w", topics, err)
+	}
+	return starts, nil
+}
