@@ -59,8 +59,10 @@ case ${STORE:-memory} in
     export CGO_ENABLED=1 CC=$machine-gcc CXX=$machine-g++ CGO_CFLAGS="-O2 -I$static/include"
     export CGO_LDFLAGS="-L$static/usr/lib/$machine -L$static/usr/lib/gcc/$machine/$gcc"
     found=$(rocksdb_found)
-    row=$(rocksdb_row "$found") && [ "$(cut -d ' ' -f 2 <<<"$row")" = "$(rocksdb_in_go_mod)" ] ||
+    if ! row=$(rocksdb_row "$found") || [ "$(cut -d ' ' -f 2 <<<"$row")" != "$(rocksdb_in_go_mod)" ]; then
+      rm -r "$static" # or a container of Debian 12 would find these libraries in the same folder
       die "RocksDB $found does not suit the binding in go.mod: compile on Debian 12, or with STORE=memory"
+    fi
     link+=" -extldflags '-static -lbz2'" # the binding names the other libraries
     ;;
   *) die "STORE=$STORE: expected rocksdb or memory" ;;
