@@ -90,7 +90,8 @@ func run(ctx context.Context, o options) error {
 		return err
 	}
 	if o.viewers < o.videos {
-		return fmt.Errorf("the limit on open files leaves %d viewers for %d videos: raise it with ulimit -n", o.viewers, o.videos)
+		return fmt.Errorf("the limit on open files leaves %d viewers for %d videos: "+
+			"lower -videos, or raise the limit with ulimit -n, as root", o.viewers, o.videos)
 	}
 	if o.hostile {
 		return measureHostile(ctx, o)
