@@ -15,8 +15,9 @@ import (
 )
 
 // verbs lists the words with which a remedy begins.
-const verbs = `add|assign|begin|build|change|delete|end|finish|free|give|grant|install|let|lower|make sure|move|open|` +
-	`raise|reassign|remove|request|restart|run|send|set|[Ss]tart|stop|synchronize|take|try|upgrade|use|wait|write`
+const verbs = `add|assign|begin|build|change|delete|end|finish|free|give|grant|install|leave out|let|lower|make sure|` +
+	`move|name the|open|raise|reassign|remove|request|restart|run|send|set|[Ss]tart|stop|synchronize|` +
+	`take|try|upgrade|use|wait|write`
 
 // imperative matches the beginning of a clause that asks the reader to act. Its second
 // group is the verb.
@@ -28,18 +29,15 @@ var notRemedies = []string{
 	"send …", "let an aborted record", "open the page", "open transaction", "open for ",
 	"make check: ", "make check-security: ", "make test-platform: ", "make test-platform needs", "make run printed",
 	"make start-kafka? ", "make alone lists", "make bench-compare OLD=<commit>", "restart policy", "open packet",
-	"use strict", "start - ", "Send likes'",
+	"use strict", "start - ", "Send likes'", "send likes: ", "wait for events:", "run %d: ", "wait for %d rows",
+	"request %d by", "send bad record", "request counts: ", "write %s: %v", "open `/readyz`",
 }
 
 // attempt matches the beginning of an error that states what was attempted, and wraps the cause.
 var attempt = regexp.MustCompile(`^[^:]*: %w`)
 
-// notMessages lists the folders and files whose texts are for developers, or are documentation.
-var notMessages = []string{
-	"bench/", "chaos/", "deploy/grafana/", "deploy/image/", "deploy/kubernetes/", "deploy/sbom/", "settings/table",
-	"gateway/server/reference", "gateway/server/routes.go", "gateway/socketio/testserver/", "gateway/socketio/sockettest/",
-	"processor/state/statetest/",
-}
+// notMessages lists the beginnings of the names of files whose texts are documentation.
+var notMessages = []string{"settings/table", "gateway/server/reference", "gateway/server/routes.go"}
 
 // message is a text in a program that may be shown.
 type message struct{ place, text string }

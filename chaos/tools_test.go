@@ -1,0 +1,47 @@
+//go:build unix
+
+package chaos_test
+
+import (
+	"os"
+	"strings"
+	"testing"
+)
+
+// needTools is like needLong, for tests of tools that work the same with each version of Kafka. So that
+// make test-kafka-long runs them once, they are skipped if a version is chosen.
+func needTools(t *testing.T) {
+	t.Helper()
+	needLong(t)
+	if os.Getenv("KAFKA_VERSION") != "" {
+		t.Skip("runs only with the default version of Kafka: unset KAFKA_VERSION")
+	}
+}
+
+// useClone returns a new checkout that has two commits.
+func useClone(t *testing.T) *checkout {
+	c := useCheckout(t, copyRepository(t))
+	const commit = "git -c user.name=test -c user.email=test@example.com commit -q --no-gpg-sign --allow-empty"
+	c.works("git init -q && git add -A && " + commit + " -m first && " + commit + " -m second")
+	return c
+}
+
+// reports runs a command that must succeed, and print a result.
+func (c *checkout) reports(command, result string) {
+	c.Helper()
+	if out := c.works(command); !strings.Contains(out, result) {
+		c.Fatalf("%s printed:\n%s\nwant %q", command, out, result)
+	}
+}
+
+// TestRemediesOfBuildTools follows the remedies of the programs that write dashboards and bills of materials.
+func TestRemediesOfBuildTools(t *testing.T) {
+	needTools(t)
+	c := useClone(t)
+	c.works("rm deploy/grafana/dashboards/fleet.json")
+	c.prints("cd deploy/grafana && go run .", "run this in the repository's top folder")
+	c.works("go run ./deploy/grafana && git diff --exit-code")
+
+	c.prints("go run ./deploy/sbom", "name the programs")
+	c.reports("go build -o dist/ ./deploy/sbom && go run ./deploy/sbom dist/sbom", `"CycloneDX"`)
+}
