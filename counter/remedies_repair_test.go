@@ -144,6 +144,23 @@ func TestRemediesOfEraseAndAdopt(t *testing.T) {
 	})
 }
 
+// After an adoption, the repartition topic lacks the earlier likes. So if the changelog is
+// deleted, a processor without a store must not begin the totals at 0.
+func TestAdoptedTotalsNeedAStore(t *testing.T) {
+	inSite(t, func(s *site) {
+		s.copyTopics()
+		s.prints("adopt", "adopted: start the processors")
+		s.start()
+		s.stop()
+		s.deleteTopic(s.topics.Changelog)
+		kept := s.stores
+		s.stores = new(siteStores)
+		s.refuses("to keep all counts, start another processor that has the folder")
+		s.stores = kept
+		s.recount()
+	})
+}
+
 // resize runs a command that resizes, and applies the setting that the command prints.
 func (s *site) resize(command string) {
 	s.Helper()

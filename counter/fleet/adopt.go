@@ -148,10 +148,12 @@ func (f *Fleet) planAdoption(
 				Group: f.cfg.Group, Pane: first.Pane,
 				From: window.TopicID(listed[t.Ingestion].ID), To: window.TopicID(listed[t.Repartition].ID),
 			},
-			Next: next, Base: -next, Epoch: window.NoEpoch, Known: true, // the chain begins again, at 0
+			// The chain begins again, but not at 0: that would mean that no earlier like was counted.
+			Next: next, Base: 1 - next, Epoch: window.NoEpoch, Known: true,
 			Newest: since.UnixMilli() - 1, Keys: next, // any earlier like may have a key that matters
 		}
-		at.Ingestion = append(at.Ingestion, window.IngestionProgress{Known: true, Origin: ingestion.Origin()})
+		progress := window.IngestionProgress{Known: true, Next: ingestion.Chain(), Origin: ingestion.Origin()}
+		at.Ingestion = append(at.Ingestion, progress)
 		plan.records = append(plan.records, &kgo.Record{
 			Topic: t.Positions, Partition: p, Key: []byte(window.PositionKey), Value: ingestion.Append(nil),
 		})
