@@ -67,36 +67,29 @@ func (t *countTask) firstSums(ctx context.Context) (first *window.Batch, err err
 	return first, err
 }
 
-// hasAllLikes reports whether the ingestion topic still has all likes that were counted, as
-// far as the topic of positions shows.
+// hasAllLikes reports whether the ingestion topic seems to have all likes that were counted. If
+// a position remains, an earlier repartition topic had sums of likes. Nothing shows whether
+// all of these likes are in the present ingestion topic, so hasAllLikes then reports false.
 func (w *worker) hasAllLikes(ctx context.Context) (bool, error) {
 	topics := w.cfg.Topics
 	starts, err := w.startOffsets(ctx, topics.Ingestion, topics.Positions)
 	if err != nil {
 		return false, err
 	}
-	positions := make(map[int32]window.IngestionPosition)
+	all := true
+	for _, start := range starts[topics.Ingestion] {
+		all = all && start.Offset == 0
+	}
 	for p := range starts[topics.Positions] {
 		err := w.readCommitted(ctx, topics.Positions, p, -1, func(r *kgo.Record) error {
-			if pos, err := window.ParseIngestionPosition(r.Value); err == nil && string(r.Key) == string(positionKey) {
-				positions[p] = pos
-			}
+			all = all && string(r.Key) != string(positionKey)
 			return nil
 		})
 		if err != nil {
 			return false, err
 		}
-		// The base changes only if Kafka has lost records, or the topic was replaced.
-		if pos, found := positions[p]; found && (pos.From != w.ids[topics.Ingestion] || pos.Base != 0) {
-			return false, nil
-		}
 	}
-	for p, start := range starts[topics.Ingestion] {
-		if start.Offset > positions[p].First {
-			return false, nil
-		}
-	}
-	return true, nil
+	return all, nil
 }
 
 // startOffsets returns the first offset of each partition of some topics.

@@ -1,12 +1,21 @@
 package pipeline_test
 
 import (
+	"slices"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"distributed-counter/internal/race"
 	"distributed-counter/likes"
+	"distributed-counter/processor/pipeline"
+	"distributed-counter/processor/state"
+	"distributed-counter/processor/window"
 )
 
 // The topics of COUNT are deleted, and the ingestion topic has lost old likes. The first
@@ -26,6 +35,7 @@ func TestTotalsWaitForTheProcessorWithTheStore(t *testing.T) {
 		deleted   []string
 		loseLikes func(*storage)
 	}{
+		"the positions remain":           {both, func(*storage) {}},
 		"old likes have expired":         {both, expire},
 		"the ingestion topic is new":     {both, (*storage).recreateIngestion},
 		"the positions are deleted, too": {append(both, topics.Positions), expire},
@@ -47,6 +57,112 @@ func TestTotalsWaitForTheProcessorWithTheStore(t *testing.T) {
 				s.likeEach(videos, 1)
 				time.Sleep(2 * time.Minute) // the longest window closes
 				s.wantEach(videos, 2)
+			})
+		})
+	}
+}
+
+// The changelog is deleted, and each of two processors has only one partition's store. Each must
+// finish rewriting its partition before it ends for lack of the other store. Otherwise the
+// two would end in turn forever.
+func TestSplitStoresCompleteTheChangelog(t *testing.T) {
+	race.SkipSlow(t)
+	synctest.Test(t, func(t *testing.T) {
+		s := newStorage(t)
+		s.cfg.LogPartitions = 2
+		videos := s.finalVideos(5)
+		other := "a"
+		for s.partitionOf(other) == s.partitionOf(videos[0]) {
+			other += "a"
+		}
+		s.likeEach([]string{other}, 1)
+		videos = append(videos, other)
+		s.stop()
+		one := int(s.partitionOf(videos[0]))
+		s.deleteTopic(s.cfg.Topics.Repartition)
+		s.deleteTopic(s.cfg.Topics.Changelog)
+		all := s.cfg.Stores
+		first := &splitStores{Stores: all, others: new(disks), has: one}
+		s.cfg.Stores = first
+		s.refuses("to keep all counts, start another processor that has the folder")
+		if !slices.Equal(first.destroyed, []int{1 - one}) {
+			t.Errorf("deleted stores: %v, want only the empty one, %d", first.destroyed, 1-one)
+		}
+		s.cfg.Stores = &splitStores{Stores: all, others: new(disks), has: 1 - one}
+		s.start()
+		s.likeEach(videos, 1)
+		time.Sleep(2 * time.Minute) // the longest window closes
+		s.wantEach(videos, 2)
+	})
+}
+
+// splitStores has the store of one partition. It takes the stores of other partitions from elsewhere.
+type splitStores struct {
+	pipeline.Stores
+	others pipeline.Stores
+	has    int
+
+	mu        sync.Mutex // guards destroyed
+	destroyed []int
+}
+
+func (d *splitStores) of(p int) pipeline.Stores {
+	if p == d.has {
+		return d.Stores
+	}
+	return d.others
+}
+
+func (d *splitStores) Open(p int) (state.Store, error) {
+	store, err := d.of(p).Open(p)
+	return slowList{store}, err
+}
+
+// slowList is a store that takes some seconds to list its videos, as a large store does.
+type slowList struct{ state.Store }
+
+func (s slowList) List(after string, limit int) ([]window.Value, error) {
+	time.Sleep(3 * time.Second)
+	return s.Store.List(after, limit)
+}
+
+func (d *splitStores) Destroy(p int) error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.destroyed = append(d.destroyed, p)
+	return d.of(p).Destroy(p)
+}
+
+// A store that no task uses is deleted, but only once another processor publishes its partition.
+func TestUnusedStoreWaitsForASuccessor(t *testing.T) {
+	race.SkipSlow(t)
+	for name, publishes := range map[string]bool{"the successor publishes": true, "the successor is held up": false} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s := newStorage(t)
+				s.cfg.IngestionPartitions, s.cfg.LogPartitions, s.cfg.Standbys = 1, 1, 0
+				s.cfg.CommitInterval, s.cfg.LiveInterval = time.Second, time.Second // fake time passes faster
+				s.start()
+				s.like("cat", 1)
+				time.Sleep(25 * time.Second) // until the count is final
+				s.stop()
+				old := listedDisks{s.cfg.Stores.(*disks), []int{0}}
+				s.cfg.Stores = new(disks)
+				s.start()
+				if !publishes {
+					s.cluster.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Produce}, Topic: s.cfg.Topics.Changelog, Err: kerr.TopicAuthorizationFailed, Count: -1})
+				}
+				stopSuccessor, successorEnded := s.stopProcessor, s.ended
+				s.cfg.Stores = old
+				s.start()
+				time.Sleep(11 * time.Minute)
+				if deleted := s.log.with("deleted unused store") > 0; deleted != publishes {
+					t.Errorf("the store was deleted: %v, want %v", deleted, publishes)
+				}
+				stopSuccessor()
+				if err := <-successorEnded; err != nil {
+					t.Error(err)
+				}
 			})
 		})
 	}

@@ -80,10 +80,22 @@ func (t *countTask) restore(ctx context.Context) (*leadership, error) {
 		t.differs = nil
 		return r, nil
 	}
-	if err = errors.Join(err, r.close()); damaged(err) {
+	// An empty store must not outlive a refusal: it would pass for a copy of the counts.
+	stop := (*stopError)(nil)
+	empty := errors.As(err, &stop) && isEmpty(r.store)
+	if err = errors.Join(err, r.close()); empty || damaged(err) {
 		err = errors.Join(err, t.w.cfg.Stores.Destroy(int(t.partition)))
 	}
+	if stop != nil {
+		t.w.awaitRewrites(ctx)
+	}
 	return nil, err
+}
+
+// isEmpty reports whether a store has applied nothing of the changelog.
+func isEmpty(store state.Store) bool {
+	head, _, err := store.Head()
+	return err == nil && !head.HasPosition && head.Changelog == 0
 }
 
 // openStore opens the store. If the store is damaged or of another version,

@@ -51,6 +51,8 @@ func (t *countTask) reconcile(ctx context.Context, r *leadership, head state.Hea
 	topic, why := t.w.cfg.Topics.Changelog, t.differs
 	leads := t.leads()
 	if leads {
+		t.w.rewrites.Add(1)
+		defer t.w.rewrites.Add(-1)
 		producer, barrier, err := t.fence(ctx, topic)
 		if err != nil {
 			return err
@@ -106,6 +108,15 @@ func (t *countTask) reconcile(ctx context.Context, r *leadership, head state.Hea
 		return err
 	}
 	return t.complete(ctx, r, head, last.Published, why)
+}
+
+// awaitRewrites waits until no task of this process reconciles its store with the changelog. A task calls
+// it before it ends the process. Otherwise the changelog might never be complete again: in a
+// fleet, each processor may have the store of one partition, and lack the store of another.
+func (w *worker) awaitRewrites(ctx context.Context) {
+	const interval = 100 * time.Millisecond
+	for w.rewrites.Load() > 0 && sleep(ctx, interval) {
+	}
 }
 
 // rewriteAll handles a changelog that has lost its end while this task led, and has

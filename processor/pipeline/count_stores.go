@@ -1,11 +1,14 @@
 package pipeline
 
 import (
+	"context"
 	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"distributed-counter/likes"
 )
 
 // storeUse tracks which stores are in use, so that a store whose partition has
@@ -60,22 +63,51 @@ func (s *storeUse) find(partitions []int) {
 // deleteUnused deletes stores that have been unused for long enough. It deletes
 // nothing while this process is outside its groups: after an outage, the process may
 // get its partitions back, and keeping their stores then saves a restore.
-func (s *storeUse) deleteUnused(w *worker, joined bool) {
+//
+// A store is deleted only if another processor has published its partition lately. If that
+// processor is held up by a damaged changelog, this store may be the only copy of the totals.
+func (w *worker) deleteUnused(ctx context.Context, joined bool) {
+	for p, since := range w.stores.expired(joined) {
+		w.background(func() {
+			// "counter resize" may have removed the partition, and moved its counts to the others.
+			last, found, err := w.lastPosition(ctx, p%int32(w.cfg.LogPartitions))
+			began := likes.PaneOf(since.UnixMilli(), w.cfg.Pane)
+			if err == nil && found && !last.Incomplete() && last.Published > began {
+				w.stores.delete(w.cfg, p)
+			}
+		})
+	}
+}
+
+// expired returns the stores that have been unused for long enough, each with the time at which
+// that period began. It begins a new period for each of them.
+func (s *storeUse) expired(joined bool) map[int32]time.Time {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	expired := make(map[int32]time.Time)
 	for p, since := range s.unused {
-		if !joined {
-			s.unused[p] = time.Now()
-		}
-		if !joined || time.Since(since) < unusedStoreAfter {
+		if joined && time.Since(since) < unusedStoreAfter {
 			continue
 		}
-		delete(s.unused, p)
-		s.note()
-		if err := w.cfg.Stores.Destroy(int(p)); err != nil {
-			w.cfg.Log.Warn("cannot delete unused store", "partition", p, "err", err)
-			continue
+		if s.unused[p] = time.Now(); joined {
+			expired[p] = since
 		}
-		w.cfg.Log.Info("deleted unused store", "partition", p)
 	}
+	return expired
+}
+
+// delete deletes a store, unless a task uses it.
+func (s *storeUse) delete(cfg *Config, partition int32) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if _, unused := s.unused[partition]; !unused {
+		return
+	}
+	delete(s.unused, partition)
+	s.note()
+	if err := cfg.Stores.Destroy(int(partition)); err != nil {
+		cfg.Log.Warn("cannot delete unused store", "partition", partition, "err", err)
+		return
+	}
+	cfg.Log.Info("deleted unused store", "partition", partition)
 }

@@ -30,9 +30,8 @@ func TestNoJoinWaitsForADeletion(t *testing.T) {
 	store := &storeInDeletion{use: &w.stores}
 	w.cfg = &Config{Stores: store, Log: slog.New(slog.DiscardHandler)}
 	w.stores.find([]int{1})
-	w.stores.unused[1] = time.Now().Add(-unusedStoreAfter)
 	w.stores.use(0, +1)
-	w.stores.deleteUnused(&w, true)
+	w.stores.delete(w.cfg, 1)
 	if store.others != 1 || len(w.stores.unused) > 0 {
 		t.Errorf("%d other stores during the deletion, want 1; unused after it: %v, want none", store.others, w.stores.unused)
 	}

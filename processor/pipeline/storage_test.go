@@ -86,11 +86,12 @@ func (s *storage) startKafka() {
 // start starts a processor, and waits until it works.
 func (s *storage) start() {
 	ctx, cancel := context.WithCancel(context.Background())
-	s.stopProcessor, s.ended = cancel, make(chan error, 1)
+	ended := make(chan error, 1)
+	s.stopProcessor, s.ended = cancel, ended
 	cfg := s.cfg
 	cfg.Metrics = prometheus.NewRegistry()
 	s.cfg.Metrics = cfg.Metrics
-	go func() { s.ended <- pipeline.Run(ctx, cfg) }()
+	go func() { ended <- pipeline.Run(ctx, cfg) }()
 	time.Sleep(10 * time.Second)
 }
 

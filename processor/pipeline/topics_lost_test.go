@@ -163,7 +163,7 @@ func TestChangelogTruncatedWhileFollowed(t *testing.T) {
 		s.cfg.LogPartitions, s.cfg.Standbys = 1, 1
 		videos := s.videosBeside("cat", 30)
 		s.start()
-		stopLeader := s.stopProcessor
+		stopLeader, leaderEnded := s.stopProcessor, s.ended
 		s.cfg.Stores = new(disks)
 		s.start()
 		s.likeEach(videos, 3)
@@ -176,7 +176,7 @@ func TestChangelogTruncatedWhileFollowed(t *testing.T) {
 		s.truncate(s.cfg.Topics.Changelog, 0, -2) // loses the last publication, which has 20 videos
 		time.Sleep(15 * time.Second)
 		stopLeader()
-		if err := <-s.ended; err != nil {
+		if err := <-leaderEnded; err != nil {
 			t.Error(err)
 		}
 		s.wantLine("the changelog has lost counts that were published", 1)

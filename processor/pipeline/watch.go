@@ -99,7 +99,7 @@ func (w *worker) watch(ctx context.Context, members []*member, fatal chan<- erro
 			}
 		}
 		w.measureMemory(members)
-		w.stores.deleteUnused(w, !slices.ContainsFunc(members, (*member).outside))
+		w.deleteUnused(ctx, !slices.ContainsFunc(members, (*member).outside))
 		if !sleep(ctx, endsInterval) {
 			return
 		}
