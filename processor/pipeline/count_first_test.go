@@ -24,12 +24,7 @@ import (
 func TestTotalsWaitForTheProcessorWithTheStore(t *testing.T) {
 	race.SkipSlow(t)
 	topics := likes.DefaultTopics()
-	expire := func(s *storage) {
-		end := s.cluster.PartitionInfo(topics.Ingestion, 0).HighWatermark
-		if err := s.cluster.DeleteRecords(topics.Ingestion, 0, end); err != nil {
-			s.t.Fatal(err)
-		}
-	}
+	expire := (*storage).expireLikes
 	both := []string{topics.Repartition, topics.Changelog}
 	for name, tt := range map[string]struct {
 		deleted   []string
@@ -59,6 +54,54 @@ func TestTotalsWaitForTheProcessorWithTheStore(t *testing.T) {
 				s.wantEach(videos, 2)
 			})
 		})
+	}
+}
+
+// The topics of COUNT are deleted, and the first processor to start has an old store. The likes that
+// came later have expired. The processor must end; the test follows both of its remedies.
+func TestOutdatedStoreCompletesNoChangelog(t *testing.T) {
+	race.SkipSlow(t)
+	for name, lost := range map[string]bool{"the last leader starts": false, "its folder is lost": true} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s := newStorage(t)
+				topics, older, newer := s.cfg.Topics, s.cfg.Stores, new(disks)
+				for _, stores := range []pipeline.Stores{older, newer} {
+					s.cfg.Stores = stores
+					s.start()
+					s.like("cat", 2)
+					time.Sleep(25 * time.Second) // until the counts are final
+					s.stop()
+				}
+				s.expireLikes()
+				s.deleteTopic(topics.Repartition)
+				s.deleteTopic(topics.Changelog)
+				s.cfg.Stores = older
+				s.refuses("start the processor that led the partition last")
+				s.cfg.Stores = newer
+				wantSum, wantTotal := uint64(5), uint64(5)
+				if lost {
+					for _, topic := range topics.Aggregations {
+						s.deleteTopic(topic)
+					}
+					s.cfg.Stores, wantSum, wantTotal = older, 1, 3
+				}
+				s.start()
+				s.like("cat", 1)
+				time.Sleep(time.Minute)
+				if sum, total := s.finals("cat"); sum != wantSum || total != wantTotal {
+					t.Errorf("final counts add up to %d, and the total is %d; want %d and %d", sum, total, wantSum, wantTotal)
+				}
+			})
+		})
+	}
+}
+
+// expireLikes deletes all likes from ingestion partition 0, as its retention would.
+func (s *storage) expireLikes() {
+	topic := s.cfg.Topics.Ingestion
+	if err := s.cluster.DeleteRecords(topic, 0, s.cluster.PartitionInfo(topic, 0).HighWatermark); err != nil {
+		s.t.Fatal(err)
 	}
 }
 

@@ -65,6 +65,32 @@ func (t *countTask) checkOwner(pos *window.Position, faults storeFaults) error {
 		t.partition, cfg.Topics.Repartition, cfg.LogPartitions, cfg.Topics.Changelog)
 }
 
+// checkReplay checks that Kafka still has all likes that came after the position of an outdated
+// store. If it does not, checkReplay returns an error that ends the process: the totals would lack
+// these likes, and a newer store that has them would be wiped.
+func (t *countTask) checkReplay(ctx context.Context, pos *window.Position) error {
+	topics := t.w.cfg.Topics
+	starts, err := t.w.startOffsets(ctx, topics.Repartition, topics.Ingestion)
+	if err != nil {
+		return err
+	}
+	if pos.From == t.w.ids[topics.Repartition] && starts[topics.Repartition][t.partition].Offset <= pos.Replay {
+		return nil
+	}
+	for p, start := range starts[topics.Ingestion] {
+		next, same := int64(0), true
+		if int(p) < len(pos.At.Ingestion) && pos.At.Ingestion[p].Known {
+			at := pos.At.Ingestion[p]
+			next, same = at.Next-at.Origin.Base, at.Origin.Topic == t.w.ids[topics.Ingestion]
+		}
+		if !same || next < start.Offset {
+			return stopf("%s/%d has lost its position, and the store count-%[2]d is outdated: to keep all counts, start the processor that led the partition last; if its COUNTER_DATA_DIR is lost, delete the topics %s, and start this processor again; the totals then lack the likes that are no longer in %s",
+				topics.Changelog, t.partition, strings.Join(topics.Aggregations[:], ", "), topics.Ingestion)
+		}
+	}
+	return nil
+}
+
 // markerPrefix returns how the name of a changelog's marker begins. A marker is an empty file
 // beside the stores. Its name ends with the number of partitions with which the changelog was used.
 // Each changelog has its own marker, so a start with a wrong number overwrites nothing.

@@ -104,8 +104,15 @@ func (t *countTask) reconcile(ctx context.Context, r *leadership, head state.Hea
 	if !found || last.Incomplete() {
 		last.Published = likes.Never
 	}
-	if _, err := t.skipWritten(ctx, &head.Position); err != nil { // another processor may have published since
+	newer, err := t.findWritten(ctx, &head.Position) // another processor may have published since
+	if err == nil && newer && !found {
+		err = t.checkReplay(ctx, &head.Position)
+	}
+	if err != nil {
 		return err
+	}
+	if newer {
+		t.logWritten()
 	}
 	return t.complete(ctx, r, head, last.Published, why)
 }

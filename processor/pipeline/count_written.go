@@ -27,23 +27,16 @@ import (
 // now with a note of which final counts are already in their topics.
 func (t *countTask) checkEnd(ctx context.Context, r *leadership, head *state.Head) error {
 	r.position = head.Position
-	ahead, err := t.skipWritten(ctx, &r.position)
+	ahead, err := t.findWritten(ctx, &r.position)
 	if err != nil || !ahead {
 		return err
 	}
+	t.logWritten()
 	head.Position = r.position
 	return t.writePosition(ctx, r)
 }
 
-// skipWritten calls [countTask.findWritten], and logs an error if it finds final counts.
-func (t *countTask) skipWritten(ctx context.Context, pos *window.Position) (bool, error) {
-	ahead, err := t.findWritten(ctx, pos)
-	if ahead {
-		t.logWritten()
-	}
-	return ahead, err
-}
-
+// logWritten logs that [countTask.findWritten] has found final counts.
 func (t *countTask) logWritten() {
 	t.log.Error("Kafka has final counts that are newer than the changelog: their likes are counted again, and no final count is written twice; find out whether a broker lost its disk, or the changelog was deleted",
 		"topic", t.w.cfg.Topics.Changelog)
