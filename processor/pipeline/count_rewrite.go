@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -50,9 +51,10 @@ func behind(a, b *window.Position) bool {
 func (t *countTask) reconcile(ctx context.Context, r *leadership, head state.Head) error {
 	topic, why := t.w.cfg.Topics.Changelog, t.differs
 	leads := t.leads()
+	t.w.rewrites.Add(1)
+	done := sync.OnceFunc(func() { t.w.rewrites.Add(-1) })
+	defer done()
 	if leads {
-		t.w.rewrites.Add(1)
-		defer t.w.rewrites.Add(-1)
 		producer, barrier, err := t.fence(ctx, topic)
 		if err != nil {
 			return err
@@ -79,6 +81,7 @@ func (t *countTask) reconcile(ctx context.Context, r *leadership, head state.Hea
 		}
 	}
 	if wipe {
+		done() // a restore need not delay the end of the process
 		t.log.Warn("restoring from nothing: the store does not fit the changelog", "err", why)
 		if err := r.store.Wipe(); err != nil {
 			return err

@@ -14,9 +14,10 @@ import (
 // storeUse tracks which stores are in use, so that a store whose partition has
 // long been assigned elsewhere can be deleted.
 type storeUse struct {
-	mu     sync.Mutex          // guards using and unused; held while a store is deleted
-	using  map[int32]int       // number of tasks, by repartition partition
-	unused map[int32]time.Time // since when each store has had no task
+	mu      sync.Mutex          // guards using, unused and checked; held while a store is deleted
+	using   map[int32]int       // number of tasks, by repartition partition
+	unused  map[int32]time.Time // since when each store has had no task
+	checked time.Time           // when expired last returned stores
 
 	known atomic.Pointer[[]int32] // partitions that have a store, for callers that must not wait for mu
 }
@@ -64,34 +65,45 @@ func (s *storeUse) find(partitions []int) {
 // nothing while this process is outside its groups: after an outage, the process may
 // get its partitions back, and keeping their stores then saves a restore.
 //
-// A store is deleted only if another processor has published its partition lately. If that
+// A store is deleted only if another processor has published its partition since. If that
 // processor is held up by a damaged changelog, this store may be the only copy of the totals.
 func (w *worker) deleteUnused(ctx context.Context, joined bool) {
-	for p, since := range w.stores.expired(joined) {
-		w.background(func() {
+	expired := w.stores.expired(joined)
+	if len(expired) == 0 {
+		return
+	}
+	w.background(func() {
+		ctx, cancel := context.WithTimeout(ctx, unusedCheckInterval)
+		defer cancel()
+		for p, since := range expired {
 			// "counter resize" may have removed the partition, and moved its counts to the others.
 			last, found, err := w.lastPosition(ctx, p%int32(w.cfg.LogPartitions))
-			began := likes.PaneOf(since.UnixMilli(), w.cfg.Pane)
-			if err == nil && found && !last.Incomplete() && last.Published > began {
+			had := likes.PaneOf(since.Add(-w.cfg.Grace).UnixMilli(), w.cfg.Pane) // the store has no later position
+			if err == nil && found && !last.Incomplete() && last.Published > had {
 				w.stores.delete(w.cfg, p)
 			}
-		})
-	}
+		}
+	})
 }
 
-// expired returns the stores that have been unused for long enough, each with the time at which
-// that period began. It begins a new period for each of them.
+// unusedCheckInterval is the least time between two attempts to delete unused stores.
+const unusedCheckInterval = time.Minute
+
+// expired returns the stores that have been unused for long enough, each with the time since which it
+// is unused. It returns stores at most once per unusedCheckInterval.
 func (s *storeUse) expired(joined bool) map[int32]time.Time {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	expired := make(map[int32]time.Time)
 	for p, since := range s.unused {
-		if joined && time.Since(since) < unusedStoreAfter {
-			continue
-		}
-		if s.unused[p] = time.Now(); joined {
+		if !joined {
+			s.unused[p] = time.Now()
+		} else if time.Since(since) >= unusedStoreAfter && time.Since(s.checked) >= unusedCheckInterval {
 			expired[p] = since
 		}
+	}
+	if len(expired) > 0 {
+		s.checked = time.Now()
 	}
 	return expired
 }

@@ -89,7 +89,7 @@ type worker struct {
 	undeletableTopics   sync.Map // topics, by name, for which a missing permission to delete records was logged
 	stores              storeUse
 	counting            atomic.Int32 // number of repartition partitions that this process leads
-	rewrites            atomic.Int32 // number of active tasks that are in [countTask.reconcile]
+	rewrites            atomic.Int32 // number of tasks that may be about to rewrite the changelog
 	progress            sharedProgress
 	clock               *brokerClock
 	compressor          kgo.Compressor
