@@ -7,6 +7,7 @@
 package faketime
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -31,7 +32,7 @@ func Main(m *testing.M) {
 		}
 		os.Exit(m.Run())
 	}
-	code, err := runTagged()
+	code, err := runTagged(context.Background())
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		code = 1
@@ -40,12 +41,12 @@ func Main(m *testing.M) {
 }
 
 // runTagged builds and runs the tests in the working directory, and returns their exit status.
-func runTagged() (code int, err error) {
+func runTagged(ctx context.Context) (code int, err error) {
 	dir, err := os.MkdirTemp("", "faketime")
 	if err != nil {
 		return 0, fmt.Errorf("create a folder for the test binary: %w", err)
 	}
-	defer os.RemoveAll(dir)
+	defer func() { _ = os.RemoveAll(dir) }() // the exit status matters more
 	binary := filepath.Join(dir, filepath.Base(os.Args[0]))
 	args := []string{"test", "-c", "-tags", "synctests", "-o", binary}
 	if race.Enabled {
@@ -54,10 +55,10 @@ func runTagged() (code int, err error) {
 	if mode := testing.CoverMode(); mode != "" {
 		args = append(args, "-covermode", mode) // otherwise the binary refuses the arguments of -cover
 	}
-	if out, err := exec.Command("go", append(args, ".")...).CombinedOutput(); err != nil {
+	if out, err := exec.CommandContext(ctx, "go", append(args, ".")...).CombinedOutput(); err != nil {
 		return 0, fmt.Errorf("build the tests with -tags synctests: %w\n%s", err, out)
 	}
-	cmd := exec.Command(binary, os.Args[1:]...)
+	cmd := exec.CommandContext(ctx, binary, os.Args[1:]...)
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
 	err = cmd.Run()
 	if exit := (*exec.ExitError)(nil); errors.As(err, &exit) {
