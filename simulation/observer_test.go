@@ -71,6 +71,10 @@ func observe(opts []kgo.Opt, brokers, topics []string) *observer {
 		kgo.KeepControlRecords(), kgo.WithDecompressor(knowsHostile{kgo.DefaultDecompressor()}),
 		kgo.MetadataMaxAge(2*time.Second), kgo.MetadataMinAge(100*time.Millisecond),
 		kgo.FetchMaxBytes(64<<20), kgo.FetchMaxPartitionBytes(16<<20),
+		// The judge takes the time at which a record is observed for the time at which it became visible.
+		// So the observer must not wait long, neither after an error nor in a fetch that lacks a moved partition.
+		kgo.RetryBackoffFn(func(int) time.Duration { return 500 * time.Millisecond }),
+		kgo.FetchMaxWait(500*time.Millisecond),
 	)...)
 	if err != nil {
 		panic(err)
