@@ -71,8 +71,8 @@ func observe(opts []kgo.Opt, brokers, topics []string) *observer {
 		kgo.KeepControlRecords(), kgo.WithDecompressor(knowsHostile{kgo.DefaultDecompressor()}),
 		kgo.MetadataMaxAge(2*time.Second), kgo.MetadataMinAge(100*time.Millisecond),
 		kgo.FetchMaxBytes(64<<20), kgo.FetchMaxPartitionBytes(16<<20),
-		// The judge takes the time at which a record is observed for the time at which it became visible.
-		// So the observer must not wait long, neither after an error nor in a fetch that lacks a moved partition.
+		// The judge assumes that a record became visible when the observer got it. So the observer
+		// must retry soon after an error, and its fetches must be short.
 		kgo.RetryBackoffFn(func(int) time.Duration { return 500 * time.Millisecond }),
 		kgo.FetchMaxWait(500*time.Millisecond),
 	)...)

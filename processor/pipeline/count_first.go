@@ -13,12 +13,13 @@ import (
 )
 
 // A task that has neither a store nor a position begins all totals at 0. That is right at the
-// very first start. It is also right if Kafka still has every like that was ever counted,
-// in the repartition topic or in the ingestion topic. In all other cases the process
-// ends, so that a processor with a store of the partition can take over.
+// very first start, or if Kafka still has every like that was ever counted. If the topics
+// suggest that counted likes are gone, the process ends, so that a processor with a store of
+// the partition can take over. If the repartition topic and the final counts were
+// deleted along with the changelog, the task takes that for a first start.
 
 // writeFirstPosition writes a position at the start of the repartition topic, unless
-// totals would be lost.
+// the topics suggest that totals would be lost.
 func (t *countTask) writeFirstPosition(ctx context.Context, r *leadership) error {
 	first, err := t.firstSums(ctx)
 	if err != nil {
@@ -67,9 +68,8 @@ func (t *countTask) firstSums(ctx context.Context) (first *window.Batch, err err
 	return first, err
 }
 
-// hasAllLikes reports whether the ingestion topic seems to have all likes that were counted. If
-// a position remains, an earlier repartition topic had sums of likes. Nothing shows whether
-// all of these likes are in the present ingestion topic, so hasAllLikes then reports false.
+// hasAllLikes reports whether the ingestion topic begins at offset 0, and the topic of positions
+// has no position. A position may count likes of an ingestion topic that was replaced since.
 func (w *worker) hasAllLikes(ctx context.Context) (bool, error) {
 	topics := w.cfg.Topics
 	starts, err := w.startOffsets(ctx, topics.Ingestion, topics.Positions)
