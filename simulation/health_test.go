@@ -17,8 +17,9 @@ import (
 type health struct {
 	l *life
 
-	mu    sync.Mutex // guards parts
-	parts map[string]unready
+	mu       sync.Mutex // guards the rest
+	parts    map[string]unready
+	reported bool // the processor has called Set at least once
 }
 
 // unready records why a part of a processor is not ready, and since when.
@@ -41,6 +42,7 @@ func (h *health) Set(part string, err error) {
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	h.reported = true
 	was, bad := h.parts[part]
 	if bad {
 		h.check(part, was)
@@ -69,6 +71,9 @@ func (h *health) check(part string, u unready) {
 func (h *health) trouble() string {
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	if !h.reported {
+		return "has only just started"
+	}
 	var all []string
 	for part, u := range h.parts {
 		all = append(all, part+": "+u.why)
@@ -228,10 +233,11 @@ func (w *world) holdUp(name string) {
 // describes what happened just before the wait.
 func (w *world) waitUntilReady(limit time.Duration, event string) {
 	end := time.Now().Add(limit)
-	for len(w.troubles()) > 0 && time.Now().Before(end) {
+	why := w.troubles()
+	for ; len(why) > 0 && time.Now().Before(end); why = w.troubles() {
 		time.Sleep(100 * time.Millisecond)
 	}
-	if why := w.troubles(); len(why) > 0 {
+	if len(why) > 0 {
 		w.addViolation("I9: %v after %s not all processors are ready: %q", limit, event, why)
 	}
 }
