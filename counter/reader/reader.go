@@ -151,14 +151,13 @@ func (r *Reader) passOver(ctx context.Context, err error) error {
 	var answer *kerr.Error
 	silent := errors.Is(err, context.DeadlineExceeded)
 	if !errors.As(err, &answer) && r.cl != nil && ctx.Err() == nil {
-		end, damaged, found := unreadable.Check(ctx, r.cl, r.r.Topic, r.r.Partition, r.next)
-		if found == nil && end > r.next {
-			batch := Range{Topic: r.r.Topic, Partition: r.r.Partition, From: r.next, To: end}
-			bad := &UnreadableError{batch, err, damaged}
-			r.jump(end)
-			return bad
+		batch, findErr := unreadable.Find(ctx, r.cl, r.r.Topic, r.r.Partition, r.next)
+		if batch != nil {
+			skipped := Range{Topic: r.r.Topic, Partition: r.r.Partition, From: r.next, To: batch.End}
+			r.jump(batch.End)
+			return &UnreadableError{skipped, err, batch.Damaged}
 		}
-		err = errors.Join(err, found)
+		err = errors.Join(err, findErr)
 	}
 	if silent && ctx.Err() == nil {
 		return fmt.Errorf("read %s/%d: nothing came for %v after offset %d", r.r.Topic, r.r.Partition, patience,

@@ -18,6 +18,13 @@ import (
 // While a gateway is stopped, Kafka loses the end of a partition, and gives the lost offsets to new records. After
 // its start, the gateway reads the new records.
 func TestLostWhileAway(t *testing.T) {
+	t.Run("after a count", func(t *testing.T) { testLostWhileAway(t, func(*world) {}) })
+	t.Run("after a batch that cannot be read", func(t *testing.T) {
+		testLostWhileAway(t, func(w *world) { w.unreadable(w.topics.Live) })
+	})
+}
+
+func testLostWhileAway(t *testing.T, writeLast func(*world)) {
 	dir := t.TempDir()
 	inWorld(t, func(w *world) {
 		w.restartKafka(kfake.DataDir(dir), func() {})
@@ -31,15 +38,16 @@ func TestLostWhileAway(t *testing.T) {
 			}
 		}
 		publish("cat", "lost")
+		writeLast(w)
 		_, stop := w.feed()
-		time.Sleep(time.Second)
+		time.Sleep(5 * time.Second)
 		stop()
 
 		w.restartKafka(kfake.DataDir(dir), func() { cutAfterFirstBatch(w.T, dir, w.topics.Live) })
 		if err := w.cluster.MoveTopicPartition(w.topics.Live, 0, 0); err != nil { // begins an epoch
 			w.Fatal(err)
 		}
-		publish("new", "newer")
+		publish("new", "newer", "dog", "dog", "dog") // the partition grows beyond its old end
 		f, stop := w.feed()
 		time.Sleep(time.Second)
 		stop()

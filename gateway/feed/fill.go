@@ -99,8 +99,8 @@ func (f *Feed) readPast(ctx context.Context) error {
 			lost := (*kgo.ErrDataLoss)(nil) // after this error, the client has reset the offset by itself
 			if s := p.left[partition{topic, n}]; s != nil && !errors.As(err, &lost) {
 				failed = fmt.Errorf("read %s/%d: %w", topic, n, err)
-				if behind, err := unreadable.Behind(ctx, client, topic, n, s.next); err == nil {
-					s.next = behind // for the next attempt
+				if batch, _ := unreadable.Find(ctx, client, topic, n, s.next); batch != nil {
+					s.next = batch.End // for the next attempt
 				}
 			}
 		})

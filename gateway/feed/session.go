@@ -146,19 +146,21 @@ func (f *Feed) passOver(ctx context.Context, client *kgo.Client, at partition) b
 	if !known {
 		return false
 	}
-	behind, err := unreadable.Behind(ctx, client, at.topic, at.n, next)
-	if err != nil || behind == next {
+	batch, err := unreadable.Find(ctx, client, at.topic, at.n, next)
+	if err != nil || batch == nil {
 		return false
 	}
 	f.metrics.foreign.Inc()
-	f.cfg.Log.Warn("skipped a batch that cannot be read", "topic", at.topic, "partition", at.n, "from", next, "to",
-		behind)
+	f.cfg.Log.Warn("skipped a batch that cannot be read", "topic", at.topic, "partition", at.n, "from", next,
+		"to", batch.End)
 	f.mu.Lock()
-	f.next[at] = behind
+	f.next[at] = batch.End
 	f.mu.Unlock()
-	delete(f.epochs, at) // the batch's epoch is unknown; given an older epoch, Kafka would report a loss
+	f.epochs[at] = batch.Epoch
 	client.RemoveConsumePartitions(map[string][]int32{at.topic: {at.n}})
-	client.AddConsumePartitions(map[string]map[int32]kgo.Offset{at.topic: {at.n: kgo.NewOffset().At(behind)}})
+	client.AddConsumePartitions(map[string]map[int32]kgo.Offset{
+		at.topic: {at.n: kgo.NewOffset().At(batch.End).WithEpoch(batch.Epoch)},
+	})
 	return true
 }
 

@@ -24,26 +24,22 @@ import (
 // patience bounds the requests for one batch.
 const patience = 10 * time.Second
 
-// Behind checks the batch that a reader of a partition would get next; the argument
-// next is the reader's offset. If nobody can read the batch, Behind returns the offset
-// after it, from which the partition can be read again. Otherwise it returns the
-// reader's offset unchanged. To find out, it fetches the batch again, and uses the
-// client's decompressor.
-func Behind(ctx context.Context, cl *kgo.Client, topic string, partition int32, next int64) (int64, error) {
-	behind, _, err := Check(ctx, cl, topic, partition, next)
-	return behind, err
+// Batch describes a batch that nobody can read.
+type Batch struct {
+	End     int64 // the offset after the batch, from which the partition can be read again
+	Epoch   int32 // the leader epoch of the batch; -1 if its header cannot be trusted
+	Damaged bool  // its checksum shows that its bytes have changed since it was written
 }
 
-// Check is like [Behind]. It also reports whether the batch is damaged, that is, whether its checksum shows
-// that its bytes have changed since it was written.
-func Check(
-	ctx context.Context, cl *kgo.Client, topic string, partition int32, next int64,
-) (behind int64, damaged bool, err error) {
+// Find checks the batch that a reader of a partition would get next; the argument next is the
+// reader's offset. Find returns that batch if nobody can read it, and nil otherwise. To find
+// out, it fetches the batch again, and uses the client's decompressor.
+func Find(ctx context.Context, cl *kgo.Client, topic string, partition int32, next int64) (*Batch, error) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	listed, err := kadm.NewClient(cl).ListTopics(ctx, topic)
 	if err != nil {
-		return next, false, fmt.Errorf("find the leader of %s/%d: %w", topic, partition, err)
+		return nil, fmt.Errorf("find the leader of %s/%d: %w", topic, partition, err)
 	}
 	p := kmsg.NewFetchRequestTopicPartition()
 	p.Partition, p.FetchOffset = partition, next
@@ -54,36 +50,46 @@ func Check(
 	req.MaxBytes, req.Topics = 1, []kmsg.FetchRequestTopic{t}
 	answer, err := cl.Broker(int(listed[topic].Partitions[partition].Leader)).RetriableRequest(ctx, req)
 	if err != nil {
-		return next, false, fmt.Errorf("fetch a batch of %s/%d: %w", topic, partition, err)
+		return nil, fmt.Errorf("fetch a batch of %s/%d: %w", topic, partition, err)
 	}
 	resp, ok := answer.(*kmsg.FetchResponse)
 	if !ok || len(resp.Topics) == 0 || len(resp.Topics[0].Partitions) == 0 {
-		return next, false, fmt.Errorf("fetch a batch of %s/%d: the answer does not include the partition", topic, partition)
+		return nil, fmt.Errorf("fetch a batch of %s/%d: the answer does not include the partition", topic, partition)
 	}
 	got := &resp.Topics[0].Partitions[0]
 	decompressor, ok := cl.OptValue(kgo.WithDecompressor).(kgo.Decompressor)
 	if !ok {
-		return next, false, errors.New("the client has no decompressor")
+		return nil, errors.New("the client has no decompressor")
 	}
 	opts := kgo.ProcessFetchPartitionOpts{Offset: next, KeepControlRecords: true}
 	read, after := kgo.ProcessFetchPartition(opts, got, decompressor, nil)
 	if len(read.Records) > 0 || after > next || got.ErrorCode != 0 {
-		return next, false, kerr.ErrorForCode(got.ErrorCode)
+		return nil, kerr.ErrorForCode(got.ErrorCode)
 	}
-	batch, _ := recordbatch.Cut(got.RecordBatches)
-	return endOf(got.RecordBatches, next, got.HighWatermark), !recordbatch.Intact(batch), nil
+	return describe(got, next, listed[topic].Partitions[partition].LeaderEpoch), nil
 }
 
-// endOf returns the offset after the first batch of an answer. The argument next is the
-// offset that was fetched. If the header of the batch is damaged, too, endOf returns next+1.
-func endOf(batch []byte, next, limit int64) int64 {
-	const lastAt, header = 23, 61
-	if len(batch) < header {
-		return next // the answer has no batch
+// describe returns the first batch of an answer, or nil if the answer has none. The argument next is
+// the offset that was fetched. If the header states an impossible end, the batch ends at next+1.
+func describe(got *kmsg.FetchResponseTopicPartition, next int64, leaderEpoch int32) *Batch {
+	const epochAt, lastAt, header = 12, 23, 61
+	raw := got.RecordBatches
+	if len(raw) < header {
+		return nil
 	}
-	end := int64(binary.BigEndian.Uint64(batch)) + int64(binary.BigEndian.Uint32(batch[lastAt:])) + 1
-	if end <= next || end > limit {
-		return next + 1
+	whole, _ := recordbatch.Cut(raw)
+	b := &Batch{
+		End:     int64(binary.BigEndian.Uint64(raw)) + int64(binary.BigEndian.Uint32(raw[lastAt:])) + 1,
+		Epoch:   int32(binary.BigEndian.Uint32(raw[epochAt:])),
+		Damaged: !recordbatch.Intact(whole),
 	}
-	return end
+	if b.End <= next || b.End > got.HighWatermark {
+		b.End = next + 1
+	}
+	// A damaged header may state an epoch that is too old. Kafka would then report a loss that
+	// never happened. The present leader's epoch is always safe.
+	if b.Damaged && b.Epoch != leaderEpoch {
+		b.Epoch = -1
+	}
+	return b
 }
