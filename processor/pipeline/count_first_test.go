@@ -61,39 +61,59 @@ func TestTotalsWaitForTheProcessorWithTheStore(t *testing.T) {
 // came later have expired. The processor must end; the test follows both of its remedies.
 func TestOutdatedStoreCompletesNoChangelog(t *testing.T) {
 	race.SkipSlow(t)
-	for name, lost := range map[string]bool{"the last leader starts": false, "its folder is lost": true} {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				s := newStorage(t)
-				topics, older, newer := s.cfg.Topics, s.cfg.Stores, new(disks)
-				for _, stores := range []pipeline.Stores{older, newer} {
-					s.cfg.Stores = stores
-					s.start()
-					s.like("cat", 2)
-					time.Sleep(25 * time.Second) // until the counts are final
-					s.stop()
-				}
-				s.expireLikes()
-				s.deleteTopic(topics.Repartition)
-				s.deleteTopic(topics.Changelog)
-				s.cfg.Stores = older
-				s.refuses("start the processor that led the partition last")
-				s.cfg.Stores = newer
-				wantSum, wantTotal := uint64(5), uint64(5)
-				if lost {
-					for _, topic := range topics.Aggregations {
-						s.deleteTopic(topic)
-					}
-					s.cfg.Stores, wantSum, wantTotal = older, 1, 3
-				}
-				s.start()
-				s.like("cat", 1)
-				time.Sleep(time.Minute)
-				if sum, total := s.finals("cat"); sum != wantSum || total != wantTotal {
-					t.Errorf("final counts add up to %d, and the total is %d; want %d and %d", sum, total, wantSum, wantTotal)
-				}
-			})
+	cut := func(s *storage) { s.truncate(s.cfg.Topics.Changelog, s.partitionOf("cat"), 4) }
+	for name, tt := range map[string]outdatedStore{
+		"the changelog is deleted":                                     {func(s *storage) { s.deleteTopic(s.cfg.Topics.Changelog) }, true},
+		"the changelog has lost its end":                               {cut, true},
+		"the store is restored from a changelog that has lost its end": {cut, false},
+	} {
+		t.Run(name+", and the last leader starts", func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) { tt.run(t, false) })
 		})
+		t.Run(name+", and the last leader's folder is lost", func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) { tt.run(t, true) })
+		})
+	}
+}
+
+// outdatedStore is a case of [TestOutdatedStoreCompletesNoChangelog].
+type outdatedStore struct {
+	lose     func(*storage) // loses records of the changelog
+	hasStore bool           // the first processor to start still has its old store
+}
+
+func (tt outdatedStore) run(t *testing.T, folderLost bool) {
+	s := newStorage(t)
+	topics, older, newer := s.cfg.Topics, s.cfg.Stores, new(disks)
+	for _, stores := range []pipeline.Stores{older, newer} {
+		s.cfg.Stores = stores
+		s.start()
+		s.like("cat", 2)
+		time.Sleep(25 * time.Second) // until the counts are final
+		s.stop()
+	}
+	tt.lose(s)
+	s.expireLikes()
+	s.deleteTopic(topics.Repartition)
+	kept := uint64(2) // the likes that the outdated store has
+	if !tt.hasStore {
+		older, kept = new(disks), 0
+	}
+	s.cfg.Stores = older
+	s.refuses("start the processor that led the partition last")
+	s.cfg.Stores = newer
+	wantSum, wantTotal := uint64(5), uint64(5)
+	if folderLost {
+		for _, topic := range topics.Aggregations {
+			s.deleteTopic(topic)
+		}
+		s.cfg.Stores, wantSum, wantTotal = older, 1, kept+1
+	}
+	s.start()
+	s.like("cat", 1)
+	time.Sleep(time.Minute)
+	if sum, total := s.finals("cat"); sum != wantSum || total != wantTotal {
+		t.Errorf("final counts add up to %d, and the total is %d; want %d and %d", sum, total, wantSum, wantTotal)
 	}
 }
 

@@ -84,7 +84,7 @@ func (t *countTask) checkReplay(ctx context.Context, pos *window.Position) error
 			next, same = at.Next-at.Origin.Base, at.Origin.Topic == t.w.ids[topics.Ingestion]
 		}
 		if !same || next < start.Offset {
-			return stopf("%s/%d has lost its position, and the store count-%[2]d is outdated: to keep all counts, start the processor that led the partition last; if its COUNTER_DATA_DIR is lost, delete the topics %s, and start this processor again; the totals then lack the likes that are no longer in %s",
+			return stopf("%s/%d has lost its position or its end, and the store count-%[2]d is outdated: to keep all counts, start the processor that led the partition last; if its COUNTER_DATA_DIR is lost, delete the topics %s, and start this processor again; the totals then lack the likes that are no longer in %s",
 				topics.Changelog, t.partition, strings.Join(topics.Aggregations[:], ", "), topics.Ingestion)
 		}
 	}

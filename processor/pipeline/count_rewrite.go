@@ -108,7 +108,7 @@ func (t *countTask) reconcile(ctx context.Context, r *leadership, head state.Hea
 		last.Published = likes.Never
 	}
 	newer, err := t.findWritten(ctx, &head.Position) // another processor may have published since
-	if err == nil && newer && !found {
+	if err == nil && newer {
 		err = t.checkReplay(ctx, &head.Position)
 	}
 	if err != nil {

@@ -31,6 +31,9 @@ func (t *countTask) checkEnd(ctx context.Context, r *leadership, head *state.Hea
 	if err != nil || !ahead {
 		return err
 	}
+	if err := t.checkReplay(ctx, &r.position); err != nil {
+		return err
+	}
 	t.logWritten()
 	head.Position = r.position
 	return t.writePosition(ctx, r)
