@@ -1,4 +1,4 @@
-# Checks every change, and makes a release of each tag such as v1.2.3. It does the same as
+# Checks every change, and makes a release of each tag such as v1.2.3. This file does the same as
 # .github/workflows/ci.yml.
 default:
   image: golang:1.26-bookworm

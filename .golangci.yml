@@ -1,26 +1,26 @@
-# What `make check` demands of Go code beyond gofmt and vet. Nothing is on by default: each rule is
-# here for the reason beside it. deploy/lint.sh runs golangci-lint in a pinned version.
+# `make check` applies these rules to Go code, in addition to gofmt and vet. No linter is on by default,
+# and the comment beside each rule gives its reason. deploy/lint.sh runs a pinned version of golangci-lint.
 version: "2"
 
 linters:
   default: none
   enable:
-    - staticcheck # finds real mistakes, and holds names, doc comments and error texts to Go's conventions
-    - unused # code that nothing calls is read and maintained for nothing
+    - staticcheck # finds real mistakes, and checks that names, doc comments and errors follow Go's conventions
+    - unused # people waste time when they read and maintain unused code
     - errcheck # an ignored error can lose a like; write `_ =` where an error may be ignored
     - errorlint # errors are wrapped, so == and type assertions miss them
     - bodyclose # the body of a response keeps its connection until it is closed
     - containedctx # a context in a struct outlives the call that it belongs to
     - noctx # a request without a context cannot be stopped
-    - sloglint # logs are read by machines: fixed messages, keys in one form
+    - sloglint # programs read the logs, so messages must be fixed and keys must have one form
     - forbidigo # forbids functions that have a better replacement
     - lll # two files with short lines fit side by side on a screen
-    - misspell # one spelling, American, so that a search finds every use of a word
+    - misspell # only American spelling is allowed, so that a search finds every use of a word
     - unconvert # a conversion to the same type makes readers look for a reason
     - usestdlibvars # http.MethodGet, not "GET"
-    - predeclared # a variable named len or new makes the next line mean something else
-    - durationcheck # a duration times a duration is never meant
-    - wastedassign # a value that is never read is a mistake or a riddle
+    - predeclared # a variable named len or new hides the built-in function of that name
+    - durationcheck # multiplying two durations is always a mistake
+    - wastedassign # a value that is never read is a mistake, or at least confuses readers
     - nolintlint # an exception names its linter and its reason, and is removed when it is no longer needed
   settings:
     staticcheck:
@@ -29,21 +29,22 @@ linters:
         - -ST1000 # docs/architecture_test.go checks package comments
         - -ST1003 # names from outside, such as those of settings, keep their spelling
         - -ST1016 # a receiver's name may differ between a type's build variants
-        - -QF* # suggestions of taste
+        - -QF* # these suggestions are a matter of taste
     errcheck:
       exclude-functions:
-        # Output to a terminal or a test's buffer: nobody could act on its error.
+        # These functions write to a terminal or to a test's buffer, so nobody could act on an error.
         - fmt.Fprint
         - fmt.Fprintf
         - fmt.Fprintln
-        # Closing what has been read, or has already failed. A file that was written is closed with a check.
+        # An error from Close does not matter after reading, or after an earlier failure. Code that has
+        # written a file does check the error from Close.
         - (io.Closer).Close
         - (net.Listener).Close
         - (net.Conn).Close
         - (*net/http.Server).Close
         - (*os.File).Close
         - (*github.com/gorilla/websocket.Conn).Close
-        # These fail if the client has gone, and the next read of its connection reports that anyway.
+        # These methods fail if the client has gone. The next read from the connection then fails anyway.
         - (net/http.ResponseWriter).Write
         - (net.Conn).SetReadDeadline
         - (net.Conn).SetWriteDeadline
@@ -53,7 +54,7 @@ linters:
     sloglint:
       static-msg: true # a message that varies cannot be searched for or counted
       key-naming-case: snake # one form of keys
-      forbidden-keys: ["error", "reason", "answer", "e"] # an error is always under err
+      forbidden-keys: ["error", "reason", "answer", "e"] # the key of an error is always err
       no-mixed-args: true
     forbidigo:
       analyze-types: true
@@ -69,7 +70,7 @@ linters:
       tab-width: 4
     misspell:
       locale: US
-      ignore-rules: [distirbuted, strat] # the first is in a consumer group's original name, the second in a test of typos
+      ignore-rules: [distirbuted, strat] # these typos occur in a consumer group's name and in a test of typos
     nolintlint:
       require-explanation: true
       require-specific: true
@@ -84,7 +85,7 @@ linters:
       # A message stays in one piece, so that a search for its text finds it.
       - source: '"[^"]{60,}|`[^`]{60,}'
         linters: [lll]
-      # A setting and its meaning are one row, which becomes a row of docs/settings.md.
+      # A setting and its meaning stay on one line, which becomes a row of docs/settings.md.
       - path: ^settings/table
         source: '^\s+row\('
         linters: [lll]

@@ -1,4 +1,4 @@
-# All targets. `make` alone lists them; a line that begins with ##@ is a heading of that list.
+# `make` without arguments lists all targets. A line that begins with ##@ is a heading in that list.
 
 STORE  ?= auto ## the state store, rocksdb or memory; auto: RocksDB if it is available:  make run STORE=memory
 VIDEO  ?= 93f98662-8907-4f43-bb4c-280501481046 ## the video that is liked:  make like VIDEO=cat
@@ -15,15 +15,16 @@ DURATION ?= 1h ## how long the soak runs:  make soak DURATION=10m
 BENCH  ?= ## flags for the benchmark:  make bench BENCH="-work zipf -runs 1"
 OLD    ?= ## the commit to compare with:  make bench-compare OLD=HEAD~1
 WHAT   ?= throughput ## what bench-compare measures: throughput, latency, restore or gateway
-ROUNDS ?= 5 ## how many times bench-compare measures each side, in turn
+ROUNDS ?= 5 ## how many times bench-compare measures each of the two versions
 PEERS  ?= ## set to 1 to also measure Kafka Streams, with the scripts in PEERS_DIR:  make bench PEERS=1
 
-# The programs' settings (docs/settings.md) come from the environment and from config/.env, which
-# is created by cp config/.env.dev config/.env. Only the targets that run programs use them; tests set their own.
+# The programs' settings (docs/settings.md) come from the environment and from config/.env. To create
+# that file, run `cp config/.env.dev config/.env`. Only the targets that run programs use these settings.
+# Tests choose their own settings.
 ENV := deploy/env.sh
 
 # Programs are compiled for the RocksDB of this machine, or without RocksDB: deploy/deps.sh decides,
-# and deploy/go.sh runs go accordingly. Programs that never need cgo are built without it.
+# and deploy/go.sh runs go accordingly. Programs that never need cgo are built without cgo.
 override STORE := $(strip $(STORE))
 export STORE
 GO          := deploy/go.sh go
@@ -38,7 +39,7 @@ BUILD_PLAIN = deploy/deps.sh go && CGO_ENABLED=0 deploy/progress.sh "building: a
 help: ## this list
 	@awk -F '[:?].*## ' '/^##@ / { printf "\n%s\n", substr($$0, 5) } \
 		/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
-	@printf '\nVariables, each with an example and (its default)\n'
+	@printf '\nVariables; defaults are in parentheses\n'
 	@awk -F ' *[?]= *| *## *' '/^[A-Z_]+ *[?]=.*## / { printf "  %-13s %s%s\n", $$1, $$3, $$2 == "" ? "" : " (" $$2 ")" }' $(MAKEFILE_LIST)
 
 .DEFAULT:
@@ -107,7 +108,7 @@ stop-gateway: ## stop the gateway
 	@deploy/stop.sh gateway
 
 .PHONY: start-processor
-start-processor: ## processors 1 to N, each with its own state; running ones keep running
+start-processor: ## processors 1 to N, each with its own state; a processor that is already running is left alone
 	@$(ON_HOST) $(MAKE) --no-print-directory build
 	@$(START)/start.sh processor $(N)
 
@@ -142,7 +143,7 @@ test-kafka: deps ## exactly-once counting on a real Kafka, under kill -9: about 
 	$(GO) test ./chaos -count 1 -timeout 20m -v -args -kafka -kills 10
 
 .PHONY: test-kafka-kills
-test-kafka-kills: deps ## KILLS times, a random processor is killed, or its machine dies; how long do counts stand still?
+test-kafka-kills: deps ## kill a random processor or its machine KILLS times, and measure how long counts stand still
 	$(GO) test ./chaos -run TestKills -count 1 -timeout 0 -v -args -kafka -kills $(KILLS)
 
 .PHONY: test-kafka-long
@@ -152,11 +153,11 @@ test-kafka-long: deps ## test-kafka in full, on the oldest and the newest Kafka 
 	KAFKA_VERSION= $(GO) test ./chaos -count 1 -timeout 0 -v -args -kafka -long
 
 .PHONY: test-upgrade
-test-upgrade: deps ## upgrades under load: the last release to this checkout and back, and the oldest Kafka to the newest
+test-upgrade: deps ## under load, upgrade from the last release to this checkout and back, and from the oldest Kafka to the newest
 	$(GO) test ./chaos -run 'Upgrade$$' -count 1 -timeout 20m -v -args -kafka -long
 
 .PHONY: soak
-soak: deps ## count 1,000 likes/s on a real Kafka for DURATION: are memory, goroutines and disk flat?
+soak: deps ## count 1,000 likes/s on a real Kafka for DURATION: do memory, goroutines or disk use grow?
 	$(GO) test ./chaos -run TestSoak -count 1 -timeout 0 -v -args -soak $(DURATION) -keep $(CURDIR)/data/soak
 
 .PHONY: test-clients
@@ -193,7 +194,7 @@ check-security: ## known vulnerabilities in what is shipped, by govulncheck and 
 	@deploy/vulnerabilities.sh
 
 .PHONY: simulate
-simulate: deps ## SEEDS random runs with crashes, each checked against a plain recount
+simulate: deps ## simulate SEEDS random runs with crashes, and check each run against a plain recount
 	$(GO) test -tags synctests ./simulation -count 1 -timeout 0 -args -seeds $(SEEDS)
 
 ##@ Is it fast? On a separate Kafka, from its jars
@@ -240,7 +241,7 @@ bench-gateway: build ## 10,000 viewers: memory, CPU and latency, compared with t
 	@deploy/bench-gateway.sh $(BENCH)
 
 .PHONY: bench-function
-bench-function: ## the Lambda: its start, a warm like compared with a plain produce, its memory; also in SAM's emulator
+bench-function: ## the Lambda's start time, memory, and time per like compared with a plain Kafka producer; also in SAM's emulator
 	@deploy/deps.sh go
 	@deploy/lambda.sh own
 	@$(GO) build -o dist/bench-function ./bench/function
@@ -275,7 +276,7 @@ build-lambda: ## dist/videos/bootstrap, videos.zip and videos.yaml: what Lambda 
 	@deploy/lambda.sh $(if $(filter own,$(ARCH)),$$(uname -m),$(ARCH))
 
 .PHONY: release
-release: ## VERSION, built from the last commit for Linux, macOS, Windows, containers and Lambda:  make release VERSION=v1.2.3
+release: ## build the release VERSION from the last commit, for Linux, macOS, Windows, containers and Lambda:  make release VERSION=v1.2.3
 	@deploy/deps.sh go
 	@deploy/release.sh "$(strip $(VERSION))"
 

@@ -1,19 +1,19 @@
-# Everything in containers: Kafka, the API, the processors and the gateways.
+# This file runs everything in containers: Kafka, the API, the processors and the gateways.
 #
-#   docker compose up --build --detach                       start it; it is back after a reboot
-#   docker compose up --detach --scale processor=5           with five processors instead of two
-#   docker compose run --rm counter status                   what is wrong, and what to do; --help lists more
-#   docker compose --profile monitoring up --detach          with Prometheus and Grafana; down needs the same flag
+#   docker compose up --build --detach                       start it; it also starts again after a reboot
+#   docker compose up --detach --scale processor=5           run five processors instead of two
+#   docker compose run --rm counter status                   show problems and remedies; --help lists all commands
+#   docker compose --profile monitoring up --detach          add Prometheus and Grafana; "down" needs this --profile too
 #   docker compose down --remove-orphans                     stop it, and keep the counts
 #   docker compose down --remove-orphans --volumes           stop it, and delete the counts
 #
 #   likes        http://localhost:3000/dev/videos/ID/likes
-#   the page     http://localhost:8000, and from a second gateway :8001
-#   Kafka        localhost:9094; on the network main-net kafka.broker.1.local:9092
-#   dashboards   http://localhost:3030, and Prometheus :9090, with the profile monitoring
+#   the page     http://localhost:8000; the second gateway serves it on port 8001
+#   Kafka        localhost:9094; containers on the network main-net use kafka.broker.1.local:9092
+#   dashboards   http://localhost:3030; Prometheus is on port 9090. Both need --profile monitoring
 #
-# Settings come from config/.env.prod. If config/.env exists, its settings take precedence, and those below take
-# precedence over both. With RUNNER=docker, the Makefile uses the same compose project, so you can mix make and
+# Settings come from config/.env.prod. If config/.env exists, its settings take precedence. The settings in this file
+# override both files. With RUNNER=docker, the Makefile uses this compose project, so you can mix make and
 # docker compose commands. deploy/docker/three.yml is the same fleet with three brokers.
 name: distributed-counter
 
@@ -66,14 +66,14 @@ services:
     <<: *service
     image: apache/kafka:${KAFKA_VERSION:-4.4.0}
     hostname: kafka.broker.1.local
-    mem_limit: 2g # for the Java heap below, and cached pages of files
+    mem_limit: 2g # room for the Java heap (KAFKA_HEAP_OPTS) and for the page cache
     networks: {main-net: {aliases: [kafka.broker.1.local]}}
     ports: ["127.0.0.1:${KAFKA_PORT:-9094}:9094"]
     volumes: ["kafka:/var/lib/kafka/data"]
     tmpfs: [/etc/kafka/secrets, /mnt/shared/config] # empty; otherwise each would become an anonymous volume
     stop_grace_period: 60s
-    # As soon as one setting is given, the image ignores all its defaults. So this list is complete. The settings are the
-    # same as in deploy/kafka/nodes.sh.
+    # As soon as one setting is given, the image ignores all its defaults, so this list has to be complete. The
+    # settings match those in deploy/kafka/nodes.sh.
     environment:
       KAFKA_NODE_ID: 1
       KAFKA_PROCESS_ROLES: broker,controller
@@ -104,9 +104,9 @@ services:
       retries: 5
       start_period: 180s # for slow machines; Kafka is healthy as soon as it answers
 
-  # All replicas share one volume, and each takes the first folder in it that no other has locked. So after a restart, a
-  # replica finds a folder with state, and reads only what is new. The lock is held until the process ends, however it
-  # ends.
+  # All replicas share one volume, and each takes the first folder in it that no other replica has locked. A restarted
+  # replica therefore finds a folder with state, and reads only the newer records from Kafka. The lock is released
+  # when the process ends for any reason.
   processor:
     <<: *program
     image: distributed-counter/processor
@@ -134,7 +134,8 @@ services:
     ports: ["${GATEWAY_2_PORT:-8001}:8000"]
     volumes: ["gateway-2:/data"]
 
-  # For operators, one command at a time. It starts no other service, because it has to show which ones are down.
+  # Operators use this service to run one command at a time. It starts no other service, because "counter status" has
+  # to show which services are down.
   counter:
     <<: *program
     profiles: [operator]
@@ -145,7 +146,7 @@ services:
     mem_limit: 2g
     environment: {<<: *environment, GOMEMLIMIT: 1800MiB}
 
-  # Keeps metrics for 15 days, and has the alerts of deploy/prometheus/rules.yml.
+  # Prometheus keeps metrics for 15 days, and evaluates the alerts in deploy/prometheus/rules.yml.
   prometheus:
     <<: *monitoring
     image: prom/prometheus:v3.15.1
@@ -153,7 +154,8 @@ services:
     ports: ["127.0.0.1:${PROMETHEUS_PORT:-9090}:9090"]
     volumes: ["./deploy/prometheus:/etc/prometheus:ro", "prometheus:/prometheus"]
 
-  # Anybody on this machine may look, and nobody can log in. It keeps nothing: the dashboards are in deploy/grafana.
+  # Anybody on this machine may view the dashboards, and nobody can log in. Grafana keeps no state: it reads the
+  # dashboards from deploy/grafana.
   grafana:
     <<: *monitoring
     image: grafana/grafana:13.2.4
@@ -175,12 +177,12 @@ services:
 networks:
   main-net:
     name: ${NETWORK:-main-net}
-    external: ${NETWORK_IS_MINE:-false} # true if you have created it yourself: docker network create main-net
+    external: ${NETWORK_IS_MINE:-false} # true if you created the network yourself: docker network create main-net
     ipam: {config: [{subnet: "${SUBNET:-172.30.0.0/16}"}]}
 
 volumes:
   kafka:
   processors:
-  gateway-1: # copies of counts in Kafka
+  gateway-1: # holds only copies of counts that are also in Kafka
   gateway-2:
   prometheus:

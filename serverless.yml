@@ -1,11 +1,12 @@
-# Deploys the Lambda with the Serverless Framework, or its maintained fork osls (see package.json). It is a
-# REST API, as in template.yaml. "make start-serverless" runs it on this machine, at http://localhost:3000/dev.
+# Deploys the Lambda with the Serverless Framework, or its maintained fork osls (see package.json). The Lambda is behind
+# a REST API, as in template.yaml. "make start-serverless" runs the Lambda on this machine, at
+# http://localhost:3000/dev.
 #
 #   make build-lambda ARCH=arm64
 #   npx serverless deploy --stage prod --param kafkaBrokers=HOST:PORT,…
 service: distributed-counter
 
-# --param NAME=VALUE changes one of these.
+# --param NAME=VALUE changes one of these parameters.
 params:
   default:
     architecture: arm64 # x86_64 with make build-lambda ARCH=x86_64
@@ -13,21 +14,21 @@ params:
     memorySize: 256 # MB; more memory also gives the function more CPU
     timeout: 10 # seconds; a like is answered after COUNTER_API_DEADLINE (4s) at the latest
     # How many instances of the function may run at the same time. This bound protects the brokers. The instances are
-    # reserved from the account's concurrency limit. If that limit is 10, as in a new account, set 0 to reserve none.
+    # reserved from the account's concurrency limit. If that limit is 10, as in a new account, set this parameter to 0,
+    # which reserves no instances.
     # Each instance has its own Kafka client, with up to three connections to each broker: one to write, one for
     # other requests, and one to find the brokers at the start and after an outage. So 100 instances have at most
     # 300 connections per broker; with IAM, Amazon MSK accepts 3000 connections, and 100 new ones a second.
     # If a like takes 25 ms, 100 instances answer about 4000 likes a second.
     concurrency: 100
-    # How many requests the API accepts per second, and at one instant (burst); more
-    # are answered 429. Set both to what the instances allowed by "concurrency" can
-    # answer. With higher values Lambda would refuse requests, and the API would
-    # answer 500.
+    # How many requests the API accepts per second, and at one instant (burst). Further requests get status 429. Set
+    # both values no higher than the instances can handle; "concurrency" limits the number of instances. With higher
+    # values Lambda would refuse requests, and the API would answer 500.
     requestsPerSecond: 4000
     burst: 100
     origins: "*" # the websites whose pages may use the API from a browser
 
-    # host:port of some brokers, separated by commas. There is no default, since any would be wrong. Serverless
+    # host:port of some brokers, separated by commas. There is no default, since any default would be wrong. Serverless
     # offline uses the brokers in this machine's settings.
     kafkaBrokers: ""
     kafkaTls: "off"
@@ -38,7 +39,7 @@ params:
     # "username" and "password", the format that Amazon MSK uses for SCRAM. The function
     # reads the secret for each new connection, so a new password needs no deployment.
     kafkaSecret: ""
-    kafkaSecretKey: "" # the ARN of the KMS key that encrypts the secret, if it is not the account's own
+    kafkaSecretKey: "" # the ARN of the KMS key that encrypts the secret, if it is not the default key
     # For aws-msk-iam: the ARN of the cluster to which the function's role may write likes.
     mskCluster: ""
     # If the brokers are in a VPC, as those of Amazon MSK are: the subnets and security
@@ -102,7 +103,7 @@ resources: ${file(./deploy/resources.js)} # throttling, and resources that depen
 
 plugins:
   - ./deploy/preflight.js # refuses to package a function that could not work
-  - ./functions/offline # runs the function, which serverless-offline cannot do; must be listed before that plugin
+  - ./functions/offline # runs the function, since serverless-offline cannot; must be listed before that plugin
   - serverless-offline
 
 custom:

@@ -1,11 +1,11 @@
-# The Lambda by AWS SAM: a REST API, as in serverless.yml.
+# This template deploys the Lambda with AWS SAM. Like serverless.yml, it creates a REST API.
 #
 #   make build-lambda                                 for this machine's architecture
 #   sam local start-api                               http://localhost:3001, without the stage in the path
 #   make build-lambda ARCH=arm64                      for AWS
-#   sam deploy --guided --stack-name likes            asks for the brokers, and for each value with a default
+#   sam deploy --guided --stack-name likes            asks for each parameter; only the brokers have no default
 #
-# sam runs and deploys dist/videos.yaml (samconfig.toml), which make build-lambda generates from this file.
+# "make build-lambda" generates dist/videos.yaml from this file. sam runs and deploys that file (see samconfig.toml).
 AWSTemplateFormatVersion: "2010-09-09"
 Transform: AWS::Serverless-2016-10-31
 Description: Takes likes over HTTP and puts each durably into Kafka.
@@ -21,17 +21,17 @@ Parameters:
     AllowedValues: [provided.al2, provided.al2023]
     Description: >-
       AWS creates new functions on provided.al2 until January 31, 2027, and updates existing ones until March 2, 2027.
-      The same bootstrap runs on both.
+      The function's executable, named bootstrap, runs on both runtimes.
   Architecture:
     Type: String
     Default: arm64
     AllowedValues: [arm64, x86_64]
-    Description: The architecture of the bootstrap, as set by ARCH in make build-lambda. dist/videos.yaml allows no other.
+    Description: The architecture for which "make build-lambda ARCH=…" built the function. dist/videos.yaml allows only that.
   KafkaBrokers:
     Type: String
     AllowedPattern: '[^:,\s]+:\d+(,[^:,\s]+:\d+)*'
     ConstraintDescription: host:port of some brokers, separated by commas
-    Description: host:port of some brokers, separated by commas. There is no default, since any would be wrong.
+    Description: host:port of some brokers, separated by commas. This parameter has no default.
   KafkaTls:
     Type: String
     Default: "off"
@@ -40,23 +40,23 @@ Parameters:
     Type: String
     Default: ""
     Description: >-
-      The PEM file of the certificate authority that signed the brokers' certificates, if the system does not trust it.
-      Put the file beside the bootstrap, as dist/videos/ca.pem, and enter ca.pem. Amazon MSK needs none.
+      The PEM file of the authority that signed the brokers' certificates. Only an authority that the system does not
+      trust needs this file, so Amazon MSK does not. Save the file as dist/videos/ca.pem, and enter ca.pem.
   KafkaSasl:
     Type: String
     Default: none
     AllowedValues: [none, plain, scram-sha-256, scram-sha-512, aws-msk-iam]
-    Description: plain and scram-… need KafkaSecret, aws-msk-iam needs MskCluster. All of these need KafkaTls on.
+    Description: For plain or scram-…, set KafkaSecret. For aws-msk-iam, set MskCluster. In both cases, set KafkaTls to "on".
   KafkaSecret:
     Type: String
     Default: ""
     Description: >-
       The ARN of a secret in Secrets Manager with the fields username and password (Amazon MSK's format for SCRAM).
-      The function reads it for each new connection, so a new password needs no deployment.
+      The function reads the secret for each new connection, so a new password needs no deployment.
   KafkaSecretKey:
     Type: String
     Default: ""
-    Description: The ARN of the KMS key that encrypts the secret; empty for the default key, which Amazon MSK does not accept.
+    Description: The ARN of the KMS key that encrypts the secret. Empty means the default key. Amazon MSK does not accept that key.
   MskCluster:
     Type: String
     Default: arn:aws:kafka:::cluster/none/none
@@ -81,13 +81,13 @@ Parameters:
     Default: 256
     MinValue: 128
     MaxValue: 10240
-    Description: MB; more memory also gives the function more CPU.
+    Description: The function's memory in MB. More memory also gives the function more CPU.
   Timeout:
     Type: Number
     Default: 10
     MinValue: 6
     MaxValue: 29
-    Description: Seconds; a like is answered after COUNTER_API_DEADLINE (4s) at the latest.
+    Description: The function's time limit in seconds. The function answers a like within COUNTER_API_DEADLINE (4s).
   Concurrency:
     Type: Number
     Default: 100
@@ -98,20 +98,20 @@ Parameters:
       instance has its own Kafka client, with up to three connections to each broker: one to write, one for other
       requests, and one to find the brokers at the start and after an outage. So 100 instances have at most 300
       connections per broker. With IAM, a broker of Amazon MSK accepts 3000 connections, and 100 new ones a second. If a
-      like takes 25 ms, 100 instances answer some 4000 a second.
+      like takes 25 ms, 100 instances answer about 4000 likes a second.
   RequestsPerSecond:
     Type: Number
     Default: 4000
     MinValue: 1
-    Description: How many requests per second the API accepts; more are answered 429. Set it to what Concurrency can answer.
+    Description: How many requests per second the API accepts; excess requests get status 429. Choose a rate that the instances (Concurrency) can handle.
   Burst:
     Type: Number
     Default: 100
     MinValue: 1
     Description: >-
-      How many requests the API accepts at one instant. Set it to at most Concurrency, or to at most the account's limit
-      if Concurrency is 0. Then the API answers excess requests with 429. With a higher value Lambda would refuse
-      requests, and the API would answer 500.
+      How many requests the API accepts at one instant. Excess requests get status 429. The value must not exceed
+      Concurrency or, if Concurrency is 0, the account's limit. With a higher value, Lambda would refuse
+      requests, and the API would answer them with status 500.
 
   # The features below cost money, and are off by default.
   RequestsPerAddress:
@@ -119,8 +119,8 @@ Parameters:
     Default: 0
     MinValue: 0
     Description: >-
-      How many requests AWS WAF lets through from one address in five minutes; more are answered 429. 0 sets no bound and
-      creates no firewall; any other value must be at least 10.
+      How many requests AWS WAF lets through from one address in five minutes; excess requests get status 429.
+      The value 0 sets no bound and creates no firewall. Any other value must be at least 10.
   AlarmTopic:
     Type: String
     Default: ""
@@ -129,7 +129,7 @@ Parameters:
     Type: String
     Default: "off"
     AllowedValues: ["off", "on"]
-    Description: With on, AWS X-Ray traces a sample of the requests.
+    Description: If set to "on", AWS X-Ray traces a sample of the requests.
   Collector:
     Type: String
     Default: ""
@@ -141,21 +141,21 @@ Parameters:
     Default: "off"
     AllowedValues: ["off", "on"]
     Description: >-
-      With on, the API logs each request. API Gateway needs a role for that. Set the role once per account and region,
+      If set to "on", the API logs each request. API Gateway needs a role for that. Set the role once per account and region,
       as "CloudWatch log role ARN" in the settings of API Gateway.
   # [versions: only with make build-lambda VERSIONS=on
   ProvisionedConcurrency:
     Type: Number
     Default: 0
     MinValue: 0
-    Description: How many instances wait for requests, so that no client waits for a cold start; at most Concurrency.
+    Description: How many instances are kept ready, so that no client waits for a cold start. It must not exceed Concurrency.
   GradualDeployment:
     Type: String
     Default: "false"
     AllowedValues: ["false", "true"]
     Description: >-
-      With true, a new version gets a tenth of the requests for five minutes, and then all. If an alarm goes off meanwhile,
-      the old version gets all requests again. Alarms exist only if AlarmTopic is set.
+      If set to "true", a new version gets a tenth of the requests for five minutes, and then all requests. If an alarm
+      goes off in those minutes, the old version gets all requests again. Alarms exist only if AlarmTopic is set.
   # versions]
 
 Conditions:
@@ -195,12 +195,12 @@ Resources:
         - !Ref AWS::NoValue
       Cors:
         AllowOrigin: !Sub "'${Origin}'"
-        # Without AllowMethods each path allows the methods that it has.
-        # The same headers as in functions/api/cors.go.
+        # AllowMethods is not set, so each path allows the methods that are defined for it.
+        # The headers must match the list in functions/api/cors.go.
         AllowHeaders: "'accept,content-type,x-requested-with,traceparent,tracestate,baggage,sentry-trace,authorization,idempotency-key'"
         MaxAge: "'600'"
-      # Pages must also be able to read the answers of API Gateway itself, such as 429. Without this header, a page could
-      # not distinguish them from a lost connection.
+      # Pages must also be able to read the answers of API Gateway itself, such as 429. Without the header below, a page
+      # could not distinguish such an answer from a lost connection.
       GatewayResponses:
         DEFAULT_4XX:
           ResponseParameters:
@@ -234,7 +234,7 @@ Resources:
       LoggingConfig:
         LogGroup: !Ref Log
         LogFormat: JSON
-        SystemLogLevel: WARN # three lines for each request would cost more than the request
+        SystemLogLevel: WARN # at INFO, Lambda logs three lines per request, which cost more than the request
       Tracing: !If [IsTraced, Active, PassThrough]
       # [versions
       AutoPublishAlias: live
@@ -253,7 +253,7 @@ Resources:
         - InVpc
         - {SubnetIds: !Ref Subnets, SecurityGroupIds: !Ref SecurityGroups}
         - !Ref AWS::NoValue
-      # AWS's extension that reads the secret, in its newest version.
+      # The layer is the newest version of the AWS extension that reads the secret.
       Layers:
         - !If
           - HasSecret
@@ -288,7 +288,7 @@ Resources:
           Type: Api
           Properties: {RestApiId: !Ref Api, Path: /videos/metadata, Method: get}
 
-  # What the function needs, and nothing else.
+  # The role grants only the rights that the function needs.
   Role:
     Type: AWS::IAM::Role
     Properties:
@@ -345,8 +345,8 @@ Resources:
                     - ec2:DeleteNetworkInterface
                     - ec2:AssignPrivateIpAddresses
                     - ec2:UnassignPrivateIpAddresses
-                  Resource: "*" # Lambda needs these rights before a network interface exists that could be named
-                # Lambda needs these rights, the function's code does not.
+                  Resource: "*" # no network interface can be named here, because Lambda has yet to create it
+                # Only the Lambda service needs these rights, so they are denied to the function's code.
                 - Effect: Deny
                   Action: *interfaces
                   Resource: "*"
@@ -423,7 +423,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Condition: HasAlarms
     Properties:
-      AlarmDescription: The function ended without an answer, which it never should. Its log has the reason.
+      AlarmDescription: The function ended without an answer. This should never happen. The function's log has the reason.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: &function [{Name: FunctionName, Value: !Ref VideosFunction}]

@@ -73,7 +73,7 @@ func TestNoChecksIsReady(t *testing.T) {
 	none.Remove()
 }
 
-// Run with the race detector: parts change their checks during reports.
+// Parts may change their checks while a report is being made. Run this test with the race detector.
 func TestHealthIsSafeForConcurrentUse(t *testing.T) {
 	var health admin.Health
 	var wg sync.WaitGroup

@@ -9,7 +9,7 @@ import (
 // Health is the state of a process, made up of its checks. The zero value has
 // no checks and is ready. It is safe for concurrent use.
 type Health struct {
-	mu     sync.Mutex // guards checks, and the state, the reason and the note of each
+	mu     sync.Mutex // guards the field checks, and the state, reason and note of each Check
 	checks []*Check
 }
 
@@ -50,7 +50,7 @@ func (c *Check) ReadyWith(note string) { c.set(ready, "", note) }
 // for people.
 func (c *Check) NotReady(reason string) { c.set(notReady, reason, "") }
 
-// Remove deletes the check. A part that has ended as planned calls it.
+// Remove deletes the check. A part calls Remove when it has ended as planned.
 func (c *Check) Remove() {
 	if c == nil {
 		return

@@ -17,7 +17,7 @@ import (
 )
 
 // NewRegistry returns a registry with the metrics of the Go runtime and of the
-// process. Parts add their own.
+// process. The parts of the process add their own metrics.
 func NewRegistry() *prometheus.Registry {
 	r := prometheus.NewRegistry()
 	r.MustRegister(collectors.NewGoCollector(),
@@ -39,7 +39,8 @@ const writeTimeout = 2 * time.Minute
 
 // Serve answers requests until ctx ends, and then returns nil. It logs its
 // address, since with port 0 the system chooses the port. Profiles are always
-// enabled: a restart to enable them would end the very process that misbehaves.
+// enabled. If enabling them took a restart, that restart would end the process
+// that the operator wants to examine.
 func Serve(ctx context.Context, cfg Config) error {
 	if cfg.Log == nil {
 		cfg.Log = slog.New(slog.DiscardHandler)

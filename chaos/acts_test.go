@@ -10,22 +10,23 @@ import (
 	"testing"
 )
 
-// act is something that others do to Kafka. It also checks how the processors react.
-// They must report a hold-up for as long as they are held up, and in the end everything
-// that Kafka has kept must be counted once. After an act, the counter must still count.
+// act is something that an administrator, an operator or another program does to Kafka. Its
+// function also checks how the processors react. While the processors cannot count, they
+// must report that they are held up. In the end, every like that Kafka has kept must be
+// counted once. After an act, new likes must still be counted.
 type act struct {
 	name string
 	do   func(t *tenant)
 }
 
-// destructive lists the acts that delete data that an audit needs: likes, final counts, or the totals of videos.
+// destructive lists the acts after which no audit is possible, because they delete likes, final counts or totals.
 var destructive = []string{"ingestion-made-anew", "final-counts-deleted", "count-anew", "records-deleted", "adopt"}
 
 func acts() []act { return slices.Concat(administratorsActs, strangersActs, operatorsActs) }
 
-// TestAccidents shows that a counter survives what others do to its Kafka, and
+// TestAccidents shows that a counter survives every act, and that it survives
 // losses of data on its broker's disk. Each case has a counter of its own; all
-// share a broker.
+// cases share one broker.
 func TestAccidents(t *testing.T) {
 	random := rand.New(rand.NewPCG(needKafka(t), 0))
 	bin := build(t, nil, "./processor", "./counter")
@@ -34,11 +35,11 @@ func TestAccidents(t *testing.T) {
 	t.Run("losses", func(t *testing.T) { testLosses(t, b, bin, random, losses) })
 }
 
-// sequenceLength is how many accidents in a row a counter has in TestSequences.
+// sequenceLength is the number of acts that TestSequences runs against each counter.
 const sequenceLength = 5
 
-// TestSequences lets several accidents happen to the same counter, one after the
-// other, as the seed chooses them.
+// TestSequences runs several acts against one counter, one after the
+// other. The seed determines the acts and their order.
 func TestSequences(t *testing.T) {
 	random := rand.New(rand.NewPCG(needLong(t), 0))
 	bin := build(t, nil, "./processor", "./counter")
@@ -54,8 +55,8 @@ func TestSequences(t *testing.T) {
 	all.Wait()
 }
 
-// atOnce bounds the counters that share a broker at the same time. They wait
-// most of the time, but more of them would starve a broker on few cores.
+// atOnce is the largest number of counters that share a broker at a time. The counters are mostly
+// idle, but on a machine with few cores, a larger number would leave the broker too little CPU.
 const atOnce = 8
 
 // testActs runs each act against a counter of its own.

@@ -28,15 +28,15 @@ var administratorsActs = []act{
 
 func deadLettersMadeAnew(t *tenant) {
 	t.createTopic(t.topics.Dead, t.deleteTopic(t.topics.Dead))
-	t.incomplete = t.incomplete || t.dead > 0 // an audit would miss the deleted letters
+	t.incomplete = t.incomplete || t.dead > 0 // an audit would report the deleted dead letters as missing
 	t.dead = 0
 	t.produce(t.topics.Ingestion, &kgo.Record{})
 	t.awaitDead(1)
 }
 
 // ingestionMadeAnew replaces the ingestion topic, while the positions still have offsets
-// of the old topic. The new topic is at first shorter than the old one was, and then
-// longer.
+// of the old topic. At first the new topic has fewer records than the old one had. Later
+// it has more.
 func ingestionMadeAnew(t *tenant) {
 	t.count(100)
 	t.createTopic(t.topics.Ingestion, t.deleteTopic(t.topics.Ingestion))
@@ -78,7 +78,7 @@ func runningCountsInOnePartition(t *tenant) {
 	t.awaitAllRunning()
 }
 
-// finalCountsDeleted deletes a topic of final counts. The processor must log that, and
+// finalCountsDeleted deletes a topic of final counts. The processor must log the deletion, and
 // create the topic again.
 func finalCountsDeleted(t *tenant) {
 	began, topic := time.Now(), t.topics.Finals[1]
@@ -109,7 +109,7 @@ func finiteRetention(t *tenant) {
 
 // countAnew deletes the positions topic, the repartition topic and the changelog, but keeps the store.
 func countAnew(t *tenant) {
-	t.like(40) // read, but not yet in final counts
+	t.like(40) // these likes are not in any final count yet
 	t.stop()
 	for _, topic := range []string{t.topics.Positions, t.topics.Repartition, t.topics.Changelog} {
 		t.deleteTopic(topic)
@@ -154,7 +154,7 @@ func quota(t *tenant) {
 	t.awaitCounts()
 }
 
-// groupDeleted deletes PARTITION's consumer group: no count depends on its offsets.
+// groupDeleted deletes PARTITION's consumer group. This must do no harm, since no count depends on the group's offsets.
 func groupDeleted(t *tenant) {
 	t.like(20)
 	t.stop()

@@ -12,7 +12,7 @@ import (
 // plan is the configuration with which a topic was created.
 type plan struct {
 	partitions int32
-	settings   map[string]*string // the topic's own, without the broker's defaults
+	settings   map[string]*string // settings made for this topic, without the broker's defaults
 	deleted    kadm.TopicID       // id of the topic that was deleted
 }
 
@@ -42,9 +42,9 @@ func (w *world) deleteTopic(topic string) plan {
 	return p
 }
 
-// createTopic creates a deleted topic again, with the configuration p. A
-// processor may have created it first; that is no error. Kafka may take a
-// moment to forget the old topic, and to know the new one everywhere.
+// createTopic creates a deleted topic again, with the configuration p. A processor may have
+// created it first; that is no error. Kafka may need a moment to replace the old topic in
+// its metadata, so createTopic waits until the new topic is listed.
 func (w *world) createTopic(topic string, p plan) {
 	w.Helper()
 	eventually(w.T, patience, "the topic is created", func() bool {

@@ -29,9 +29,9 @@ func lastRecord(log []byte) (last int) {
 	return last
 }
 
-// cutBatches returns how many bytes of a log to keep: at most the given fraction. No
-// transaction is open at the end of the kept bytes. It also returns the range of offsets
-// that the cut loses: the first lost offset, and the end offset of the whole log.
+// cutBatches chooses where to cut off a log, and returns the number of bytes before the cut.
+// These bytes are at most the given fraction of the log, and no transaction is open at their end.
+// The results from and to are the first offset that the cut loses, and the end offset of the whole log.
 func cutBatches(log []byte, keep float64) (kept int, from, to int64) {
 	open := make(map[uint64]bool) // by producer id
 	for at := 0; at+header <= len(log); {
@@ -61,11 +61,11 @@ func appendBatch(log []byte, offset, producer int64, attributes int16) []byte {
 	return b.AppendTo(log)
 }
 
-// A cut leaves no transaction open. Otherwise the end of the transaction would
+// A cut must leave no transaction open. Otherwise the end of the transaction would
 // never come, and readers of committed records would wait for it forever.
 func TestCutBatches(t *testing.T) {
 	var log []byte
-	var ends []int // of each batch
+	var ends []int // the position at which each batch ends
 	for i, b := range []struct {
 		producer   int64
 		attributes int16

@@ -47,7 +47,7 @@ func (w *world) sendBombs(topic string, size, n int) {
 }
 
 // sendBatch sends a record batch to partition 0 of a topic, n times. It reports whether the broker
-// has set the time of the last batch.
+// has given the last batch its own timestamp (LogAppendTime).
 func (w *world) sendBatch(topic string, batch []byte, n int) (appendTime bool) {
 	w.Helper()
 	// Limit the version, since later versions of a produce request identify topics by id, not by name.
@@ -73,7 +73,7 @@ func (w *world) sendBatch(topic string, batch []byte, n int) (appendTime bool) {
 	return appendTime
 }
 
-// rawBatch returns a record batch with one record, which is encoded already.
+// rawBatch returns a record batch with one record. The caller passes the record in encoded form.
 func rawBatch(attributes int16, record []byte) []byte {
 	const noProducer = -1
 	now := time.Now().UnixMilli()
@@ -89,8 +89,8 @@ func rawBatch(attributes int16, record []byte) []byte {
 	return raw
 }
 
-// bombFrame returns a zstd frame (RFC 8878) with one record. The value consists
-// of run-length blocks: a byte, and how often it is repeated.
+// bombFrame returns a zstd frame (RFC 8878) with one record. The record's value consists
+// of run-length blocks, each of which holds one byte and the number of its repetitions.
 func bombFrame(size int) []byte {
 	const raw, repeated, largest = 0, 1, 128 << 10
 	block := func(frame []byte, kind, size, last int, content ...byte) []byte {

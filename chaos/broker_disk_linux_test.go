@@ -8,9 +8,9 @@ import (
 	"time"
 )
 
-// TestBrokersDiskFull fills the disks of two of three brokers, one after the other. Without
-// the first broker, counting goes on. Without both, the processor reports a hold-up. Once
-// the brokers have space and run again, every like is counted once.
+// TestBrokersDiskFull fills the disks of two of three brokers, one after the other. When one
+// broker has failed, counting goes on. When two have failed, the processor reports that it
+// is held up. Once the brokers have space and run again, every like is counted once.
 func TestBrokersDiskFull(t *testing.T) {
 	needLong(t)
 	dir := workDir(t)
@@ -21,7 +21,7 @@ func TestBrokersDiskFull(t *testing.T) {
 	w := newTenant(t, brokers[0], build(t, nil, "./processor", "./counter"), "COUNTER_REPLICATION=3")
 	w.begin()
 
-	w.like(20) // the disk gets full while they are counted
+	w.like(20) // the disk gets full while these likes are being counted
 	free2 := brokers[1].fillDisk()
 	w.awaitLeaders()
 	w.count(20)
@@ -52,7 +52,7 @@ func (w *world) awaitLeaders() {
 	})
 }
 
-// fillDisk fills the broker's disk, and waits until the broker has ended because of that.
+// fillDisk fills the broker's disk, and waits until the broker has ended for lack of space.
 // It returns a function that frees the space.
 func (b *broker) fillDisk() (free func()) {
 	b.t.Helper()

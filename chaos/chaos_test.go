@@ -40,7 +40,7 @@ func needLong(t *testing.T) uint64 {
 	return s
 }
 
-// testSeed returns the seed of all random choices, and logs how to repeat them.
+// testSeed returns the seed of all random choices, and logs the flag that repeats these choices.
 func testSeed(t *testing.T) uint64 {
 	t.Helper()
 	if *seed == 0 {
@@ -50,8 +50,8 @@ func testSeed(t *testing.T) uint64 {
 	return *seed
 }
 
-// programs builds the programs under test and those that judge them, and returns their
-// folder. The build replaces the source files that are listed in the argument replace.
+// programs builds the programs under test and the judge, and returns the folder that
+// holds them. The build replaces the source files that are listed in the argument replace.
 func programs(t *testing.T, replace map[string]string) string {
 	t.Helper()
 	return build(t, replace, "./processor", "./functions", "./counter", "./chaos/judge/cmd/judge")
@@ -61,7 +61,7 @@ func programs(t *testing.T, replace map[string]string) string {
 const pane = 2 * time.Second
 
 // TestKafka proves exactly-once counting. Each sub-test has a Kafka of its own;
-// all share the programs.
+// the programs are built once for all sub-tests.
 func TestKafka(t *testing.T) {
 	s := shortSetup(needKafka(t))
 	s.bin = programs(t, nil)
@@ -162,10 +162,11 @@ func (w *world) addProcessors(n int) {
 	w.settle()
 }
 
-// settleWithin bounds the time until all tasks work again.
+// settleWithin is the longest time that the tasks may need to resume their work.
 const settleWithin = 60 * time.Second
 
-// settle waits until every task has an owner and, under load, publishes counts. It returns at once if the
+// settle waits until every task has an owner. If likes are being sent, it also waits until
+// every repartition partition has published a new count. It returns at once if the
 // programs are a mutant (built with a deliberate mistake), since a mutant's tasks may never work again.
 func (w *world) settle() {
 	w.Helper()
@@ -187,7 +188,7 @@ func (w *world) settle() {
 	w.Logf("settled after %v", time.Since(began).Round(time.Millisecond))
 }
 
-// calm waits until the system has settled, and informs the judge: from now on
+// calm waits until the system has settled, and then informs the judge that from now on
 // windows must become final in time.
 func (w *world) calm() {
 	w.Helper()

@@ -18,11 +18,11 @@ import (
 	"time"
 )
 
-// stopAll stops all that make has started in the background.
+// stopAll is the command that stops all programs that make has started in the background.
 const stopAll = "make stop-gateway stop-processor stop-api stop-kafka"
 
-// checkout is a copy of the repository, in which a test types commands as a user does. Its
-// programs have free ports, and reach no Docker engine.
+// checkout is a copy of the repository, in which a test types commands as a user does. The
+// programs started there listen on free ports, and cannot reach a Docker engine.
 type checkout struct {
 	*testing.T
 	dir  string
@@ -82,7 +82,7 @@ func (c *checkout) works(command string) (out string) {
 	return out
 }
 
-// prints runs a command that must print a remedy.
+// prints runs a command, and fails the test unless the output contains the given remedy.
 func (c *checkout) prints(command, remedy string) {
 	c.Helper()
 	if out, _ := c.shell(command); !strings.Contains(out, remedy) {
@@ -91,7 +91,7 @@ func (c *checkout) prints(command, remedy string) {
 }
 
 // terminal runs a command in the foreground of another terminal, and waits until something listens
-// at an address. The function stop is like Ctrl-C in that terminal.
+// at addr. Calling the returned function is like pressing Ctrl-C in that terminal.
 func (c *checkout) terminal(command, addr string) (stop func()) {
 	c.Helper()
 	p := start(c.T, program{
@@ -153,7 +153,7 @@ func (c *checkout) awaitAnswer(path, want string) {
 	})
 }
 
-// recount sends a like, and waits until the gateway has each like once, in running and in final counts.
+// recount sends a like, and waits until the gateway's running and final counts both equal the number of likes sent.
 func (c *checkout) recount() {
 	c.Helper()
 	c.works("make like VIDEO=cat")
@@ -162,15 +162,15 @@ func (c *checkout) recount() {
 	c.awaitAnswer("/videos/cat/likes", fmt.Sprintf(`"total":%d,`, c.sent))
 }
 
-// startAndRecount starts the programs that do not run yet, and recounts.
+// startAndRecount starts the programs that are not running yet, and then calls recount.
 func (c *checkout) startAndRecount() {
 	c.Helper()
 	c.works("make start-processor start-api start-gateway")
 	c.recount()
 }
 
-// withDocker returns the beginning of a command for which docker fails if its arguments match a pattern
-// of the shell, and does nothing otherwise.
+// withDocker returns a prefix for a shell command. The prefix replaces docker with a script. The script
+// fails if its arguments match the given shell pattern, and otherwise does nothing.
 func (c *checkout) withDocker(failing string) string {
 	dir := c.TempDir()
 	script := "#!/bin/sh\ncase \"$*\" in " + failing + ") exit 1 ;; esac\n"

@@ -12,8 +12,8 @@ import (
 	"distributed-counter/chaos/proxy"
 )
 
-// manyVideos is enough for a pane to take more than one transaction per
-// repartition partition. Each partition has a third of the videos. Each video has a
+// manyVideos is so large that each repartition partition needs more than one
+// transaction to publish a pane. Each partition has a third of the videos. Each video has a
 // final count, a changelog record and, in most cases, a running count. A transaction
 // holds about 25,000 records at most.
 const manyVideos = 250_000
@@ -64,8 +64,8 @@ func (w *world) leader(partition int) *processor {
 	return nil
 }
 
-// burst sends one like to each of n videos, late in a ten-pane window, so that the
-// window closes soon.
+// burst sends one like to each of n videos. It sends them near the end of a ten-pane window,
+// so that the window closes soon afterwards.
 func (w *world) burst(n int) {
 	w.Helper()
 	l, err := load.New(load.Config{Videos: ids(w.seed, n), Log: w.answers()})

@@ -10,9 +10,9 @@ import (
 	"distributed-counter/chaos/record"
 )
 
-// TestClocks runs a broker whose clock is a minute ahead of the processor's, and
-// one whose clock is a minute behind. The broker's clock decides: each like is in
-// the window of its timestamp, and no window closes later because of the difference.
+// TestClocks runs a broker whose clock is a minute ahead of the processor's, and one whose clock
+// is a minute behind. Only the broker's clock may matter: each like must be counted in the window
+// of its timestamp, and the difference between the clocks must not delay the close of a window.
 func TestClocks(t *testing.T) {
 	needLong(t)
 	found, err := filepath.Glob("/usr/lib/*/faketime/libfaketime.so.1")
@@ -45,8 +45,8 @@ func TestClocks(t *testing.T) {
 	}
 }
 
-// checkWindows checks that each like is counted in the window of the time at which the
-// broker stored it.
+// checkWindows checks that each like is counted in the window that contains the time at which the
+// broker stored the like.
 func (t *tenant) checkWindows() {
 	t.Helper()
 	counted := make(map[string]record.Final)

@@ -5,35 +5,35 @@
 //   - processors are killed, and their stores are kept, deleted or damaged
 //   - processors are stopped, and others are added
 //   - a processor hangs until others have taken over, and then goes on as a zombie
-//   - a living processor is taken for dead, and removed from its groups
+//   - a running processor is wrongly declared dead, and is removed from its groups
 //   - commits, or the answers to them, are lost
 //   - the broker is killed, and so is the API
-//   - small batches of records decompress to more than a gigabyte
+//   - record batches arrive that are small, but decompress to more than a gigabyte
 //
 // Meanwhile a judge reads all topics. At the end it also reads which likes the API
 // has acknowledged, and decides whether every like was counted exactly once.
 //
-// Other programs, operators and power cuts cause further failures. To test these, many
-// small counters share one broker, as its tenants: an administrator deletes their
-// topics and alters settings, a stranger writes to the topics, a power cut takes
-// the newest records. Almost every like of a tenant has a video of its own, so a
-// recount of the final counts finds each single like. The recount excuses likes
-// that Kafka has lost, and requires all others.
+// Other programs, operators and power cuts cause further failures. To test these failures,
+// many small installations of the counter, called tenants, share one broker. An administrator
+// deletes a tenant's topics or alters their settings, another program writes to the topics, or a
+// power cut destroys the newest records. Almost every like of a tenant has a video of its own, so
+// the final counts show for each single like whether it was counted. A like may be missing
+// from the final counts only if Kafka has lost it.
 //
-// Longer tests run only with make test-kafka-long. In them, leaders move among three brokers
-// and unclean elections lose records; a seed chooses the order. A broker's disk damages the changelog,
-// and networks pass data in one direction only. Two of the longer tests upgrade
-// under load; "make test-upgrade" also runs these two. One upgrades the fleet from the last
-// release and downgrades it again; the other upgrades the brokers.
+// Longer tests run only with make test-kafka-long. In them, leaders move among three brokers and
+// unclean elections lose records; a seed chooses the order of these events. Further tests damage
+// the changelog on a broker's disk, or let the network pass data in one direction only. Two of the
+// longer tests perform an upgrade while likes arrive; "make test-upgrade" also runs these two. One
+// upgrades the fleet from the last release and downgrades it again; the other upgrades the brokers.
 //
 // The tests use only the system's programs, settings, topics and bytes on the
-// wire. They import none of the system's packages: a judge must not share the
-// mistakes of the judged. Package judge decides, package load sends the likes,
-// package proxy plays the network, and package record decodes the records.
+// wire. They import none of the system's packages, so that a mistake in those packages cannot
+// also be in the checks. Package judge checks the counts, package load sends the likes,
+// package proxy simulates network faults, and package record decodes the records.
 //
 // The soak test (make soak) breaks nothing. It runs for a long time, and
 // measures everything that could grow.
 //
 // Mutants show that the tests can fail. They are programs with a deliberate mistake
-// in their sources, and the same chaos must reveal it.
+// in their sources. The tests run a mutant under the faults described above, and must find the mistake.
 package chaos

@@ -17,8 +17,8 @@ import (
 	"distributed-counter/chaos/proxy"
 )
 
-// pickOwner returns a random processor with an open window: it leads a COUNT
-// partition that has unpublished likes.
+// pickOwner returns a random processor with an open window, that is, a processor that
+// leads a COUNT partition with unpublished likes.
 func (w *world) pickOwner() *processor {
 	w.Helper()
 	return w.pick("a processor owns an open window", func(p *processor) bool { return p.openWindows() > 0 })
@@ -85,8 +85,8 @@ func (w *world) kill(store int) {
 	p.start()
 }
 
-// killAPI kills the API and starts it again. The load repeats the likes that were not
-// answered.
+// killAPI kills the API and starts it again. The load generator repeats the likes that
+// got no answer.
 func (w *world) killAPI() {
 	w.Helper()
 	w.Log("kill -9 of the API")
@@ -131,9 +131,9 @@ func (w *world) stopOne() {
 	p.start()
 }
 
-// zombie hangs a processor in the middle of a publication, while its commit
-// request is still under way. Once other processors own all its partitions, the
-// commit arrives, and the processor wakes up.
+// zombie freezes a processor in the middle of a publication, while its commit
+// request is still under way. Once other processors own all its partitions, zombie
+// lets the commit reach the broker, and then lets the frozen processor run again.
 func (w *world) zombie() {
 	w.Helper()
 	p := w.pickOwner()
@@ -143,7 +143,7 @@ func (w *world) zombie() {
 	if !w.awaitFault(f) {
 		return
 	}
-	time.Sleep(200 * time.Millisecond) // its other tasks continue
+	time.Sleep(200 * time.Millisecond) // meanwhile the processor's other tasks go on working
 	w.Logf("SIGSTOP to %v, while it commits a publication as %s", p, f.Hit())
 	w.interrupt("SIGSTOP", p)
 	p.signal(syscall.SIGSTOP)
@@ -167,8 +167,8 @@ func (w *world) zombie() {
 	}
 }
 
-// suspect removes a living processor from its groups, as a peer does when it takes the processor
-// for dead. Other processors take over the partitions, and the removed processor joins again.
+// suspect removes a running processor from its groups, as a peer does when it believes that the processor
+// is dead. Other processors take over the partitions, and the removed processor joins again.
 func (w *world) suspect() {
 	w.Helper()
 	// A processor that was removed just now may take a second to join again.
@@ -193,8 +193,8 @@ func (w *world) suspect() {
 	}
 }
 
-// awaitFault waits until a fault has struck a transaction, and reports whether
-// it has. A mutant may have no transaction that the fault matches.
+// awaitFault waits until a fault has struck a transaction, and reports whether that happened in time.
+// A timeout fails the test, except for a mutant, which may have no transaction that the fault matches.
 func (w *world) awaitFault(f *proxy.Fault) bool {
 	w.Helper()
 	select {
@@ -258,14 +258,14 @@ type standstill struct {
 	lost []int
 }
 
-// interrupt notes that a processor's counts stop now.
+// interrupt notes that the processor stops publishing counts now.
 func (w *world) interrupt(what string, p *processor) {
 	w.standstills = append(w.standstills, standstill{what, time.Now(), p.leads(countID)})
 }
 
 // reportStandstill logs, for each interruption, how long the counts of the lost
-// partitions stood still: until the next final or running count was written, and
-// until a reader saw that count.
+// partitions stood still. It logs two durations: until the next final or running count
+// was written, and until a reader saw that count.
 func (w *world) reportStandstill() {
 	w.Helper()
 	var lines []string

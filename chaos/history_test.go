@@ -13,7 +13,7 @@ import (
 	"distributed-counter/chaos/load"
 )
 
-// kind is what a number measures. It decides how much growth is negligible.
+// kind is the sort of resource that a number measures. The kind determines how much growth is negligible.
 type kind int
 
 const (
@@ -25,15 +25,16 @@ const (
 	served                 // goroutines or open files of the API, which serves the load's connections
 )
 
-// negligible is the growth that counts as none, by kind: as much as a garbage
-// collector, a connection or a half-full segment may cause. The load opens more connections when the
-// machine is busy. The API has one goroutine per connection, and a second one while it answers a request.
+// negligible holds, for each kind, the amount of growth that is ignored. A garbage collector, a connection
+// or a half-full segment may cause that much growth. The amount for the API is larger, because the load
+// generator opens more connections when the machine is busy. The API has one goroutine per connection,
+// and a second goroutine while it answers a request.
 var negligible = map[kind]float64{memory: 8, goroutines: 5, files: 10, disk: 8, served: load.MaxConnections}
 
-// tolerated is the growth that counts as none, as a fraction of the mean.
+// tolerated is the relative growth that is ignored, as a fraction of a row's mean.
 const tolerated = 0.10
 
-// row is one number over time.
+// row holds the values of one measured quantity over time.
 type row struct {
 	name   string
 	kind   kind
@@ -65,7 +66,7 @@ func (h *history) last() time.Duration {
 }
 
 // growth fits a straight line to the samples since h.settled, by least squares. It
-// returns by how much the line rises until the end, and the mean of these samples.
+// returns the line's rise from h.settled to the last sample, and the mean of the fitted samples.
 func (h *history) growth(r *row) (grown, mean float64) {
 	var n, sumT, sumV, sumTT, sumTV float64
 	for i, at := range h.samples {
@@ -83,7 +84,7 @@ func (h *history) growth(r *row) (grown, mean float64) {
 	return slope * (h.samples[len(h.samples)-1] - h.settled).Seconds(), sumV / n
 }
 
-// flat reports whether a row has not grown since everything had settled: its
+// flat reports whether a row has stayed level since h.settled. A row is level if its fitted
 // line rises by less than a tenth of the mean, or by a negligible amount. A row of
 // the kind unjudged always counts as flat.
 func (h *history) flat(r *row) bool {
@@ -146,7 +147,7 @@ func (h *history) csv() []byte {
 	return append(b, '\n')
 }
 
-// at returns the index of the first sample at or after an instant, −1 if there
+// at returns the index of the first sample at or after an instant, or −1 if there
 // is none yet.
 func (h *history) at(instant time.Duration) int {
 	for i, at := range h.samples {
@@ -157,8 +158,8 @@ func (h *history) at(instant time.Duration) int {
 	return -1
 }
 
-// topicKinds returns the topics, and whether they are cleaned: by compaction,
-// or by an owner that deletes what is no longer needed. The other topics keep
+// topicKinds returns the topics, and for each whether it is cleaned. A topic is cleaned if Kafka compacts
+// it, or if a processor deletes the records that are no longer needed. Topics that are not cleaned keep
 // records for a day or longer, and grow until the first records expire.
 func topicKinds() []struct {
 	name    string
@@ -175,7 +176,7 @@ func topicKinds() []struct {
 	}
 }
 
-// TestFlat shows that a soak can pass and fail.
+// TestFlat shows that the soak test accepts harmless changes and detects leaks.
 func TestFlat(t *testing.T) {
 	const samples = 360 // the samples of one hour
 	noise := func(i int) float64 { return float64(i*7919%13) / 13 }

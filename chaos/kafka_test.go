@@ -18,7 +18,7 @@ import (
 	"distributed-counter/chaos/proxy"
 )
 
-// broker is a Kafka of a test's own. All clients reach it through a proxy,
+// broker is a Kafka broker that a test has started for itself. All clients reach it through a proxy,
 // except in most tests with three brokers.
 type broker struct {
 	t       *testing.T
@@ -30,14 +30,14 @@ type broker struct {
 	docker  string // name of its container; empty if it runs from its jars
 	process *process
 	network *proxy.Proxy
-	client  string // addresses for clients, separated by commas: the proxy's, or those of all brokers
+	client  string // what clients connect to: the proxy's address, or all brokers' addresses, separated by commas
 }
 
-// kafkaWithin bounds the start of a broker, including the download of its jars.
+// kafkaWithin is the longest time that a broker may take to start, including the download of its jars.
 const kafkaWithin = 3 * time.Minute
 
-// startBroker starts a broker: in a container if Docker runs and the argument host is false,
-// otherwise as a process of this machine. The script that starts the broker also gets
+// startBroker starts a broker. The broker runs in a container if Docker is running and the argument host
+// is false. Otherwise it runs as a process of this machine. The script that starts the broker also gets
 // the variables in env.
 func startBroker(t *testing.T, dir string, host bool, env ...string) *broker {
 	t.Helper()

@@ -14,7 +14,7 @@ import (
 const reportEvery = 10
 
 // TestKills ends random processors one after the other while likes arrive. The flag
-// -kills sets how many. Most are killed; the others lose their whole machine. The
+// -kills sets how many. Most are killed; for the rest, the test simulates the failure of the whole machine. The
 // system settles after each loss, so that each standstill of the counts has a single
 // cause.
 func TestKills(t *testing.T) {
@@ -46,8 +46,8 @@ func TestKills(t *testing.T) {
 	w.mustHold()
 }
 
-// loseMachine ends a processor as the death of its machine does: its connections fall
-// silent, and nothing closes them. A new processor with the same disk follows later.
+// loseMachine simulates the failure of a processor's machine: the processor's connections fall
+// silent, but stay open. After the takeover, a new processor is started on the old processor's disk.
 func (w *world) loseMachine() {
 	w.Helper()
 	p := w.pickOwner()
@@ -61,9 +61,9 @@ func (w *world) loseMachine() {
 	p.start()
 }
 
-// standstillTimes describes how long counts stood still, by kind of interruption:
-// from the interruption to the next count in a partition that the processor had
-// led.
+// standstillTimes describes how long counts stood still, by kind of interruption.
+// Each time is measured from the interruption to the next count in a partition that the
+// interrupted processor had led.
 func (w *world) standstillTimes() (text string) {
 	times := make(map[string][]time.Duration)
 	var kinds []string
@@ -71,7 +71,7 @@ func (w *world) standstillTimes() (text string) {
 		for _, partition := range s.lost {
 			next, there := w.watch.After(partition, s.from)
 			if !there {
-				continue // not yet
+				continue // the partition has no new count yet
 			}
 			if !slices.Contains(kinds, s.what) {
 				kinds = append(kinds, s.what)

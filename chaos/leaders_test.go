@@ -9,7 +9,7 @@ import (
 )
 
 // TestMovedLeaders is the short form of TestLeaders, for every run of CI. It moves the leaders of
-// a counter's topics once, while likes are counted. The seed chooses the order and the broker.
+// a counter's topics once, while likes are counted. The seed chooses the order of the topics, and the new leader.
 func TestMovedLeaders(t *testing.T) {
 	random := rand.New(rand.NewPCG(needKafka(t), 0))
 	brokers := startBrokers(t, workDir(t), false)
@@ -23,7 +23,7 @@ func TestMovedLeaders(t *testing.T) {
 	w.mustBeExact()
 }
 
-// shuffled returns the ids of three brokers and the topics whose leaders are moved, both in random order.
+// shuffled returns the ids of three brokers and the topics whose leaders may be moved. Both lists are shuffled.
 func (t *tenant) shuffled(random *rand.Rand) (ids []int32, topics []string) {
 	topics = []string{
 		t.topics.Ingestion, t.topics.Positions, t.topics.Repartition, t.topics.Changelog, t.topics.Live,
@@ -53,8 +53,8 @@ func TestLeaders(t *testing.T) {
 	w.afterLostTotals()
 }
 
-// moveLeaders gives some topics to the brokers with the given ids, while likes are counted.
-// The first of these brokers leads.
+// moveLeaders reassigns some topics to the brokers with the given ids, while likes are counted.
+// The first of these brokers becomes the leader.
 func moveLeaders(t *tenant, _ []*broker, ids []int32, topics []string) {
 	t.Logf("broker %d takes over %v", ids[0], topics)
 	for _, topic := range topics {
@@ -64,8 +64,8 @@ func moveLeaders(t *tenant, _ []*broker, ids []int32, topics []string) {
 }
 
 // electUnclean makes some topics lose their newest records while the processor runs. The first
-// two of the given brokers have the only copies. The second broker is down while likes are counted, and takes
-// over when the first broker is killed.
+// two of the given brokers hold the only replicas. The second broker is down while likes are counted.
+// Then the first broker is killed, and the second starts again and takes over.
 func electUnclean(t *tenant, brokers []*broker, ids []int32, topics []string) {
 	t.Logf("broker %d takes over %v from broker %d, and lacks their newest records", ids[1], topics, ids[0])
 	ahead, behind := brokers[ids[0]-1], brokers[ids[1]-1]

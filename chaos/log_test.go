@@ -16,8 +16,8 @@ import (
 )
 
 // awaitHoldUp waits until the processor reports that it cannot count: it is not
-// ready, a metric shows the hold-up, and it has logged a warning or an error with all
-// the words since the given time.
+// ready, a metric shows that a task is held up, and the log has a warning or an error
+// that contains all the given words. Lines logged before the given time are ignored.
 func (t *tenant) awaitHoldUp(since time.Time, words ...string) {
 	t.Helper()
 	eventually(t.T, patience, "the processor reports that it is held up", func() bool {
@@ -27,8 +27,8 @@ func (t *tenant) awaitHoldUp(since time.Time, words ...string) {
 	t.awaitLine(since, words...)
 }
 
-// awaitLine waits until the processor has logged a warning or an error with all the
-// words since the given time.
+// awaitLine waits until the processor has logged a warning or an error that contains
+// all the given words. Lines logged before the given time are ignored.
 func (t *tenant) awaitLine(since time.Time, words ...string) {
 	t.Helper()
 	eventually(t.T, patience, fmt.Sprintf("the processor has logged a warning with the words %q", words), func() bool {
@@ -57,7 +57,7 @@ func (t *tenant) awaitRefusal(words ...string) string {
 // kafkaCommand matches a call of one of Kafka's own commands in a message.
 var kafkaCommand = regexp.MustCompile(`kafka-[a-z-]+\.sh( [^ ,"]+)+`)
 
-// obey runs the command that a message names, exactly as it stands there.
+// obey runs the command that a message contains, exactly as it is written there.
 func (t *tenant) obey(message string) {
 	t.Helper()
 	command := kafkaCommand.FindString(message)
@@ -116,7 +116,7 @@ func (p *processor) warning(since time.Time, words ...string) string {
 	return ""
 }
 
-// lacks reports whether a word is missing in a line.
+// lacks reports whether any of the words is missing from the line.
 func lacks(line string, words []string) bool {
 	for _, w := range words {
 		if !strings.Contains(line, w) {

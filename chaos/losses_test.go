@@ -17,7 +17,7 @@ import (
 
 // testLosses makes the only broker lose the ends of its logs, as in a power cut
 // before the page cache is written to disk. Each log is truncated at a random point.
-// One power cut serves all cases.
+// All test cases share one power cut.
 func testLosses(t *testing.T, b *broker, bin string, random *rand.Rand, losses []loss) {
 	cut := &powerCut{over: make(chan struct{})}
 	cut.ready.Add(len(losses))
@@ -66,7 +66,7 @@ type powerCut struct {
 	ready  sync.WaitGroup // done when each case is ready for the cut
 	over   chan struct{}  // closed once the broker is back
 	mu     sync.Mutex     // guards topics
-	topics []string       // those that lose the ends of their logs
+	topics []string       // the topics that lose the ends of their logs
 }
 
 func (c *powerCut) lose(topics []string) {
@@ -75,11 +75,11 @@ func (c *powerCut) lose(topics []string) {
 	c.topics = append(c.topics, topics...)
 }
 
-// loss is the data that the power cut takes from one counter, and the expected
-// result.
+// loss is a test case: the topics that the power cut truncates for one tenant, and
+// the expected result.
 type loss struct {
 	name    string
-	running bool // the processor runs meanwhile
+	running bool // the processor keeps running during the power cut
 	topics  func(judge.Topics) []string
 	after   func(t *tenant)
 }
@@ -116,7 +116,7 @@ func (t *tenant) leaderEpoch(topic string) (epoch int32) {
 	return epoch
 }
 
-// TestLossesTogether makes each counter lose the newest records of several topics at
+// TestLossesTogether makes each tenant lose the newest records of several topics at
 // once. The seed chooses the topics.
 func TestLossesTogether(t *testing.T) {
 	random := rand.New(rand.NewPCG(needLong(t), 0))
@@ -161,8 +161,8 @@ func (t *tenant) afterLostStore() {
 	t.afterLostState()
 }
 
-// afterLostTotals expects that counting goes on, and that the changelog has the
-// totals of all videos again.
+// afterLostTotals expects that counting goes on, and that the lost totals of all
+// videos have been written back to the changelog.
 func (t *tenant) afterLostTotals() {
 	t.afterLostState()
 	t.stop()
@@ -185,7 +185,7 @@ func (b *broker) truncate(topic string, keep float64) {
 	b.t.Helper()
 	for _, dir := range b.glob(topic + "-[0-9]*") {
 		if strings.Contains(strings.TrimPrefix(filepath.Base(dir), topic+"-"), "-") {
-			continue // another topic, whose name begins with this one's
+			continue // the directory belongs to another topic, whose name has this topic's name as a prefix
 		}
 		logs := b.glob(filepath.Join(filepath.Base(dir), "*.log"))
 		name := logs[len(logs)-1]

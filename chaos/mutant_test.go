@@ -15,8 +15,8 @@ import (
 // mutation is a deliberate mistake in a copy of the sources.
 type mutation struct {
 	name string
-	file string // in the module
-	from string // occurs exactly once in the file
+	file string // the path, relative to the root of the module
+	from string // the text to replace; it must occur exactly once in the file
 	to   string
 	// chaos causes the faults that must reveal the mistake.
 	chaos func(w *world)
@@ -58,13 +58,13 @@ func mutations() []mutation {
 	}
 }
 
-// maxTries bounds the runs of a mutant. Its mistake shows only if the chaos strikes at
-// the right moment.
+// maxTries is the most times that a mutant is run. One run may not be enough, because
+// the mistake shows only if a fault happens at the right moment.
 const maxTries = 2
 
 // TestMutants builds programs with a mistake in them, and expects the chaos and the
-// judge of TestKafka to find it. The seed chooses one mistake; with -long, all
-// are tested.
+// judge of TestKafka to find the mistake. The seed chooses one mistake; with -long,
+// all mistakes are tested.
 func TestMutants(t *testing.T) {
 	s := needKafka(t)
 	all := mutations()
@@ -110,8 +110,9 @@ func (m *mutation) convicted(t *testing.T, bin string, seed uint64) (convicted b
 	t.Run("try", func(t *testing.T) {
 		s := shortSetup(seed)
 		s.bin, s.mutant = bin, true
-		// Other processors would end a zombie before it writes anything, and the mistake
-		// does not affect a standby's store. So peers and standbys are turned off.
+		// Peers and standbys are turned off, because they would hide the mistake: peers
+		// would end a zombie before it writes anything, and a standby would take over with
+		// a store that the mistake has not affected.
 		s.store = append(s.store, "COUNTER_PEER_ADDR=off", "COUNTER_STANDBYS=0")
 		w := newWorld(t, s)
 		w.addProcessors(3)

@@ -20,7 +20,7 @@ var operatorsActs = []act{
 }
 
 // interrupted runs a command for operators, kills it after up to a second, and
-// runs it again to its end.
+// then runs it again until it succeeds.
 func (t *tenant) interrupted(args ...string) {
 	t.Helper()
 	args = append(args, "--yes")
@@ -30,8 +30,8 @@ func (t *tenant) interrupted(args ...string) {
 	t.mustWork(args...)
 }
 
-// mustWork runs a command for operators until it succeeds. On a busy machine, counts
-// may be published too late for the first run.
+// mustWork repeats a command for operators until it succeeds. On a busy machine, the
+// first run may fail because the counts are not published yet.
 func (t *tenant) mustWork(args ...string) (out string) {
 	t.Helper()
 	eventually(t.T, patience, "counter "+args[0]+" works", func() bool {
@@ -44,8 +44,8 @@ func (t *tenant) mustWork(args ...string) (out string) {
 	return out
 }
 
-// republish expects new running counts of each video, even of those without new
-// likes.
+// republish runs "counter republish", and expects the running counts of each video to
+// be written again, even if the video has no new likes.
 func republish(t *tenant) {
 	t.count(50)
 	before, err := t.admin.ListEndOffsets(t.Context(), t.topics.Live)
@@ -108,7 +108,8 @@ func (t *tenant) inspect(video string) int {
 }
 
 // adopt moves the counter to copies of its topics, as a fail-over to a mirrored
-// cluster does: the same likes have other offsets, and the newest were not counted.
+// cluster does. The likes have different offsets in the copy, and the newest likes
+// have not been counted yet.
 func adopt(t *tenant) {
 	t.count(100)
 	t.stop()
@@ -124,7 +125,7 @@ func adopt(t *tenant) {
 	}
 	t.processor.start()
 	t.awaitRefusal(t.topics.Changelog, "run counter adopt")
-	t.interrupted("adopt") // it works once the group has noticed that the processor ended
+	t.interrupted("adopt") // the command succeeds once the group has noticed that the processor ended
 	t.processor.start()
 }
 
@@ -132,7 +133,7 @@ func adopt(t *tenant) {
 // first records of each partition.
 func (t *tenant) copyTopic(topic string) {
 	t.Helper()
-	const old = 5 // records of a partition that the copy lacks
+	const old = 5 // how many records of each partition the copy lacks
 	records, seen := []*kgo.Record(nil), make(map[int32]int)
 	for _, r := range t.read(topic) {
 		if seen[r.Partition]++; topic != t.topics.Ingestion || seen[r.Partition] > old {

@@ -15,7 +15,7 @@ import (
 const (
 	good    = 0
 	finding = 1 // the command worked, and found something wrong
-	unknown = 2 // the command could not find out
+	unknown = 2 // the command could not find out whether something is wrong
 )
 
 // counter runs the command for operators with the settings of the processors,

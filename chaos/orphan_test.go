@@ -10,16 +10,17 @@ import (
 	"distributed-counter/chaos/proxy"
 )
 
-// stableWithin bounds the time from a fencing until readers of the repartition
-// topic advance again.
+// stableWithin is the longest time that readers of the repartition topic may stay
+// blocked after a fencing.
 const stableWithin = time.Second
 
 // orphan kills a processor while one of its transactions is open in the
-// repartition topic, so that no reader gets past it. The successor must end that
-// transaction by fencing, and not leave it open until it times out.
+// repartition topic. No reader gets past that transaction. The successor must end
+// the transaction by fencing, and not leave it open until it times out.
 func (w *world) orphan() {
 	w.Helper()
-	// There may be more processors than tasks in a stage, so not every owner of a window sums likes.
+	// A stage may have fewer tasks than there are processors. So a processor that owns an open window
+	// does not always lead a PARTITION task, and both conditions must be checked.
 	p := w.pick("a processor owns an open window and leads a PARTITION task", func(p *processor) bool {
 		return p.openWindows() > 0 && len(p.leads(partitionID)) > 0
 	})
@@ -29,7 +30,7 @@ func (w *world) orphan() {
 		return
 	}
 	fences := w.broker.network.Fence(f.Hit()).Count
-	time.Sleep(300 * time.Millisecond) // other open transactions end
+	time.Sleep(300 * time.Millisecond) // wait until all transactions except the held one have ended
 	stuck := w.stable()
 	time.Sleep(time.Second)
 	if now := w.stable(); !maps.Equal(now, stuck) || w.broker.network.Fence(f.Hit()).Count > fences {

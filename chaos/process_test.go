@@ -29,8 +29,8 @@ func root(t *testing.T) string {
 	return dir
 }
 
-// build builds programs of the module into a new folder, with some sources
-// replaced, and returns the folder.
+// build builds programs of the module into a new folder, and returns the folder.
+// The argument "replace" maps source files to the files that are compiled instead.
 func build(t *testing.T, replace map[string]string, programs ...string) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -53,7 +53,7 @@ type process struct {
 	name         string
 	cmd          *exec.Cmd
 	stdin        io.WriteCloser
-	log          string // file of its output
+	log          string // the file that receives its output
 	exited       chan struct{}
 	err          error // valid once exited is closed
 	exitExpected bool  // the test has ended it
@@ -68,8 +68,8 @@ type program struct {
 	dir  string // folder for its log
 }
 
-// start starts a program in a process group of its own, and ends it with the
-// test.
+// start starts a program in a process group of its own. The program is killed when
+// the test ends.
 func start(t *testing.T, prog program) *process {
 	t.Helper()
 	p := &process{t: t, name: prog.name, log: filepath.Join(prog.dir, prog.name+".log"), exited: make(chan struct{})}
@@ -119,7 +119,7 @@ func (p *process) end() {
 	<-p.exited
 }
 
-// signal signals the process and all that it has started.
+// signal sends a signal to the process and to all processes that it has started.
 func (p *process) signal(s syscall.Signal) {
 	p.t.Helper()
 	if err := syscall.Kill(-p.cmd.Process.Pid, s); err != nil && !errors.Is(err, syscall.ESRCH) {

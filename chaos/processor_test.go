@@ -50,8 +50,8 @@ func (w *world) settings() []string {
 	}, w.store...)
 }
 
-// member returns the processor's name in the group and in its clients' ids, or
-// "" if it has none yet.
+// member returns the processor's name in the group, or "" if it has no name yet.
+// The name is also part of the ids of the processor's Kafka clients.
 func (p *processor) member() string {
 	b, err := os.ReadFile(filepath.Join(p.data, "member"))
 	if err != nil {
@@ -103,8 +103,8 @@ func countID(partition int) string {
 	return fmt.Sprintf("%s/%d", judge.DefaultTopics().Changelog, partition)
 }
 
-// leads returns the partitions whose transactional ids this processor took over last. No other
-// processor can commit for these partitions, whatever the group or the processor assumes.
+// leads returns the partitions whose transactional ids now belong to this processor. No other
+// processor can commit for these partitions, regardless of how the group has assigned them.
 func (p *processor) leads(id func(int) string) (led []int) {
 	if !p.running() {
 		return nil

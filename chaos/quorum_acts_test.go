@@ -13,8 +13,8 @@ import (
 )
 
 // TestHoldUpsOnThreeBrokers checks that counters whose topics have three copies survive these
-// hold-ups: a network that passes data in one direction only, a full disk, a quota, small
-// limits, open transactions, and changes of leader.
+// obstacles: a network that passes data in one direction only, a full disk, a quota, small
+// size limits, open transactions, and changes of leader.
 func TestHoldUpsOnThreeBrokers(t *testing.T) {
 	needLong(t)
 	bin := build(t, nil, "./processor", "./counter")
@@ -36,8 +36,8 @@ func TestHoldUpsOnThreeBrokers(t *testing.T) {
 	all.Wait()
 }
 
-// cutOneWay returns a function that cuts one direction between the processor and all
-// brokers, until the processor reports the hold-up.
+// cutOneWay returns a function that blocks one direction of the traffic between the processor
+// and all brokers. The traffic stays blocked until the processor reports that it is held up.
 func cutOneWay(brokers []*broker, d proxy.Direction) func(t *tenant) {
 	return func(t *tenant) {
 		t.like(20) // the cut begins while these likes are being counted

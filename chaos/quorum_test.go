@@ -20,8 +20,8 @@ import (
 )
 
 // startBrokers starts three brokers as processes of this machine, and returns
-// them once each answers. If proxied is true, each broker is behind a proxy. The script
-// that starts a broker also gets the variables in env.
+// once all three answer. If the argument "proxied" is true, each broker is behind a proxy.
+// The variables in env are added to the environment of the script that starts a broker.
 func startBrokers(t *testing.T, dir string, proxied bool, env ...string) []*broker {
 	t.Helper()
 	const n = 3
@@ -55,7 +55,8 @@ func startBrokers(t *testing.T, dir string, proxied bool, env ...string) []*brok
 	}
 	for _, b := range all {
 		b.launch()
-		eventually(t, kafkaWithin, "the broker's folder is formatted", func() bool { // the next broker needs its cluster id
+		// The next broker needs the cluster id, which it reads from a formatted folder.
+		eventually(t, kafkaWithin, "the broker's folder is formatted", func() bool {
 			_, err := os.Stat(filepath.Join(b.data, "topics", "meta.properties"))
 			return err == nil
 		})
@@ -91,7 +92,7 @@ func freePorts(t *testing.T, n int) int {
 }
 
 // TestUncleanElection gives the ingestion topic a leader that lacks the newest likes.
-// New likes get the offsets of the lost ones, and are counted, too.
+// New likes then get the same offsets as the lost likes had, and must still be counted.
 func TestUncleanElection(t *testing.T) {
 	needLong(t)
 	brokers := startBrokers(t, workDir(t), false)
@@ -102,7 +103,7 @@ func TestUncleanElection(t *testing.T) {
 	w.alter(w.topics.Ingestion, "unclean.leader.election.enable", "true")
 	w.count(50)
 	brokers[1].kill()
-	w.count(100) // only the first broker has these
+	w.count(100) // only the first broker has these likes
 	brokers[0].kill()
 	began := time.Now()
 	brokers[1].launch()
@@ -116,9 +117,9 @@ func TestUncleanElection(t *testing.T) {
 	w.count(10)
 }
 
-// TestHaltedBroker halts each of three brokers in turn: first for less time than
-// Kafka needs to notice, then for more. Counting goes on, at the latest once Kafka
-// has noticed.
+// TestHaltedBroker halts each of three brokers in turn. The first halt is too short
+// for Kafka to notice, and the later halts are longer. Counting must resume no later
+// than when Kafka notices the halt.
 func TestHaltedBroker(t *testing.T) {
 	needLong(t)
 	brokers := startBrokers(t, workDir(t), false)
@@ -194,8 +195,8 @@ func (b *broker) damage(topic string) {
 	}
 }
 
-// assign moves all partitions of a topic to some brokers, and makes the first of
-// these their leader.
+// assign moves all partitions of a topic to the given brokers, and makes the first
+// broker the leader of each partition.
 func (w *world) assign(topic string, brokers ...int32) {
 	w.Helper()
 	var moves kadm.AlterPartitionAssignmentsReq

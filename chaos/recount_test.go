@@ -13,8 +13,8 @@ import (
 )
 
 // recount reads the one-pane final counts. It returns the likes that should be
-// counted but are not. It also returns all mistakes: a like that counts twice,
-// two records for a video and a window, a total that is not the sum.
+// counted but are not. It also returns all mistakes: a like that is counted twice,
+// two records for the same video and window, or a total that is not the sum of the windows.
 func (t *tenant) recount() (missing, wrong []string) {
 	t.Helper()
 	type window struct {
@@ -99,7 +99,7 @@ func (t *tenant) read(topic string) (records []*kgo.Record) {
 }
 
 // excuseLosses marks likes as lost, so that the test no longer expects them to be counted. A like is
-// lost if it left the ingestion topic before it was counted, or if Kafka has lost its final count.
+// lost if it vanished from the ingestion topic before it was counted, or if Kafka has lost its final count.
 func (t *tenant) excuseLosses() {
 	t.Helper()
 	kept := make(map[string]bool)

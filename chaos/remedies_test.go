@@ -13,7 +13,8 @@ import (
 )
 
 // TestRemediesOnThreeBrokers follows the remedies that need real replicas or Kafka's own
-// commands. The topics have one copy each, and the brokers use the transaction protocol of Kafka 3.
+// commands. It starts with two problems: the topics have only one copy each, and the brokers use
+// the transaction protocol of Kafka 3.
 func TestRemediesOnThreeBrokers(t *testing.T) {
 	needLong(t)
 	brokers := startBrokers(t, workDir(t), false)
@@ -65,7 +66,7 @@ func (t *tenant) awaitCounter(remedy string, args ...string) {
 	})
 }
 
-// reassignAll assigns all partitions of the counter's topics to some brokers, with
+// reassignAll assigns all partitions of the counter's topics to the given brokers, using
 // kafka-reassign-partitions.sh.
 func (t *tenant) reassignAll(brokers ...int32) {
 	t.Helper()

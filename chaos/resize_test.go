@@ -10,12 +10,12 @@ import (
 	"time"
 )
 
-// resize changes a counter's number of repartition partitions several times. The command is killed
-// in the middle. Then a processor refuses to start, until the command has run again and finished.
+// resize changes a counter's number of repartition partitions several times. At first, "counter resize"
+// is killed midway. A processor must then refuse to start until the command has run again and finished.
 func resize(t *tenant) {
-	t.like(20) // their windows are open
+	t.like(20) // the windows of these likes are still open when the processor stops
 	t.stop()
-	t.like(20) // nobody has read these
+	t.like(20) // no processor reads these likes before the resize
 	interrupted := t.topics.Repartition + "-resize"
 	for n := tenantPartitions + 1; !t.exists(interrupted); n++ {
 		command := start(t.T, program{
@@ -44,8 +44,8 @@ func resize(t *tenant) {
 	t.audited()
 }
 
-// settle reports whether a message of "counter resize" asks to start the processors. If so, it starts
-// the processor, and stops it again once "counter status" finds nothing wrong. The command prints that
+// settle reports whether a message of "counter resize" asks to start the processors. If so, settle starts
+// the processor, and stops it again once "counter status" finds nothing wrong. "counter resize" prints that
 // message if the processor was stopped while one partition had published a pane and another had not.
 func (t *tenant) settle(message string) bool {
 	t.Helper()
@@ -71,7 +71,7 @@ func (t *tenant) startAsResized() {
 }
 
 // TestResizeOfADamagedReplica damages the changelog on the disk of its leader. The resize refuses
-// to copy it. When another replica leads, the resize succeeds and keeps all totals.
+// to copy the changelog. Once another replica leads, the resize succeeds and keeps all totals.
 func TestResizeOfADamagedReplica(t *testing.T) {
 	needLong(t)
 	brokers := startBrokers(t, workDir(t), false)

@@ -43,7 +43,7 @@ func (w *world) sample() (all []reading) {
 	return append(all, w.topicBytes()...)
 }
 
-// processReadings measures a process, using its own metrics and the kernel's figures for its memory.
+// processReadings measures a process, using the process's metrics and the kernel's figures for its memory.
 func (w *world) processReadings(name, admin string, p *process) []reading {
 	w.Helper()
 	m := w.scrape(admin)
@@ -114,8 +114,8 @@ func (w *world) topicBytes() (all []reading) {
 	return append(all, reading{"topics that are cleaned MB", disk, mega(sum)})
 }
 
-// folderBytes returns the size of all files below a folder. Files may come and
-// go meanwhile.
+// folderBytes returns the size of all files below a folder. It tolerates files that
+// are created or deleted while it runs.
 func folderBytes(w *world, dir string) (sum int64) {
 	w.Helper()
 	err := filepath.WalkDir(dir, func(_ string, e fs.DirEntry, err error) error {

@@ -8,8 +8,9 @@ import (
 	"testing"
 )
 
-// TestRemediesOfScripts makes the scripts behind make print their remedies. It types what they
-// demand, and recounts. All cases share one copy of the repository, so that they build once.
+// TestRemediesOfScripts provokes the errors for which the Makefile's scripts print a remedy. It
+// follows each remedy, and then checks the counts. All cases share one copy of the repository,
+// so that the programs are built only once.
 func TestRemediesOfScripts(t *testing.T) {
 	needLong(t)
 	dir := copyRepository(t)
@@ -96,7 +97,7 @@ func remediesOfKafka(c *checkout) {
 
 	c.occupy(c.env["KAFKA_BROKERS"])
 	c.prints("make start-kafka RUNNER=host", "choose another port with KAFKA_PORT=PORT, and set KAFKA_BROKERS=localhost:PORT")
-	port := freePorts(c.T, 2) + 1 // the controller has the port before it
+	port := freePorts(c.T, 2) + 1 // the controller uses port-1
 	c.env["KAFKA_PORT"], c.env["KAFKA_BROKERS"] = fmt.Sprint(port), fmt.Sprint("localhost:", port)
 	c.env["COUNTER_KAFKA_ADDR"] = c.env["KAFKA_BROKERS"]
 	c.works("make start-kafka RUNNER=host")
@@ -104,7 +105,7 @@ func remediesOfKafka(c *checkout) {
 
 	for _, follow := range []func(){
 		func() { c.works("make clean-data"); c.sent = 0 },
-		func() { c.env["KAFKA_DATA"] = c.dir + "/data/other" }, // the processor's stores keep the total
+		func() { c.env["KAFKA_DATA"] = c.dir + "/data/other" }, // c.sent stays: the stores still have the total
 	} {
 		c.works(stopAll + " && mkdir -p data/kafka-2/topics") // as if three brokers had run
 		c.prints("make start-kafka BROKERS=1", "delete it with make clean-data, or name another folder with KAFKA_DATA=")
@@ -120,7 +121,7 @@ func remediesOfServerless(c *checkout) {
 	_, taken, _ := strings.Cut(c.env["COUNTER_API_ADDR"], ":")
 	c.prints("make start-serverless PORT="+taken, "choose another, make start-serverless PORT=")
 	port := freePorts(c.T, 3)
-	c.env["COUNTER_API_ADDR"] = fmt.Sprint("127.0.0.1:", port) // where make like sends its like
+	c.env["COUNTER_API_ADDR"] = fmt.Sprint("127.0.0.1:", port) // "make like" sends its like to this address
 	c.terminal(fmt.Sprint("make start-serverless PORT=", port), c.env["COUNTER_API_ADDR"])
 	c.recount()
 }

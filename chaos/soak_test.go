@@ -14,14 +14,15 @@ import (
 	"distributed-counter/chaos/judge"
 )
 
-// What a soak sends.
+// The load that a soak test sends.
 const (
 	soakRate   = 1000 // likes per second
 	soakVideos = 10_000
 	soakZipf   = 1.1
 )
 
-// settling is the first part of a soak, in which growth is ignored: ten minutes if the soak lasts an hour.
+// settling is the fraction of a soak, at its start, during which growth is ignored. In a soak of an
+// hour, that is ten minutes.
 const settling = 1.0 / 6
 
 // soakSegment is the segment size that a soak sets for topics that Kafka cleans (see
@@ -30,21 +31,21 @@ const settling = 1.0 / 6
 // was cleaned, and would show nothing about the disk.
 const soakSegment = 4 << 20
 
-// soakStores makes RocksDB's memory small for the same reason. In an hour, a write
-// buffer of 8 MiB would be flushed only three times, by all three processors at the
-// same time, and a cache of 64 MiB would not get full.
+// soakStores gives RocksDB little memory, so that its memory use levels off early in a
+// soak. In an hour, a write buffer of 8 MiB would be flushed only three times, by all three
+// processors at the same time, and a cache of 64 MiB would not get full.
 var soakStores = []string{"COUNTER_STORE_CACHE_MIB=4", "COUNTER_STORE_WRITE_BUFFER_MIB=1"}
 
-// TestSoak runs without any fault for as long as -soak demands, and looks for
+// TestSoak runs without any fault for the duration given by the flag -soak, and looks for
 // growth of memory, goroutines, open files and disk. [history.flat] defines
-// what counts as growth. The judge judges the counts as always.
+// what counts as growth. The judge checks the counts, as it does in TestKafka.
 func TestSoak(t *testing.T) {
 	if *soakFor == 0 {
 		t.Skip("runs for as long as -soak demands: make soak DURATION=1h")
 	}
 	s := shortSetup(testSeed(t))
-	// Use the default settings, except for the pane and the settings above. The slack
-	// allows for a busy machine.
+	// Use the default settings, except for the pane and those in soakStores. The slack is
+	// generous, because the machine may be busy.
 	s.grace, s.deadline, s.slack = 5*time.Second, 4*time.Second, 10*time.Second
 	s.rate, s.videos, s.zipf = soakRate, soakVideos, soakZipf
 	s.judgeWithin, s.host, s.unobserved = 10*time.Minute, true, true
@@ -92,8 +93,8 @@ func (w *world) shortenSegments() {
 	}
 }
 
-// record samples everything for a span of time. It fails the test if a process
-// has ended, or if likes are no longer acknowledged.
+// record takes samples for the given duration, and adds them to h. It fails the test
+// if a process has ended, or if likes are no longer acknowledged.
 func (w *world) record(h *history, span time.Duration) {
 	w.Helper()
 	began := time.Now()

@@ -69,8 +69,8 @@ func committedTransaction(t *tenant) {
 }
 
 // openTransaction returns a function that leaves a transaction open in a topic, until the
-// command for operators ends it. Until then, readers of committed records do not get the
-// records after it.
+// command for operators aborts the transaction. While it is open, readers of committed records
+// cannot read past its first record.
 func openTransaction(in func(judge.Topics) string) func(t *tenant) {
 	return func(t *tenant) {
 		topic, began := in(t.topics), time.Now()
@@ -83,8 +83,8 @@ func openTransaction(in func(judge.Topics) string) func(t *tenant) {
 	}
 }
 
-// openTransactionsInFinals leaves a transaction open in each topic of final counts, until the
-// processor has named it.
+// openTransactionsInFinals opens a transaction in each topic of final counts. It aborts each
+// transaction once the processor has logged that transaction's id.
 func openTransactionsInFinals(t *tenant) {
 	began := time.Now()
 	open := make(map[string]*transaction)
@@ -99,7 +99,7 @@ func openTransactionsInFinals(t *tenant) {
 	t.awaitCounts()
 }
 
-// openTransactionInDeadLetters shows that no count waits for the topic of dead letters.
+// openTransactionInDeadLetters shows that an open transaction in the topic of dead letters delays no count.
 func openTransactionInDeadLetters(t *tenant) {
 	x := t.transaction(t.topics.Dead)
 	t.produce(t.topics.Ingestion, &kgo.Record{Value: []byte("not\na like")})
@@ -161,8 +161,8 @@ func manyBombs(t *tenant) {
 }
 
 // reservedAttributes sends likes in batches with an attribute that Kafka does not define. If the producer
-// sets a batch's time, Kafka keeps the attribute, and the batch becomes a dead letter. If Kafka sets
-// the time, it clears the attribute, and the like counts.
+// sets a batch's timestamp, Kafka keeps the attribute, and the batch becomes a dead letter. If Kafka sets
+// the timestamp, Kafka also clears the attribute, and the like is counted.
 func reservedAttributes(t *tenant) {
 	began, dead := time.Now(), 0
 	for _, kind := range []string{"CreateTime", "LogAppendTime"} {
@@ -173,7 +173,9 @@ func reservedAttributes(t *tenant) {
 			r.Length = int32(len(r.AppendTo(nil)) - 1)
 			appendTime := t.sendBatch(t.topics.Ingestion, rawBatch(0x4000, r.AppendTo(nil)), 1)
 			if appendTime {
-				t.likes = append(t.likes, l) // if a dead letter with this video had counted, too, the recount would fail
+				// Earlier attempts with the same video became dead letters. If one of them was
+				// counted anyway, the recount finds two likes for this video, and fails.
+				t.likes = append(t.likes, l)
 			} else {
 				dead++
 			}

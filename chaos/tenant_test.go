@@ -17,10 +17,10 @@ import (
 	"distributed-counter/chaos/judge"
 )
 
-// tenant is a counter that shares its broker with others: its topics and its
-// group have names of their own. Its likes go straight to the ingestion topic.
-// Almost every like has a video of its own, so that [tenant.recount] can find
-// out whether the like was counted, lost or counted twice.
+// tenant is an installation of the counter that shares a broker with other tenants. Each
+// tenant has its own topics and its own group. Its likes bypass the API, and go straight to
+// the ingestion topic. Almost every like has a video of its own, so that [tenant.recount]
+// can find out whether the like was counted, lost or counted twice.
 type tenant struct {
 	*world
 	group      string
@@ -30,14 +30,14 @@ type tenant struct {
 	likes      []*like
 	dead       int  // dead letters that are expected
 	countsLost bool // Kafka has lost final counts: they add up to less than the totals
-	incomplete bool // a destructive act has taken from Kafka what an audit needs
+	incomplete bool // the test has destroyed data in Kafka that an audit needs
 }
 
 // like is a like that Kafka has acknowledged.
 type like struct {
 	video   string
 	counted bool
-	lost    bool // it need not be counted: Kafka has lost it or its final count, or its video was erased
+	lost    bool // no count is expected: Kafka has lost the like or its final count, or its video was erased
 }
 
 const (
@@ -45,13 +45,13 @@ const (
 	tenantPane       = time.Second
 	steady           = "steady" // a video that gets one like at each call of tenant.like
 
-	// patience bounds the time until something happens that must happen. On a
-	// quiet machine it takes seconds, but many tenants share few cores.
+	// patience is the longest time that a test waits for an expected event. On a quiet
+	// machine seconds would be enough, but here many tenants share a few cores.
 	patience = 4 * time.Minute
 )
 
-// newTenant returns a tenant whose processor has not started yet. Each setting
-// is one of the processor's, NAME=value.
+// newTenant returns a tenant whose processor has not started yet. The given
+// settings are passed to the processor; each has the form NAME=value.
 func newTenant(t *testing.T, b *broker, bin string, settings ...string) *tenant {
 	t.Helper()
 	name := strings.NewReplacer(",", ".", "#", ".").Replace(path.Base(t.Name()))
@@ -126,8 +126,8 @@ func (t *tenant) like(n int) {
 	t.produce(t.topics.Ingestion, append(records, &kgo.Record{Value: []byte(steady)})...)
 }
 
-// produce sends records to the partitions that they name. It uses a new client,
-// which has no metadata of an earlier topic with this name.
+// produce sends each record to the partition that is set in the record. It uses a new
+// client, because an old one might still have the metadata of a deleted topic with this name.
 func (t *tenant) produce(topic string, records ...*kgo.Record) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
@@ -139,9 +139,9 @@ func (t *tenant) produce(topic string, records ...*kgo.Record) {
 	}
 }
 
-// count sends n likes and waits until all likes so far are counted, each once. By then,
-// an earlier like that was published twice would have been noticed, because the final
-// counts of a partition are written in the order of their panes.
+// count sends n likes and waits until every like sent so far is counted exactly once.
+// The final counts of a partition are written in the order of their panes. So if an earlier
+// like was published twice, the duplicate comes before the new counts, and the test sees it.
 func (t *tenant) count(n int) {
 	t.Helper()
 	t.like(n)

@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// needTools is like needLong, for tests of tools that work the same with each version of Kafka. So that
-// make test-kafka-long runs them once, they are skipped if a version is chosen.
+// needTools is like needLong, but for tests of tools that do not depend on the version of Kafka. It skips
+// the test if KAFKA_VERSION is set, so that "make test-kafka-long" runs the test only once.
 func needTools(t *testing.T) {
 	t.Helper()
 	needLong(t)
@@ -26,7 +26,7 @@ func useClone(t *testing.T) *checkout {
 	return c
 }
 
-// reports runs a command that must succeed, and print a result.
+// reports runs a command. The command must succeed, and its output must contain the given result.
 func (c *checkout) reports(command, result string) {
 	c.Helper()
 	if out := c.works(command); !strings.Contains(out, result) {

@@ -12,8 +12,8 @@ import (
 	"distributed-counter/chaos/judge"
 )
 
-// checkTopics compares the topics as the processors created them with what the
-// documentation promises.
+// checkTopics checks that the processors have created the topics with the partitions
+// and settings that the documentation promises.
 func (w *world) checkTopics() {
 	w.Helper()
 	names := judge.DefaultTopics()

@@ -16,11 +16,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// beforeReleases is the commit that stands for the last release while no tag exists.
+// beforeReleases is the commit that is used in place of the last release until a release is tagged.
 const beforeReleases = "0644cbd33d00f6758f1dd3ea8fc0c063c0575854"
 
-// lastRelease returns the tag of the newest release before the present commit, or else
-// beforeReleases.
+// lastRelease returns the tag of the newest release before the present commit. If there
+// is no such tag, it returns beforeReleases.
 func lastRelease(t *testing.T) string {
 	t.Helper()
 	tags, err := exec.Command("git", "tag", "--list", "v[0-9]*", "--merged", "HEAD", "--no-contains", "HEAD", "--sort=-version:refname").Output()
@@ -52,14 +52,14 @@ func buildRelease(t *testing.T, release string, programs ...string) string {
 // TestUpgrade begins with a fleet of the last release. Under load, it upgrades the
 // processes to this version one by one, and then downgrades them again. Each version
 // must use the other's stores, and restore a lost store from the other's changelog.
-// The judge recounts, and so do the audits of both versions.
+// The counts are checked by the judge, and by "counter audit" of each version.
 func TestUpgrade(t *testing.T) {
 	s := shortSetup(needLong(t))
 	release := lastRelease(t)
 	present, last := programs(t, nil), buildRelease(t, release, "./processor", "./functions", "./counter")
 	s.bin = present
 	w := newWorld(t, s)
-	w.bin = last // from now on, each process that starts is of the last release
+	w.bin = last // from now on, each process that starts runs the last release
 	w.replaceAPI()
 	w.addProcessors(3)
 	w.startLoad()

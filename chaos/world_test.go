@@ -25,7 +25,7 @@ const (
 	badEvery   = 3 * time.Second // the time between bad records
 )
 
-// setup is what differs between the tests' worlds.
+// setup holds the parameters of a [world] that differ from test to test.
 type setup struct {
 	bin  string // folder with the programs
 	seed uint64 // of all random choices
@@ -33,20 +33,20 @@ type setup struct {
 
 	grace    time.Duration
 	deadline time.Duration // of the API
-	slack    time.Duration // how much later a final count may come, since the machine may be busy
+	slack    time.Duration // the extra delay that a final count is allowed, since the machine may be busy
 
 	videos int
 	rate   int     // likes per second
 	zipf   float64 // load.Config.Zipf
 
-	// judgeWithin bounds the time until the verdict, once everything has
-	// arrived.
+	// judgeWithin is the longest time that the judge may take for its verdict, after
+	// all counts have arrived.
 	judgeWithin time.Duration
 	// host makes the broker run from its jars, as a process whose memory can be
 	// measured.
 	host bool
-	// unobserved means that this process does not follow the topics itself. If it did,
-	// its memory would grow throughout the run.
+	// unobserved means that the test's own process does not read the topics. Reading them
+	// would make its memory grow throughout a long run.
 	unobserved bool
 	// store holds additional settings of the processors, each as NAME=value.
 	store []string
@@ -55,8 +55,8 @@ type setup struct {
 	mutant bool
 }
 
-// shortSetup returns the setup of the tests that break things: everything is
-// quick.
+// shortSetup returns the setup of the tests that inject faults. Its pane, grace and
+// deadline are short, so that these tests run quickly.
 func shortSetup(seed uint64) setup {
 	return setup{
 		seed: seed, pane: pane, grace: time.Second, deadline: 800 * time.Millisecond, slack: 8 * time.Second,
@@ -129,14 +129,14 @@ func (w *world) startAPI() {
 		env: []string{
 			"COUNTER_API_ADDR=" + w.apiAddr, "COUNTER_ADMIN_ADDR=" + w.apiAdmin, "KAFKA_BROKERS=" + w.broker.client,
 			"COUNTER_API_DEADLINE=" + w.deadline.String(), "COUNTER_LOG_FORMAT=json",
-			"LOG_LEVEL=debug", // with the lines of the Kafka client, which explain why likes are refused
+			"LOG_LEVEL=debug", // includes the Kafka client's log lines, which explain why likes are refused
 		},
 	})
 }
 
 func (w *world) answers() string { return filepath.Join(w.dir, "answers.log") }
 
-// observe follows the topics in this process too, for the tests that need the
+// observe keeps reading the topics in the test's own process, because some tests need the
 // counts while the world runs. It does not check the counts: the judge's process does.
 func (w *world) observe() {
 	ledger := judge.New(judge.Config{
@@ -239,8 +239,8 @@ func (w *world) checkProcesses() {
 	}
 }
 
-// judge ends the load, waits for the last windows to close, and returns whether
-// all invariants hold, and the whole verdict.
+// judge stops the load and waits for the last windows to close. It reports whether
+// all invariants hold, and also returns the text of the verdict.
 func (w *world) judge() (holds bool, verdict string) {
 	w.Helper()
 	w.stopLoad()

@@ -15,19 +15,20 @@ func adoptCommand(c *console) *cobra.Command {
 		Use:   "adopt",
 		Short: "Go on counting in a copy of the topics",
 		Long: `Prepares topics that were copied, for example to a mirrored cluster, so that
-processors can go on counting there. All totals are kept. In a copy, likes have
-other offsets. So processors use the times of likes to find where to go on, and
-leave out the likes that are in final counts already.
+processors can go on counting there. All totals are kept. The offsets in a copy
+differ from those in the original. So processors use the timestamps of likes to
+find where to resume, and skip the likes that are in final counts already.
 
-Copy the changelog, the topics of final counts, and the ingestion topic with the
-times of its likes (message.timestamp.type=CreateTime). Stop copying, and start a
-processor: it creates the other topics, and ends with an error, because the copies
-are not adopted yet. Then run this command, and start all processors.
+Copy the changelog, the topics of final counts, and the ingestion topic. The likes
+must keep their timestamps (message.timestamp.type=CreateTime). Stop copying, and
+start a processor. It creates the remaining topics, and then ends with an error,
+because the copies are not adopted yet. Then run this command, and start all
+processors.
 
 A topic that was deleted and created again need not be adopted: processors notice
-it by themselves, and this command prints that there is nothing to adopt.
+the change by themselves, and this command prints that there is nothing to adopt.
 
-It asks for a confirmation first, unless --yes is given.`,
+The command asks for a confirmation first, unless --yes is given.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			f, err := c.fleet()

@@ -24,13 +24,14 @@ again with its idempotency key must count once. Each record that is not a like m
 have a dead letter, and totals must be the sums of the counts. If producers set the
 times of likes, likes are compared per video only, not per window.
 
-It may run while likes come in: it reads how far the processors are, and checks the
-final counts that they must have published by then. It changes nothing, reads as
-fast as the brokers allow, and needs memory for each video, not for each like.
+The audit may run while likes come in. It first reads the processors' progress, and
+then checks the final counts that must have been published up to that point. It
+changes nothing, reads as fast as the brokers allow, and needs memory for each
+video, not for each like.
 
 Write times as 2026-12-17T03:00:00Z, 03:00 (today) or 2h (ago). They are rounded to
-whole windows of all lengths. What retention has deleted is not audited. The first
-line of the result shows the time that was audited.
+the boundaries of the longest windows. Records that Kafka's retention has deleted
+are not audited. The first line of the result shows the period that was audited.
 
 The exit status is 1 if anything is not exact, such as a lost like or a wrong total.`,
 		Example: "  counter audit --since 2h\n  counter audit --output json | jq .findings",
@@ -51,7 +52,7 @@ The exit status is 1 if anything is not exact, such as a lost like or a wrong to
 	}
 	cmd.Flags().StringVar(&since, "since", "", "audit the likes from this time on")
 	cmd.Flags().StringVar(&until, "until", "", "audit the likes before this time")
-	cmd.Flags().IntVar(&cfg.Videos, "videos", 4_000_000, "how many videos to hold in memory, 400 bytes each; twice as many idempotency keys fit. If videos or keys do not fit, only a part of the videos is audited")
+	cmd.Flags().IntVar(&cfg.Videos, "videos", 4_000_000, "how many videos to hold in memory, at 400 bytes each. Up to twice that number of idempotency keys are also held. If there are more videos or keys, only some of the videos are audited")
 	return cmd
 }
 

@@ -30,8 +30,8 @@ func replace(member string, by int) func(*kgo.Record) bool {
 	}
 }
 
-// Audit finds nothing wrong with a correct processor while it counts, and finds
-// a single mistake.
+// "counter audit" finds nothing wrong while a correct processor is counting.
+// If the final counts have even one mistake, the command finds it.
 func TestAudit(t *testing.T) {
 	const finals = "video_aggregations_1"
 	for _, tc := range []struct {

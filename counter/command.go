@@ -60,11 +60,11 @@ func run(ctx context.Context, args []string, c *console) int {
 const rootHelp = `counter shows what the fleet does, proves its counts, and ends transactions that
 hold the fleet up.
 
-It reads the same settings from the environment as the processes. KAFKA_BROKERS
+It reads its settings from the environment, as the other programs do. KAFKA_BROKERS
 names the brokers (default localhost:9094); COUNTER_KAFKA_TLS and
 COUNTER_KAFKA_SASL set how to reach them. "counter settings" lists all settings.
 
-Exit status: 0 all is well, 1 something is wrong, 2 the command failed.`
+Exit status: 0 if all is well, 1 if something is wrong, 2 if the command failed.`
 
 func newRoot(c *console) *cobra.Command {
 	root := &cobra.Command{
@@ -89,8 +89,8 @@ func newRoot(c *console) *cobra.Command {
 	return root
 }
 
-// offline reports whether a command must work without valid settings, as help and
-// completion must.
+// offline reports whether a command must work without valid settings. That is true
+// of "counter help" and of the commands for shell completion.
 func offline(cmd *cobra.Command) bool {
 	for ; cmd != nil; cmd = cmd.Parent() {
 		if slices.Contains([]string{"help", "completion", cobra.ShellCompRequestCmd, cobra.ShellCompNoDescRequestCmd}, cmd.Name()) {

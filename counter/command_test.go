@@ -75,7 +75,7 @@ func TestSettingsAreWhatAProcessUses(t *testing.T) {
 	}
 }
 
-// Watch prints the records of the given videos, and no others.
+// "counter watch" prints only the records of the given videos.
 func TestWatch(t *testing.T) {
 	topics := likes.DefaultTopics()
 	names := append([]string{topics.Live}, topics.Aggregations[:]...)
@@ -114,7 +114,7 @@ func TestWatch(t *testing.T) {
 	}
 }
 
-// writer is called with what is written.
+// writer is an io.Writer that calls the function with the text of each write.
 type writer func(string)
 
 func (w writer) Write(p []byte) (int, error) {

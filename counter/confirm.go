@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// confirm prints the planned change, and asks for a confirmation unless "yes" is true.
+// confirm prints the planned change. If the argument yes is false, it then asks for a confirmation.
 // It returns nil if the change may be made.
 func (c *console) confirm(ctx context.Context, plan string, yes bool) error {
 	fmt.Fprintln(c.err, plan)

@@ -17,14 +17,14 @@ func eraseCommand(c *console) *cobra.Command {
 		Use:   "erase VIDEO…",
 		Short: "Erase all counts of videos, everywhere",
 		Long: `Erases the counts of videos. They disappear from gateways, rankings and the
-processors' stores at once. They leave the topics of final counts after a week, and
-the changelog and the topic of running counts when Kafka compacts these topics.
-Likes that come later count from zero.
+processors' stores at once. They stay in the topics of final counts for a week.
+They stay in the changelog and in the topic of running counts until Kafka compacts
+those two topics. If an erased video gets new likes, its total starts from zero.
 
-It erases whole minutes, up to and including the minute of the newest like. So it
-first waits until the counts of that minute are final. If it is interrupted, start
-it again. The API reads its list of videos from a file that you maintain: remove
-the video from that file, too.
+The command erases whole minutes, up to and including the minute of the newest like.
+So it first waits until the counts of that minute are final. If it is interrupted,
+start it again. The API reads its list of videos from a file that you maintain:
+remove the video from that file, too.
 
 It asks for a confirmation first, unless --yes is given.`,
 		Example: "  counter erase 93f98662-8907-4f43-bb4c-280501481046",

@@ -26,8 +26,8 @@ func (r *running) total(video string) int {
 	return counts.Total
 }
 
-// Erased videos are gone everywhere, later likes of them count from zero, and the
-// counts of others stay as they are.
+// The counts of an erased video are gone everywhere. If the video gets new likes, its
+// total starts from zero. The counts of other videos do not change.
 func TestErase(t *testing.T) {
 	s := startStack(t)
 	s.like("cat", 5)
@@ -65,7 +65,7 @@ func TestErase(t *testing.T) {
 	}
 }
 
-// All running counts are written again.
+// "counter republish" makes the processors write the running counts of all videos again.
 func TestRepublish(t *testing.T) {
 	s := startStack(t)
 	for _, video := range []string{"cat", "dog", "owl", "fox"} {

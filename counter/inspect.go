@@ -14,12 +14,12 @@ func inspectCommand(c *console) *cobra.Command {
 	return &cobra.Command{
 		Use:   "inspect VIDEO",
 		Short: "Show a video's counts in each stage, and whether the stages agree",
-		Long: `Shows counts of a video, each read from its own topic: the total that viewers see,
-the likes that are published, those that are still open, and the newest final
-counts. The exit status is 1 if they do not agree.
+		Long: `Shows several counts of a video: the total that viewers see, the likes that are
+published, the likes in windows that are still open, and the newest final counts.
+Each count is read from its own topic. The exit status is 1 if the counts disagree.
 
-This takes longer if the video has no recent likes, because topics are searched
-backwards.`,
+The command searches the topics backwards from their ends, so it can be slow for
+a video that has no recent likes.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var cfg audit.Config

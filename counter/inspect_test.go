@@ -7,7 +7,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// The stages agree on a video while it is liked, and a wrong running total is found.
+// "counter inspect" finds no disagreement while a video's likes are being counted,
+// but it does find a wrong running total.
 func TestInspect(t *testing.T) {
 	s := startStack(t)
 	s.like("cat", 3)

@@ -8,8 +8,8 @@ import (
 	"distributed-counter/internal/terminal"
 )
 
-// progress returns two functions: show draws a bar with how many records are done,
-// and end removes the bar. Without a terminal, show is nil.
+// progress returns two functions. The first draws a progress bar, and the second removes
+// the bar. The first is nil if the error output is not a terminal.
 func (c *console) progress() (show func(done, all int64), end func()) {
 	screen := terminal.ScreenOf(c.err, c.getenv)
 	if !screen.Terminal {

@@ -27,7 +27,7 @@ import (
 
 const likeCat = "/videos/cat/likes"
 
-// server is an API in a site.
+// server is an API that runs against the Kafka cluster of a [site].
 type server struct {
 	*site
 	*api.API
@@ -46,7 +46,7 @@ func (s *site) serve(inFlight int) server {
 	return server{s, a, deafUntil}
 }
 
-// post returns a request. Each key becomes a header Idempotency-Key.
+// post returns a POST request with one Idempotency-Key header for each key.
 func post(path, body string, keys ...string) *http.Request {
 	r := httptest.NewRequest("POST", path, strings.NewReader(body))
 	r.Header["Idempotency-Key"] = keys
@@ -80,7 +80,8 @@ func (a server) refuses(r *http.Request, remedy string) []byte {
 	return w.Body.Bytes()
 }
 
-// accepts checks that the API accepts a request with a number of likes of "cat".
+// accepts checks that the API accepts a request. The last argument is the number of likes
+// that the request adds to the video "cat".
 func (a server) accepts(r *http.Request, likes int64) {
 	a.Helper()
 	if w := a.answer(r); w.Code != http.StatusOK {
@@ -100,7 +101,7 @@ func TestRemediesForWrongRequests(t *testing.T) {
 			wrong  *http.Request
 			remedy string
 			right  []*http.Request
-			video  string // that each right request likes once
+			video  string // the video that gets one like from each correct request
 		}{
 			{post("/cat", ""), "use POST /videos/{id}/likes", []*http.Request{post(likeCat, ""), post("/dev"+likeCat, "")}, "cat"},
 			{post("/videos/a/b/likes", ""), "write a slash within an id as %2F", []*http.Request{post("/videos/a%2Fb/likes", "")}, "a/b"},
@@ -125,7 +126,8 @@ func TestRemediesForWrongRequests(t *testing.T) {
 				}
 			}
 		}
-		a.accepts(httptest.NewRequest("DELETE", likeCat, nil), -1) // the first remedy names these two as well
+		// The remedy of the first case also names the next two requests.
+		a.accepts(httptest.NewRequest("DELETE", likeCat, nil), -1)
 		a.accepts(httptest.NewRequest("GET", "/videos/metadata", nil), 0)
 		a.refuses(post("/likes", batchOfCats(5)), "(COUNTER_API_IN_FLIGHT): send several batches")
 		a.accepts(post("/likes", batchOfCats(4)), 4)
@@ -137,12 +139,12 @@ func TestRemediesForWrongRequests(t *testing.T) {
 	})
 }
 
-// The API cannot store a like for the moment. The like counts once if the client does what
+// In each case, the API is temporarily unable to store a like. The like is counted once if the client does what
 // the answer demands.
 func TestRemediesForUnstoredLikes(t *testing.T) {
 	for name, test := range map[string]func(server){
 		"no topic": func(a server) {
-			time.Sleep(20 * time.Second) // until the earlier likes are in final counts
+			time.Sleep(20 * time.Second) // wait until the earlier likes are in final counts
 			a.stop()
 			a.deleteTopic(a.topics.Ingestion)
 			a.partial = true
@@ -234,10 +236,10 @@ func TestRemediesForUnstoredLikes(t *testing.T) {
 	}
 }
 
-// delayAnswers keeps Kafka's answers from the API for some time.
+// delayAnswers prevents Kafka's answers from reaching the API until the duration d has passed.
 func (a server) delayAnswers(d time.Duration) { a.deafUntil.Store(time.Now().Add(d).UnixNano()) }
 
-// deafConn is a connection that delivers nothing before an instant.
+// deafConn is a connection whose reads block until a given time.
 type deafConn struct {
 	net.Conn
 	until *atomic.Int64

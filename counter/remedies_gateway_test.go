@@ -20,7 +20,7 @@ import (
 	"distributed-counter/gateway/socketio/sockettest"
 )
 
-// viewer is a client of a gateway in a site.
+// viewer is a client of a gateway that runs against the Kafka cluster of a [site].
 type viewer struct {
 	*site
 	http   *http.Client
@@ -28,7 +28,8 @@ type viewer struct {
 	end    func() // stops the gateway
 }
 
-// view starts a gateway, and gives it time to read all counts. change may be nil.
+// view starts a gateway, and gives it time to read all counts. If the argument is not nil,
+// view calls it to adjust the gateway's configuration.
 func (s *site) view(change func(*gateway.Config)) *viewer {
 	network := sockettest.Listen()
 	v := &viewer{site: s, http: network.HTTP()}
@@ -51,8 +52,8 @@ func (s *site) view(change func(*gateway.Config)) *viewer {
 	return v
 }
 
-// gets checks the status of an answer, and a text in its first bytes. If the answer is a stream, it stays open
-// until the caller calls the returned function.
+// gets sends a GET request, and checks that the answer has the given status and contains the given text.
+// If the answer is a stream, the stream stays open until the caller calls the returned function.
 func (v *viewer) gets(path string, status int, text string) (end func() error) {
 	v.Helper()
 	resp, err := v.http.Get("http://gateway" + path)
@@ -75,7 +76,8 @@ func (v *viewer) gets(path string, status int, text string) (end func() error) {
 	return resp.Body.Close
 }
 
-// The gateway refuses a request, or logs a problem. After the remedy, it shows the right total.
+// In each case, the gateway refuses a request or logs a problem. After the remedy is applied,
+// the gateway shows the right total.
 func TestRemediesOfTheGateway(t *testing.T) {
 	const history, stream = likeCat + "/history", "/videos/likes/stream?ids=cat"
 	unseen := func(s *site, follow func() *viewer) *viewer {
@@ -86,7 +88,7 @@ func TestRemediesOfTheGateway(t *testing.T) {
 		}
 		v := follow()
 		time.Sleep(20 * time.Second)
-		s.stop() // the gateway now sees whether processors keep up
+		s.stop() // after the remedy, the gateway must notice that the processors have stopped
 		time.Sleep(10 * time.Second)
 		v.gets(likeCat, 200, `"stale":true`)
 		return v
@@ -98,7 +100,7 @@ func TestRemediesOfTheGateway(t *testing.T) {
 			const day = "?from=2000-01-01T00:00:00Z&to=2000-01-02T00:00:00Z"
 			v.gets(history+day, 400, "request a shorter period, or longer windows")
 			v.gets(history+"?from=2000-01-01T00:00:00Z&to=2000-01-01T01:00:00Z", 200, `"total":7`)
-			time.Sleep(100 * time.Second) // until the longest window has closed
+			time.Sleep(100 * time.Second) // wait until the longest window has closed
 			v.gets(history+day+"&window=10min", 200, `"total":7`)
 			v.gets("/socket.io/?EIO=4&transport=polling&j=0", 400, "use WebSocket, or polling by XMLHttpRequest or fetch")
 			v.gets("/socket.io/?EIO=4&transport=polling", 200, `"sid"`)

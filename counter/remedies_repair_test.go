@@ -23,7 +23,8 @@ const resizeTo5 = "resize --partitions 5"
 
 func TestRemediesOfResize(t *testing.T) {
 	const settle = `start the processors, wait until "counter status" finds nothing wrong, stop them, and try again`
-	// stopped stops the processor before the problem begins. In the end it runs the command again.
+	// The function "stopped" wraps a case: it stops the processor before the problem begins,
+	// and runs the resize again after the remedy.
 	stopped := func(begin func(*site) func()) func(*site) func() {
 		return func(s *site) func() {
 			s.stop()
@@ -66,8 +67,8 @@ func TestRemediesOfResize(t *testing.T) {
 	})
 }
 
-// A resize fails after it has deleted the old topics. The command, the other commands and the
-// processors all name the same two remedies.
+// A resize fails after it has deleted the old topics. "counter resize", the other commands and
+// the processors all report the interruption. The two remedies are to finish the resize or to go back.
 func TestRemediesForAnInterruptedResize(t *testing.T) {
 	for name, command := range map[string]string{"finish": resizeTo5, "go back": "resize --partitions 3"} {
 		t.Run(name, func(t *testing.T) {
@@ -89,8 +90,8 @@ func TestRemediesForAnInterruptedResize(t *testing.T) {
 	}
 }
 
-// A resize runs during an audit, each time at a later point of the audit. The audit reports no false
-// findings, but asks for another try.
+// A resize runs during an audit. The test repeats this, and starts the resize later in each round. The audit
+// must not report false findings; it asks the operator to try again.
 func TestRemedyForAResizeDuringAnAudit(t *testing.T) {
 	inSite(t, func(s *site) {
 		s.stop()
@@ -131,7 +132,7 @@ func TestRemediesOfEraseAndAdopt(t *testing.T) {
 		}},
 		{"adopt", "stop them first", func(s *site) func() {
 			s.copyTopics()
-			// A processor would end by itself within seconds, so another member of its group stands in.
+			// A real processor would exit within seconds, so a plain consumer joins the group in its place.
 			member := s.client(kgo.ConsumerGroup(s.processor().Group), kgo.ConsumeTopics(s.topics.Ingestion), kgo.DisableAutoCommit())
 			time.Sleep(time.Second)
 			return func() { member.Close(); adopted(s) }
@@ -175,8 +176,8 @@ func (s *site) resize(command string) {
 
 func (s *site) partitionOf(video string) int32 { return int32(likes.Partition([]byte(video), 3)) }
 
-// refusedFor calls change, and then lets a processor run for a while without the permission
-// to write to a topic.
+// refusedFor makes Kafka refuse all writes to a topic. While writes are refused, it calls the given
+// function, and then lets a processor run for a while.
 func (s *site) refusedFor(topic string, change func()) {
 	defer s.fault(kmsg.Produce, kfake.Fault{Topic: topic, Err: kerr.TopicAuthorizationFailed})()
 	change()
@@ -193,7 +194,7 @@ func (m meanwhile) Read([]byte) (int, error) { m(); return 0, io.EOF }
 // the next command produces a record that the given function accepts.
 func (s *site) writeDuringResize(when func(*kgo.Record) bool) {
 	write := sync.OnceFunc(func() {
-		s.cl.PurgeTopicsFromClient(s.topics.Live) // the topic may be new
+		s.cl.PurgeTopicsFromClient(s.topics.Live) // the resize may have created the topic again
 		s.produce(&kgo.Record{Topic: s.topics.Live, Partition: s.partitionOf("cat"), Key: []byte("stranger")})
 	})
 	s.hooks = []kgo.Hook{produceHook(func(r *kgo.Record) {
@@ -207,7 +208,7 @@ type produceHook func(*kgo.Record)
 
 func (h produceHook) OnProduceRecordBuffered(r *kgo.Record) { h(r) }
 
-// afterAnswers calls a function when a client has got a number of answers about offsets.
+// afterAnswers is a hook that calls a function once a client has received a set number of ListOffsets responses.
 type afterAnswers struct {
 	left atomic.Int32
 	do   func()
@@ -245,7 +246,7 @@ func (s *site) markIncomplete(partition int32) {
 }
 
 // copyTopics moves the site to copies of its topics, as a fail-over to a mirrored cluster does.
-// It starts a processor there, which asks for the adoption.
+// It then checks that a processor refuses to count in the copies and asks for "counter adopt".
 func (s *site) copyTopics() {
 	s.stop()
 	for _, topic := range []string{s.topics.Repartition, s.topics.Positions, s.topics.Live} {

@@ -24,11 +24,11 @@ import (
 // remedy is a case in which a command prints what to do.
 type remedy struct {
 	command, text string
-	begin         func(*site) (follow func()) // causes the problem; follow does what the text demands
+	begin         func(*site) (follow func()) // causes the problem, and returns a function that applies the remedy
 }
 
-// followAll waits in each case until the command prints the remedy, and follows it. Then
-// the command must succeed without that text, and each like must be counted once.
+// followAll runs each case. It waits until the command prints the remedy, and then applies the remedy.
+// Afterwards the command must succeed without printing the remedy, and each like must be counted once.
 func followAll(t *testing.T, cases []remedy) {
 	for _, tc := range cases {
 		t.Run(tc.command+", "+tc.text, func(t *testing.T) {
@@ -93,7 +93,7 @@ func TestRemediesOfStatus(t *testing.T) {
 		{"status", "raise COUNTER_INGESTION_RETENTION and the topic's retention.ms, and add processors", func(s *site) func() {
 			away := func(retention string) {
 				s.alter(s.topics.Ingestion, "retention.ms", retention)
-				time.Sleep(20 * time.Second) // until the earlier likes are in final counts
+				time.Sleep(20 * time.Second) // wait until the earlier likes are in final counts
 				s.stop()
 				s.like(2)
 				time.Sleep(20 * time.Second)
@@ -113,8 +113,8 @@ func TestRemediesOfStatus(t *testing.T) {
 	})
 }
 
-// Windows wait for an ingestion partition, and the log advises to run "counter status". That
-// command names the processor and the cause.
+// If an ingestion partition keeps windows from closing, the log advises running "counter status".
+// That command names the partition's processor and the cause.
 func TestStatusShowsWhatHoldsUpAPartition(t *testing.T) {
 	health := new(admin.Health)
 	readyz := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -143,7 +143,7 @@ func TestStatusShowsWhatHoldsUpAPartition(t *testing.T) {
 	})
 }
 
-// partitionHealth passes on the health of PARTITION.
+// partitionHealth copies the health of the stage PARTITION to an [admin.Check], and ignores all other parts.
 type partitionHealth struct{ check *admin.Check }
 
 func (h partitionHealth) Note(part, _ string) { h.Set(part, nil) }
@@ -157,7 +157,7 @@ func (h partitionHealth) Set(part string, err error) {
 }
 
 func TestRemediesForSettings(t *testing.T) {
-	// wrong sets a value until the remedy restores the right one.
+	// The function "wrong" gives a setting a wrong value. Its remedy restores the right value.
 	wrong := func(setting, right string) func(*site) func() {
 		return func(s *site) func() { s.set(setting); return func() { s.set(right) } }
 	}
@@ -231,7 +231,7 @@ func (s *site) grow(topic string) {
 	s.check(err)
 }
 
-// leaveOpen writes into a topic in a transaction of another program, and does not end it.
+// leaveOpen acts as another program: it writes to a topic in a transaction, and leaves the transaction open.
 func (s *site) leaveOpen(topic string) {
 	s.Helper()
 	stranger := s.client(kgo.TransactionalID("stranger"), kgo.TransactionTimeout(15*time.Minute))
@@ -268,7 +268,7 @@ func overload(s *site) (follow func()) {
 		}
 		sent <- n
 	}()
-	s.Cleanup(func() { time.Sleep(time.Second) }) // until that goroutine has ended
+	s.Cleanup(func() { time.Sleep(time.Second) }) // wait until the sending goroutine has ended
 	return func() {
 		defer func() { cancel(); s.sent += <-sent }()
 		s.prints("status --watch", "add processors")

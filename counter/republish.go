@@ -11,11 +11,12 @@ func republishCommand(c *console) *cobra.Command {
 		Short: "Write the running counts of all videos again",
 		Long: `Makes the processors write the running counts and the total of every video again.
 Use it if gateways or other readers have lost some running counts. All counts keep
-their values. With many videos it takes a while: videos with new likes come first,
-and each partition republishes at most half of COUNTER_LIVE_BUDGET per second.
+their values. With many videos, republishing takes a while: videos with new likes
+come first, and each partition uses at most half of COUNTER_LIVE_BUDGET for it.
 
-Processors do this by themselves if the topic was deleted and created again. If no
-processor runs now, the counts are written when the next processor starts.
+If no processor is running, the counts are written when the next processor starts.
+You do not need this command after the topic of running counts was deleted and
+created again: in that case, processors republish by themselves.
 
 It asks for a confirmation first, unless --yes is given.`,
 		Args: cobra.NoArgs,

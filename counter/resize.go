@@ -19,11 +19,12 @@ func resizeCommand(c *console) *cobra.Command {
 		Short: "Let more or fewer processors count: change the number of partitions",
 		Long: `Moves the counts to another number of partitions of the repartition topic. That
 number limits how many processors can count at the same time. Totals, open windows
-and final counts stay as they are. Likes are accepted meanwhile, and counted in
-their own minutes when the processors run again.
+and final counts stay as they are. The API still accepts likes during the resize.
+These likes are counted in their own minutes when the processors run again.
 
-Stop all processors first. They do not start again before this has finished. Then
-set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS to the new number for all of them.
+Stop all processors first. They refuse to start until the resize has finished.
+After the resize, set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS to the new number
+for every processor.
 
 If this command is interrupted, run it again to finish, or run it with the old
 number of partitions to go back. It asks for a confirmation first, unless --yes is
@@ -86,7 +87,7 @@ func (c *console) resize(ctx context.Context, partitions int, yes bool) error {
 	})
 }
 
-// resizePlan describes for people what a resize will do.
+// resizePlan returns a text that explains to the operator what a resize will do.
 func resizePlan(p *resize.Plan) string {
 	text := ""
 	if i := p.Interrupted; i != nil {

@@ -7,7 +7,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 )
 
-// Nothing is changed while processors run, or without an answer to the question.
+// "counter resize" changes nothing while processors run. It also changes nothing if nobody
+// answers its request for confirmation.
 func TestResizeAsksFirst(t *testing.T) {
 	s := startStack(t)
 	s.like("cat", 1)
@@ -34,7 +35,7 @@ func TestResizeAsksFirst(t *testing.T) {
 		{"resize --partitions 5", exitUnknown, "", "there was no answer, so nothing was changed"},
 		{"resize --partitions 5 --yes", exitUnknown, "", "nothing has changed: repartition partition"}, // no processor has counted there
 		{"resize --partitions 5 --yes", exitUnknown, "", "user=ann"},
-		{"resize --partitions 3", exitGood, "Counts are kept in 3 partitions", ""}, // and no copy is left
+		{"resize --partitions 3", exitGood, "Counts are kept in 3 partitions", ""}, // the failed resizes left no copy
 	} {
 		status, out, errOut := execute(t, environ, strings.Fields(tc.args)...)
 		if status != tc.status || !strings.Contains(out, tc.out) || !strings.Contains(errOut, tc.errText) {

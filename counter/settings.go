@@ -23,7 +23,7 @@ With --check it compares the settings with the topics instead, and prints each
 difference and what to do about it. The two can differ because processors never
 reconfigure an existing topic. The exit status is then 1 if there is a difference.`,
 		Args: cobra.NoArgs,
-		// Invalid settings do not stop this command: it exists to show them.
+		// Invalid settings do not stop this command, because its purpose is to show them.
 		PersistentPreRunE: func(*cobra.Command, []string) error { return nil },
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if check {
@@ -84,7 +84,7 @@ type settingsReport struct {
 type settingRow struct {
 	Name  string `json:"name"`
 	Value string `json:"value"`
-	SetBy string `json:"set_by,omitempty"` // the variable; empty for a default
+	SetBy string `json:"set_by,omitempty"` // the variable that sets the value; empty for a default
 }
 
 func (c *console) showSettings() error {

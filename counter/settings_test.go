@@ -7,8 +7,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 )
 
-// Topics that a processor has created fit its settings. Each difference is printed
-// with its remedy.
+// "counter settings --check" finds no difference between a processor's settings and the topics
+// that the processor has created. When the two differ, it prints each difference with a remedy.
 func TestCheckSettings(t *testing.T) {
 	s := startStack(t)
 	s.like("cat", 1)

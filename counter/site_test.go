@@ -31,25 +31,25 @@ import (
 	"distributed-counter/settings"
 )
 
-// site is a Kafka and processors under fake time. In it, tests follow the remedies of the
-// commands, the API and the gateway. These tests are in this package because they recount with
-// "counter audit", which no other package may import.
+// site is a Kafka cluster with processors, all under fake time. Tests use it to try the remedies
+// that the commands, the API and the gateway print. The tests are in this package because they run
+// "counter audit", whose code no other package may import.
 type site struct {
 	*testing.T
 	net     kfake.VirtualNetwork
 	cluster *kfake.Cluster
 	cl      *kgo.Client
 	topics  likes.Topics
-	environ []string    // of the commands and the processors
-	log     siteLog     // of the processors and gateways
-	away    atomic.Bool // the broker cannot be reached
-	stores  *siteStores // of the first processor
+	environ []string    // the environment of the commands and the processors
+	log     siteLog     // the log of the processors and gateways
+	away    atomic.Bool // true while the broker cannot be reached
+	stores  *siteStores // the stores of the first processor
 	running []func()    // functions that stop the processors
 
-	hooks   []kgo.Hook // of the commands' Kafka clients
-	input   io.Reader  // of the next command; nil answers yes
+	hooks   []kgo.Hook // hooks for the Kafka clients of the next command
+	input   io.Reader  // the input of the next command; if nil, the command reads "yes"
 	sent    int64      // likes of "cat" that must be counted
-	partial bool       // Kafka lacks likes that were counted, so an audit would find fault
+	partial bool       // Kafka lacks likes that were counted, so an audit is expected to fail
 }
 
 // inSite runs a test in a site whose running processor has counted seven likes. Five of
@@ -141,8 +141,8 @@ func (s *site) dial(ctx context.Context, network, addr string) (net.Conn, error)
 }
 
 // siteConn is a connection that breaks while the broker is away. Each read takes a
-// millisecond: Kafka's client repeats some requests without a pause, and fake time would
-// stand still.
+// millisecond. Without that delay fake time would stand still, because Kafka's client repeats
+// some requests without a pause.
 type siteConn struct {
 	net.Conn
 	s *site
@@ -160,7 +160,8 @@ func (c *siteConn) Write(b []byte) (int, error) {
 	return c.Conn.Write(b)
 }
 
-// set changes settings, each NAME=value. Processors get them at their next start.
+// set changes settings. Each argument has the form NAME=value. Processors get the new values at
+// their next start.
 func (s *site) set(settings ...string) { s.environ = append(s.environ, settings...) }
 
 // processor returns the configuration of a processor with the site's settings.
@@ -175,7 +176,7 @@ func (s *site) processor() pipeline.Config {
 		Brokers: []string{"localhost:9092"}, Client: s.kafka(), Group: v.Group, Topics: v.Topics, Replication: 1,
 		IngestionPartitions: v.Partitions.Ingestion, LogPartitions: v.Partitions.Log, OutputPartitions: v.Partitions.Aggregations,
 		IngestionRetention: v.IngestionRetention, Pane: v.Pane, Grace: v.Grace, IdleAfter: v.IdleAfter,
-		CommitInterval: time.Second, LiveInterval: time.Second, LiveBudget: v.LiveBudget, // fake time passes faster
+		CommitInterval: time.Second, LiveInterval: time.Second, LiveBudget: v.LiveBudget, // 1s speeds up the test
 		Keys:   window.KeyConfig{Window: v.DedupeWindow, Most: 1 << 10},
 		Stores: stores, Health: stores, Metrics: prometheus.NewRegistry(), Log: s.log.logger(),
 	}
@@ -212,7 +213,7 @@ func (s *site) restart() {
 	s.start()
 }
 
-// refuses checks that a processor ends with an error that has a remedy.
+// refuses runs a processor, and checks that it fails with an error that contains the given remedy.
 func (s *site) refuses(remedy string) {
 	s.Helper()
 	ctx, cancel := context.WithTimeout(s.Context(), time.Minute)
@@ -241,14 +242,14 @@ func (s *site) deleteTopic(topic string) {
 	s.cl.PurgeTopicsFromClient(topic)
 }
 
-// fault makes Kafka refuse requests about a topic until end is called.
+// fault makes Kafka refuse requests about a topic until the returned function is called.
 func (s *site) fault(key kmsg.Key, f kfake.Fault) (end func()) {
 	f.Keys, f.Count = []kmsg.Key{key}, -1
 	return s.cluster.Fault(f).Remove
 }
 
 // execute runs a command line, and returns its exit status and all that it printed, with
-// single spaces between the words. It ends a command that watches after five seconds.
+// single spaces between the words. A command with --watch is stopped after five seconds.
 func (s *site) execute(command string) (status int, printed string) {
 	limit := 10 * time.Minute
 	if strings.HasSuffix(command, "watch") {
@@ -265,8 +266,8 @@ func (s *site) execute(command string) (status int, printed string) {
 	return status, strings.Join(strings.Fields(out.String()), " ")
 }
 
-// await repeats a command for up to five minutes, until done returns true. It returns what
-// the command printed last.
+// await repeats a command for up to five minutes, until the function done returns true.
+// The result is what the command printed last.
 func (s *site) await(command, want string, done func(status int, printed string) bool) string {
 	s.Helper()
 	for end := time.Now().Add(5 * time.Minute); ; time.Sleep(3 * time.Second) {

@@ -24,8 +24,8 @@ import (
 type running struct {
 	t       *testing.T
 	at      stack.Place
-	environ []string // the environment with which commands find it
-	stop    func()   // ends it, and the broker with it
+	environ []string // the environment with which commands find the system
+	stop    func()   // stops the system, including the broker
 }
 
 // startStack starts everything, with panes of a second.
@@ -88,7 +88,7 @@ func (r *running) kafka(more ...kgo.Opt) []kgo.Opt {
 	return append([]kgo.Opt{kgo.SeedBrokers(r.at.Kafka...)}, more...)
 }
 
-// like likes a video n times.
+// like sends n likes for a video to the API.
 func (r *running) like(video string, n int) {
 	r.t.Helper()
 	for range n {
@@ -120,7 +120,7 @@ func (r *running) produce(topic, value string, headers ...kgo.RecordHeader) {
 	r.send(&kgo.Record{Topic: topic, Value: []byte(value), Headers: headers})
 }
 
-// send writes a record into its partition.
+// send writes a record into the partition that the record names.
 func (r *running) send(rec *kgo.Record) {
 	r.t.Helper()
 	cl, err := kgo.NewClient(kgo.SeedBrokers(r.at.Kafka...), kgo.RecordPartitioner(kgo.ManualPartitioner()))
@@ -133,8 +133,8 @@ func (r *running) send(rec *kgo.Record) {
 	}
 }
 
-// poison writes an unreadable batch into partition 0 of a topic: the records are not
-// compressed with the codec that the batch states, or decompress to gigabytes.
+// poison writes an unreadable batch into partition 0 of a topic. The caller passes records that
+// either are not compressed with the given codec, or decompress to gigabytes.
 func (r *running) poison(topic string, codec int16, records string) {
 	r.t.Helper()
 	cl, err := kgo.NewClient(kgo.SeedBrokers(r.at.Kafka...))
@@ -183,8 +183,8 @@ func (r *running) newest(topic string) map[string]int64 {
 	return offsets
 }
 
-// copyFirst writes the first record of the video "cat" in a topic a second time. It
-// returns false while there is none.
+// copyFirst finds the first record of the video "cat" in a topic, and writes its value to that
+// topic again. It returns false if the topic has no such record yet.
 func (r *running) copyFirst(topic string) bool {
 	r.t.Helper()
 	cl, err := kgo.NewClient(kgo.SeedBrokers(r.at.Kafka...), kgo.ConsumeTopics(topic), kgo.FetchIsolationLevel(kgo.ReadCommitted()))

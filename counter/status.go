@@ -17,7 +17,7 @@ func statusCommand(c *console) *cobra.Command {
 	var watch bool
 	cmd := &cobra.Command{
 		Use:   "status",
-		Short: "Show what is wrong, what to do, and how far counting is",
+		Short: "Show what is wrong, what to do, and how far counting has come",
 		Long: `Shows what is wrong and what to do about it, the time up to which counts are final,
 which processor works on what, and what still waits to be counted. It changes nothing.
 
@@ -59,7 +59,7 @@ func (c *console) fleet() (*fleet.Fleet, error) {
 	if _, p, err := net.SplitHostPort(s.AdminAddr); err == nil && p != "0" {
 		port = p
 	}
-	const defaultTimeout = 10 * time.Second // a processor without the setting uses no longer timeout
+	const defaultTimeout = 10 * time.Second // the longest timeout that a processor uses by default
 	return fleet.Open(fleet.Config{
 		Brokers: s.Brokers, Kafka: c.kafka, Topics: s.Topics, Group: s.Group,
 		Pane: s.Pane, Grace: s.Grace, IdleAfter: s.IdleAfter, AdminPort: port,
@@ -70,7 +70,7 @@ func (c *console) fleet() (*fleet.Fleet, error) {
 // statusEvery is the time between two updates with --watch.
 const statusEvery = time.Second
 
-// watchStatus shows the status until ctx ends. Kafka may come and go.
+// watchStatus shows the status until ctx ends. It keeps running while Kafka cannot be reached.
 func (c *console) watchStatus(ctx context.Context, f *fleet.Fleet) error {
 	show := c.print
 	if c.output != outputJSON {

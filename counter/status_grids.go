@@ -29,7 +29,7 @@ func processorGrid(st *fleet.Status) *terminal.Grid {
 	return g
 }
 
-// partitions writes partitions as people do: 0-3, 7.
+// partitions formats a list of partition numbers with ranges, such as "0-3, 7".
 func partitions(all []int32) string {
 	if len(all) == 0 {
 		return "-"
@@ -50,8 +50,8 @@ func partitions(all []int32) string {
 	return strings.Join(parts, ", ")
 }
 
-// maxTasks is how many tasks are shown. If there are more, those that are behind
-// come first.
+// maxTasks is the largest number of tasks that are shown. If there are more tasks, the tasks
+// that are behind are listed first.
 const maxTasks = 24
 
 func taskGrid(st *fleet.Status) *terminal.Grid {
@@ -78,8 +78,8 @@ func taskGrid(st *fleet.Status) *terminal.Grid {
 	return g
 }
 
-// manyWaiting is the number of waiting records from which a task counts as behind.
-// Such a number is shown in color.
+// manyWaiting is a threshold: a task is behind if at least this many records are waiting.
+// The number of waiting records is then shown in color.
 const manyWaiting = 10_000
 
 func taskRow(st *fleet.Status, t fleet.Task) []terminal.Cell {
@@ -106,7 +106,7 @@ func count(n, many int64) terminal.Cell {
 	return cell
 }
 
-// age returns a duration as people say it: 3s, 4m 5s, 2h 7m, 3d 4h.
+// age formats a duration with at most two units, such as "3s", "4m 5s", "2h 7m" or "3d 4h".
 func age(d time.Duration) string {
 	d = max(d, 0).Round(time.Second)
 	switch {

@@ -9,7 +9,7 @@ import (
 	"distributed-counter/counter/fleet"
 )
 
-// A fleet that counts has no problems, and its processor is found.
+// While a fleet is counting, "counter status" reports no problems and lists the fleet's processor.
 func TestStatusOfAStack(t *testing.T) {
 	s := startStack(t)
 	s.like("cat", 3)

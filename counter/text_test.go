@@ -18,7 +18,7 @@ func TestNumbersForPeople(t *testing.T) {
 		age(59 * time.Second):                      "59s",
 		age(3*time.Minute + 4*time.Second):         "3m 4s",
 		age(26 * time.Hour):                        "1d 2h",
-		age(-time.Second):                          "0s", // another host's clock
+		age(-time.Second):                          "0s", // the clock of another host may be ahead
 		progressBar(0, 0, time.Second, 60):         "",
 		progressBar(1_000, 4_000, time.Second, 45): "[###         ]  25 %  1000 records/s, 3s left",
 	} {

@@ -6,7 +6,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 )
 
-// The commands that write in transactions work on brokers that allow only short transactions.
+// Some commands write to Kafka in transactions. These commands succeed even if the brokers allow
+// only short transactions.
 func TestCommandsFollowTheBrokersTimeout(t *testing.T) {
 	inSite(t, func(s *site) {
 		s.stop()

@@ -18,15 +18,15 @@ func transactionsCommand(c *console) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "transactions [ID…]",
 		Short: "List open transactions in the counter's topics, or end them",
-		Long: `Lists the transactions that are open in the counter's topics. While one is open,
-the records after it in its partitions cannot be read, so they are not counted.
+		Long: `Lists the transactions that are open in the counter's topics. An open transaction
+holds back all later records in its partitions: they cannot be read or counted yet.
 A processor's own transactions last for a fraction of a second.
 
 With --abort it ends the transactions that you name by transactional id or producer
 id. If you name none, it ends all transactions that have been open for too long: longer
-than a processor may keep one open. Their records are never seen, and their producers
-get an error at the next write. The command asks for a confirmation first, unless --yes
-is given.
+than a processor may keep one open. The records of an aborted transaction are dropped,
+and its producer gets an error at the next write. The command asks for a confirmation
+first, unless --yes is given.
 
 Without --abort, the exit status is 1 if a transaction has been open for too long.`,
 		Example: "  counter transactions\n  counter transactions --abort report-importer",
@@ -55,8 +55,8 @@ Without --abort, the exit status is 1 if a transaction has been open for too lon
 	return cmd
 }
 
-// listTransactions prints transactions. If named is true, the user has chosen them
-// by their ids.
+// listTransactions prints transactions. The argument named is true if the user has
+// chosen the transactions by their ids.
 func (c *console) listTransactions(f *fleet.Fleet, all []fleet.Transaction, named bool) error {
 	err := c.print(all, func(s terminal.Screen) []string {
 		switch {

@@ -28,7 +28,7 @@ func TestAbortTransaction(t *testing.T) {
 		out, errText string
 	}{
 		{"transactions stranger", exitGood, "video_clicks_ingestion/1", ""},
-		{"transactions --abort", exitGood, "", "nothing to end"}, // it was opened just now
+		{"transactions --abort", exitGood, "", "nothing to end"}, // the transaction has not been open for too long
 		{"transactions --abort stranger", exitUnknown, "", "there was no answer, so nothing was changed"},
 		{"transactions stranger", exitGood, "video_clicks_ingestion/1", ""},
 		{"transactions --abort --yes stranger", exitGood, "", "transaction aborted"},

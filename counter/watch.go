@@ -20,8 +20,8 @@ func watchCommand(c *console) *cobra.Command {
 	return &cobra.Command{
 		Use:   "watch [VIDEO…]",
 		Short: "Print running and final counts as they come",
-		Long: `Prints running and final counts as they come, a line each, until Ctrl-C.
-With ids of videos, it prints only their counts. With --output json, it prints the
+		Long: `Prints running and final counts as they come, one per line, until Ctrl-C.
+If you name videos, it prints only their counts. With --output json, it prints the
 records as they are in Kafka. If no broker answers yet, it waits for one.`,
 		RunE: func(cmd *cobra.Command, videos []string) error { return c.watch(cmd.Context(), videos) },
 	}

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
-# Installs Debian packages: sourced after process.sh, never run.
+# Functions that install Debian packages. Source this file after process.sh; do not run it.
 
-# How many seconds to wait for another apt-get. A new machine runs one soon after its first boot.
+# The number of seconds to wait for another apt-get to end. A new machine runs apt-get soon after its first boot.
 apt_patience=300
 
 is_debian() { command -v apt-get >/dev/null && command -v dpkg >/dev/null; }

@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
 # Measures this checkout against an older commit:
 #   deploy/bench-compare.sh OLD WHAT ROUNDS [FLAGS…]
-# OLD is a commit, WHAT is throughput, latency, restore or gateway, FLAGS go to that benchmark. This
-# checkout's benchmark measures the programs of both commits. Old and new run in turn, ROUNDS times, each
-# on a Kafka of its own. Only the runs of WHAT=throughput share one Kafka, since a broker uses more CPU just
-# after its start. The output of the runs is kept in dist/compare/, and benchstat compares it.
+# OLD is a commit. WHAT names the benchmark: throughput, latency, restore or gateway. FLAGS are passed to it.
+# This checkout's benchmark measures the programs of both commits. The old and the new programs run in turn,
+# ROUNDS times. Each run gets a new Kafka, except with WHAT=throughput. Those runs share one Kafka, because a
+# broker uses more CPU just after its start, which would distort the results. The output of the runs is kept in
+# dist/compare/, and benchstat compares it.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . deploy/process.sh
@@ -27,7 +28,7 @@ mkdir -p "$out/old" "$out/new"
 tree=$(mktemp -d)
 trap 'git worktree remove --force "$tree/old" 2>/dev/null || true; rm -rf "$tree"' EXIT
 
-# build FOLDER INTO builds the programs that a benchmark starts.
+# build CHECKOUT OUTPUT builds the programs that a benchmark starts. Both arguments are folders.
 build() {
   say "building $(git -C "$1" log -1 --format='%h %s')"
   (cd "$1" && CGO_ENABLED=0 go build -buildvcs=false -o "$2/" ./functions ./gateway && go build -buildvcs=false -o "$2/" ./processor)

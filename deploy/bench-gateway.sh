@@ -4,7 +4,7 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 case " $* " in
-*" -hostile "*) ;; # measures only our gateway, without the reference
+*" -hostile "*) ;; # -hostile measures only our gateway, so the reference gateway is not installed
 *)
   mkdir -p dist/reference
   cp bench/gateway/reference/* dist/reference

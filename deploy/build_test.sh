@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Tests the scripts that decide how a machine builds, and what make prints:  deploy/build_test.sh
-unset MAKEFLAGS MFLAGS MAKELEVEL # under make check, make would print its folder
+unset MAKEFLAGS MFLAGS MAKELEVEL # if these were inherited from make check, each make below would print its folder
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . deploy/process.sh
@@ -16,8 +16,8 @@ test_each_rocksdb_has_its_binding() {
   done
 }
 
-# The go.mod and go.sum for another binding differ from the committed ones only in the binding's version. They are
-# complete, and their checksums match the fetched modules.
+# For each Go binding of RocksDB, the generated go.mod and go.sum differ from the committed files only in the
+# binding's version. The generated files are complete, and their checksums match the fetched modules.
 test_each_binding_builds_from_its_own_go_mod() {
   local row tag
   want "the binding in go.mod" "$(rocksdb_row 7.8 | cut -d ' ' -f 2)" "$(rocksdb_in_go_mod)"
@@ -34,7 +34,7 @@ test_each_binding_builds_from_its_own_go_mod() {
 
 # compilers VERSION installs fake C and C++ compilers. They pretend to find that version of RocksDB, and compile nothing.
 compilers() {
-  # shellcheck disable=SC2016 # for the script to expand
+  # shellcheck disable=SC2016 # the generated script expands the variables
   printf '#!/bin/sh\ncase "$*" in *-lrocksdb*) cat >/dev/null ;; *) echo "no such thing" >&2; exit 1 ;; esac\n' >"$dir/bin/gcc"
   printf '#!/bin/sh\ncat >/dev/null\necho "%s"\n' "$1" >"$dir/bin/g++"
   chmod +x "$dir/bin/gcc" "$dir/bin/g++"
@@ -71,7 +71,7 @@ test_in_german_apt_is_understood() {
   for tool in dpkg apt-get; do ln -s "$(type -P true)" "$dir/bin/$tool"; done
   rm "$dir/bin/id"
   printf '#!/bin/sh\necho 0\n' >"$dir/bin/id" # root may install packages
-  # shellcheck disable=SC2016 # for the script to expand
+  # shellcheck disable=SC2016 # the generated script expands the variables
   printf '#!/bin/sh\n[ "$LC_ALL" = C ] && echo "  Candidate: 6.11.4-3" || echo "  Installationskandidat: 6.11.4-3"\n' >"$dir/bin/apt-cache"
   chmod +x "$dir/bin/id" "$dir/bin/apt-cache"
   want "RocksDB 6.11, offered in German" "$(decide STORE=auto LC_ALL=)" "*: this release has RocksDB 6.11.4, but there are Go bindings only for 7.8+*"
@@ -111,7 +111,7 @@ test_progress_keeps_errors_and_the_status() {
 test_help_lists_each_target_once() {
   local target listed
   listed=$(make --no-print-directory help)
-  # shellcheck disable=SC2013 # words are what is wanted
+  # shellcheck disable=SC2013 # the loop is meant to read words, not lines
   for target in $(sed -n 's/^\.PHONY: //p' Makefile); do
     case $target in start-producer | stop-producer) continue ;; esac
     want "make help lists $target" "$(grep -c "^  make $target " <<<"$listed")" 1

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Checks the build without cgo, and so without RocksDB: its tests pass here, and the programs compile for the
-# systems that people try them on. For Windows, which differs most, the tests are compiled, too. The script
-# stops at the first step that fails.
+# Checks the build without cgo, which has no RocksDB. The script runs the tests of the store and of standalone on
+# this machine, and compiles the programs for Linux on arm64, macOS and Windows. Windows differs most from Linux,
+# so the script also compiles the tests for Windows. It stops at the first step that fails.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . deploy/process.sh

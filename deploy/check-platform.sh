@@ -1,20 +1,20 @@
 #!/usr/bin/env bash
 # Checks what would be deployed, without running it:  deploy/check-platform.sh [STEP…]
-#   sam         template.yaml, by sam validate --lint, and by the output of AWS's translator
-#   checkov     template.yaml, for security risks; deploy/checkov.yaml has the exceptions. Fetches 220 MB once
-#   serverless  the plugin that runs the Lambda; and serverless.yml, by the output of "serverless package"
-#   compose     docker-compose.yml and deploy/docker/three.yml, as docker compose reads them. If docker compose
-#               is missing, its loader (compose-go) reads them
-#   kubernetes  what kustomize builds from deploy/kubernetes: it must match the schemas, and fit the programs
-#   types       deploy/kubernetes, decoded strictly into the Go types of Kubernetes. Compiles these types once
-# All steps run, even if one fails. The exit status shows whether one did.
+#   sam         runs sam validate --lint on template.yaml, and checks what AWS's translator makes of that file
+#   checkov     scans template.yaml for security risks; deploy/checkov.yaml has the exceptions. It fetches 220 MB once
+#   serverless  tests the plugin that runs the Lambda, and checks what "serverless package" makes of serverless.yml
+#   compose     checks docker-compose.yml and deploy/docker/three.yml, as docker compose reads them. If docker
+#               compose is missing, the library compose-go reads the files instead
+#   kubernetes  builds deploy/kubernetes with kustomize, and checks the result against the schemas and the programs
+#   types       decodes deploy/kubernetes strictly into the Go types of Kubernetes. It compiles these types once
+# All steps run, even if one fails. The exit status shows whether any step failed.
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 1
 . deploy/process.sh
 
 [ $# -gt 0 ] || set -- sam checkov serverless compose kubernetes types
 
-# risks runs checkov. The version is pinned, because the rules differ between versions.
+# The function risks runs checkov. The version is pinned, because the rules differ between versions.
 risks() {
   local release=3.4.5
   local folder=dist/tools/checkov-$release

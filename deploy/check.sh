@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Checks everything that can be checked without running the programs:  deploy/go.sh deploy/check.sh
-# All steps run, even if one fails. The last line and the exit status show whether one did.
+# All steps run, even if one fails. The last line and the exit status show whether any step failed.
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 1
 . deploy/process.sh

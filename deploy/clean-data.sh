@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Removes all state: data/, and the containers and volumes of the compose project. It refuses while a program uses
-# the state.
+# Removes all state: data/, and the containers and volumes of the compose project. The script removes nothing
+# while a program is using the state.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . deploy/process.sh

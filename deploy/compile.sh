@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Compiles programs for releases and images:
 #   deploy/compile.sh SYSTEM/ARCHITECTURE FOLDER PROGRAM…
-# They run without any library or file of the system. The same sources, compilers and libraries yield the same bytes, in
-# any folder.
+# The programs need no library or other file on the system on which they run. The build is reproducible: the same
+# sources, compilers and libraries yield the same bytes, in any folder.
 #   VERSION, COMMIT  what --version prints
 #   STORE            rocksdb: link RocksDB. This requires Debian 12 and, for another architecture, a cross compiler;
 #                    memory (default): do not link RocksDB
@@ -18,12 +18,12 @@ system=${target%/*} architecture=${target#*/}
 link="-s -w -buildid= -X distributed-counter/process.version=${VERSION:-development} -X distributed-counter/process.commit=${COMMIT:-unknown}"
 
 # need_libraries unpacks RocksDB and all that it needs, as static libraries for the architecture, into $static. The
-# packages stay there: deploy/release.sh lists them.
+# downloaded packages stay in that folder, because deploy/release.sh lists them.
 need_libraries() {
   local apt=(apt-get -qq -o "APT::Architecture=$architecture" -o "APT::Architectures=$architecture" -o APT::Sandbox::User=root
     -o "Dir::State::Lists=$static/lists" -o "Dir::Cache=$static/cache") package
   local packages=(librocksdb-dev libsnappy-dev libbz2-dev zlib1g-dev liblz4-dev libzstd-dev libc6-dev "libstdc++-$gcc-dev")
-  packages+=(libbz2-1.0 "gcc-$gcc-base") # these have the licenses
+  packages+=(libbz2-1.0 "gcc-$gcc-base") # these packages contain the license texts
   [ ! -e "$static/complete" ] || return 0
   mkdir -p "$static/lists/partial" "$static/cache/archives/partial"
   "${apt[@]}" update
@@ -51,7 +51,7 @@ case ${STORE:-memory} in
       linux/arm64) machine=aarch64-linux-gnu ;;
       *) die "$target: RocksDB is linked for linux/amd64 and linux/arm64 only; for others, STORE=memory" ;;
     esac
-    is_debian || die "STORE=rocksdb: the static libraries come from Debian 12: run this in a container of it, or with STORE=memory"
+    is_debian || die "STORE=rocksdb: the static libraries come from Debian 12: run this in a Debian 12 container, or with STORE=memory"
     static=$PWD/dist/static/$architecture
     need_compiler
     gcc=$("$machine-gcc" -dumpversion)
@@ -60,10 +60,10 @@ case ${STORE:-memory} in
     export CGO_LDFLAGS="-L$static/usr/lib/$machine -L$static/usr/lib/gcc/$machine/$gcc"
     found=$(rocksdb_found)
     if ! row=$(rocksdb_row "$found") || [ "$(cut -d ' ' -f 2 <<<"$row")" != "$(rocksdb_in_go_mod)" ]; then
-      rm -r "$static" # or a container of Debian 12 would find these libraries in the same folder
+      rm -r "$static" # otherwise a later build in a Debian 12 container would reuse these unsuitable libraries
       die "RocksDB $found does not suit the binding in go.mod: compile on Debian 12, or with STORE=memory"
     fi
-    link+=" -extldflags '-static -lbz2'" # the binding names the other libraries
+    link+=" -extldflags '-static -lbz2'" # the Go binding already links all libraries except bz2
     ;;
   *) die "STORE=$STORE: expected rocksdb or memory" ;;
 esac

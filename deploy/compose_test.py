@@ -1,6 +1,6 @@
 """Tests the compose files as docker compose reads them:  deploy/sam.sh python deploy/compose_test.py
 
-It needs PyYAML, which comes with sam, and no Docker engine.
+The tests need PyYAML, which comes with sam. They do not need a Docker engine.
 """
 
 import os
@@ -21,7 +21,7 @@ PROFILES = {"counter": ["operator"], "prometheus": ["monitoring"], "grafana": ["
 
 
 def resolved(file):
-    """Returns the file as docker compose reads it or, without docker compose, as its loader does."""
+    """Returns the file as docker compose reads it. If docker compose is missing, LOADER reads the file."""
     if shutil.which("docker") and subprocess.run(["docker", "compose", "version"], capture_output=True).returncode == 0:
         command, folder = ["docker", "compose", "--profile", "*", "--file", file, "config"], ROOT
     else:
@@ -30,7 +30,7 @@ def resolved(file):
 
 
 def environment(service):
-    """Returns the variables of a service, which the loader gives as a list of NAME=VALUE in some files."""
+    """Returns the variables of a service as a dict. For some files, LOADER returns a list of NAME=VALUE."""
     found = service.get("environment", {})
     return found if isinstance(found, dict) else dict(each.split("=", 1) for each in found)
 
@@ -116,7 +116,7 @@ class Compose(unittest.TestCase):
             targets |= {f"{name}:{each['port']}" for each in job.get("dns_sd_configs", []) for name in each["names"]}
         for file, config in self.files.items():
             programs = {name: environment(service).get("COUNTER_ADMIN_ADDR") for name, service in config["services"].items()}
-            del programs["counter"]  # it ends before Prometheus could read its metrics
+            del programs["counter"]  # this command ends before Prometheus could read its metrics
             self.assertEqual(targets, {name + address for name, address in programs.items() if address}, file)
 
     def test_grafana_finds_prometheus_and_the_dashboards(self):

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Provides what a build needs: Go, a C and C++ toolchain, and RocksDB's library. On Debian and Ubuntu
-# the last two are installed if they are missing and this user may install them. Without a suitable
-# RocksDB, the programs are built without cgo and keep their state in memory; a line reports the reason.
+# Provides what a build needs: Go, a C and C++ toolchain, and RocksDB's library. On Debian and Ubuntu,
+# the script installs a missing toolchain or library if this user may install packages. Without a suitable
+# RocksDB, the programs are built without cgo and keep their state in memory. The script then prints the reason.
 #
 #   deploy/deps.sh go       only Go: the API and the gateway need no more
 #   deploy/deps.sh          all that a build needs; writes what it found to dist/.store (the stamp), for deploy/go.sh
@@ -21,8 +21,8 @@ go_needed=$(sed -n 's/^go \([0-9]*\.[0-9]*\).*/\1/p' go.mod)
 packages="g++ librocksdb-dev"
 stamp=dist/.store
 
-# need_go checks for Go. An older go command that can fetch the version in go.mod is enough (1.21 and
-# newer, unless GOTOOLCHAIN=local is set); it prints what it fetches.
+# need_go checks for Go. An older go command is enough if it can fetch the version that go.mod names.
+# Go 1.21 and newer can do that, unless GOTOOLCHAIN=local is set. The go command prints what it fetches.
 need_go() {
   local where=https://go.dev/doc/install found
   command -v go >/dev/null || die "Go is missing: install Go $go_needed or newer, $where"
@@ -59,11 +59,11 @@ find_rocksdb() {
       remedy="install one of those from source, and name it with CGO_CFLAGS and CGO_LDFLAGS"
       return 1
     }
-    # shellcheck disable=SC2086 # packages are words
+    # shellcheck disable=SC2086 # $packages must be split into words
     apt_install $packages || { why="apt-get could not install $packages (see above)"; return 1; }
     rocksdb_links || {
       why="a program does not link with RocksDB $offered"
-      remedy="install what this command misses: echo 'int main(void) { return 0; }' | cc -xc - -o /dev/null $rocksdb_libraries"
+      remedy="install what this command reports as missing: echo 'int main(void) { return 0; }' | cc -xc - -o /dev/null $rocksdb_libraries"
       return 1
     }
   fi
@@ -93,7 +93,7 @@ use_rocksdb() {
   say "RocksDB $found${modfile:+ (grocksdb $tag)}, $(go env GOVERSION)"
 }
 
-# The function asked prints the settings that the stamp depends on: STORE, and those for cgo and the compilers.
+# The function asked prints the settings that the stamp depends on: STORE, and the cgo and compiler settings.
 asked() { printf '%s' "asked=$store ${no_cgo:+no cgo} ${CC:-} ${CXX:-} ${CGO_CFLAGS:-} ${CGO_LDFLAGS:-}" | tr '\n' ' '; }
 
 # write_stamp NAME=VALUE…

@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
 # Runs the go command, or a script that calls it, with the settings to compile for this machine's RocksDB:
 #   deploy/go.sh COMMAND…
-# It reads from dist/.store what deploy/deps.sh has found: either the version of grocksdb in go.mod fits, or the go
-# command needs -modfile to use another version, or state is kept in memory and no cgo is needed.
+# It reads from dist/.store what deploy/deps.sh has found. There are three cases:
+#   - The version of grocksdb in go.mod fits the installed RocksDB.
+#   - Another version of grocksdb is needed, and the go command selects it with -modfile.
+#   - State is kept in memory, and cgo is not needed.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 

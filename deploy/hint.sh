@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Suggests a target if make has none of the given name:  deploy/hint.sh TARGET
+# Suggests a similar target when the Makefile has no target with the given name:  deploy/hint.sh TARGET
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . deploy/process.sh

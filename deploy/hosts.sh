@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Makes hosts for a benchmark that cuts off one of them from the network:  deploy/hosts.sh up COUNT | down
+# Creates hosts, so that a benchmark can cut a host off from the network:  deploy/hosts.sh up COUNT | down
 # Each host is a network namespace of Linux with an address of its own, behind a bridge of this machine. The script
 # needs root and iproute2. For host number I:
 #   ip netns exec likes-I COMMAND            runs a command there, at 198.18.77.I
-#   ip link set likes-I nomaster             from now on, all of its packets are dropped, both ways
+#   ip link set likes-I nomaster             disconnects the host: all packets to and from it are dropped
 #   ip link set likes-I master likes-net     connects it again
 # This machine is 198.18.77.254. The addresses are reserved for benchmarks (RFC 2544).
 set -euo pipefail
@@ -15,7 +15,7 @@ bridge=likes-net
 down() {
   local host
   for host in $(ip netns list | sed -n 's/^\(likes-[0-9]*\).*/\1/p'); do
-    ip link delete "$host" 2>/dev/null || true # the kernel would also delete it, but later
+    ip link delete "$host" 2>/dev/null || true # deleting the namespace would remove the link only after a delay
     ip netns delete "$host"
   done
   ip link delete "$bridge" 2>/dev/null || true

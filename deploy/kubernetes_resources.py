@@ -1,4 +1,4 @@
-"""The resources that kustomize makes of deploy/kubernetes, for its tests."""
+"""Helpers for the tests of deploy/kubernetes. They build that folder with kustomize, and look up its resources."""
 
 import functools
 import pathlib
@@ -15,7 +15,7 @@ KUSTOMIZE = "sigs.k8s.io/kustomize/kustomize/v5@v5.8.1"  # used if kubectl is mi
 
 @functools.cache
 def built(overlay):
-    """Returns the resources of an overlay. kubectl builds them, or kustomize if kubectl is missing."""
+    """Returns the resources of an overlay. They are built by kubectl, or by kustomize if kubectl is missing."""
     command = ["kubectl", "kustomize"] if shutil.which("kubectl") else ["go", "run", KUSTOMIZE, "build"]
     output = subprocess.run([*command, FOLDER / overlay], cwd=ROOT, stdout=subprocess.PIPE, check=True).stdout
     return list(yaml.safe_load_all(output))
@@ -31,7 +31,7 @@ def named(resources, kind, name):
 
 
 def pods(resources):
-    """Returns the template of each pod by the name of its program."""
+    """Returns a dict that maps the name of each program to its pod template."""
     templates = {}
     for each in of_kind(resources, "Deployment", "StatefulSet", "CronJob"):
         spec = each["spec"].get("jobTemplate", each)["spec"]
@@ -45,7 +45,7 @@ def container(template):
 
 
 def environment(resources, template):
-    """Returns the variables of a pod. Those that come from a Secret or from the pod itself have a made-up value."""
+    """Returns the variables of a pod. A variable that is taken from a Secret or a pod field gets the value "1"."""
     program = container(template)
     variables = {}
     for source in program["envFrom"]:

@@ -1,7 +1,7 @@
-"""Checks deploy/kubernetes strictly by schemas, which it fetches once:  deploy/sam.sh python deploy/kubernetes_schema_test.py
+"""Checks deploy/kubernetes against strict schemas:  deploy/sam.sh python deploy/kubernetes_schema_test.py
 
-The schemas are those of KEDA, of the Prometheus Operator, and of the three newest releases of Kubernetes. Strimzi
-publishes its schemas in no registry of packages. To check its resources, too, name a folder with its
+On its first run, the test fetches the schemas of KEDA, of the Prometheus Operator, and of the three newest releases of
+Kubernetes. Strimzi's schemas are not in any package registry. To check Strimzi's resources, name a folder with its
 CustomResourceDefinitions (install/cluster-operator in Strimzi's repository):  CRDS=FOLDER deploy/sam.sh python …
 """
 
@@ -20,7 +20,8 @@ from jsonschema import Draft202012Validator
 from kubernetes_resources import OVERLAYS, ROOT, built
 from referencing import Registry, Resource
 
-KUBERNETES = "1.37.0"  # the version of kubernetes-validate, a package of schemas; also the newest Kubernetes that it covers
+# The version of the package kubernetes-validate. The package has the schemas of Kubernetes up to the same version.
+KUBERNETES = "1.37.0"
 OPERATORS = {
     "github.com/kedacore/keda/v2@v2.20.2": "config/crd/bases",
     "github.com/prometheus-operator/prometheus-operator@v0.93.0": "example/prometheus-operator-crd",
@@ -28,7 +29,7 @@ OPERATORS = {
 
 
 def kubernetes_validators(resources):
-    """Returns, by version and kind, a validator for each of the three newest releases of Kubernetes."""
+    """Returns a dict from (version, kind) to validators, one for each of the three newest releases of Kubernetes."""
     archive = ROOT / f"dist/tools/kubernetes_validate-{KUBERNETES}-py3-none-any.whl"
     if not archive.exists():
         pip = [sys.executable, "-m", "pip", "download", "--quiet", "--disable-pip-version-check", "--no-deps"]
@@ -48,7 +49,7 @@ def kubernetes_validators(resources):
 
 
 def operators_validators(resources):
-    """Returns, by version and kind, the validator of each operator's resources."""
+    """Returns a dict from (version, kind) to validators, for the resources that Kubernetes operators define."""
     folders = [pathlib.Path(os.environ["CRDS"])] if os.environ.get("CRDS") else []
     for module, folder in OPERATORS.items():
         output = subprocess.run(["go", "mod", "download", "-json", module], cwd=ROOT, stdout=subprocess.PIPE, check=True).stdout

@@ -1,7 +1,7 @@
 """Tests deploy/kubernetes without a cluster:  deploy/sam.sh python deploy/kubernetes_test.py
 
-It compares what kustomize makes of the overlays with the programs: their settings, ports, metrics and permissions.
-With --rewrite it makes monitoring/rules.yaml anew from deploy/prometheus/rules.yml.
+The tests build the overlays with kustomize. They check that the result fits the programs' settings, ports, metrics and
+permissions. With --rewrite, the script regenerates monitoring/rules.yaml from deploy/prometheus/rules.yml.
 """
 
 import collections
@@ -17,7 +17,7 @@ import unittest
 import certifi
 from kubernetes_resources import FOLDER, OVERLAYS, ROOT, built, container, environment, matches, named, of_kind, pods
 
-PROGRAMS = {"processor", "api", "gateway"}  # those that serve /livez, /readyz and /metrics
+PROGRAMS = {"processor", "api", "gateway"}  # the programs that serve /livez, /readyz and /metrics
 ADMIN = (ROOT / "admin/server.go").read_text()
 
 
@@ -36,14 +36,14 @@ def port_of(address):
 
 
 def rules():
-    """Returns monitoring/rules.yaml as it has to be."""
+    """Returns the expected content of monitoring/rules.yaml."""
     head = (FOLDER / "monitoring/rules.yaml").read_text().split("  groups:\n")[0]
     groups = (ROOT / "deploy/prometheus/rules.yml").read_text().split("\ngroups:\n")[1]
     return head + "  groups:\n" + re.sub("(?m)^(?=.)", "  ", groups)
 
 
 def permissions():
-    """Returns the table under "Permissions" in docs/running.md: kind, name and operation, by program."""
+    """Parses the table under "Permissions" in docs/running.md. Returns a set of (kind, name, operation) per program."""
     page = (ROOT / "docs/running.md").read_text()
     section = re.search(r"\n## Permissions\n(.*?)\n## ", page, re.S)[1]
 
@@ -217,7 +217,8 @@ class Overlays(unittest.TestCase):
         for template in pods(resources).values():
             self.assertTrue(matches(policy["podSelector"], template["metadata"]["labels"]))
             self.assertIn(port_of(environment(resources, template)["KAFKA_BROKERS"]), allowed)
-        for each in of_kind(resources, "Kafka", "KafkaNodePool"):  # Strimzi's pods would get the label, and the policy would apply to them
+        # If these resources had the label part-of, Strimzi's pods would inherit it, and the policy would apply to them.
+        for each in of_kind(resources, "Kafka", "KafkaNodePool"):
             self.assertNotIn("app.kubernetes.io/part-of", each["metadata"].get("labels", {}))
 
     @each_overlay

@@ -5,18 +5,19 @@
 #   deploy/lambda.sh ARCHITECTURE [FOLDER]
 #
 # ARCHITECTURE is "arm64" or "x86_64" (AWS's names) to build for Linux, or "own" to build for this machine's system.
-# Creates FOLDER/bootstrap, FOLDER.zip and FOLDER.yaml. The last is template.yaml, restricted to the architecture of the
-# bootstrap; "sam local" and "sam deploy" use it (see samconfig.toml). The default folder is dist/videos.
+# The script creates FOLDER/bootstrap, FOLDER.zip and FOLDER.yaml. The default FOLDER is dist/videos. FOLDER.yaml is a
+# copy of template.yaml that allows only the bootstrap's architecture. "sam local" and "sam deploy" use this copy (see
+# samconfig.toml).
 # With VERSIONS=on, each build is deployed as a version of its own, even if only parameters have changed. By default the
-# template's parts between "[versions" and "versions]" are left out: with them, sam would keep the old parameters until
-# there is new code.
+# template's parts between "[versions" and "versions]" are left out. Otherwise a change of parameters would take effect
+# only when new code is deployed.
 # bootstrap --version prints VERSION and COMMIT.
 # The same sources and the same Go yield the same bytes, in any folder.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . deploy/process.sh
 
-bound=15000000 # bytes; what is loaded at each cold start should stay small
+bound=15000000 # bytes; the bootstrap should stay small, because Lambda loads it at each cold start
 architecture=${1:-own} system=linux
 [ "$architecture" != own ] || { architecture=$(uname -m) system=$(go env GOHOSTOS); }
 case $architecture in
@@ -26,7 +27,7 @@ case $architecture in
 esac
 folder=${2:-dist/videos}
 
-# Nothing depends on this machine: no C library, no paths, no state of the repository. lambda.norpc
+# The executable does not depend on this machine's C library, paths or git state. The build tag lambda.norpc
 # leaves out the protocol of a retired runtime.
 mkdir -p "$folder"
 CGO_ENABLED=0 GOOS=$system GOARCH=$goarch GOFLAGS='' \

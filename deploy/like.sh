@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Likes a video at the API of this machine, and prints the answer:  deploy/like.sh VIDEO
+# Sends a like for a video to the API on this machine, and prints the answer:  deploy/like.sh VIDEO
 # It needs no curl. COUNTER_API_ADDR is the API's address (:3000).
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."

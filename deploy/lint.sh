@@ -8,7 +8,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 version=v2.15.0
 linter=dist/tools/golangci-lint-$version
-# A linter that was built with an older go refuses the code of a newer one.
+# A linter that was built with an older go refuses code that needs a newer go.
 built_with() { go version "$linter" 2>/dev/null | cut -d ' ' -f 2; }
 if [ "$(built_with)" != "$(go env GOVERSION)" ]; then
   mkdir -p dist/tools

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Follows the logs of all running processes and containers, until Ctrl-C:  deploy/logs.sh
-#   FOLLOW  0: print what there is, and exit
-#   LINES   number of earlier lines from each (20)
+#   FOLLOW  if 0, print the existing lines and exit
+#   LINES   number of earlier lines to print from each log (20)
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . deploy/process.sh

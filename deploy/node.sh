@@ -1,10 +1,11 @@
 # shellcheck shell=bash
-# Finds a Node.js that is new enough for our lock files: sourced after process.sh, by scripts in the repository's
-# root. need_node sets $node; need_packages installs the current folder's node_modules if its lock file has changed.
+# Finds a Node.js that is new enough for our lock files. Source this file after process.sh, with the repository's
+# root as the current folder. need_node sets $node. need_packages installs the current folder's node_modules if the
+# folder's lock file has changed.
 
 node_release=22.23.3 # fetched from the npm registry if the system's Node.js is too old
 
-# new_enough COMMAND
+# new_enough COMMAND reports whether COMMAND runs Node.js 20.19 or newer.
 new_enough() {
   "$1" -e 'const [a, b] = process.versions.node.split("."); process.exit(a > 20 || (a == 20 && b >= 19) ? 0 : 1)' 2>/dev/null
 }

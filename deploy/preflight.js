@@ -1,8 +1,8 @@
 'use strict';
 
-// A plugin that refuses to package what could not work after deployment: a bootstrap for another architecture, which
-// Lambda could not execute, and a function without brokers. The command "serverless offline" does not package
-// anything, so it does not call this plugin.
+// This Serverless plugin refuses to package a function that could not work after deployment. It checks that the
+// bootstrap was built for the function's architecture, and that KAFKA_BROKERS is set.
+// The command "serverless offline" does not package anything, so it does not call this plugin.
 
 const fs = require('node:fs');
 const path = require('node:path');
@@ -33,7 +33,8 @@ module.exports = class Preflight {
   }
 };
 
-// architectureOf returns the architecture, by AWS's name, of the bootstrap in a zip, or undefined if there is none.
+// architectureOf returns AWS's name for the architecture of the bootstrap in a zip file. It returns undefined if the
+// zip file is missing or contains no bootstrap.
 function architectureOf(file) {
   const program = fs.existsSync(file) ? bootstrap(fs.readFileSync(file)) : undefined;
   if (!program) return undefined;
@@ -41,7 +42,7 @@ function architectureOf(file) {
   return machines[machine] ?? 'another system';
 }
 
-// bootstrap returns the file named bootstrap in a zip, found by the directory at the zip's end.
+// bootstrap returns the file named bootstrap in a zip. It looks the file up in the directory at the zip's end.
 function bootstrap(zip) {
   const end = zip.lastIndexOf(Buffer.from('PK\x05\x06', 'latin1'));
   if (end < 0) return undefined;

@@ -3,13 +3,13 @@
 #
 # A process has a name. $RUN/NAME.pid holds its pid and its start time as the system reports it,
 # so that a pid reused by another process after a crash or a reboot is never taken for ours.
-# $RUN/NAME.log holds its output, and NAME.log.old that of the previous start.
+# $RUN/NAME.log holds the process's output, and NAME.log.old holds the output of the previous run.
 
 say() { printf '%s\n' "$*"; }
 die() { printf '%s\n' "$*" >&2; exit 1; }
 
-# process_born PID prints the process's start time, in the system's unit; fails if there is no such
-# process, or only a zombie. It prints the same in every locale.
+# process_born PID prints the process's start time, in the system's unit. It fails if the process
+# does not exist or is a zombie. The output does not depend on the locale.
 process_born() {
   local line fields
   if [ -r /proc/self/stat ]; then
@@ -22,15 +22,16 @@ process_born() {
   fi
 }
 
-# process_pid NAME prints the pid of the process that was started under this name; fails unless it runs.
+# process_pid NAME prints the pid of the process that was started under this name. It fails if that
+# process is not running.
 process_pid() {
   local pid born
   { read -r pid born <"$RUN/$1.pid"; } 2>/dev/null || return 1
   [ -n "$born" ] && [ "$(process_born "$pid")" = "$born" ] && printf '%s\n' "$pid"
 }
 
-# process_start NAME COMMAND… starts a command in the background. It goes on after Ctrl-C, and after the
-# terminal is closed.
+# process_start NAME COMMAND… starts a command in the background. The command keeps running after Ctrl-C,
+# and after the terminal is closed.
 process_start() {
   local name=$1 log=$RUN/$1.log new=setsid
   shift

@@ -9,7 +9,8 @@ shift
 terminal=""
 [ ! -t 1 ] || terminal=1
 
-# show COUNT WHAT prints the progress: on a terminal in one changing line, elsewhere a line every ten seconds.
+# show COUNT WHAT prints the progress. On a terminal, it keeps rewriting one line. Otherwise it prints a new line
+# every ten seconds.
 show() {
   if [ -n "$terminal" ]; then
     printf '\r\033[K  %s: %.60s' "$1" "$2"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Pushes the images of a release to a registry, with the same digests. Log in with skopeo first.
+# Pushes the images of a release to a registry, and keeps their digests unchanged. Log in with skopeo first.
 #   deploy/push-images.sh v1.2.3 ghcr.io/OWNER/REPOSITORY
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."

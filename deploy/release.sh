@@ -7,10 +7,10 @@
 #   sbom.cdx.json                                          what the programs are made of
 #   notes.md                                               the changes, from CHANGELOG.md
 #   SHA256SUMS
-# The same commit, version of Go and Debian packages yield the same bytes, on any machine.
+# Two builds yield identical bytes on any machine if they use the same commit, Go version and Debian packages.
 #
 #   STORE  rocksdb: the Linux builds of processor and standalone are linked with RocksDB; this requires Debian 12
-#          memory: without RocksDB; these programs keep state in memory, as they do on other systems
+#          memory: both programs are built without RocksDB and keep state in memory, as they do on macOS and Windows
 #          auto (default): RocksDB on Debian 12, otherwise memory
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -28,7 +28,7 @@ authorities=/usr/share/ca-certificates/mozilla
 commit=$(git rev-parse HEAD)
 repository=$PWD out=$PWD/dist/release/$version
 programs=(./functions ./gateway ./counter ./processor ./standalone)
-export VERSION=$version COMMIT=$commit GOFLAGS='' TZ=UTC # TZ, because archives store local times
+export VERSION=$version COMMIT=$commit GOFLAGS='' TZ=UTC # TZ is fixed because archives contain local times
 
 # Build from a copy of the commit in a new folder, so that no uncommitted file can get into the release.
 work=$(mktemp -d)
@@ -71,7 +71,7 @@ licenses() {
   done
 }
 
-# pack FOLDER FORMAT writes an archive of a folder, in which every file has the time of the commit.
+# pack FOLDER FORMAT writes an archive of a folder. Every file in the archive has the time of the commit.
 pack() {
   local file files=()
   for file in "$1"/*; do files+=("--add-file=$file"); done

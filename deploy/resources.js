@@ -1,9 +1,11 @@
 'use strict';
 
-// What serverless.yml adds to the CloudFormation template. deploy/resources.test.js checks the result.
-//   - What the framework has no setting for: throttling of the API's stage, and headers of the API's own errors.
-//   - What exists only with a parameter: reserved concurrency, layers, a VPC, and the rights to read a secret or to
-//     write to Amazon MSK.
+// serverless.yml uses this file to add two kinds of things to the CloudFormation template:
+//   - Things for which the framework has no setting: throttling of the API's stage, and headers of API Gateway's
+//     own errors.
+//   - Things that exist only if a parameter is set: reserved concurrency, layers, a VPC, and the rights to read a
+//     secret or to write to Amazon MSK.
+// deploy/resources.test.js checks the result.
 
 const role = { Ref: 'IamRoleLambdaExecution' };
 
@@ -17,10 +19,10 @@ module.exports = async ({ resolveVariable }) => {
   const secret = await param('kafkaSecret');
   const subnets = list(await param('subnets'));
 
-  // Lambda itself logs three lines for each request, which would cost more than the request. WARN turns them off.
+  // Lambda itself logs three lines for each request, which would cost more than the request. WARN omits these lines.
   const properties = { LoggingConfig: { LogFormat: 'JSON', SystemLogLevel: 'WARN' } };
   const Resources = { Refused: readable('DEFAULT_4XX', origin), Failed: readable('DEFAULT_5XX', origin) };
-  if (concurrency > 0) properties.ReservedConcurrentExecutions = concurrency; // 0 would let none run
+  if (concurrency > 0) properties.ReservedConcurrentExecutions = concurrency; // 0 would block all requests
   if (secret) {
     layers.push(secretsExtension(await param('architecture')));
     Resources.MayReadSecret = mayRead(secret, await param('kafkaSecretKey'));
@@ -68,8 +70,8 @@ const readable = (kind, origin) => ({
   },
 });
 
-// mayWrite allows what a producer of likes does: connect, describe the topic, and write each like to it
-// once. If a cluster's ARN is …:cluster/NAME/ID, then the ARN of a topic in it is …:topic/NAME/ID/TOPIC.
+// mayWrite returns a policy that lets the function connect to the cluster, describe the topic, and write to the topic
+// idempotently. If a cluster's ARN is …:cluster/NAME/ID, then the ARN of a topic in it is …:topic/NAME/ID/TOPIC.
 function mayWrite(cluster, topic) {
   const [account, name] = cluster.split(':cluster/');
   if (!name) throw new Error(`mskCluster is "${cluster}": expected the ARN of a cluster of Amazon MSK`);
@@ -79,7 +81,7 @@ function mayWrite(cluster, topic) {
   ]);
 }
 
-// secretsExtension refers to the newest version of AWS's extension that reads secrets for the function.
+// secretsExtension refers to the newest version of AWS's extension, which reads secrets for the function.
 const secretsExtension = (architecture) =>
   `{{resolve:ssm:/aws/service/aws-parameters-and-secrets-lambda-extension/${architecture === 'arm64' ? 'arm64' : 'x86'}/latest}}`;
 

@@ -19,7 +19,7 @@ for (const each of ['serverless.yml', 'package.json', 'deploy', 'functions/offli
 }
 fs.symlinkSync(path.join(root, 'node_modules'), path.join(folder, 'node_modules'));
 
-// build puts the beginning of an ELF executable for a machine into the zip that is packaged.
+// build creates the zip that the tests package. Its bootstrap is a stub with an ELF header for the given machine.
 function build(machine, magic = '\x7fELF') {
   const videos = path.join(folder, 'dist', 'videos');
   fs.mkdirSync(videos, { recursive: true });
@@ -36,11 +36,11 @@ before(() => {
   build(arm64);
 });
 
-// serverless runs "serverless package" with the parameters (NAME=VALUE each), and returns the template's resources.
+// serverless runs "serverless package" with the parameters (NAME=VALUE each). It returns the template's resources.
 function serverless(...params) {
   const args = ['node_modules/.bin/serverless', 'package', '--stage', 'dev', '--package', 'packaged'];
   for (const param of params) args.push('--param', param);
-  // A deployment must not take over the settings of this machine's programs.
+  // A deployment must ignore these variables, which are meant for programs that run on this machine.
   const env = { ...process.env, KAFKA_BROKERS: 'localhost:9094', KAFKA_BROKER_URL: 'kafka://localhost:9094' };
   execFileSync(process.execPath, args, { cwd: folder, env, stdio: ['ignore', 'pipe', 'pipe'], encoding: 'utf8' });
   const text = fs.readFileSync(path.join(folder, 'packaged', 'cloudformation-template-update-stack.json'), 'utf8');
@@ -49,7 +49,7 @@ function serverless(...params) {
 
 const packaged = (...params) => serverless('kafkaBrokers=broker.example:9092', ...params);
 
-// refused asserts that packaging fails, with a message.
+// refused asserts that packaging fails and prints the given message.
 const refused = (message, packaging) => assert.throws(packaging, ({ stdout, stderr }) => message.test(stdout + stderr));
 
 const ofType = (resources, type) => Object.values(resources).filter((each) => each.Type === type);

@@ -1,15 +1,15 @@
 # shellcheck shell=bash
-# Finds this machine's RocksDB and what its Go binding needs: sourced after process.sh, by scripts
-# whose working directory is the repository's root.
+# These functions find this machine's RocksDB and what its Go binding needs. Source this file after
+# process.sh, with the repository's root as the working directory.
 
 rocksdb_table=deploy/rocksdb.txt
-rocksdb_libraries="-lrocksdb -pthread -lstdc++ -ldl -lm -lzstd -llz4 -lz -lsnappy" # as grocksdb links
+rocksdb_libraries="-lrocksdb -pthread -lstdc++ -ldl -lm -lzstd -llz4 -lz -lsnappy" # grocksdb uses these flags
 
-# rocksdb_found prints the version that a program would be compiled with; fails if there is none.
+# rocksdb_found prints the version of RocksDB that a program would be compiled with. It fails if there is no RocksDB.
 rocksdb_found() {
   local flags header
   flags="${CGO_CFLAGS:-} $(pkg-config --cflags rocksdb 2>/dev/null || true)"
-  # shellcheck disable=SC2086 # flags are words
+  # shellcheck disable=SC2086 # the flags must be split into words
   header=$(printf '#include <rocksdb/version.h>\nROCKSDB_MAJOR.ROCKSDB_MINOR.ROCKSDB_PATCH\n' |
     $(go env CXX) $flags -E -P -xc++ - 2>/dev/null) || return 1
   tail -1 <<<"$header" | tr -d ' '
@@ -17,12 +17,12 @@ rocksdb_found() {
 
 # rocksdb_links reports whether a C program that uses RocksDB can be linked.
 rocksdb_links() {
-  # shellcheck disable=SC2086 # flags are words
+  # shellcheck disable=SC2086 # the flags must be split into words
   printf '#include <rocksdb/c.h>\nint main(void) { return rocksdb_options_create() == 0; }\n' |
     $(go env CC) -xc - -o /dev/null ${CGO_CFLAGS:-} ${CGO_LDFLAGS:-} $rocksdb_libraries 2>/dev/null
 }
 
-# rocksdb_row VERSION prints the table's row for a RocksDB; fails if there is none.
+# rocksdb_row VERSION prints the row of rocksdb.txt for that version of RocksDB. It fails if no row applies.
 rocksdb_row() {
   awk -v version="$1" '
     BEGIN { split(version, v, ".") }
@@ -30,14 +30,14 @@ rocksdb_row() {
     END { if (row == "") { exit 1 }; print row }' $rocksdb_table
 }
 
-# rocksdb_versions prints the versions that have a row, for people: "7.8+, 8.9+" and so on.
+# rocksdb_versions prints the versions that rocksdb.txt supports, as text for a message: "7.8+, 8.9+" and so on.
 rocksdb_versions() {
   awk '/^[0-9]/ { split($1, r, "."); if (!(r[1] in seen)) { seen[r[1]] = 1; list = list ", " $1 "+" } }
     END { print substr(list, 3) }' $rocksdb_table
 }
 
-# rocksdb_modfile ROW FOLDER writes go.mod and go.sum with the row's grocksdb to FOLDER. Nothing else
-# differs from the files in the root, and the module is verified as any other.
+# rocksdb_modfile ROW FOLDER writes copies of go.mod and go.sum to FOLDER. The copies differ only in that they
+# name the version of grocksdb given in ROW. Go verifies the checksum of that version as it does for any module.
 rocksdb_modfile() {
   local version tag sum modsum module=github.com/linxGnu/grocksdb
   # shellcheck disable=SC2034 # read has to put the version somewhere
@@ -57,7 +57,7 @@ rocksdb_in_go_mod() { sed -n 's|.*github.com/linxGnu/grocksdb \(v[^ ]*\).*|\1|p'
 
 # rocksdb_fits reports whether a Go program links with the binding that deploy/go.sh would use. The
 # binding calls every function of the RocksDB that it was made for, and a newer RocksDB may lack
-# some of them. What rocksdb_fits compiles stays in Go's cache for the build.
+# some of them. The compiled binding stays in Go's cache, so the later build does not compile it again.
 rocksdb_fits() {
   mkdir -p dist/.binding # the dot keeps it out of ./...
   printf 'package main\n\nimport _ "github.com/linxGnu/grocksdb"\n\nfunc main() {}\n' >dist/.binding/main.go

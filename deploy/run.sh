@@ -2,7 +2,7 @@
 # Runs everything in one process, until Ctrl-C:
 #   deploy/run.sh        with the current settings
 #   deploy/run.sh demo   fast enough to watch: a "minute" is two seconds, so a "10min" window closes every
-#                        20 seconds. It generates likes, and starts from zero: each start deletes its state
+#                        20 seconds. The demo generates likes. Each start deletes the state of the previous demo
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . deploy/process.sh

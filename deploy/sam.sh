@@ -1,13 +1,14 @@
 #!/usr/bin/env bash
-# Runs the Lambda by sam local start-api, in AWS's containers, until Ctrl-C:
-#   deploy/sam.sh [FLAG…]    flags of sam local start-api
+# Runs the Lambda with "sam local start-api", in AWS's containers, until Ctrl-C:
+#   deploy/sam.sh [FLAG…]    passes the flags to sam local start-api
 #   deploy/sam.sh check      checks the prerequisites
 #   deploy/sam.sh validate   checks template.yaml; needs no Docker, and fetches sam if it is missing
-#   deploy/sam.sh python …   runs sam's own Python, with its translator of templates; fetches sam too
-#   deploy/sam.sh emulator   prints the path of the emulator in sam's containers, for this machine; fetches sam too
-# It serves http://localhost:3001, without the stage in the path, and needs dist/sam-local/videos:
+#   deploy/sam.sh python …   runs sam's own Python, which has sam's template translator; fetches sam if it is missing
+#   deploy/sam.sh emulator   prints the path of sam's Lambda emulator for this machine; fetches sam if it is missing
+# The Lambda answers at http://localhost:3001, without the stage in the path. Build it first:
 #   deploy/lambda.sh $(uname -m) dist/sam-local/videos
-# It uses the Kafka of make start-kafka RUNNER=docker, or of docker compose up, on the network main-net.
+# The Lambda finds Kafka on the network main-net. Start Kafka with "make start-kafka RUNNER=docker" or
+# "docker compose up".
 #   LAMBDA_RUNTIME  provided.al2 (default) or provided.al2023
 #   PORT            3001
 set -euo pipefail
@@ -16,7 +17,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 release=1.170.0 # the version of sam that is fetched: other versions check templates by other rules
 
-# need_sam sets $sam to a sam of that release: the installed one, or one in dist/sam.
+# need_sam sets $sam to the installed sam if it has the version $release. Otherwise it uses a copy in dist/sam.
 need_sam() {
   sam=sam
   [ "$(sam --version 2>/dev/null)" != "SAM CLI, version $release" ] || return 0

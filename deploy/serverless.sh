@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# Runs the Lambda by serverless offline, on this machine without Docker, until Ctrl-C:
-#   deploy/serverless.sh [FLAG…]    flags of serverless offline start
+# Runs the Lambda with "serverless offline", on this machine without Docker, until Ctrl-C:
+#   deploy/serverless.sh [FLAG…]    passes the flags to serverless offline start
 #   deploy/serverless.sh check      checks the prerequisites, and installs the packages of package-lock.json if they are
 #                                   missing or that file has changed
-#   deploy/serverless.sh test       tests the plugin, and what would be deployed
-# It serves http://localhost:3000/dev. If port 3000 is in use, such as by the API of docker compose up, it takes the
-# first free port from 3003 on. It needs dist/offline/videos:  deploy/lambda.sh own dist/offline/videos
+#   deploy/serverless.sh test       tests the plugin in functions/offline, and the template that would be deployed
+# The Lambda answers at http://localhost:3000/dev. If port 3000 is in use, for example by the API of Docker Compose,
+# the script takes the first free port from 3003 on. Build the Lambda first:  deploy/lambda.sh own dist/offline/videos
 # KAFKA_BROKERS names the brokers.
-#   PORT  the port; it is an error if that is in use
+#   PORT  the port to listen on; the script fails if this port is in use
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . deploy/process.sh
@@ -33,7 +33,7 @@ flags=("$@")
 default() { [[ " ${flags[*]} " == *" $1"[\ =]* ]] || flags+=("$1" "$2"); }
 
 if [ -z "${PORT:-}" ] && [[ " $* " != *" --httpPort"* ]] && tcp_answers 127.0.0.1 $port; then
-  port=$(free_port 3003) # 3001 is that of make start-sam
+  port=$(free_port 3003) # make start-sam uses port 3001
   say "port 3000 is in use, perhaps by the API of docker compose up: http://localhost:$port/dev"
 fi
 default --httpPort "$port"

@@ -3,18 +3,19 @@
 #   deploy/start.sh api
 #   deploy/start.sh gateway
 #   deploy/start.sh runner           only prints which RUNNER would be used
-#   deploy/start.sh processor [N]    processors 1…N that are not running; processor i keeps its state in
-#                                    data/processor-i, or in a folder of the Docker volume "processors"
+#   deploy/start.sh processor [N]    starts processors 1…N, and skips any that are running already. Processor i keeps
+#                                    its state in data/processor-i, or in a folder of the Docker volume "processors"
 #
-#   RUNNER      host: processes of this machine. They survive the terminal; logs and pids are in data/run.
-#               docker: containers of the compose project, which take config/.env, but not this environment.
-#               auto (default): containers if the Kafka of the compose project runs, else processes
-#   START_WAIT  seconds to wait for each (60; for containers 600, since images may have to be built)
+#   RUNNER      host: run processes on this machine. They outlive the terminal; logs and pids are in data/run.
+#               docker: run containers of the compose project. They get their settings from config/.env, and not
+#               from this script's environment.
+#               auto (default): docker if the compose project's Kafka is running, otherwise host
+#   START_WAIT  seconds to wait for each program (60; for containers 600, since images may have to be built)
 #   FOREGROUND  1: start only the first program that is not running yet; it logs to this terminal, and ends on Ctrl-C
 #
 # Settings come from the environment (make runs this under deploy/env.sh). If make start-kafka has started three
-# brokers, or BROKERS is 3, programs use all three and create topics with three copies. Setting KAFKA_BROKERS turns this
-# off.
+# brokers, or BROKERS is 3, programs use all three and create topics with three copies. If KAFKA_BROKERS is set, the
+# script changes neither the brokers nor the number of copies.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . deploy/process.sh
@@ -50,7 +51,7 @@ in_fleet() {
   project=$(fleet_project)
   running=$(fleet_containers "$project" "$1" | wc -l)
   if ((running < count)); then flags+=(--build); else count=$running; fi
-  # If Kafka runs, even without one of its brokers, leave it as it is.
+  # If any Kafka broker is running, leave Kafka as it is: do not start a broker that is stopped.
   [ -z "$(fleet_containers "$project" kafka)" ] || flags+=(--no-deps)
   deploy/docker/compose.sh --progress quiet up "${flags[@]}" --scale "$1=$count" "$1" || die "not started: see above and make logs"
   say "$1: ready, $count in containers; log: make logs"
@@ -66,7 +67,7 @@ start() {
   while tcp_answers 127.0.0.1 $port; do port=$((port + 1)); done
   local fixed=${COUNTER_ADMIN_ADDR:-}
   local admin=${fixed:-localhost:$port} host=${fixed%:*}
-  # If another program listened at this address, the function await would mistake its /readyz for that of ours.
+  # If another program listened at this address, the function await would take its answer to mean that ours is ready.
   [ -z "$fixed" ] || ! tcp_answers "${host:-localhost}" "${fixed##*:}" ||
     die "$name is not started: COUNTER_ADMIN_ADDR=$fixed is in use: unset it, and each program gets an address of its own"
   local program=(env "COUNTER_DATA_DIR=$2" "COUNTER_ADMIN_ADDR=$admin" "$3")
@@ -101,7 +102,8 @@ brokers() {
   printf '%s ' ${list//,/ }
 }
 
-# note_kafka CONSEQUENCE prints a warning if no broker answers. It is needed because the API is ready even without Kafka.
+# note_kafka CONSEQUENCE prints a warning if no broker answers. The warning is needed because the API reports that
+# it is ready even without Kafka.
 note_kafka() {
   local broker host
   for broker in $(brokers); do
@@ -112,7 +114,7 @@ note_kafka() {
   say "no Kafka answers at $(brokers)yet: $1 (make start-kafka)"
 }
 
-# note_surplus N prints the names of running processors beyond N, which keep running.
+# note_surplus N prints the names of running processors whose number is greater than N. It does not stop them.
 note_surplus() {
   local file name surplus=""
   for file in "$RUN"/processor-*.pid; do

@@ -13,7 +13,7 @@ running() {
   process_start "$1" sleep 60
 }
 
-# ended NAME… stops processes that were started with the function "running".
+# ended NAME… stops the named processes, which the function "running" has started.
 ended() {
   local name RUN=$dir/data/run
   for name in "$@"; do process_stop "$name" 5 >/dev/null; done
@@ -72,7 +72,8 @@ test_a_second_run_asks_for_the_first() {
   kill $!
 }
 
-# A second program does not start at the same address: the first one's /readyz would be taken for that of the second.
+# The script does not start a program whose admin address is in use. If it did, it would take the other program's
+# answer to /readyz to mean that the new program is ready.
 test_one_admin_address_is_for_one_program() {
   local port=$((RANDOM % 10000 + 20000))
   command -v python3 >/dev/null || return 0

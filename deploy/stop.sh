@@ -6,7 +6,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . deploy/docker/fleet.sh
 
 RUN=data/run
-bound=30 # seconds until SIGKILL; a clean stop takes about one
+bound=30 # seconds until SIGKILL; a clean stop takes about one second
 case ${1:-} in api | gateway | processor) ;; *) die "usage: deploy/stop.sh api | gateway | processor" ;; esac
 
 stopped=0

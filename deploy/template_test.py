@@ -1,6 +1,7 @@
 """Tests what AWS's own translator makes of template.yaml:  deploy/sam.sh python deploy/template_test.py
 
-The translator comes with sam. It leaves the conditions to CloudFormation; here, Stack.value evaluates them.
+The translator comes with sam. It leaves the template's conditions for CloudFormation to evaluate. In these tests,
+Stack.value evaluates them instead.
 """
 
 import contextlib
@@ -22,11 +23,11 @@ from samcli.yamlhelper import yaml_parse
 from samtranslator.translator.transform import transform
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
-NOTHING = object()  # what !Ref AWS::NoValue leaves
+NOTHING = object()  # the value of !Ref AWS::NoValue
 
 
 class NoManagedPolicies:
-    """Loads no managed policies: the translator knows those that it needs, and would fetch all others from AWS."""
+    """Loads no managed policies. The usual loader calls AWS, but the policies needed here come with the translator."""
 
     def load(self):
         return {}
@@ -45,7 +46,7 @@ class Stack:
             self.template = transform(source, self.parameters, NoManagedPolicies())
 
     def of_type(self, kind):
-        """Returns the properties of the resources of a type that this stack has."""
+        """Returns the properties of each resource in this stack that has the given type."""
         return [
             self.value(each["Properties"])
             for each in self.template["Resources"].values()
@@ -57,7 +58,7 @@ class Stack:
         return found
 
     def allowed(self):
-        """Returns what the function's role may do: the resources of each action."""
+        """Returns a dict that maps each action that the function's role allows to the resources of that action."""
         (role,) = self.of_type("AWS::IAM::Role")
         return {
             action: statement["Resource"]

@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
 # Tests the whole deployment. Compose starts a fleet of containers with its own ports, network and volumes. Likes are
 # sent through all three entry points at once: the Lambda in SAM, the Lambda in serverless offline, and the API in a
-# container. Meanwhile, one processor is killed with -9. The judge of make test-kafka reads
-# all topics from their first record on, recounts, and compares with what was acknowledged. The two gateways are checked too.
+# container. Meanwhile, one processor is killed with -9. The judge (chaos/judge) reads all topics from their first
+# record on, recounts the likes, and compares its counts with the likes that were acknowledged. The script also checks
+# the totals that the two gateways show.
 # deploy/platform has the other checks: the images of both architectures, recorded events, an outage, and Prometheus.
-# The script first runs make check-platform, and the Go tests of features that the containers do not exercise. At the
+# The script first runs make check-platform, then the Go tests of features that the containers do not exercise. At the
 # end, it lists the checks that this machine could not run.
 #   LIKES  likes to send through each entry point (150)
 set -euo pipefail
@@ -81,7 +82,7 @@ door() {
   say "$1 answers at $2 after $((SECONDS - begin)) s"
 }
 
-# The last four ids arrive unchanged only if each entry point decodes the URL's path exactly once.
+# The last four video ids arrive unchanged only if each entry point decodes the URL's path exactly once.
 videos=(93f98662-8907-4f43-bb4c-280501481046 platform-a platform-b platform-c platform-d platform-e a+b 100% a%41 猫)
 declare -A encoded=([100%]=100%25 [a%41]=a%2541 [猫]=%E7%8C%AB)
 
@@ -107,21 +108,21 @@ total() { curl -sf "http://localhost:$1/videos/${encoded[$2]:-$2}/likes" | sed -
 # shows GATEWAY-PORT VIDEO TOTAL reports whether a gateway shows that total.
 shows() { [ "$(total "$1" "$2")" = "$3" ]; }
 
-# beside COMMAND [FLAG…] runs a shell command as root, in the process namespace of the engine's machine. Our images have
-# no shell, so the command runs in Kafka's image. Flags are those of docker run.
+# beside COMMAND [FLAG…] runs a shell command as root, in the process namespace of the Docker host. Our images have
+# no shell, so the command runs in Kafka's image. Each FLAG is passed to docker run.
 beside() {
   local broker
   broker=$(fleet_containers "$FLEET" kafka | sed -n 1p)
   docker run --rm --pid host --user 0 --entrypoint bash "${@:2}" "$(docker inspect --format '{{.Config.Image}}' "$broker")" -c "$1"
 }
 
-# volumes prints the engine's volumes.
+# volumes prints the names of all Docker volumes.
 volumes() { docker volume ls --quiet | sort; }
 
 volumes >"$dir/volumes"
-deploy/check-platform.sh # also fetches sam; if that happened later, the wait for sam's entry point could time out
-# These tests cover the Lambda's metrics, log, secret and ids, as well as alerts, dashboards, traces, and reading from a
-# broker in the same zone.
+deploy/check-platform.sh # also fetches sam; a later download could make the wait for sam's entry point time out
+# These tests cover the Lambda's metrics, log, secret and ids. They also cover alerts, dashboards, traces, and reading
+# from a broker in the reader's own zone.
 CGO_ENABLED=0 go test ./functions ./settings ./docs ./deploy/grafana ./standalone/stack \
   -run 'Lambda(Metrics|Log|With|Counts)|RecordedEvents|KafkaSecret|KafkaRack|Alerts|Dashboards|Monitoring|InATrace'
 command -v "${PROMTOOL:-promtool}" >/dev/null || untried "the tests of the alerts, and the dashboards' queries: promtool is missing"
@@ -177,8 +178,8 @@ until [ "$(docker inspect --format '{{.State.Health.Status}} {{.State.Pid}}' "$v
 done
 say "$replica is healthy again, restarted $(docker inspect --format '{{.RestartCount}}' "$victim") time"
 
-# From here on all programs run undisturbed: "calm" makes the judge require that later windows become final in
-# time. Some of the likes sent below fall into those windows.
+# From here on, all programs run undisturbed. Once the judge has read the line "calm", it requires that later windows
+# become final on time. Some of the likes sent below fall into those windows.
 echo calm >&3
 likes=30 send api "http://localhost:$API_PORT/dev"
 sleep 5
@@ -217,7 +218,7 @@ say "$replica stopped with status 0, $((SECONDS - begin)) s after SIGTERM"
 compose up --detach --wait --scale processor=3 || die "the fleet does not scale to three processors"
 mapfile -t replicas < <(fleet_containers "$FLEET" processor)
 [ ${#replicas[@]} = 3 ] || die "--scale processor=3: ${#replicas[@]} run"
-# The lock of a folder names the container that holds it.
+# The lock file in each processor's folder contains the id of the container that uses the folder.
 beside 'cat /data/*/lock' --volumes-from "${replicas[0]}" | cut -d ' ' -f 2 | sort >"$dir/folders"
 held=$(printf '%s\n' "${replicas[@]}" | sort | comm -12 - "$dir/folders" | wc -l)
 [ "$held" = 3 ] || die "three processors have $held folders: $(paste -sd' ' "$dir/folders")"

@@ -2,11 +2,11 @@
 # Runs what deploy/release.sh has built for Linux:  deploy/test-release.sh v1.2.3
 # Programs for the other architecture run under emulation. For both architectures:
 #   - each program and the Lambda function print the version
-#   - skopeo can read each image, and the image has the same program as the release's archive
+#   - skopeo can read each image, and the program in the image is identical to the program in the release's archive
 #   - standalone counts likes in an empty environment, and has the same total after kill -9 and a restart
 #   - each image starts, with its own user, environment and entry point, and the image of standalone counts a like.
 #     This check needs root, since chroot stands in for a container engine
-# It installs qemu-user-static, skopeo, curl and unzip if they are missing.
+# The script installs qemu-user-static, skopeo, curl and unzip if they are missing.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . deploy/process.sh
@@ -70,7 +70,7 @@ check_image() {
   [ -x "$copy/root/usr/local/bin/$1" ] && [ -s "$copy/root/etc/ssl/certs/ca-certificates.crt" ] || die "the image of $1 is incomplete"
 }
 
-# start_image PROGRAM starts what check_image has unpacked.
+# start_image PROGRAM runs the program from the image that check_image has unpacked.
 start_image() {
   local root=$RUN/image-$architecture-$1/root config variables command
   config=(skopeo inspect --override-arch "$architecture" --config "oci-archive:$release/image-$version-$1.tar" --format)

@@ -20,10 +20,11 @@ done < <(go list -f '{{.ImportPath}} {{.Dir}}' "$@")
 packages=$((packages + $(wc -w <<<"$again")))
 say "testing $((packages)) packages, $detector$long"
 programs=$(go list -f '{{if .GoFiles}}{{.ImportPath}}{{end}}' "$@") # go build refuses packages that have only tests
-# shellcheck disable=SC2086 # $race is a word or none, and $programs are words
+# shellcheck disable=SC2086 # $race may be empty, and $programs must be split into words
 [ -z "$programs" ] || deploy/progress.sh "compiling, before the first test can run" go build -v -tags synctests $race $programs
 
-# follow numbers the packages as they finish. After half a minute of silence it prints the progress.
+# follow prints the output of go test, with a number before each finished package. If go test prints nothing for
+# half a minute, this function prints how many packages have finished.
 follow() {
   local line status done=0 untested=0 failed="" begun=""
   while :; do
@@ -50,8 +51,8 @@ follow() {
   say "$done packages tested in $SECONDS s, $untested without tests${failed:+; failed:$failed}"
 }
 
-# test_all PACKAGE… fails if any test fails, but runs all.
-# shellcheck disable=SC2086 # $race and $again are words or nothing
+# test_all PACKAGE… runs all tests, even after a failure. It fails if any test has failed.
+# shellcheck disable=SC2086 # $race and $again may be empty, and must be split into words
 test_all() {
   local status=0
   go test -tags synctests -timeout 20m $race "$@" || status=$?

@@ -1,12 +1,12 @@
 # shellcheck shell=bash
-# Helps the tests of scripts: sourced after process.sh, in the repository's root. Each case is a function test_…;
-# run_tests runs them all.
+# This file has helpers for the tests of scripts. Source it after process.sh, in the repository's root. Each test is
+# a function whose name begins with test_, and run_tests runs all such functions.
 
 tmp=$(mktemp -d)
 trap 'rm -rf "$tmp"' EXIT
 failures=0
 
-# want NAME GOT PATTERN records a failure unless GOT matches.
+# want NAME GOT PATTERN records a failure unless GOT matches PATTERN.
 want() {
   # shellcheck disable=SC2053 # the right side is a pattern
   [[ $2 == $3 ]] && return
@@ -14,11 +14,11 @@ want() {
   failures=$((failures + 1))
 }
 
-# machine NAME creates $dir, a copy of the scripts, and $dir/bin, a folder for PATH. $dir/bin has go, but no C compiler,
-# and nothing that installs packages or runs containers.
+# machine NAME copies the scripts to a new folder, $dir. It also creates $dir/bin, which a test can use as its PATH.
+# $dir/bin has the go command, but no C compiler, and nothing that installs packages or runs containers.
 machine() {
   local tool
-  dir="$tmp/$1 machine" # with a space, since real paths have them
+  dir="$tmp/$1 machine" # the name contains a space, because real paths may contain spaces
   mkdir -p "$dir/bin" "$dir/dist"
   cp -r deploy go.mod go.sum "$dir"
   for tool in bash env go git awk sed cat cut grep tail tr mkdir mv rm uname dirname id sleep; do

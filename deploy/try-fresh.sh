@@ -1,17 +1,18 @@
 #!/usr/bin/env bash
-# Tests what the README promises a newcomer, on a machine that has nothing yet: from git clone to a
-# counted like, a restart that keeps it, and passed tests, with the time of each.
+# Tests what the README promises a newcomer, on a fresh machine. The script clones the repository, counts a like,
+# checks that the count survives a restart, and runs the tests. It prints how long each step took.
 #
 #   deploy/try-fresh.sh [WHERE…]
 #     bookworm, trixie  a fresh Debian 12 or 13, made by debootstrap, with git, make, curl, Go and no more. The user is
-#                       root. There is no /etc/hosts, so the name localhost does not resolve. Needs root and debootstrap
+#                       root. There is no /etc/hosts, so the name localhost does not resolve.
+#                       You need root and debootstrap
 #     pure              this machine, as a user who has only git, make, Go and the usual tools: no compilers, no RocksDB
-#                       and no sudo. Needs nothing
-#   PKG    the packages to test (./...); - for none
+#                       and no sudo. You need neither root nor debootstrap
+#   PKG    the packages to test (default ./...); PKG=- skips the tests
 #   KEEP   1: keep the folder, and print its path
 #
-# It tests the last commit. Mirrors, proxies, certificates and Go's settings are those of this
-# machine. Mounts are in a separate namespace, and end with it. The script picks free ports.
+# The script tests the last commit. The fresh machine inherits this machine's mirrors, proxies, certificates and Go
+# settings. Mounts are made in a separate namespace, so none is left behind. The script picks free ports.
 set -euo pipefail
 self=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)/${BASH_SOURCE[0]##*/}
 
@@ -35,7 +36,7 @@ timed() {
 
 # begin starts make run, and waits until it is ready.
 begin() {
-  set -m # a process group of its own, which end_run ends as Ctrl-C would
+  set -m # gives make its own process group, so that end_run can interrupt the whole group
   make run >"$folder/run.log" 2>&1 </dev/null &
   set +m
   running=$!
@@ -46,7 +47,7 @@ begin() {
   grep -v '^{' "$folder/run.log" || true
 }
 
-# end_run sends what Ctrl-C sends.
+# end_run stops "make run" with SIGINT, as Ctrl-C would.
 end_run() {
   [ -n "${running:-}" ] || return 0
   kill -INT -- -"$running"
@@ -54,7 +55,7 @@ end_run() {
   running=""
 }
 
-# total prints the gateway's total of the likes.
+# total prints the total that the gateway shows for the video "fresh".
 total() {
   {
     exec 3<>"/dev/tcp/127.0.0.1/$gateway"
@@ -120,7 +121,8 @@ ports() {
   done
 }
 
-# Flags of unshare for separate mounts and processes. All of them end with the command, however it ends.
+# With these flags, unshare gives a command its own namespaces for mounts and processes. When the command ends for any
+# reason, its mounts and child processes disappear.
 apart=(--mount --pid --fork --kill-child)
 certificates=${SSL_CERT_FILE:-/etc/ssl/certs/ca-certificates.crt}
 
@@ -156,7 +158,7 @@ fresh_debian() {
   return ${status:-0}
 }
 
-# fresh_pure runs with only the tools in bin.
+# fresh_pure runs the test on this machine, with a PATH that has only the tools listed below.
 fresh_pure() {
   local dir=$tmp/pure tool as=()
   mkdir -p "$dir/bin" "$dir/home"
@@ -205,7 +207,7 @@ git bundle create --quiet "$bundle" HEAD
 settings
 for where in "$@"; do
   results=$tmp/results.$where
-  # In a subshell, so that a failure does not end the others.
+  # Each test runs in a subshell, so that its failure does not prevent the remaining tests.
   case $where in
     pure) (fresh_pure) || failed+=" $where" ;;
     *) (fresh_debian "$where") || failed+=" $where" ;;

@@ -2,7 +2,7 @@
 # Looks for known vulnerabilities in what is shipped. govulncheck checks Go and its modules, and reports only
 # vulnerabilities in functions that the programs call. npm audit checks the page's packages. Both tools ask databases on
 # the internet, so "make check" does not run this script.
-#   deploy/vulnerabilities.txt  what is accepted, and why
+#   deploy/vulnerabilities.txt  lists the vulnerabilities that are accepted, each with a reason
 #   GOVULNDB                    another database for govulncheck, such as a mirror
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -11,7 +11,8 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 ids='GO-[0-9]{4}-[0-9]+|GHSA(-[0-9a-z]{4}){3}'
 failed=""
-# check WHAT COMMAND… runs a command that fails if it finds something, or if it cannot look.
+# check WHAT COMMAND… runs a scanner and prints the result. The scanner must exit with an error if it finds a
+# vulnerability or cannot complete the scan.
 check() {
   local what=$1 out status=0 found open
   shift
@@ -35,7 +36,7 @@ check() {
 
 version=v1.10.0
 tool=dist/tools/govulncheck-$version
-# A tool that was built with an older go cannot read the code of a newer one.
+# A tool that was built with an older Go cannot read code for a newer Go, so rebuild the tool if the versions differ.
 if [ "$(go version $tool 2>/dev/null | cut -d ' ' -f 2)" != "$(go env GOVERSION)" ]; then
   GOFLAGS='' CGO_ENABLED=0 GOBIN=$PWD/dist/tools go install "golang.org/x/vuln/cmd/govulncheck@$version"
   mv dist/tools/govulncheck $tool

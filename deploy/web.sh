@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Builds, compares and tests the page. Installs Node.js if it is missing or too old, and the page's
-# packages if the lock file has changed.
+# Builds, compares and tests the page. The script installs Node.js if it is missing or too old.
+# It installs the page's packages if the lock file has changed.
 #
-#   deploy/web.sh start    the development server, for a gateway at http://localhost:8000
+#   deploy/web.sh start    starts the development server, which expects a gateway at http://localhost:8000
 #   deploy/web.sh build    rebuilds web/dist, which is committed
 #   deploy/web.sh check    fails if web/dist differs from a fresh build
-#   deploy/web.sh test     unit tests, then Chromium against the real programs in dist/
+#   deploy/web.sh test     runs the unit tests, then tests the page in Chromium against the real programs in dist/
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . deploy/process.sh

@@ -26,7 +26,7 @@ func TestAlertsFire(t *testing.T) {
 	}
 }
 
-// TestAlerts checks that there is an alert for Prometheus for each expression under
+// TestAlerts checks that Prometheus has an alert for each expression under
 // "What to watch" in running.md. A test in standalone/stack
 // checks that the metrics in these expressions exist.
 func TestAlerts(t *testing.T) {

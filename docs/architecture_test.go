@@ -1,6 +1,6 @@
 // Package docs_test checks the pages in docs against the code. This file checks
-// architecture.md: the file map against the packages, and the rules against their
-// imports.
+// architecture.md: it compares the file map with the packages, and the rules with what
+// the packages import.
 package docs_test
 
 import (
@@ -51,9 +51,9 @@ func TestMap(t *testing.T) {
 	}
 }
 
-// TestFilesAndTypes checks the tables of the packages that are mapped in
-// detail. Each table must list every Go file of its package, except doc.go and the
-// tests. Every file and type that it names must exist.
+// TestFilesAndTypes checks the tables under "Files and key types" in architecture.md. Each
+// table must list every Go file of its package, except doc.go and the tests. Every file and
+// type that a table names must exist.
 func TestFilesAndTypes(t *testing.T) {
 	_, section, found := strings.Cut(page(t), "\n## Files and key types\n")
 	if !found {
@@ -135,8 +135,8 @@ func TestPageHasTheRules(t *testing.T) {
 
 const saysNoCgo = "`functions` and `counter` are linked without cgo."
 
-// TestNoCgo checks everything that is linked into the programs that must run
-// without a C library: no dependency outside of the standard library may need cgo.
+// TestNoCgo checks that functions and counter can run without a C library.
+// Outside the standard library, none of their dependencies may need cgo.
 func TestNoCgo(t *testing.T) {
 	for _, program := range []string{"functions", "counter"} {
 		if _, err := os.Stat(path.Join(root, program, "main.go")); errors.Is(err, os.ErrNotExist) {
@@ -171,7 +171,7 @@ func TestNoRocksDB(t *testing.T) {
 	}
 }
 
-const saysLambda = "What Lambda runs is linked without `process`: a cold start loads no admin server."
+const saysLambda = "The Lambda build of `functions` is linked without `process`, so a cold start loads no admin server."
 
 func TestLambdaIsLinkedWithoutProcess(t *testing.T) {
 	deps := strings.Fields(string(goCommand(t, "list", "-deps", "-tags", "lambda.norpc", "./functions")))
@@ -195,7 +195,7 @@ func TestComments(t *testing.T) {
 	}
 }
 
-const saysRoot = "In the root there is only what a newcomer looks for; whatever is built goes to `dist/`, whatever is written while running to `data/`."
+const saysRoot = "The root folder holds only what a newcomer looks for. Builds write to `dist/`, and running programs write to `data/`."
 
 // TestRoot keeps plans, reports and left-overs out of the root.
 func TestRoot(t *testing.T) {

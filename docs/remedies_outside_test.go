@@ -11,15 +11,15 @@ import (
 	"testing"
 )
 
-// otherImperative is like imperative, for messages outside Go. These may be sentences, and often name
-// only a command or a variable.
+// otherImperative is like imperative, for messages outside Go. Such messages may be whole sentences,
+// and their remedies often name only a command or a variable.
 var otherImperative = regexp.MustCompile(`(^|[:;.?] |, (?:or |and |then )?|; then | or |["'>(` + "`" + `])` +
 	`((?i:` + verbs + `|bring|choose|commit|compile|follow|keep|load|name|press|type|unset|update)(?: |$)|` +
 	`did you mean|make [a-z$]|apt-get install|docker compose up|with STORE=|(?:STORE|RUNNER)=[a-z]+(?: [a-z]|")|` +
 	`--param )`)
 
-// languages lists the files that have messages, by the end of their names. The first group of
-// the pattern is the part of a line that holds a message.
+// languages lists the kinds of files that contain messages. A kind is recognized by the suffix of the file name.
+// The first group of its pattern matches the part of a line that holds a message.
 var languages = []struct {
 	suffixes []string
 	line     *regexp.Regexp
@@ -27,11 +27,11 @@ var languages = []struct {
 	{[]string{".sh", "Makefile", "/run"},
 		regexp.MustCompile(`(?:\b(?:die|say|echo|printf|need \w+) |\b(?:remedy|install|why)=)(["'].*)`)},
 	{[]string{".yml", ".yaml"}, regexp.MustCompile(`^\s*(?:remedy|summary|AlarmDescription): (.*)`)},
-	// A string, the text of an element, or a line of text within an element.
+	// This pattern matches a string, the text of an element, or a line of text within an element.
 	{[]string{".js", ".mjs", ".ts", ".tsx", ".html"}, regexp.MustCompile("(['\"`].*|>[A-Z].*|[A-Z][a-z]* [a-z]+.*)")},
 }
 
-// notScanned matches tests, built files, and files that are made from others.
+// notScanned matches tests, built files, and files that are generated from other files.
 var notScanned = regexp.MustCompile(`[_.]test\.|^web/(dist|browser|test)/|^deploy/kubernetes/monitoring/rules.yaml$`)
 
 // comment matches the beginning of a comment or an import.

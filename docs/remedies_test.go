@@ -36,10 +36,10 @@ var notRemedies = []string{
 // attempt matches the beginning of an error that states what was attempted, and wraps the cause.
 var attempt = regexp.MustCompile(`^[^:]*: %w`)
 
-// notMessages lists the beginnings of the names of files whose texts are documentation.
+// notMessages lists path prefixes. The strings in the matching files are documentation, not messages.
 var notMessages = []string{"settings/table", "gateway/server/reference", "gateway/server/routes.go"}
 
-// message is a text in a program that may be shown.
+// message is a text that a program may show to a user.
 type message struct{ place, text string }
 
 // remedies returns the indexes in a text at which remedies begin.
@@ -54,7 +54,7 @@ func remedies(imperative *regexp.Regexp, text string) (all []int) {
 }
 
 // TestRemedies checks remedies.md against the Go code. Each remedy in a message has a row,
-// each row quotes exactly one message, and its tests exist.
+// each row quotes exactly one message, and the tests that a row names exist.
 func TestRemedies(t *testing.T) {
 	all := make(map[string][]message)
 	for _, p := range packages(t) {
@@ -63,7 +63,7 @@ func TestRemedies(t *testing.T) {
 	checkPage(t, "remedies.md", all, imperative)
 }
 
-// checkPage checks a page of remedies against the messages, which are listed by the title of their section.
+// checkPage checks a page of remedies against the messages in the map all, whose keys are section titles.
 func checkPage(t *testing.T, page string, all map[string][]message, imperative *regexp.Regexp) {
 	text, err := os.ReadFile(page)
 	if err != nil {
@@ -120,9 +120,9 @@ func quoted(all []message, quote string) (texts []string) {
 	return texts
 }
 
-// checkTests checks that the tests in a cell of the table exist. A test without a folder
-// is in the folder of its message. A test outside Go is a link to its file. A cell may instead
-// give the reason why there is no test.
+// checkTests checks that the tests in a cell of the table exist. If the cell names a test without a folder,
+// the test must be in dir, the folder of the message. A test outside Go is written as a link to its file.
+// Instead of naming a test, a cell may give the reason why there is none.
 func checkTests(t *testing.T, page, dir, cell string) {
 	tests := regexp.MustCompile(`(?:([a-z/]+)\.)?(Test\w+)`).FindAllStringSubmatch(cell, -1)
 	links := regexp.MustCompile(`\[([^]]+)]\(([^)]+)\)`).FindAllStringSubmatch(cell, -1)
@@ -151,7 +151,7 @@ func checkTests(t *testing.T, page, dir, cell string) {
 	}
 }
 
-// messages returns the strings in a package that have more than one word, except the help of commands,
+// messages returns a package's strings of more than one word. It omits the help texts of commands,
 // flags and metrics.
 func messages(t *testing.T, dir string) (all []message) {
 	files, _ := filepath.Glob(path.Join(root, dir, "*.go"))
@@ -176,8 +176,8 @@ func messages(t *testing.T, dir string) (all []message) {
 	return all
 }
 
-// literal returns the text of a string literal, or of a sum that contains one. Other
-// operands of the sum appear as ….
+// literal returns the text of a string literal, or of a concatenation that contains a string literal.
+// Each operand that is not a string literal appears in the text as "…".
 func literal(n ast.Node) (text string, is bool) {
 	switch n := n.(type) {
 	case *ast.BasicLit:

@@ -9,12 +9,12 @@ import (
 // rule is a rule about imports. The name of a package or an import also stands
 // for all packages below it: "processor" includes "processor/window".
 type rule struct {
-	text  string   // its line in docs/architecture.md
-	in    []string // packages to which it applies; if empty, to all
-	but   []string // packages to which it does not apply
-	alone string   // one package that is exempt from the rule; the packages below that one are not
+	text  string   // the rule's line in docs/architecture.md
+	in    []string // packages to which the rule applies; if the list is empty, the rule applies to every package
+	but   []string // packages to which the rule does not apply
+	alone string   // a single package that is exempt; the rule still applies to the packages below it
 	never []string // what must not be imported
-	may   []string // what may be imported nevertheless
+	may   []string // exceptions: what may be imported although the field never includes it
 	mains bool     // whether main packages are exempt
 	tests bool     // whether the rule also applies to tests
 
@@ -24,7 +24,7 @@ type rule struct {
 // example is an import that breaks a rule.
 type example struct{ dir, imports string }
 
-// Two groups of imports.
+// Each of these constants stands for a group of imports.
 const (
 	ours       = module
 	thirdParty = "…" // every import path that begins with a domain: its first element has a dot
@@ -176,7 +176,7 @@ func (r rule) binds(p pkg) bool {
 	return len(r.in) == 0 || under(p.Dir, r.in)
 }
 
-// under reports whether a path is one of the prefixes, or below one.
+// under reports whether a path equals one of the prefixes or lies below one of them.
 func under(name string, prefixes []string) bool {
 	first, _, _ := strings.Cut(name, "/")
 	return slices.ContainsFunc(prefixes, func(prefix string) bool {

@@ -61,8 +61,8 @@ func TestBuildIsReproducible(t *testing.T) {
 	}
 }
 
-// The build for arm64, which is deployed by default, answers too. On other machines
-// an emulator runs it.
+// The binary for arm64, which is deployed by default, accepts likes. On a machine
+// with another architecture, the test runs the binary in an emulator.
 func TestLambdaOnArm64(t *testing.T) {
 	var command []string
 	if runtime.GOARCH != "arm64" {

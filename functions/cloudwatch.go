@@ -16,8 +16,8 @@ const (
 	writeEvery = 10 * time.Second // time between two lines, unless mostValues values are collected sooner
 )
 
-// cloudWatch writes metrics to the log, in the embedded metric format, from which
-// CloudWatch takes them. It sums the likes of several requests, since a line per
+// cloudWatch writes metrics to the log in the embedded metric format, so that AWS can
+// extract them from the log. It sums the likes of several requests, since a line per
 // request would cost more than the request itself. Unwritten sums are written with a later
 // request, or when Lambda ends the instance.
 type cloudWatch struct {
@@ -25,7 +25,7 @@ type cloudWatch struct {
 	function string
 
 	mu      sync.Mutex // guards the rest
-	cold    int        // 1 if a client waited for this instance to start; 0 once that is written
+	cold    int        // 1 if a client waited for this instance to start; reset to 0 after the first line
 	likes   int
 	refused map[string]int // by cause
 	millis  []float64      // Kafka's response time for each request whose likes were sent
@@ -41,7 +41,7 @@ func newCloudWatch(out io.Writer) *cloudWatch {
 		return nil
 	}
 	c := &cloudWatch{out: out, function: os.Getenv("AWS_LAMBDA_FUNCTION_NAME"), refused: map[string]int{}}
-	if start == "on-demand" { // provisioned instances start before there is a client
+	if start == "on-demand" { // a provisioned instance starts in advance, so no client waits for it
 		c.cold = 1
 	}
 	return c
@@ -64,7 +64,7 @@ func (c *cloudWatch) add(o api.Outcome) {
 	}
 }
 
-// flush writes what has not been written.
+// flush writes the metrics that have been collected since the last line.
 func (c *cloudWatch) flush() {
 	c.mu.Lock()
 	defer c.mu.Unlock()

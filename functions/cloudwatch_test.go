@@ -47,7 +47,7 @@ func metrics(t *testing.T, log string) map[string]float64 {
 					for _, v := range values {
 						sum := v.(float64)
 						if m.Unit != "Count" {
-							sum = 1 // how long it took depends on the machine
+							sum = 1 // durations depend on the machine, so they are only counted
 						}
 						sums[name+" "+m.Name] += sum
 					}
@@ -85,8 +85,8 @@ func TestLambdaMetrics(t *testing.T) {
 	}
 }
 
-// Refused likes are counted by cause too. Likes that are not sent to Kafka add no value to KafkaMilliseconds.
-// A provisioned instance has no cold start.
+// Refused likes are counted both in total and by cause. Likes that are not sent to Kafka add
+// no value to KafkaMilliseconds. A provisioned instance has no cold start.
 func TestLambdaMetricsWithoutKafka(t *testing.T) {
 	lambda := newRuntime(t)
 	p := start(t, lambda.environ("KAFKA_BROKERS=127.0.0.1:1", "AWS_LAMBDA_INITIALIZATION_TYPE=provisioned-concurrency",
@@ -109,7 +109,7 @@ func TestLambdaMetricsWithoutKafka(t *testing.T) {
 }
 
 // Log lines have their time, message and request id under the names that Lambda and CloudWatch
-// expect. The level that is set for the function in AWS applies.
+// expect. The logger uses the log level that is set for the function in AWS.
 func TestLambdaLog(t *testing.T) {
 	lambda := newRuntime(t)
 	p := start(t, lambda.environ("KAFKA_BROKERS=127.0.0.1:1", "AWS_LAMBDA_LOG_LEVEL=WARN", "AGGREGATION_TABLE_NAME_1_MIN=ignored",

@@ -37,8 +37,9 @@ func TestRecordedEvents(t *testing.T) {
 	}
 }
 
-// A load balancer accepts headers only in the form that its target group is set to.
-// Pages on the same host may use the API.
+// Depending on its target group, a load balancer accepts either one value or a list
+// of values per header, so the function answers in the form that the event uses.
+// Pages that are served from the load balancer's host may use the API.
 func TestLoadBalancer(t *testing.T) {
 	lambda := newRuntime(t)
 	start(t, lambda.environ("KAFKA_BROKERS=127.0.0.1:1", "COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s")...)

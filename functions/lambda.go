@@ -12,14 +12,14 @@ import (
 	"github.com/awslabs/aws-lambda-go-api-proxy/httpadapter"
 )
 
-// gatewayEvents answers events with an http.Handler: those of a REST API (payload
-// version 1), of an HTTP API or a function URL (version 2), and of an Application Load
-// Balancer. The folder events/ has an example of each. gatewayEvents implements
+// gatewayEvents answers events with an http.Handler. An event may come from a REST API
+// (payload version 1), from an HTTP API or a function URL (version 2), or from an Application
+// Load Balancer. The folder events/ has an example of each. gatewayEvents implements
 // lambda.Handler.
 type gatewayEvents struct {
 	v1       *httpadapter.HandlerAdapter
 	v2       *httpadapter.HandlerAdapterV2
-	emulated bool // sam local runs the function
+	emulated bool // whether the command "sam local" runs the function
 }
 
 func newGatewayEvents(h http.Handler) *gatewayEvents {
@@ -70,8 +70,8 @@ func (g *gatewayEvents) Invoke(ctx context.Context, payload []byte) ([]byte, err
 		return invoke(ctx, payload, func(
 			ctx context.Context, e events.APIGatewayProxyRequest,
 		) (events.APIGatewayProxyResponse, error) {
-			// "sam local start-api" decodes paths. "sam local invoke" does not: it passes on a recorded
-			// event unchanged. Such an event is recognized by the domain name of an API Gateway.
+			// "sam local start-api" decodes paths. "sam local invoke" does not: it passes on a recorded event
+			// unchanged. A recorded event can be recognized because it has the domain name of a real API Gateway.
 			simulated := g.emulated && !strings.Contains(e.RequestContext.DomainName, ".execute-api.")
 			e.Path = place{
 				path: e.Path, route: e.Resource, params: e.PathParameters, stage: e.RequestContext.Stage,
@@ -84,9 +84,9 @@ func (g *gatewayEvents) Invoke(ctx context.Context, payload []byte) ([]byte, err
 	return nil, fmt.Errorf("event of version %q without a method: expected an event of API Gateway, a function URL or an Application Load Balancer", kind.Version)
 }
 
-// answerBalancer answers a request that came through an Application Load Balancer. Its
-// event resembles that of a REST API, but has no route, and the answer must have its
-// headers in the same form as the event.
+// answerBalancer answers a request that came through an Application Load Balancer. Its event
+// resembles that of a REST API, but has no route. If the event has a list of values per
+// header, the answer must have lists too; otherwise the answer must have one value per header.
 func (g *gatewayEvents) answerBalancer(
 	ctx context.Context, e events.ALBTargetGroupRequest,
 ) (events.ALBTargetGroupResponse, error) {

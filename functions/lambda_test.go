@@ -68,7 +68,7 @@ func withKeys(keys ...string) func(map[string]any) {
 	}
 }
 
-// Keys, and likes taken back, arrive in Kafka through both kinds of gateway.
+// Idempotency keys and unlikes reach Kafka through both kinds of API Gateway (REST and HTTP).
 func TestLambdaKeysAndCounts(t *testing.T) {
 	kafka, lambda := broker(t), newRuntime(t)
 	start(t, lambda.environ("KAFKA_BROKERS="+kafka.ListenAddrs()[0], "COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s")...)
@@ -219,7 +219,7 @@ func TestLambdaWithoutKafka(t *testing.T) {
 	if a.StatusCode != 503 || a.header("Retry-After") == "" || !strings.Contains(a.Body, "may or may not be stored") {
 		t.Errorf("a like: %d %s, Retry-After %q, error %q; want 503 with Retry-After", a.StatusCode, a.Body, a.header("Retry-After"), a.failed)
 	}
-	if took := time.Since(begun); took > 20*time.Second { // it is the invocation's deadline that counts, not the setting
+	if took := time.Since(begun); took > 20*time.Second { // the invocation's deadline overrides COUNTER_API_DEADLINE
 		t.Errorf("the answer took %s, although the invocation had only 3s left", took)
 	}
 	if id := field(t, p.line(`"message":"likes are refused"`), "requestId"); id != "the-invocation" {

@@ -17,7 +17,7 @@ import (
 // in AWS.
 func lambdaLogger(s settings.Settings) *slog.Logger {
 	if os.Getenv("LOG_LEVEL") == "" {
-		_ = s.LogLevel.UnmarshalText([]byte(os.Getenv("AWS_LAMBDA_LOG_LEVEL"))) // TRACE and FATAL change nothing
+		_ = s.LogLevel.UnmarshalText([]byte(os.Getenv("AWS_LAMBDA_LOG_LEVEL"))) // ignore the levels TRACE and FATAL
 	}
 	names := map[string]string{slog.TimeKey: "timestamp", slog.MessageKey: "message", "request_id": "requestId"}
 	return slog.New(withRequest{s.Logger(os.Stderr, names).Handler()})

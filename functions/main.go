@@ -1,9 +1,9 @@
 // Command functions runs the HTTP API for likes as a plain server or as an AWS Lambda,
 // behind an API Gateway, a load balancer or a function URL. The API itself is in package
-// api. This command needs no cgo, and no other package depends on Lambda.
+// api. This command needs no cgo. It is the only package that depends on Lambda.
 //
-// With the build tag lambda.norpc it runs in Lambda only. The server and its
-// dependencies are left out, so that a cold start loads less.
+// If it is built with the tag lambda.norpc, the command runs in Lambda only. The
+// server and its dependencies are then left out, so that a cold start loads less code.
 package main
 
 import (

@@ -12,8 +12,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// A panic fails the invocation and ends the process. The process that Lambda starts
-// next answers the next event. No event is known to cause a panic, so this test adds
+// A panic fails the invocation and ends the process. Lambda then starts a new process,
+// which answers the next event. No event is known to cause a panic, so this test adds
 // a panic to the program.
 func TestLambdaThatPanics(t *testing.T) {
 	bootstrap := panicking(t)

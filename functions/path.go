@@ -8,9 +8,9 @@ import (
 // place holds the members of an event that describe the requested path. AWS's gateways
 // differ in two ways. First, the path may begin with the stage (HTTP APIs) or with
 // the base path of a custom domain (HTTP and REST APIs), and no member marks where
-// this prefix ends. Second, the path is percent-encoded as the client sent it (REST APIs,
-// function URLs, load balancers), or decoded (HTTP APIs, and sam local start-api in all
-// cases).
+// this prefix ends. Second, REST APIs, function URLs and load balancers pass the
+// path on percent-encoded, as the client sent it, but HTTP APIs decode it. The
+// command "sam local start-api" decodes the path for every kind of API.
 type place struct {
 	path    string
 	route   string            // the route that the gateway matched, such as /videos/{id}/likes; may be empty
@@ -20,7 +20,7 @@ type place struct {
 }
 
 // sent returns the path as the client sent it, without stage and base path, so that
-// an id is the same through every kind of gateway. If a decoded path comes without
+// a video id does not depend on the kind of gateway. If a decoded path comes without
 // parameters, a slash within an id cannot be told apart from a slash between two segments.
 func (p place) sent() string {
 	if p.decoded {
@@ -31,11 +31,11 @@ func (p place) sent() string {
 	}
 	path := p.tail()
 	decoded, err := url.PathUnescape(path)
-	if err != nil { // malformed: treat it as decoded, so that it gets an answer
+	if err != nil { // treat a malformed path as decoded, so that the request still gets an answer
 		return (&url.URL{Path: path}).EscapedPath()
 	}
 	u := url.URL{Path: decoded, RawPath: path}
-	return u.EscapedPath() // path itself, if it is a valid encoding
+	return u.EscapedPath() // returns RawPath unchanged if RawPath is validly encoded
 }
 
 // substituted returns the route with its parameters replaced by their encoded
@@ -86,8 +86,8 @@ func ends(path, route []string) bool {
 	return true
 }
 
-// parameter returns the name in a segment such as {id}. A segment for the rest of a
-// path, such as {proxy+}, does not count: it does not show where the rest begins.
+// parameter returns the name in a segment such as {id}. A segment such as {proxy+} is not treated
+// as a parameter. It matches any number of segments, so it does not show where the base path ends.
 func parameter(segment string) (name string, is bool) {
 	if !strings.HasPrefix(segment, "{") || !strings.HasSuffix(segment, "}") || strings.HasSuffix(segment, "+}") {
 		return "", false

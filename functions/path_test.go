@@ -55,8 +55,9 @@ func withLists(change func(map[string]any)) func(map[string]any) {
 	}
 }
 
-// An id is the same, byte for byte, through every kind of gateway, even behind the
-// base path of a custom domain. No setting gives the function that base path.
+// The function stores exactly the id that the client sent, through every kind of
+// gateway. That is true even if the path begins with the base path of a custom
+// domain, although the function does not know that base path.
 func TestLambdaCountsTheIDThatWasSent(t *testing.T) {
 	const route = "/videos/{video_id}/likes"
 	kafka := broker(t)
@@ -113,7 +114,7 @@ func TestLambdaCountsTheIDThatWasSent(t *testing.T) {
 	}
 }
 
-// The list of videos is served below a base path too, if the event has a route.
+// The list of videos is served even if the path begins with a base path, provided that the event has a route.
 func TestLambdaPathsWithoutID(t *testing.T) {
 	lambda := newRuntime(t)
 	start(t, lambda.environ("KAFKA_BROKERS=127.0.0.1:1", "COUNTER_API_STAGES=dev", "COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s")...)

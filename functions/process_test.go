@@ -75,7 +75,7 @@ func start(t *testing.T, environ ...string) *process {
 	return startAs(t, []string{binary}, environ...)
 }
 
-// startAs is like start, with another command.
+// startAs is like start, but runs the given command instead of the bootstrap.
 func startAs(t *testing.T, command []string, environ ...string) *process {
 	t.Helper()
 	p := &process{t: t, cmd: exec.Command(command[0], command[1:]...), done: make(chan error, 1), new: make(chan struct{}, 1)}
@@ -164,7 +164,7 @@ func broker(t *testing.T, more ...kfake.Opt) *kfake.Cluster {
 	return c
 }
 
-// likesIn returns the number of records in the topic, by value.
+// likesIn returns how often each record value occurs in the topic.
 func likesIn(t *testing.T, c *kfake.Cluster, more ...kgo.Opt) map[string]int {
 	t.Helper()
 	got := map[string]int{}

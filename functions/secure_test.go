@@ -17,7 +17,7 @@ import (
 
 // The program for Lambda connects to a broker that requires TLS and a password.
 func TestLambdaWithTLSAndSASL(t *testing.T) {
-	server := httptest.NewTLSServer(nil) // for its certificate
+	server := httptest.NewTLSServer(nil) // only its certificate is used
 	defer server.Close()
 	ca := filepath.Join(t.TempDir(), "ca.pem")
 	text := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})

@@ -32,7 +32,7 @@ func TestServer(t *testing.T) {
 		"KAFKA_BROKER_URL=kafka://"+kafka.ListenAddrs()[0], "AGGREGATION_TABLE_NAME_1_MIN=x")
 	url := "http://" + field(t, p.line("taking likes"), "addr")
 	metrics := field(t, p.line("health and metrics"), "url")
-	p.line("AGGREGATION_TABLE_NAME_1_MIN") // the note that this setting is ignored
+	p.line("AGGREGATION_TABLE_NAME_1_MIN") // the log must mention that this setting is ignored
 
 	post := func(id string) int {
 		resp, err := http.Post(url+"/dev/videos/"+id+"/likes", "application/json", strings.NewReader("{}"))

@@ -11,8 +11,9 @@ import (
 // tracePatience bounds how long a client waits until the trace of its like is sent.
 const tracePatience = 500 * time.Millisecond
 
-// sendTraces returns a handler that answers as h does, but sends the waiting traces first: AWS may
-// freeze the instance right after the answer. A request waits only if there is something to send.
+// sendTraces returns a handler that answers as h does, and then sends the buffered
+// traces. Lambda delivers the answer only when the handler has returned, and may freeze
+// the instance right after that. A request is delayed only if there are traces to send.
 func sendTraces(h http.Handler, t *trace.Tracer) http.Handler {
 	if t == nil {
 		return h

@@ -7,10 +7,10 @@ import (
 	"unicode/utf8"
 )
 
-// Decoder parses the JSON of records. It returns the same as [ParseFinal] and
-// [ParseRunningCounts], in a fraction of the time. It expects the form that an [Encoder]
-// writes, and leaves all other records to these two functions. It caches the times that
-// it read last, so that the bounds of a window are parsed once for all of its records.
+// Decoder parses the JSON of records. It returns the same results as [ParseFinal] and
+// [ParseRunningCounts], in a fraction of the time. It expects the form that an [Encoder] writes,
+// and calls those two functions for records in any other form. A Decoder caches the times that it
+// parsed most recently, so that the bounds of a window are parsed once for all of its records.
 // The zero value is ready to use. It is not safe for concurrent use.
 type Decoder struct {
 	windows [len(Windows)]struct{ start, end stamp }
@@ -86,7 +86,7 @@ type scanner struct {
 	other bool
 }
 
-// next reports whether text comes next, and if so, skips it.
+// next reports whether the unread bytes begin with the given text, and if so, skips that text.
 func (s *scanner) next(text string) bool {
 	if len(s.rest) < len(text) || string(s.rest[:len(text)]) != text {
 		return false
@@ -95,7 +95,7 @@ func (s *scanner) next(text string) bool {
 	return true
 }
 
-// skip skips text, which must come next.
+// skip skips the given text. If the unread bytes do not begin with it, skip sets s.other.
 func (s *scanner) skip(text string) {
 	if !s.next(text) {
 		s.rest, s.other = nil, true
@@ -177,8 +177,8 @@ func (s *scanner) optional(member string) uint64 {
 	return s.unsigned()
 }
 
-// parse returns the time that text stands for, and caches it. It reports whether that was
-// possible.
+// parse returns the time that the given text stands for, and caches it. It reports
+// whether the text is a valid time that fits into the cache.
 func (s *stamp) parse(text []byte) (time.Time, bool) {
 	var t time.Time
 	if len(text) > len(s.text) || t.UnmarshalText(text) != nil {

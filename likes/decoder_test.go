@@ -10,8 +10,8 @@ import (
 	"distributed-counter/likes"
 )
 
-// FuzzDecoder checks that a decoder returns what encoding/json does, whatever the decoder
-// has read before.
+// FuzzDecoder checks that a decoder returns the same results as encoding/json, whatever
+// the decoder has read before.
 func FuzzDecoder(f *testing.F) {
 	files, err := filepath.Glob("testdata/*.json")
 	if err != nil || len(files) == 0 {
@@ -56,7 +56,7 @@ func FuzzDecoder(f *testing.F) {
 	})
 }
 
-// sameFinal compares with ==, except for the pointers of time zones.
+// sameFinal compares two final counts like ==, but ignores the pointers to their time zones.
 func sameFinal(a, b likes.Final) bool {
 	return sameTime(&a.Start, &b.Start) && sameTime(&a.End, &b.End) && a == b
 }
@@ -70,8 +70,8 @@ func sameCounts(a, b likes.RunningCounts) bool {
 	return same && a == b
 }
 
-// sameTime reports whether two times have the same text. It replaces a by b, so that ==
-// does not find a difference between their time zones.
+// sameTime reports whether two times have the same text. It sets *a to *b, so that a
+// later comparison with == does not find a difference between their time zones.
 func sameTime(a, b *time.Time) bool {
 	same := a.Format(time.RFC3339Nano) == b.Format(time.RFC3339Nano)
 	*a = *b

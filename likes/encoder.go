@@ -7,10 +7,9 @@ import (
 	"unicode/utf8"
 )
 
-// Encoder appends the JSON of records, as their Append methods do. It caches
-// the text of the times that it wrote last, so that the bounds of a window are
-// formatted once for all of its records. The zero value is ready to use. It is
-// not safe for concurrent use.
+// Encoder appends the JSON of records to a buffer, like [Final.Append] and [RunningCounts.Append].
+// It caches the text of the times that it wrote last, so that the bounds of a window are formatted
+// once for all of its records. The zero value is ready to use. It is not safe for concurrent use.
 type Encoder struct {
 	windows [len(Windows)]struct{ start, end stamp }
 	asOf    stamp
@@ -90,7 +89,7 @@ func (e *Encoder) RunningCounts(dst []byte, l *RunningCounts) []byte {
 	return append(dst, `"}`...)
 }
 
-// appendUnlikes appends the member that only records with unlikes have.
+// appendUnlikes appends the member "unlikes" with the value n, unless n is 0.
 func appendUnlikes(dst []byte, n uint64) []byte {
 	if n == 0 {
 		return dst
@@ -99,8 +98,8 @@ func appendUnlikes(dst []byte, n uint64) []byte {
 }
 
 // appendString appends a JSON string. Ids are valid UTF-8 without control
-// characters, so that only quotes and backslashes need escaping. The other cases
-// are handled nevertheless, so that no value can make the JSON invalid.
+// characters, so only quotes and backslashes need escaping. Control characters and
+// invalid UTF-8 are handled nevertheless, so that no value can make the JSON invalid.
 func appendString(dst []byte, s string) []byte {
 	dst = append(dst, '"')
 	for i := 0; i < len(s); {

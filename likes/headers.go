@@ -7,13 +7,13 @@ import (
 	"strconv"
 )
 
-// Headers that a record of the ingestion topic may have. The record's value is the
-// video id. Names are compared byte by byte. Headers with other names change no count.
+// These are the headers that a record of the ingestion topic may have. The record's value is the
+// video id. Header names are compared byte by byte. Headers with other names do not affect any count.
 const (
 	// KeyHeader identifies the like, so that it counts once even if it is sent
 	// again. The key has 1 to [MaxKey] printable ASCII characters. All records with
 	// the same key must go to the same partition, or the like counts several times.
-	// A producer without its own rule for this should apply [Partition] to the key.
+	// A producer that has no partitioning rule of its own should apply [Partition] to the key.
 	KeyHeader = "idempotency-key"
 	// CountHeader is the number of likes that the record stands for: an integer
 	// from −[MaxCount] to [MaxCount], and not 0. A negative number takes likes
@@ -47,7 +47,7 @@ type Headers struct {
 
 // Add parses one header of a record. It ignores names other than [KeyHeader]
 // and [CountHeader]. It allocates nothing unless it returns an error: [ErrKey],
-// [ErrCount] or [ErrDuplicate], wrapped with what was found.
+// [ErrCount] or [ErrDuplicate], wrapped with details of the malformed header.
 func (h *Headers) Add(name string, value []byte) error {
 	switch name {
 	case KeyHeader:
@@ -81,7 +81,7 @@ func (h *Headers) Likes() int64 {
 }
 
 // CheckKey returns nil if text is a valid idempotency key. Otherwise it returns
-// [ErrKey], wrapped with what was found.
+// [ErrKey], wrapped with the wrong length or with the first invalid byte.
 func CheckKey(text []byte) error {
 	if len(text) == 0 || len(text) > MaxKey {
 		return fmt.Errorf("%w: it has %d bytes", ErrKey, len(text))

@@ -1,9 +1,9 @@
 package likes
 
 // Partition returns the partition that owns a video, in the repartition topic and
-// in every topic of counts. n is the number of partitions, and must not be 0. The
-// result is murmur2 of the id, masked to 31 bits, modulo n, as with Kafka's default
-// partitioner for a record with that key. So a client in any language can compute a
+// in every topic of counts. The argument n is the number of partitions; it must not be 0. The
+// result is murmur2 of the id, masked to 31 bits, modulo n. Kafka's default partitioner
+// applies this formula to a record's key, so a client in any language can compute a
 // video's partition.
 func Partition(id []byte, n int) int {
 	return int(murmur2(id)&0x7fffffff) % n

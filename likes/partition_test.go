@@ -24,8 +24,8 @@ func TestPartition(t *testing.T) {
 	}
 }
 
-// The client library partitions as Kafka's own clients do, so Partition must agree
-// with it.
+// Partition must agree with the client library, which chooses partitions in the same
+// way as Kafka's own clients.
 func FuzzPartition(f *testing.F) {
 	f.Add([]byte("a"), uint16(3))
 	f.Add([]byte("ab"), uint16(3))
@@ -36,7 +36,7 @@ func FuzzPartition(f *testing.F) {
 	library := kgo.StickyKeyPartitioner(nil).ForTopic("t")
 	f.Fuzz(func(t *testing.T, id []byte, partitions uint16) {
 		if len(id) == 0 || partitions == 0 {
-			return // no id is empty, and records without a key have no fixed partition
+			return // a video id is never empty, and a record without a key has no fixed partition
 		}
 		got := likes.Partition(id, int(partitions))
 		want := library.Partition(&kgo.Record{Key: id}, int(partitions))

@@ -7,16 +7,16 @@ import (
 )
 
 // Final is the value of a record in an aggregations topic: the number of likes of
-// a video in one window, and of likes taken back. A video has at most one such
-// record per window, written after the window has closed. A window without likes
-// or unlikes has none. The record's key is the video id.
+// a video in one window, and the number of likes taken back. A video has at most one such
+// record per window, written after the window has closed. No record is written for a
+// window without likes or unlikes. The record's key is the video id.
 //
 //	{"type":"1min","video_uid":"…","count":12,
 //	 "window_start":"2026-11-22T10:04:00Z","window_end":"2026-11-22T10:05:00Z",
 //	 "late":0,"total":3456}
 //
-// The original programs, which this counter replaces, write the first three
-// members in this order; their readers ignore the rest. If likes were taken
+// The original programs, which this counter replaces, write the first three members, in this
+// order. Readers that were written for those programs ignore the other members. If likes were taken
 // back, a last member, "unlikes", follows.
 type Final struct {
 	Type  string    `json:"type"` // a Window's Name
@@ -51,15 +51,15 @@ func ParseFinal(value []byte) (Final, error) {
 	return f, nil
 }
 
-// ErasedUntil is the name of a header. When an operator erases a video, the video's
-// tombstones (records without a value) in the topics of counts have it. It holds the instant
+// ErasedUntil is the name of a header. When an operator erases a video, this header is set on the
+// video's tombstones (records without a value) in the topics of counts. The header holds the instant
 // up to which the likes are erased, in milliseconds since the epoch. Later likes
 // count from zero.
 const ErasedUntil = "erased-until"
 
 // RunningCounts is the value of a record in the running-counts topic: the
-// counts of a video in the windows that are open, and its total. They are
-// absolute values, so repeating a record does no harm, and the newest one
+// counts of a video in the windows that are open, and its total. These numbers are
+// absolute values, so repeating a record does no harm, and the newest record
 // replaces all earlier ones. The key is the video id; records are ordered
 // within a partition.
 //
@@ -89,8 +89,8 @@ type WindowCount struct {
 }
 
 // InTime returns the number of likes that were counted in the pane of their event
-// time. Only these count in a ranking: last week's likes that arrive today do not
-// make a trend.
+// time. Rankings use only this number, because likes from last week that arrive today
+// do not show that a video is popular now.
 func (w *WindowCount) InTime() uint64 { return w.Count - min(w.Late, w.Count) }
 
 // InTime returns the number of likes that were counted in the pane of their event

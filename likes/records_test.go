@@ -15,7 +15,8 @@ import (
 
 var rewrite = flag.Bool("rewrite", false, "write the golden files")
 
-// golden compares got with a golden file, or writes the file with -rewrite.
+// golden compares the given bytes with a golden file. If the flag -rewrite is set, it
+// first writes them to the file.
 func golden(t *testing.T, file string, got []byte) {
 	t.Helper()
 	path := filepath.Join("testdata", file)
@@ -187,7 +188,8 @@ func FuzzLive(f *testing.F) {
 	})
 }
 
-// checkOrder checks that value is a JSON object with these members, in this order.
+// checkOrder checks that the given value is a JSON object that has exactly the named
+// members, in the given order.
 func checkOrder(t *testing.T, value []byte, names ...string) {
 	t.Helper()
 	if !utf8.Valid(value) {

@@ -5,9 +5,10 @@ package likes
 //
 // All but the ingestion topic are written in transactions. Read them with
 // isolation.level=read_committed: otherwise a reader also gets the records of
-// aborted transactions. Offsets have gaps where transactions end.
+// aborted transactions. The offsets that a reader sees have gaps, because the marker at
+// the end of each transaction takes up an offset.
 type Topics struct {
-	Ingestion    string               // public: likes; a record can stand for several
+	Ingestion    string               // public: likes; one record can stand for several likes
 	Repartition  string               // internal: sums of likes, by video
 	Positions    string               // internal: how far each ingestion partition has been read
 	Aggregations [len(Windows)]string // public: final counts, one topic per row of Windows
@@ -17,8 +18,8 @@ type Topics struct {
 	Resize       string               // internal: exists while "counter resize" runs
 }
 
-// DefaultTopics returns the default names. A topic that also exists in the original
-// programs has the same name here.
+// DefaultTopics returns the default names. A topic that existed in the original
+// programs, which this counter replaces, keeps its name.
 func DefaultTopics() Topics {
 	return Topics{
 		Ingestion:    "video_clicks_ingestion",

@@ -29,11 +29,11 @@ var (
 // ErrDots is the error of [CheckAddressableID] for "." and "..".
 var ErrDots = errors.New(`video id "." or "..": no URL can hold it`)
 
-// CheckVideoID returns an error unless text is a video id. An id from a URL must be
-// percent-decoded first. If there are several faults, CheckVideoID reports the
-// first of: empty, too long, not UTF-8, control character. Control characters are
-// those of the Unicode category Cc, which includes DEL and the C1 range: terminals
-// interpret them too.
+// CheckVideoID returns an error unless the given text is a video id. An id from a URL must be
+// percent-decoded first. If there are several faults, CheckVideoID reports the one that comes
+// first in this list: empty, too long, not UTF-8, control character. Control characters are
+// those of the Unicode category Cc. That category includes DEL and the C1 range, which
+// terminals also interpret as commands.
 //
 // CheckVideoID allocates nothing if the id is valid, because the API calls it for each like.
 func CheckVideoID(text []byte) error {
@@ -75,9 +75,9 @@ func printable(text []byte) bool {
 }
 
 // ParseAddressableID parses an id that a client sends, or that is in a list of
-// videos. It refuses what [CheckVideoID] refuses, and also "." and "..": browsers
-// and proxies resolve them as parts of a path, even if percent-encoded, so that no
-// request could name such a video. Records of the ingestion topic are checked with
+// videos. It refuses what [CheckVideoID] refuses, and also "." and "..". Browsers and
+// proxies resolve these two ids as relative path segments, even if they are percent-encoded,
+// so no request could name such a video. Records of the ingestion topic are checked with
 // [CheckVideoID] only, so likes with these ids are counted.
 func ParseAddressableID(text []byte) (VideoID, error) {
 	if err := CheckAddressableID(text); err != nil {
@@ -86,7 +86,7 @@ func ParseAddressableID(text []byte) (VideoID, error) {
 	return VideoID(text), nil
 }
 
-// CheckAddressableID returns the error of [ParseAddressableID]. It allocates
+// CheckAddressableID returns the error that [ParseAddressableID] would return. It allocates
 // nothing if the id is valid.
 func CheckAddressableID(text []byte) error {
 	if string(text) == "." || string(text) == ".." {

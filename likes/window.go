@@ -11,12 +11,12 @@ import (
 // Panes before 1970 are negative.
 type Pane int64
 
-// Never is a pane before all others. It stands for no pane: for example, while the
-// frontier is not known, or while nothing is published.
+// Never is a pane before all others. It is used where there is no real pane yet: for
+// example, while the frontier is not known, or while nothing is published.
 const Never Pane = math.MinInt64
 
 // PaneOf returns the pane of an instant, given in milliseconds since the epoch.
-// length must be a positive number of whole milliseconds. The division rounds
+// The length of a pane must be a positive, whole number of milliseconds. The division rounds
 // down, so that instants before 1970 are in the right pane too.
 func PaneOf(ms int64, length time.Duration) Pane {
 	l := length.Milliseconds()

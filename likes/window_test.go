@@ -36,7 +36,7 @@ func TestPaneOf(t *testing.T) {
 	}
 }
 
-// A pane begins at or before each of its instants, and ends after it.
+// The pane that PaneOf returns for an instant begins at or before that instant, and ends after it.
 func FuzzPaneOf(f *testing.F) {
 	f.Add(int64(0), int64(60_000))
 	f.Add(int64(-1), int64(500))
@@ -75,7 +75,7 @@ func TestWindows(t *testing.T) {
 		name  string
 		pane  likes.Pane
 		first [3]likes.Pane // of the windows that contain the pane
-		ends  [3]bool       // whether the pane is their last
+		ends  [3]bool       // for each window, whether it ends with the pane
 	}{
 		{"the epoch", 0, [3]likes.Pane{0, 0, 0}, [3]bool{true, false, false}},
 		{"the end of five", 4, [3]likes.Pane{4, 0, 0}, [3]bool{true, true, false}},
@@ -100,7 +100,7 @@ func TestWindows(t *testing.T) {
 	}
 }
 
-// Other packages rely on these properties of the table.
+// Other packages rely on these properties of the table likes.Windows.
 func TestTableOfWindows(t *testing.T) {
 	if likes.Windows[0].Panes != 1 {
 		t.Errorf("the first window is %d panes long, want 1", likes.Windows[0].Panes)

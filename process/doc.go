@@ -2,9 +2,8 @@
 // logger, signals, and the options of Kafka clients, and it runs the admin server,
 // which serves metrics and health.
 //
-// Programs that use this package do all of this in the same way. A main function
-// passes a [Program] to [Main]. Which parts a program has, and what they need, is
-// up to the program.
+// All programs that use this package therefore start and stop in the same way. A main function
+// passes a [Program] to [Main]. Each program decides which parts it has, and what these parts need.
 //
 // A program stops in this order, after SIGINT or SIGTERM:
 //

@@ -14,9 +14,9 @@ import (
 )
 
 // clientOptions returns the options that every Kafka client of a process gets:
-// metrics, registered once with the prefix "kafka_", and a log if the level is
-// debug. Above that level the clients log nothing: they return their failures as
-// errors, which are logged once, where the process gives up or waits.
+// metrics and, if the log level is debug, a log. The metrics are registered once, with the prefix
+// "kafka_". Above the debug level the clients log nothing, but only return their failures as
+// errors. Such an error is logged once, by the code that decides whether to give up or to wait.
 func clientOptions(log *slog.Logger, metrics prometheus.Registerer) []kgo.Opt {
 	opts := []kgo.Opt{kgo.WithHooks(&clientMetrics{
 		Metrics: kprom.NewMetrics("kafka", kprom.Registerer(admin.WithoutGaugeFuncs(metrics)),
@@ -34,10 +34,10 @@ type debugLog struct{ *kslog.Logger }
 
 func (debugLog) Level() kgo.LogLevel { return kgo.LogLevelInfo }
 
-// clientMetrics counts for all clients of the process together. A processor has
+// clientMetrics holds one set of metrics for all clients of the process. A processor has
 // a client per task and creates a new one whenever the task restarts. A label
-// per client would add a time series each time, and kprom's own collectors,
-// which are registered per client, would start again from zero.
+// per client would add a time series at each restart. And kprom normally registers its
+// collectors per client, so their values would start again from zero.
 type clientMetrics struct {
 	*kprom.Metrics
 	once sync.Once

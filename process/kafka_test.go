@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// written is a hook that reports when a batch has been counted. A client calls
+// written is a hook that reports when the metrics include a produced batch. A client calls
 // this hook after the hook that updates the metrics, and perhaps only after ProduceSync has
 // returned.
 type written chan struct{}
@@ -21,8 +21,8 @@ func (w written) OnProduceBatchWritten(kgo.BrokerMetadata, string, int32, kgo.Pr
 	w <- struct{}{}
 }
 
-// All clients share their metrics, which keep their values when a client closes
-// and have no video id in any label.
+// All clients share one set of metrics. The metrics keep their values when a client
+// closes, and no label contains a video id.
 func TestKafkaMetricsOutliveClients(t *testing.T) {
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "likes"))
 	if err != nil {

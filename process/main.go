@@ -14,11 +14,11 @@ import (
 
 // Program is what [Main] runs.
 type Program struct {
-	// Name is the program's name, for its errors and its version.
+	// Name is the program's name, which is printed with its errors and its version.
 	Name string
 	// Run does the program's work until ctx ends, and then stops cleanly.
 	Run func(ctx context.Context, p *Process) error
-	// Logger returns the program's logger. If nil, the program logs to standard
+	// Logger returns the program's logger. If Logger is nil, the program logs to standard
 	// error, with the format and the level that the settings give.
 	Logger func(s *settings.Settings) *slog.Logger
 	// Finish, if not nil, is called when everything else has ended. After that,

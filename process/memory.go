@@ -23,8 +23,8 @@ func limitMemory(root string) {
 }
 
 // ContainerMemory returns the memory limit of this process's control groups, in
-// bytes, or false if there is none. Outside containers there usually is none, and on
-// systems other than Linux there never is. root is the root of the file system.
+// bytes, or false if there is none. There is usually no limit outside containers, and never
+// one on systems other than Linux. The argument root is the root directory of the file system.
 func ContainerMemory(root string) (int64, bool) {
 	least := int64(math.MaxInt64)
 	read := func(name string) {
@@ -51,9 +51,9 @@ func ContainerMemory(root string) (int64, bool) {
 		default:
 			continue
 		}
-		// The limits of a group's parents apply, too. Walking up also covers a
-		// container in which the group's path is the one on the host, while the
-		// group's files are at the root.
+		// The limits of a group's parents apply, too. There is a second reason to walk
+		// up to the root: in some containers, /proc/self/cgroup shows the path that the
+		// group has on the host, but the group's files are mounted at the root.
 		for group := path.Clean("/" + parts[2]); ; group = path.Dir(group) {
 			read(path.Join(folder, group, limit))
 			if group == "/" {
@@ -61,6 +61,6 @@ func ContainerMemory(root string) (int64, bool) {
 			}
 		}
 	}
-	const none = 1 << 60 // without a limit, version 1 has a number near the largest int64
+	const none = 1 << 60 // if there is no limit, version 1 reports a number near the largest int64
 	return least, least < none
 }

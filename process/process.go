@@ -33,7 +33,7 @@ type Process struct {
 	Tracer *trace.Tracer
 
 	admin    net.Listener
-	starting *admin.Check // keeps the process not ready until Opened is called
+	starting *admin.Check // this check reports "not ready" until Opened is called
 }
 
 // Start opens the admin listener and prepares what the parts share. [Process.Run]
@@ -72,15 +72,15 @@ func (p *Process) AdminAddr() string {
 	return p.admin.Addr().String()
 }
 
-// Opened logs the address of health and metrics. From then on, the process is ready if
-// its parts are. A [Program]'s Run calls Opened once it has added the parts' checks and
+// Opened logs the address at which health and metrics are served. From then on, the process is ready
+// whenever all its parts are ready. A [Program]'s Run calls Opened once it has added the parts' checks and
 // opened everything that can fail. That way, a failed start prints only its error.
 func (p *Process) Opened() {
 	p.starting.Remove()
 	p.Log.Info("health and metrics", "url", "http://"+p.AdminAddr()+"/metrics")
 }
 
-// Close closes what Start has opened, for a process that is not run.
+// Close closes what Start has opened. It is needed only if [Process.Run] is not called.
 func (p *Process) Close() error {
 	p.Tracer.Close()
 	return p.admin.Close()
@@ -119,7 +119,7 @@ func (p *Process) Run(ctx context.Context, work func(context.Context) error) err
 	return errors.Join(err, <-served)
 }
 
-// drain waits for COUNTER_DRAIN, or until ctx ends.
+// drain waits until COUNTER_DRAIN has passed, or until ctx ends.
 func (p *Process) drain(ctx context.Context) {
 	if p.Settings.Drain <= 0 {
 		return

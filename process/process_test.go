@@ -50,7 +50,7 @@ func get(t *testing.T, url string) (int, string) {
 	return resp.StatusCode, string(body)
 }
 
-// eventually waits until /readyz has the status.
+// eventually waits until /readyz answers with the given status, and returns the body of that answer.
 func eventually(t *testing.T, url string, status int) string {
 	t.Helper()
 	for end := time.Now().Add(10 * time.Second); ; time.Sleep(5 * time.Millisecond) {
@@ -62,7 +62,7 @@ func eventually(t *testing.T, url string, status int) string {
 	}
 }
 
-// First the process becomes not ready, but takes requests for COUNTER_DRAIN.
+// First the process becomes not ready, but takes requests until COUNTER_DRAIN has passed.
 // Then the work stops. Health and metrics are served until the work has stopped.
 func TestStopInOrder(t *testing.T) {
 	stopping, finish := make(chan time.Time, 1), make(chan struct{})
@@ -97,7 +97,7 @@ func TestStopInOrder(t *testing.T) {
 	}
 }
 
-// Work that fails ends the process, and Run returns its error.
+// If the function work fails, the process ends, and Run returns that function's error.
 func TestErrorOfWorkEndsTheProcess(t *testing.T) {
 	broken := errors.New("broken")
 	_, _, ended := begin(t, 10*time.Minute, func(context.Context) error { return broken })
@@ -106,7 +106,7 @@ func TestErrorOfWorkEndsTheProcess(t *testing.T) {
 	}
 }
 
-// Draining ends when the work does.
+// Draining ends early if the function work returns.
 func TestDrainEndsWithTheWork(t *testing.T) {
 	finish := make(chan struct{})
 	url, stop, ended := begin(t, 10*time.Minute, func(context.Context) error { <-finish; return nil })
@@ -144,8 +144,8 @@ func TestArguments(t *testing.T) {
 	}
 }
 
-// A health check succeeds only if the program with the same settings is ready. It
-// prints the reason otherwise.
+// A health check succeeds only if the program at COUNTER_ADMIN_ADDR is ready. If the
+// program is not ready, the check prints the reason.
 func TestHealthcheck(t *testing.T) {
 	check := func(addr string) (string, error) {
 		var out bytes.Buffer

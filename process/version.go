@@ -13,7 +13,8 @@ import (
 var version, commit string
 
 // Version returns what --version prints after the program's name: version, commit
-// and Go's version. What the linker has not set comes from the build information.
+// and Go's version. If the linker has not set the version or the commit, that value is
+// taken from the build information.
 func Version() string {
 	v, c := build()
 	return v + " (commit " + c + ", " + runtime.Version() + ")"
@@ -41,7 +42,8 @@ func build() (v, c string) {
 	return v, c
 }
 
-// buildInfo returns the metric likes_build_info. Queries join it with other metrics to get their version.
+// buildInfo returns the metric likes_build_info. A query can join it with another
+// metric to find out which version of the program reported that metric.
 func buildInfo() prometheus.Collector {
 	v, c := build()
 	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{

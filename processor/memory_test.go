@@ -26,8 +26,8 @@ import (
 
 var long = flag.Bool("long", false, "also count a million videos in one window")
 
-// A processor works off a backlog within COUNTER_MEMORY_MIB, even if it owns very
-// many partitions. The kernel reports the most memory that the processor took.
+// A processor stays within COUNTER_MEMORY_MIB while it counts a backlog, even if it owns very
+// many partitions. The test asks the kernel for the processor's peak memory use.
 func TestBacklogStaysWithinTheMemory(t *testing.T) {
 	race.SkipSlow(t)
 	program := filepath.Join(t.TempDir(), "processor")

@@ -1,14 +1,14 @@
 // Package settings defines every setting of every program: its name, the names
 // that it had in the original programs, its meaning, its default and the values
-// that are accepted. It reads them from the environment, once, at the start of a
+// that are accepted. It reads the settings from the environment, once, at the start of a
 // process.
 //
 // Only this package needs to know where a value came from. Programs call [Load] and
 // fill the Configs of the packages that they start; those packages read no environment
 // variables.
 //
-// A value that is not accepted, or an unknown name that begins with COUNTER_,
-// stops the start. All such faults are reported together, one line each, with
-// what was expected. An empty value counts as not set, since
-// "${NAME:-}" in a compose file passes a missing variable as an empty one.
+// A value that is not accepted, or an unknown name that begins with COUNTER_, keeps the
+// program from starting. All such faults are reported together. Each fault gets one line,
+// which includes what was expected. An empty value counts as not set, since "${NAME:-}" in a
+// compose file passes a missing variable as an empty one.
 package settings

@@ -24,9 +24,9 @@ import (
 // settings. If TLS is off, they also set a dialer that reaches localhost even if that name does
 // not resolve.
 //
-// It reads the file of COUNTER_KAFKA_TLS_CA and, for aws-msk-iam, the variables
-// that AWS sets. It returns an error if the file has no certificate, or if the
-// settings do not fit together. Programs call it once, at the start.
+// KafkaOptions reads the file that COUNTER_KAFKA_TLS_CA names. For aws-msk-iam, it also
+// reads the variables that AWS sets. It returns an error if the file has no certificate, or
+// if the settings do not fit together. Programs call it once, at the start.
 func (s Settings) KafkaOptions() ([]kgo.Opt, error) {
 	var opts []kgo.Opt
 	if s.KafkaTLS {
@@ -73,8 +73,7 @@ func (s Settings) BrokersAreEmbedded() bool {
 	return err == nil && slices.Equal(embedded.Brokers, s.Brokers)
 }
 
-// kafkaSASL returns the mechanism by which the process authenticates, or nil if
-// it does not.
+// kafkaSASL returns the mechanism by which the process authenticates, or nil if the process uses no SASL.
 func (s Settings) kafkaSASL() (sasl.Mechanism, error) {
 	const named = "COUNTER_KAFKA_USER and COUNTER_KAFKA_PASSWORD, or COUNTER_KAFKA_SECRET"
 	anonymous := s.KafkaUser == "" && s.KafkaPassword == "" && s.KafkaSecret == ""

@@ -34,7 +34,7 @@ func certificate(t *testing.T) (server *tls.Config, ca string) {
 	return &tls.Config{Certificates: s.TLS.Certificates}, ca
 }
 
-// A broker accepts clients with the settings that it requires, and no others.
+// A broker accepts a client only if the client's settings match what the broker requires.
 func TestKafkaOptions(t *testing.T) {
 	server, ca := certificate(t)
 	withTLS := []kfake.Opt{kfake.TLS(server)}
@@ -158,7 +158,7 @@ func TestKafkaOptionsThatDoNotFit(t *testing.T) {
 	}
 }
 
-// The error about a password that is not accepted does not contain the password.
+// If Load refuses a password, its error does not contain the password.
 func TestPasswordIsNeverShown(t *testing.T) {
 	_, notes, err := settings.Load([]string{"COUNTER_KAFKA_PASSWORD=se\x01cret"})
 	if err == nil || strings.Contains(err.Error(), "cret") || len(notes) > 0 {

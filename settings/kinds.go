@@ -96,8 +96,8 @@ func oneOf(store func(*Settings, string), values ...string) kind {
 	}
 }
 
-// level accepts the names of slog, and those of Python's logging, which the
-// original programs used.
+// level accepts the names of slog's log levels. It also accepts the names of Python's log levels, because the original
+// programs were written in Python.
 func level(field func(*Settings) *slog.Level) kind {
 	names := map[string]slog.Level{
 		"debug": slog.LevelDebug, "info": slog.LevelInfo, "warn": slog.LevelWarn, "warning": slog.LevelWarn,
@@ -156,7 +156,7 @@ func address(field func(*Settings) *string) kind {
 	}
 }
 
-// orOff returns a kind that accepts "off" as well as the values of k. For "off", it calls disable.
+// orOff returns a kind that accepts "off" as well as the values of k. For "off", the kind calls the function disable.
 func orOff(k kind, disable func(*Settings)) kind {
 	return kind{
 		accepts: "off, or " + k.accepts,

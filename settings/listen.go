@@ -6,9 +6,9 @@ import (
 	"net"
 )
 
-// Listen listens on addr. name is the setting that addr comes from. If Listen fails,
-// its error is one line that tells the user to change this setting. The caller closes
-// the listener.
+// Listen listens on addr. The argument name is the name of the setting that addr comes from.
+// If Listen fails, its error is one line that asks the user to change this setting. The
+// caller closes the listener.
 func Listen(name, addr string) (net.Listener, error) {
 	l, err := onLoopback(addr, func(addr string) (net.Listener, error) { return net.Listen("tcp", addr) })
 	switch {

@@ -7,11 +7,11 @@ import (
 	"strings"
 )
 
-// prefix is reserved for this project's settings. So an unknown name that begins with
-// it is misspelled, unless Kubernetes has set the variable: see ofService.
+// prefix is reserved for this project's settings. So an unknown name with this prefix is taken to be misspelled.
+// Variables that Kubernetes has set are an exception: see ofService.
 const prefix = "COUNTER_"
 
-// Load reads the settings from an environment as os.Environ returns it. If a name
+// Load reads the settings from environ, which has the format of os.Environ. If a name
 // occurs more than once, its last value counts. Load reads nothing else.
 //
 // The error joins all faults, one line each: values that are not accepted, and
@@ -48,7 +48,8 @@ type loader struct {
 	faults   []error
 }
 
-// read stores the value of a setting: that of the environment, or the default.
+// read takes a setting's value from the environment, and stores it. If the environment has no value, read stores the
+// default.
 func (l *loader) read(row setting) {
 	name, value := l.lookup(row)
 	if row.set == nil {
@@ -110,7 +111,7 @@ func (l *loader) unknown() {
 }
 
 // ofService reports whether Kubernetes has set a variable. For a Service such as
-// counter-gateway, it sets COUNTER_GATEWAY_SERVICE_HOST, COUNTER_GATEWAY_PORT and others
+// counter-gateway, Kubernetes sets COUNTER_GATEWAY_SERVICE_HOST, COUNTER_GATEWAY_PORT and others
 // in every container.
 func (l *loader) ofService(name string) bool {
 	for host := range l.env {
@@ -127,9 +128,9 @@ func (l *loader) ofService(name string) bool {
 	return false
 }
 
-// nearest suggests the known name with the fewest edits, which helps more
-// than a list of fifty names. In a tie, it prefers the name with the longest
-// common prefix, since typing mistakes are rare at the start of a name.
+// nearest suggests the known name that has the least edit distance to the given name. One
+// suggestion helps more than a list of fifty names. In a tie, nearest prefers the name with
+// the longest common prefix, since typing mistakes are rare at the start of a name.
 func (l *loader) nearest(name string) string {
 	best, least := "", 4 // a name that differs by 4 edits or more is not a misspelling
 	for known := range l.known {

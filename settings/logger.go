@@ -8,9 +8,9 @@ import (
 	"golang.org/x/term"
 )
 
-// Logger returns the logger of a process, in the format of COUNTER_LOG_FORMAT.
-// With "auto", it writes text to a terminal and JSON to anything else. The argument
-// names renames keys in the JSON: it maps an attribute's key to the key that is written.
+// Logger returns the logger of a process, in the format of COUNTER_LOG_FORMAT. With "auto",
+// it writes text to a terminal and JSON to anything else. The argument 'names' maps an
+// attribute's key to the key that is written in the JSON instead.
 func (s *Settings) Logger(w *os.File, names map[string]string) *slog.Logger {
 	asText := s.LogFormat == "text"
 	if s.LogFormat == "auto" {
@@ -23,8 +23,7 @@ func (s *Settings) Logger(w *os.File, names map[string]string) *slog.Logger {
 }
 
 // JSONLogger returns a logger that writes a JSON object per line, with durations as
-// text, such as "1.5s". The argument names renames keys: it maps an
-// attribute's key to the key that is written.
+// text, such as "1.5s". The argument 'names' maps an attribute's key to the key that is written instead.
 func JSONLogger(w io.Writer, level slog.Leveler, names map[string]string) *slog.Logger {
 	return slog.New(slog.NewJSONHandler(w, &slog.HandlerOptions{
 		Level: level,

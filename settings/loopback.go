@@ -23,8 +23,7 @@ func onLoopback[T any](addr string, open func(addr string) (T, error)) (T, error
 }
 
 const (
-	// dialTimeout bounds an attempt to connect to a broker, for clients that set no
-	// shorter time.
+	// dialTimeout bounds an attempt to connect to a broker. Some clients set a shorter timeout of their own.
 	dialTimeout = 3 * time.Second
 	// failedDialPause is the pause after a failed attempt. A client that has no
 	// producer id yet dials again at once, so without the pause a broker that

@@ -7,14 +7,14 @@ import (
 	"testing"
 )
 
-// On a minimal system, localhost may not resolve. Services on this machine
-// are reachable nevertheless.
+// On a minimal system, the name localhost may not resolve. onLoopback then
+// tries 127.0.0.1, so that services on this machine are still reachable.
 func TestLocalhostWithoutItsName(t *testing.T) {
 	unresolved := &net.OpError{Op: "listen", Err: &net.DNSError{Err: "no such host", Name: "localhost", IsNotFound: true}}
 	refused := errors.New("connection refused")
 	for _, c := range []struct {
 		addr string
-		err  error // of the first try
+		err  error // the error of the first try
 		want []string
 	}{
 		{"localhost:9094", unresolved, []string{"localhost:9094", "127.0.0.1:9094"}},

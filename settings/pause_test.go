@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// A refused connection is not tried again at once, and a client that ends does
-// not wait.
+// After a refused connection, a client pauses before it dials again. It skips
+// the pause if its context has been canceled.
 func TestFailedDialsPause(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		began := time.Now()

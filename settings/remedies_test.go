@@ -14,8 +14,8 @@ import (
 	"distributed-counter/settings"
 )
 
-// Settings for the login contradict each other, and the error names a remedy. After the
-// remedy, a processor logs in and counts.
+// If the settings for the login contradict each other, the error names a remedy. Once the
+// remedy has been applied, a processor can log in and count likes.
 func TestRemediesForLogins(t *testing.T) {
 	var secret atomic.Value
 	secret.Store(fmt.Sprintf(`{"username":%q,"password":%q}`, user, password))

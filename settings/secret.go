@@ -15,13 +15,13 @@ import (
 )
 
 const (
-	secretPatience = 2 * time.Second // how long to try to read a secret while the extension starts
+	secretPatience = 2 * time.Second // how long readSecret keeps trying while AWS's extension starts
 	secretPause    = 20 * time.Millisecond
 	maxSecret      = 256 << 10 // limit of a response, in bytes; AWS allows 64 KiB for the secret itself
 )
 
-// errNotStarted means that the extension is not ready yet: it starts at the same time as
-// the function.
+// errNotStarted means that the AWS Parameters and Secrets extension is not ready yet. This
+// can happen because the extension starts at the same time as the Lambda function.
 var errNotStarted = errors.New("the AWS Parameters and Secrets extension is not ready")
 
 // localClient sends requests to localhost, even if that name does not resolve.
@@ -33,10 +33,10 @@ var localClient = &http.Client{Transport: &http.Transport{
 	},
 }}
 
-// credentials is what is read from a secret.
+// credentials holds the user name and the password that are read from a secret.
 type credentials struct{ Username, Password string }
 
-// readSecret returns the members username and password of a secret in AWS Secrets
+// readSecret returns the JSON fields "username" and "password" of a secret in AWS Secrets
 // Manager. It asks the AWS Parameters and Secrets extension, which runs beside a Lambda
 // and caches the secret. The Kafka client calls readSecret for each new connection, so that a new
 // password needs no restart.

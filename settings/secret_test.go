@@ -17,8 +17,8 @@ import (
 
 const secretID = "arn:aws:secretsmanager:eu-central-1:123456789012:secret:AmazonMSK_likes-Ab1Cd2"
 
-// extension serves secrets like the AWS Parameters and Secrets extension: at first it is
-// not ready, then it has the text of the secret.
+// extension starts a server that imitates the AWS Parameters and Secrets extension. The server
+// answers the first two requests with "not ready", and later requests with the text of the secret.
 func extension(t *testing.T, secret *atomic.Value) {
 	t.Helper()
 	var requests atomic.Int32

@@ -16,8 +16,8 @@ type Settings struct {
 
 	Brokers []string // host:port each, at least one
 
-	KafkaTLS      bool   // for this field and the next six, see KafkaOptions
-	KafkaTLSCA    string // a PEM file; empty: the authorities that the system trusts
+	KafkaTLS      bool   // KafkaOptions explains this field and the next six
+	KafkaTLSCA    string // a PEM file of certificate authorities; if empty, the system's authorities are used
 	KafkaSASL     string // "none", "plain", "scram-sha-256", "scram-sha-512" or "aws-msk-iam"
 	KafkaUser     string // for SASL, with KafkaPassword
 	KafkaPassword string
@@ -25,9 +25,9 @@ type Settings struct {
 	KafkaRack     string // the zone of this process, as in the brokers' broker.rack; empty: not known
 
 	Replication int    // replicas of each topic that a processor creates; with 3 or more, min.insync.replicas is 2
-	Group       string // the group of the partition stage; the count stage appends "-count"
+	Group       string // the consumer group of the stage PARTITION; the group of COUNT has the suffix "-count"
 
-	Topics     likes.Topics // with the internal names
+	Topics     likes.Topics // the names of all topics, including the internal ones
 	Partitions Partitions
 
 	// Listen addresses, host:port. With port 0, the system chooses a free one.
@@ -38,35 +38,35 @@ type Settings struct {
 	PeerAddr    string // where other processors connect to this one, or "off"
 	Standbys    int    // number of standby tasks for each partition
 
-	Drain time.Duration // from SIGTERM until listeners close
+	Drain time.Duration // how long the listeners stay open after SIGTERM
 
 	DataDir             string // relative to the working directory or absolute
 	Store               string // "auto", "rocksdb" or "memory"
 	MemoryMiB           int    // memory of a processor; 0: the limit of its container, or 512 if there is none
 	StoreCacheMiB       int    // RocksDB's cache, shared by all stores of a process; 0: a share of the memory
 	StoreWriteBufferMiB int    // RocksDB's write buffer, for each store; 0: a share of the memory
-	DiskReserveMiB      int    // with less free space, nothing is written to DataDir and GatewayDir
+	DiskReserveMiB      int    // nothing is written to DataDir or GatewayDir if its disk has less free space than this
 
 	Pane               time.Duration // length of the shortest window, whole milliseconds
 	Grace              time.Duration // how long after its end a window stays open
 	SessionTimeout     time.Duration // a processor that is silent for this long loses its partitions; 0: not set
 	TransactionTimeout time.Duration // a broker aborts a transaction that is open for this long; 0: not set
 	IdleAfter          time.Duration // how far the watermark of an idle partition stays behind the clock
-	CommitInterval     time.Duration // between transactions of the partition stage
-	LiveInterval       time.Duration // between running counts of one video
+	CommitInterval     time.Duration // time between two transactions of the stage PARTITION
+	LiveInterval       time.Duration // time between two running counts of one video
 	LiveBudget         int           // running counts per second and partition
 	EventTime          string        // "append" or "create": the timestamps of the ingestion topic
 	IngestionRetention time.Duration // of the ingestion topic
 	DedupeWindow       time.Duration // how long an idempotency key is remembered
 	DedupeMiB          int           // memory for the keys of one ingestion partition; 0: a share of MemoryMiB
-	DevInterval        time.Duration // between two likes of MODE=dev
+	DevInterval        time.Duration // time between two likes that are generated with MODE=dev
 
 	APIDeadline    time.Duration // longest time from a request to its answer; shorter than Grace
 	APIOrigins     []string      // origins that CORS allows, besides the API's own host; "*" alone allows all
 	APIStages      []string      // optional path prefixes
-	APIInFlight    int           // likes that may wait for Kafka in one process; more are answered 429
-	APIConnections int           // open connections of one API
-	APIPerAddress  int           // open connections of one address; 0 sets no bound
+	APIInFlight    int           // how many likes may wait for Kafka in one process; further likes get status 429
+	APIConnections int           // the most open connections of one API process
+	APIPerAddress  int           // the most open connections from one address; 0 sets no bound
 	VideosFile     string        // a JSON list of videos; empty: the built-in list
 
 	EventNames [len(likes.Windows)]string // the gateway's Socket.IO events for final counts, by row of likes.Windows
@@ -74,27 +74,27 @@ type Settings struct {
 	GatewayOrigins       []string // origins whose pages may read counts; "*": all; empty: only the gateway's own
 	GatewayRooms         int      // videos that one client may watch
 	GatewayClients       int      // the most clients of one gateway
-	GatewayPerAddress    int      // clients of one address; 0 sets no bound
-	GatewayMaxPayload    int      // bytes in one message of a client
-	GatewayHistoryMiB    int      // for the final counts of past windows, in memory or in GatewayDir
+	GatewayPerAddress    int      // the most clients from one address; 0 sets no bound
+	GatewayMaxPayload    int      // the most bytes in one message from a client
+	GatewayHistoryMiB    int      // space for the final counts of past windows, in memory or in GatewayDir
 	GatewayDir           string   // the folder for counts; empty: all counts stay in memory
-	GatewayCacheMiB      int      // memory for what is in GatewayDir
-	GatewayPeers         []string // addresses of all gateways behind one balancer; empty: requests are not passed on
-	GatewayAddressHeader string   // header whose last entry is the client's address; empty: use the connection's
+	GatewayCacheMiB      int      // memory for caching the counts that are in GatewayDir
+	GatewayPeers         []string // all gateways behind one balancer; if empty, no request is passed on to a peer
+	GatewayAddressHeader string   // if set, the client's address is taken from the last entry of this header
 	PageAPI              string   // where the page sends likes: a URL, or ":port/path" on the page's own host
 
 	Traces Traces // see Tracer
 }
 
-// Partitions holds the numbers of partitions with which topics are created. A
-// processor derives the numbers for all other topics from these.
+// Partitions holds the numbers of partitions with which topics are created. For a topic
+// that has no field here, a processor derives the number from these fields.
 type Partitions struct {
 	Ingestion    int
 	Log          int // of the repartition topic
 	Aggregations [len(likes.Windows)]int
 }
 
-// Note is a remark about a variable. It is not an error. [Log] logs it.
+// Note is a remark about an environment variable. A note is not an error. [Log] logs notes.
 type Note struct {
 	Name string // of the variable
 	Text string // such as "has no use here and is ignored"

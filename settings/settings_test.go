@@ -132,7 +132,7 @@ func TestBrokersAreEmbedded(t *testing.T) {
 	}
 }
 
-// The error is one line with the setting's name and what was expected.
+// For a wrong setting, Load returns a one-line error that names the setting and the expected values.
 func TestFaults(t *testing.T) {
 	for _, tc := range []struct {
 		env  string
@@ -203,7 +203,7 @@ func TestFaults(t *testing.T) {
 }
 
 // For Services whose names begin with "counter", Kubernetes sets variables that begin with
-// COUNTER_. Programs start nevertheless, and a misspelled setting is still found.
+// COUNTER_. Load ignores these variables, but it still reports a misspelled setting.
 func TestVariablesOfKubernetes(t *testing.T) {
 	var env []string
 	for _, service := range []string{"COUNTER", "COUNTER_GATEWAY"} {
@@ -254,7 +254,7 @@ func TestNotes(t *testing.T) {
 	}
 }
 
-// The shipped files load without an error or a note.
+// The example files in config/ load without an error or a note.
 func TestShippedEnvironments(t *testing.T) {
 	for _, tc := range []struct {
 		file    string

@@ -5,17 +5,17 @@ import (
 	"time"
 )
 
-// setting is a row of the table: a setting and how it is read.
+// setting is a row of the table of all settings. It describes one setting and how its value is read.
 type setting struct {
 	Name    string   // of the variable
-	Aliases []string // other names; Name takes precedence, then the order of the list
+	Aliases []string // other names; Name takes precedence over them, and earlier aliases over later ones
 	Meaning string
-	Default string // a value, or a description if it depends on other settings
+	Default string // the default value, or a description if the default depends on other settings
 	Accepts string // the accepted values, in words
-	UsedBy  string // the programs that read it
+	UsedBy  string // the programs that read the setting
 
 	secret  bool                          // the value must not be logged
-	set     func(*Settings, string) error // nil: accepted and ignored
+	set     func(*Settings, string) error // nil if the setting is accepted but ignored
 	derived func(*Settings) string        // computes a default that depends on rows above
 }
 
@@ -76,13 +76,13 @@ func processRows() []setting {
 			orOff(address(func(s *Settings) *string { return &s.PeerAddr }), func(s *Settings) { s.PeerAddr = "off" })),
 		row("COUNTER_STANDBYS", "1", processor, "how many other processors keep a copy of each partition's state up to date, so that one of them can take over at once; with 0, a partition's new processor reads what it lacks from Kafka",
 			integer(func(s *Settings) *int { return &s.Standbys }, 0, 16)),
-		row("COUNTER_DRAIN", "0s", servers, "how long a process still takes requests after SIGTERM, while /readyz answers 503 so that balancers stop sending them",
+		row("COUNTER_DRAIN", "0s", servers, "how long a process still takes requests after SIGTERM, while /readyz answers 503 so that balancers stop sending requests to the process",
 			duration(func(s *Settings) *time.Duration { return &s.Drain }, 0, 10*time.Minute)),
-		row("COUNTER_DATA_DIR", "data", processor, "the folder for local state; only one process at a time can use it. With /* at the end, each process takes a folder of its own in it: the first of 1, 2, 3 and so on that no other process uses",
+		row("COUNTER_DATA_DIR", "data", processor, "the folder for local state; only one process at a time can use it. With /* at the end, each process takes a subfolder of its own. The subfolders are named 1, 2, 3 and so on, and a process takes the first one that is not in use",
 			text(func(s *Settings) *string { return &s.DataDir }, 4096)),
 		row("COUNTER_STORE", "auto", processor, "where state is kept: with rocksdb, in the data directory; with memory, it is rebuilt from Kafka at each start; auto is rocksdb, or memory if the program was built without RocksDB",
 			oneOf(func(s *Settings, v string) { s.Store = v }, "auto", "rocksdb", "memory")),
-		row("COUNTER_MEMORY_MIB", "", processor, "the most memory that a processor may use; it is divided among buffers, caches and open windows. When a share is full, the processor waits or works in several passes",
+		row("COUNTER_MEMORY_MIB", "", processor, "the most memory that a processor may use; it is divided among buffers, caches and open windows. When one of these has used up its share, the processor waits or works in several passes",
 			integer(func(s *Settings) *int { return &s.MemoryMiB }, 256, 1<<20)).
 			follows("the memory limit of its container, or 512 where there is none", later),
 		row("COUNTER_STORE_CACHE_MIB", "", processor, "the size of RocksDB's cache, which all stores of a processor share; it fills over hours and stays full",
@@ -91,7 +91,7 @@ func processRows() []setting {
 		row("COUNTER_STORE_WRITE_BUFFER_MIB", "", processor, "the size of RocksDB's write buffer, for the store of each repartition partition; while one buffer is written to disk, a second one fills",
 			integer(func(s *Settings) *int { return &s.StoreWriteBufferMiB }, 1, 1<<10)).
 			follows("an eighth of COUNTER_MEMORY_MIB, divided among all write buffers; at most 8 MiB per buffer", later),
-		row("COUNTER_DISK_RESERVE_MIB", "128", "processor, gateway", "the space that must stay free on the disk of COUNTER_DATA_DIR and on that of COUNTER_GATEWAY_DIR: with less, nothing is written there; a processor waits until there is space again, a gateway keeps changes in memory",
+		row("COUNTER_DISK_RESERVE_MIB", "128", "processor, gateway", "the space that must stay free on the disk of COUNTER_DATA_DIR and on that of COUNTER_GATEWAY_DIR: if less is free, nothing is written to that disk. A processor then waits until there is space again, and a gateway keeps changes in memory",
 			integer(func(s *Settings) *int { return &s.DiskReserveMiB }, 1, 1<<20)),
 	}
 }

@@ -16,7 +16,7 @@ func gatewayRows() []setting {
 			integer(func(s *Settings) *int { return &s.GatewayRooms }, 1, 10_000)),
 		row("COUNTER_GATEWAY_CLIENTS", "20000", gateway, "the most clients of one gateway; further clients are answered 503. Connections that are not WebSockets have a bound of their own, which is twice as high: when it is reached, a new connection replaces an idle one, or is closed at once if none is idle",
 			integer(func(s *Settings) *int { return &s.GatewayClients }, 1, 1_000_000)),
-		row("COUNTER_GATEWAY_CLIENTS_PER_ADDRESS", "1000", gateway, "the most clients of one address; further clients are answered 429. Connections that are not WebSockets are bounded as described for COUNTER_GATEWAY_CLIENTS. An IPv6 network of 64 bits counts as one address. 0 sets no bound; gateways behind a plain TCP balancer need that, since all their clients have the balancer's address",
+		row("COUNTER_GATEWAY_CLIENTS_PER_ADDRESS", "1000", gateway, "the most clients of one address; further clients are answered 429. Connections that are not WebSockets are bounded as described for COUNTER_GATEWAY_CLIENTS. An IPv6 network of 64 bits counts as one address. 0 sets no bound; gateways behind a plain TCP balancer need the value 0, since all their clients have the balancer's address",
 			integer(func(s *Settings) *int { return &s.GatewayPerAddress }, 0, 1_000_000)),
 		row("COUNTER_GATEWAY_MAX_PAYLOAD", "1000000", gateway, "the most bytes in one message of a client; a client that sends more is disconnected",
 			integer(func(s *Settings) *int { return &s.GatewayMaxPayload }, 1024, 16<<20)),

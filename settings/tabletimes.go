@@ -31,7 +31,7 @@ func timeRows() []setting {
 			follows("10s, or less if the brokers require it", later),
 		row("COUNTER_DEDUPE_WINDOW", "10m", processor, "how long the idempotency key of a like is remembered: a like that is sent again within this time counts once; at most COUNTER_INGESTION_RETENTION, since each processor reads the keys again from the ingestion topic when it starts",
 			duration(func(s *Settings) *time.Duration { return &s.DedupeWindow }, 100*time.Millisecond, 24*time.Hour)),
-		row("COUNTER_DEDUPE_MIB", "", processor, "the most memory for the keys of one ingestion partition, 32 bytes each; when it is full, that partition is not counted until the setting is raised, because forgetting a key could count a like twice",
+		row("COUNTER_DEDUPE_MIB", "", processor, "the most memory for the keys of one ingestion partition, at 32 bytes per key; when this memory is full, that partition is not counted until the setting is raised, because forgetting a key could count a like twice",
 			integer(func(s *Settings) *int { return &s.DedupeMiB }, 1, 1<<16)).
 			follows("an eighth of COUNTER_MEMORY_MIB for all partitions", later),
 		row("COUNTER_DEV_INTERVAL", "20s", processor, "the time between two likes that are made up with MODE=dev",
@@ -57,14 +57,15 @@ func apiRows() []setting {
 			integer(func(s *Settings) *int { return &s.APIInFlight }, 1, 100_000)),
 		row("COUNTER_API_CONNECTIONS", "20000", api, "the most open connections of one API; more are closed at once",
 			integer(func(s *Settings) *int { return &s.APIConnections }, 1, 1_000_000)),
-		row("COUNTER_API_CONNECTIONS_PER_ADDRESS", "2000", api, "the most open connections of one address; more are closed at once; an IPv6 network of 64 bits counts as one address; 0 sets no bound; an API behind a balancer or proxy may need that, since all its clients then have the same address",
+		row("COUNTER_API_CONNECTIONS_PER_ADDRESS", "2000", api, "the most open connections of one address; more are closed at once; an IPv6 network of 64 bits counts as one address; 0 sets no bound; an API behind a balancer or proxy may need the value 0, since all its clients then have the same address",
 			integer(func(s *Settings) *int { return &s.APIPerAddress }, 0, 1_000_000)),
 		row("COUNTER_VIDEOS_FILE", "", api, `the list of videos, a JSON file such as [{"unique_identifier":"…","title":"…"}]; without it, the list has three examples`,
 			text(func(s *Settings) *string { return &s.VideosFile }, 4096)),
 	}
 }
 
-// originalRows returns settings of the original programs that have no effect here.
+// originalRows returns settings that are accepted but have no effect. They come from the original
+// counter, the project that this one reimplements.
 func originalRows() []setting {
 	return []setting{
 		ignored("KAFKA_GROUP_ID_FOR_CONSUMER", "the consumer group of the original gateway; every gateway here reads all counts, without a group"),

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// traceRows returns settings that have the names and the values of OpenTelemetry.
+// traceRows returns the settings for tracing. Their names and values follow the OpenTelemetry standard.
 func traceRows() []setting {
 	return []setting{
 		row("OTEL_EXPORTER_OTLP_ENDPOINT", "", kafkaClients, "the OpenTelemetry collector that takes traces, by OTLP over HTTP; without it, no traces are recorded",
@@ -17,7 +17,7 @@ func traceRows() []setting {
 		row("OTEL_SERVICE_NAME", "", kafkaClients, "the name of the program in traces",
 			text(func(s *Settings) *string { return &s.Traces.Service }, 255)).
 			follows("the name of the program's file, or of the function in AWS", later),
-		row("OTEL_TRACES_SAMPLER", "parentbased_traceidratio", kafkaClients, "which traces are recorded: all, none, or the share OTEL_TRACES_SAMPLER_ARG; with parentbased, a client that sends a traceparent header decides for its own likes; must be the same for all programs",
+		row("OTEL_TRACES_SAMPLER", "parentbased_traceidratio", kafkaClients, "which traces are recorded: all, none, or the share OTEL_TRACES_SAMPLER_ARG; with a parentbased sampler, a client that sends a traceparent header decides whether its own likes are traced. All programs must use the same sampler",
 			oneOf(func(s *Settings, v string) { s.Traces.Sampler = v },
 				"always_on", "always_off", "traceidratio", "parentbased_always_on", "parentbased_always_off",
 				"parentbased_traceidratio")),

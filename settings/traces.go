@@ -12,18 +12,18 @@ import (
 	"distributed-counter/internal/trace"
 )
 
-// Traces holds the settings whose variables have the names that OpenTelemetry gives them.
+// Traces holds the settings for tracing. Their environment variables have OpenTelemetry's standard names.
 type Traces struct {
 	Endpoint string            // of the collector; empty: no traces are recorded
 	Headers  map[string]string // for the collector
 	Service  string            // empty: the name of the function in AWS, or of the program's file
 	Sampler  string
-	Share    float64 // for the samplers whose names end in traceidratio
+	Share    float64 // the share of traces to record, if the sampler's name ends in traceidratio
 	Disabled bool
 }
 
 // Tracer returns the tracer of a process, or nil if the settings name no collector or disable traces.
-// The caller closes the tracer. metrics may be nil.
+// The caller closes the tracer. The argument metrics may be nil.
 func (s *Settings) Tracer(log *slog.Logger, metrics prometheus.Registerer) (*trace.Tracer, error) {
 	t := s.Traces
 	if t.Endpoint == "" || t.Disabled {

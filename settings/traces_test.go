@@ -9,10 +9,10 @@ import (
 	"distributed-counter/settings"
 )
 
-// The samplers decide as OpenTelemetry defines them, and without a collector there is no tracer.
+// The samplers behave as OpenTelemetry specifies. Without a collector, no trace is recorded.
 func TestTracer(t *testing.T) {
 	const endpoint, context = "OTEL_EXPORTER_OTLP_ENDPOINT=http://127.0.0.1:9", "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-"
-	type decisions struct{ None, Sampled, Unsampled bool } // whether a trace is recorded, by what the client sends
+	type decisions struct{ None, Sampled, Unsampled bool } // for each kind of client context: is a trace recorded?
 	for _, tc := range []struct {
 		env  []string
 		want decisions

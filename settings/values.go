@@ -9,8 +9,8 @@ type Value struct {
 	From string
 }
 
-// Values returns the values of all settings, except those that are accepted
-// and ignored, in the order in which -h prints them. A value that [Load]
+// Values returns the values of the settings, in the order in which -h prints them.
+// It leaves out the settings that are accepted but ignored. A value that [Load]
 // would refuse is returned unchanged. Passwords and other secrets are hidden.
 func Values(environ []string) []Value {
 	l := loader{env: parse(environ), known: map[string]bool{}}

@@ -11,13 +11,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// interference is something that an administrator does to Kafka or to the
-// counter, or a power cut. Some interferences happen while all processors are stopped.
+// interference is a power cut, an unclean election, or something that an administrator does to Kafka or
+// to the counter. Some interferences happen while all processors are stopped.
 type interference struct {
 	name string
 	do   func(w *world, rng random)
-	// rebuilds is set if a topic is rebuilt from the others, or videos are erased.
-	// Then a like may be in the repartition topic twice, or may move to a
+	// rebuilds is true if the interference causes a topic to be rebuilt from other topics, or
+	// erases videos. Then a like may be in the repartition topic twice, or may move to a
 	// different pane. So the judge recounts only the ingestion topic.
 	rebuilds bool
 }
@@ -52,7 +52,7 @@ func interferenceNames() []string {
 const (
 	// mended is how long the processors may take to notice that a topic is gone,
 	// to create it, and to rebuild what was in it. It includes the time to join the
-	// group twice, and the time until the other processors notice, too.
+	// group twice, and the time until every processor has noticed the deletion.
 	mended = 45 * time.Second
 )
 
@@ -76,7 +76,7 @@ func (w *world) interfere(name string) {
 }
 
 // deleteTopic deletes a topic, and leaves it to the processors to create it again.
-// The observer keeps the records that were in it.
+// The observer keeps the records that were in the deleted topic.
 func (w *world) deleteTopic(topic string) {
 	if topic == w.topics.Ingestion {
 		w.crowd.forgetKeys()
@@ -99,7 +99,7 @@ func (w *world) deleteTopic(topic string) {
 	w.crowd.plain.PurgeTopicsFromClient(topic)
 }
 
-// observeAll waits until the observer has everything that is in a topic.
+// observeAll waits until the observer has read everything that is in a topic.
 func (w *world) observeAll(topic string) {
 	for _, p := range w.cluster.PartitionInfos(topic) {
 		if p.HighWatermark > 0 {
@@ -108,8 +108,8 @@ func (w *world) observeAll(topic string) {
 	}
 }
 
-// whileStopped stops all processors, lets the administrator work, and starts
-// them again.
+// whileStopped stops all processors, calls the function do, and starts the
+// processors again.
 func (w *world) whileStopped(do func()) {
 	running := w.running()
 	for _, l := range running {
@@ -122,7 +122,7 @@ func (w *world) whileStopped(do func()) {
 }
 
 // deleteRecords deletes the records of ingestion partition 0 up to a
-// random offset, including some likes that are not counted yet.
+// random offset. The deleted records may include likes that are not counted yet.
 func (w *world) deleteRecords(rng random) {
 	w.crowd.forgetKeys()
 	topic := w.topics.Ingestion

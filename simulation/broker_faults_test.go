@@ -88,7 +88,7 @@ func (w *world) brokerAway(rng random) {
 	})
 }
 
-// isRunning reports whether the process has neither been killed nor ended.
+// isRunning reports whether the process is still alive. It returns false after a kill or an exit.
 func (l *life) isRunning() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -129,7 +129,7 @@ func (w *world) slowReader(rng random) {
 	})
 }
 
-// joinOrLeave starts a processor on the last host or, if one runs there, stops it.
+// joinOrLeave starts a processor on the last host. If a processor already runs there, joinOrLeave stops it instead.
 func (w *world) joinOrLeave(random) {
 	h := w.hosts[len(w.hosts)-1]
 	w.counters.add("members that joined or left")
@@ -141,7 +141,7 @@ func (w *world) joinOrLeave(random) {
 }
 
 // lie makes a group assign all partitions to one of its members, while the other members keep
-// their assignments, too. So the partitions of the other members have two owners, and the fence
+// their assignments. So the partitions of the other members have two owners, and the fence
 // decides which of the two may write.
 func (w *world) lie(rng random) {
 	all := make([]int32, 8)
@@ -181,8 +181,8 @@ func (w *world) lie(rng random) {
 	})
 }
 
-// suspect removes a living member from a group, as a processor does when it takes
-// another one for dead.
+// suspect removes a living member from a group. A processor does the same when it wrongly
+// concludes that a peer has died.
 func (w *world) suspect(rng random) {
 	name, n := pick(rng, []string{w.cfg.Group, w.cfg.Group + "-count"}), rng.IntN(8)
 	group := w.cluster.GroupInfo(name)
@@ -221,7 +221,7 @@ func (w *world) heal() {
 	}
 	time.Sleep(20 * time.Second) // hangs, slowness and outages end by themselves
 	for _, h := range w.hosts {
-		h.stop() // gives back the partitions of a false assignment
+		h.stop() // the processor releases any partitions that a false assignment gave it
 	}
 	for _, h := range w.hosts[:2] {
 		h.start()
@@ -237,9 +237,9 @@ func (w *world) heal() {
 	w.waitUntilReady(resumed+w.plan.farRestore(), "the last fault")
 }
 
-// behind returns nil if every task has committed, after the given instant, an offset near
-// the end of its partition. Otherwise it returns an error. A task that works
-// commits at least every five seconds.
+// behind returns an error if some task has not caught up. A task has caught up if its last commit
+// came after the given instant, and the committed offset is near the end of its partition.
+// A healthy task commits at least every five seconds.
 func (w *world) behind(since time.Time) error {
 	for group, topic := range map[string]string{w.cfg.Group: w.topics.Ingestion, w.cfg.Group + "-count": w.topics.Repartition} {
 		info := w.cluster.GroupInfo(group)

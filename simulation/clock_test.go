@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// skewed is a broker's clock that differs from all others. All goroutines share one fake
+// skewed simulates a broker whose clock is wrong. All goroutines share one fake
 // time, so the broker cannot write a different time into records. Instead, the difference
 // is added when a client reads a record.
 type skewed struct{ ahead time.Duration }
@@ -24,7 +24,7 @@ func (s skewed) OnFetchRecordBuffered(r *kgo.Record) {
 	}
 }
 
-// clockOptions returns the options of clients that see the broker's clock.
+// clockOptions returns the options that make a client see timestamps as the broker's wrong clock would set them.
 func (p *plan) clockOptions() []kgo.Opt {
 	if p.skew == 0 {
 		return nil

@@ -14,10 +14,10 @@ import (
 	"distributed-counter/internal/race"
 )
 
-// A comment in quotation marks names a mistake of the original programs. The
-// test below it shows that this mistake does not happen again.
+// This project replaces an earlier like counter, "the original". Many tests in this file
+// show that a mistake of the original does not happen here.
 
-// "likes of the first minutes after a cold start counted minutes late"
+// After a cold start, the original counted the likes of the first minutes several minutes late.
 func TestColdStartCountsInTheRightMinute(t *testing.T) {
 	t.Parallel()
 	story{
@@ -39,7 +39,7 @@ func TestColdStartCountsInTheRightMinute(t *testing.T) {
 	}.run(t)
 }
 
-// "open windows lost on restart"
+// The original lost its open windows when it restarted.
 func TestOpenWindowsSurviveRestart(t *testing.T) {
 	t.Parallel()
 	for name, how := range map[string]storeFault{"same store": keepStores, "emptied": emptyStores} {
@@ -65,7 +65,7 @@ func TestOpenWindowsSurviveRestart(t *testing.T) {
 	}
 }
 
-// "over- and undercounts after kill -9, takeover after 58 s"
+// After kill -9, the original counted too many or too few likes, and a takeover took 58 s.
 func TestTakeoverAfterKill(t *testing.T) {
 	t.Parallel()
 	p := quiet()
@@ -78,7 +78,7 @@ func TestTakeoverAfterKill(t *testing.T) {
 			w.until(15 * time.Second)
 			w.leader().kill(restart{})
 			w.crowd.post("cat")
-			time.Sleep(9 * time.Second) // a session lasts 6 s, so the takeover may take 3 s more
+			time.Sleep(9 * time.Second) // 6 s for the session to time out, and 3 s for the takeover
 			w.calm = w.began.Add(16 * time.Second)
 			if n := w.leaders(); n != 1 {
 				w.addViolation("no processor has taken over within 9 s of a kill")
@@ -90,7 +90,7 @@ func TestTakeoverAfterKill(t *testing.T) {
 	}.run(t)
 }
 
-// "two contradictory records for one window when a worker joins or leaves"
+// When a worker joined or left, the original wrote two contradictory records for one window.
 func TestJoinsAndLeavesDoNotContradict(t *testing.T) {
 	t.Parallel()
 	p := quiet()
@@ -119,7 +119,7 @@ func TestJoinsAndLeavesDoNotContradict(t *testing.T) {
 	}.run(t)
 }
 
-// "most videos dropped"
+// The original dropped most videos.
 func TestNoVideoIsDropped(t *testing.T) {
 	t.Parallel()
 	const videos = 3000
@@ -144,7 +144,7 @@ func TestNoVideoIsDropped(t *testing.T) {
 	}.run(t)
 }
 
-// "a late like overwrites a result with a part"
+// In the original, a late like replaced a window's result with a partial count.
 func TestLateLikeOverwritesNothing(t *testing.T) {
 	t.Parallel()
 	story{
@@ -155,7 +155,7 @@ func TestLateLikeOverwritesNothing(t *testing.T) {
 				w.crowd.post("cat")
 			}
 			w.until(30 * time.Second)
-			w.crowd.put(0, "cat", w.began.Add(9*time.Second)) // its window is published
+			w.crowd.put(0, "cat", w.began.Add(9*time.Second)) // this like's window is already published
 		},
 		check: func(t *testing.T, w *world) {
 			w.want(t, span{"cat", 1, w.pane(0, 1)}, count{likes: 5, total: 5})
@@ -163,8 +163,8 @@ func TestLateLikeOverwritesNothing(t *testing.T) {
 	}.run(t)
 }
 
-// "results one window length too late (the 10-minute count 10 minutes after its
-// end)"
+// The original published results one window length too late. For example, the 10-minute
+// count came 10 minutes after the end of its window.
 func TestTenMinuteCountComesInSeconds(t *testing.T) {
 	race.SkipSlow(t)
 	t.Parallel()
@@ -189,7 +189,7 @@ func TestTenMinuteCountComesInSeconds(t *testing.T) {
 	}.run(t)
 }
 
-// "no key and no window bounds in results, so nobody can order them"
+// The original's results had no key and no window bounds, so nobody could put them in order.
 func TestResultsHaveKeyAndBounds(t *testing.T) {
 	t.Parallel()
 	story{
@@ -217,7 +217,7 @@ func TestResultsHaveKeyAndBounds(t *testing.T) {
 	}.run(t)
 }
 
-// "a changelog that grows forever"
+// The original's changelog grew forever.
 func TestChangelogIsBounded(t *testing.T) {
 	t.Parallel()
 	p := quiet()
@@ -235,8 +235,8 @@ func TestChangelogIsBounded(t *testing.T) {
 			before := w.observer.snapshot().topic(w.topics.Changelog)
 			w.cluster.Compact()
 			after := w.records(w.topics.Changelog)
-			// What remains is the newest value of each video, position and barrier,
-			// and the last batch, which is never compacted.
+			// Compaction leaves the newest record of each video, of the position and of the barrier.
+			// It also leaves the last batch, which is never compacted.
 			if len(before) < 400 || after > 5+2+4 {
 				w.addViolation("compaction left %d of %d changelog records, want at most 11 of at least 400", after, len(before))
 			}
@@ -244,7 +244,7 @@ func TestChangelogIsBounded(t *testing.T) {
 	}.run(t) // the judge also checks a store that is restored from the compacted changelog
 }
 
-// "fake likes mixed with real ones by default"
+// By default, the original mixed fake likes with real ones.
 func TestNoFakeLikes(t *testing.T) {
 	t.Parallel()
 	for mode, dev := range map[string]bool{"prod": false, "dev": true} {
@@ -274,7 +274,7 @@ func TestNoFakeLikes(t *testing.T) {
 	}
 }
 
-// "a log line per like"
+// The original logged a line for each like.
 func TestNoLogLinePerLike(t *testing.T) {
 	t.Parallel()
 	story{
@@ -294,7 +294,7 @@ func TestNoLogLinePerLike(t *testing.T) {
 	}.run(t)
 }
 
-// A leader is killed during a publication. Between the chunks, it has also written running counts
+// A leader is killed during a publication. Between the chunks of that publication, it wrote running counts
 // that include likes of the next pane. Its successor reads the repartition topic one batch at a
 // time, and must not write lower running counts before it has read these likes.
 func TestRunningCountsDoNotGoBack(t *testing.T) {
@@ -341,8 +341,8 @@ func (w *world) fetchesBatches(_ *life, f *frame) {
 	f.replace(req)
 }
 
-// Each kind of bad record becomes a dead letter, and does not delay the likes after
-// it.
+// Each kind of bad record becomes a dead letter, and does not delay the likes that
+// follow the record.
 func TestBadRecordsDelayNothing(t *testing.T) {
 	t.Parallel()
 	story{

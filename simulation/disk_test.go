@@ -48,7 +48,7 @@ func (s stores) Partitions() ([]int, error) { return nil, nil }
 // processor ignores reports of damage while the disk is full.
 var errFull = fmt.Errorf("%w: %w", state.ErrNoSpace, state.ErrDamaged)
 
-// store is a store whose Apply adds two moments at which a process can be killed:
+// store wraps a state.Store. Its method Apply offers two moments at which a test can kill the process:
 // before and after the store applies what was committed to Kafka.
 type store struct {
 	state.Store

@@ -7,14 +7,14 @@ import (
 	"time"
 )
 
-// nearLatency is the highest latency at which a wire delays one frame after the other. Then
-// the delays of a connection's frames add up. With a higher latency, a connection would carry
-// about one frame a second. So such a wire delays many frames at the same time, as a long
-// cable does.
+// nearLatency is the highest latency at which a wire delays only one frame at a time, so that
+// the delays of a connection's frames add up. With a higher latency, this method would limit a connection
+// to about one frame a second. So a wire with a higher latency has many frames under way at the same
+// time, as a long cable does.
 const nearLatency = 200 * time.Millisecond
 
-// distance moves the broker of some slow worlds farther away: messages take up to a second.
-// Faults strike less often there, so that tasks have time to begin again. Worlds with an administrator are left
+// distance raises the latency in some worlds whose network is already slow, so that messages take up to a second.
+// Faults then strike less often, so that tasks have time to restart. Worlds with an administrator are left
 // as they are, since the administrator's commands would time out.
 func (p *plan) distance(r random) {
 	if p.latency >= 50*time.Millisecond && len(p.interferences) == 0 && r.oneIn(2) {
@@ -32,7 +32,7 @@ func (p *plan) farStart() time.Duration {
 	return 180 * p.latency
 }
 
-// farRestore is like farStart, for a task that begins again.
+// farRestore returns how much longer the restart of a task may take if the broker is far away.
 func (p *plan) farRestore() time.Duration { return p.farStart() / 4 }
 
 // cable is a connection whose incoming bytes are delayed. They stay in order.
@@ -48,7 +48,7 @@ func (c cable) Close() error {
 	return c.Conn.Close()
 }
 
-// overCable returns conn, with what it reads delayed by the wire's distance.
+// overCable wraps conn so that incoming bytes are delayed by the time that w.distance returns.
 func (w *wire) overCable(conn net.Conn) net.Conn {
 	if w.distance == nil {
 		return conn

@@ -7,39 +7,39 @@
 //
 // # The world
 //
-// A random world has the API, a plain producer, and up to four processors, each with
-// its own network and disks. Half of these worlds also have two gateways and some viewers,
-// which connect to any running gateway. The disks (state.Disk) outlive a
-// process. When a process is killed, its disks freeze at that instant, and may
-// lose their last writes, lose everything, or be damaged. From then on, the process
-// can change nothing: its network is dead and its stores fail.
+// A world is one simulated installation, together with its clients. A random world has the API,
+// a plain producer, and up to four processors, each with its own network and disks. Half of
+// these worlds also have two gateways and some viewers, which connect to any running gateway.
+// The disks (state.Disk) outlive a process. When a process is killed, its disks freeze at that
+// instant. They may also lose their last writes, lose everything, or be damaged. From then on,
+// the process can change nothing: its network is dead and its stores fail.
 //
 // # Words
 //
 //	host      a machine on which processors (p1, p2, …) or gateways (g1, g2, …)
-//	          run one after the other; its disks outlive them
+//	          run one after the other; its disks outlive these processes
 //	life      one run of a process, from its start until it stops or is killed
 //	wire      the network between one process and the broker. It can be cut,
 //	          hang, delay messages, or lose a response after the broker has
 //	          handled the request
 //	frame     one request or response on a wire
-//	trigger   fires when a certain request passes on a wire, for example to kill
-//	          the process just before or after it
+//	trigger   an action that runs when a certain request passes on a wire. For
+//	          example, it kills the process just before or after that request
 //	fault     a kind of thing that goes wrong, for example "hang"
 //	strike    one fault at one time; strikes are numbered
 //	plan      what a seed decides: sizes, times and faults. It can be printed,
 //	          edited and read again
-//	story     a world in which events are scripted instead of random; also the
-//	          notes of what happened in a world
-//	crowd     the clients that send likes. It records which likes were
+//	story     a world in which events are scripted instead of random. The word
+//	          also means the log of what happened in a world
+//	crowd     the clients that send likes. The crowd records which likes were
 //	          acknowledged
 //	viewer    a client that watches videos through gateways and records every
-//	          event; a visit is one of its connections
-//	observer  reads the topics from their first records on, over a network without
-//	          faults
-//	oracle    recounts everything from the topics, with maps
-//	judge     compares the topics, stores and viewers with the oracle; its
-//	          verdict is the list of violations
+//	          event; a visit is one connection of a viewer
+//	observer  a client that reads every topic from its beginning, over a network
+//	          without faults
+//	oracle    the code that recounts everything from the topics, using plain Go maps
+//	judge     the code that compares the contents of topics and stores, and what the
+//	          viewers got, with the oracle's counts; its verdict is the list of violations
 //	hold-up   something outside the processors that keeps likes from being
 //	          counted for 40 s, such as an open transaction or a partition without
 //	          a leader
@@ -55,16 +55,16 @@
 //   - two processors own a partition at once, because one of them hung, because
 //     the group's leader sent a false assignment (the fault "lie"), or because a
 //     living owner was taken for dead (the fault "suspect")
-//   - transactions are refused, aborted because another producer fences them (the
-//     fault "intrude"), or end without a response
-//   - the broker is away, or returns errors, before or after it has handled a
-//     request
+//   - transactions are refused, or end without a response, or are aborted because
+//     another producer fences their owner (the fault "intrude")
+//   - the broker is unreachable, or it returns an error, either before or after it has
+//     handled the request
 //   - the leaders of partitions move among three brokers
 //   - ingestion partitions are added; a processor reads slowly
 //   - gateways are stopped, killed or cut off, hang, or read slowly; viewers change
-//     their rooms, disconnect without notice, or do not read for a while
-//   - likes come late, in bursts, with times in the future, or as bytes that are
-//     not likes; clients repeat a like that has an idempotency key until they get a
+//     their rooms, disconnect without notice, or stop reading for a while
+//   - likes come late, in bursts, or with times in the future; some records are
+//     not likes at all; clients repeat a like that has an idempotency key until they get a
 //     200, and sometimes the 200 is lost on its way to the client
 //   - strangers write into the topics of the processors, in transactions that stay
 //     open for a while and are then committed or aborted
@@ -72,15 +72,15 @@
 //     compressed as their header states, have an unknown codec, or are damaged
 //   - the clocks of the broker and of the processors are wrong by up to a minute
 //   - each message to or from the broker takes up to a second
-//   - memory is too small for the videos of a window, links are narrow, disks are slow
+//   - memory is too small for the videos of a window, bandwidth is low, disks are slow
 //     or full, stores take long to open, or a stranger floods the ingestion topic
 //
 // After the faults, at most one of these things happens in a random world:
 //
-//   - an administrator alters topics, deletes a topic, records or groups,
-//     resizes the counter, moves it to copies of its topics, or erases videos
+//   - an administrator changes the settings of topics, resizes the counter, moves the counter
+//     to copies of its topics, erases videos, or deletes a topic, some records or the groups
 //   - several topics lose their newest records: in a power cut while the processors are
-//     stopped, or in an unclean election while they run
+//     stopped, or in an unclean leader election while the processors run
 //   - something holds up counting
 //
 // # What must hold
@@ -88,7 +88,7 @@
 // The observer reads committed and uncommitted records, and reports every gap.
 // The oracle (oracle_test.go) shares no code with the processor: it works out
 // the final counts from the bytes of the repartition topic, and the judge
-// compares them with the outputs.
+// compares these counts with the output topics.
 //
 //	I1  the final counts of a video add up to its acknowledged likes, plus at
 //	    most the likes that got no response
@@ -100,7 +100,7 @@
 //	    ingestion topic equals the totals; a store that is rebuilt from the
 //	    changelog equals the store that was kept
 //	I6  every record that is not a like is in the dead letter topic, byte for
-//	    byte, with the reason. So is every hostile batch of the ingestion topic
+//	    byte, with the reason. Every hostile batch of the ingestion topic is there too
 //	I7  a viewer gets only counts of the videos that it watches. These counts equal
 //	    committed records, and come in the order of those records. The viewer has
 //	    each count, or a newer one, at most two seconds after the count becomes
@@ -110,23 +110,23 @@
 //	I8  is not used
 //	I9  when something holds up counting, a processor reports within 30 seconds
 //	    that it is not ready, and why, and keeps reporting this until the hold-up ends.
-//	    A metric shows the hold-up, and a warning names it, at most once a minute.
-//	    Counting goes on within 10 seconds after the hold-up, and all processors are
+//	    A metric shows the hold-up. A warning names it, but at most once a minute.
+//	    Counting resumes within 10 seconds after the hold-up, and all processors are
 //	    ready within 15 seconds; a slow network extends both limits. In calm times, no processor
-//	    stays unready for more than 5 seconds. No task begins again twice within 2 seconds.
+//	    stays unready for more than 5 seconds. No task restarts twice within 2 seconds.
 //	    No process exits by itself
 //	I10 the videos and the fetched records that a processor holds take at most twice
 //	    their memory limits, according to its metric likes_memory_bytes
-//	I11 in calm times a like is in a running count within a second. Two things extend
+//	I11 in calm times, a like appears in a running count within a second. Two things extend
 //	    this limit: the delays of the network, and the time that it takes to write
 //	    one running count per video at the rate that the processors' budget allows.
 //	    Final counts (I4) do not wait for running counts
 //
-// If processors have to rebuild a topic from the other topics, its records are not the same
-// as before. Then I5 compares the final counts only with the ingestion topic, and leaves
+// If processors have to rebuild a topic from the other topics, the new records differ from the
+// lost ones. Then I5 compares the final counts only with the ingestion topic, and leaves
 // out the likes that Kafka lost before they were summed.
 //
-// Running counts never exceed the likes, and decrease only if likes are taken
+// A running count never exceeds the number of likes sent, and decreases only if likes are taken
 // back or the video is erased. The last running count of each video is right.
 //
 // # What it cannot do
@@ -136,16 +136,16 @@
 // so an unclean election restarts all brokers. A partition never loses only a part
 // of a transaction's records.
 //
-// No batch has fewer records than its header states, since the client would request such a batch again without
-// a pause, and fake time would stand still. Only the ingestion topic gets
-// damaged batches. The tests in processor/pipeline and in chaos have the other cases.
+// No batch has fewer records than its header states. The Kafka client would request such a batch again
+// and again without a pause, so fake time would stand still. Only the ingestion topic gets damaged
+// batches. The tests in processor/pipeline and in chaos cover the cases that are left out here.
 //
 // All processes share one heap, so a world cannot measure the resident memory of a
 // processor. The tests in the folders processor and chaos measure it.
 //
 // # What a seed repeats
 //
-// A seed repeats the plan: sizes and times, every like, and which fault strikes
+// The same seed always gives the same plan: sizes and times, every like, and which fault strikes
 // at which time or request. Fake time moves only when every goroutine waits, so
 // events at different instants keep their order. Go's scheduler decides the order of events
 // at the same instant, so that order varies between runs of a seed; with GOMAXPROCS=1 it
@@ -157,10 +157,10 @@
 //
 // # When a seed fails
 //
-// Its plan is written to a file in the temporary folder, and printed with the
+// The seed's plan is written to a file in the temporary folder, and printed with the
 // last lines of the story. Then smaller worlds are tried for the time that
-// -shrink allows (by default two minutes). They have fewer hosts, partitions, videos and
-// likes, or a shorter time of faults, or they leave out kinds of fault or single strikes. The
+// -shrink allows (by default two minutes). These worlds have fewer hosts, partitions, videos and
+// likes, or a shorter period of faults, or they leave out some kinds of fault or individual strikes. The
 // smallest world that still fails is reported in full, with a legend. Its plan
 // file can be edited and run again:
 //

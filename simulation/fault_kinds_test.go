@@ -41,7 +41,7 @@ func TestFaultsOfAKilledProcessor(t *testing.T) {
 	}.run(t)
 }
 
-// A processor that was stopped stays away for a while, so that another one takes over.
+// After a clean stop, a processor is not restarted for a while, so that another one takes over.
 func TestCleanStopLasts(t *testing.T) {
 	t.Parallel()
 	p := quiet()

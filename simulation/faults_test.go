@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// injectFaults lets faults strike for a while, and restarts hosts that are
+// injectFaults injects random faults for the duration d, and restarts hosts that are
 // down. Each strike has its own random numbers, so leaving out one strike does not change the others.
 func (w *world) injectFaults(d time.Duration) {
 	rng := w.rand("faults", 0)
@@ -67,7 +67,7 @@ func faultNames() []string {
 	return names
 }
 
-// strike lets a random fault strike, unless the plan leaves it out.
+// strike chooses a random fault and injects it. It injects nothing if the plan skips this strike or this kind of fault.
 func (w *world) strike() {
 	number := w.strikes
 	w.strikes++
@@ -89,7 +89,7 @@ func (w *world) strike() {
 	}
 }
 
-// randomLife returns a processor that runs, or nil.
+// randomLife returns a random running processor, or nil if none is running.
 func (w *world) randomLife(rng random) *life {
 	running := w.running()
 	if len(running) == 0 {
@@ -105,7 +105,7 @@ func (w *world) restart(rng random) restart {
 	}
 }
 
-// requests is a kind of request that a certain part of a processor sends.
+// A requests value describes one kind of request that a certain part of a processor sends.
 type requests struct {
 	name string
 	is   func(f *frame) bool
@@ -121,8 +121,8 @@ var (
 	deletions        = requests{"a deletion of old records", func(f *frame) bool { return f.key == kmsg.DeleteRecords.Int16() }}
 )
 
-// nth returns a function that matches the n-th request of this kind from now on,
-// counted from 0.
+// nth returns a function that matches the n-th request of this kind from now on.
+// The next request has the number 0.
 func (r requests) nth(n int) func(f *frame) bool {
 	return func(f *frame) bool {
 		if !r.is(f) {
@@ -143,9 +143,9 @@ func (w *world) step(rng random) (r requests, n int) {
 	return r, rng.IntN(12)
 }
 
-// killAtRequest kills a process at its n-th request of some kind: before the
-// request is delivered, or after the broker has handled it, but before the response
-// arrives.
+// killAtRequest kills a process at its n-th request of some kind. The kill comes either before
+// the request is delivered, or between the broker's handling of the request and the arrival of
+// the response.
 func (w *world) killAtRequest(rng random) {
 	l, how, after := w.randomLife(rng), w.restart(rng), rng.oneIn(2)
 	kind, n := w.step(rng)
@@ -156,8 +156,8 @@ func (w *world) killAtRequest(rng random) {
 	l.wire.add(&trigger{match: kind.nth(n), after: after, fire: func() { l.h.kill(how) }})
 }
 
-// killAtStore kills a process when its transaction is committed, just before or
-// just after its store applies the commit.
+// killAtStore kills a process after one of its transactions has committed. The kill comes just before or
+// just after the store applies the committed changes.
 func (w *world) killAtStore(rng random) {
 	l, how, n := w.randomLife(rng), w.restart(rng), rng.IntN(8)
 	if l == nil {
@@ -177,8 +177,8 @@ func (w *world) killNow(rng random) {
 	}
 }
 
-// loseAnswer cuts a connection just after the broker has handled a request, or just
-// before, so that the process does not know whether the request was handled.
+// loseAnswer cuts a connection just before or just after the broker handles a request.
+// In both cases, the process does not know whether the request was handled.
 func (w *world) loseAnswer(rng random) {
 	l, after := w.randomLife(rng), !rng.oneIn(4)
 	kind, n := w.step(rng)
@@ -201,8 +201,8 @@ func (w *world) stopOne(rng random) {
 	w.background.Go(l.h.stop)
 }
 
-// hangOne makes the network of a process hang, often for longer than its
-// session, so that other processes own its partitions when the hang ends.
+// hangOne makes the network of a process hang. The hang often lasts longer than the session
+// timeout, so that other processes have taken over the partitions by the time it ends.
 func (w *world) hangOne(rng random) {
 	l, d := w.randomLife(rng), rng.around(pick(rng, []time.Duration{time.Second, 7 * time.Second, 9 * time.Second}))
 	if l == nil {

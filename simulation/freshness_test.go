@@ -13,7 +13,7 @@ type feedState struct {
 	Reason string     `json:"reason"`
 }
 
-// state returns the last feed_state that the viewer got, and how many it got.
+// state returns the last feed_state event of the viewer's latest visit, and the number of such events in that visit.
 func (v *viewer) state(t *testing.T) (s feedState, n int) {
 	t.Helper()
 	v.mu.Lock()
@@ -50,8 +50,8 @@ func (g *gatewayHost) likes(t *testing.T, video string) (answer struct {
 	return answer
 }
 
-// If anything stops the counts, viewers and clients of the read API learn of it within five
-// seconds. They also get the instant up to which the counts are complete. A
+// If counts stop arriving for any reason, viewers and clients of the read API learn of it
+// within five seconds. They also get the instant up to which the counts are complete. A
 // system that is idle or busy is not reported as stale.
 func TestStaleWithinFiveSeconds(t *testing.T) {
 	t.Parallel()
@@ -126,12 +126,12 @@ func TestStaleWithinFiveSeconds(t *testing.T) {
 			time.Sleep(15 * time.Second)
 			expect("the killed processor runs again", "")
 
-			cutGateway(g, 5*time.Second/2) // cuts it off for twice as long
+			cutGateway(g, 5*time.Second/2) // cutGateway doubles the duration, to 5 s
 			expect("Kafka is away", "kafka")
 			time.Sleep(10 * time.Second)
 			expect("Kafka is back", "")
 
-			hangGateway(g, 5*time.Second/3) // hangs for three times as long
+			hangGateway(g, 5*time.Second/3) // hangGateway triples the duration, to 5 s
 			expect("Kafka hangs", "kafka")
 			time.Sleep(10 * time.Second)
 			expect("Kafka answers again", "")

@@ -13,13 +13,13 @@ func TestFullDiskOnlyDelays(t *testing.T) {
 		plan: quiet(),
 		script: func(w *world) {
 			w.start(1)
-			w.crowd.post("cat") // published before the disk is full
+			w.crowd.post("cat") // this like's count is published before the disk is full
 			w.until(15 * time.Second)
 			w.hosts[0].full.Store(true)
 			w.until(16 * time.Second)
-			w.crowd.post("cat") // its count is committed in Kafka, but not in the store
+			w.crowd.post("cat") // this like's count is committed in Kafka, but not applied to the store
 			w.until(95 * time.Second)
-			w.crowd.post("dog") // while no task counts
+			w.crowd.post("dog") // this like arrives while no task is counting
 			w.until(200 * time.Second)
 			if l := w.hosts[0].life(); l == nil {
 				w.addViolation("the processor has ended")

@@ -8,15 +8,15 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// trouble notes that a gateway has a fault for a while.
+// trouble records that the gateway has a fault, which begins now and lasts for d.
 func (l *gatewayLife) trouble(d time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.troubles = append(l.troubles, trouble{time.Now(), time.Now().Add(d + recovery)})
 }
 
-// injectGatewayFaults lets faults of gateways strike for a while. Its random numbers
-// do not depend on the other faults.
+// injectGatewayFaults injects random faults into gateways for the duration d. It has its own random
+// numbers, so the faults of processors and of the broker do not affect its choices.
 func (w *world) injectGatewayFaults(d time.Duration) {
 	if len(w.gateways) == 0 {
 		return

@@ -42,7 +42,7 @@ func watched() story {
 }
 
 // endsRunningCounts returns a function that matches the end of the next transaction
-// with running counts.
+// that writes running counts.
 func (w *world) endsRunningCounts() func(f *frame) bool {
 	wrote := false
 	return func(f *frame) bool {
@@ -55,7 +55,7 @@ func (w *world) endsRunningCounts() func(f *frame) bool {
 	}
 }
 
-// Viewers get what the topics hold (I7).
+// Viewers get the counts that are in the topics (invariant I7 in doc.go).
 func TestViewersGetWhatTheTopicsHold(t *testing.T) {
 	t.Parallel()
 	s := watched()
@@ -85,7 +85,7 @@ func behind() story {
 			w.startGateways(1)
 			w.startViewers(2, false)
 			w.start(1)
-			time.Sleep(8 * time.Second) // viewers have all counts so far
+			time.Sleep(8 * time.Second) // wait until the viewers are up to date
 			var likes sync.WaitGroup
 			likes.Go(func() {
 				for i := range 24 {
@@ -121,7 +121,7 @@ func TestViewersGetUnlikes(t *testing.T) {
 	takenBack().run(t)
 }
 
-// A viewer whose gateway was behind gets every window, not only the last.
+// A viewer whose gateway was behind gets the final count of every window, not only of the last window.
 func TestViewersMissNoWindow(t *testing.T) {
 	t.Parallel()
 	s := behind()
@@ -170,8 +170,8 @@ func TestViewersMoveToAnotherGateway(t *testing.T) {
 	}.run(t)
 }
 
-// Each of these gateways has a deliberate mistake: the events of the first
-// viewer, or the gateway's requests, are changed. The judge must find the mistake. Without
+// Each case simulates a mistake in a gateway, by changing either the events that the first
+// viewer gets or the requests that the gateway sends. The judge must find the mistake. Without
 // the mistake, the same story passes.
 func TestMutationsOfGateways(t *testing.T) {
 	race.SkipSlow(t)
@@ -180,7 +180,7 @@ func TestMutationsOfGateways(t *testing.T) {
 		name   string
 		story  story
 		damage func(w *world)
-		sign   string // a part of one of the violations
+		sign   string // text that one of the violations must contain
 	}{
 		{"drops the last update", watched(), changesEvents(func(running []string, event string) []string {
 			if strings.Contains(event, `"total":5,`) { // the last running count of video-01
@@ -213,7 +213,8 @@ func TestMutationsOfGateways(t *testing.T) {
 			return []string{event}
 		}), "what no committed record holds"},
 		{"sends only the newest window", behind(), changesEvents(func(_ []string, event string) []string {
-			if strings.Contains(event, `_1",`) && strings.Contains(event, `:20Z","window_end"`) { // the next window's count comes with this one
+			// Drop a count that the gateway sends together with the next window's count.
+			if strings.Contains(event, `_1",`) && strings.Contains(event, `:20Z","window_end"`) {
 				return nil
 			}
 			return []string{event}

@@ -37,11 +37,12 @@ type gatewayLife struct {
 	troubles []trouble
 }
 
-// trouble is a time during which a viewer need not be up to date.
+// trouble is a period in which a gateway has a fault or recovers from it. During this period, the
+// gateway's viewers need not be up to date.
 type trouble struct{ from, to time.Time }
 
 // recovery is how long a gateway may take to continue once its network works
-// again: its client waits up to two seconds between two attempts, and may have to
+// again. Its Kafka client waits up to two seconds between two attempts, and may have to
 // look up the partitions' leaders.
 const recovery = 5 * time.Second
 
@@ -89,7 +90,7 @@ func (l *gatewayLife) setReady(at time.Time) {
 	}
 }
 
-// startGateways starts n gateways, before any topic exists.
+// startGateways starts n gateways. It may be called before any topic exists.
 func (w *world) startGateways(n int) {
 	for i := range n {
 		g := &gatewayHost{w: w, name: fmt.Sprintf("g%d", i+1)}
@@ -148,7 +149,7 @@ func (g *gatewayHost) stop() {
 	l.wire.cut()
 }
 
-// kill is kill -9: from this instant on, the gateway reaches neither Kafka nor its
+// kill simulates kill -9: from this instant on, the gateway reaches neither Kafka nor its
 // viewers.
 func (g *gatewayHost) kill() {
 	l := g.take()

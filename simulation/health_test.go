@@ -28,8 +28,8 @@ type unready struct {
 	since time.Time
 }
 
-// brief is how long a processor may be unready although nothing is wrong, because
-// it restores a partition that it has just been assigned.
+// brief is how long a processor may be unready when nothing is wrong. A healthy
+// processor is unready while it restores a partition that it has just been assigned.
 const brief = 5 * time.Second
 
 // Note implements pipeline.Health.
@@ -67,7 +67,7 @@ func (h *health) check(part string, u unready) {
 	}
 }
 
-// trouble returns why the processor is not ready, or "".
+// trouble returns the reasons why the processor is not ready, or "" if it is ready.
 func (h *health) trouble() string {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -90,7 +90,7 @@ func (l *life) isStopping() bool {
 	return l.stop || l.dead
 }
 
-// troubles returns why running processors are not ready.
+// troubles returns one line for each running processor that is not ready, with its name and its reasons.
 func (w *world) troubles() (all []string) {
 	for _, l := range w.running() {
 		if why := l.health.trouble(); why != "" {
@@ -104,7 +104,7 @@ func (w *world) troubles() (all []string) {
 // counted for as long as it lasts.
 type holdUp struct {
 	name string
-	sign string // a part of the reason that a processor must report
+	sign string // text that must appear in the reason that a processor reports
 	// begin starts the hold-up, and returns a function that ends it.
 	begin func(w *world) (end func())
 }
@@ -143,8 +143,8 @@ func (w *world) openTransaction(topic string) (abort func()) {
 	return func() { s.end(false) }
 }
 
-// leaderless takes the leader of partition 0 of a topic away, and returns a function
-// that brings it back. Clients look for a new leader without a pause, which would keep fake time
+// leaderless leaves partition 0 of a topic without a leader, and returns a function that
+// restores the leader. Clients look for a new leader without a pause, which would keep fake time
 // from moving. So leaderless also delays each of the processors' messages by a millisecond.
 func (w *world) leaderless(topic string) func() {
 	restore := w.allWires(
@@ -183,7 +183,7 @@ func (w *world) allWires(begin, end func(*wire)) func() {
 const (
 	// noticed is how long a hold-up may go unreported (I9).
 	noticed = 30 * time.Second
-	// observed is how long the hold-up continues after that limit, while the reports are checked.
+	// observed is how long the hold-up continues after the limit above. During this time, the reports are checked.
 	observed = 10 * time.Second
 	// resumed is how long processors may take to be ready again after a hold-up.
 	resumed = 15 * time.Second
@@ -191,8 +191,8 @@ const (
 
 // holdUp holds up counting, and checks I9: within 30 seconds a processor reports
 // that it is not ready, and why, and keeps reporting this until the hold-up
-// ends. The log and a metric show it, too. No processor exits. Afterwards, counting
-// goes on and all processors become ready again by themselves.
+// ends. The log and a metric also show the hold-up. No processor exits. Afterwards, counting
+// resumes and all processors become ready again by themselves.
 func (w *world) holdUp(name string) {
 	i := slices.IndexFunc(holdUps, func(h holdUp) bool { return h.name == name })
 	if i < 0 {

@@ -29,7 +29,7 @@ type host struct {
 	how restart
 }
 
-// restart is how a host starts a processor again after a kill.
+// restart describes the restart after a kill: how long the host waits, and what happens to its stores.
 type restart struct {
 	after time.Duration
 	store storeFault
@@ -55,14 +55,14 @@ type life struct {
 	done   chan struct{}
 
 	mu      sync.Mutex     // guards the rest
-	dead    bool           // ended or killed: its stores fail
-	stop    bool           // has received the signal to stop
+	dead    bool           // the processor has exited or was killed, so its stores fail
+	stop    bool           // the processor has received the signal to stop
 	open    map[int]*store // stores that the processor has open
 	applies int
 	atApply func(n int) // called before and after each Apply of a store: with 0 and 1, then with 2 and 3, and so on
 }
 
-// start starts a processor unless one runs.
+// start starts a processor, unless one is already running on this host.
 func (h *host) start() *life {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -82,7 +82,7 @@ func (h *host) start() *life {
 	cfg := h.w.cfg
 	cfg.Member = h.name
 	cfg.ClockWrong = h.clockWrong
-	// Client metrics would take a tenth of a run's time.
+	// The Kafka client's metrics are disabled, because they would take a tenth of a run's time.
 	cfg.Client = []kgo.Opt{kgo.Dialer(l.wire.dial), kgo.DisableClientMetrics()}
 	if !h.w.ownClock {
 		cfg.Client = append(cfg.Client, h.w.plan.clockOptions()...)
@@ -107,7 +107,7 @@ func (h *host) start() *life {
 	return l
 }
 
-// ended checks why a processor has ended, unless it was killed.
+// ended adds a violation if a processor has exited for an unexpected reason. It ignores killed processors.
 func (h *host) ended(l *life, err error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -122,7 +122,7 @@ func (h *host) ended(l *life, err error) {
 	h.run = nil
 	switch {
 	case err != nil && h.w.rebuilt && strings.Contains(err.Error(), "has lost its position"):
-		// The group then gives the partition to the processor that has its store.
+		// After this exit, the group gives the partition to the processor that has the partition's store.
 		h.w.note("%s leaves the partition to another processor: %v", h.name, err)
 		h.w.counters.add("partitions left to the processor that has the store")
 		h.due, h.how = time.Now().Add(time.Second), restart{}
@@ -157,7 +157,7 @@ func (h *host) stop() {
 	}
 }
 
-// kill is kill -9: from this instant on, the processor reaches neither the network nor
+// kill simulates kill -9: from this instant on, the processor reaches neither the network nor
 // its disks.
 func (h *host) kill(how restart) {
 	h.mu.Lock()
@@ -235,8 +235,8 @@ func (w *world) newHosts(n int) {
 	}
 }
 
-// running returns the processors that run. Any of them may end at any moment, so a caller
-// must use the returned values, and not call [host.life] again, which may return nil.
+// running returns the running processors. A caller must use the returned values instead of
+// calling [host.life] again: a processor may exit at any moment, and host.life then returns nil.
 func (w *world) running() (lives []*life) {
 	for _, h := range w.hosts {
 		if l := h.life(); l != nil {

@@ -21,24 +21,24 @@ type hostileBatch struct {
 	name    string
 	codec   kgo.CompressionCodecType
 	offsets int    // how many records its header states
-	records []byte // as they are sent
-	reason  string // a part of the reason in its dead letter
-	// spoil, if set, changes the batch on its way to a processor: kfake would refuse
-	// to store such a batch.
+	records []byte // the bytes after the header, exactly as they are sent
+	reason  string // text that must appear in the reason in the batch's dead letter
+	// spoil, if set, changes the batch on its way to a processor. The change cannot be made
+	// earlier, because kfake would refuse to store the changed batch.
 	spoil func(batch []byte)
 }
 
-// The layout of a batch.
+// These constants are the byte offsets of fields in a Kafka record batch, and the size of its header.
 const batchCRCAt, batchCRCFrom, batchCodecAt, batchHeader = 17, 21, 22, 61
 
-// hostileValue begins the value of each record that the observer sees in place of a hostile
-// batch. The name of the kind follows.
+// hostileValue is the prefix of the value of each stand-in. A stand-in is a record that the observer
+// sees in place of a hostile batch. The rest of the value names the kind of batch.
 const hostileValue = strangerValue + "batch: "
 
 var hostileBatches = sync.OnceValue(func() []hostileBatch {
 	var zeros bytes.Buffer
 	w := gzip.NewWriter(&zeros)
-	_, _ = w.Write(make([]byte, 17<<20)) // a buffer does not fail
+	_, _ = w.Write(make([]byte, 17<<20)) // writing to a bytes.Buffer cannot fail
 	_ = w.Close()
 	return []hostileBatch{
 		{"claims two gigabytes", kgo.CodecSnappy, 1, append(binary.AppendUvarint(nil, 2<<30), 0), "once decompressed", nil},
@@ -56,7 +56,7 @@ var hostileBatches = sync.OnceValue(func() []hostileBatch {
 func standIns(name string, n int) (records []byte) {
 	for i := range n {
 		r := kmsg.Record{OffsetDelta: int32(i), Value: []byte(hostileValue + name)}
-		r.Length = int32(len(r.AppendTo(nil)) - 1) // without the length itself, which is 0 and takes a byte
+		r.Length = int32(len(r.AppendTo(nil)) - 1) // subtract the length field, which is still 0 and takes one byte
 		records = r.AppendTo(records)
 	}
 	return records
@@ -79,7 +79,7 @@ func seal(batch []byte) {
 }
 
 // knowsHostile is the observer's decompressor. It returns stand-ins for a hostile batch, so
-// that the observer gets each offset.
+// that the observer gets a record for each offset.
 type knowsHostile struct{ kgo.Decompressor }
 
 // Decompress implements [kgo.Decompressor].
@@ -104,15 +104,16 @@ func spoilBatches(response []byte) {
 				break
 			}
 			from += at + len(b.records)
-			// The same bytes are in the dead letter, which no processor reads.
+			// A dead letter contains these bytes too, but it is never matched here: no processor reads dead letters.
 			b.spoil(response[from-len(b.records)-batchHeader : from])
 		}
 	}
 }
 
-// sendHostileBatches writes hostile batches while faults strike. Half of them go to the ingestion
-// topic, and the others to the topics of the processors. In those topics, a damaged batch might have been
-// written by a processor, so it would stop its partition. So only the ingestion topic gets damaged batches.
+// sendHostileBatches writes hostile batches while faults strike. About half of the batches go to the ingestion
+// topic, and the others go to the topics of the processors. Damaged batches go only to the ingestion topic.
+// In its own topics, a processor cannot skip a damaged batch, because the batch might hold a processor's data.
+// A damaged batch there would therefore stop the counting of its partition.
 func (w *world) sendHostileBatches() {
 	if w.plan.hostileEvery == 0 {
 		return
@@ -157,8 +158,8 @@ func (w *world) produceBatch(cl *kgo.Client, at topicPartition, hostile *hostile
 	return err
 }
 
-// deadBatch checks I6 for a hostile batch. Its dead letter has the records of the batch as
-// they were sent, the number of its offsets, and the reason.
+// deadBatch checks I6 for a hostile batch. The dead letter must contain the batch's records as
+// they were sent, the number of offsets that the batch takes up, and the reason.
 func (j *judge) deadBatch(at string, b *hostileBatch, letter *seen) {
 	j.w.counters.add("dead letters of whole batches")
 	switch {

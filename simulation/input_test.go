@@ -57,7 +57,7 @@ func (j *judge) ingestion(finals map[span]count) {
 	}
 	for win, f := range finals {
 		if strings.HasPrefix(win.video, "comet-") {
-			continue // likes from the future, which count at the processor's time
+			continue // these videos get likes from the future, which are counted at the processor's current time
 		}
 		var n uint64
 		if t := all[win.video]; t != nil {
@@ -77,8 +77,8 @@ func (j *judge) onTime(win span) bool {
 	return t != nil && t.own[win.first] == t.counted[win.first]-t.late[win.first]
 }
 
-// invalidReason returns "" if a record is a like. Otherwise it returns a part of the
-// reason that the record's dead letter must have. The crowd sends only one kind of
+// invalidReason returns "" if a record is a like. Otherwise it returns text that must
+// appear in the reason in the record's dead letter. The crowd sends only one kind of
 // malformed header: a count of 0.
 func invalidReason(r *seen) string {
 	value := r.Value
@@ -117,7 +117,7 @@ func (j *judge) dead() {
 		}
 		letters[at] = r
 	}
-	sent, rest := 0, 0 // rest counts the records that are left of a hostile batch
+	sent, rest := 0, 0 // rest is the number of records that remain in the current hostile batch
 	for _, r := range j.snapshot.topic(j.w.topics.Ingestion) {
 		reason := invalidReason(r)
 		if rest > 0 {

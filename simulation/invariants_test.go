@@ -12,8 +12,8 @@ import (
 	"distributed-counter/processor/schema"
 )
 
-// judge compares what was observed with the oracle. It describes each
-// violation.
+// judge compares what was observed with the oracle. It collects a description of
+// each violation.
 type judge struct {
 	w        *world
 	snapshot snapshot
@@ -22,7 +22,7 @@ type judge struct {
 	// that end after this instant must not be delayed (I4). Zero means that this is not checked.
 	calm    time.Time
 	now     time.Time
-	erased  map[string]int64 // by video: the pane from which its likes count anew
+	erased  map[string]int64 // for each erased video, the first pane in which its likes are counted again
 	verdict []string
 }
 
@@ -80,8 +80,8 @@ type finalRecord struct {
 var panesOf = map[string]int64{"1min": 1, "5min": 5, "10min": 10}
 
 // finals reads the final counts. It checks that there is at most one per video and window
-// (I3). It also checks that each comes after its window's grace has ended, and in calm
-// times only shortly after (I4).
+// (I3). It also checks that no final count comes before its window's grace has ended, and that
+// in calm times each final count comes soon after the grace has ended (I4).
 func (j *judge) finals() map[span]count {
 	out := make(map[span]count)
 	p := j.w.plan
@@ -111,8 +111,8 @@ func (j *judge) finals() map[span]count {
 			if due := f.End.Add(p.grace); r.Timestamp.Before(due) {
 				j.addViolation("I4: %s was written %v too early: its window and the grace had not ended", r.Value, due.Sub(r.Timestamp))
 			}
-			// The deadline also applies to a count with late likes, because they are
-			// counted in a window that was still open when they came.
+			// The deadline also applies to a count with late likes, because a late like is
+			// counted in a window that was still open when the like arrived.
 			latest := f.End.Add(p.grace + p.idle + 2*time.Second + p.slack())
 			settled := r.settled.Add(p.skew)
 			if !j.calm.IsZero() && f.End.After(j.calm.Add(p.skew)) && settled.After(latest) {
@@ -156,7 +156,7 @@ func (j *judge) accounts(finals map[span]count) {
 // countedIn returns the sums of the final 1-minute counts, by video.
 func countedIn(finals map[span]count) map[string]likesSent { return countedSince(finals, nil) }
 
-// countedSince returns the same sums as countedIn, but without the likes of a video before the pane
+// countedSince returns the same sums as countedIn, but for each video it leaves out the panes before
 // first[video]. A video that is not in the map is counted from the start.
 func countedSince(finals map[span]count, first map[string]int64) map[string]likesSent {
 	counted := make(map[string]likesSent)
@@ -191,8 +191,8 @@ func (j *judge) sums(finals map[span]count) {
 	}
 }
 
-// add adds the fields of d, except for the total, which is not a sum of
-// windows.
+// add adds the fields of d to c. It leaves out the field total, because the totals of
+// several windows cannot be summed.
 func (c *count) add(d count) {
 	c.likes += d.likes
 	c.late += d.late

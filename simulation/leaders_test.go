@@ -11,15 +11,16 @@ import (
 )
 
 // mischief adds hostile batches to every second plan, and moving leaders to every third plan.
-// A plan with a skewed broker gets no hostile batches: processors read around them with
-// single requests, to which [skewed] does not apply.
+// A plan in which the broker's clock is wrong gets no hostile batches. Processors fetch the records near a
+// hostile batch with direct requests, and the hook [skewed] would not shift the timestamps of those records.
 func (p *plan) mischief(r random) {
 	if p.seed%2 == 0 && p.skew == 0 {
 		p.hostileEvery = pick(r, []time.Duration{3 * time.Second, 10 * time.Second})
 	}
 	if p.seed%3 == 0 {
 		p.moveEvery = pick(r, []time.Duration{time.Second, 5 * time.Second})
-		p.latency = max(p.latency, time.Millisecond) // clients look for a new leader without a pause
+		// Clients look for a new leader without a pause. With no latency, this would keep fake time from moving.
+		p.latency = max(p.latency, time.Millisecond)
 	}
 }
 
@@ -31,8 +32,8 @@ func (p *plan) brokers() int {
 	return 1
 }
 
-// whileFaultsStrike calls do at random times until the faults end. The given duration is the average pause
-// between two calls.
+// whileFaultsStrike calls the function do at random times until the faults end. The given duration is the
+// average pause between two calls.
 func (w *world) whileFaultsStrike(rng random, every time.Duration, do func()) {
 	for end := time.Now().Add(w.plan.chaos); ; do() {
 		pause := rng.around(every)
@@ -93,7 +94,7 @@ func (w *world) partitionLeaders() map[topicPartition]*kfake.PartitionInfo {
 }
 
 // restoreEpochs raises the leader epochs to what they were before a restart. In Kafka an epoch
-// never goes back, but kfake may start with the epoch of a partition's last record.
+// never decreases, but kfake may restart with the epoch of a partition's last record, which can be lower.
 func (w *world) restoreEpochs(before map[topicPartition]*kfake.PartitionInfo) {
 	for at, was := range before {
 		for w.cluster.PartitionInfo(at.topic, at.partition).Epoch < was.Epoch {
@@ -104,8 +105,9 @@ func (w *world) restoreEpochs(before map[topicPartition]*kfake.PartitionInfo) {
 	}
 }
 
-// epochs has the offset at which each leader epoch begins, as Kafka's brokers keep it. kfake
-// knows an epoch only once it has a record, and forgets epochs whose records are lost.
+// epochs holds the offset at which each leader epoch begins. Kafka's brokers keep such a list. kfake's own list
+// is incomplete: it includes an epoch only after a record is written in that epoch, and it omits
+// epochs whose records are lost.
 type epochs struct {
 	mu     sync.Mutex                   // guards starts
 	starts map[partitionID][]epochStart // in order, without epoch 0
@@ -132,7 +134,7 @@ func (e *epochs) begin(id partitionID, start epochStart) {
 	e.starts[id] = append(kept, start)
 }
 
-// end returns the last epoch that is not after a given one, and the offset at which it ends.
+// end finds the latest epoch that is at most the given epoch. It returns that epoch and the offset at which it ends.
 // The current epoch ends at the end of the partition.
 func (e *epochs) end(id partitionID, epoch int32, partitionEnd int64) (int32, int64) {
 	e.mu.Lock()

@@ -11,19 +11,19 @@ import (
 	"distributed-counter/processor/pipeline"
 )
 
-// The memory of a processor, in bytes. It is far less than a real processor has, since a
-// world has far fewer likes.
+// These are the memory limits of a simulated processor, in bytes. They are far lower than the limits
+// of a real processor, since a world has far fewer likes than a real installation.
 const (
 	fetchMemory = 1 << 20
-	// videoMemory is enough for all videos of a world. tightMemory is enough for about eighty.
+	// videoMemory is enough for all videos of a world. tightMemory is enough for about eighty videos.
 	videoMemory, tightMemory = 1 << 20, 32 << 10
-	// tightSums bounds the sums in a batch while memory is tight, because a
+	// tightSums limits the number of sums in a batch while memory is tight, because a
 	// task checks its memory only after a whole batch.
 	tightSums = 16
 )
 
-// memory returns the memory of a processor that starts now. Running counts wait
-// while memory is too small, so the plan's limit applies only while faults strike.
+// memory returns the memory limits for a processor that starts now. The plan's tight limit applies only
+// while faults strike. Too little memory delays running counts, which would violate I11 in calm times.
 func (w *world) memory() pipeline.Memory {
 	m := pipeline.Memory{Fetches: fetchMemory, Fetch: fetchMemory / 32, Videos: videoMemory}
 	if w.plan.memory > 0 && !w.healed.Load() {
@@ -32,8 +32,8 @@ func (w *world) memory() pipeline.Memory {
 	return m
 }
 
-// memoryMetric is a registry that accepts only the metric likes_memory_bytes. Gathering all metrics
-// every second would make long worlds slow. It passes the metric of hold-ups on to heldUp.
+// memoryMetric is a registry that keeps only the metric likes_memory_bytes, because gathering all metrics
+// every second would make long worlds slow. It registers the metric likes_held_up_tasks in the registry heldUp.
 type memoryMetric struct {
 	*prometheus.Registry
 	heldUp *prometheus.Registry
@@ -53,8 +53,8 @@ func (r memoryMetric) Register(c prometheus.Collector) error {
 }
 
 // watchMemory checks I10 once a second, until the processor has ended. Videos and fetches may each
-// take twice their limit: a task exceeds its share by the size of its latest batch or fetch, and
-// the share shrinks when the processor gets more partitions.
+// take twice their limit: a task can exceed its share of the limit by the size of its latest batch or fetch,
+// and that share shrinks when the processor gets more partitions.
 func (l *life) watchMemory(metrics memoryMetric, most pipeline.Memory) {
 	w := l.h.w
 	limits := map[string]int64{"fetches": most.Fetches, "videos": int64(most.Videos)}
@@ -76,7 +76,7 @@ func (l *life) watchMemory(metrics memoryMetric, most pipeline.Memory) {
 	}
 }
 
-// held returns what a processor holds, in bytes, by part.
+// held returns how many bytes a processor holds for each purpose, such as "fetches" or "videos".
 func (r memoryMetric) held() map[string]int64 {
 	families, err := r.Gather()
 	if err != nil {
@@ -91,7 +91,7 @@ func (r memoryMetric) held() map[string]int64 {
 	return held
 }
 
-// The mistake: a processor holds all videos of an open window, however many there are.
+// In this mutant, a processor keeps all videos of an open window in memory, however many there are.
 func TestMutationUnboundedVideos(t *testing.T) {
 	t.Parallel()
 	p := quiet()

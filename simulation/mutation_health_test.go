@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// heldUp returns the story of two processors that something holds up for a
-// while.
+// heldUp returns a story with two processors, in which the named hold-up stops
+// the counting for a while.
 func heldUp(name string) story {
 	p := quiet()
 	p.hosts, p.videos, p.latency = 2, 1, time.Millisecond
@@ -22,21 +22,22 @@ func heldUp(name string) story {
 	}
 }
 
-// A processor names the quota that holds it up, and continues to count once the quota is raised.
+// While a broker's quota holds up a processor, the processor reports that it is throttled. It resumes
+// counting once the quota is raised.
 func TestQuotaOnlyDelays(t *testing.T) {
 	t.Parallel()
 	heldUp("quota").run(t)
 }
 
 // A stranger's open transaction hides running counts from all readers. The processors can
-// still write them, and report the hold-up all the same.
+// still write running counts, but they must report the hold-up nevertheless.
 func TestHiddenCountsAreAHoldUp(t *testing.T) {
 	t.Parallel()
 	heldUp("open-running-counts").run(t)
 }
 
-// Without a permission, each attempt of a task fails at once. The judge checks that the
-// task does not begin again more often than once in two seconds.
+// If a task lacks the permission to write, each of its attempts fails at once. The judge checks
+// that the task restarts at most once in two seconds.
 func TestTasksBeginAgainSlowly(t *testing.T) {
 	t.Parallel()
 	s := heldUp("no-permission")
@@ -56,7 +57,7 @@ func TestTasksBeginAgainSlowly(t *testing.T) {
 	s.run(t)
 }
 
-// The mistake: a processor that is held up reports that it is ready.
+// In this mutant, a processor that is held up reports that it is ready.
 func TestMutationReadyWhileHeldUp(t *testing.T) {
 	t.Parallel()
 	mutant{
@@ -69,7 +70,7 @@ func TestMutationReadyWhileHeldUp(t *testing.T) {
 	}.run(t)
 }
 
-// The mistake: a processor still reports trouble that has ended.
+// In this mutant, a processor keeps reporting a hold-up after the hold-up has ended.
 func TestMutationNeverReadyAgain(t *testing.T) {
 	t.Parallel()
 	mutant{
@@ -87,7 +88,7 @@ func TestMutationNeverReadyAgain(t *testing.T) {
 	}.run(t)
 }
 
-// The mistake: a processor uses its own clock in place of the broker's clock, which is a minute ahead.
+// In this mutant, a processor uses its own clock instead of the broker's. The broker's clock is a minute ahead.
 func TestMutationOwnClock(t *testing.T) {
 	t.Parallel()
 	p := quiet()

@@ -7,7 +7,7 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// The mistake: after the ingestion topic was deleted and created again, a
+// In this mutant, after the ingestion topic was deleted and created again, a
 // position still names an offset of the old topic.
 func TestMutationOffsetOfTheOldTopic(t *testing.T) {
 	t.Parallel()
@@ -23,7 +23,7 @@ func TestMutationOffsetOfTheOldTopic(t *testing.T) {
 				}
 				time.Sleep(time.Second)
 				w.interfere("delete-likes")
-				w.crowd.insist("cat", 1, 0) // the API notices the new topic after some likes
+				w.crowd.insist("cat", 1, 0) // retry, since the API may take some attempts to notice the new topic
 				time.Sleep(time.Second)
 				w.whileStopped(func() { w.crowd.post("cat") })
 			},
@@ -49,7 +49,7 @@ func TestMutationOffsetOfTheOldTopic(t *testing.T) {
 						if old == (window.TopicID{}) {
 							old = pos.From
 						} else if pos.From != old {
-							pos.Next, pos.Base = pos.Next+5, pos.Base-5 // at the same place of the chain
+							pos.Next, pos.Base = pos.Next+5, pos.Base-5 // the place in the chain does not change
 							r.value, changed = pos.Append(nil), true
 						}
 					}

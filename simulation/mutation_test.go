@@ -20,7 +20,7 @@ import (
 type mutant struct {
 	story  story
 	mutate func(w *world) func(*life, *frame)
-	// sign is a part of one of the violations.
+	// sign is text that one of the violations must contain.
 	sign string
 }
 
@@ -73,7 +73,7 @@ func crash(how storeFault, at func(w *world) *trigger) story {
 func betweenChunks(w *world) *trigger { return &trigger{match: requests{"", w.publishes}.nth(1)} }
 func beforeEndTxn(w *world) *trigger  { return &trigger{match: w.endsPublication()} }
 
-// The mistake: the store applies a publication before it is committed.
+// In this mutant, the store applies a publication before the publication is committed.
 func TestMutationStoreBeforeCommit(t *testing.T) {
 	t.Parallel()
 	mutant{
@@ -166,7 +166,7 @@ func (w *world) newest() window.Progress {
 	return p
 }
 
-// The mistake: a position holds the newest watermarks, instead of the watermarks as of its replay offset.
+// In this mutant, a position holds the newest watermarks, instead of the watermarks as of its replay offset.
 func TestMutationReplayWithNewestWatermarks(t *testing.T) {
 	t.Parallel()
 	mutant{
@@ -183,8 +183,8 @@ func TestMutationReplayWithNewestWatermarks(t *testing.T) {
 	}.run(t)
 }
 
-// The mistake: the replay offset lies after likes of the pane that is being
-// published, so the rest of the pane is lost.
+// In this mutant, the replay offset lies beyond the likes of the pane that is being published.
+// A replay therefore misses these likes, and the unpublished part of the pane is lost.
 func TestMutationReplayBehindThePane(t *testing.T) {
 	t.Parallel()
 	mutant{
@@ -197,7 +197,7 @@ func TestMutationReplayBehindThePane(t *testing.T) {
 	}.run(t)
 }
 
-// The mistake: a leader hangs between two chunks of a publication, and its successor does
+// In this mutant, a leader hangs between two chunks of a publication, and its successor does
 // not fence it. Each process has a transactional id of its own, so no transaction is refused.
 func TestMutationNoFence(t *testing.T) {
 	t.Parallel()

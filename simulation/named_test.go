@@ -11,7 +11,8 @@ import (
 	"distributed-counter/internal/race"
 )
 
-// This file has stories of crashes, zombies and late likes. Each is named after what happens in it.
+// This file has stories of crashes, zombies and late likes. A zombie is a processor that still acts as the
+// leader of a partition after another processor has taken over. Each test is named after what happens in it.
 
 // One like arrives, the processor is killed before the window closes, and no more likes
 // come. Each of the like's three final records is still written exactly once.
@@ -42,8 +43,8 @@ func TestOneLikeThenKillThenSilence(t *testing.T) {
 	}
 }
 
-// pane returns the first pane of the window that contains the n-th pane of the
-// run, counted from 0. The argument panes is the length of the window.
+// pane finds the window that contains pane number n of the run, and returns that window's first pane.
+// The run begins with pane number 0. The argument panes is the length of the window.
 func (w *world) pane(n, panes int64) int64 {
 	p := paneOf(w.began.UnixMilli(), w.plan.pane) + n
 	return p - modulo(p, panes)
@@ -135,8 +136,8 @@ func zombie() story {
 	}
 }
 
-// A zombie hung between two chunks of a publication. Readers of committed records
-// see nothing of what it sends afterwards.
+// A leader hangs between two chunks of a publication, and becomes a zombie. Readers of
+// committed records see nothing of what the zombie sends afterwards.
 func TestZombieBetweenTwoChunks(t *testing.T) {
 	t.Parallel()
 	zombie().run(t)
@@ -201,8 +202,8 @@ func TestReplayAfterTruncation(t *testing.T) {
 	}.run(t)
 }
 
-// A backlog of an hour, read at full speed, gives the same outputs as a slow
-// run.
+// The final counts are the same whether a processor counts an hour of likes as they
+// arrive, or reads them afterwards as a backlog at full speed.
 func TestBacklogOfAnHour(t *testing.T) {
 	race.SkipSlow(t)
 	t.Parallel()
@@ -244,7 +245,7 @@ func TestBacklogOfAnHour(t *testing.T) {
 	}
 }
 
-// If likes come on only one ingestion partition, the other partitions delay no window.
+// If likes come on only one ingestion partition, the idle partitions do not delay any window.
 func TestLikesOnOneIngestionPartitionOnly(t *testing.T) {
 	t.Parallel()
 	p := quiet()
@@ -319,7 +320,7 @@ func TestClocksThatDiffer(t *testing.T) {
 				w.hosts[i].clockWrong = wrong
 			}
 			w.start(3)
-			time.Sleep(15 * time.Second) // until each processor has its share of the partitions
+			time.Sleep(15 * time.Second) // wait until each processor has its share of the partitions
 			w.calm = time.Now()
 			for i := range 30 {
 				w.crowd.post(fmt.Sprintf("cat-%d", i%7))
@@ -336,7 +337,7 @@ func TestClocksThatDiffer(t *testing.T) {
 	}.run(t)
 }
 
-// Late likes are counted once, marked as late, in the first open window.
+// A late like is counted once, in the first open window, and is marked as late.
 func TestLateLikes(t *testing.T) {
 	t.Parallel()
 	story{
@@ -358,7 +359,7 @@ func TestLateLikes(t *testing.T) {
 	}.run(t)
 }
 
-// A heartbeat takes longer than a session, so the group removes a processor that still
+// A heartbeat takes longer than the session timeout, so the group removes a processor that still
 // works. Another processor takes over, the removed processor joins again, and the counts
 // stay exact.
 func TestMembersThatAreForgotten(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// observer reads the topics from their first records on, over a network without
+// observer reads every topic from its beginning, over a network without
 // faults. It also reads uncommitted records and transaction markers, and works
 // out what was committed. So it should see every offset of a partition, and it reports a
 // violation if an offset is missing.
@@ -22,10 +22,10 @@ type observer struct {
 
 	mu         sync.Mutex // guards the rest
 	parts      map[topicPartition]*history
-	past       map[topicPartition][]*seen // records that are gone: a topic was deleted or replaced, or has lost its end
+	past       map[topicPartition][]*seen // records that are no longer in Kafka, after a deletion or a loss
 	violations []string
 	aborts     int
-	came       int // records so far, without transaction markers
+	came       int // the number of records read so far, not counting transaction markers
 }
 
 type topicPartition struct {
@@ -42,15 +42,15 @@ type history struct {
 // seen is a record that was observed, and the outcome of its transaction.
 type seen struct {
 	*kgo.Record
-	at      time.Time // when the observer got it
+	at      time.Time // when the observer got the record
 	outcome outcome
 	settled time.Time // when the outcome was known
 	topic   [16]byte  // the id of its topic if the topic was deleted; otherwise zero
-	deleted bool      // an administrator deleted it before it was counted
-	cut     bool      // it was lost in a power cut, or is missing in a copy; it may have been counted
-	copied  bool      // it was copied into another cluster, to which the counter has moved
+	deleted bool      // an administrator deleted the record before it was counted
+	cut     bool      // the record was lost in a power cut or left out of a copy; it may have been counted
+	copied  bool      // the record was copied into another cluster, to which the counter has moved
 
-	uncertain bool // it may have been lost
+	uncertain bool // the record may have been lost
 }
 
 type outcome int
@@ -138,7 +138,7 @@ func (o *observer) see(r *kgo.Record) {
 	}
 }
 
-// setAside ends the observation of a topic that is deleted, and keeps its records.
+// setAside stops observing a topic that is being deleted, and keeps the topic's records.
 // If the topic is observed again, it is read from its start.
 func (o *observer) setAside(topic string, id [16]byte) {
 	o.mu.Lock()
@@ -193,7 +193,7 @@ func (o *observer) renewed(topic string) bool {
 	return false
 }
 
-// lose marks records that were deleted before they were counted.
+// lose marks the records in the given range of offsets as deleted before they were counted.
 func (o *observer) lose(at topicPartition, from, to int64) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -202,7 +202,7 @@ func (o *observer) lose(at topicPartition, from, to int64) {
 	}
 }
 
-// upTo waits until the observer has read a partition up to the offset next (exclusive), or
+// upTo waits until the observer has read all records of a partition before the given offset, or
 // has found a violation.
 func (o *observer) upTo(at topicPartition, next int64) {
 	for {
@@ -242,7 +242,7 @@ func (o *observer) snapshot() snapshot {
 	return s
 }
 
-// add adds copies of records, because the outcomes of the originals may still change.
+// add adds records to the snapshot. It copies them, because the outcomes of the originals may still change.
 func (s snapshot) add(at topicPartition, records []*seen) {
 	all := make([]seen, len(records))
 	for i, r := range records {
@@ -287,7 +287,7 @@ func (s snapshot) partitions(topic string) []int32 {
 	return ps
 }
 
-// undecided returns how many records are in transactions without an end.
+// undecided returns how many records are in transactions that have not ended.
 func (s snapshot) undecided() (n int) {
 	for _, records := range s.parts {
 		for _, r := range records {

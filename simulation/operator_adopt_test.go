@@ -18,12 +18,12 @@ import (
 const mirrorID = "mirror"
 
 // adopt moves the counter to copies of its topics, as a fail-over to a mirrored cluster
-// does. The processors there have no stores, and in half of the cases the newest likes
-// were not copied.
+// does. After the move, the processors have no stores. In half of the cases, the copy lacks
+// the newest likes.
 func (w *world) adopt(rng random) {
 	w.whileStopped(func() {
-		// Only the program that copies can write: the copies belong to another cluster,
-		// which nobody else uses yet.
+		// Let only the mirroring program write. In a real fail-over, the copies are in
+		// another cluster, which nobody else uses yet.
 		others := func(r kmsg.Request) bool {
 			id := r.(*kmsg.ProduceRequest).TransactionID
 			return id == nil || *id != mirrorID
@@ -72,9 +72,9 @@ func (w *world) adopt(rng random) {
 // refusesCopies reports whether a processor has ended because its topics are copies.
 func refusesCopies(err error) bool { return strings.Contains(err.Error(), "run counter adopt") }
 
-// copyTopic replaces a topic by a copy, in which the records have other offsets. The
-// function lacks gets the number of records in a partition, and returns how many of the
-// newest ones the copy leaves out. If lacks is nil, the copy is complete.
+// copyTopic replaces a topic by a copy, in which the records have different offsets than before.
+// The last argument is a function that receives the number of records in a partition, and returns how many
+// of the newest records to leave out. If that function is nil, the copy is complete.
 func (w *world) copyTopic(topic string, lacks func(n int) int) {
 	w.observeAll(topic)
 	info, partitions := w.cluster.TopicInfo(topic), len(w.cluster.PartitionInfos(topic))
@@ -102,7 +102,7 @@ func (w *world) copyTopic(topic string, lacks func(n int) int) {
 		if lacks != nil {
 			copied[p] -= lacks(copied[p])
 		}
-		for _, aborted := range []bool{true, false} { // the aborted records shift the offsets of the others
+		for _, aborted := range []bool{true, false} { // aborted records shift the offsets of the copied records
 			records := make([]*kgo.Record, 0, copied[p])
 			for _, r := range originals[p][:copied[p]] {
 				records = append(records, &kgo.Record{
@@ -131,7 +131,7 @@ func (w *world) copyTopic(topic string, lacks func(n int) int) {
 	w.observer.replace(topic, info.TopicID, originals, copied)
 }
 
-// originals ends the observation of a topic that a copy replaces, and returns its
+// originals stops observing a topic that is about to be replaced by a copy, and returns the topic's
 // committed records.
 func (o *observer) originals(topic string) map[int32][]*seen {
 	defer o.cl.PurgeTopicsFromClient(topic)
@@ -152,9 +152,9 @@ func (o *observer) originals(topic string) map[int32][]*seen {
 	return all
 }
 
-// replace puts the copies of records into the places of the originals: a copy counts
-// as observed at the same time as its original. The originals that were not copied are
-// lost.
+// replace puts the copies of records into the places of the originals: each copy is treated
+// as if it had been observed at the same time as its original. Originals that were not copied are
+// marked as lost.
 func (o *observer) replace(topic string, id [16]byte, originals map[int32][]*seen, copied map[int32]int) {
 	o.mu.Lock()
 	defer o.mu.Unlock()

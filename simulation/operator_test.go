@@ -15,7 +15,7 @@ import (
 	"distributed-counter/processor/state"
 )
 
-// maxTries bounds how often an operator starts a command that did not finish.
+// maxTries is the number of times that an operator starts a command before giving up.
 const maxTries = 10
 
 // errProcessorsFirst is the error of a command whose message asks the operator to
@@ -31,7 +31,7 @@ func (w *world) operate(rng random, name string, command func(ctx context.Contex
 		defer stop()
 		wire := w.newWire()
 		if rng.oneIn(2) {
-			killed := rng.oneIn(2) // otherwise it is interrupted, and can tidy up
+			killed := rng.oneIn(2) // a command that is not killed is interrupted, and can still clean up
 			wire.add(&trigger{match: anyRequest.nth(rng.IntN(150)), after: rng.oneIn(2), fire: func() {
 				if killed {
 					wire.cut()
@@ -67,8 +67,8 @@ func (w *world) operate(rng random, name string, command func(ctx context.Contex
 	return nil
 }
 
-// resize stops all processors, and gives the counter another number of repartition
-// partitions. If the processors were stopped at a bad moment, the command refuses,
+// resize stops all processors, and runs "counter resize" with a random number of repartition
+// partitions. If the processors were stopped at a bad moment, the command refuses to resize,
 // and the processors have to run again before the next attempt.
 func (w *world) resize(rng random) {
 	to := 1 + rng.IntN(4)

@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// oracle counts with maps, from the bytes of the repartition topic, without any
-// code of the processor. A like counts in its own pane, unless the frontier had
+// oracle computes the expected counts from the bytes of the repartition topic. It uses plain
+// maps and none of the processor's code. A like counts in its own pane, unless the frontier had
 // already passed that pane when the like's record came. Then the like is late, and
 // counts in the frontier's pane. A pane is final once the frontier has passed it.
 // The frontier is the pane of the smallest watermark of all ingestion partitions.
@@ -112,8 +112,8 @@ func (o *oracle) recount(partition int32, log []*seen) {
 	o.frontier[partition], o.progress[partition] = frontier, progress
 }
 
-// ingestionProgress is the progress of an ingestion partition in a repartition
-// partition.
+// ingestionProgress describes the batches that one repartition partition has received from
+// one ingestion partition: their highest watermark, and the place at which the next batch must begin.
 type ingestionProgress struct {
 	known           bool
 	watermark, next int64
@@ -175,7 +175,7 @@ func (o *oracle) finals() map[span]count {
 	return out
 }
 
-// total returns the likes less the unlikes.
+// total returns the number of likes minus the number of unlikes.
 func (t *videoCounts) total() int64 { return int64(sum(t.counted)) - int64(sum(t.unlikes)) }
 
 func sum(counts map[int64]uint64) (n uint64) {
@@ -201,8 +201,8 @@ func paneOf(ms int64, pane time.Duration) int64 {
 	return (ms - modulo(ms, pane.Milliseconds())) / pane.Milliseconds()
 }
 
-// entry is a record of the repartition topic: what one commit of an ingestion
-// partition adds, or a part of that.
+// entry is a decoded record of the repartition topic. It holds all or some of the deltas
+// of one commit for an ingestion partition.
 type entry struct {
 	last                  bool
 	pane                  time.Duration

@@ -8,9 +8,9 @@ import (
 	"time"
 )
 
-// plan is everything that a seed decides before a world begins: its sizes, its
-// times, and which faults strike. If skipFaults and skipStrikes are empty,
-// nothing is left out.
+// plan is everything that a seed decides before a simulated world begins: the world's sizes,
+// its timing, and which faults strike. If skipFaults and skipStrikes are empty,
+// no fault is left out.
 type plan struct {
 	seed                                              uint64
 	hosts, ingestionPartitions, repartitionPartitions int
@@ -29,7 +29,7 @@ type plan struct {
 	gateways, viewers                                 int
 	moveEvery, hostileEvery                           time.Duration
 	interferences                                     []string // what an administrator does after the faults
-	holdUps                                           []string // they follow the interferences, one at a time
+	holdUps                                           []string // what holds up counting after the interferences
 
 	skipFaults  []string // kinds of fault that do not strike
 	skipStrikes []int    // numbers of the strikes that are left out
@@ -179,12 +179,17 @@ func randomPlan(seed uint64) plan {
 		p.skew = pick(r, []time.Duration{-time.Minute, -7 * time.Second, 7 * time.Second, time.Minute})
 	}
 	if p.gateways == 0 && r.oneIn(2) {
-		// alterTopics has its own random choice below, so that older seeds keep their interferences.
+		// The last interference, alterTopics, is not picked here. It is chosen separately below, so
+		// that each seed still picks the interference that it picked before alterTopics existed.
 		p.interferences = []string{pick(r, interferenceNames()[:len(interferences)-1])}
 		if p.interferences[0] == "erase" {
-			p.skew = 0 // erase asks Kafka for the newest like's time, and kfake's answer lacks the skew
+			// erase asks Kafka for the time of the newest like. kfake, the simulated broker, does
+			// not add the skew to its answer, so the answer would be wrong.
+			p.skew = 0
 		}
-		p.latency = max(p.latency, time.Millisecond) // clients look for a missing topic without a pause: fake time must not stand still
+		// Clients ask for a missing topic again and again without a pause. Without latency,
+		// they would never wait, and fake time would stand still.
+		p.latency = max(p.latency, time.Millisecond)
 	} else if r.oneIn(2) {
 		p.holdUps = []string{pick(r, holdUpNames())}
 	}
@@ -192,7 +197,7 @@ func randomPlan(seed uint64) plan {
 		p.hostSkew = pick(r, []time.Duration{2 * time.Second, time.Minute})
 	}
 	if slices.Contains(p.interferences, "adopt") {
-		p.skew, p.hostSkew = 0, 0 // otherwise the broker would give the copies new times
+		p.skew, p.hostSkew = 0, 0 // with a skew, the broker would give the copied records new timestamps
 	}
 	p.mischief(w.rand("mischief", 0))
 	p.standbys = pick(r, []int{0, 1, 1, 1, 2})

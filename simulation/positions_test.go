@@ -7,8 +7,8 @@ import (
 	"slices"
 )
 
-// position is the part of a position in the changelog that the judge reads: how far the panes are
-// published, and the replay offset. A reader of the repartition topic has to begin at that offset.
+// position holds the fields that the judge reads from a position record of the changelog: how far the panes
+// are published, and the replay offset. A replay of the repartition topic has to begin at that offset.
 type position struct {
 	published int64  // all panes before it are published
 	cursor    string // the last published video of the pane that is being published; "" if none
@@ -47,8 +47,8 @@ func decodePosition(b []byte) (p position, err error) {
 }
 
 // positions compares every committed position with the repartition topic.
-// Neither the published pane nor the replay offset may go back. No unpublished like
-// may lie before the replay offset, because earlier records may be deleted.
+// Neither the published pane nor the replay offset may decrease. All likes before the replay
+// offset must be published, because the records before that offset may be deleted.
 func (j *judge) positions() {
 	for _, partition := range j.snapshot.partitions(j.w.topics.Changelog) {
 		likeOffsets := j.oracle.likeOffsets[partition]
@@ -82,7 +82,7 @@ func (j *judge) positions() {
 type likeOffsets struct {
 	of     map[int64]map[string]int64 // by the pane in which the like counts, and by video
 	panes  []int64                    // ascending
-	firsts []int64                    // first offset of panes[i] and all later panes
+	firsts []int64                    // firsts[i] is the lowest offset of a like in panes[i] or in a later pane
 }
 
 func (p *likeOffsets) add(pane int64, video string, offset int64) {
@@ -97,8 +97,8 @@ func (p *likeOffsets) add(pane int64, video string, offset int64) {
 	}
 }
 
-// firstAfter returns the offset of the first like that is not published
-// according to a position.
+// firstAfter returns the offset of the first like that is still unpublished at the given
+// position. It returns false if all likes are published.
 func (p *likeOffsets) firstAfter(at position) (int64, bool) {
 	if p == nil || len(p.of) == 0 {
 		return 0, false

@@ -18,8 +18,8 @@ import (
 // brokers keep their data on disk, and load that data when they start again.
 func (w *world) startCluster() {
 	opts := []kfake.Opt{kfake.Ports([]int{9092, 9093, 9094}[:w.plan.brokers()]...), kfake.ListenFn(w.net.Listen),
-		// Turn off kfake's cleaner, because it can lose the newest value of a key. The broker that is
-		// embedded in standalone runs without a cleaner, too.
+		// Turn off kfake's log cleaner, because it can lose the newest value of a key. The broker that is
+		// embedded in the program standalone also turns this cleaner off.
 		kfake.BrokerConfigs(map[string]string{"log.cleaner.backoff.ms": "999999999999"})}
 	if w.plan.losesEnds() {
 		if w.disk == "" {
@@ -44,25 +44,26 @@ func (w *world) startCluster() {
 	}
 }
 
-// losesEnds reports whether partitions lose their ends in the world of a plan.
+// losesEnds reports whether the plan makes partitions lose their ends, that is, their newest records.
 func (p *plan) losesEnds() bool {
 	return slices.Contains(p.interferences, "cut-power") || slices.Contains(p.interferences, "elect-unclean")
 }
 
 // cutPower restarts the broker after a power cut. Several topics have lost their newest
-// records, which were not on disk yet. The processors start only
-// later. By then, new likes may have the offsets of lost ones.
+// records, which were not on disk yet. The processors start some time after the broker.
+// By then, new likes may have been written at the offsets that the lost likes had.
 func (w *world) cutPower(rng random) { w.whileStopped(func() { w.loseEnds(rng) }) }
 
-// electUnclean gives partitions to brokers that lack their newest records, while the processors
-// run. kfake cannot shorten a partition while it runs, so all brokers restart at that instant.
+// electUnclean simulates an unclean leader election while the processors run: the new leader of a
+// partition lacks the partition's newest records. A partition can be shortened only while kfake is
+// stopped, so electUnclean restarts all brokers.
 func (w *world) electUnclean(rng random) {
 	w.counters.add("unclean elections")
 	w.loseEnds(rng)
 }
 
-// losesChangelog reports whether Kafka loses the changelog or its end in this world. In such a
-// world, Kafka does not lose the end of the repartition topic: if both are lost, late likes can
+// losesChangelog reports whether Kafka loses the changelog or its newest records in this world. In such
+// a world, the repartition topic keeps its newest records. If both topics lost records, late likes could
 // count twice or not at all, as README.md states.
 func (w *world) losesChangelog() bool {
 	return slices.Contains(w.plan.interferences, "delete-changelog") ||
@@ -148,7 +149,7 @@ func (o *observer) cutOff(ends map[topicPartition]int64) {
 	for at, end := range ends {
 		h := o.parts[at]
 		if h == nil {
-			continue // not observed, or without a record
+			continue // the partition is not observed, or has no record
 		}
 		if next[at.topic] == nil {
 			next[at.topic] = make(map[int32]kgo.Offset)
@@ -161,7 +162,7 @@ func (o *observer) cutOff(ends map[topicPartition]int64) {
 			}
 		}
 		o.past[at] = append(o.past[at], h.records[end:]...)
-		if int64(len(h.records)) > end { // otherwise a transaction may still be open
+		if int64(len(h.records)) > end { // if no record was lost, keep the history: a transaction may be open
 			o.parts[at] = &history{records: slices.Clone(h.records[:end]), open: make(map[int64][]*seen)}
 		}
 	}

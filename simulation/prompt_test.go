@@ -11,12 +11,12 @@ import (
 	"distributed-counter/likes"
 )
 
-// liveBudget is how many running counts a processor may write per second and
-// partition, unless the plan has another number.
+// liveBudget is the default number of running counts that a processor may write per second and
+// partition. A plan can set a different budget.
 const liveBudget = 500
 
 // slack returns the extra time that deadlines allow for the delays of the network. A like
-// passes through two transactions, and may have to wait for two others.
+// passes through two transactions, and may have to wait for the transaction that precedes each of them.
 func (p *plan) slack() time.Duration {
 	const messages = 20
 	return messages * p.latency
@@ -27,7 +27,7 @@ func (p *plan) runningRound() time.Duration {
 	return time.Duration(p.videos) * time.Second / time.Duration(cmp.Or(p.liveBudget, liveBudget))
 }
 
-// prompt checks I11: in calm times, a running count soon includes each like.
+// prompt checks the invariant I11: when no faults strike, each like is soon included in a running count.
 func (j *judge) prompt() {
 	if j.calm.IsZero() {
 		return
@@ -43,7 +43,7 @@ func (j *judge) prompt() {
 	within := time.Second + p.slack() + p.runningRound()
 	for _, r := range j.snapshot.topic(j.w.topics.Ingestion) {
 		if r.settled.Before(j.calm) || invalidReason(r) != "" || header(r.Headers, "idempotency-key") != "" {
-			continue // a like with a key may have been counted before
+			continue // a like with a key may repeat an earlier like, and then it causes no running count
 		}
 		times := written[string(r.Value)]
 		i, _ := slices.BinarySearchFunc(times, r.settled, time.Time.Compare)
@@ -79,7 +79,7 @@ func TestRunningCountsComeAtOnce(t *testing.T) {
 	}.run(t)
 }
 
-// The mistake: a processor holds running counts back.
+// The simulation must notice this mistake: a processor holds running counts back.
 func TestMutationSlowRunningCounts(t *testing.T) {
 	t.Parallel()
 	mutant{

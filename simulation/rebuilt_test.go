@@ -24,10 +24,10 @@ func (j *judge) readUpTo() func(id [16]byte, partition int32) int64 {
 	return func(id [16]byte, partition int32) int64 { return ends[source{id, partition}] }
 }
 
-// lost returns the likes that Kafka has lost before they were summed. If Kafka has lost the
-// repartition topic, an unpublished late like may be lost as well, as
-// README.md states. The records of these likes are also marked as deleted or uncertain, for
-// [judge.rebuilt] to read.
+// lost returns, by video, the likes that Kafka lost before they were summed. If Kafka has lost the
+// repartition topic, the result also includes the late likes, because README.md allows an unpublished
+// late like to be lost in that case. lost marks the record of each returned like as deleted or
+// uncertain, and [judge.rebuilt] reads these marks.
 func (j *judge) lost() map[string]likesSent {
 	lost, upTo := make(map[string]likesSent), j.readUpTo()
 	for _, r := range j.snapshot.topic(j.w.topics.Ingestion) {
@@ -45,9 +45,9 @@ func (j *judge) lost() map[string]likesSent {
 }
 
 // mayCountAgain reports whether a like may count twice because the counter has moved to a
-// copy of the ingestion topic. A like with a timestamp in the future is counted when it
-// arrives. After the move it is read again, because the pane of its timestamp was not
-// published yet. docs/running.md warns of this.
+// copy of the ingestion topic. A like with a timestamp in the future is counted in the pane in which
+// it arrives. After the move, processors read all likes whose timestamps lie in unpublished panes,
+// so they may count this like a second time. docs/running.md warns of this case.
 func (j *judge) mayCountAgain(r *seen) bool {
 	pane := j.w.plan.pane
 	return r.copied && !r.deleted && invalidReason(r) == "" && paneOf(r.Timestamp.UnixMilli(), pane) > paneOf(r.at.UnixMilli(), pane)
@@ -75,10 +75,10 @@ func (s likesSent) plus(n int64) likesSent {
 	return s
 }
 
-// rebuilt checks I5 for a world in which processors had to rebuild a topic from the
-// others: everything that Kafka has not lost is counted once, and totals continue.
-// A like may count again if it is sent again after the records with its key were
-// deleted.
+// rebuilt checks the invariant I5 for a world in which processors had to rebuild a lost topic from the
+// remaining topics. Every like that Kafka has not lost must be counted once, and totals must continue
+// from their earlier values. There is one exception for repeated likes: a like may count twice if it is
+// sent again after the records with its idempotency key were deleted.
 func (j *judge) rebuilt(finals map[span]count) {
 	type keyed struct {
 		topic      [16]byte

@@ -9,18 +9,18 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// These checks of I9 read the logs and the metrics of processors, and the running counts
-// after a hold-up. Readiness is checked in health_test.go.
+// This file checks the invariant I9. The checks look at the processors' logs and metrics, and at the
+// running counts that appear after a hold-up. Readiness is checked in health_test.go.
 
 const (
-	// againInterval is the least time between two new beginnings of a task.
+	// againInterval is the minimum time between two restarts of a task.
 	againInterval = 2 * time.Second
 	// countsResume is how long counting may stand still after a hold-up.
 	countsResume = 10 * time.Second
 )
 
-// beginsAgain checks that a task does not begin again too soon. Each task has a logger of
-// its own.
+// beginsAgain checks that a task does not restart within againInterval of its previous restart. Each
+// task has a logger of its own, so l.again is the time of this task's previous restart.
 func (l *logs) beginsAgain(line string) {
 	if since := time.Since(l.again); since < againInterval {
 		l.w.addViolation("I9: a task begins again twice within %v: %s", since, line)
@@ -41,8 +41,8 @@ func (w *world) addWarning(source, line string) {
 	w.warnings = append(w.warnings, warning{time.Now(), source, line})
 }
 
-// checkWarnings checks the warnings of a hold-up that has lasted less than a minute. One
-// of them names the cause in time, and none is repeated.
+// checkWarnings checks the warnings of a hold-up that has lasted less than a minute. One warning
+// must name the cause soon after the hold-up began, and no warning may be repeated.
 func (w *world) checkWarnings(h holdUp, began time.Time) {
 	w.mu.Lock()
 	all := slices.Clone(w.warnings)
@@ -79,8 +79,8 @@ func (w *world) heldUpTasks() (sum float64) {
 	return sum
 }
 
-// checkCountingResumes is called as a hold-up ends. It sends likes of new videos to each
-// ingestion partition, and checks that all get a running count in time.
+// checkCountingResumes is called when a hold-up ends. It sends likes of new videos to each
+// ingestion partition, and checks that each of these videos gets a running count in time.
 func (w *world) checkCountingResumes(h holdUp) {
 	const each = 3 // videos for an ingestion partition
 	limit := countsResume + w.plan.slack() + w.plan.farRestore() + w.plan.runningRound()

@@ -17,9 +17,9 @@ type written struct {
 	value     []byte // may be replaced
 }
 
-// rewrite calls change with the records of a produce request, batch by batch.
-// The function change may set the values of the records, and reports whether it
-// did.
+// rewrite passes the records of a produce request to the function change, one batch at a time.
+// That function may replace the values of the records, and must report whether it
+// replaced any.
 func (w *world) rewrite(f *frame, change func(batch []*written) bool) {
 	if f.key != kmsg.Produce.Int16() {
 		return
@@ -83,8 +83,8 @@ func encodeRecords(batch kmsg.RecordBatch, records []kmsg.Record) []byte {
 	return raw
 }
 
-// suffixTransactionalID appends a suffix to the transactional id of COUNT in a
-// request.
+// suffixTransactionalID appends a suffix to the transactional id in a request,
+// if a COUNT task has sent the request.
 func suffixTransactionalID(f *frame, changelog, suffix string) {
 	if !f.from("count") {
 		return

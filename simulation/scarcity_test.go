@@ -11,8 +11,8 @@ import (
 // In addition to its faults, a plan can make a resource scarce until the
 // faults end: memory, bandwidth, disk speed or disk space.
 
-// scarcity adds a scarcity or a flood to about half of the plans. The kinds
-// rotate with the seed, so that a few consecutive seeds cover all of them.
+// scarcity adds a scarce resource or a flood of records to about half of the plans. The seed
+// modulo 8 selects what is added, so that a few consecutive seeds cover every case.
 func (p *plan) scarcity(r random) {
 	switch p.seed % 8 {
 	case 0:
@@ -29,7 +29,7 @@ func (p *plan) scarcity(r random) {
 	}
 }
 
-// transferTime returns how long a frame takes because of its size.
+// transferTime returns how long it takes to send a frame at the bandwidth of the plan.
 func (w *world) transferTime(f *frame) time.Duration {
 	if w.plan.bandwidth == 0 || w.healed.Load() {
 		return 0

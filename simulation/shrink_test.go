@@ -36,7 +36,7 @@ func (s *shrinker) shrink() plan {
 	return s.best
 }
 
-// try applies a change to the best plan, and keeps it if the plan still fails.
+// try applies a change to the smallest plan found so far, and keeps the change if the plan still fails.
 func (s *shrinker) try(change func(*plan)) bool {
 	p := s.best
 	p.skipFaults, p.skipStrikes = slices.Clone(p.skipFaults), slices.Clone(p.skipStrikes)
@@ -86,8 +86,8 @@ func (s *shrinker) shrinkFaults() (changed bool) {
 	return changed
 }
 
-// shrinkStrikes leaves out strikes: half of them at once, then smaller groups,
-// then each alone (delta debugging).
+// shrinkStrikes tries to leave out strikes by delta debugging. It first leaves out half of
+// the strikes at once, then smaller groups, and finally single strikes.
 func (s *shrinker) shrinkStrikes() (changed bool) {
 	for size := (s.strikes() + 1) / 2; size >= 1; size /= 2 {
 		for from := 0; from < s.strikes(); from += size {
@@ -101,8 +101,8 @@ func (s *shrinker) shrinkStrikes() (changed bool) {
 	return changed
 }
 
-// left returns the numbers from..to−1 of the strikes that are still in the
-// plan.
+// left returns the strike numbers in the range [from, to) that the plan does not
+// skip yet.
 func (s *shrinker) left(from, to int) (numbers []int) {
 	for n := from; n < min(to, s.strikes()); n++ {
 		if !slices.Contains(s.best.skipStrikes, n) {
@@ -112,14 +112,14 @@ func (s *shrinker) left(from, to int) (numbers []int) {
 	return numbers
 }
 
-// shrinkRuns is how often a plan is run before it counts as passing. Events at
-// the same instant are ordered by the scheduler, so a plan that can fail may
-// pass.
+// shrinkRuns is the number of runs that a plan must pass before it counts as passing. One run is
+// not enough: Go's scheduler decides the order of events that happen at the same instant, so a
+// plan can fail in one run and pass in the next.
 const shrinkRuns = 2
 
 // invariant returns the first word of a verdict, which usually names the invariant.
-// A smaller plan must violate the same invariant, so that shrinking does not
-// end at another failure.
+// A smaller plan must violate the same invariant as the original plan, so that shrinking
+// does not end at an unrelated failure.
 func invariant(verdict []string) string {
 	if len(verdict) == 0 {
 		return ""
@@ -128,7 +128,7 @@ func invariant(verdict []string) string {
 	return word
 }
 
-// runPlan runs a plan's world. prepare may change the world before it begins.
+// runPlan runs a plan's world. The function prepare, if not nil, may change the world before the run.
 func runPlan(t *testing.T, p plan, prepare func(*world)) (verdict []string, w *world) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -141,10 +141,10 @@ func runPlan(t *testing.T, p plan, prepare func(*world)) (verdict []string, w *w
 	return verdict, w
 }
 
-// shrinkSeed shrinks a plan that failed with the given verdict. It passes the number of runs so
-// far to the function more, and stops when that function returns false. It returns the smallest
-// plan with its verdict and its world. The world is nil if the plan did not fail
-// again.
+// shrinkSeed shrinks a plan that failed with the given verdict. The argument named more sets the budget:
+// shrinkSeed calls that function with the number of runs so far, and stops when it returns false.
+// shrinkSeed returns the smallest failing plan, together with that plan's verdict and world. The
+// world is nil if the original plan did not fail when it was run again.
 func shrinkSeed(t *testing.T, p plan, verdict []string, more func(runs int) bool, prepare func(*world)) (plan, []string, *world) {
 	t.Helper()
 	about, strikes, runs := invariant(verdict), 0, 0
@@ -189,7 +189,7 @@ func reportFailure(t *testing.T, p plan, verdict []string, w *world, lines int) 
 		strings.Join(w.notes[max(0, len(w.notes)-lines):], "\n"), path)
 }
 
-// A plan is the same after it was written and read.
+// A plan does not change when it is formatted as text and parsed again.
 func TestPlanText(t *testing.T) {
 	for seed := range uint64(50) {
 		p := randomPlan(seed + 1)
@@ -208,7 +208,7 @@ func TestPlanText(t *testing.T) {
 	}
 }
 
-// A plan shrinks to what its failure needs: here two hosts, chunks of four records,
+// A plan shrinks to what its failure needs. Here the failure needs two hosts, chunks of four records,
 // at least 20 seconds of faults, one kind of fault and one strike.
 func TestShrinkLeavesWhatIsNeeded(t *testing.T) {
 	start := randomPlan(7)
@@ -240,8 +240,8 @@ func TestShrinkLeavesWhatIsNeeded(t *testing.T) {
 	}
 }
 
-// A random world fails because its processors publish wrong counts. It shrinks to a
-// world without other faults.
+// The test makes a random world fail by falsifying the counts that its processors publish.
+// This failure needs none of the plan's faults, so shrinking must leave them out.
 func TestShrinkOfARealWorld(t *testing.T) {
 	race.SkipSlow(t)
 	t.Parallel()
@@ -264,7 +264,8 @@ func TestShrinkOfARealWorld(t *testing.T) {
 	if len(verdict) == 0 {
 		t.Fatal("a wrong count was not noticed")
 	}
-	// About thirty runs are enough. A bound on the time would fail on a busy machine.
+	// About thirty runs are enough. The budget is a number of runs, not a time, because
+	// a busy machine could reach a time limit too early.
 	small, smallVerdict, w := shrinkSeed(t, p, verdict, func(runs int) bool { return runs < 100 }, offByOne)
 	if w == nil || invariant(smallVerdict) != invariant(verdict) {
 		t.Fatalf("the plan did not fail again: %v", smallVerdict)

@@ -19,7 +19,7 @@ var (
 	seeds    = flag.Int("seeds", 0, "how many random worlds to run; 0 runs 16, or one with -race or -short")
 	onlySeed = flag.Uint64("seed", 0, "run only the random world of this seed; with -v, also print its story")
 	planFile = flag.String("plan", "testdata/small.plan", "the file whose world TestPlan runs")
-	// Two minutes are enough for about fifty worlds.
+	// The default of two minutes is enough to run about fifty smaller worlds.
 	shrinkFor = flag.Duration("shrink", 2*time.Minute, "how long to look for a smaller plan when a seed fails")
 )
 
@@ -91,15 +91,15 @@ func logStory(t *testing.T, alone bool) func(*world) {
 	}
 }
 
-// TestPlan runs the world of a plan file: one that a failing seed has written,
-// or by default a small one in testdata.
+// TestPlan runs the world of the plan file that the flag -plan names, such as the file that a
+// failing seed has written. The default is a small plan in testdata.
 func TestPlan(t *testing.T) {
 	runPlanFile(t, *planFile)
 }
 
 // After a power cut, the last records of several topics are missing, and new records get
-// the same offsets. In this world, an earlier version counted likes twice, because its
-// tasks resumed by offsets alone.
+// the offsets of the missing ones. In this world, an earlier version of the processor counted
+// likes twice, because its tasks relied on offsets alone to find where to resume.
 func TestPowerCut(t *testing.T) {
 	race.SkipSlow(t)
 	t.Parallel()
@@ -108,7 +108,7 @@ func TestPowerCut(t *testing.T) {
 
 // The changelog is deleted while a processor starts, and another processor creates it
 // again. In an earlier version, the starting processor then wrote a position for the deleted
-// changelog into the new changelog. All processors took the new changelog for a copy, and
+// changelog into the new changelog. All processors mistook the new changelog for a copy, and
 // stopped.
 func TestChangelogDeletedAtAStart(t *testing.T) {
 	race.SkipSlow(t)
@@ -140,13 +140,13 @@ func runPlanFile(t *testing.T, file string) {
 	}
 }
 
-// runChaos runs a random world in these steps:
+// runChaos runs a random world in five phases. Likes arrive in all phases but the last.
 //
-//   - likes and faults
-//   - likes alone, until every task works again
-//   - likes, while an administrator interferes or something holds up counting
-//   - a calm with likes, in which windows must close in time
-//   - silence, until the longest window has closed
+//   - Faults strike.
+//   - The faults end, and the world waits until every task works again.
+//   - An administrator interferes, or something holds up counting.
+//   - The world is calm: nothing goes wrong, and windows must close in time.
+//   - The likes stop, and the world waits until the longest window has closed.
 func (w *world) runChaos() []string {
 	defer w.close()
 	w.startGateways(w.plan.gateways)
@@ -173,10 +173,11 @@ func (w *world) runChaos() []string {
 		w.interfere(name)
 	}
 	for _, name := range w.plan.holdUps {
-		time.Sleep(w.plan.farRestore()) // the backlog of the faults would be a hold-up, too
+		// Wait until the backlog from the faults is gone. It would look like a second hold-up.
+		time.Sleep(w.plan.farRestore())
 		w.holdUp(name)
 	}
-	time.Sleep(w.plan.slack() + 2*time.Second) // meanwhile, the backlog of windows is published
+	time.Sleep(w.plan.slack() + 2*time.Second) // meanwhile, the overdue windows are published
 	if len(w.plan.interferences) > 0 && w.plan.standbys > 0 {
 		time.Sleep(10 * time.Second) // partitions move to standbys that have caught up again
 	}
@@ -207,7 +208,7 @@ func (w *world) waitForWindows() {
 	time.Sleep(end.Sub(w.brokerNow()) + w.plan.grace + w.plan.idle + 4*time.Second + w.plan.farRestore())
 }
 
-// stopProcessors stops all processors, and lets the observer read the rest.
+// stopProcessors stops all processors, and gives the observer time to read their last records.
 func (w *world) stopProcessors() {
 	for _, h := range w.hosts {
 		h.stop()
@@ -222,8 +223,8 @@ func report(t *testing.T, sum *counters) {
 	}
 }
 
-// wantAllFaults checks that each kind of event happened, so that no kind of
-// fault drops out unnoticed.
+// wantAllFaults checks that each kind of event happened at least once. Without this check,
+// the worlds could stop producing a kind of fault, and nobody would notice.
 func wantAllFaults(t *testing.T, sum *counters) {
 	for _, what := range []string{
 		"kills", "kills of a leader with open windows", "kills between commit and store", "standbys that took over",

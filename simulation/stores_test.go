@@ -10,9 +10,9 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// compareStores checks the last part of I5: a processor without stores restores
-// them from the changelog, and the result equals the kept stores. All other
-// processors must have stopped.
+// compareStores checks the last part of the invariant I5. It starts a processor with empty disks,
+// which restores its stores from the changelog. The restored stores must equal the stores that
+// the other processors have kept. Those processors must have stopped before the call.
 func (w *world) compareStores() {
 	if w.rebuilt {
 		return // there is no recount of the repartition topic to compare with
@@ -21,7 +21,7 @@ func (w *world) compareStores() {
 	w.newHosts(1)
 	fresh := w.hosts[len(w.hosts)-1]
 	fresh.start()
-	time.Sleep(12*time.Second + w.plan.farStart()) // join both groups, restore
+	time.Sleep(12*time.Second + w.plan.farStart()) // let it join both groups and restore its stores
 	fresh.stop()
 	o := recountRepartition(w.observer.snapshot(), w.topics.Repartition, w.plan.pane)
 	for p := range w.plan.repartitionPartitions {
@@ -39,7 +39,7 @@ func (w *world) newestStores() map[int]*state.Disk {
 		for p, d := range h.disks {
 			s, err := d.Open()
 			if err != nil {
-				continue // damaged
+				continue // the store is damaged
 			}
 			if head, ok, err := s.Head(); err == nil && ok && head.Changelog > heads[p] {
 				newest[p], heads[p] = d, head.Changelog

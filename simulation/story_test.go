@@ -13,15 +13,15 @@ import (
 )
 
 // story is a world with a scripted course of events. The judge checks all
-// invariants, and the function check tests what the story is about.
+// invariants. The field check, if set, is a function that tests what is specific to the story.
 type story struct {
 	plan   plan
 	script func(w *world)
 	check  func(t *testing.T, w *world)
 }
 
-// quiet returns the plan of a small world without faults. Such a world begins
-// at the start of a pane.
+// quiet returns the plan of a small world without faults. The clock of such a world starts
+// exactly at the beginning of a pane.
 func quiet() plan {
 	return plan{seed: 1, hosts: 1, ingestionPartitions: 1, repartitionPartitions: 1, pane: 10 * time.Second, grace: time.Second, idle: 500 * time.Millisecond}
 }
@@ -85,7 +85,7 @@ func (l *life) leads() bool {
 	return l.open[0] != nil
 }
 
-// want fails the test unless the final count of a window is c.
+// want fails the test unless the final count of the window s equals c.
 func (w *world) want(t *testing.T, s span, c count) {
 	t.Helper()
 	if got := w.finals[s]; got != c {
@@ -106,8 +106,8 @@ func (w *world) publishes(f *frame) bool {
 	return false
 }
 
-// endsPublication returns a function that matches the end of COUNT's next
-// transaction with final counts.
+// endsPublication returns a function that recognizes the EndTxn request of the next
+// transaction in which COUNT writes final counts.
 func (w *world) endsPublication() func(f *frame) bool {
 	wrote := false
 	return func(f *frame) bool {

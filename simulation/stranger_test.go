@@ -8,14 +8,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// stranger is a program that writes into topics that are not its own, in a
-// transaction.
+// stranger is an unrelated program that writes into the counter's topics. It writes all its
+// records in one transaction.
 type stranger struct {
 	w  *world
 	cl *kgo.Client
 }
 
-// strangerValue begins each value that a stranger writes. Such a value is not a like,
+// strangerValue is the prefix of each value that a stranger writes. Such a value is not a like,
 // because it has a control character.
 const strangerValue = "stranger\n"
 
@@ -26,7 +26,7 @@ func (w *world) newStranger(name string, patience time.Duration) *stranger {
 	s := &stranger{w: w, cl: w.client(kgo.ClientID("stranger"), kgo.TransactionalID(name), kgo.TransactionTimeout(patience),
 		kgo.RecordPartitioner(kgo.ManualPartitioner()))}
 	if err := s.cl.BeginTransaction(); err != nil {
-		panic(err) // the client is new, and so in no transaction
+		panic(err) // cannot happen: a new client has no open transaction
 	}
 	return s
 }
@@ -37,7 +37,7 @@ func (s *stranger) write(records ...*kgo.Record) error {
 	return s.cl.ProduceSync(ctx, records...).FirstErr()
 }
 
-// end ends the transaction, and the stranger leaves.
+// end commits or aborts the transaction, and closes the stranger's client.
 func (s *stranger) end(commit bool) {
 	defer s.cl.Close()
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)

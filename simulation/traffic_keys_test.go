@@ -8,20 +8,20 @@ import (
 	"time"
 )
 
-// keyedLike is a like with an idempotency key, and what the client that sends it knows.
+// keyedLike is a like with an idempotency key, as seen by the client that sends it.
 type keyedLike struct {
 	video       string
 	n           int64     // 1, or −1 for a like taken back
 	answered    bool      // whether the client got a 200
-	first, last time.Time // when the first attempt began, and the last one ended
+	first, last time.Time // when the first attempt began, and when the last attempt ended
 }
 
-// insistFor bounds how long a client sends a like again. It is well within the
-// time for which keys are remembered.
+// insistFor is how long a client keeps retrying a like. This time is well within the
+// time for which processors remember idempotency keys.
 const insistFor = 5 * time.Minute
 
 // insist sends a like with a key again and again, until the client gets a 200.
-// The argument lost is how many 200 responses get lost before one reaches the client.
+// The last argument is the number of 200 responses that get lost before one reaches the client.
 func (c *crowd) insist(video string, n int64, lost int) {
 	c.mu.Lock()
 	l := &keyedLike{video: video, n: n, first: time.Now()}
@@ -61,11 +61,12 @@ func (c *crowd) insist(video string, n int64, lost int) {
 // staleMetadata is how long a producer may go without noticing a new partition.
 const staleMetadata = 15 * time.Second
 
-// addKeyed adds each like with a key to the map acked if it was answered 200, and to the
-// map unknown otherwise. However often a like was sent, it counts at most once. But if
-// the ingestion topic got another partition, or lost records, while the like was
-// sent, its key may be forgotten. Then the like may count twice, so it is added to the map
-// unknown once more. The caller holds mu.
+// addKeyed adds each like that has a key to one of the two maps. It uses the first map if the API
+// answered the like with 200, and the second map if the like's outcome is unknown. A like is normally
+// added only once, because it counts at most once, however often it was sent. But processors may
+// forget the key if the ingestion topic gained a partition or lost records while the like was being
+// sent. The like may then count one more time, so addKeyed adds it to the second map for each such
+// event. The caller holds mu.
 func (c *crowd) addKeyed(acked, unknown map[string]likesSent) {
 	add := func(to map[string]likesSent, l *keyedLike) {
 		sent := to[l.video]
@@ -90,8 +91,8 @@ func (c *crowd) addKeyed(acked, unknown map[string]likesSent) {
 	}
 }
 
-// forgetKeys notes that from now on, the records of all earlier likes with keys may be
-// missing.
+// forgetKeys notes that Kafka may have lost the records of the likes sent so far. Processors
+// may therefore no longer know the idempotency keys of those likes.
 func (c *crowd) forgetKeys() {
 	c.mu.Lock()
 	defer c.mu.Unlock()

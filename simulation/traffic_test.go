@@ -16,11 +16,11 @@ import (
 	"distributed-counter/functions/api"
 )
 
-// crowd sends likes, through the API and by a plain producer. It records which
-// were acknowledged.
+// crowd sends likes, both through the API and with a plain Kafka producer. It keeps track of
+// which likes were acknowledged.
 type crowd struct {
 	w     *world
-	wires [2]*wire // the API's and the plain producer's
+	wires [2]*wire // one wire for the API, and one for the plain producer
 	api   *api.API
 	plain *kgo.Client
 	busy  sync.WaitGroup
@@ -31,11 +31,11 @@ type crowd struct {
 	keyed   []*keyedLike
 	grown   []time.Time // when the ingestion topic got another partition, or lost records with keys
 	bad     int         // acknowledged records that are not likes
-	anyone  bool        // whether likes also come from other senders; the crowd does not record those
+	anyone  bool        // whether likes also come from other senders; the crowd does not track such likes
 	last    time.Time   // when the last attempt to send a like ended
 }
 
-// likesSent is a number of likes of a video, and of likes taken back.
+// likesSent holds the number of likes and the number of unlikes of a video.
 type likesSent struct{ likes, unlikes uint64 }
 
 // deadline is how long the API tries to send a like.
@@ -44,7 +44,8 @@ const deadline = 800 * time.Millisecond
 func (c *crowd) begin(w *world) {
 	c.w, c.acked, c.unknown = w, make(map[string]likesSent), make(map[string]likesSent)
 	for i := range c.wires {
-		c.wires[i] = w.newWireWith(min(w.plan.latency, deadline/4)) // otherwise hardly a like would be acknowledged
+		// The latency is capped. With a higher latency, few likes would be acknowledged before the deadline.
+		c.wires[i] = w.newWireWith(min(w.plan.latency, deadline/4))
 	}
 	var err error
 	if c.api, err = api.New(api.Config{Brokers: w.cluster.ListenAddrs(), Topic: w.topics.Ingestion, Deadline: deadline,
@@ -84,12 +85,12 @@ func (c *crowd) post(video string) int {
 	return answer.Code
 }
 
-// put sends one like by the plain producer, with a chosen event time.
+// put uses the plain producer to send one like with the given event time.
 func (c *crowd) put(partition int32, video string, at time.Time) {
 	c.putLikes(partition, video, at, 1)
 }
 
-// putLikes sends n likes in one record or, if n is negative, takes −n back.
+// putLikes sends one record that stands for n likes. If n is negative, the record stands for −n unlikes.
 func (c *crowd) putLikes(partition int32, video string, at time.Time, n int64) {
 	r := &kgo.Record{Partition: partition, Value: []byte(video), Timestamp: at}
 	if n != 1 {
@@ -99,9 +100,9 @@ func (c *crowd) putLikes(partition int32, video string, at time.Time, n int64) {
 	c.account(video, n, err == nil)
 }
 
-// produce sends a record, and gives up after four seconds. A context sets this limit,
-// because the client's own limit begins at the timestamp of the record, which may
-// be old.
+// produce sends a record, and gives up after four seconds. It uses a context for this limit.
+// The client's own delivery timeout would not do: that timeout is measured from the record's
+// timestamp, and the timestamp may be old.
 func (c *crowd) produce(r *kgo.Record) error {
 	ctx, cancel := context.WithTimeout(context.Background(), 4*time.Second)
 	defer cancel()
@@ -137,15 +138,15 @@ func (c *crowd) account(video string, n int64, acked bool) {
 	c.last = time.Now()
 }
 
-// liked reports whether there was a like within the last d.
+// liked reports whether the crowd's last attempt to send a like ended less than the duration d ago.
 func (w *world) liked(d time.Duration) bool {
 	w.crowd.mu.Lock()
 	defer w.crowd.mu.Unlock()
 	return time.Since(w.crowd.last) < d
 }
 
-// invalidValues returns values that are not likes. Each map key is a part of the reason in
-// that value's dead letter.
+// invalidValues returns record values that are not likes. The map key of each value is a text that
+// must appear in the reason of the value's dead letter.
 func invalidValues() map[string][]byte {
 	return map[string][]byte{
 		"not UTF-8":         []byte("caf\xe9"),
@@ -155,7 +156,7 @@ func invalidValues() map[string][]byte {
 	}
 }
 
-// likePattern is how the crowd sends likes for a while.
+// likePattern describes how often the crowd sends likes, and what kinds of record it sends.
 type likePattern struct {
 	every time.Duration
 	burst int

@@ -10,15 +10,15 @@ import (
 	"distributed-counter/gateway/socketio/sockettest"
 )
 
-// viewer watches videos through any gateway that runs, as behind a load balancer.
-// It records every event.
+// viewer watches videos. It connects to any running gateway, as if the gateways were behind a
+// load balancer. It records every event that it receives.
 type viewer struct {
 	w      *world
 	name   string
 	rng    random
 	wander bool // whether it changes its rooms, pauses and disconnects now and then
 
-	mu     sync.Mutex // guards visits, and what is in them
+	mu     sync.Mutex // guards the slice visits and the fields of each visit
 	visits []*visit
 }
 
@@ -103,8 +103,8 @@ func (v *viewer) visit(ctx context.Context, l *gatewayLife) {
 	one.ended = time.Now()
 }
 
-// behave registers rooms. If the viewer wanders, it also changes its rooms, pauses and
-// disconnects.
+// behave registers the viewer's rooms. If v.wander is set, the viewer then changes its rooms,
+// pauses or disconnects at random intervals.
 func (v *viewer) behave(ctx context.Context, one *visit) {
 	v.register(one)
 	for v.wander && sleep(ctx, v.rng.around(8*time.Second)) {
@@ -119,8 +119,8 @@ func (v *viewer) behave(ctx context.Context, one *visit) {
 	}
 }
 
-// register sends the list of the viewer's rooms: a random half of the videos if it
-// wanders, all of them otherwise.
+// register sends the list of the viewer's rooms to the gateway. If v.wander is set, the list
+// has a random half of the videos. Otherwise it has all videos.
 func (v *viewer) register(one *visit) {
 	wanted := make(map[string]bool)
 	list := []string{}
@@ -150,7 +150,7 @@ func (v *viewer) register(one *visit) {
 	_ = one.client.Emit("register_room", map[string]any{"rooms": list}) // a failure also ends [viewer.listen]
 }
 
-// pause lets the viewer read nothing for a while.
+// pause makes the viewer stop reading for the duration d.
 func (v *viewer) pause(one *visit, d time.Duration) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -180,7 +180,7 @@ func (v *viewer) listen(one *visit) {
 		if !is {
 			continue
 		}
-		if payload, is := strings.CutPrefix(event, `["feed_state",`); is { // every viewer gets it, whatever its rooms
+		if payload, is := strings.CutPrefix(event, `["feed_state",`); is { // this event does not depend on rooms
 			v.mu.Lock()
 			one.states = append(one.states, received{time.Now(), strings.TrimSuffix(payload, "]")})
 			v.mu.Unlock()

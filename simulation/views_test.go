@@ -10,7 +10,7 @@ import (
 // upToDate bounds how far a viewer may lag behind a reader of committed records (I7).
 const upToDate = 2 * time.Second
 
-// finalsRecalled is how far back a gateway reads final counts when it starts.
+// finalsRecalled is how far into the past a starting gateway reads final counts.
 // finalsEach is how long after a window's end a gateway must still deliver its final count,
 // even if newer windows have closed. Both are numbers of panes.
 const (
@@ -18,7 +18,7 @@ const (
 	finalsEach     = 10
 )
 
-// series holds all counts of one kind for one video, in the order of their topic.
+// series holds all counts of one kind for one video, in the order in which they appear in their topic.
 type series struct {
 	values  []seriesValue
 	offsets map[string][]int // indexes in values, by content
@@ -46,7 +46,7 @@ func (j *judge) allSeries() map[seriesName]*series {
 					break
 				}
 				if r.settled.After(visible) {
-					visible = r.settled // a reader gets it after all earlier records
+					visible = r.settled // a record is visible only once all earlier records are settled
 				}
 				if r.outcome != committed {
 					continue
@@ -69,8 +69,8 @@ func (j *judge) allSeries() map[seriesName]*series {
 	return all
 }
 
-// finalWords returns the content of a final count, from a record or an event,
-// and the end of its window.
+// finalWords parses a final count, given as the JSON of a Kafka record or of a viewer's event.
+// It returns the count's content as a text that can be compared, and the end of the count's window.
 func finalWords(b []byte) (string, time.Time) {
 	var f struct {
 		finalRecord
@@ -82,8 +82,8 @@ func finalWords(b []byte) (string, time.Time) {
 	return fmt.Sprint(f.Type, " ", f.Video+f.ID, " ", f.Count, f.Start, f.End, f.Late, f.Total, f.Unlikes), f.End
 }
 
-// views checks I7: a viewer gets the counts of the videos that it watches. They must equal
-// the records in the topics, and come in the same order and in time.
+// views checks the invariant I7: a viewer gets the counts of the videos that it watches. These counts
+// must equal the records in the topics. They must arrive in the order of those records, and in time.
 func (j *judge) views() {
 	allSeries := j.allSeries()
 	for _, g := range j.w.gateways {
@@ -117,14 +117,14 @@ type visitJudge struct {
 	bad       []trouble                // the troubles of the gateway and of the viewer, by start time
 }
 
-// arrival is when a viewer got the value at an index of a series.
+// arrival holds the time at which a viewer got a value, and the index of that value in its series.
 type arrival struct {
 	at    time.Time
 	index int
 }
 
-// checkOrder checks that each event is a value of a watched video, and that
-// none comes after a newer one.
+// checkOrder checks that each event carries a committed value of a video that the viewer watches.
+// It also checks that no value arrives after a newer value of the same series.
 func (r *visitJudge) checkOrder() {
 	for _, h := range r.one.received {
 		name, what := parseHeard(h.text)
@@ -174,8 +174,9 @@ func (r *visitJudge) watches(video string, at time.Time) bool {
 	})
 }
 
-// checkComplete checks that the viewer got each value, or a newer one, in time. For a recent
-// window whose final count came while the viewer was connected, a newer value is not enough.
+// checkComplete checks that the viewer got each value, or a newer one, in time. The check is stricter
+// for a final count that was published while the viewer was watching. If the count's window ended
+// recently (see finalsEach), the viewer must get this very count, and a newer one is not enough.
 func (r *visitJudge) checkComplete() {
 	r.one.life.mu.Lock()
 	ready := r.one.life.ready
@@ -195,7 +196,7 @@ func (r *visitJudge) checkComplete() {
 
 func (r *visitJudge) checkRoom(s stay, name seriesName, l *series, ready time.Time) {
 	received := r.last[name]
-	watching := s.from // at this time, the viewer gets the counts that are known already
+	watching := s.from // on entering the room, the viewer gets the counts that the gateway already has
 	if ready.After(watching) {
 		watching = ready
 	}
@@ -222,7 +223,7 @@ func (r *visitJudge) checkRoom(s stay, name seriesName, l *series, ready time.Ti
 		}
 		r.j.w.counters.add("values that viewers got in time")
 		if !value.visible.After(there) || due.After(value.end.Add(finalsEach*r.j.w.plan.pane)) {
-			continue // this includes running counts, which have no end
+			continue // a newer value is enough; running counts always get here, because their end is zero
 		}
 		if received[0].index != i {
 			r.j.addViolation("I7: %s never got %s of %q, but a newer one: %s", r.visit, name.event, name.video, value.what)
@@ -232,7 +233,8 @@ func (r *visitJudge) checkRoom(s stay, name seriesName, l *series, ready time.Ti
 	}
 }
 
-// leftAt returns when the viewer left the room or disconnected, or zero.
+// leftAt returns the time at which the viewer left the room or disconnected. It returns the zero
+// time if the viewer is still in the room.
 func (r *visitJudge) leftAt(s stay) time.Time {
 	if s.to.IsZero() || !r.one.ended.IsZero() && r.one.ended.Before(s.to) {
 		return r.one.ended

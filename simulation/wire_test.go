@@ -16,20 +16,20 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// wire is the network between one process and the broker. Each of its
-// connections goes through two pumps that move one Kafka frame at a time. So
-// anything can go wrong at each request and each response, and data that a
-// process wrote before it gave up is still delivered, as on a real network.
+// wire is the network between one process and the broker. Each of its connections goes
+// through two pumps: goroutines that forward one Kafka frame at a time, one for each
+// direction. A fault can therefore strike at any request or response. As on a real network,
+// a frame is still delivered if its sender closes the connection after writing it.
 type wire struct {
 	net       *kfake.VirtualNetwork
 	mutate    func(f *frame)               // changes requests in flight; for mutation tests
 	spoil     func(response []byte)        // changes responses in flight; may be nil
-	transfer  func(f *frame) time.Duration // how long a frame takes because of its size
-	distance  func() time.Duration         // how long bytes are under way, see nearLatency; may be nil
+	transfer  func(f *frame) time.Duration // returns how long it takes to send a frame of f's size
+	distance  func() time.Duration         // returns the travel time of bytes (see nearLatency); may be nil
 	throttled atomic.Bool                  // the broker asks producers to pause
 
 	mu       sync.Mutex    // guards the rest
-	down     error         // error of new connections; nil if they work
+	down     error         // the error that dial returns; nil while new connections are possible
 	resumed  chan struct{} // closed when the wire stops hanging; nil while it does not hang
 	delay    func(f *frame) time.Duration
 	usual    func(f *frame) time.Duration // the value of the field delay while the wire is not slowed down
@@ -45,7 +45,7 @@ type frame struct {
 	key, version int16
 	corr         int32
 	client       string // client id
-	raw          []byte // all of it, with its length in front
+	raw          []byte // the whole frame, including the length at its start
 	w            *wire
 }
 
@@ -69,13 +69,13 @@ func (f *frame) replace(req kmsg.Request) {
 	f.raw = kmsg.NewRequestFormatter(kmsg.FormatterClientID(f.client)).AppendRequest(nil, req, f.corr)
 }
 
-// from reports whether the client is a certain part of a processor, such as "count" or
-// "partition", or the API ("api").
+// from reports whether the frame comes from the named part of the system. The name is "api" for
+// the API, or the name of a part of a processor, such as "count" or "partition".
 func (f *frame) from(part string) bool { return strings.HasSuffix(f.client, "-"+part) }
 
-// trigger waits for a request, and fires once. Then the connection is cut. If the field
-// stays is true, the connection is kept, and the request is delivered as soon as the
-// wire does not hang.
+// trigger waits for a matching request, and then fires once. By default, the request's connection
+// is cut afterwards. If trigger.stays is true, the connection stays open and the request is still
+// delivered. If the wire hangs, that delivery waits until the wire resumes.
 type trigger struct {
 	match func(f *frame) bool // called for each request, in order
 	after bool                // fire at the response, after the broker has handled the request
@@ -86,7 +86,7 @@ type trigger struct {
 // link is one connection.
 type link struct {
 	w         *wire
-	near, far net.Conn // towards the process, towards the broker
+	near, far net.Conn // near leads to the process, and far leads to the broker
 	once      sync.Once
 	produces  sync.Map // versions of the Produce requests that wait for a response, by correlation id
 
@@ -113,8 +113,9 @@ func (w *wire) dial(ctx context.Context, network, address string) (net.Conn, err
 	down, resumed := w.down, w.resumed
 	w.mu.Unlock()
 	if down != nil {
-		// The same pause as in settings.LoopbackDialer. Without it, a client that
-		// tries again at once would do so forever, because fake time would stand still.
+		// Pause before failing, as settings.LoopbackDialer does. Fake time advances only while all
+		// goroutines wait. Without the pause, a client that retries at once would stop time, and so
+		// it would retry forever.
 		if !sleep(ctx, 20*time.Millisecond) {
 			return nil, ctx.Err()
 		}
@@ -160,7 +161,7 @@ type conn struct {
 
 func (c *conn) RemoteAddr() net.Addr { return c.remote }
 
-// pump moves frames until one side is closed. A frame that was read is
+// pump forwards frames in one direction until either connection is closed. A frame that was read is
 // delivered even if its sender has closed the connection.
 func (l *link) pump(from, to net.Conn, step func(f *frame) bool) {
 	defer l.w.pumping.Done()
@@ -237,7 +238,7 @@ func (l *link) ask(f *frame) bool {
 	return true
 }
 
-// answer handles a response, for which a trigger may wait. It returns false to end
+// answer handles a response, and fires the trigger that waits for it, if any. It returns false to end
 // the connection.
 func (l *link) answer(f *frame) bool {
 	corr := int32(binary.BigEndian.Uint32(f.raw[4:]))
@@ -316,7 +317,7 @@ func (w *wire) resume() {
 	}
 }
 
-// slow delays each frame by what f returns. If f is nil, the wire returns to its usual delay.
+// slow delays each frame by the duration that f returns. A nil f restores the wire's usual delay.
 func (w *wire) slow(f func(*frame) time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

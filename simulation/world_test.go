@@ -21,8 +21,8 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// world is everything in a synctest bubble: broker, network, processors,
-// gateways, crowd and viewers.
+// world is one simulated system, which runs in a bubble of testing/synctest. It consists of the
+// broker, the network, processors, gateways, the crowd that sends likes, and viewers.
 type world struct {
 	plan       plan
 	began      time.Time
@@ -42,18 +42,18 @@ type world struct {
 	ownClock   bool                // processors use their own clock, not the broker's; for mutation tests
 	unbounded  bool                // processors have no limit for the memory of videos; for mutation tests
 	verbose    func(string)
-	calm       time.Time      // windows that end after it must be final in time; zero if that is not checked
-	finals     map[span]count // final counts, once judged
+	calm       time.Time      // windows that end after this time must be final promptly; zero turns the check off
+	finals     map[span]count // the final counts; set by the judge
 
 	rebuilt  bool  // an administrator has made processors rebuild a topic; see interference.rebuilds
-	lostSums bool  // the repartition topic was deleted, or has lost its end
+	lostSums bool  // the repartition topic was deleted, or has lost its newest records
 	forgot   bool  // records with idempotency keys may be deleted or lost
 	copied   bool  // the topics are copies, and processors must refuse them
-	logStart int64 // first offset of repartition partition 0 at the end
+	logStart int64 // the log start offset of repartition partition 0 when the world ends
 
 	crowd     crowd
 	healed    atomic.Bool               // the faults have ended: the group sends no false assignments, and nothing is scarce
-	calmSince atomic.Pointer[time.Time] // since when all processors must be ready; nil if they need not be
+	calmSince atomic.Pointer[time.Time] // all processors must be ready from this time on; nil turns the check off
 
 	gateways      []*gatewayHost
 	viewers       []*viewer
@@ -83,7 +83,8 @@ func newWorld(p plan) *world {
 		PartRecords: p.chunkRecords, Standbys: p.standbys,
 	}
 	if !w.losesChangelog() {
-		w.cfg.KeepSums = p.pane // so that tasks often begin at an offset before which all records are deleted
+		// Sums are deleted early, so that a task often finds no record before the offset at which it begins.
+		w.cfg.KeepSums = p.pane
 	}
 	if p.skew != 0 || p.hostSkew != 0 {
 		w.counters.add("worlds with a wrong clock")
@@ -98,7 +99,7 @@ func newWorld(p plan) *world {
 	return w
 }
 
-// close ends everything and waits: no goroutine may outlive the bubble.
+// close stops all parts of the world and waits for them, because no goroutine may outlive the synctest bubble.
 func (w *world) close() {
 	if w.stopViewers != nil {
 		w.stopViewers()
@@ -131,7 +132,7 @@ func (w *world) close() {
 
 func (w *world) newWire() *wire { return w.newWireWith(w.plan.latency) }
 
-// newWireWith returns a wire that delays each message by at most latency.
+// newWireWith returns a wire that delays each message by a random time, up to the given latency.
 func (w *world) newWireWith(latency time.Duration) *wire {
 	wire := &wire{net: &w.net, transfer: w.transferTime, links: make(map[*link]bool)}
 	w.mu.Lock()
@@ -170,12 +171,12 @@ type random struct{ *rand.Rand }
 func (c random) N(d time.Duration) time.Duration { return time.Duration(c.Int64N(int64(d) + 1)) }
 func (c random) oneIn(n int) bool                { return c.IntN(n) == 0 }
 
-// around returns a random duration, d on average and at most twice d.
+// around returns a random duration between 0 and 2*d, so the average is d.
 func (c random) around(d time.Duration) time.Duration { return c.N(2 * d) }
 
 func pick[T any](c random, of []T) T { return of[c.IntN(len(of))] }
 
-// note adds a line to the story.
+// note adds a line to the story, which is the log of everything that happens in the world.
 func (w *world) note(format string, args ...any) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -203,8 +204,8 @@ func (w *world) client(opts ...kgo.Opt) *kgo.Client {
 	return cl
 }
 
-// counters count what happened in a world, so that a test can check that each
-// kind of event happened.
+// counters holds the number of events of each kind in a world, so that a test can check that
+// every kind occurred.
 type counters struct {
 	mu sync.Mutex // guards n
 	n  map[string]int
@@ -221,15 +222,15 @@ func (t *counters) addN(what string, n int) {
 	t.n[what] += n
 }
 
-// logger returns a logger that adds a process's lines to the story, and counts them. It
-// also counts certain events that the lines report, such as a takeover by a standby.
+// logger returns a logger that adds the log lines of a process to the story, and counts the lines.
+// The logger also counts certain events that the lines report, such as a takeover by a standby.
 func (w *world) logger(name string) *slog.Logger { return slog.New(&logs{w: w, name: name}) }
 
 type logs struct {
 	w     *world
 	name  string
 	attrs []slog.Attr
-	again time.Time // when the logger's task last began again; only that task uses it
+	again time.Time // when the logger's task last began again; only that task uses this field
 }
 
 func (l *logs) Enabled(context.Context, slog.Level) bool { return true }

@@ -1,10 +1,10 @@
-// Command standalone runs everything in one process with nothing else
-// installed: the API, a processor, the gateway with the page, and an embedded
-// Kafka broker. `make run` starts it.
+// Command standalone runs the whole system in one process: the API, a processor, the
+// gateway with its web page, and an embedded Kafka broker. It needs no other software.
+// `make run` starts it.
 //
 // It prints the address of the page and a command that sends a like. It shows the
-// counts, as a table on a terminal and as log lines elsewhere. Package stack runs
-// the parts.
+// counts as a table if its output is a terminal, and as log lines otherwise. Package
+// stack starts and stops the parts of the system.
 //
 // On Windows, the broker keeps its data in memory, so each start counts from zero.
 package main
@@ -22,7 +22,7 @@ import (
 	"distributed-counter/standalone/stack"
 )
 
-// windowsMemoryBytes bounds the records that the broker takes on Windows.
+// windowsMemoryBytes is the total size of the records that the broker accepts on Windows.
 const windowsMemoryBytes = 256 << 20
 
 func main() {
@@ -39,8 +39,9 @@ func main() {
 func run(ctx context.Context, p *process.Process) error {
 	s := p.Settings
 	cfg := stack.Config{Process: p, Show: func(ctx context.Context, at stack.Place) error {
-		// Read all counts that are written from now on. Windows that were already due at this
-		// start may be published before the stack is ready, and would otherwise be missed.
+		// Show all counts that are written from now on, not only those written after at.Ready.
+		// If a window was already due when the program started, its counts may be published
+		// before at.Ready, and they must be shown, too.
 		from := show.Source{Brokers: at.Kafka, From: show.Since(time.Now())}
 		p.Log.Info("starting", "kafka", at.Kafka, "api", at.API, "data", s.DataDir)
 		select {

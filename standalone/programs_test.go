@@ -56,8 +56,8 @@ func program(t *testing.T, name string, environ ...string) *exec.Cmd {
 	return cmd
 }
 
-// -h prints the settings, a mistyped argument is an error, and neither starts the
-// program.
+// The flag -h prints the settings, and a mistyped argument is an error. In both cases,
+// the program exits without starting its work.
 func TestArgumentsStartNothing(t *testing.T) {
 	for _, name := range programs {
 		for argument, want := range map[string]string{"-h": "COUNTER_DATA_DIR", "--help": "COUNTER_DATA_DIR", "strat": `unknown argument "strat"`} {
@@ -76,8 +76,8 @@ func TestArgumentsStartNothing(t *testing.T) {
 	}
 }
 
-// run starts a program on free ports, with the brokers of a cluster, and returns
-// its command and the URL of its metrics. The program ends with the test.
+// run starts a program that listens on free ports and uses the brokers of the given cluster. It
+// returns the program's command and the URL of its metrics. The program is killed when the test ends.
 func run(t *testing.T, name string, cluster *kfake.Cluster, environ ...string) (cmd *exec.Cmd, url string) {
 	t.Helper()
 	cmd = program(t, name, append([]string{"COUNTER_LOG_FORMAT=json", "COUNTER_ADMIN_ADDR=127.0.0.1:0", "COUNTER_API_ADDR=127.0.0.1:0",
@@ -129,11 +129,11 @@ func await(t *testing.T, url, want string) []byte {
 	return text
 }
 
-// On a full disk a processor starts and waits, so that a supervisor does not restart
-// it again and again. With its state in memory, a processor counts even then.
-// Standalone prints one line, and exits.
+// If the disk is full, a processor starts and waits instead of exiting, so that a supervisor does
+// not restart it again and again. A processor that keeps its state in memory works even on a full
+// disk. The program standalone, in contrast, prints one line and exits.
 func TestStartOnFullDisk(t *testing.T) {
-	const reserve = 1 << 20 // MiB, more than the disk has
+	const reserve = 1 << 20 // in MiB; more than the free space, so the disk counts as full
 	if free, err := disk.Free(t.TempDir()); err != nil {
 		t.Skip("the disk of temporary files cannot be measured:", err)
 	} else if free >= reserve<<20 {

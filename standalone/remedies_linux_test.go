@@ -12,7 +12,7 @@ import (
 func TestRemedyForALowPort(t *testing.T) {
 	t.Parallel()
 	runtime.LockOSThread() // the thread ends with the test, so changes to the thread affect no other test
-	// In a network of its own, no port is in use, and ports below 1024 need a privilege.
+	// The thread gets a new network namespace. There, no port is in use, and ports below 1024 need a privilege.
 	if err := unix.Unshare(unix.CLONE_NEWNET); errors.Is(err, unix.EPERM) {
 		t.Skip("only root may create a network")
 	} else if err != nil {

@@ -59,7 +59,7 @@ func (f *fleet) command(name string, environ ...string) *exec.Cmd {
 	return program(f.T, name, slices.Concat(f.environ, environ)...)
 }
 
-// start starts a command. It runs until stop is called, or the test ends.
+// start starts a command, which runs until the returned function is called or the test ends.
 func (f *fleet) start(cmd *exec.Cmd) (stop func()) {
 	f.Helper()
 	cmd.Stderr = f.Output()
@@ -76,7 +76,7 @@ func (f *fleet) start(cmd *exec.Cmd) (stop func()) {
 	return stop
 }
 
-// refuses checks that a command fails, and prints a remedy.
+// refuses checks that a command fails and that its output contains the given remedy.
 func (f *fleet) refuses(cmd *exec.Cmd, remedy string) {
 	f.Helper()
 	if out, err := cmd.CombinedOutput(); err == nil || !strings.Contains(string(out), remedy) {
@@ -84,9 +84,9 @@ func (f *fleet) refuses(cmd *exec.Cmd, remedy string) {
 	}
 }
 
-// ask repeats a request until the answer contains a text. It connects from the calling
-// goroutine, which may be in a network of its own. A request always has the same
-// idempotency key, so a like counts once, however often it is sent.
+// ask repeats a request until the answer contains the wanted text. It connects from the calling
+// goroutine, because that goroutine's thread may have its own network namespace. Every attempt
+// has the same idempotency key, so a like counts once, however often it is sent.
 func (f *fleet) ask(addr, request, key, want string) {
 	f.Helper()
 	once := func() string {
@@ -136,7 +136,8 @@ func (f *fleet) build(name, source string, flags ...string) string {
 	return name
 }
 
-// The API that is built for Lambda cannot run as a server. Built without the tag, it takes likes.
+// The API cannot run as a server if it is built for Lambda, with the tag lambda.norpc. Built
+// without that tag, it takes likes.
 func TestRemedyForTheLambdaBuild(t *testing.T) {
 	t.Parallel()
 	f := newFleetWithKafka(t)
@@ -148,8 +149,8 @@ func TestRemedyForTheLambdaBuild(t *testing.T) {
 	f.recount(1)
 }
 
-// A health check cannot find a program whose port the system has chosen. With the address that the
-// program serves, it succeeds.
+// A health check cannot find a program if COUNTER_ADMIN_ADDR leaves the choice of the port to the
+// system. The check succeeds when it is given the address on which the program listens.
 func TestRemedyForAHealthcheck(t *testing.T) {
 	t.Parallel()
 	f := newFleet(t)
@@ -170,7 +171,7 @@ func TestRemedyForAHealthcheck(t *testing.T) {
 }
 
 // A later version has written the changelog in a format that this version cannot read. After a
-// downgrade, likes wait. When the later version is started again, it counts them.
+// downgrade, new likes wait in Kafka. When the later version is started again, it counts them.
 func TestRemedyForALaterVersion(t *testing.T) {
 	t.Parallel()
 	f := newFleetWithKafka(t)
@@ -191,7 +192,8 @@ func TestRemedyForALaterVersion(t *testing.T) {
 	f.recount(3)
 }
 
-// laterFormat returns an overlay for go build that raises the version of a video's record.
+// laterFormat returns a file for "go build -overlay". The overlay raises the format version of a
+// video's record.
 func laterFormat(t *testing.T) (overlay string) {
 	const source, constant = "../processor/window/video.go", "const videoVersion = "
 	code, err := os.ReadFile(source)

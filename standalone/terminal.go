@@ -19,8 +19,8 @@ import (
 	"distributed-counter/standalone/stack"
 )
 
-// terminal shows the counts as a table, with the newest log lines below it. At the
-// end, the last counts and the log lines stay on the terminal.
+// terminal shows the counts as a table, with the newest log lines below it. When the
+// program ends, the last counts and the log lines stay on the screen.
 type terminal struct {
 	tail *show.Tail // nil if standard error is not a terminal
 }
@@ -101,8 +101,8 @@ func page(p stack.Place) string {
 // and port.
 func metrics(p stack.Place) string { return "http://" + p.Admin + "/metrics" }
 
-// curl returns a command that sends a like. Any text can be a video id, and a short
-// id fits on a narrow terminal.
+// curl returns a command that sends a like. Any text can be a video id, so the command
+// uses the short id "cat", which fits on a narrow terminal.
 func curl(s settings.Settings, p stack.Place) string {
 	_, port, _ := net.SplitHostPort(p.API)
 	stage := ""

@@ -1,6 +1,6 @@
 import { defineConfig } from 'vite'
 
-// The client as one file, which the gateway serves as /like-counter.js beside the page.
+// Builds the client as one file, which the gateway serves as /like-counter.js beside the page.
 export default defineConfig({
   publicDir: false,
   build: {

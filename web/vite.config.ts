@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import react from '@vitejs/plugin-react'
 import { defineConfig, type Plugin } from 'vite'
 
-// The gateway of `make run`; for another one: GATEWAY=http://host:8000 make start-web
+// The default is the gateway that `make run` starts. To use another gateway: GATEWAY=http://host:8000 make start-web
 const gateway = process.env['GATEWAY'] ?? 'http://localhost:8000'
 
 /** Adds the licenses of all third-party packages in the page, as licences.txt. */
@@ -42,8 +42,8 @@ export default defineConfig({
     assetsInlineLimit: 0,
     reportCompressedSize: true,
   },
-  // The development server forwards to the gateway: one origin for everything but the API, whose
-  // address is in config.json.
+  // The development server forwards these paths to the gateway, so that the page uses one origin for everything
+  // except the API. The API's address is in config.json.
   server: {
     proxy: {
       '/socket.io': { target: gateway, ws: true },

@@ -1,6 +1,6 @@
 import { defineConfig } from 'vitest/config'
 
-// Chromium against the real gateway, API and processor. Tests mostly wait for windows to
+// These tests run Chromium against the real gateway, API and processor. They mostly wait for windows to
 // pass, so two files run at a time, with three concurrent tests in each. Each test has its own API and gateway.
 export default defineConfig({
   test: {

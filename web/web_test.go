@@ -20,8 +20,8 @@ func read(t *testing.T, name string) string {
 	return string(text)
 }
 
-// Everything that the list and the page of a video load is there, and nothing comes
-// from another host.
+// The list and the page of a video refer only to files that are part of the built page.
+// They load nothing from another host.
 func TestPageIsWhole(t *testing.T) {
 	for page, root := range map[string]string{"index.html": "./", "v/index.html": "../"} {
 		text := read(t, page)
@@ -40,7 +40,7 @@ func TestPageIsWhole(t *testing.T) {
 	}
 }
 
-// The scripts are under 110 KiB as sent, compressed.
+// The scripts take less than 110 KiB when they are compressed for sending.
 func TestScriptIsSmall(t *testing.T) {
 	const most = 110 << 10
 	var sent bytes.Buffer

@@ -7,7 +7,7 @@ on:
 permissions: {contents: read}
 
 env:
-  # The container's user is not the one who owns the checkout.
+  # The container's user does not own the checkout, so git would refuse to work in it without safe.directory.
   GIT_CONFIG_COUNT: 1
   GIT_CONFIG_KEY_0: safe.directory
   GIT_CONFIG_VALUE_0: "*"

@@ -18,15 +18,15 @@ import (
 	"time"
 )
 
-// environment returns the function's environment, as Lambda and the function's
-// owner set it.
+// environment returns the environment variables that AWS and the function's
+// owner would set for the Lambda function.
 func environment(cfg config, more ...string) []string {
 	return append([]string{
 		"PATH=" + os.Getenv("PATH"), "KAFKA_BROKERS=" + cfg.broker, "VIDEO_EVENTS_INGESTION_TOPIC_NAME=" + topic,
 	}, more...)
 }
 
-// event returns a like as API Gateway passes it to the function.
+// event returns the event that API Gateway passes to the function for one like.
 func event() []byte {
 	text, err := json.Marshal(map[string]any{
 		"resource": "/videos/{video_id}/likes", "path": "/videos/93f98662-8907-4f43-bb4c-280501481046/likes",
@@ -36,12 +36,12 @@ func event() []byte {
 		"body":           "{}", "isBase64Encoded": false,
 	})
 	if err != nil {
-		panic(err) // impossible: only strings, maps and a bool
+		panic(err) // cannot happen: the event holds only strings, maps and a bool
 	}
 	return text
 }
 
-// answered checks a function's answer.
+// answered reads the function's answer from body, and returns an error unless its status is 200.
 func answered(body io.Reader) error {
 	var a struct {
 		StatusCode int    `json:"statusCode"`
@@ -57,7 +57,7 @@ func answered(body io.Reader) error {
 	return nil
 }
 
-// hosted is the Lambda's executable, the bootstrap, together with a minimal server of Lambda's
+// hosted is a contestant that consists of the bootstrap and a minimal server of Lambda's
 // Runtime API (2018-06-01). The server has only the endpoints that the bootstrap needs.
 type hosted struct {
 	*process
@@ -182,7 +182,7 @@ func (p *process) why() error { return fmt.Errorf("the process has ended: %s", p
 
 func (p *process) pid() int { return p.cmd.Process.Pid }
 
-// end asks the process to end. Once the process has ended, or after five seconds, its process group is killed.
+// end sends SIGTERM to the process, waits up to five seconds for it to exit, and then kills its process group.
 func (p *process) end() {
 	_ = p.cmd.Process.Signal(syscall.SIGTERM)
 	select {

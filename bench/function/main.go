@@ -1,11 +1,10 @@
 //go:build unix
 
-// Command function measures the Lambda: the time from the start of its process
-// to the first answered like, the time of each further like, and its memory at
-// rest. For comparison, it measures a plain producer with the same Kafka. It runs the Lambda's
-// executable (the bootstrap) unchanged, and serves Lambda's Runtime API for it. With -emulator,
-// it also runs the bootstrap under SAM's emulator of Lambda. It talks to the bootstrap as AWS
-// does: through environment variables, and events in JSON.
+// Command function measures the Lambda: the time from the start of its process to the first answered
+// like, the time of each further like, and its memory when idle. For comparison, the command measures
+// a plain producer on the same broker. It runs the Lambda's executable (the bootstrap) unchanged, and
+// serves Lambda's Runtime API for it. With -emulator, it also runs the bootstrap under SAM's emulator
+// of Lambda. It talks to the bootstrap as AWS does: through environment variables, and events in JSON.
 //
 // It prints a table, and fails only if it cannot measure.
 package main
@@ -90,7 +89,7 @@ func createTopic(ctx context.Context, broker string) error {
 		return fmt.Errorf("create topic %s: %w", topic, err)
 	}
 	// The first contestant must not wait for the new topic's leaders, nor for a
-	// broker whose JVM still compiles its code.
+	// broker whose JVM is still compiling code. So warm up the broker with some records.
 	for i := range 5000 {
 		r := kgo.StringRecord("before")
 		r.Topic, r.Key = topic, []byte{byte(i)}

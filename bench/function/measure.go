@@ -17,21 +17,22 @@ import (
 // likeWait bounds how long one like may take.
 const likeWait = 30 * time.Second
 
-// contestant takes likes, one at a time.
+// contestant is one of the ways of storing a like that the benchmark compares.
+// It takes one like at a time.
 type contestant interface {
-	// like returns when the like is durable.
+	// like sends one like, and returns when Kafka has stored it.
 	like(ctx context.Context) error
 	// asked returns the time at which the contestant first asked Lambda's Runtime
 	// API for an event, or the zero time if that is unknown.
 	asked() time.Time
 	// pid returns the id of the process whose memory is measured, or 0 for none.
 	pid() int
-	// end ends the contestant and waits for it. It does not stop the API at
-	// -url, which the benchmark did not start.
+	// end stops the contestant and waits until it has stopped. The API at
+	// -url keeps running, because the benchmark did not start that API.
 	end()
 }
 
-// result is a row of the table.
+// result is a row of the table that the benchmark prints.
 type result struct {
 	asked, first []time.Duration // one per start
 	warm         []time.Duration
@@ -40,7 +41,7 @@ type result struct {
 
 // measure starts a contestant several times, and measures how long it takes
 // until the first like is answered. After the last start, it also measures
-// further likes, and the memory.
+// the time of each further like, and the contestant's memory.
 func measure(ctx context.Context, cfg config, begin func(context.Context, config) (contestant, error)) (result, error) {
 	var r result
 	for i := range cfg.starts {
@@ -106,7 +107,7 @@ func memory(pid int) float64 {
 	return float64(kB) * 1024 / 1e6
 }
 
-// String returns the row without the name: medians, high quantiles, and memory.
+// String returns the row without the contestant's name: medians, high quantiles, and memory.
 func (r result) String() string {
 	mb := "–"
 	if r.memory > 0 {
@@ -131,7 +132,7 @@ func (r result) values() []program.Value {
 	}
 }
 
-// quantile formats a quantile of durations in ms, with the given decimals.
+// quantile formats a quantile of durations in ms, with the given number of decimal places.
 func quantile(of []time.Duration, q float64, decimals int) string {
 	if len(of) == 0 {
 		return "–"

@@ -18,7 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// producer sends likes without the function, through a plain Kafka client.
+// producer sends likes without the Lambda function, through a plain Kafka client.
 type producer struct{ client *kgo.Client }
 
 func beginProducer(_ context.Context, cfg config) (contestant, error) {
@@ -81,7 +81,8 @@ func (e *emulated) like(ctx context.Context) error {
 func (e *emulated) asked() time.Time { return time.Time{} }
 
 // pid returns the id of the bootstrap, the emulator's child. Any of the
-// emulator's threads may have started the bootstrap.
+// emulator's threads may have started the bootstrap, so pid searches the
+// children of every thread.
 func (e *emulated) pid() int {
 	threads, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", e.cmd.Process.Pid))
 	if err != nil {

@@ -17,8 +17,8 @@ import (
 	"distributed-counter/bench/program"
 )
 
-// attacker is a process with all hostile clients, so that their own load does
-// not slow the viewers.
+// attacker is the process that runs all hostile clients. It is a separate
+// process, so that the work of these clients does not slow the viewers down.
 type attacker struct {
 	command *exec.Cmd
 	input   io.Closer
@@ -45,7 +45,7 @@ func (a *attacker) stop() (reports []hostile.Report, err error) {
 	if a.command.ProcessState != nil {
 		return nil, nil
 	}
-	_ = a.input.Close() // if the process has ended by itself, Wait returns why
+	_ = a.input.Close() // if the process has ended by itself, Wait returns the reason
 	if err := a.command.Wait(); err != nil {
 		return nil, fmt.Errorf("hostile clients: %w", err)
 	}
@@ -55,8 +55,8 @@ func (a *attacker) stop() (reports []hostile.Report, err error) {
 	return reports, nil
 }
 
-// attack runs in the process that startAttacker starts, until its standard
-// input ends.
+// attack runs the hostile clients until standard input ends, and then prints their
+// reports. It is called in the process that startAttacker starts.
 func attack(ctx context.Context, o options) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()

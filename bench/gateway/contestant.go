@@ -24,7 +24,7 @@ type contestant struct {
 	url   string
 	pid   int
 	ours  *program.Program   // our gateway; nil if the contestant is the reference server
-	take  func(value []byte) // takes a running count; nil if the contestant reads Kafka itself
+	take  func(value []byte) // passes a running count to the contestant; nil if the contestant reads Kafka itself
 	close func() error
 }
 
@@ -65,9 +65,9 @@ func start(ctx context.Context, o options, who string, k *counter) (*contestant,
 
 // startOurs starts the gateway, which reads what the processor writes. With
 // -hostile, the gateway has its default limits, with one exception: all viewers
-// share an address, so the limit per address is raised if they need more.
+// share an address, so the limit per address is raised if there are more viewers than it allows.
 func (c *contestant) startOurs(ctx context.Context, o options, k *counter) error {
-	const share = 1000 // the default
+	const share = 1000 // the gateway's default limit of clients per address
 	perAddress, clients := 0, o.viewers+100
 	if o.hostile {
 		perAddress, clients = max(share, o.viewers), 20*share
@@ -87,23 +87,23 @@ func (c *contestant) startOurs(ctx context.Context, o options, k *counter) error
 	return nil
 }
 
-// startReference starts the reference, which reads records from a pipe.
+// startReference starts the reference server, which reads records from a pipe.
 func (c *contestant) startReference(o options) error {
-	_, port, _ := net.SplitHostPort(c.addr) // from FreeAddr
+	_, port, _ := net.SplitHostPort(c.addr) // cannot fail: the address comes from FreeAddr
 	command := exec.Command("node", filepath.Join(o.reference, "server.mjs"), port)
 	command.Stderr = os.Stderr
 	in, err := command.StdinPipe()
 	if err != nil {
 		return err
 	}
-	// Records wait here if the reference does not read them at once, as they would
-	// in a topic. So a slow server has to handle as many records as a fast one.
-	const most = 1 << 17 // records; more than any run has, at the usual rates
+	// Like a topic, this channel keeps the records until the server reads them. No record
+	// is dropped, so a slow server has to handle as many records as a fast one.
+	const most = 1 << 17 // more records than a run produces at the usual rates
 	lines := make(chan []byte, most)
 	go func() {
 		for line := range lines {
 			if _, err := in.Write(line); err != nil {
-				return // it has ended
+				return // the server has ended
 			}
 		}
 	}()
@@ -113,10 +113,10 @@ func (c *contestant) startReference(o options) error {
 	}
 	c.pid = command.Process.Pid
 	c.close = func() error {
-		// Close the pipe first, since records may still be queued. Writing one to a process that has ended would
+		// Close the pipe first, since records may still be queued. Writing a record to an ended process would
 		// raise SIGPIPE, and end the benchmark.
 		_ = in.Close()
-		_ = command.Process.Signal(syscall.SIGTERM) // it may have ended by itself
+		_ = command.Process.Signal(syscall.SIGTERM) // the server may have ended by itself
 		_ = command.Wait()                          // its exit status does not matter
 		return nil
 	}

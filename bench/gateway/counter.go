@@ -20,8 +20,8 @@ import (
 // partitions is the number of partitions of the ingestion topic and of the repartition topic.
 const partitions = 3
 
-// counter is the processor that counts the likes of one run, and so feeds the
-// contestant. Each run has its own topics.
+// counter is the processor that counts the likes of one run. The contestant sends
+// the resulting counts to the viewers. Each run has its own topics.
 type counter struct {
 	env       []string // settings that the processor and our gateway share
 	topics    likes.Topics
@@ -32,8 +32,9 @@ type counter struct {
 	records atomic.Int64 // running counts read so far
 }
 
-// startCounter starts a processor and waits until it counts. The reference server handles only
-// running counts. So the pane is set to an hour: then final counts hardly ever come during a run.
+// startCounter starts a processor and waits until it is ready. The reference server handles only
+// running counts, so a fair comparison must avoid final counts. The pane is therefore set to an hour,
+// and hardly ever closes during a run.
 func startCounter(ctx context.Context, o options, who string) (k *counter, err error) {
 	prefix := fmt.Sprintf("bench-gateway-%d-%s-", os.Getpid(), who)
 	k = &counter{topics: likes.Topics{

@@ -22,11 +22,11 @@ type hostileRun struct {
 	ledger  *ledger
 }
 
-// maxAddedLatency bounds what hostile clients may add to the 99th percentile.
+// maxAddedLatency bounds what hostile clients may add to the 99th percentile of the viewers' latency.
 const maxAddedLatency = 200 * time.Millisecond
 
-// measureHostile measures, prints the results, and returns an error if viewers
-// were harmed.
+// measureHostile runs the benchmark with hostile clients and prints the results.
+// It returns an error if viewers were harmed.
 func measureHostile(ctx context.Context, o options) (err error) {
 	k, err := startCounter(ctx, o, "ours")
 	if err != nil {
@@ -66,7 +66,7 @@ func (s *hostileRun) measure(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _, _ = a.stop() }() // if it was not stopped below
+	defer func() { _, _ = a.stop() }() // in case an error causes an early return
 	time.Sleep(hostile.Gather)
 	during, err := s.phase(ctx, "with", a)
 	if err != nil {
@@ -98,7 +98,8 @@ func (s *hostileRun) measure(ctx context.Context) error {
 	return judge(before, during, after)
 }
 
-// judge returns an error for each phase in which viewers were harmed.
+// judge returns an error for each phase in which viewers were harmed: they were
+// disconnected, missed likes, or saw likes much later than before the attack.
 func judge(before, during, after *phase) (err error) {
 	for _, p := range []*phase{before, during, after} {
 		if p.dropped > 0 || len(p.latencies) != p.likes {
@@ -117,7 +118,7 @@ func judge(before, during, after *phase) (err error) {
 type phase struct {
 	name string
 	tally
-	likes    int // likes to be seen: each counts once for every viewer of its video
+	likes    int // the number of likes sent, multiplied by the number of viewers of each video
 	dropped  int // viewers that were disconnected
 	took     time.Duration
 	cpu      time.Duration // CPU time of the gateway
@@ -157,7 +158,7 @@ func (s *hostileRun) phase(ctx context.Context, name string, a *attacker) (*phas
 	if err != nil {
 		return nil, err
 	}
-	time.Sleep(time.Second) // let the events under way arrive
+	time.Sleep(time.Second) // wait for the events that are still in flight
 	s.crowd.measuring.Store(nil)
 	p.cpu, p.attack, p.took = program.CPU(pid)-cpu, a.cpu()-attack, time.Since(began)
 	p.likes, p.dropped = likes*(s.o.viewers/s.o.videos), int(s.crowd.dropped.Load()-dropped)
@@ -173,7 +174,7 @@ type sample struct {
 	program.Network
 }
 
-// watch reads the numbers of a sample until ctx ends, and returns the maximum of each.
+// watch takes a sample every second until ctx ends, and returns the maximum of each field.
 func (s *hostileRun) watch(ctx context.Context) (most sample) {
 	for ctx.Err() == nil {
 		if m, err := s.gateway.ours.Metrics(ctx); err == nil {

@@ -30,11 +30,12 @@ type ledger struct {
 	fail  atomic.Pointer[error]
 }
 
-// newLedger returns a ledger that can hold all likes that are sent during the duration room.
+// newLedger returns a ledger that is large enough for a run of the given duration.
 func newLedger(o options, k *counter, room time.Duration) *ledger {
 	l := &ledger{o: o, k: k, random: rand.New(rand.NewPCG(1, 1)), began: time.Now()}
 	l.sent, l.first, l.acked = make([]int, o.videos), make([]int, o.videos), make([][]atomic.Int64, o.videos)
-	// Videos are chosen at random: none gets more than twice its share plus a thousand.
+	// Videos are chosen at random, so some get more likes than others. Twice the average plus
+	// a thousand is enough in practice.
 	most := 2*int(float64(o.rate)*room.Seconds())/o.videos + 1000
 	for i := range l.acked {
 		l.acked[i] = make([]atomic.Int64, most)
@@ -42,7 +43,7 @@ func newLedger(o options, k *counter, room time.Duration) *ledger {
 	return l
 }
 
-// send sends likes evenly over span, waits for the last acknowledgement, and
+// send sends likes evenly over the given duration, waits for the last acknowledgement, and
 // returns the number of likes.
 func (l *ledger) send(ctx context.Context, span time.Duration) (likes int, err error) {
 	const tick = 10 * time.Millisecond
@@ -92,7 +93,7 @@ func (l *ledger) like(ctx context.Context, video int) error {
 func (l *ledger) begin() { copy(l.first, l.sent) }
 
 // since returns how long ago like number n of a video was acknowledged, or 0 if the
-// acknowledgement is still under way. It also reports whether that like is measured.
+// acknowledgement has not arrived yet. It also reports whether that like is part of the measurement.
 func (l *ledger) since(now time.Time, video, n int) (time.Duration, bool) {
 	if n < l.first[video] || n >= len(l.acked[video]) {
 		return 0, false

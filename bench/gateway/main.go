@@ -1,22 +1,21 @@
 //go:build linux
 
-// Command gateway measures the gateway. Many viewers connect over WebSockets,
-// each watching one of a hundred videos, while likes come in and a processor
-// counts them. It reports memory per viewer, CPU, the share of the expected events that
-// arrived, and the latency. The latency is the time from the acknowledgement of a like until
-// a viewer of the video has read a total that includes the like. `make bench-gateway` starts
-// a broker for it and runs it.
+// Command gateway measures the gateway. Many viewers connect over WebSockets, each watching one
+// of a hundred videos, while likes come in and a processor counts the likes. The command reports
+// memory per viewer, CPU, the share of the expected events that arrived, and the latency. The
+// latency is the time from the acknowledgement of a like until a viewer of the video has read a
+// total that includes the like. `make bench-gateway` starts a broker and runs this command.
 //
-// It compares the gateway with a server that has the same rooms, but uses the
-// reference implementation of Socket.IO in JavaScript. To keep the comparison fair,
+// The command compares the gateway with the reference server, which offers the same rooms
+// but uses the reference implementation of Socket.IO in JavaScript. To keep the comparison fair,
 // each of these two contestants is a process of its own, and the operating system
 // reports its CPU and memory. The programs that count likes and play the viewers are
-// the same for both, and everything runs on one machine. The reference gets its
-// records over a pipe and need not talk to Kafka, which is to its advantage.
+// the same for both, and everything runs on one machine. The reference server has one
+// advantage: it gets its records over a pipe, and need not talk to Kafka.
 //
-// With -hostile, it measures what hostile clients, all kinds at once, do to the
-// viewers of our gateway: before they come, while they are there, and
-// afterwards.
+// With -hostile, all kinds of hostile clients attack our gateway at once. The
+// command measures how well the gateway serves its viewers before, during and
+// after the attack.
 package main
 
 import (
@@ -71,8 +70,8 @@ type options struct {
 	attack    string
 }
 
-// Defaults of -viewers and -rate with -hostile: a load that leaves the machine
-// mostly idle.
+// These are the defaults of -viewers and -rate if -hostile is set. Such a load
+// leaves the machine mostly idle.
 const (
 	hostileViewers = "1000"
 	hostileRate    = "200"
@@ -124,9 +123,9 @@ func (o *options) applyHostileDefaults() {
 }
 
 // limitViewers raises the limit on open files as far as allowed, and returns how
-// many of the viewers fit. It prints a line if not all do.
+// many of the wanted viewers fit within that limit. It prints a notice if some do not fit.
 func limitViewers(wanted int) (int, error) {
-	const others = 500 // files that are not viewers
+	const others = 500 // descriptors reserved for everything but the viewers' sockets
 	var limit syscall.Rlimit
 	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit); err != nil {
 		return 0, fmt.Errorf("read the limit on open files: %w", err)

@@ -11,7 +11,7 @@ import (
 	"distributed-counter/bench/program"
 )
 
-// result is one contestant's run.
+// result holds what was measured in one contestant's run.
 type result struct {
 	who       string
 	perViewer int64 // bytes of resident memory
@@ -20,11 +20,12 @@ type result struct {
 	took      time.Duration
 	tally
 	due     int // events that would arrive if each running count reached each of its viewers
-	likes   int // likes to be seen: each counts once for every viewer of its video
+	likes   int // the number of likes sent, multiplied by the number of viewers of each video
 	dropped int // viewers that were disconnected
 }
 
-// settle leaves time to collect the garbage that connecting caused.
+// settle is a pause after the viewers have connected, in which the server can collect its garbage.
+// The warm-up lasts equally long.
 const settle = 3 * time.Second
 
 const header = "contestant  KiB/viewer  peak MB   CPU cores  events/s  of those due  CPU µs/event   " +
@@ -88,7 +89,7 @@ func measure(ctx context.Context, o options, who string) (r result, err error) {
 		return r, err
 	}
 	r.who, r.perViewer, r.took = who, (full-empty)/int64(o.viewers), time.Since(began)
-	time.Sleep(time.Second) // let the events under way arrive
+	time.Sleep(time.Second) // wait for the events that are still in flight
 	perVideo := o.viewers / o.videos
 	r.cpu, r.peak = program.CPU(c.pid)-cpu, program.Peak(c.pid)
 	r.due, r.likes = int(k.records.Load()-records)*perVideo, likes*perVideo

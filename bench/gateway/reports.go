@@ -11,7 +11,7 @@ import (
 	"distributed-counter/bench/gateway/hostile"
 )
 
-// since returns how far each counter grew between two readings.
+// since returns by how much each metric grew between two readings.
 func since(before, now map[string]float64) map[string]int {
 	counted := make(map[string]int)
 	for name, n := range now {
@@ -55,14 +55,14 @@ func printReports(reports []hostile.Report, counted map[string]int) {
 	line("sessions opened", counted["likes_gateway_clients_opened_total"], "")
 }
 
-// label returns the value of a metric's only label, and reports whether the metric has
-// that name and that label.
+// label parses a metric of the form name{key="value"}, and returns the value. It also
+// reports whether the metric has the given name and key.
 func label(metric, name, key string) (string, bool) {
 	value, is := strings.CutPrefix(metric, name+"{"+key+`="`)
 	return strings.TrimSuffix(value, `"}`), is
 }
 
-// droppedAs lists the kinds that the gateway drops with the given reason.
+// droppedAs lists the kinds of hostile clients that the gateway drops for the given reason.
 func droppedAs(reports []hostile.Report, reason string) string {
 	var kinds []string
 	for _, d := range reports {
@@ -73,7 +73,7 @@ func droppedAs(reports []hostile.Report, reason string) string {
 	return strings.Join(kinds, ", ")
 }
 
-// refusals lists the kinds that were refused, by status.
+// refusals lists how many clients of each kind were refused with each HTTP status.
 func refusals(reports []hostile.Report) string {
 	var kinds []string
 	for _, d := range reports {

@@ -9,16 +9,16 @@ import (
 	"syscall"
 )
 
-// viewer is a WebSocket that understands only what the benchmark needs: whole
+// viewer is a WebSocket client that understands only what the benchmark needs: whole
 // text frames that are neither masked nor compressed.
 type viewer struct {
 	fd    int
-	rest  []byte // the beginning of a frame
+	rest  []byte // the beginning of a frame whose end has not arrived yet
 	video int
 	seen  int // the highest total that the viewer has received
 }
 
-// read reads once, calls the given function for each event of running counts,
+// read reads from the socket once, calls the given function for each running count that arrived,
 // and reports whether the connection is still open.
 func (v *viewer) read(buffer []byte, event func(v *viewer, total int)) bool {
 	begun := copy(buffer, v.rest)
@@ -57,7 +57,7 @@ func frame(b []byte) (payload, rest []byte, whole bool) {
 	if size == medium && len(b) >= 4 {
 		size, head = int(binary.BigEndian.Uint16(b[2:])), 4
 	} else if size > short {
-		return nil, b, false // the size has not arrived yet, or is larger than that of any frame here
+		return nil, b, false // the size has not arrived yet, or is 64 KiB or more, which no event needs
 	}
 	if len(b) < head+size {
 		return nil, b, false

@@ -19,9 +19,9 @@ import (
 	"distributed-counter/gateway/socketio/sockettest"
 )
 
-// crowd is all viewers. They connect like any client. Then one thread reads all
-// of them, with as few system calls as possible, to leave the machine to the
-// contestant.
+// crowd holds all viewers. The viewers connect in the same way as any client. Then
+// one thread reads from all their sockets. It makes as few system calls as possible,
+// so that most of the machine's CPU time is left for the contestant.
 type crowd struct {
 	viewers   map[int32]*viewer // by file descriptor
 	poll      int               // the epoll instance
@@ -49,8 +49,8 @@ func (t *tally) at(q float64) float64 {
 }
 
 // pollEvery is the pause between polls. If the thread waited for events instead, each
-// event would wake it, and that would take CPU time from the contestant, which sends the
-// event. Viewers on other machines do not take CPU time from a server in this way.
+// event would wake it, and the contestant that sends the event would spend CPU time on that
+// wake-up. Viewers on other machines do not take CPU time from a server in this way.
 const pollEvery = 5 * time.Millisecond
 
 // connectViewers connects the viewers, fifty at a time.
@@ -112,7 +112,7 @@ func connect(ctx context.Context, url, video string) (*viewer, error) {
 	return v, errors.Join(failed, err)
 }
 
-// read reads from the viewers that have data, until the crowd leaves.
+// read reads from the viewers that have data, until [crowd.leave] is called.
 func (c *crowd) read() {
 	defer close(c.done)
 	const atOnce = 512
@@ -127,7 +127,7 @@ func (c *crowd) read() {
 			v := c.viewers[e.Fd]
 			if !v.read(buffer, c.event) {
 				c.dropped.Add(1)
-				_ = syscall.EpollCtl(c.poll, syscall.EPOLL_CTL_DEL, int(e.Fd), nil) // cannot fail: it was added
+				_ = syscall.EpollCtl(c.poll, syscall.EPOLL_CTL_DEL, int(e.Fd), nil) // cannot fail: e.Fd is registered
 			}
 		}
 		if n < atOnce {

@@ -22,7 +22,7 @@ const (
 	requestTimeout = 10 * time.Second
 )
 
-// viewer sends likes over HTTP, over at most maxConnections connections.
+// viewer sends likes over HTTP, using at most maxConnections connections.
 type viewer struct {
 	url    string
 	client *http.Client
@@ -35,7 +35,7 @@ func newViewer(url string) *viewer {
 	}}
 }
 
-// like returns once the like is acknowledged.
+// like sends a like, and returns once the server has acknowledged it.
 func (v *viewer) like(ctx context.Context, video string) error {
 	return v.post(ctx, "/videos/"+video+"/likes", nil)
 }
@@ -59,7 +59,7 @@ func (v *viewer) post(ctx context.Context, path string, body []byte) error {
 	return nil
 }
 
-// The sets of video ids, which do not overlap.
+// These constants name the sets of video ids that [ids] generates. No id is in two sets.
 const (
 	ofOthers uint64 = iota
 	ofProbes
@@ -67,7 +67,7 @@ const (
 	ofTheMany
 )
 
-// ids returns n made-up video ids of a set.
+// ids returns n made-up video ids from the given set.
 func ids(of uint64, n int) []string {
 	random := rand.New(rand.NewPCG(1, of))
 	all := make([]string, n)
@@ -80,9 +80,9 @@ func ids(of uint64, n int) []string {
 
 const ingestion = "video_clicks_ingestion"
 
-// newProducer returns a producer as a Go program without the API would use it:
-// idempotent (the default), acknowledged by all in-sync replicas, and without
-// lingering.
+// newProducer returns the producer that a Go program would use to write likes directly
+// to Kafka. The producer is idempotent (the default), waits for all in-sync replicas,
+// and does not linger.
 func newProducer(broker string) (*kgo.Client, error) {
 	cl, err := kgo.NewClient(
 		kgo.SeedBrokers(broker),
@@ -109,7 +109,7 @@ type contestant struct {
 // batchLikes is the number of likes in a batch, which is the most that the API accepts.
 const batchLikes = 500
 
-// acknowledgements compares the API with a plain produce and with a constant handler. Each
+// acknowledgements compares the API with a plain producer and with the server of serveConstant. Each
 // client sends a request, waits for its answer, and sends the next.
 func acknowledgements(ctx context.Context, o options, url string, pid int) error {
 	producer, err := newProducer(o.broker)
@@ -152,7 +152,7 @@ func acknowledgements(ctx context.Context, o options, url string, pid int) error
 }
 
 // compare measures the contestants in turn. The argument load selects the
-// number of clients: it is an index into each contestant's field clients.
+// number of clients: it is an index into the slice contestant.clients.
 func compare(ctx context.Context, o options, contestants []contestant, load int) error {
 	times, cpu := make([]program.Times, len(contestants)), make([]time.Duration, len(contestants))
 	for round := range o.rounds + 1 {
@@ -180,8 +180,8 @@ func compare(ctx context.Context, o options, contestants []contestant, load int)
 	return nil
 }
 
-// closedLoop runs clients that send one like after another for a while, and
-// returns how long each like took. The first error ends it.
+// closedLoop runs clients that send one like after another for the given duration, and
+// returns how long each like took. The first error stops all clients.
 func closedLoop(
 	ctx context.Context, clients int, while time.Duration, send func(context.Context, int) error,
 ) (program.Times, error) {

@@ -13,25 +13,25 @@ import (
 )
 
 // board holds the probes. A probe's video gets no likes from elsewhere, and gets its
-// next likes only after the earlier ones were counted. So the total that includes the
-// likes under way is known.
+// next likes only after the earlier ones were counted. The board therefore knows which
+// total the video will have once the likes in flight are counted.
 type board struct {
 	videos map[string]*probe // the map never changes, but the probes in it do
 
-	mu    sync.Mutex // guards the rest, and the probes
+	mu    sync.Mutex // guards the fields below, and the fields of each probe
 	idle  []*probe
 	known []timed
 }
 
-// probe is one video of a board, with the state of its likes that are under way.
+// probe is one video of a board, with the state of its likes that are in flight.
 type probe struct {
 	video string
-	want  uint64    // the total that includes the likes under way
+	want  uint64    // the total that includes the likes in flight
 	acked time.Time // zero until these likes are acknowledged
 	seen  time.Time // zero until a running count includes them
 }
 
-// timed is a measurement. For a like, the field took is the time from sending to the acknowledgement.
+// timed is one measured duration. For a like, the duration is the time from sending to the acknowledgement.
 // For a probe, it is the time from the acknowledgement until the running count was seen.
 type timed struct {
 	acked time.Time
@@ -48,8 +48,8 @@ func newBoard(videos []string) *board {
 	return b
 }
 
-// take returns the probe that has been idle for longest. The argument likes is the number of likes that the caller
-// then sends to the video of this probe.
+// take returns the probe that has been idle for longest. The caller must then send the given
+// number of likes to the probe's video.
 func (b *board) take(likes int) (*probe, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -102,7 +102,7 @@ func (b *board) done(p *probe) {
 	b.idle = append(b.idle, p)
 }
 
-// wait waits until all probes have been seen.
+// wait waits until the likes of every probe are acknowledged and have appeared in a running count.
 func (b *board) wait(ctx context.Context, within time.Duration) error {
 	deadline := time.Now().Add(within)
 	for {
@@ -135,7 +135,7 @@ func (b *board) between(from, to time.Time) (t program.Times) {
 }
 
 // follow reads the committed records of the topics from the start, until ctx is
-// done. It calls the function see with each record and the time at which the record came.
+// done. It calls the given function with each record and the time at which the record arrived.
 func follow(ctx context.Context, broker string, topics []string, see func(*kgo.Record, time.Time) error) error {
 	cl, err := kgo.NewClient(kgo.SeedBrokers(broker), kgo.ConsumeTopics(topics...),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), kgo.FetchIsolationLevel(kgo.ReadCommitted()))

@@ -20,7 +20,7 @@ type constant struct {
 	cmd *exec.Cmd
 }
 
-// startConstant starts this program again, with a listener for serveConstant.
+// startConstant starts a second process of this program, and passes it a listener for serveConstant.
 func startConstant(ctx context.Context) (*constant, error) {
 	self, err := os.Executable()
 	if err != nil {
@@ -45,7 +45,7 @@ func startConstant(ctx context.Context) (*constant, error) {
 }
 
 func (c *constant) stop() {
-	_ = c.cmd.Process.Kill() // it has no state to save
+	_ = c.cmd.Process.Kill() // the server has no state to save
 	_ = c.cmd.Wait()
 }
 

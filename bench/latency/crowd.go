@@ -17,7 +17,7 @@ var finals = []string{"video_aggregations_1", "video_aggregations_5", "video_agg
 type crowd struct {
 	ids map[string]struct{} // never changes
 
-	mu        sync.Mutex // guards the rest
+	mu        sync.Mutex // guards the fields below
 	rows      map[string]*rows
 	silence   []silence
 	announced rows
@@ -25,7 +25,8 @@ type crowd struct {
 	lastLive  map[int32]time.Time
 }
 
-// rows counts the records of a topic that belong to the crowd's videos.
+// rows holds the number of records that one topic has for the crowd's videos,
+// and the times at which the first and the last of these records were read.
 type rows struct {
 	n           int
 	first, last time.Time
@@ -38,7 +39,7 @@ func (r *rows) add(at time.Time) {
 	r.last = at
 }
 
-// silence is a time in which no running count came from a partition.
+// silence is an interval in which no running count came from a partition.
 type silence struct {
 	until time.Time
 	took  time.Duration
@@ -78,7 +79,7 @@ func (c *crowd) see(r *kgo.Record, at time.Time) error {
 	return nil
 }
 
-// of returns the number and the times of the crowd's records that were read from a topic so far.
+// of returns the statistics of the crowd's records that have been read from the given topic so far.
 func (c *crowd) of(topic string) rows {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -88,8 +89,8 @@ func (c *crowd) of(topic string) rows {
 	return *c.rows[topic]
 }
 
-// silent returns the longest silence of a partition that overlaps the given
-// time.
+// silent returns the length of the longest silence that overlaps the given
+// interval. It considers the silences of all partitions.
 func (c *crowd) silent(from, to time.Time) (longest time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -13,20 +13,20 @@ import (
 
 const live = "video_likes_live"
 
-// maxInFlight bounds the unanswered likes of the load. At this bound, further
+// maxInFlight bounds the number of likes that await an answer. At this bound, further
 // likes wait, and so the rate falls.
 const maxInFlight = 512
 
-// probeVideos is the number of videos of the probes. It bounds the probes under
-// way.
+// probeVideos is the number of videos that are reserved for probes. Each probe in flight
+// needs a video of its own, so this number also bounds the probes in flight.
 const probeVideos = 5000
 
 // lastWithin bounds the wait for the last probes.
 const lastWithin = 2 * time.Minute
 
-// runningCounts sends likes at a steady rate. Some of them are probes. It reads the
+// runningCounts sends likes at a steady rate. Some of the likes are probes. The function reads the
 // committed running counts, and prints how long the likes took to be acknowledged, and
-// how long the probes then took to be in a running count.
+// how long the probes then took to appear in a running count.
 func runningCounts(ctx context.Context, o options, url string) error {
 	ctx, fail := context.WithCancelCause(ctx)
 	l := &load{options: o, viewer: newViewer(url), board: newBoard(ids(ofProbes, probeVideos)), fail: fail}
@@ -65,7 +65,7 @@ type load struct {
 
 // answers holds how long likes took to be acknowledged.
 type answers struct {
-	mu    sync.Mutex // guards known
+	mu    sync.Mutex // guards the next field
 	known []timed
 }
 
@@ -76,7 +76,7 @@ func (a *answers) add(sent time.Time) {
 	a.known = append(a.known, timed{now, now.Sub(sent)})
 }
 
-// after returns the times of the likes that were acknowledged after begin.
+// after returns the durations of the likes that were acknowledged after the given instant.
 func (a *answers) after(begin time.Time) (t program.Times) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -88,7 +88,7 @@ func (a *answers) after(begin time.Time) (t program.Times) {
 	return t
 }
 
-// run sends likes until end, and waits for all answers.
+// run sends likes until the given instant, and waits for all answers.
 func (l *load) run(ctx context.Context, end time.Time) {
 	ctx, stop := context.WithDeadline(ctx, end)
 	defer stop()
@@ -107,7 +107,7 @@ func (l *load) run(ctx context.Context, end time.Time) {
 			<-room
 		})
 	}
-	unending := context.WithoutCancel(ctx) // every like that was sent gets an answer
+	unending := context.WithoutCancel(ctx) // the deadline must not cancel likes that are in flight
 	pacing.Go(func() {
 		pace(ctx, l.rate-l.probes, func() {
 			video := videos[law.Uint64()]
@@ -135,8 +135,8 @@ func (l *load) probe(ctx context.Context) error {
 	return nil
 }
 
-// pace calls a function at the given rate per second until ctx is done. If it
-// falls behind, it catches up.
+// pace calls a function at the given rate per second until ctx is done. If the
+// calls fall behind that rate, pace makes them without a pause until they have caught up.
 func pace(ctx context.Context, rate int, do func()) {
 	const rest = time.Millisecond
 	began := time.Now()

@@ -1,17 +1,19 @@
 // Command latency measures how long people wait. While likes arrive at a steady
 // rate, it measures the time from the acknowledgement of a like to its running
-// count in video_likes_live. Then it measures how long an acknowledgement takes,
-// and how much CPU it costs. For comparison, it measures a plain produce of the same
-// record, and a handler that returns a constant response.
-// `make bench-latency` starts a broker for it and runs it.
+// count in video_likes_live. Then it measures how much time and CPU the API needs to
+// acknowledge a like. For comparison, it measures a plain Kafka producer that writes the
+// same record, and an HTTP handler that returns a constant response.
+// `make bench-latency` starts a broker and runs this command.
 //
-// With -pane, it only measures how long a pane with many different videos takes
-// to be published, and how far running counts lag meanwhile.
+// With -pane, the command measures only how long it takes to publish a pane with
+// many different videos, and how far running counts lag meanwhile.
 //
-// To recognize a like among all others, it sends probes: likes of videos that get
-// no other likes until the probe is counted. So the total that includes the probe
-// is known. Everything runs as shipped, each program as a process of its own,
-// and shares the machine with the load and the broker.
+// To recognize a single like in the running counts, the command sends probes. A probe
+// is a like of a video that gets no other likes until the probe is counted. The command
+// therefore knows which total the video has once the probe is counted.
+//
+// The programs run unmodified, each as a process of its own. They share the machine
+// with the broker and with this command, which generates the load.
 package main
 
 import (
@@ -34,10 +36,10 @@ func main() {
 	flag.StringVar(&o.dir, "dir", os.TempDir(), "folder for stores and logs during a run")
 	flag.IntVar(&o.rate, "rate", 5000, "likes per second, over HTTP, probes included")
 	flag.IntVar(&o.probes, "probes", 200, "how many of the likes per second are timed")
-	flag.IntVar(&o.videos, "videos", 10_000, "videos of the likes that are not timed, by Zipf's law with s = 1.1")
+	flag.IntVar(&o.videos, "videos", 10_000, "how many videos share the untimed likes, by Zipf's law with s = 1.1")
 	flag.DurationVar(&o.warm, "warm", 10*time.Second, "how long to warm up")
 	flag.DurationVar(&o.span, "for", 2*time.Minute, "how long to measure; in two minutes, two panes are published")
-	flag.IntVar(&o.rounds, "rounds", 3, "rounds of the API and of a plain produce, in turn")
+	flag.IntVar(&o.rounds, "rounds", 3, "how many times the API and a plain producer are measured, in turn")
 	flag.DurationVar(&o.round, "round", 5*time.Second, "length of a round")
 	flag.IntVar(&o.many, "pane", 0, "publish a pane with this many videos, and measure how long that takes and what it delays")
 	flag.BoolVar(&o.constant, "constant", false, "serve a constant response (used by the benchmark itself)")
@@ -82,7 +84,7 @@ func measure(ctx context.Context, o options) (err error) {
 	if err != nil {
 		return fmt.Errorf("make a folder: %w", err)
 	}
-	defer func() { _ = os.RemoveAll(dir) }() // the results matter more
+	defer func() { _ = os.RemoveAll(dir) }() // a leftover folder must not fail the benchmark
 	processor, err := program.Start(ctx, program.Config{
 		Path: o.processor, Log: filepath.Join(dir, "processor.log"),
 		Env: o.settings(filepath.Join(dir, "data")),
@@ -129,7 +131,7 @@ func measure(ctx context.Context, o options) (err error) {
 	cores := (program.CPU(processor.PID()) - before).Seconds() / time.Since(began).Seconds()
 	fmt.Printf("the processor used %.3f cores\n", cores)
 	program.PrintLine(os.Stdout, "Processor", program.Value{N: cores, Unit: "cores"})
-	if err := stopProcessor(); err != nil { // the rest measures the API alone
+	if err := stopProcessor(); err != nil { // the next measurement needs only the API
 		return err
 	}
 	return acknowledgements(ctx, o, "http://"+addr, api.PID())

@@ -13,8 +13,8 @@ import (
 const grace = 5 * time.Second
 
 // choosePane returns a pane length of about ten seconds, and the start of a pane that is the ninth in its
-// window of ten panes. That start is at most a second after the argument earliest. With a fixed length, a run
-// would have to wait up to ten panes for such a start.
+// window of ten panes. It chooses the length so that this pane starts at most a second after the given instant.
+// With a fixed length, a run would have to wait up to ten panes for a ninth pane to start.
 func choosePane(earliest time.Time) (pane time.Duration, start time.Time) {
 	at := earliest.UnixMilli()
 	for ms := int64(10_000); ; ms++ {
@@ -31,8 +31,9 @@ const startWithin = 5 * time.Second
 const (
 	othersRate = 1000 // likes per second
 	probeRate  = 50   // probes per second, of each kind
-	// A busy probe is this many likes at once. While many running counts wait to be written, those of the videos
-	// with the most new likes are written sooner. Busy probes show how much sooner.
+	// A busy probe sends this many likes at once, and an ordinary probe sends one like. When many running counts
+	// wait to be written, the processor gives priority to the videos with the most new likes. Comparing the two
+	// kinds of probes shows the effect of that priority.
 	busyLikes = 4
 )
 
@@ -40,8 +41,8 @@ const (
 const publishedWithin = 15 * time.Minute
 
 // publication sends one like for each of many videos, all within one pane. That pane is the
-// ninth of a ten-pane window, so that all three windows close soon. Probes go on until all
-// final and running counts of these likes are published.
+// ninth of a ten-pane window, so that its windows of five and ten panes close just one pane later.
+// Probes are sent until all final and running counts of the many videos are published.
 func publication(ctx context.Context, o options) error {
 	producer, err := newProducer(o.broker)
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 	"distributed-counter/bench/program"
 )
 
-// report holds the results of -pane.
+// report holds the results of a run with the flag -pane.
 type report struct {
 	c            *crowd
 	single, busy *board

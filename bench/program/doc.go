@@ -1,8 +1,8 @@
 // Package program holds the code that the benchmarks share. It runs their main functions.
-// It runs the measured programs, each as a process of its own, and reads what
-// the process and the operating system report: when it was ready, its log, its
-// metrics, its CPU time and its memory. It prints results for tools such as benchstat.
+// It runs each measured program as a separate process, notes when that process
+// becomes ready, and reads the process's log, metrics, CPU time and memory use.
+// The package also prints results for tools such as benchstat.
 //
 // Callers need not care about ports, signals and /proc. The package imports
-// nothing of the programs that it runs.
+// no code from the programs that it runs.
 package program

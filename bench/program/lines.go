@@ -18,8 +18,8 @@ type Value struct {
 //
 //	BenchmarkThroughput/work=zipf/who=ours 1 825000 likes/s 1.13 cpu-s/M-likes
 //
-// name is the part after "Benchmark"; spaces and commas in it are replaced by
-// "-". One line is one run: benchstat compares the lines of several runs.
+// The argument name is printed after "Benchmark", with "-" in place of spaces and
+// commas. Each line holds the result of one run; benchstat compares several runs.
 func PrintLine(w io.Writer, name string, values ...Value) {
 	var b strings.Builder
 	b.WriteString("Benchmark" + strings.Map(func(r rune) rune {

@@ -33,11 +33,11 @@ func CPU(pid int) time.Duration {
 func Resident(pid int) int64 { return status(pid, "VmRSS") }
 
 // Peak returns the most resident memory in bytes that a process has had, or 0
-// if it cannot be read. It must be called before the process ends: for an ended
-// process, the system's figure also covers the memory that the parent had at the fork.
+// if that number cannot be read. Peak must be called before the process ends. The peak that
+// the system reports for an ended process includes the memory that its parent had at the fork.
 func Peak(pid int) int64 { return status(pid, "VmHWM") }
 
-// status returns a number of kilobytes from /proc/PID/status, in bytes.
+// status reads the named field of /proc/PID/status, and converts it from kilobytes to bytes.
 func status(pid int, name string) int64 {
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	if err != nil {
@@ -63,7 +63,7 @@ func ForgetPeak(pid int) error {
 
 // Network holds the system's TCP statistics, over all processes.
 type Network struct {
-	Bytes   int64 // in buffers
+	Bytes   int64 // the memory that socket buffers take
 	Orphans int64 // connections that no process owns any more; they may still hold unsent bytes
 }
 

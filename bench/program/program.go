@@ -18,15 +18,15 @@ import (
 // Config describes the program to run.
 type Config struct {
 	Path string   // the program
-	Env  []string // settings besides the environment that it inherits
-	Log  string   // file for its output, which Start creates or replaces
+	Env  []string // settings that are added to the inherited environment
+	Log  string   // the file for the program's output; Start creates or replaces the file
 	// Namespace is the Linux network namespace to run the program in, and Host
 	// is the program's address there. Both may be empty.
 	Namespace, Host string
 }
 
 // Program is a process that was started. Any goroutine may call PID, Ready, Metrics
-// and Profile; the other methods belong to one goroutine.
+// and Profile; only one goroutine may call the other methods.
 type Program struct {
 	Began time.Time // the time just before the process was started
 	cmd   *exec.Cmd
@@ -38,7 +38,7 @@ type Program struct {
 
 // How long the package waits for a program, and how often it asks whether the program is ready.
 const (
-	readyWithin = 5 * time.Minute // includes a restore of everything
+	readyWithin = 5 * time.Minute // long enough to restore all stores
 	stopWithin  = 30 * time.Second
 	readyPoll   = 5 * time.Millisecond
 )
@@ -80,8 +80,8 @@ func Start(ctx context.Context, cfg Config) (*Program, error) {
 // PID returns the process's id.
 func (p *Program) PID() int { return p.cmd.Process.Pid }
 
-// Ready waits until the program reports ready, and returns the time at which it did. An error
-// contains the end of the program's log.
+// Ready waits until the program reports that it is ready, and returns the time of that report.
+// If Ready fails, the error contains the end of the program's log.
 func (p *Program) Ready(ctx context.Context) (time.Time, error) {
 	ctx, cancel := context.WithTimeout(ctx, readyWithin)
 	defer cancel()
@@ -105,8 +105,8 @@ func (p *Program) Ready(ctx context.Context) (time.Time, error) {
 	}
 }
 
-// Metrics returns the program's metrics. The key of a value is the metric's name with its
-// labels, as /metrics has them. A name without labels maps to the sum over all labels of that metric.
+// Metrics returns the program's metrics. Each key is the name of a metric with its labels,
+// spelled as in /metrics. The name alone is also a key: its value is the sum of all series of that metric.
 func (p *Program) Metrics(ctx context.Context) (map[string]float64, error) {
 	resp, err := Get(ctx, "http://"+p.admin+"/metrics")
 	if err != nil {
@@ -141,7 +141,7 @@ type Usage struct {
 }
 
 // Stop ends the program by SIGTERM and waits for it. Either Stop or Kill must be called
-// once for each program. If the program ends with another status than 0, Stop returns an
+// once for each program. If the program exits with a status other than 0, Stop returns an
 // error with the end of the program's log.
 func (p *Program) Stop() (Usage, error) {
 	u := Usage{Peak: Peak(p.cmd.Process.Pid)}
@@ -159,7 +159,7 @@ func (p *Program) Stop() (Usage, error) {
 	return u, nil
 }
 
-// Kill ends the program by SIGKILL. It replaces the call of Stop.
+// Kill ends the program by SIGKILL. Do not call Stop afterwards.
 func (p *Program) Kill() error {
 	if err := p.Signal(syscall.SIGKILL); err != nil {
 		return err
@@ -195,7 +195,7 @@ func (p *Program) tail() string {
 	return string(b[max(0, len(b)-tailBytes):])
 }
 
-// Get sends a GET request that ends with ctx.
+// Get sends a GET request, which is canceled when ctx ends.
 func Get(ctx context.Context, url string) (*http.Response, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {

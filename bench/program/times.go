@@ -21,7 +21,7 @@ func (t Times) At(q float64) time.Duration {
 // Sort sorts the times in place, as [Times.At] requires.
 func (t Times) Sort() { slices.Sort(t) }
 
-// Columns is the heading above Row.
+// Columns is the heading for the columns that [Times.Row] returns.
 const Columns = "    p50 ms     p99 ms     max ms"
 
 // Row returns three columns of milliseconds: median, 99th percentile, maximum.
@@ -31,7 +31,7 @@ func (t Times) Row() string {
 	return fmt.Sprintf("%10.2f %10.2f %10.2f", ms(.5), ms(.99), ms(1))
 }
 
-// Values returns the quantities of Row, for PrintLine.
+// Values returns the three numbers of [Times.Row] in the form that [PrintLine] takes.
 func (t Times) Values() []Value {
 	t.Sort()
 	ms := func(q float64) float64 { return float64(t.At(q).Microseconds()) / 1000 }

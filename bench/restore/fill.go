@@ -21,7 +21,7 @@ import (
 const ingestion = "video_clicks_ingestion"
 
 // The likes, one per video, have timestamps that begin about likesAgo before now, and
-// are spread over likesSpan. All their windows have closed.
+// are spread over likesSpan. So all windows that contain these likes have already ended.
 const (
 	likesSpan = 10 * time.Minute
 	likesAgo  = time.Hour
@@ -35,9 +35,9 @@ const windowsPerLike = 3
 const countedWithin = 10 * time.Minute
 
 // fill makes a processor count one like of each video, and returns once the
-// last final count is published. All likes are in the topic before they are
-// counted. If they arrived while a processor ran, some would find their window
-// closed, count in a current window, and become final minutes later.
+// last final count is published. It sends all likes before it starts the processor.
+// If the likes arrived while a processor ran, some would be late. Those likes would be
+// counted in a current window, whose counts would become final only minutes later.
 func (c *counter) fill(ctx context.Context) error {
 	if err := c.createIngestion(ctx); err != nil {
 		return err
@@ -46,7 +46,7 @@ func (c *counter) fill(ctx context.Context) error {
 		return err
 	}
 	filling := *c
-	filling.env = []string{"COUNTER_MEMORY_MIB=4096"} // with less, this many videos would be counted in parts
+	filling.env = []string{"COUNTER_MEMORY_MIB=4096"} // with less memory, so many videos would be counted in parts
 	return filling.whileRunning(ctx, func(p *program.Program) error {
 		return await(ctx, p, "likes_final_counts_total", windowsPerLike*c.videos)
 	})
@@ -150,7 +150,7 @@ func uuid(r *rand.Rand) string {
 }
 
 // read parses a processor's log. It finds when each COUNT partition began to count,
-// and how many records the partition had restored before.
+// and how many records the partition had restored by then.
 func (r *result) read(log []byte, parts int) error {
 	restored := make(map[int]int)
 	counting := make(map[int]time.Duration)
@@ -178,7 +178,7 @@ func (r *result) read(log []byte, parts int) error {
 	return nil
 }
 
-// logLine has the members of a processor's log line that the measurements need.
+// logLine holds the fields of a processor's log line that the measurements need.
 type logLine struct {
 	Time      time.Time `json:"time"`
 	Message   string    `json:"msg"`

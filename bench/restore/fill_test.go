@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Older processors, which bench-compare runs too, log durations as nanoseconds.
+// bench-compare also runs older versions of the processor, whose logs give durations in nanoseconds.
 func TestParseLogReadsDurationsOfAllVersions(t *testing.T) {
 	lines, err := parseLog([]byte(`{"msg":"idempotency keys read again","took":"1.5s"}
 {"msg":"idempotency keys read again","took":1500000000}

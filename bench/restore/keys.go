@@ -14,7 +14,7 @@ import (
 )
 
 // measureKeys measures how fast a partition reads idempotency keys. After a start,
-// it has to read the keys of its newest likes again before it counts.
+// the partition cannot count until it has read the keys of its newest likes again.
 func (c *counter) measureKeys(ctx context.Context) error {
 	if err := c.whileRunning(ctx, func(*program.Program) error { return nil }); err != nil {
 		return fmt.Errorf("create the topics: %w", err)
@@ -50,7 +50,7 @@ func (c *counter) measureKeys(ctx context.Context) error {
 const keysHeader = "partition    records   took s   records/s"
 
 // restartWithKeys starts and stops the processor, and prints how long each
-// partition read keys.
+// partition took to read its idempotency keys.
 func (c *counter) restartWithKeys(ctx context.Context) error {
 	_, log, err := c.once(ctx)
 	if err != nil {

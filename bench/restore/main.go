@@ -1,8 +1,8 @@
-// Command restore measures how long a processor takes to restart: with an empty
-// disk, so that every store is rebuilt from the changelog, and with the stores
-// that it left. `make bench-restore` starts a broker for it and runs it.
+// Command restore measures how long a processor takes to restart, in two cases. In the first, the
+// disk is empty, so every store is rebuilt from the changelog. In the second, the processor finds
+// the stores of its previous run. `make bench-restore` starts a broker and runs this command.
 //
-// The changelog is genuine: first, the processor itself counts likes with
+// The processor itself writes the changelog: before the measurements, it counts likes with
 // timestamps of an hour ago. Three durations are measured, each from the
 // start of the process: until the processor reports ready, until the first COUNT
 // partition begins to count, and until the last one does. The last two
@@ -29,7 +29,7 @@ func main() {
 	flag.IntVar(&o.videos, "videos", 1_000_000, "videos with totals")
 	flag.IntVar(&o.keys, "keys", 0, "if not 0, measure only how fast the idempotency keys of this many likes are read again")
 	flag.IntVar(&o.parts, "partitions", 3, "partitions of the ingestion topic and of the repartition topic")
-	flag.IntVar(&o.runs, "runs", 3, "restarts of each kind, in turn")
+	flag.IntVar(&o.runs, "runs", 3, "number of restarts of each kind; the kinds alternate")
 	program.Main("bench restore", func(ctx context.Context) error { return run(ctx, o) })
 }
 
@@ -59,7 +59,7 @@ func measure(ctx context.Context, o options) error {
 	if err != nil {
 		return fmt.Errorf("make a folder: %w", err)
 	}
-	defer func() { _ = os.RemoveAll(dir) }() // the results matter more
+	defer func() { _ = os.RemoveAll(dir) }() // a failure to clean up must not fail the benchmark
 	c := &counter{options: o, data: filepath.Join(dir, "data"), log: filepath.Join(dir, "log")}
 	if o.keys > 0 {
 		return c.measureKeys(ctx)
@@ -81,7 +81,7 @@ func measure(ctx context.Context, o options) error {
 	return nil
 }
 
-// counter is a processor that is stopped and started again, with its topics.
+// counter represents a processor and its topics. The benchmark starts and stops the processor repeatedly.
 type counter struct {
 	options
 	data string   // its data folder
@@ -98,8 +98,8 @@ func (c *counter) start(ctx context.Context) (*program.Program, error) {
 	}, c.env...)})
 }
 
-// restart starts the processor, with its stores or without any, and stops it
-// once it is ready.
+// restart starts the processor, and stops it once it is ready. If the argument kept
+// is false, restart first deletes the processor's stores.
 func (c *counter) restart(ctx context.Context, kept bool) (r result, err error) {
 	if !kept {
 		if err := os.RemoveAll(c.data); err != nil {
@@ -137,12 +137,12 @@ func (c *counter) once(ctx context.Context) (r result, log []byte, err error) {
 
 const header = "store      ready s   first partition s   last partition s    records   records/s per partition   CPU s   peak MB"
 
-// result is one start.
+// result holds the measurements of one start of the processor.
 type result struct {
 	kept        bool
 	began       time.Time
-	ready       time.Duration // from the start of the process
-	first, last time.Duration // likewise, until the first and the last partition counts
+	ready       time.Duration // from the start of the process until it is ready
+	first, last time.Duration // from the start of the process until the first and the last partition begin to count
 	records     int           // changelog records applied
 	perSecond   float64       // records per second of the slowest partition, from the start of the process
 	usage       program.Usage

@@ -15,7 +15,7 @@ import (
 // measureCost prints the CPU that active tasks, their standbys and a spare processor use.
 //
 // A processor runs both active and standby tasks, so the cost of standbys is the difference between
-// a fleet with standbys and one without. A third fleet has more processors than there are
+// a fleet with standbys and a fleet without standbys. A third fleet has more processors than there are
 // partitions, so its least busy processor has no partition.
 func measureCost(ctx context.Context, o options, dir string) error {
 	without, err := coresOfFleet(ctx, o, dir, o.processors, 0)
@@ -40,7 +40,7 @@ func measureCost(ctx context.Context, o options, dir string) error {
 	return nil
 }
 
-// coresOfFleet starts a fleet, sends it likes, and returns the share of a core that each processor
+// coresOfFleet starts a fleet, sends likes to it, and returns the share of a core that each processor
 // has used.
 func coresOfFleet(ctx context.Context, o options, dir string, processors, standbys int) (cores []float64, err error) {
 	f := &fleet{

@@ -37,8 +37,8 @@ type fleet struct {
 	running []*program.Program // nil for a processor that has ended
 }
 
-// start starts a processor with the store that it had, and waits until it is
-// ready.
+// start starts processor i, and waits until it is ready. A processor that has run
+// before finds its stores again.
 func (f *fleet) start(ctx context.Context, i int) error {
 	name := filepath.Join(f.dir, fmt.Sprint(i))
 	cfg := program.Config{
@@ -60,7 +60,8 @@ func (f *fleet) start(ctx context.Context, i int) error {
 	return err
 }
 
-// host returns the name of a processor's machine, which deploy/hosts.sh makes.
+// host returns the name of the network namespace that serves as the machine of processor i.
+// The script deploy/hosts.sh creates these namespaces.
 func host(i int) string { return fmt.Sprintf("likes-%d", i+1) }
 
 func (f *fleet) end(i int) error {
@@ -132,7 +133,7 @@ func (f *fleet) startAll(ctx context.Context) error {
 func (f *fleet) stop() (err error) {
 	for _, p := range f.running {
 		if p != nil {
-			_ = p.Signal(syscall.SIGCONT) // it may be frozen
+			_ = p.Signal(syscall.SIGCONT) // the processor may be frozen
 			_, stopped := p.Stop()
 			err = errors.Join(err, stopped)
 		}
@@ -147,7 +148,7 @@ func (f *fleet) killCoordinator(ctx context.Context) (undo func() error, err err
 	if err != nil {
 		return nil, err
 	}
-	folder := os.Getenv("KAFKA_DATA") // as deploy/kafka/start.sh names the folders
+	folder := os.Getenv("KAFKA_DATA") // the folder's name must match the one in deploy/kafka/start.sh
 	if node > 1 {
 		folder += fmt.Sprintf("-%d", node)
 	}

@@ -2,13 +2,13 @@
 
 // Command takeover measures how long running counts stand still when a processor
 // ends, freezes or is cut off, when all processors are restarted, or when a broker
-// dies. `make bench-takeover` starts a broker for it and runs it.
+// dies. `make bench-takeover` starts a broker and runs this command.
 //
 // Each pair of an ingestion partition and a repartition partition has a video of its
 // own, which gets likes all the time. So a standstill is noticed, no matter which
-// partitions the processor had. A trial measures the longest time in which a reader
-// of committed records got no running count of one of these videos. Some tenths of a
-// second are normal, since running counts come at intervals. The reader also finds
+// partitions the affected processor had. A silence is a time in which a reader of committed records
+// gets no running count of one such video. A trial measures the longest silence. A silence of a few
+// tenths of a second is normal, since running counts come at intervals. The reader also finds
 // out which final counts came late.
 package main
 
@@ -32,13 +32,13 @@ func main() {
 	flag.StringVar(&o.dir, "dir", os.TempDir(), "folder for stores and logs during a run")
 	flag.IntVar(&o.processors, "processors", 3, "processors that share the work")
 	flag.IntVar(&o.rate, "rate", 2000, "likes per second")
-	flag.IntVar(&o.trials, "trials", 20, "trials of each kind, in turn")
+	flag.IntVar(&o.trials, "trials", 20, "number of trials of each event; the events take turns")
 	flag.StringVar(&o.events, "events", "none,kill,stop,restart,freeze",
 		"what happens: 'none' measures the usual silence; 'kill', 'stop' and 'freeze' send SIGKILL, SIGTERM and SIGSTOP to a processor; "+
 			"'restart' restarts all processors, one after the other; 'cut' drops a processor's packets, and needs -hosts; "+
 			"'broker' kills the broker that coordinates the group, and needs BROKERS=3")
 	flag.BoolVar(&o.hosts, "hosts", false,
-		"run up to three processors as on machines of their own; needs root on Linux, and deploy/bench.sh")
+		"run each processor (at most three) on a simulated machine; needs root on Linux, and deploy/bench.sh")
 	flag.DurationVar(&o.watch, "watch", 10*time.Second, "length of a trial; should exceed the group's session timeout")
 	flag.DurationVar(&o.settle, "settle", 8*time.Second,
 		"time for processors to get their partitions, before each trial and after each event is undone")
@@ -95,7 +95,7 @@ func run(ctx context.Context, o options) (err error) {
 	if err != nil {
 		return fmt.Errorf("make a folder: %w", err)
 	}
-	defer func() { _ = os.RemoveAll(dir) }() // the results matter more
+	defer func() { _ = os.RemoveAll(dir) }() // a failure to clean up must not fail the benchmark
 	if o.cost > 0 {
 		return measureCost(ctx, o, dir)
 	}
@@ -131,8 +131,8 @@ func measure(ctx context.Context, f *fleet, events []string) error {
 				return err
 			}
 			s.begin()
-			// Pass ctx, which outlasts the context named counting: a processor
-			// that is started here is stopped when its context ends.
+			// A processor that is started here must keep running after measure returns.
+			// So pass ctx, not the context named counting, which ends with measure.
 			undo, err := f.strike(ctx, event)
 			if err == nil {
 				err = sleep(counting, f.watch)

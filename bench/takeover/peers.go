@@ -16,16 +16,16 @@ import (
 	"distributed-counter/bench/program"
 )
 
-// peerTrial is a line that the script probes.sh prints, in JSON: for how many
-// seconds the counts of Kafka Streams stood still in one trial.
+// peerTrial is a line that the script probes.sh prints, in JSON. It gives the number of
+// seconds for which the counts of Kafka Streams stood still in one trial.
 type peerTrial struct {
 	Name       string  `json:"name"`
 	Standstill float64 `json:"standstill_s"`
 }
 
 // measurePeers measures how long the counts of Kafka Streams stand still when one of its
-// instances is killed. The script probes.sh in the folder o.peers does that, for the
-// classic protocol and for the streams protocol, and prints a line for each.
+// instances is killed. The script probes.sh in the folder o.peers does the measuring. It prints
+// one line for the classic group protocol and one for the streams protocol.
 func measurePeers(ctx context.Context, o options) error {
 	all := make(map[string]program.Times)
 	var names []string

@@ -15,17 +15,17 @@ import (
 )
 
 // partitions is the number of partitions of the ingestion topic and of the
-// repartition topic, as processors create them.
+// repartition topic. Processors create both topics with this number by default.
 const partitions = 3
 
 // lateAfter is how long a final count may take, from the end of its window, before it
-// counts as late. Usually it takes seven seconds: the grace plus COUNTER_IDLE_AFTER.
+// is considered late. A final count usually takes seven seconds: the grace plus COUNTER_IDLE_AFTER.
 const lateAfter = 10 * time.Second
 
 // silence finds out for how long a video had no running count, and which final counts
 // were late.
 type silence struct {
-	videos [][]string // by ingestion partition, one for each repartition partition
+	videos [][]string // one video for each pair, indexed by ingestion partition and repartition partition
 
 	mu   sync.Mutex // guards the rest
 	last map[string]time.Time
@@ -63,7 +63,7 @@ func (s *silence) begin() {
 
 // longest returns the longest silence of a video since the last call of
 // [silence.begin], and the number of windows with late final counts. A silence
-// that has not ended counts, too.
+// that has not ended yet is included, with its length so far.
 func (s *silence) longest() (time.Duration, int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -108,11 +108,11 @@ func (s *silence) follow(ctx context.Context, brokers []string) error {
 	}
 }
 
-// sendLikes sends likes of the videos in turn until ctx is done.
+// sendLikes sends a like to each video in turn, at the given rate per second, until ctx is done.
 func sendLikes(ctx context.Context, brokers []string, videos [][]string, rate int) error {
 	cl, err := kgo.NewClient(kgo.SeedBrokers(brokers...), kgo.DefaultProduceTopic("video_clicks_ingestion"),
 		kgo.RecordPartitioner(kgo.ManualPartitioner()),
-		kgo.UnknownTopicRetries(-1)) // a broker may know a new topic later than its clients
+		kgo.UnknownTopicRetries(-1)) // the broker may not have learned of the new topic yet
 	if err != nil {
 		return fmt.Errorf("create producer: %w", err)
 	}

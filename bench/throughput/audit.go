@@ -11,8 +11,8 @@ import (
 	"distributed-counter/bench/program"
 )
 
-// audit runs "counter audit" on the topics of a run, and prints what it found, how long
-// it took, and its CPU time and memory.
+// audit runs "counter audit" on the topics of a run, and prints the audit's findings,
+// duration, CPU time and peak memory.
 func audit(ctx context.Context, o options, n names) error {
 	var out bytes.Buffer
 	cmd := exec.CommandContext(ctx, o.audit, "audit")
@@ -36,7 +36,7 @@ func audit(ctx context.Context, o options, n names) error {
 			}
 			return nil
 		case <-time.After(50 * time.Millisecond):
-			peak = max(peak, program.Peak(cmd.Process.Pid)) // 0 once the process has ended
+			peak = max(peak, program.Peak(cmd.Process.Pid)) // Peak returns 0 once the process has ended
 		}
 	}
 }

@@ -11,8 +11,8 @@ import (
 // size is one combination of videos and partitions that -growth measures.
 type size struct{ videos, parts int }
 
-// sizes returns growing numbers of videos with the usual partitions, and
-// growing numbers of partitions with the usual videos.
+// sizes returns two series of sizes. In the first, the number of videos grows, and the flag -partitions
+// sets the number of partitions. In the second, the number of partitions grows, and there are 100,000 videos.
 func sizes(o options) []size {
 	return []size{
 		{10_000, o.parts}, {100_000, o.parts}, {1_000_000, o.parts}, {10_000_000, o.parts},

@@ -1,12 +1,13 @@
 // Command throughput measures the processor on a real Kafka: how many likes per
-// second it counts, exactly, and at what cost. `make bench` starts a broker for
-// it and runs it.
+// second it counts without error, and how much CPU and memory it needs. `make bench`
+// starts a broker and runs this command.
 //
-// To keep runs fair, the topic is loaded before the clock starts. All
-// contestants get the same likes, in turn, and each is a process of its own
-// whose CPU and memory the operating system reports. The expected output is
-// computed beforehand, and every row must agree with it. For the contestants of
-// -peers, a script loads likes of the same kind and checks the output.
+// The programs that are compared are called contestants. To keep runs fair, the topic is
+// filled before the measurement begins. The contestants take turns, and all get the same
+// likes. Each runs in a process of its own, whose CPU and memory the operating system reports.
+// The expected output is computed beforehand, and every row (final count) must agree with it.
+// Other stream processors are run by a script in the folder that the flag -peers names.
+// That script produces likes of the same kind, and checks the output itself.
 package main
 
 import (
@@ -28,9 +29,9 @@ func main() {
 	flag.StringVar(&o.processor, "processor", "dist/processor", "the program to measure")
 	flag.StringVar(&o.before, "before", "", "an older processor to compare with, for the contestant \"before\" in -who")
 	flag.IntVar(&o.likes, "likes", 2_000_000, "likes per run")
-	flag.IntVar(&o.videos, "videos", 0, "different videos (0: the workload's own number)")
+	flag.IntVar(&o.videos, "videos", 0, "number of distinct videos; 0 selects the workload's default")
 	flag.DurationVar(&o.span, "span", 30*time.Minute, "event time over which the likes of a run are spread")
-	flag.IntVar(&o.runs, "runs", 3, "runs of each contestant, in turn")
+	flag.IntVar(&o.runs, "runs", 3, "number of runs of each contestant; the contestants take turns")
 	flag.IntVar(&o.warm, "warm", 3, "runs that warm up the broker, and are not measured")
 	flag.IntVar(&o.parts, "partitions", 3, "partitions of the ingestion topic and of the repartition topic")
 	flag.IntVar(&o.memory, "memory", 4096, "COUNTER_MEMORY_MIB of our processor; the default is large enough not to slow it down")
@@ -84,9 +85,9 @@ func run(ctx context.Context, o options) error {
 	return measureAll(ctx, o)
 }
 
-// warmUp runs our processor and discards the results. A broker that has just
-// started compiles its own code for some seconds of CPU time. That would slow
-// the first contestant down, the more so the faster the contestant is.
+// warmUp runs our processor and discards the results. A broker that has just started spends
+// some seconds of CPU time on just-in-time compilation. Without a warm-up, that work would
+// slow down the first contestant, and a fast contestant would suffer more than a slow one.
 func warmUp(ctx context.Context, o options) error {
 	o.likes, o.audit = min(o.likes, 2_000_000), ""
 	w, err := newWorkload(strings.Split(o.work, ",")[0], o)

@@ -14,14 +14,14 @@ import (
 	"distributed-counter/bench/program"
 )
 
-// result is one run of one contestant, or the median of several.
+// result holds the measurements of one run of one contestant, or the medians of several runs.
 type result struct {
 	who       string
 	likes     int
 	ready     time.Duration // from start to ready
 	took      time.Duration // from ready to the last row
-	cpu       time.Duration // the contestant's, from ready to the last row; for "ceiling", over its whole life
-	brokerCPU time.Duration // the broker's, over the same period
+	cpu       time.Duration // the contestant's CPU time from ready to the last row; for "ceiling", its total
+	brokerCPU time.Duration // the broker's CPU time over the same period as cpu
 	rss       int64         // peak resident memory, bytes
 	spread    string
 }
@@ -96,8 +96,8 @@ func measure(ctx context.Context, o options, w *workload, who, run string) (_ re
 	return result{}, fmt.Errorf("contestant %q: expected ceiling, ours or before; others need -peers", who)
 }
 
-// measureCeiling measures the least that any client could do: read the likes,
-// count them in maps, keep nothing and write nothing.
+// measureCeiling measures a client that does the least possible work: it reads the likes and
+// counts them in maps, but stores nothing and publishes nothing.
 func measureCeiling(ctx context.Context, o options, w *workload, n names) (result, error) {
 	self, err := os.Executable()
 	if err != nil {
@@ -124,7 +124,7 @@ func measureOurs(ctx context.Context, o options, w *workload, n names) (result, 
 	if err != nil {
 		return result{}, err
 	}
-	defer func() { _ = os.RemoveAll(dir) }() // the results matter more
+	defer func() { _ = os.RemoveAll(dir) }() // a failure to clean up must not fail the benchmark
 	p, err := program.Start(ctx, program.Config{Path: o.processor, Env: environment(o, n, dir),
 		Log: filepath.Join(dir, "log")})
 	if err != nil {
@@ -155,7 +155,7 @@ type readiness struct {
 }
 
 // whenReady waits until a program is ready, and returns that instant. If a profile
-// is wanted, it is taken from then on and is complete when whenReady returns.
+// is wanted, the profile begins at that instant, and whenReady returns only when it is complete.
 func whenReady(ctx context.Context, o options, p *program.Program) readiness {
 	_, err := p.Ready(ctx)
 	at := now(o, p.PID())
@@ -178,7 +178,7 @@ func environment(o options, n names, dir string) []string {
 		"VIDEO_LIKES_LIVE_TOPIC_NAME=" + n.live, "VIDEO_CLICKS_DEAD_TOPIC_NAME=" + n.dead,
 		"COUNTER_EVENT_TIME=create", "COUNTER_DATA_DIR=" + dir,
 	}
-	// Older processors have no setting for their memory, and take what they need.
+	// Older processors have no setting for their memory, and use as much memory as they need.
 	if help, err := exec.Command(o.processor, "-h").Output(); err == nil &&
 		strings.Contains(string(help), "COUNTER_MEMORY_MIB") {
 		env = append(env, fmt.Sprint("COUNTER_MEMORY_MIB=", o.memory))

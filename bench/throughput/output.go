@@ -15,10 +15,10 @@ import (
 const (
 	lookEvery = 20 * time.Millisecond // how often the last stable offsets are read
 	quiet     = 2 * time.Second       // after this time without a change, the output is taken to be complete
-	giveUp    = 10 * time.Minute      // bounds a run
+	giveUp    = 10 * time.Minute      // the longest time that a run may take
 )
 
-// instant is a time, and the CPU time used by then.
+// instant holds a point in time, and the CPU time that had been used up to that point.
 type instant struct {
 	at             time.Time
 	cpu, brokerCPU time.Duration // of the contestant, and of the broker
@@ -28,17 +28,17 @@ func now(o options, pid int) instant {
 	return instant{time.Now(), program.CPU(pid), program.CPU(o.brokerPID)}
 }
 
-// output is the expected output of a run, and the process that produces it.
+// output holds the expected output of a run, and the id of the process that has to produce that output.
 type output struct {
 	names
 	want answer
 	pid  int
 }
 
-// await waits for the final counts, and returns the instant at which the last
-// one became visible to a reader of committed records. It reads the counts only
-// when no more come: reading millions of rows would take CPU from the measured
-// process. The script that measures other programs does the same.
+// await waits for the final counts, and returns the instant at which the last one became
+// visible to a reader of committed records. It reads the counts only after the topics have
+// stopped growing, since reading millions of rows would take CPU from the measured process.
+// The script that measures other programs also reads their output only at the end.
 func (n output) await(ctx context.Context, o options) (instant, error) {
 	ctx, cancel := context.WithTimeout(ctx, giveUp)
 	defer cancel()

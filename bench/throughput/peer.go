@@ -28,8 +28,8 @@ type peerRun struct {
 	Err       string  `json:"err"`
 }
 
-// measurePeer makes another program count the same kind of likes on the same
-// broker. The script bench.sh in the folder o.peers loads the topic, runs the
+// measurePeer measures another stream processor, with the workload and the broker that are
+// used for our processor. The script bench.sh in the folder o.peers loads the topic, runs the
 // program, checks its output and prints the result.
 func measurePeer(ctx context.Context, o options, w *workload, who string) (result, error) {
 	cmd := exec.CommandContext(ctx, filepath.Join(o.peers, "bench.sh"), w.name, strconv.Itoa(w.likes), "1", who)

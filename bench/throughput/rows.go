@@ -14,8 +14,9 @@ type rows struct {
 	starts map[string]time.Time // the few distinct starts of windows, by their text
 }
 
-// add adds a row. The row must be JSON without spaces between its tokens, and its id must need no escaping,
-// which is true of a workload's ids. A missing field is an error; a wrong value changes r.answer.
+// add adds a row. The row must be JSON without spaces between its tokens, and its id must need no escaping.
+// The ids of a workload need none. If a field is missing, add returns an error. A wrong value is
+// detected later, when r.answer is compared with the expected answer.
 func (r *rows) add(value []byte) error {
 	length, ok := field(value, `"type":"`, '"')
 	minutes := minutesOf(length)
@@ -37,7 +38,7 @@ func (r *rows) add(value []byte) error {
 	return nil
 }
 
-// field returns the bytes after the prefix, up to the next byte that equals end.
+// field returns the bytes after the prefix, up to the next byte that equals the argument end.
 func field(value []byte, prefix string, end byte) ([]byte, bool) {
 	_, rest, ok := bytes.Cut(value, []byte(prefix))
 	n := bytes.IndexByte(rest, end)
@@ -47,7 +48,7 @@ func field(value []byte, prefix string, end byte) ([]byte, bool) {
 	return rest[:n], true
 }
 
-// minutesOf returns a window's length by its name, or 0 for an unknown name.
+// minutesOf returns the length in minutes of the window with the given name, or 0 if the name is unknown.
 func minutesOf(name []byte) int {
 	for _, minutes := range windows {
 		if string(name) == strconv.Itoa(minutes)+"min" {

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// workload is a sequence of likes, the same in every run.
+// workload is a sequence of likes. Every run of a workload gets the same sequence.
 type workload struct {
 	name   string
 	likes  int // the number of records, including likes that are sent again
@@ -25,7 +25,7 @@ type like struct {
 	at      time.Time
 	id      []byte
 	key     []byte // nil in a workload without keys
-	repeats bool   // it was sent before with the same key, and does not count
+	repeats bool   // true if the like was sent before with the same key, so that it must not be counted
 }
 
 // In a keyed workload, every retryEvery-th like repeats the like that was sent retryAfter
@@ -86,8 +86,8 @@ func (w *workload) String() string {
 	}[w.name]
 }
 
-// newRandom returns the source that chooses the videos, the same ones each
-// time.
+// newRandom returns the random source that chooses the videos. Its seed is fixed, so
+// every run chooses the same videos.
 func newRandom() *rand.Rand { return rand.New(rand.NewSource(2)) }
 
 // each calls f for each like, in order of event time. It stops at the first
@@ -117,8 +117,8 @@ func (w *workload) each(f func(i int, l like) error) error {
 // windows holds the lengths of the counted windows, in minutes.
 var windows = [...]int{1, 5, 10}
 
-// answer summarizes a set of output rows, whatever their order. Equal answers
-// mean equal sets, as far as 64 bits of hash can tell.
+// answer summarizes a set of output rows, whatever their order. If two answers
+// are equal, their sets are equal too, except for a collision of the 64-bit hash.
 type answer struct {
 	rows, sum, hash uint64
 }

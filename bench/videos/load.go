@@ -19,7 +19,7 @@ import (
 )
 
 const (
-	hot        = 1_000   // videos that half of the requests are for
+	hot        = 1_000   // the number of hot videos; they get half of the requests
 	requests   = 2_000   // per second
 	changes    = 1_000   // running counts that are published per second during the requests
 	clients    = 16      // connections
@@ -45,7 +45,7 @@ func newPublisher(o options) (*publisher, error) {
 	return &publisher{client: client, topics: likes.DefaultTopics()}, nil
 }
 
-// videoID returns an id. As with real ids, neighbors in the topic are not neighbors in sorted order.
+// videoID returns the id of video i. The ids are scrambled, because real ids do not arrive in sorted order either.
 func videoID(i int) likes.VideoID {
 	const odd = 2654435761 // multiplication by an odd number is a permutation
 	return likes.VideoID(fmt.Sprintf("%08x-8907-4f43-bb4c-%012d", uint32(i)*odd, i))
@@ -65,8 +65,8 @@ func (p *publisher) record(i int, total int64) *kgo.Record {
 	return &kgo.Record{Topic: p.topics.Live, Partition: at, Key: []byte(id), Value: l.Append(nil)}
 }
 
-// fill creates the topics and publishes counts of all videos. It skips the videos that an
-// earlier run has published, and estimates their number from the records in the topic.
+// fill creates the topics and publishes counts of all videos. It skips the videos whose counts an
+// earlier run has published. It estimates how many those are from the number of records in the topic.
 func (p *publisher) fill(ctx context.Context, videos int) error {
 	admin := kadm.NewClient(p.client)
 	for _, topic := range append(p.topics.Aggregations[:], p.topics.Live) {
@@ -121,13 +121,13 @@ func (p *publisher) change(ctx context.Context, videos int) error {
 
 // answers holds the response times, by kind of request.
 type answers struct {
-	cold  program.Times // the counts of any video
-	warm  program.Times // the counts of a hot video
-	plain program.Times // the settings of the page, as a baseline that reads no counts
-	event program.Times // from the writing of a count until its event in a stream
+	cold  program.Times // requests for the counts of any video
+	warm  program.Times // requests for the counts of a hot video
+	plain program.Times // requests for the page's settings; they need no counts, and serve as a baseline
+	event program.Times // the time from writing a count until its event arrives in a stream
 }
 
-// request sends requests for o.span. Half of them are for hot videos.
+// request sends requests until the duration o.span has passed. Half of the requests are for hot videos.
 func request(ctx context.Context, url string, o options) (a answers, err error) {
 	var mu sync.Mutex // guards the results
 	var wait sync.WaitGroup

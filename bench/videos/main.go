@@ -1,10 +1,11 @@
-// Command videos measures a gateway with very many videos: how long it takes to start with an empty disk and with
-// the counts that it left there, its memory, and how fast it answers while counts change. The last run adds many
-// open streams of server-sent events. `make bench-videos` starts a broker for it and runs it.
+// Command videos measures a gateway with very many videos. It measures how long the gateway takes to start, both
+// with an empty disk and with the counts of an earlier run on the disk. It also measures the gateway's memory, and how
+// fast the gateway answers while counts change. The last run adds many open streams of server-sent events.
+// `make bench-videos` starts a broker and runs this command.
 //
-// The command writes the running counts of the videos itself, as processors do. On a busy machine, look at the CPU time
-// of the gateway, and compare the response times for counts with those in the
-// row "no counts", which is the baseline.
+// No processor runs: the command itself writes the running counts of the videos. A busy machine distorts the response
+// times. In that case, look at the CPU time of the gateway, and compare the response times for counts with the
+// baseline in the row "no counts".
 package main
 
 import (
@@ -54,7 +55,7 @@ func run(ctx context.Context, o options) (err error) {
 	if err != nil {
 		return fmt.Errorf("make a folder: %w", err)
 	}
-	defer func() { _ = os.RemoveAll(dir) }() // the results matter more
+	defer func() { _ = os.RemoveAll(dir) }() // a failure to clean up must not fail the benchmark
 	p, err := newPublisher(o)
 	if err != nil {
 		return err
@@ -128,7 +129,7 @@ func measure(ctx context.Context, o options, p *publisher, dir, kind string) (er
 	return nil
 }
 
-// load sends requests to a gateway. Meanwhile counts change, and streams follow the changes.
+// load sends requests to a gateway. Meanwhile it publishes new counts, and reads them from streams.
 func load(ctx context.Context, o options, p *publisher, g *program.Program, url string) (answers, error) {
 	following, err := openStreams(ctx, url, o.streams)
 	if err != nil {

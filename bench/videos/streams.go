@@ -16,18 +16,18 @@ import (
 
 const (
 	perStream = 10 // hot videos that one stream follows
-	// streamsWithin bounds each wait for the streams: for their first counts, and later for their last ones.
+	// streamsWithin is how long the benchmark waits for the streams to deliver their first or their last counts.
 	streamsWithin = 30 * time.Second
 )
 
-// streams are clients that follow hot videos by server-sent events.
+// streams is a set of clients that receive the counts of hot videos as server-sent events.
 type streams struct {
 	close   context.CancelFunc
 	reading sync.WaitGroup
 
 	mu     sync.Mutex                // guards the rest
-	totals []map[likes.VideoID]int64 // by stream: the newest totals that it has delivered
-	delays program.Times             // from the writing of a count until its event
+	totals []map[likes.VideoID]int64 // for each stream, the newest totals that it has delivered
+	delays program.Times             // the times from writing a count until its event arrives
 	err    error                     // why a stream has ended early
 }
 

@@ -7,11 +7,11 @@ import (
 	"strings"
 )
 
-// ReadAnswers reads the log that package load writes. Each line holds the time of the answer in
-// milliseconds, the answer, and the video or, for a bad record, a digest of its value.
+// ReadAnswers reads the log that package load writes. Each line has three fields: the time of the
+// answer in milliseconds, the answer, and the video. For a bad record, the third field is a digest of its value.
 // The answers are
 //
-//	acknowledged  the like counts, once, however often it was sent with its key
+//	acknowledged  the like must count exactly once, however often it was sent with its key
 //	refused       the like does not count
 //	unknown       the like was never acknowledged: it counts once, or not at all
 //	bad           Kafka acknowledged a bad record that was sent to it directly

@@ -1,8 +1,8 @@
 // Package judge follows a running counter through its topics and decides
 // whether it counted every like exactly once. It reads the committed records of
-// each partition in order, as they appear, and the log of the API's answers.
-// From the repartition topic and from the likes themselves it recounts
-// everything, and compares the result with what was published.
+// each partition in order, as they appear. It also reads the log of the API's answers.
+// It recounts everything twice, once from the repartition topic and once from the
+// likes themselves, and compares both results with what was published.
 //
 // These are the invariants, in terms of records:
 //
@@ -11,11 +11,11 @@
 //	I2  ten one-minute counts = two five-minute counts = the ten-minute count
 //	I3  at most one final record per video and window
 //	I4  no final record comes before its window and the grace have ended; while all
-//	    tasks run, each comes within a bound after that
-//	I5  recounts of the repartition topic and of the likes equal what was
-//	    published, like for like; so do the changelog and the last running counts
-//	I6  bad records become dead letters, byte for byte, and so do batches that
-//	    nobody can read, but no other records or batches
+//	    tasks run, each final record comes within a fixed time after the end of the grace
+//	I5  the final counts equal both the recount of the repartition topic and the recount of
+//	    the likes; the changelog and the last running counts agree with the final counts
+//	I6  bad records and unreadable batches become dead letters, byte for byte;
+//	    nothing else becomes a dead letter
 //	owner  in each partition that belongs to one task, no former owner writes
 //	    once the next owner has written
 package judge
@@ -57,8 +57,8 @@ var windows = [...]struct {
 	panes int64
 }{{"1min", 1}, {"5min", 5}, {"10min", 10}}
 
-// Config describes how the counter was configured, and the bounds that its
-// output must keep.
+// Config describes how the counter was configured, and the time limits that its
+// output must meet.
 type Config struct {
 	Topics                Topics
 	Pane                  time.Duration

@@ -11,25 +11,24 @@ import (
 	"distributed-counter/chaos/record"
 )
 
-// partitionFold recounts one repartition partition, from its first record on, by the
-// documented rule: a like counts in its own pane. But if the frontier had already
-// passed that pane when the like's record came, the like is late, and counts in the
-// frontier's pane.
+// partitionFold recounts one repartition partition, from its first record on, by the documented
+// rule: a like counts in its own pane, the pane of its timestamp. But if the frontier had already
+// passed that pane when the like's record came, the like is late, and counts in the frontier's pane.
 type partitionFold struct {
 	partition  int
 	cfg        Config
-	next       []int64 // per ingestion partition: where in its chain the next batch begins; −1 before the first
-	covered    []int64 // per ingestion partition: the offset after the last one covered; −1 before the first
+	next       []int64 // per ingestion partition: the place in its chain where the next batch begins; initially −1
+	covered    []int64 // per ingestion partition: the first offset that no batch covers yet; −1 before any batch
 	watermarks []int64 // per ingestion partition: the watermark, with the grace already subtracted
 	frontier   int64
 	steps      []step // moves of the frontier, in order
 
-	own     map[cell]record.Count // by the likes' own panes
-	ownLate map[cell]uint64       // by the likes' own panes: the likes that were counted in a later pane
-	counted map[cell]record.Count // by the panes that the likes were counted in
+	own     map[cell]record.Count // all likes, each filed under its own pane
+	ownLate map[cell]uint64       // only the late likes, each filed under its own pane
+	counted map[cell]record.Count // all likes, each filed under the pane in which it was counted
 
 	windows map[key]struct{} // the windows that have likes
-	last    int64            // the pane by which all these windows have ended
+	last    int64            // the first pane after the end of all these windows
 }
 
 // step is a move of the frontier, and the timestamp of the record that caused it.
@@ -51,7 +50,7 @@ func newPartitionFold(partition int, cfg Config) *partitionFold {
 	return f
 }
 
-// add folds a record and returns the number of cells that it opened. The records
+// add folds a record into the recount, and returns the number of new cells. The records
 // of each ingestion partition form a chain: a record that does not continue its
 // chain shows a gap or a duplicate.
 func (f *partitionFold) add(r *kgo.Record) (fresh int, err error) {
@@ -97,7 +96,7 @@ func (f *partitionFold) add(r *kgo.Record) (fresh int, err error) {
 	return fresh, err
 }
 
-// open adds the windows of a new cell.
+// open adds the windows that contain a new cell to f.windows.
 func (f *partitionFold) open(c cell) {
 	for w, window := range windows {
 		f.windows[key{c.video, w, record.First(c.pane, window.panes)}] = struct{}{}
@@ -136,8 +135,8 @@ func (f *partitionFold) due(pane int64) (time.Time, bool) {
 	return f.steps[i].at, true
 }
 
-// expected returns the final records that the recount yields: those of all
-// windows that the frontier has passed.
+// expected returns the final records that the recount yields: one for each
+// video and window that has likes and that the frontier has passed.
 func (f *partitionFold) expected() map[key]record.Final {
 	want := make(map[key]record.Final)
 	for c, n := range f.counted {
@@ -175,7 +174,7 @@ func (f *partitionFold) totals() map[key]int64 {
 		for _, p := range ps {
 			total += f.counted[cell{video, p}].Net()
 			for w, window := range windows {
-				// A later pane of the same window replaces it.
+				// A later pane of the same window overwrites this entry.
 				totals[key{video, w, record.First(p, window.panes)}] = total
 			}
 		}

@@ -15,10 +15,10 @@ import (
 
 // Follow waits for the topics, reads all of them from their first record on as
 // they grow, and calls add with each committed record and the time at which it
-// was seen. When ctx is done, it returns nil, or an error if the topics do not exist
-// yet. It also fails if Kafka has deleted a record of a partition before Follow has
-// read that record. The positions topic is the exception: its owner keeps only
-// the newest position and deletes earlier ones at any time. At a batch of likes
+// was seen. Follow returns nil when ctx is done. But if the topics still do not exist
+// at that time, it returns an error. It also fails if Kafka deletes a record before Follow has
+// read that record. Deletions in the positions topic are no error, since processors keep only
+// the newest position and may delete earlier ones at any time. At a batch of likes
 // that cannot be read, Follow waits for the batch's dead letter, and continues
 // after the batch.
 func Follow(ctx context.Context, brokers []string, topics Topics, add func(*kgo.Record, time.Time)) error {
@@ -66,7 +66,7 @@ func Follow(ctx context.Context, brokers []string, topics Topics, add func(*kgo.
 			}
 			if answer := (*kerr.Error)(nil); e.Topic == topics.Ingestion && !errors.As(e.Err, &answer) {
 				cl.RemoveConsumePartitions(map[string][]int32{e.Topic: {e.Partition}})
-				continue // passOver resumes it once the batch's dead letter is there
+				continue // passOver resumes the partition once the batch's dead letter has arrived
 			}
 			after := "before the first record"
 			if r := last[topicPartition{e.Topic, e.Partition}]; r != nil {
@@ -83,12 +83,12 @@ func Follow(ctx context.Context, brokers []string, topics Topics, add func(*kgo.
 // decompressed.
 const maxBatch = 16 << 20
 
-// unreadable finds the offsets after batches of likes that cannot be read. At some of
-// these batches the client stops without an error.
+// unreadable keeps track of the batches of likes that cannot be read, and of the offset after each.
+// It learns of them from their dead letters, because at some of these batches the client stops without an error.
 type unreadable struct {
 	topic string
 	next  map[int32]int64           // by partition: the offset to read next
-	after map[int32]map[int64]int64 // by partition and offset of a batch: the offset after it
+	after map[int32]map[int64]int64 // by partition and first offset of a batch: the offset after the batch
 }
 
 func (u *unreadable) see(r *kgo.Record, dead string) {

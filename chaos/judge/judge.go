@@ -8,7 +8,7 @@ import (
 	"distributed-counter/chaos/record"
 )
 
-// Answers counts what the API answered to the load, per video.
+// Answers holds, per video, how many answers of each kind the API gave to the load generator.
 type Answers struct {
 	Acknowledged, Unknown map[string]uint64
 	Bad                   int // bad records that were acknowledged
@@ -32,9 +32,9 @@ func (l *Ledger) Quiet() bool {
 	return len(l.finals) >= want && len(l.dead) >= len(l.bad)
 }
 
-// Judge prints one line per invariant, followed by its violations, and reports
-// whether all invariants hold. The argument calm is the time since which all tasks have been
-// running: windows that end later must become final in time. If there is no such time, calm is zero.
+// Judge prints one line per invariant, followed by its violations, and reports whether all invariants
+// hold. The argument calm is the time from which all tasks ran undisturbed, or the zero time if there
+// is no such time. Windows that end after that time must become final within the time limit.
 func (l *Ledger) Judge(out io.Writer, answers Answers, calm time.Time) bool {
 	lines := []struct {
 		name  string
@@ -119,8 +119,8 @@ func (l *Ledger) sums() string {
 	return fmt.Sprintf("%d sums of a video over ten panes", len(sums))
 }
 
-// times checks I4. Event time never runs ahead of the clock here, so no window
-// may become final before the clock has passed the window's end and the grace. A
+// times checks I4. In these tests, event time never runs ahead of the clock, so no window
+// may become final before the clock has passed the window's end plus the grace. A
 // final record must also not be older than the repartition record that made its
 // window due.
 func (l *Ledger) times(calm time.Time) string {

@@ -10,7 +10,7 @@ import (
 	"distributed-counter/chaos/record"
 )
 
-// cell is a video in a pane.
+// cell identifies one video in one pane.
 type cell struct {
 	video string
 	pane  int64
@@ -23,7 +23,7 @@ type key struct {
 	first  int64
 }
 
-// final is a final record and its times.
+// final holds a final record, and the times at which it was written and seen.
 type final struct {
 	record.Final
 	at   time.Time // the record's timestamp, by its producer's clock
@@ -38,8 +38,8 @@ type origin struct {
 
 type digest = [sha256.Size]byte
 
-// Ledger holds everything read so far. One goroutine drives it; only the
-// methods of its [Watch] may be called by others.
+// Ledger holds everything read so far. Only one goroutine may call its methods.
+// Other goroutines may call the methods of its [Watch].
 type Ledger struct {
 	cfg    Config
 	faults faults
@@ -51,7 +51,7 @@ type Ledger struct {
 	keys   []record.Keys // by ingestion partition
 	finals map[key]final
 	dead   map[origin][]digest // by the bad record's origin
-	passed map[origin]int64    // batches that processors could not read: the offset after each
+	passed map[origin]int64    // for each batch that processors could not read, the offset after the batch
 
 	published map[string]record.Published // newest changelog record per video
 	positions []record.Position           // newest per repartition partition

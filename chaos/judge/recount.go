@@ -29,8 +29,8 @@ func (l *Ledger) cells() (n int) {
 	return n
 }
 
-// recountRepartition compares the final records with those that a recount of
-// one repartition partition yields.
+// recountRepartition compares the published final records with the records that are
+// expected from the recount of one repartition partition.
 func (l *Ledger) recountRepartition(f *partitionFold) {
 	want := f.expected()
 	for k, w := range want {
@@ -92,8 +92,8 @@ func (l *Ledger) recountLikes() {
 }
 
 // recountChangelog compares the newest changelog record and the newest running
-// total of each video with the recount. Stores are restored from the
-// changelog; people see the running totals.
+// total of each video with the recount. Both must be right, since stores are
+// restored from the changelog, and viewers see the running totals.
 func (l *Ledger) recountChangelog() {
 	for _, f := range l.folds {
 		want := make(map[string]record.Published)

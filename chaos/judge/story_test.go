@@ -12,11 +12,10 @@ import (
 	"distributed-counter/chaos/judge"
 )
 
-// All tests share one story. There is one ingestion partition and one
-// repartition partition, and panes last a second. In pane 0, cat gets two
-// likes. In pane 1 it gets two more. The second of these is summed only after pane 1 has
-// closed: it is late, and counts in pane 2. A bad record comes between
-// these two likes. Then nothing happens until the ten panes have closed.
+// All tests share one story. There is one ingestion partition and one repartition partition, and panes
+// last a second. In pane 0, the video "cat" gets two likes. In pane 1 it gets two more. The fourth
+// like is summed only after pane 1 has closed, so it is late, and counts in pane 2. A bad record comes
+// between the third and the fourth like. Then nothing happens until the first ten panes have closed.
 const (
 	pane  = time.Second
 	grace = 100 * time.Millisecond
@@ -28,7 +27,7 @@ func config() judge.Config {
 	}
 }
 
-// story holds the records of all topics, for a test to change.
+// story holds the records of all topics. A test may change them before it runs the judge.
 type story struct {
 	records []*kgo.Record
 	answers string
@@ -85,8 +84,8 @@ func (s *story) add(topic string, at int64, key, value string) *kgo.Record {
 	return r
 }
 
-// final adds a final record: the index of its window, when it was written, its
-// first pane, and its counts.
+// final adds a final record. The arguments are the index of the record's window, the time at
+// which the record was written, the window's first pane, and the counts.
 func (s *story) final(window int, at, first int64, count, late, total int) *kgo.Record {
 	names, panes := [...]string{"1min", "5min", "10min"}, [...]int64{1, 5, 10}
 	start := func(p int64) string { return time.UnixMilli(p * pane.Milliseconds()).UTC().Format(time.RFC3339Nano) }
@@ -116,8 +115,8 @@ func (s *story) drop(gone *kgo.Record) {
 	}
 }
 
-// batch encodes a repartition record: ingestion offsets, watermark, and the
-// likes of cat in a pane.
+// batch encodes a repartition record. The record holds a range of ingestion offsets, a
+// watermark, and the number of likes of the video "cat" in pane p.
 func batch(from, to uint64, watermark, p int64, likes uint64) string {
 	b := []byte("\x02\x01topic of 16 byte")
 	for _, v := range []uint64{uint64(pane.Milliseconds()), 0, 1, from, to} {

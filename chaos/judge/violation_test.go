@@ -26,7 +26,7 @@ func TestJudge(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		do   func(s *story)
-		want string // what is violated
+		want string // the names of the invariants that must be reported as violated
 	}{
 		{"all is well", func(s *story) {}, ""},
 		{"an unknown like that counts", func(s *story) { s.answers = strings.Replace(s.answers, "acknowledged", "unknown", 1) }, ""},
@@ -116,7 +116,7 @@ func TestLatenessIsNotJudged(t *testing.T) {
 	}
 }
 
-// keyed gives a like an idempotency key, the same for all.
+// keyed gives a like an idempotency key. Every call uses the same key.
 func keyed(r *kgo.Record) {
 	r.Headers = []kgo.RecordHeader{{Key: "idempotency-key", Value: []byte("k1")}}
 }

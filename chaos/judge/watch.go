@@ -16,8 +16,8 @@ type Watch struct {
 	chunks []int
 }
 
-// Sighting holds the times of a final or running count that a read_committed
-// reader saw.
+// Sighting holds the time at which a final or running count was written, and the time
+// at which a read_committed reader saw that count.
 type Sighting struct {
 	Written time.Time // by its producer's clock
 	Seen    time.Time
@@ -58,7 +58,7 @@ func (w *Watch) chunk(partition int) {
 }
 
 // After returns the first count of a repartition partition that was written
-// after t, and false if there is none yet.
+// after t. The second result is false if there is no such count yet.
 func (w *Watch) After(partition int, t time.Time) (Sighting, bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -83,17 +83,17 @@ type topicPartition struct {
 	partition int32
 }
 
-// lastWriter is the producer that wrote last to a partition that belongs to one
-// task.
+// lastWriter is the most recent producer of a partition. It is kept for the partitions
+// to which only one task writes.
 type lastWriter struct {
 	id    int64 // producer
 	epoch int16
 	past  map[int64]bool // earlier producers
 }
 
-// checkWriter compares a record's producer with those of earlier records: once
-// another producer, or a later epoch of the same one, has committed to the
-// partition, no record of an earlier producer or epoch may follow.
+// checkWriter checks that a record does not come from a former owner of its partition. Once
+// a new producer, or a new epoch of a producer, has committed to the partition, no record of
+// an earlier producer or epoch may follow.
 func (l *Ledger) checkWriter(r *kgo.Record) {
 	at := topicPartition{r.Topic, r.Partition}
 	now, known := l.writers[at]
@@ -115,7 +115,7 @@ func (l *Ledger) checkWriter(r *kgo.Record) {
 // ownerLine is the number of the report's line for the invariant "owner". Lines 1 to 6 are those of I1 to I6.
 const ownerLine = 7
 
-// maxDetails bounds the faults per line that are reported in full.
+// maxDetails is the largest number of violations of one invariant that the report describes in full.
 const maxDetails = 12
 
 // faults holds the violations that were found, by line of the report.

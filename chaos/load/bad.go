@@ -31,7 +31,7 @@ func badValues(random *rand.Rand) [][]byte {
 }
 
 // largest is the size of the largest value that fits into Kafka's default
-// max.message.bytes, with room for what surrounds a value.
+// max.message.bytes, with room left for the headers of the record and its batch.
 const largest = 1<<20 - 200
 
 // SendBad sends bad records straight to the ingestion topic, bypassing the API,
@@ -42,7 +42,7 @@ func (l *Load) SendBad(ctx context.Context, brokers []string, topic string, ever
 		kgo.SeedBrokers(brokers...),
 		kgo.ClientID("bad"),
 		kgo.DefaultProduceTopic(topic),
-		kgo.UnknownTopicRetries(-1), // processors may only just be creating it
+		kgo.UnknownTopicRetries(-1), // the processors may not have created the topic yet
 		kgo.ProducerBatchMaxBytes(1<<20),
 		kgo.ProducerBatchCompression(kgo.NoCompression()),
 	)
@@ -57,8 +57,8 @@ func (l *Load) SendBad(ctx context.Context, brokers []string, topic string, ever
 			values = append(values, []byte(strings.Repeat("\n", largest)))
 		}
 		for _, v := range values {
-			// Ignore the end of ctx, so that every record that is sent gets an answer, unless Kafka
-			// stays away. Several attempts yield one record, because the producer is idempotent.
+			// Wait for Kafka's answer even if ctx ends, so that every stored record is logged. Give up
+			// only after l.giveUp. Retries store no duplicates, because the producer is idempotent.
 			sent := make(chan error, 1)
 			cl.Produce(context.WithoutCancel(ctx), &kgo.Record{Value: v},
 				func(_ *kgo.Record, err error) { sent <- err })

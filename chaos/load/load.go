@@ -2,8 +2,8 @@
 // would, and logs the answers.
 //
 // Callers need not care about connections, pacing and retries. Each like has an
-// idempotency key of its own, and is sent again after a 503, a 429 or a lost
-// connection until it is acknowledged. So the counts must equal the number of keys.
+// idempotency key of its own. After a 503, a 429 or a lost connection, the like is sent again
+// with that key, until it is acknowledged. So the counter must count exactly one like per key.
 // judge.ReadAnswers reads the log.
 package load
 
@@ -35,14 +35,14 @@ type Config struct {
 	Log  string // name of the log of answers, which New creates
 }
 
-// maxInFlight bounds the unanswered likes. At this bound, the rate falls.
+// maxInFlight is the largest number of likes that may wait for an answer. At this limit, new likes are delayed.
 const maxInFlight = 512
 
 // MaxConnections bounds the connections to the API.
 const MaxConnections = 64
 
-// maxBehind bounds how far sending may fall behind its schedule on a busy machine and
-// still catch up. A longer delay is not made up for, so the rate falls.
+// maxBehind is the longest delay that Run makes up for when a busy machine puts it behind
+// schedule. If the delay is longer, Run sends fewer likes than the rate calls for.
 const maxBehind = 100 * time.Millisecond
 
 // requestTimeout exceeds the deadlines of the API in all tests.
@@ -51,11 +51,11 @@ const requestTimeout = 5 * time.Second
 const (
 	// minPause and maxPause bound the pause before a like is sent again. The pause
 	// doubles each time. It is shortened by a random amount of up to half, so that
-	// likes that failed together do not come back together.
+	// likes that failed together are not all repeated at the same moment.
 	minPause = 50 * time.Millisecond
 	maxPause = time.Second
-	// giveUpAfter bounds the attempts for one like or bad record. It exceeds every outage
-	// of the tests, and is shorter than the time for which a processor remembers a key.
+	// giveUpAfter is how long a Load keeps trying to send one like or bad record. It is longer than any
+	// outage in the tests, and shorter than the time for which a processor remembers a key.
 	giveUpAfter = 2 * time.Minute
 )
 
@@ -70,7 +70,7 @@ type Load struct {
 
 	file    *os.File
 	name    uint64       // the prefix of all keys, so that no two Loads use the same key
-	keys    atomic.Int64 // used so far
+	keys    atomic.Int64 // the number of keys used so far
 	retries atomic.Int64
 	counts  [len(answers)]atomic.Int64
 	lastAck atomic.Int64 // milliseconds since the epoch

@@ -45,7 +45,7 @@ func (a *api) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 // A like is sent again with its key until it is acknowledged, even after Run was
-// asked to end, and is logged once.
+// asked to end. Each like is logged once.
 func TestLikesAreSentUntilAcknowledged(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()

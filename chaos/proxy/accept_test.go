@@ -22,7 +22,7 @@ func (l *exhausted) Accept() (net.Conn, error) {
 	return l.Listener.Accept()
 }
 
-// The proxy accepts connections again once it can.
+// After Accept has failed a few times, the proxy still accepts the next connection.
 func TestAcceptAfterAnError(t *testing.T) {
 	listen := func() *net.TCPListener {
 		l, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})

@@ -36,7 +36,7 @@ func (p *Proxy) Cut(client string, d Direction) (mend func()) {
 	}
 }
 
-// pass waits while a direction is cut for a client. It reports false if ctx ends first.
+// pass waits as long as direction d is blocked for a client. It reports false if ctx ends first.
 func (p *Proxy) pass(ctx context.Context, client string, d Direction) bool {
 	for c := p.cutOf(client, d); c != nil; c = p.cutOf(client, d) {
 		select {

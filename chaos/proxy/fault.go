@@ -16,10 +16,10 @@ const (
 	// transactional id is fenced. The transaction is never committed, and its
 	// owner cannot find that out.
 	LoseRequest = iota
-	// LoseAnswer drops the answers instead. The transaction is committed, and
-	// its owner cannot find that out.
+	// LoseAnswer forwards the commit, but drops the broker's answers to it. The
+	// transaction is committed, and its owner cannot find that out.
 	LoseAnswer
-	// Hold delays the commit until Release.
+	// Hold delays the commit until Release is called.
 	Hold
 )
 
@@ -27,10 +27,10 @@ const (
 // to [Proxy.Inflict].
 type Fault struct {
 	Kind   int
-	ID     string // a part of the transactional id
-	Client string // a part of the client id
+	ID     string // match only transactional ids that contain this string
+	Client string // match only client ids that contain this string
 	Finals bool   // match only transactions that carry final counts
-	After  int    // the number of matching transactions to spare first
+	After  int    // the number of matching transactions to let pass before the fault strikes
 
 	struck   chan struct{}
 	released chan struct{}
@@ -64,7 +64,7 @@ func (p *Proxy) Inflict(f Fault) *Fault {
 	return &f
 }
 
-// Remove cancels a fault that has not struck. If it has, Remove does nothing.
+// Remove cancels a fault. It does nothing if the fault has already struck.
 func (p *Proxy) Remove(f *Fault) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -91,7 +91,8 @@ type Fence struct {
 
 // Fence returns the last fencing of a transactional id, or a zero Fence if
 // there was none. Longer ids that begin with the given one and a slash count as the
-// same id: a mutant that does not fence uses a new id for each owner.
+// same id. This is needed for the test with a deliberately broken processor, which
+// avoids fencing by appending a new suffix to the id for each owner.
 func (p *Proxy) Fence(id string) Fence {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -108,7 +109,7 @@ func (p *Proxy) Fence(id string) Fence {
 	return f
 }
 
-// Late returns the requests so far that came from fenced owners.
+// Late returns a summary of the requests that fenced owners have sent so far.
 func (p *Proxy) Late() Late {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -144,7 +145,7 @@ func (p *Proxy) request(ctx context.Context, r *request) bool {
 	return true
 }
 
-// strike returns the fault that the request suffers, or nil.
+// strike returns the fault that applies to the request, or nil.
 func (p *Proxy) strike(r *request) *Fault {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -59,7 +59,7 @@ func (p *Proxy) Close() {
 // acceptPause is the pause after a connection could not be accepted.
 const acceptPause = 10 * time.Millisecond
 
-// accept serves connections until Close.
+// accept serves connections until Close is called.
 func (p *Proxy) accept(ctx context.Context) {
 	for ctx.Err() == nil {
 		c, err := p.listener.Accept()
@@ -78,8 +78,8 @@ func (p *Proxy) accept(ctx context.Context) {
 // maxPending bounds the unanswered requests of a connection.
 const maxPending = 1024
 
-// serve carries one connection until either side ends it. A broker answers a
-// connection's requests in their order.
+// serve forwards the data of one connection until either side closes it. A broker answers
+// a connection's requests in order, so each answer belongs to the oldest pending request.
 func (p *Proxy) serve(ctx context.Context, client net.Conn) {
 	broker, err := (&net.Dialer{Timeout: 5 * time.Second}).DialContext(ctx, "tcp", p.broker)
 	if err != nil {

@@ -33,8 +33,8 @@ const (
 	endTxn  = int16(kmsg.EndTxn)
 )
 
-// parseRequest parses a request's header, and the body of the three requests
-// that the proxy understands.
+// parseRequest parses a request's header. For the three kinds of requests that
+// the proxy understands, it also parses the body.
 //
 //	length int32 · key int16 · version int16 · correlation int32 ·
 //	client id: length int16, bytes · tags, in flexible versions · body
@@ -98,8 +98,8 @@ func (r *request) take(msg kmsg.Request) {
 	}
 }
 
-// parseAnswer parses the answer to one of the three requests. It returns nil
-// for any other.
+// parseAnswer parses the answer to a Produce, InitProducerId or EndTxn request
+// that has a transactional id. It returns nil for all other answers.
 func parseAnswer(r *request, frame []byte) kmsg.Response {
 	if r.id == "" {
 		return nil

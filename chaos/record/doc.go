@@ -1,6 +1,6 @@
 // Package record decodes what the counter writes to Kafka, for programs that
 // check the counts. It was written from the documented formats, and shares no
-// code with the processor, so that a mistake there is not repeated here.
+// code with the processor, so that it does not repeat the processor's mistakes.
 //
 // Panes are numbered from the Unix epoch, in event time.
 package record
@@ -19,12 +19,12 @@ import (
 // ErrMalformed is the error for bytes that do not have the documented format.
 var ErrMalformed = errors.New("malformed")
 
-// Never is the least pane number. It stands for a pane that has not been
+// Never is the smallest pane number. It stands for a pane that has not been
 // reached.
 const Never = -1 << 63
 
-// Pane returns the number of the pane that contains the time ms. Both arguments
-// are in milliseconds. It rounds down, also before the epoch.
+// Pane returns the number of the pane that contains a time. The time and the length of
+// a pane are in milliseconds. Pane rounds down, even for times before the epoch.
 func Pane(ms, length int64) int64 {
 	n := ms / length
 	if ms%length < 0 {
@@ -33,13 +33,13 @@ func Pane(ms, length int64) int64 {
 	return n
 }
 
-// First returns the first pane of the window of n panes that contains the given pane.
+// First returns the first pane of the window that contains the given pane. The window is n panes long.
 func First(pane, n int64) int64 { return Pane(pane, n) * n }
 
 // Likes returns the number of likes that an ingestion record stands for, negative
 // for likes taken back. It is the number in the header "count", or 1 without that
-// header. A bad record stands for 0 likes: its value is not a video id, or one of the
-// headers "count" and "idempotency-key" is malformed or occurs twice.
+// header. A bad record stands for 0 likes. A record is bad if its value is not a video id,
+// or if one of the headers "count" and "idempotency-key" is malformed or occurs twice.
 func Likes(r *kgo.Record) int64 {
 	likes, keys := int64(0), 0
 	for _, h := range r.Headers {
@@ -102,8 +102,8 @@ func Partition(key string, n int) int {
 	return int((h^h>>15)&0x7fffffff) % n
 }
 
-// fields consumes an encoding from its front. A read beyond its end panics with
-// ErrMalformed, which parse turns into an error.
+// fields holds the bytes that are still to be parsed. Reading beyond the last byte
+// panics with ErrMalformed, and the function parse turns that panic into an error.
 type fields []byte
 
 func parse(what string, value []byte, read func(*fields)) (err error) {

@@ -6,9 +6,10 @@ import (
 	"unicode/utf8"
 )
 
-// parseUsual parses a final count as processors write it: its members in their order,
-// without spaces and escapes. It returns false for any other text. An audit reads more
-// final counts than anything else, and encoding/json takes several times as long.
+// parseUsual parses a final count in the exact form that processors write: JSON with the
+// members in a fixed order, and without spaces or escapes. It returns false for any other
+// text. This fast path exists because most records that an audit reads are final counts,
+// and encoding/json takes several times as long to parse them.
 func parseUsual(value []byte) (f Final, usual bool) {
 	r := rest{value, true}
 	f.Type = string(r.quoted(`{"type":"`))
@@ -24,7 +25,8 @@ func parseUsual(value []byte) (f Final, usual bool) {
 	return f, r.usual && string(r.left) == "}"
 }
 
-// rest is what is left of a text to parse. Each method parses what follows a prefix.
+// rest is the part of a text that is not parsed yet. Each method skips a given prefix,
+// and then parses the value that follows, if any.
 type rest struct {
 	left  []byte
 	usual bool // true while the text has the form that processors write
@@ -53,7 +55,7 @@ func (r *rest) quoted(prefix string) []byte {
 }
 
 func (r *rest) time(prefix string) (t time.Time) {
-	err := t.UnmarshalText(r.quoted(prefix)) // as encoding/json does, so that both accept the same texts
+	err := t.UnmarshalText(r.quoted(prefix)) // encoding/json calls it too, so both parsers accept the same texts
 	r.usual = r.usual && err == nil
 	return t
 }

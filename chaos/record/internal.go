@@ -18,8 +18,8 @@ type Batch struct {
 	IngestionPartition  int
 	IngestionPartitions int   // the number of ingestion partitions
 	From, To            int64 // places in the chain of the ingestion partition, To exclusive
-	Last                bool  // true for the last batch of a commit; only then are the next three fields set
-	Watermark           int64 // ms since the epoch, less the grace
+	Last                bool  // marks a commit's last batch; only that batch sets the next three fields
+	Watermark           int64 // ms since the epoch; the grace is already subtracted
 	IngestionTopic      TopicID
 	Base                int64 // To − Base is the ingestion offset after the commit
 	Deltas              []Delta
@@ -28,12 +28,12 @@ type Batch struct {
 // ParseBatch parses the value of a repartition record:
 //
 //	version 2 · last (0, 1) · 16 bytes repartition topic · pane length ms · ingestion partition ·
-//	ingestion partitions · from · to · only in the last: watermark, 16 bytes
+//	ingestion partitions · from · to · only if last is 1: watermark, 16 bytes
 //	ingestion topic, base, leader epoch · per pane: number, then (length of the
 //	id, id, count) for each video, then a length of 0
 //
-// Watermark, base, leader epoch and pane are signed varints (zigzag), all others
-// unsigned.
+// The watermark, the base, the leader epoch and the pane number are signed varints
+// (zigzag). All other numbers are unsigned.
 func ParseBatch(value []byte) (b Batch, err error) {
 	err = parse("batch", value, func(f *fields) {
 		f.must(f.byte() == 2)
@@ -64,25 +64,25 @@ func ParseBatch(value []byte) (b Batch, err error) {
 	return b, err
 }
 
-// Count is a number of likes, how many of them were late, and a number of likes
-// taken back.
+// Count holds three numbers: the likes, the late likes among them, and the likes
+// that were taken back.
 type Count struct{ Likes, Late, Unlikes uint64 }
 
-// Add adds n.
+// Add adds n to c.
 func (c *Count) Add(n Count) {
 	c.Likes += n.Likes
 	c.Late += n.Late
 	c.Unlikes += n.Unlikes
 }
 
-// Net returns the likes less the unlikes.
+// Net returns the likes minus the unlikes.
 func (c Count) Net() int64 { return int64(c.Likes) - int64(c.Unlikes) }
 
 // Published is the value of a video's record in the changelog.
 type Published struct {
 	Ever   Count     // the sum over all panes; its Late is 0
 	Newest int64     // the number of the video's newest published pane
-	Counts [10]Count // of panes Newest, Newest−1, …
+	Counts [10]Count // the counts of the panes Newest, Newest−1, …
 }
 
 // ParsePublished parses a Published:
@@ -104,22 +104,22 @@ func ParsePublished(value []byte) (p Published, err error) {
 	return p, err
 }
 
-// IsBarrier reports whether key belongs to a barrier. Keys of barriers and
+// IsBarrier reports whether a record with this key is a barrier. Keys of barriers and
 // positions begin with a byte that no video id contains.
 func IsBarrier(key []byte) bool { return string(key) == "\x00b" }
 
-// IsPosition reports whether key belongs to a position, which holds a task's
+// IsPosition reports whether a record with this key is a position, which holds a task's
 // progress.
 func IsPosition(key []byte) bool { return string(key) == "\x00p" }
 
 // Position is the progress of a COUNT task.
 type Position struct {
 	PaneMS    int64  // length of a pane
-	Published int64  // all panes before it are published; Never if none is
-	Cursor    string // the last published video of the pane Published; "" if none
-	Replay    int64  // no earlier repartition record holds unpublished likes
+	Published int64  // the first pane that is not fully published; Never if nothing is published
+	Cursor    string // the last published video of that pane; "" if none
+	Replay    int64  // a repartition offset; no record before it holds unpublished likes
 
-	// Frontier and Ingestion are as they were before the record at Replay was folded.
+	// Frontier and Ingestion describe the state just before the record at the offset Replay was folded.
 	Frontier  int64 // the first open pane; Never if it was not known
 	Ingestion []IngestionProgress
 }
@@ -127,11 +127,11 @@ type Position struct {
 // IngestionProgress is the progress of an ingestion partition in the repartition
 // topic.
 type IngestionProgress struct {
-	Known     bool  // false until the partition's first record; the other fields are 0 until then
-	Watermark int64 // ms since the epoch, less the grace
+	Known     bool  // true once a batch of the partition has arrived; if false, the other fields are 0
+	Watermark int64 // ms since the epoch; the grace is already subtracted
 	Next      int64 // the first place in the chain that is not covered yet
 	Topic     TopicID
-	Base      int64 // Next − Base is the ingestion offset there
+	Base      int64 // Next − Base is the ingestion offset of that place
 }
 
 // ParsePosition parses the value of a position record of the changelog:
@@ -140,7 +140,7 @@ type IngestionProgress struct {
 //	published pane (signed) · cursor · replay offset · frontier (signed) ·
 //	ingestion partitions · for each: 0, or 1 · watermark (signed) · next · 16
 //	bytes ingestion topic · base (signed) · leader epoch (signed) · 16 bytes
-//	topic of running counts · in version 3 for each of three windows: pane
+//	topic of running counts · only in version 3, for each of three windows: pane
 //	(signed) and video of the last final count that Kafka has
 func ParsePosition(value []byte) (p Position, err error) {
 	err = parse("position", value, func(f *fields) {

@@ -8,13 +8,13 @@ import (
 
 // Keys finds the records of an ingestion partition that repeat an earlier record, and so
 // are not counted. A record is a repeat if an earlier record has the same video and the
-// same idempotency key, and that key has not expired. A key expires when its last
-// record is more than Window older than the newest record so far.
+// same idempotency key, and that key has not expired. A key expires when the time between
+// its last record and the partition's newest record exceeds the duration in the field Window.
 type Keys struct {
 	Window time.Duration
 
 	newest int64
-	seen   map[[2]string]int64 // the newest time, by video and key
+	seen   map[[2]string]int64 // the newest timestamp of each pair of video and key
 	swept  int64               // the value of the field "newest" when old keys were last forgotten
 }
 

@@ -16,17 +16,17 @@ type Letter struct {
 	Topic     string
 	Partition int
 	Offset    int64
-	Batch     int64 // for a batch, how many offsets it takes from Offset on; 0 for a single record
+	Batch     int64 // the number of offsets that a batch spans, starting at Offset; 0 for a single record
 	Time      int64 // the timestamp of the original record, in ms
 	value     []byte
 }
 
-// ParseLetter parses a record of the dead-letter topic, whose headers name the
-// reason and the origin of its value.
+// ParseLetter parses a record of the dead-letter topic. The record's headers state
+// why its value was rejected, and where the value came from.
 func ParseLetter(r *kgo.Record) (Letter, error) {
 	header := make(map[string]string)
 	for _, h := range r.Headers {
-		header[h.Key] = string(h.Value) // the processor's own headers come last
+		header[h.Key] = string(h.Value) // the processor's own headers come last, and so take precedence
 	}
 	number := func(name string, bits int) int64 {
 		n, err := strconv.ParseInt(header[name], 10, bits)
@@ -50,7 +50,7 @@ func ParseLetter(r *kgo.Record) (Letter, error) {
 
 // A batch is small if it decompresses to at most smallBatch bytes, and has at most
 // smallRecords records and headers together. Every processor must be able to read a
-// small batch. In fact, processors read batches of up to 16 MiB.
+// small batch. These limits leave a margin: processors read batches of up to 16 MiB.
 const (
 	smallBatch   = 4 << 20
 	smallRecords = 50_000
@@ -78,7 +78,8 @@ func (l *Letter) Readable() bool {
 }
 
 // smallDecompressor returns a decompressor that fails if a batch gets larger than
-// smallBatch. Only a client gives access to the library's bounded decompressor.
+// smallBatch. Package kgo offers such a decompressor only through a client, so a
+// temporary client is created.
 var smallDecompressor = sync.OnceValues(func() (kgo.Decompressor, error) {
 	cl, err := kgo.NewClient(kgo.MaxDecompressBatchBytes(smallBatch))
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 	"distributed-counter/chaos/record"
 )
 
-// batchOf returns the bytes of a batch whose header states a number of records.
+// batchOf returns the bytes of a batch. The argument "claimed" is the number of records that its header states.
 func batchOf(codec int16, claimed int32, records string) []byte {
 	b := kmsg.RecordBatch{FirstOffset: 7, Magic: 2, Attributes: codec, LastOffsetDelta: claimed - 1, NumRecords: claimed, Records: []byte(records)}
 	const beforeLength, beforeChecksum = 12, 21
@@ -52,7 +52,7 @@ func TestReadableLetter(t *testing.T) {
 			t.Errorf("%s: got %+v, readable %v, %v; want %v", tc.name, letter, letter.Readable(), err, tc.want)
 		}
 		if _, err := record.ParseLetter(&kgo.Record{Value: tc.batch, Headers: headers("many")}); !errors.Is(err, record.ErrMalformed) {
-			t.Errorf("%s: a number of offsets that is no number: error %v, want %v", tc.name, err, record.ErrMalformed)
+			t.Errorf("%s: a header dead.batch that is not a number: error %v, want %v", tc.name, err, record.ErrMalformed)
 		}
 	}
 }

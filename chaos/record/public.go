@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// Final is the value of a record in an aggregations topic.
+// Final is a final count, the value of a record in one of the topics of final counts.
 type Final struct {
 	Type  string    `json:"type"`
 	Video string    `json:"video_uid"`
@@ -23,9 +23,9 @@ type Final struct {
 	Unlikes uint64 `json:"unlikes"` // left out if it is 0
 }
 
-// ParseFinal parses a Final and checks the contract: the members type,
-// video_uid and count come first, in this order, and there are likes or
-// unlikes.
+// ParseFinal parses a Final and checks that it has the documented format. The JSON
+// members "type", "video_uid" and "count" must come first, in this order, and
+// there must be at least one like or unlike.
 func ParseFinal(value []byte) (Final, error) {
 	f, usual := parseUsual(value)
 	if !usual {
@@ -56,7 +56,7 @@ type RunningCounts struct {
 	Windows map[string]WindowCount `json:"windows"`
 }
 
-// WindowCount is the count so far of an open window.
+// WindowCount is the current count of an open window.
 type WindowCount struct {
 	Start time.Time `json:"start"`
 	End   time.Time `json:"end"`

@@ -71,8 +71,8 @@ func TestParsePosition(t *testing.T) {
 	}
 }
 
-// These decoders are written independently of the processor's encoders. They
-// have to parse the bytes that the processor's tests pin.
+// This package's decoders are written independently of the processor's encoders, but
+// must be able to parse the golden files of the processor's tests.
 func TestParseWhatProcessorsWrite(t *testing.T) {
 	for file, parse := range map[string]func([]byte) error{
 		"batch":            func(b []byte) error { _, err := record.ParseBatch(b); return err },
@@ -100,7 +100,7 @@ func TestParseWhatProcessorsWrite(t *testing.T) {
 	}
 }
 
-// The default videos must stay in their partitions, because clients rely on that.
+// The ids of the default videos must always map to the same partitions, because clients rely on that.
 func TestPartition(t *testing.T) {
 	for id, want := range map[string]int{
 		"93f98662-8907-4f43-bb4c-280501481046": 2,
@@ -183,7 +183,7 @@ func TestParseFinal(t *testing.T) {
 func TestKeys(t *testing.T) {
 	keys := record.Keys{Window: 10 * time.Second}
 	for i, c := range []struct {
-		at         int64 // s
+		at         int64 // in seconds
 		video, key string
 		want       bool
 	}{
@@ -197,7 +197,7 @@ func TestKeys(t *testing.T) {
 		{30, "dog", "a", true}, // the newest earlier record is still at 12 s
 		{30, "cat", "a", false},
 		{30, "a\nb", "a", false},
-		{30, "a\nb", "a", false}, // no like
+		{30, "a\nb", "a", false}, // this record is not a like, so it is not a repeat
 	} {
 		r := &kgo.Record{Value: []byte(c.video), Timestamp: time.Unix(c.at, 0)}
 		if c.key != "" {

@@ -19,13 +19,13 @@ type Config struct {
 	Kafka   []kgo.Opt // how to reach the brokers
 	Topics  Topics
 	Keys    time.Duration // how long idempotency keys are remembered
-	// Since and Until bound the time that is audited. Only whole windows within
-	// this time are audited, and only if the topics still have all of their
-	// records. Zero sets no bound.
+	// Since and Until bound the period that is audited. A window is audited only if
+	// it lies wholly within this period, and Kafka still has all of the window's
+	// records. A zero time sets no bound.
 	Since, Until time.Time
 	// Videos is how many videos to hold in memory; a million takes about 400 MB. If there
-	// are more videos, only half of them are audited, or a quarter, and so on. The same
-	// happens if more than 2 * Videos idempotency keys were used within the duration in the field Keys.
+	// are more videos, only half of them are audited, or a quarter, and so on. Fewer videos
+	// are also audited if more than 2 * Videos idempotency keys must be remembered at once.
 	Videos int
 	// Progress, if set, is called now and then with the number of records read so far,
 	// and the total number to read.
@@ -40,12 +40,12 @@ type Topics struct {
 
 // Report is the result of an audit. The counts are exact if there are no findings.
 type Report struct {
-	// From and To are the time that was audited. From is zero if the audit
+	// From and To bound the period that was audited. From is zero if the audit
 	// begins with the first like.
 	From time.Time `json:"from,omitzero"`
 	To   time.Time `json:"to,omitzero"`
 	Sums
-	// Share is n if one video in n was audited. The sums are of all videos.
+	// Share is n if one video in n was audited. Even then, the sums include all videos.
 	Share int `json:"share"`
 	// ByVideo is true if producers set the times of likes. Then the likes of a
 	// video were compared over the whole time, not window by window.
@@ -59,18 +59,18 @@ type Report struct {
 // Unchecked records, Likes = Counted + Open.
 type Sums struct {
 	Likes   int64 `json:"likes"`   // acknowledged, in the time that was audited
-	Counted int64 `json:"counted"` // of these, in final counts
-	Open    int64 `json:"open"`    // summed, and waiting for the end of their windows
+	Counted int64 `json:"counted"` // those of the acknowledged likes that are in final counts
+	Open    int64 `json:"open"`    // likes that are summed, and wait for the end of their windows
 	Unlikes int64 `json:"unlikes"` // likes taken back
 	Waiting int64 `json:"waiting"` // records that no processor has summed yet; not in Likes
 	Dead    int64 `json:"dead"`    // records that are not likes
-	// PassedOver are records in batches that processors could not read. Any likes in
-	// such a batch are not in Likes. The dead-letter topic should have each such batch.
+	// PassedOver is the number of records in batches that processors could not read. The field Likes
+	// does not include these records. The dead-letter topic should have each such batch.
 	PassedOver int64 `json:"passed_over"`
-	// Repeated are likes that were sent again with their key. They are not in Likes.
+	// Repeated is the number of likes that were sent again with their key. The field Likes does not include them.
 	Repeated int64 `json:"repeated"`
-	// Unchecked are records with idempotency keys whose videos were not audited. They
-	// are in Likes even if they repeat another record.
+	// Unchecked is the number of records that have an idempotency key and belong to a video that was
+	// not audited. The field Likes includes them, even if they repeat another record.
 	Unchecked int64 `json:"unchecked"`
 	Late      int64 `json:"late"` // counted likes that are in a later window than their own
 	// Earlier is the number of likes that final counts report as late and that
@@ -84,11 +84,11 @@ type Sums struct {
 
 type auditor struct {
 	cfg   Config
-	cl    *kgo.Client // the client of admin
+	cl    *kgo.Client // the client that the field admin wraps
 	admin *kadm.Client
 }
 
-// newAuditor returns an auditor, whose admin client must be closed.
+// newAuditor returns an auditor. The caller must close the auditor's admin client.
 func newAuditor(cfg Config) (*auditor, error) {
 	opts := []kgo.Opt{kgo.SeedBrokers(cfg.Brokers...), kgo.ClientID("distributed-counter-operator")}
 	cl, err := kgo.NewClient(append(opts, cfg.Kafka...)...)
@@ -117,8 +117,8 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	return report, err
 }
 
-// errReplaced is returned if the topics were replaced during an audit. The audit may have read partly the old
-// topics and partly the new ones, so its findings would be false.
+// errReplaced is returned if the topics were replaced during an audit. The audit may have read a mixture of
+// old and new topics, so its findings would be false.
 var errReplaced = errors.New("the changelog was replaced meanwhile, for example by counter resize: try again")
 
 // changelogID returns the id that the changelog has now, or zero if there is no such topic.
@@ -142,8 +142,8 @@ func (a *auditor) run(ctx context.Context) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	// The ends of the topics are read after the cut, so that everything that
-	// the cut covers lies before them.
+	// The end offsets of the topics are read after the cut, so that all records
+	// that the cut covers lie before those offsets.
 	p, err := a.plan(ctx, c)
 	if err != nil {
 		return nil, err
@@ -160,7 +160,7 @@ func (a *auditor) run(ctx context.Context) (*Report, error) {
 	return r.report(began), nil
 }
 
-// report returns the result. Call it after verdict and deadLetters, which add findings.
+// report returns the result. Call it after the methods verdict and deadLetters, because they add findings.
 func (r *recount) report(began time.Time) *Report {
 	l := r.ledger
 	l.sums.Videos = len(l.index)

@@ -15,7 +15,7 @@ import (
 	"distributed-counter/counter/reader"
 )
 
-// cut decides which likes should be in which final counts.
+// cut is a snapshot of the fleet's progress. It determines which likes must be in final counts.
 type cut struct {
 	pane   time.Duration
 	owners []owner // by repartition partition
@@ -30,7 +30,7 @@ type videoPane struct {
 }
 
 // owner describes what a repartition partition has published, and which likes
-// of its videos are accounted for.
+// of its videos are accounted for. A like is accounted for if it is pending or published.
 type owner struct {
 	pos record.Position
 	// next holds an offset for each ingestion partition: each like before that offset
@@ -38,8 +38,7 @@ type owner struct {
 	next []int64
 }
 
-// published reports whether the final counts of a video are published for a
-// pane.
+// published reports whether the given pane has been published for a video.
 func (c *cut) published(video string, pane int64) bool {
 	pos := &c.owners[record.Partition(video, len(c.owners))].pos
 	return pane < pos.Published || pane == pos.Published && video <= pos.Cursor
@@ -109,8 +108,8 @@ func (a *auditor) cutPartition(ctx context.Context, c *cut, partition int) error
 	if err != nil {
 		return err
 	}
-	// The end is read after the position, so that everything that the position
-	// covers lies before it.
+	// The end offset is read after the position, so that all records that the position
+	// covers lie before that offset.
 	repartition, err := a.used(ctx, a.cfg.Topics.Repartition)
 	if err != nil {
 		return err
@@ -148,10 +147,10 @@ func (a *auditor) position(ctx context.Context, r reader.Range) (pos record.Posi
 	return pos, err
 }
 
-// fold reads the repartition topic from the replay offset on, by the documented
-// rule: a like counts in its own pane, or in the first open one if its own has
-// closed. The deltas of a record are folded before its watermark. The likes that
-// are not published are added to pending.
+// fold reads the repartition topic from the replay offset on, and applies the documented
+// rule: a like counts in its own pane, or, if that pane has closed, in the first open pane.
+// The deltas of a record are folded before its watermark is applied. The likes that
+// are not published are added to the map "pending".
 func (a *auditor) fold(
 	ctx context.Context, c *cut, partition int, r reader.Range, pending map[videoPane]record.Count,
 ) error {
@@ -160,7 +159,9 @@ func (a *auditor) fold(
 	err := reader.All(ctx, a.cfg.Kafka, a.cfg.Brokers, r, func(rec *kgo.Record) error {
 		b, err := record.ParseBatch(rec.Value)
 		if err != nil {
-			return nil // most likely another program wrote it; if not, the audit finds that its likes are missing
+			// Most likely another program wrote this record. If a processor wrote it, the
+			// audit will report its likes as missing.
+			return nil
 		}
 		for _, d := range b.Deltas {
 			if !c.published(d.Video, max(d.Pane, frontier)) {
@@ -202,7 +203,7 @@ func withoutGone(progress []record.IngestionProgress, b *record.Batch) []record.
 	return progress[:b.IngestionPartitions]
 }
 
-// least returns the pane of the least watermark, or Never while a watermark is missing.
+// least returns the pane of the earliest watermark, or record.Never if a partition has no watermark yet.
 func least(progress []record.IngestionProgress, paneMS int64) int64 {
 	low := progress[0].Watermark
 	for _, i := range progress {
@@ -214,7 +215,7 @@ func least(progress []record.IngestionProgress, paneMS int64) int64 {
 	return record.Pane(low, paneMS)
 }
 
-// offsets returns what can be read of each partition of a topic now.
+// offsets returns, for each partition of a topic, the range of offsets that can be read now.
 func (a *auditor) offsets(ctx context.Context, topic string) ([]reader.Range, error) {
 	start, err := a.admin.ListStartOffsets(ctx, topic)
 	if err == nil {

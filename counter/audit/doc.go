@@ -10,22 +10,24 @@
 // # A consistent cut
 //
 // The fleet goes on counting while it is audited. So the audit first decides
-// which likes must be in final counts by now, and which are open. It ignores all
-// later likes:
+// which likes must be in final counts by now, and which are open. This decision is
+// called the cut. Likes that come after the cut are ignored. The cut has three steps:
 //
 //  1. The newest position of each repartition partition states which panes are
-//     published. Whatever the position covers was committed with it or before.
+//     published. Their final counts were committed no later than the position was.
 //  2. The records of the repartition topic are folded by the documented rule, from
-//     the position's replay offset on. That yields the open likes, which are summed
-//     and not yet published, and the ingestion offset up to which likes are summed.
+//     the position's replay offset on. Folding yields the open likes, which are summed
+//     but not yet published. It also yields the ingestion offset up to which likes are summed.
 //  3. Every like before that offset is now either in a final count that the
 //     position covers, or open. Final counts beyond the position are skipped.
 //
 // # Balances
 //
-// A like adds one to the balance of its video and pane; a final count subtracts
-// the likes that it has counted in time. The likes that remain were counted
-// late, in a later pane, and must equal the late likes in the final counts.
+// The audit keeps a number, the balance, for each video and pane. A like adds one to
+// its balance, and a final count subtracts those of its likes that were not late. The
+// likes that remain must have been counted in a later pane. So their number must equal
+// the number of late likes that the final counts report. A video is called balanced if
+// the audit keeps balances for it.
 //
 // If producers set the times of likes, a time may be ahead of the processors' clocks.
 // Such a like is counted in the pane that is current for the processors, which may be
@@ -34,8 +36,8 @@
 // may have been counted on either side of that boundary. The audit accepts both.
 //
 // Likes and final counts are read side by side, in the order of their times. So most
-// balances soon reach zero, and are then forgotten. The audit also forgets idempotency
-// keys, after the same time as processors do. So memory depends on the number of videos
+// balances soon reach zero, and are then forgotten. The audit also keeps an idempotency
+// key only as long as processors keep it. So memory depends on the number of videos
 // and of remembered keys, not on the number of all likes. [Config.Videos] bounds both
-// numbers: if there are more videos or keys, only a part of the videos is balanced.
+// numbers: if there are more videos or keys, only some of the videos are balanced.
 package audit

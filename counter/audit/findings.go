@@ -17,7 +17,7 @@ type Finding struct {
 	// finding is about the whole time that was audited.
 	Window string    `json:"window,omitempty"`
 	Start  time.Time `json:"start,omitzero"`
-	By     int64     `json:"by"` // how many likes or records it is about
+	By     int64     `json:"by"` // the number of likes or records that are affected
 
 	pane int64
 }
@@ -25,17 +25,17 @@ type Finding struct {
 // Kind is a kind of [Finding].
 type Kind string
 
-// Kinds of findings. The comment of each describes the likes or records that By counts.
+// Kinds of findings. Each kind's comment describes what the field By counts for that kind.
 const (
 	Lost           Kind = "lost"             // acknowledged, and in no final count
 	TooMany        Kind = "too many"         // in a final count, and never sent
 	LateTooMany    Kind = "late too many"    // late according to final counts, and never sent
 	NoRecord       Kind = "no record"        // in a window without a final count of its own
-	WindowOff      Kind = "window off"       // the sum of the window's minutes, less the window's own count
-	TotalOff       Kind = "total off"        // the total, less the sum of the final counts
+	WindowOff      Kind = "window off"       // the sum of the window's minutes, minus the window's own count
+	TotalOff       Kind = "total off"        // the total, minus the sum of the final counts
 	UnlikesLost    Kind = "unlikes lost"     // taken back, and in no final count
 	UnlikesTooMany Kind = "unlikes too many" // subtracted in final counts, and never taken back
-	DeadOff        Kind = "dead letters off" // records that are not likes, less their dead letters
+	DeadOff        Kind = "dead letters off" // records that are not likes, minus their dead letters
 	Readable       Kind = "readable"         // passed over as unreadable, but can be read
 )
 
@@ -60,7 +60,7 @@ func (f Finding) String() string {
 	return where + ": " + fmt.Sprintf(text, f.By)
 }
 
-// maxFindings bounds the findings that are kept; all are counted.
+// maxFindings is the most findings that are kept. Further findings are only counted.
 const maxFindings = 1000
 
 type findings struct {
@@ -75,7 +75,7 @@ func (f *findings) add(found Finding) {
 	}
 }
 
-// sorted returns what was kept, with the times of the windows, the oldest first.
+// sorted fills in the start time of each finding's window, and returns the kept findings, oldest first.
 func (f *findings) sorted(pane time.Duration) []Finding {
 	for i := range f.kept {
 		if found := &f.kept[i]; found.pane != record.Never {

@@ -17,13 +17,13 @@ type Inspection struct {
 	// Partition is the number of the repartition partition that owns the video.
 	Partition int `json:"partition"`
 	// Published is the total in the changelog, from which stores are restored.
-	// Until is the end of the newest pane in that total, zero if there is none yet.
+	// Until is the end of the newest pane in that total, or zero if no pane is published yet.
 	Published int64     `json:"published"`
 	Until     time.Time `json:"until,omitzero"`
-	// Open is the number of likes, less those taken back, that are summed and not
+	// Open is the net count, likes minus unlikes, that is summed but not
 	// published yet.
 	Open int64 `json:"open"`
-	// Running is the total that viewers see, nil if there is none.
+	// Running is the total that viewers see, or nil if the video has no running counts.
 	Running *int64 `json:"running"`
 	// Finals are the newest final counts, the shortest window first.
 	Finals []record.Final `json:"finals"`
@@ -31,15 +31,15 @@ type Inspection struct {
 	Disagreements []string `json:"disagreements"`
 }
 
-// Running counts may be a moment behind, and the fleet goes on counting
-// meanwhile. So stages that differ are read again.
+// Stages can disagree for a moment, because running counts lag slightly, and the fleet goes on
+// counting during an inspection. So an inspection that finds a disagreement is repeated.
 const (
 	inspections     = 4
 	inspectionPause = time.Second
 )
 
 // Inspect reads the counts of a video from each stage. The older the video's
-// last like is, the more of the topics it has to read.
+// last like is, the more records Inspect has to read.
 func Inspect(ctx context.Context, cfg Config, video string) (*Inspection, error) {
 	a, err := newAuditor(cfg)
 	if err != nil {
@@ -59,8 +59,8 @@ func Inspect(ctx context.Context, cfg Config, video string) (*Inspection, error)
 	}
 }
 
-// inspect reads the stages from the last to the first, so that no result is
-// newer than what it was made from.
+// inspect reads the stages from the last to the first. So the counts that it reads from a
+// stage are never newer than those that it reads from the stages that feed it.
 func (a *auditor) inspect(ctx context.Context, video string) (*Inspection, error) {
 	i := &Inspection{Video: video, Finals: []record.Final{}, Disagreements: []string{}}
 	running, err := newest(ctx, a, a.cfg.Topics.Live, video, record.ParseRunning)
@@ -102,7 +102,7 @@ func (a *auditor) inspect(ctx context.Context, video string) (*Inspection, error
 }
 
 // newest returns the newest record of a video in a topic. It returns nil if there is
-// none, or if the video was erased after it. All records of the video must be in one
+// none, or if the video has since been erased. All records of the video must be in one
 // partition. Records for which parse returns an error are skipped.
 func newest[T any](ctx context.Context, a *auditor, topic, video string, parse func([]byte) (T, error)) (*T, error) {
 	ranges, err := a.used(ctx, topic)

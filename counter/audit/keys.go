@@ -6,17 +6,17 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// keys are the idempotency keys of an ingestion partition that still matter. With
-// them, recount finds the records that repeat an earlier one. It follows the same
-// rule as [record.Keys].
+// keys holds the unexpired idempotency keys of an ingestion partition. The method
+// [recount.repeats] uses them to find the records that repeat an earlier record. It
+// follows the same rule as [record.Keys].
 type keys struct {
-	newest int64 // greatest time of a record, in ms
+	newest int64 // the latest timestamp of any record so far, in ms
 	swept  int64 // the value of the field "newest" when old keys were last forgotten
 	seen   map[keyHash]int64
 }
 
-// keyHash holds the hashes of a video and of a key. The ledger hashes videos in the same
-// way, so when it stops balancing a video, the keys of that video can be found and forgotten.
+// keyHash holds the hashes of a video and of a key. The video's hash is the one that the ledger
+// uses. So when the ledger stops balancing a video, the keys of that video can be found and forgotten.
 type keyHash struct{ video, key uint64 }
 
 const (
@@ -73,7 +73,7 @@ func (r *recount) forgetUnbalanced() bool {
 	return r.keyCount < before
 }
 
-// forget forgets the keys that match.
+// forget deletes the keys for which the function "match" returns true.
 func (r *recount) forget(k *keys, match func(keyHash, int64) bool) {
 	for like, at := range k.seen {
 		if match(like, at) {

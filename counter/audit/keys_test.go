@@ -55,7 +55,7 @@ func TestRepeatedLikes(t *testing.T) {
 	}
 }
 
-// Memory for keys depends on the likes within the window, not on all likes.
+// The number of keys in memory depends on the likes within keyWindow, not on all likes.
 func TestOldKeysAreForgotten(t *testing.T) {
 	r, most := keyedRecount(1_000_000), 0
 	const perWindow = 1000
@@ -69,7 +69,7 @@ func TestOldKeysAreForgotten(t *testing.T) {
 	}
 }
 
-// If there are too many keys within the window, fewer videos are balanced, and repeated
+// If there are too many keys within keyWindow, fewer videos are balanced, and repeated
 // likes of the remaining videos are still found.
 func TestBoundedKeys(t *testing.T) {
 	const limit = 100 // of videos

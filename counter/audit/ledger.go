@@ -19,9 +19,9 @@ type span struct{ from, to int64 }
 
 func (s span) has(pane int64) bool { return s.from <= pane && pane < s.to }
 
-// ledger balances likes against final counts. It takes them in any order, except that
-// the final counts of a video in a topic must come in the order in which they were
-// written.
+// ledger balances likes against final counts. It accepts both in any order, with one
+// exception: a video's final counts from one topic must arrive in the order in which
+// they were written.
 type ledger struct {
 	panes span
 	// earlier is true if there are, or once were, likes before the span. If such a like
@@ -38,7 +38,7 @@ type ledger struct {
 
 	seed  maphash.Seed
 	mask  uint64 // videos whose hash has one of these bits are not balanced
-	limit int    // the maximum number of videos; there may be twice as many balances
+	limit int    // the maximum number of videos; the limit for balances is twice this number
 	index map[string]uint32
 	names []string
 	state []video
@@ -55,10 +55,11 @@ type video struct {
 	total   int64 // as of the last final count
 	counted bool  // there was a final count
 	late    int64 // late likes according to the final counts of the span
-	unlikes int64 // the unlikes in the ingestion topic, less the unlikes in final counts
+	unlikes int64 // the unlikes in the ingestion topic, minus the unlikes in final counts
 	// outside is the number of likes of the span that may be in final counts outside the span.
 	// It includes the late likes that final counts after the span report. It also includes
-	// likes that may have been counted before the span, because their times were ahead.
+	// likes that may have been counted before the span, because their times were ahead of
+	// the processors' clocks.
 	outside int64
 	// ahead is the number of likes whose times are after the span, but that may have been
 	// counted within the span because their times were ahead of the processors' clocks.
@@ -76,8 +77,8 @@ type cell struct {
 // negative, final counts have too many.
 type balance struct {
 	likes, late, unlikes int64
-	// A window of several panes has two totals that must be the same: that of
-	// its last pane, and that of its own record.
+	// A window of several panes has two totals that must be equal. One is in the final
+	// count of its last pane, and the other is in the window's own final count.
 	panesTotal, ownTotal int64
 	counted              bool // the window's own record was seen
 }
@@ -91,8 +92,8 @@ func newLedger(panes span, earlier, later bool, limit int) *ledger {
 	}
 }
 
-// erase takes in a tombstone: what was counted of a video is gone, and its total
-// began again at zero.
+// erase notes that a video has a tombstone. Its earlier counts are gone, and its total
+// began again at zero, so the ledger reports no findings for that video.
 func (l *ledger) erase(id string) {
 	if l.erased == nil {
 		l.erased = make(map[string]bool)
@@ -100,7 +101,7 @@ func (l *ledger) erase(id string) {
 	l.erased[id] = true
 }
 
-// of returns the index of a video in l.state, and false if the video is not
+// of returns the index of a video in l.state. It returns false if the video is not
 // balanced.
 func (l *ledger) of(id []byte) (uint32, bool) {
 	if n, ok := l.index[string(id)]; ok { // no allocation: the compiler optimizes this form
@@ -122,8 +123,8 @@ func (l *ledger) of(id []byte) (uint32, bool) {
 	return n, true
 }
 
-// halve forgets half of the videos, chosen by their hashes: those that remain
-// are balanced as exactly as before.
+// halve forgets half of the videos, chosen by their hashes. The balances of the
+// remaining videos are not affected.
 func (l *ledger) halve() {
 	l.mask = l.mask<<1 | 1
 	index, open := make(map[string]uint32, len(l.index)/2), make(map[cell]balance, len(l.open)/2)
@@ -145,9 +146,10 @@ func (l *ledger) halve() {
 	l.index, l.names, l.state, l.open = index, names, state, open
 }
 
-// like takes in n likes of a video, by event time; n is negative for likes that
-// were taken back. The parameter "earliest" is the first pane in which the likes can have been counted.
-// It differs from their own pane only if their time may have been ahead of the processors' clocks.
+// like adds n likes of a video to the ledger; n is negative for likes that were taken back.
+// The parameter "pane" is the pane of their event time, and "earliest" is the first pane in which
+// they can have been counted. The two panes differ only if the event time may have been ahead of
+// the processors' clocks.
 func (l *ledger) like(id []byte, earliest, pane, n int64) {
 	own, before := l.panes.has(pane), l.panes.has(earliest)
 	switch {
@@ -178,8 +180,8 @@ func (l *ledger) like(id []byte, earliest, pane, n int64) {
 	}
 }
 
-// pending takes in likes that are summed and not yet published: final counts
-// must not have them yet.
+// pending subtracts likes that are summed but not yet published from their balance,
+// because no final count should include them yet.
 func (l *ledger) pending(id []byte, pane int64, n record.Count) {
 	if !l.panes.has(pane) {
 		return
@@ -192,7 +194,7 @@ func (l *ledger) pending(id []byte, pane int64, n record.Count) {
 	}
 }
 
-// final takes in a final count. The parameter "first" is the first pane of its window.
+// final adds a final count to the ledger. The parameter "first" is the first pane of its window.
 func (l *ledger) final(f *record.Final, window int, first int64) {
 	count, late, unlikes := int64(f.Count), int64(f.Late), int64(f.Unlikes)
 	if !l.panes.has(first) {
@@ -233,8 +235,8 @@ func (l *ledger) final(f *record.Final, window int, first int64) {
 	}
 }
 
-// add changes the balance of a pane, or of the whole span if it is uncertain in which
-// panes likes were counted.
+// add changes a video's balance for a pane. If l.loose is true, the pane in which a like was
+// counted is uncertain, so add changes the video's balance for the whole span instead.
 func (l *ledger) add(video uint32, pane, likes int64) {
 	if l.loose {
 		pane = record.Never

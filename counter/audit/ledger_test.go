@@ -10,7 +10,7 @@ import (
 	"distributed-counter/chaos/record"
 )
 
-// likeOf is a like or an unlike, its own pane, and the pane that it is counted in.
+// likeOf describes a like or an unlike, with its own pane and the pane in which it is counted.
 type likeOf struct {
 	video   string
 	own, in int64
@@ -33,8 +33,8 @@ type world struct {
 
 const worldPanes = 40
 
-// newWorld makes a random world, some of whose likes are late. If "ahead" is not 0, the
-// times of some other likes are up to that many panes ahead of the processors' clocks.
+// newWorld makes a random world in which some likes are late. If the argument ahead is not 0, some
+// likes have timestamps that are up to that many panes ahead of the processors' clocks.
 func newWorld(random *rand.Rand, ahead int64) *world {
 	w := &world{ahead: ahead}
 	for range 50 + random.IntN(400) {
@@ -82,7 +82,8 @@ func btoi(b bool) uint64 {
 	return 0
 }
 
-// audit balances a world. Topics are read in any order, each from its start.
+// audit feeds the world's likes and final counts to a new ledger, and returns the ledger after its verdict.
+// The topics are interleaved at random, but the records of each topic stay in order.
 func (w *world) audit(random *rand.Rand, panes span, limit int) *ledger {
 	l := newLedger(panes, panes.from > 0, panes.to < worldPanes, limit)
 	l.loose = w.ahead > 0
@@ -112,8 +113,8 @@ func (w *world) audit(random *rand.Rand, panes span, limit int) *ledger {
 
 var everything = span{record.Never, worldPanes}
 
-// For a correct processor there are no findings, whatever part of its history
-// is left, and the sums add up.
+// If the processor is correct, the audit has no findings and its sums add up.
+// It does not matter which part of the history is audited.
 func TestRightCountsHold(t *testing.T) {
 	for seed := range uint64(100) {
 		for _, ahead := range []int64{0, 3} {
@@ -162,8 +163,8 @@ func TestMistakesAreFound(t *testing.T) {
 	}
 }
 
-// A lost like is found although the clocks of producers are ahead and only a part of the
-// history is audited: only likes near the ends of that part can be counted outside of it.
+// A lost like is found even if the clocks of producers are ahead and only a part of the history is audited.
+// The exception is a like near the start of that part, because it may have been counted before the start.
 func TestLostLikeIsFoundInPart(t *testing.T) {
 	const ahead = 2
 	part := span{10, 30}
@@ -188,8 +189,8 @@ func TestLostLikeIsFoundInPart(t *testing.T) {
 	}
 }
 
-// If not all videos fit into memory, only a part of them is balanced, but just as
-// exactly, and the sums still include all videos.
+// If the videos do not all fit into memory, the ledger balances only some of them.
+// Those balances are still exact, and the sums still include all videos.
 func TestBoundedMemory(t *testing.T) {
 	for seed := range uint64(100) {
 		random := rand.New(rand.NewPCG(seed, 2))

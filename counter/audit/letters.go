@@ -11,8 +11,8 @@ import (
 	"distributed-counter/counter/reader"
 )
 
-// letters checks that each record of an ingestion partition that is not a like
-// has a dead letter. It does not remember each of these records. Instead, each such
+// letters checks, for one ingestion partition, that every record is either a like or has
+// a dead letter. It does not remember the records that need a dead letter. Instead, each such
 // record adds to the fields "missing" and "offsets", and its dead letter subtracts the
 // same amounts. So both fields must be zero in the end.
 type letters struct {

@@ -17,7 +17,7 @@ type plan struct {
 	panes          span
 	earlier, later bool // see the fields of the same names in ledger
 	ingestion      []reader.Range
-	waiting        int64 // the number of ingestion records after the ranges that are read
+	waiting        int64 // the number of ingestion records that the audit leaves out because they come after the cut
 	finals         [len(windows)][]reader.Range
 	dead           []reader.Range
 }
@@ -25,8 +25,8 @@ type plan struct {
 // clockSlack is how far the clocks of hosts may be apart.
 const clockSlack = 10 * time.Minute
 
-// plan finds the panes that the topics hold completely, and where their records
-// are.
+// plan finds the panes whose records are all still in Kafka, and the offsets of
+// those records.
 func (a *auditor) plan(ctx context.Context, c *cut) (*plan, error) {
 	p := &plan{panes: span{record.Never, math.MaxInt64}}
 	var err error
@@ -100,7 +100,8 @@ func (a *auditor) kept(ctx context.Context, c *cut, p *plan) error {
 		}
 		at := records[0].Timestamp.UnixMilli()
 		if r.Topic == a.cfg.Topics.Ingestion {
-			at += a.cfg.Keys.Milliseconds() // a repeated key cannot be detected if its first record is before the start
+			// Begin one dedupe window later: a repeated key cannot be detected if its first record is deleted.
+			at += a.cfg.Keys.Milliseconds()
 		}
 		if f, err := record.ParseFinal(records[len(records)-1].Value); err == nil && r.Topic != a.cfg.Topics.Ingestion {
 			// Use the window's end, not the record's timestamp: partitions publish the same pane at slightly
@@ -142,7 +143,7 @@ func (a *auditor) narrow(ctx context.Context, c *cut, p *plan) error {
 	return wrapOffsets(err, a.cfg.Topics.Ingestion)
 }
 
-// from makes the ranges of a topic begin at a time.
+// from shortens the ranges of a topic so that they begin no earlier than the given time.
 func (a *auditor) from(ctx context.Context, ranges []reader.Range, at time.Time) error {
 	if len(ranges) == 0 {
 		return nil

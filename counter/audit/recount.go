@@ -50,8 +50,8 @@ type stream struct {
 	clock   int64
 }
 
-// read takes in all records of the plan. Partitions take turns, so that a like
-// and its final counts are read close to each other.
+// read takes in all records of the plan. Partitions take turns, so that the final
+// counts that include a like are read at about the same time as the like.
 func (r *recount) read(ctx context.Context, cfg *Config) error {
 	var streams []*stream
 	defer func() {
@@ -67,8 +67,8 @@ func (r *recount) read(ctx context.Context, cfg *Config) error {
 			all += rng.To - rng.From
 		}
 	}
-	// Dead letters come first, since they name the batches that must be skipped
-	// because they cannot be read.
+	// Read the dead letters first. They name the unreadable batches, which the
+	// audit must skip.
 	for _, rng := range r.plan.dead {
 		if err := reader.All(ctx, cfg.Kafka, cfg.Brokers, rng, r.letter); err != nil {
 			return err
@@ -103,8 +103,8 @@ func (r *recount) read(ctx context.Context, cfg *Config) error {
 	return nil
 }
 
-// next returns the stream that is furthest behind, and the time that the second
-// furthest has reached.
+// next returns the index of the stream that is furthest behind, and the earliest
+// clock among the other streams.
 func next(streams []*stream) (first int, second int64) {
 	second = math.MaxInt64 / 2
 	for i, s := range streams {
@@ -141,7 +141,7 @@ func (s *stream) advance(ctx context.Context, until int64) (n int64, err error) 
 
 // A producer may set a like's timestamp itself. That timestamp is at most maxAhead ahead of
 // the processors' clocks. The ingestion topic refuses likes that are more than 5 s ahead of
-// a broker's clock, and the clocks of hosts differ a little.
+// a broker's clock; the rest of maxAhead allows for differences between the clocks of hosts.
 const maxAhead = 10 * time.Second
 
 func (r *recount) like(rec *kgo.Record) (int64, error) {
@@ -182,7 +182,7 @@ func (r *recount) final(rec *kgo.Record, window int) (int64, error) {
 	}
 	f, err := record.ParseFinal(rec.Value)
 	if err != nil {
-		r.ledger.sums.Foreign++ // if a processor wrote it, the audit finds that its likes are missing
+		r.ledger.sums.Foreign++ // if a processor wrote this record, the audit reports the record's likes as missing
 		return math.MinInt64, nil
 	}
 	first := record.Pane(f.Start.UnixMilli(), r.cut.pane.Milliseconds())

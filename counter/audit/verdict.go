@@ -34,9 +34,9 @@ func (l *ledger) verdict(published func(video string, pane int64) bool) {
 	}
 }
 
-// settle compares two numbers of a video: its likes that were not counted in
-// their own pane, and the late likes of its final counts. It returns how many
-// likes are lost.
+// settle compares two numbers for one video: how many likes were not counted in
+// their own pane, and how many likes the final counts report as late. It returns
+// how many likes are lost.
 func (l *ledger) settle(n uint32, missing int64) (lost int64) {
 	v := &l.state[n]
 	always := cell{video: n, first: record.Never}
@@ -52,7 +52,7 @@ func (l *ledger) settle(n uint32, missing int64) (lost int64) {
 	case early > 0:
 		l.found(always, LateTooMany, early)
 	}
-	// Final counts do not show which of the likes taken back were late.
+	// Final counts do not show which unlikes were late, so unlikes are compared only over the whole span.
 	switch {
 	case v.unlikes > 0 && !l.later:
 		l.found(always, UnlikesLost, v.unlikes)

@@ -17,23 +17,23 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// Adoption is a plan for going on in copies of the topics, such as those in a mirrored
-// cluster. There, the same likes have other offsets.
+// Adoption is a plan to continue counting in copies of the topics, for example in a mirrored
+// cluster. A plan is needed because the copied likes do not keep their original offsets.
 type Adoption struct {
-	// From is the time from which counting goes on: the likes since then are read again, and those
-	// that are in final counts already are left out. From is zero if nothing was ever published.
+	// From is the time from which counting continues. Processors read the likes since then again, but
+	// skip any like that is already in a final count. From is zero if nothing was ever published.
 	From time.Time `json:"from,omitzero"`
 	// Likes is how many records of the ingestion topic are read again.
 	Likes int64 `json:"likes"`
-	// Restamped is true if the copies of the likes have the times at which they were
-	// copied. Then likes around From may be counted twice, or not at all.
+	// Restamped is true if the timestamp of each copied like is the time of copying, not the original
+	// time. In that case, likes near the time in From may be counted twice, or not at all.
 	Restamped bool `json:"restamped"`
 
 	records []*kgo.Record
 }
 
 // PlanAdoption returns what has to be done, or nil if processors can work with the
-// topics as they are. It fails if topics are copies and processors are running.
+// topics as they are. It fails if an adoption is needed but processors are still running.
 func (f *Fleet) PlanAdoption(ctx context.Context) (*Adoption, error) {
 	owners, err := f.owners(ctx)
 	if err != nil {
@@ -60,9 +60,9 @@ func (f *Fleet) PlanAdoption(ctx context.Context) (*Adoption, error) {
 	return f.planAdoption(ctx, listed, positions)
 }
 
-// lastPublished returns the last position of a partition of the changelog. A copy may
-// end in the middle of a publication: then the videos that were copied count as
-// published.
+// lastPublished returns the last position of a partition of the changelog. A copied changelog
+// may end in the middle of a publication. In that case, lastPublished advances the position
+// past the videos whose records were copied, so that these videos are treated as published.
 func (f *Fleet) lastPublished(ctx context.Context, partition int32) (*window.Position, error) {
 	pos, err := f.newestPosition(ctx, partition)
 	if err != nil {
@@ -117,7 +117,7 @@ func (f *Fleet) planAdoption(
 		return nil, fmt.Errorf("%s has %d partitions, and %s has %d: start a processor, which adds what is missing, and try again", t.Positions, have, t.Ingestion, want)
 	}
 	first := slices.MinFunc(positions, func(a, b *window.Position) int { return cmp.Compare(a.Published, b.Published) })
-	since := max(first.Published, 0).Start(first.Pane) // not f.cfg.Pane: the operator's COUNTER_PANE may differ
+	since := max(first.Published, 0).Start(first.Pane) // f.cfg.Pane may differ from the processors' pane
 	offsets, err := f.admin.ListOffsetsAfterMilli(ctx, since.UnixMilli(), t.Ingestion)
 	if err != nil {
 		return nil, fmt.Errorf("find the likes since %v: %w", since, err)
@@ -138,7 +138,7 @@ func (f *Fleet) planAdoption(
 		plan.Restamped = plan.Restamped || c.Key == "message.timestamp.type" && c.MaybeValue() == "LogAppendTime"
 	}
 	// The watermarks begin before all likes, so that each like that is read again counts
-	// in its own pane. Only that pane shows whether the like is already published.
+	// in its own pane. Processors need that pane to decide whether the like is already published.
 	var at window.Progress
 	for p := range int32(len(listed[t.Ingestion].Partitions)) {
 		next := offsets[t.Ingestion][p].Offset
@@ -148,7 +148,7 @@ func (f *Fleet) planAdoption(
 				Group: f.cfg.Group, Pane: first.Pane,
 				From: window.TopicID(listed[t.Ingestion].ID), To: window.TopicID(listed[t.Repartition].ID),
 			},
-			// The chain begins again, but not at 0: that would mean that no earlier like was counted.
+			// The chain begins again at 1. A chain that began at 0 would mean that no earlier like was counted.
 			Next: next, Base: 1 - next, Epoch: window.NoEpoch, Known: true,
 			Newest: since.UnixMilli() - 1, Keys: next, // any earlier like may have a key that matters
 		}

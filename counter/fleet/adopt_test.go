@@ -88,8 +88,8 @@ func (s *site) produce(r *kgo.Record) {
 	}
 }
 
-// copy copies the committed records of a topic to another site, except for the last
-// ones: "without" is their number. The copies get other offsets.
+// copy copies the committed records of a topic to another site. The last argument is the number
+// of records to leave out at the end. The copies do not keep their original offsets.
 func (s *site) copy(to *site, topic string, without int) {
 	s.Helper()
 	listed, err := kadm.NewClient(s.cl).ListTopics(s.Context(), topic)
@@ -136,14 +136,14 @@ func (s *site) copy(to *site, topic string, without int) {
 	}
 }
 
-// A counter moves to a mirrored cluster while some likes are not published yet.
-// Processors wait for the adoption there, and then each like is counted once.
+// A fleet moves to a mirrored cluster while some likes are not published yet. Processors refuse
+// to count in that cluster until the topics are adopted. After the adoption, each like is counted once.
 func TestAdopt(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
 		random := rand.New(rand.NewPCG(1, 2))
 		from, to := newSite(t), newSite(t)
-		if err := from.run(10 * time.Second); err != nil { // it creates the topics
+		if err := from.run(10 * time.Second); err != nil { // the processor creates the topics
 			t.Fatal(err)
 		}
 		sent := int64(0)
@@ -160,7 +160,7 @@ func TestAdopt(t *testing.T) {
 		like(from, 400)
 		from.produce(again)
 		sent++
-		like(from, 300) // the last ones come after the processor has ended
+		like(from, 300) // the last of these likes come after the processor has ended
 		if err := <-stopped; err != nil {
 			t.Fatal(err)
 		}

@@ -33,7 +33,7 @@ func (f *Fleet) Republish(ctx context.Context) (partitions int, err error) {
 	return owners, nil
 }
 
-// owners returns the number of repartition partitions that counts are kept in.
+// owners returns the number of repartition partitions in which counts are kept.
 func (f *Fleet) owners(ctx context.Context) (int, error) {
 	if err := f.ping(ctx); err != nil {
 		return 0, err
@@ -50,7 +50,7 @@ func (f *Fleet) owners(ctx context.Context) (int, error) {
 	if resize[t.Resize].Err == nil {
 		return 0, errors.New("the counts are being moved to another number of partitions: finish counter resize first")
 	}
-	if err := listed.Error(); err != nil { // checked after the resize, because a resize also deletes topics
+	if err := listed.Error(); err != nil { // the check for a resize comes first, because a resize deletes topics
 		return 0, fmt.Errorf(`list topics: %w: "counter status" shows what is missing`, err)
 	}
 	return min(len(listed[t.Repartition].Partitions), len(listed[t.Changelog].Partitions)), nil
@@ -60,14 +60,14 @@ func (f *Fleet) owners(ctx context.Context) (int, error) {
 type Erasure struct {
 	Partition int32    `json:"partition"`
 	Videos    []string `json:"videos"`
-	// Until is the end of the last pane that was erased. Likes since then count from
-	// zero.
+	// Until is the end of the last pane that was erased. The new totals include only
+	// the likes since then.
 	Until time.Time `json:"until"`
 }
 
 // Erase removes the counts of videos from the topics of counts, the changelog and the stores. First
-// it waits until all likes so far are in final counts, so that they are erased, too. It calls the
-// function "done" after each partition. If it was interrupted, it can be called again without harm.
+// it waits until all likes so far are in final counts, so that none of these likes escapes the erasure.
+// It calls the function "done" after each partition. If Erase was interrupted, it can safely be called again.
 func (f *Fleet) Erase(ctx context.Context, videos []string, done func(Erasure)) error {
 	owners, err := f.owners(ctx)
 	if err != nil {

@@ -16,8 +16,8 @@ import (
 )
 
 // Videos are erased while they are liked. The command is killed at a random
-// moment, and run again. Later likes of these videos count from zero, and the
-// likes of all other videos count as if nothing had happened.
+// moment, and run again. The totals of these videos start again from zero, and
+// the likes of all other videos are counted as if nothing had happened.
 func TestErase(t *testing.T) {
 	race.SkipSlow(t)
 	for seed := range uint64(3) {
@@ -45,7 +45,7 @@ func testErase(t *testing.T, random *rand.Rand) {
 		}
 	}
 	send(2 * time.Minute)
-	f, err := fleet.Open(fleet.Config{ // its pane is not that of the processors
+	f, err := fleet.Open(fleet.Config{ // Pane deliberately differs from the processors' pane
 		Brokers: s.cfg.Brokers, Kafka: s.cfg.Client, Topics: s.cfg.Topics, Group: "g", Pane: time.Hour, Grace: s.cfg.Grace, IdleAfter: s.cfg.IdleAfter,
 	})
 	if err != nil {
@@ -93,8 +93,8 @@ func testErase(t *testing.T, random *rand.Rand) {
 	}
 }
 
-// A producer with a wrong clock has sent a like whose time is an hour ahead. So the
-// like counts in the minute in which it came. Erasing its video does not take an hour.
+// A producer with a wrong clock has sent a like whose time is an hour ahead. Such a like is
+// counted in the minute in which it came, so Erase must not wait an hour for the like's own minute.
 func TestEraseLikeFromTheFuture(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 
 // likesSoFar describes the likes that Kafka has at one moment.
 type likesSoFar struct {
-	newest time.Time      // the greatest time of a like; the current time if Kafka has no like any more
+	newest time.Time      // the latest timestamp of any like, or the current time if the topic is empty
 	topic  window.TopicID // the ingestion topic
 	ends   kadm.ListedOffsets
 }
@@ -75,9 +75,9 @@ var (
 	errIncomplete = errors.New("the changelog is being written again: wait until a processor logs that it is complete")
 )
 
-// awaitPublished waits until likes are published in a repartition partition, and returns
-// the position. It takes the length of a pane from the position, because the operator's
-// COUNTER_PANE may differ.
+// awaitPublished waits until a repartition partition has published the likes that soFar describes,
+// and returns the partition's position. It takes the length of a pane from that position, because
+// the operator's COUNTER_PANE may differ from the value that the processors use.
 func (f *Fleet) awaitPublished(ctx context.Context, partition int32, soFar *likesSoFar) (*window.Position, error) {
 	began := time.Now()
 	for {

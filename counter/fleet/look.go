@@ -24,12 +24,12 @@ type Config struct {
 	Brokers []string
 	Kafka   []kgo.Opt // how to reach the brokers
 	Topics  likes.Topics
-	Group   string // the consumer group of PARTITION; that of COUNT is Group + "-count"
-	// Pane, Grace and IdleAfter are the settings of the processors. They decide by
-	// when a window should be final; after that, it is overdue.
+	Group   string // the consumer group of PARTITION; COUNT uses the group Group + "-count"
+	// Pane, Grace and IdleAfter are the settings of the processors. They determine the
+	// time by which a window should be final. A window that is still open after that time is overdue.
 	Pane, Grace, IdleAfter time.Duration
-	// TransactionTimeout is the setting of the processors. A transaction that is open
-	// for longer belongs to another program.
+	// TransactionTimeout is the timeout that the processors use. A transaction that stays open
+	// for longer than this timeout belongs to another program.
 	TransactionTimeout time.Duration
 	// AdminPort is the port on which to request the health of a process that has not
 	// published its admin address. It is empty if there is no such port.
@@ -43,7 +43,7 @@ type Fleet struct {
 	admin *kadm.Client
 }
 
-// lookTimeout bounds Look and Misfits. If Kafka takes longer, it counts as unreachable.
+// lookTimeout is the time limit of Look and Misfits. If Kafka takes longer, it is treated as unreachable.
 const lookTimeout = 10 * time.Second
 
 // Open returns a Fleet. It does not wait for Kafka.
@@ -82,7 +82,7 @@ func (f *Fleet) Look(ctx context.Context) (*Status, error) {
 	if err := f.groups(ctx, s); err != nil {
 		return nil, err
 	}
-	// The ends are read after the groups, so that no committed offset is beyond
+	// Read the end offsets after the groups' offsets, so that no committed offset is beyond
 	// its partition's end.
 	if err := f.offsets(ctx, s); err != nil {
 		return nil, err
@@ -124,8 +124,8 @@ func (f *Fleet) ping(ctx context.Context) error {
 }
 
 // refused reports whether a broker was reached, but the connection failed: the
-// broker refused it with an error code, closed it, or has a certificate that is not
-// trusted here.
+// broker answered with an error code, closed the connection, or presented a certificate
+// that is not trusted here.
 func refused(err error) bool {
 	var (
 		code        *kerr.Error
@@ -143,19 +143,19 @@ type sight struct {
 	resizing bool
 	start    kadm.ListedOffsets
 	end      kadm.ListedOffsets // after the last record
-	stable   kadm.ListedOffsets // up to where committed records can be read
+	stable   kadm.ListedOffsets // the last stable offsets
 	stages   [2]stage
 	// watermarks holds the known watermarks, by ingestion partition: every like before
 	// a partition's watermark is summed.
 	watermarks map[int32]time.Time
 	// published holds the times up to which counts are final, by repartition partition.
 	published map[int32]time.Time
-	// pane is the length of the processors' panes, 0 if nothing was published yet. The
-	// operator's COUNTER_PANE may differ.
+	// pane is the length of the processors' panes, or 0 if nothing was published yet. The
+	// operator's COUNTER_PANE may differ from this length.
 	pane time.Duration
 }
 
-// stage is a group and what it works on.
+// stage describes PARTITION or COUNT: the stage's consumer group, and the topic that the group reads.
 type stage struct {
 	name, topic, group string
 	state              string // of the group; "Empty" if it has no members
@@ -218,7 +218,7 @@ func (f *Fleet) offsets(ctx context.Context, s *sight) error {
 	return asking.Wait()
 }
 
-// groups looks at the members of both groups, and at how far they are.
+// groups fetches the members and the committed offsets of both consumer groups.
 func (f *Fleet) groups(ctx context.Context, s *sight) error {
 	s.stages = [2]stage{
 		{name: StagePartition, topic: f.cfg.Topics.Ingestion, group: f.cfg.Group},

@@ -13,7 +13,8 @@ import (
 	"distributed-counter/counter/fleet"
 )
 
-// Brokers that refuse a user are up: the error names the settings for the login.
+// If the login fails, the brokers are evidently running. So the error names the settings
+// for the login, and does not advise starting the brokers.
 func TestRefusedLogin(t *testing.T) {
 	https := httptest.NewTLSServer(nil) // for its certificate
 	defer https.Close()

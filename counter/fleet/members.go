@@ -58,8 +58,9 @@ func (s *sight) member(stage *stage, m kadm.DescribedGroupMember) {
 	}
 }
 
-// adminAddr returns where the process of a member serves its health: on the host in addr, or
-// on the host that the brokers report if addr has no host, a wildcard or a loopback address.
+// adminAddr returns the address at which the process of a member serves its health. Normally that
+// is addr. If the host in addr is empty, a wildcard or a loopback address, adminAddr replaces
+// it with the second argument, the host that the brokers report for the member.
 func adminAddr(addr, host string) adminPlace {
 	own, port, err := net.SplitHostPort(addr)
 	if err != nil {
@@ -99,8 +100,8 @@ func (f *Fleet) health(ctx context.Context, s *sight) {
 	slices.SortFunc(s.Processors, func(a, b Processor) int { return cmp.Compare(a.Name, b.Name) })
 }
 
-// askHealth requests the health of a process at its addresses, until one answers. The
-// process is gone if nothing listens at any of them.
+// askHealth tries the addresses of a process in turn, until it gets the health of the process.
+// It marks the process as gone if every address refuses the connection.
 func (p *Processor) askHealth(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, healthTimeout)
 	defer cancel()

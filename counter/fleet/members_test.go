@@ -9,7 +9,7 @@ import (
 )
 
 // After a takeover, some partitions still name the address of a process that is dead.
-// Its successor is not reported as gone.
+// The process that has taken over these partitions must not be reported as gone.
 func TestHealthAfterATakeover(t *testing.T) {
 	living := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"ok":true}`) }))
 	defer living.Close()

@@ -13,9 +13,9 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// Misfits compares the topics as they are with those that the settings describe,
-// and returns each difference that matters, with its remedy. Processors never
-// change the settings of an existing topic.
+// Misfits compares the existing topics with the topics that the settings describe,
+// and returns each difference that matters, with its remedy. An operator has to apply
+// the remedy, because processors never change the settings of an existing topic.
 func (f *Fleet) Misfits(ctx context.Context, want *schema.Config) ([]Problem, error) {
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
@@ -46,7 +46,7 @@ func (f *Fleet) Misfits(ctx context.Context, want *schema.Config) ([]Problem, er
 	return append(misfits, identity...), err
 }
 
-// copyMisfits returns the topics with too few copies, as one problem.
+// copyMisfits returns one problem that lists all topics with too few replicas, or nil if there are none.
 func copyMisfits(want *schema.Config, listed kadm.TopicDetails) []Problem {
 	var few []string
 	for _, topic := range listed.Sorted() {
@@ -91,8 +91,8 @@ func (f *Fleet) misfitsOf(
 	return misfits, err
 }
 
-// identityMisfits compares the group and the pane with those of the processors
-// that have counted here.
+// identityMisfits compares the configured group and pane length with the values that
+// processors have recorded in the changelog.
 func (f *Fleet) identityMisfits(ctx context.Context, listed kadm.TopicDetails) ([]Problem, error) {
 	if len(listed[f.cfg.Topics.Changelog].Partitions) == 0 {
 		return nil, nil

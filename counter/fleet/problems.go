@@ -10,7 +10,7 @@ import (
 
 const (
 	// overdueAfter is how long a window's final counts may be delayed before the delay is
-	// reported as a problem. It allows for a takeover after a crash, which takes some seconds.
+	// reported as a problem. It allows for the few seconds that a takeover needs after a crash.
 	overdueAfter = 15 * time.Second
 )
 
@@ -47,7 +47,7 @@ func (s *sight) build() {
 	}
 }
 
-// diagnose returns the problems, causes before effects.
+// diagnose returns the problems of the fleet. It lists each cause before its effects.
 func (s *sight) diagnose() []Problem {
 	problems := []Problem{}
 	add := func(remedy, what string, args ...any) {
@@ -189,7 +189,7 @@ func (s *sight) overdue() time.Duration {
 	return 0
 }
 
-// clock returns a time, without its date if it is less than twelve hours ago.
+// clock formats a time for a message. It omits the date if the time is less than twelve hours ago.
 func clock(t time.Time) string {
 	t = t.Local()
 	if time.Since(t) < 12*time.Hour {

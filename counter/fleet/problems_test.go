@@ -13,7 +13,7 @@ import (
 
 var now = time.Date(2026, 12, 17, 3, 0, 0, 0, time.UTC)
 
-// healthy returns what is seen of a fleet without problems: two processors, and two
+// healthy returns a sight of a fleet that has no problems. The fleet has two processors, and two
 // partitions in each stage.
 func healthy() *sight {
 	topics := likes.DefaultTopics()
@@ -46,15 +46,15 @@ func healthy() *sight {
 	return s
 }
 
-// Each problem is listed with its remedy, before its consequences. A healthy
-// fleet has none.
+// Each problem is listed with its remedy, and a cause is listed before its effects. A healthy
+// fleet has no problems.
 func TestProblems(t *testing.T) {
 	ingestion := likes.DefaultTopics().Ingestion
 	commit := func(s *sight, at int64) { s.stages[0].committed[1] = kadm.OffsetResponse{Offset: kadm.Offset{At: at}} }
 	late := func(s *sight) { s.published[1] = now.Add(-10 * time.Minute) }
 	for name, tc := range map[string]struct {
 		fault func(*sight)
-		want  []string // what, and its remedy
+		want  []string // each entry has the form "problem → remedy"
 	}{
 		"none": {func(*sight) {}, nil},
 		"a window that is due, within the time a takeover takes": {func(s *sight) { s.published[1] = now.Add(-80 * time.Second) }, nil},

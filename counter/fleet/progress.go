@@ -51,8 +51,8 @@ func (f *Fleet) progress(ctx context.Context, s *sight) error {
 }
 
 // position returns the newest position of a repartition partition, or nil if
-// there is none. It is among the last records of the changelog, unless many
-// aborted records follow it.
+// there is none. It searches the changelog backward, because the newest position is
+// usually among the last records.
 func (f *Fleet) position(ctx context.Context, s *sight, partition int32) (*window.Position, error) {
 	topic := f.cfg.Topics.Changelog
 	start, end := s.start[topic][partition], s.stable[topic][partition]
@@ -67,7 +67,7 @@ func (f *Fleet) position(ctx context.Context, s *sight, partition int32) (*windo
 		}
 		pos, err := window.ParsePosition(rec.Value)
 		if err != nil {
-			return false // another program wrote it; processors skip it, too
+			return false // another program wrote this record; processors skip it, too
 		}
 		found = &pos
 		return true

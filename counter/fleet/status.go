@@ -5,7 +5,7 @@ import "time"
 // Status is the state of the fleet.
 type Status struct {
 	At      time.Time `json:"at"`
-	Brokers int       `json:"brokers"` // in the cluster now
+	Brokers int       `json:"brokers"` // how many brokers the cluster has now
 	Topics  int       `json:"topics"`  // how many of the counter's topics exist
 	// FinalUntil is the time up to which the counts of all videos are final;
 	// zero if no window has closed yet.
@@ -30,7 +30,7 @@ type Processor struct {
 	Partition []int32 `json:"partition"` // the tasks that it leads in stage PARTITION
 	Count     []int32 `json:"count"`     // the tasks that it leads in stage COUNT
 	Ready     Ready   `json:"ready"`
-	// Reasons are why it is not ready.
+	// Reasons explains why the processor is not ready.
 	Reasons []string `json:"reasons,omitempty"`
 
 	id string
@@ -43,7 +43,7 @@ type Processor struct {
 // adminPlace is where a process serves its health.
 type adminPlace struct {
 	addr  string
-	local bool // only its own host can reach it
+	local bool // the address can be reached only from the host on which the process runs
 }
 
 // Ready is the health of a process, as far as it can be seen from here.
@@ -75,8 +75,8 @@ type Task struct {
 	Waiting  int64 `json:"waiting"`
 	HeldBack int64 `json:"held_back"`
 	// Until is the time up to which the work is complete: in PARTITION, all
-	// likes up to then are summed; in COUNT, all counts are final. Zero if that
-	// is not known.
+	// likes up to then are summed; in COUNT, all counts up to then are final.
+	// Until is zero if the time is not known.
 	Until time.Time `json:"until,omitzero"`
 
 	committed  bool // the group has an offset
@@ -86,11 +86,11 @@ type Task struct {
 
 // Transaction is an open transaction in one of the counter's topics.
 type Transaction struct {
-	ID         string        `json:"transactional_id,omitempty"` // empty if no coordinator knows it
+	ID         string        `json:"transactional_id,omitempty"` // empty if no coordinator knows the transaction
 	Producer   int64         `json:"producer_id"`
 	Epoch      int16         `json:"producer_epoch"`
 	Since      time.Time     `json:"since"`
-	Timeout    time.Duration `json:"timeout,omitempty"` // the broker ends it after this long; 0 if unknown
+	Timeout    time.Duration `json:"timeout,omitempty"` // the broker aborts it after this time; 0 if unknown
 	Partitions []Partition   `json:"partitions"`
 
 	coordinatorEpoch int32

@@ -12,14 +12,14 @@ import (
 
 // Bounds of a takeover.
 const (
-	// takeovers is how often a takeover is tried. The task that it fences starts again
-	// within a tenth of a second, and may then fence the takeover.
+	// takeovers is the maximum number of attempts. An attempt can fail because the fenced task
+	// starts again within a tenth of a second, and then fences the attempt's producer in turn.
 	takeovers      = 20
 	takeoverPause  = 250 * time.Millisecond
 	takeoverWithin = 10 * time.Second // bounds each attempt, from the moment at which the task is fenced
 )
 
-// takeOver writes records, all of them or none, with the transactional id of the
+// takeOver writes records in one transaction. It uses the transactional id of the
 // COUNT task that owns a repartition partition. If the task is running, takeOver fences
 // it; the task then starts again, and reads these records. takeOver gets the records
 // from the given function, which it calls in each attempt, once the task is fenced.
@@ -48,8 +48,8 @@ func (f *Fleet) takeOver(ctx context.Context, partition int32, records func() ([
 	return nil
 }
 
-// fenced reports whether a transaction failed because its producer had a
-// successor.
+// fenced reports whether a transaction failed because another producer had
+// taken over its transactional id.
 func fenced(err error) bool {
 	for _, e := range []error{
 		kerr.ProducerFenced, kerr.InvalidProducerEpoch, kerr.InvalidTxnState, kerr.InvalidProducerIDMapping,
@@ -95,8 +95,8 @@ func (f *Fleet) tryTakeOver(
 	if err := cl.ProduceSync(ctx, records...).FirstErr(); err != nil {
 		return err
 	}
-	// EndTransaction returns nil without a commit if the client does not yet list a
-	// partition that it has written. So wait until it does.
+	// If the client has written to a partition that is not yet in its metadata, EndTransaction
+	// returns nil without committing. So wait until the client knows the leader of each partition.
 	for _, r := range records {
 		for leader := int32(-1); leader < 0; {
 			if leader, _, _ = cl.PartitionLeader(r.Topic, r.Partition); leader < 0 && !pause(ctx, time.Millisecond) {
@@ -107,7 +107,7 @@ func (f *Fleet) tryTakeOver(
 	return cl.EndTransaction(ctx, kgo.TryCommit)
 }
 
-// pause waits for d, and reports whether ctx lasted that long.
+// pause waits for the duration d and returns true. It returns false early if ctx is done.
 func pause(ctx context.Context, d time.Duration) bool {
 	select {
 	case <-time.After(d):

@@ -17,8 +17,8 @@ import (
 )
 
 // Transactions returns the transactions that are open in the topics of the
-// counter, the oldest first. Those of the processors are among them: each lasts
-// for a fraction of a second.
+// counter, the oldest first. The result includes the processors' own transactions,
+// which normally last for a fraction of a second.
 func (f *Fleet) Transactions(ctx context.Context) ([]Transaction, error) {
 	meta, err := f.admin.ListTopics(ctx, f.names()...)
 	if err != nil {
@@ -65,8 +65,8 @@ func (f *Fleet) Transactions(ctx context.Context) ([]Transaction, error) {
 	return all, nil
 }
 
-// producers returns the producers of all these partitions. While a partition moves
-// to another broker, the request is repeated, for describeWithin at most.
+// producers returns the producers of the given partitions. The request can fail while a partition
+// moves to another broker, so it is retried until the time describeWithin has passed.
 func (f *Fleet) producers(ctx context.Context, of kadm.TopicsSet) (kadm.DescribedProducersTopics, error) {
 	const describeWithin, pause = 3 * time.Second, 250 * time.Millisecond
 	for began := time.Now(); ; {
@@ -89,8 +89,8 @@ func (f *Fleet) producers(ctx context.Context, of kadm.TopicsSet) (kadm.Describe
 	}
 }
 
-// abortsWithin is longer than a broker needs to abort a transaction after its
-// timeout.
+// abortsWithin is an upper bound on the time that a broker needs to abort a
+// transaction that has timed out.
 const abortsWithin = 5 * time.Second
 
 // TooLong reports whether a transaction has been open for longer than a
@@ -101,8 +101,8 @@ func (c *Config) tooLong(t *Transaction, now time.Time) bool {
 	return now.Sub(t.Since) >= c.TransactionTimeout+abortsWithin
 }
 
-// Named reports whether one of names is the transactional id or the producer id
-// of t. Without names it returns true.
+// Named reports whether the given list contains the transactional id or the producer id
+// of t. It also returns true if the list is empty.
 func (t *Transaction) Named(names []string) bool {
 	return len(names) == 0 || t.ID != "" && slices.Contains(names, t.ID) || slices.Contains(names, strconv.FormatInt(t.Producer, 10))
 }
@@ -115,7 +115,7 @@ func (t *Transaction) Owner() string {
 	return "producer " + t.ID
 }
 
-// Places returns the partitions as people write them: likes/0, likes/2.
+// Places returns the partitions of the transaction as text, for example "likes/0, likes/2".
 func (t *Transaction) Places() string {
 	names := make([]string, len(t.Partitions))
 	for i, p := range t.Partitions {
@@ -171,8 +171,8 @@ func (f *Fleet) identify(ctx context.Context, open map[int64]*Transaction) error
 	return nil
 }
 
-// Abort ends an open transaction. Readers of committed records never see what it
-// wrote. Its producer gets an error when it writes again.
+// Abort ends an open transaction. Consumers that read only committed records never see
+// the transaction's records. The producer gets an error when it writes again.
 func (f *Fleet) Abort(ctx context.Context, t *Transaction) error {
 	topics := make(kadm.TopicsSet)
 	for _, p := range t.Partitions {
@@ -185,6 +185,7 @@ func (f *Fleet) Abort(ctx context.Context, t *Transaction) error {
 			return err
 		}
 		// A coordinator that regards the transaction as complete writes no end marker.
+		// The transaction then stays open, and Abort has to write the marker itself.
 		if open, err := f.isOpen(ctx, t, topics); err != nil || !open {
 			return err
 		}
@@ -227,8 +228,8 @@ func (f *Fleet) isOpen(ctx context.Context, t *Transaction, in kadm.TopicsSet) (
 // deleted, Kafka was seen to take 34 s to write the end marker.
 const patience = time.Minute
 
-// Fence requests a producer id under a transactional id, as a successor of its
-// owner would. It returns nil once the open transaction has ended.
+// Fence takes over a transactional id by requesting a producer id for it, as a new producer
+// would. Fence returns nil once the previous producer's open transaction has ended.
 func (f *Fleet) Fence(ctx context.Context, id string) error {
 	const timeout = time.Second // the request needs a transaction timeout, but no transaction follows
 	ctx, cancel := context.WithTimeout(ctx, patience)

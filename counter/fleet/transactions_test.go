@@ -14,7 +14,7 @@ import (
 )
 
 // A transaction can stay open in a partition although its coordinator considers it
-// complete. Then a new producer with its transactional id does not end it.
+// complete. Fencing does not end such a transaction, so Abort must write the end marker itself.
 func TestAbortHangingTransaction(t *testing.T) {
 	topics := likes.DefaultTopics()
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(2, topics.Ingestion))

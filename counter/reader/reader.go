@@ -1,9 +1,9 @@
-// Package reader reads a known range of a partition, such as all records that it had at
+// Package reader reads a known range of a partition, such as all records that existed at
 // one moment, and stops at the end of the range.
 //
-// The last offsets of a range may hold no record that a consumer gets, because
-// transaction markers and aborted records take up offsets, too. And a Kafka client
-// stops forever at a batch that it cannot read. This package handles both cases for its callers.
+// A plain Kafka consumer can hang in two cases. First, the last offsets of a range may
+// hold only transaction markers and aborted records, which the consumer never gets. Second,
+// the consumer stops forever at a batch that it cannot read. This package handles both cases.
 package reader
 
 import (
@@ -49,7 +49,7 @@ func (e *UnreadableError) Unwrap() error { return e.Err }
 
 // Bounds of what one reader holds in memory, and of how long it waits.
 const (
-	fetchBytes = 256 << 10        // compressed bytes per fetch; likes take fifty times as much in memory
+	fetchBytes = 256 << 10        // compressed bytes per fetch; decoded likes take fifty times as much memory
 	batchBytes = 64 << 20         // bytes of one batch once it is decompressed
 	patience   = 30 * time.Second // how long to wait for a record
 )
@@ -59,8 +59,8 @@ type Reader struct {
 	r     Range
 	kafka []kgo.Opt
 	next  int64
-	cl    *kgo.Client // nil until it is needed, and after a jump
-	err   error       // an error that came with records; the next poll returns it
+	cl    *kgo.Client // created by poll when needed; the method jump resets it to nil
+	err   error       // an error that came together with records; the next poll returns this error
 }
 
 // Open returns a reader of a range. The options configure its Kafka client.
@@ -78,8 +78,8 @@ func Open(kafka []kgo.Opt, brokers []string, r Range) *Reader {
 	return &Reader{r: r, next: r.From, kafka: append(opts, kafka...)}
 }
 
-// Next returns the next records of the range in order, at least one, or io.EOF
-// after the last. Aborted records and the ends of transactions are left out. An
+// Next returns one or more records of the range, in order. At the end of the range,
+// it returns io.EOF. Aborted records and transaction markers are left out. An
 // [UnreadableError] does not end the range: the next call returns the records after the
 // batch.
 func (r *Reader) Next(ctx context.Context) ([]*kgo.Record, error) {
@@ -111,8 +111,8 @@ func (r *Reader) jump(to int64) {
 	}
 }
 
-// poll returns records, at most up to the end of the range or the next part that is
-// left out.
+// poll fetches the next records. It stops at the end of the range, or where the next
+// entry of [Range.Without] begins.
 func (r *Reader) poll(ctx context.Context) (records []*kgo.Record, err error) {
 	if err, r.err = r.err, nil; err != nil {
 		return nil, err
@@ -145,8 +145,8 @@ func (r *Reader) poll(ctx context.Context) (records []*kgo.Record, err error) {
 	return records, err
 }
 
-// passOver returns the error for the records that could not be read. If they
-// are a batch that nobody can read, it moves the reader past the batch.
+// passOver returns the error to report after a failed poll. If the cause is
+// a batch that nobody can read, passOver also moves the reader past that batch.
 func (r *Reader) passOver(ctx context.Context, err error) error {
 	var answer *kerr.Error
 	silent := errors.Is(err, context.DeadlineExceeded)

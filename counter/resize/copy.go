@@ -15,12 +15,12 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// atOnce bounds the partitions that are read at the same time.
+// atOnce is the maximum number of partitions that are read at the same time.
 const atOnce = 4
 
 // copy copies the repartition topic, its changelog and the running counts into one
-// separate topic, called "the copy". It leaves out records of the repartition topic whose
-// likes are published. Nothing depends on the copy until its last record is written.
+// separate topic, called "the copy". It leaves out the repartition records whose likes
+// are already published. Until its last record is written, the copy can be deleted without harm.
 func (r *Resizer) copy(ctx context.Context, p *Plan, l *lock) error {
 	t := &r.cfg.Topics
 	topics, err := r.describe(ctx, t.Changelog, t.Repartition, t.Live)
@@ -44,7 +44,7 @@ func (r *Resizer) copy(ctx context.Context, p *Plan, l *lock) error {
 	if _, err := r.createTopic(ctx, t.Resize, copied); err != nil {
 		return err
 	}
-	// From here on no processor starts.
+	// Now that the topic of the copy exists, processors refuse to start.
 	if err := r.fence(ctx, p.From); err != nil {
 		return err
 	}
@@ -93,8 +93,9 @@ func (r *Resizer) fence(ctx context.Context, partitions int) error {
 	return fencing.Wait()
 }
 
-// copyTopics copies the records, and returns the ranges that the topics had. It fails if the records
-// could not be divided among new partitions, because such a copy must not be marked as complete.
+// copyTopics copies the records, and returns the offset ranges that the topics had when copying began.
+// As a trial, it also divides the records among partitions. If the trial fails, copyTopics returns
+// an error, so that a useless copy is never marked as complete.
 func (r *Resizer) copyTopics(ctx context.Context, j *journal, w *writer) (ends []reader.Range, err error) {
 	t := &r.cfg.Topics
 	var ranges [3][]reader.Range
@@ -200,8 +201,8 @@ func (r *Resizer) readAll(ctx context.Context, from reader.Range, see func(*kgo.
 // progressEvery is the number of records between two reports of the progress.
 const progressEvery = 10_000
 
-// unchanged checks that nobody has written since the ranges were listed, and that
-// no processor has come back.
+// unchanged checks that nobody has written to the topics since the given ranges were listed,
+// and that no processor has joined its group again.
 func (r *Resizer) unchanged(ctx context.Context, ends []reader.Range) error {
 	now := make(map[string][]reader.Range)
 	for _, was := range ends {

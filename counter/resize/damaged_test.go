@@ -15,7 +15,8 @@ import (
 	"distributed-counter/internal/race"
 )
 
-// rottingConn changes a byte in each record of the video "rotten", while rots is set.
+// rottingConn simulates damage. While the field rots is true, the connection changes a byte
+// in each record of the video "rotten".
 type rottingConn struct {
 	net.Conn
 	rots *atomic.Bool
@@ -29,8 +30,8 @@ func (c rottingConn) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// A resize deletes the old changelog. So it refuses to copy a changelog that is damaged.
-// After either remedy it succeeds, and keeps the counts in the damaged batch.
+// A resize refuses to copy a damaged changelog, because the counts in the damaged batch would be lost
+// when the old changelog is deleted. After either remedy, the resize succeeds and no counts are lost.
 func TestDamagedChangelog(t *testing.T) {
 	race.SkipSlow(t)
 	for remedy, follow := range map[string]func(*counter){
@@ -54,7 +55,7 @@ func TestDamagedChangelog(t *testing.T) {
 				}
 				stop := c.start()
 				like()
-				time.Sleep(3 * time.Minute) // until the like is published
+				time.Sleep(3 * time.Minute) // wait until the like is published
 				stop()
 				var rots atomic.Bool
 				r := c.open(kgo.Dialer(func(ctx context.Context, network, addr string) (net.Conn, error) {

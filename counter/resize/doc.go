@@ -1,15 +1,16 @@
-// Package resize changes the number of repartition partitions of a stopped
-// counter. Kafka can neither remove partitions from a topic nor distribute its
-// records again, so the repartition topic, its changelog and the running counts are
+// Package resize changes the number of repartition partitions while all processors are
+// stopped. Kafka can neither remove partitions from a topic nor move records between
+// partitions, so the repartition topic, its changelog and the running counts are
 // copied, deleted, created again, and filled from the copy:
 //
 //	copy ──► complete ──► delete, create, fill ──► delete the copy
 //	 │           │
-//	 │           └ from here on the copy has everything: an interrupted command
-//	 │             begins here again, with any number of partitions
-//	 └ until then nothing has changed: the copy is dropped, and begun again
+//	 │           └ From here on, the copy has everything. After an interruption,
+//	 │             the next command resumes here, with any number of partitions.
+//	 └ While the copy is incomplete, the old topics are unchanged. After an
+//	   interruption, the next command deletes the copy and starts over.
 //
-// No processor starts while the topic of the copy exists.
+// The copy is kept in a topic of its own. No processor starts while that topic exists.
 //
 // Callers need not care about the copy, or about what a crash leaves behind:
 // the next plan finishes the change or undoes it. [window.Resize] divides the

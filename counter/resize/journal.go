@@ -11,7 +11,7 @@ import (
 )
 
 // journal is the first record of the copy. The records that follow it in its partition
-// are marks: each has one of the other keys below, and no value.
+// are called marks. A mark has no value; its key is writeKey, completeKey, replaceKey or doneKey.
 type journal struct {
 	Begun
 	Topics map[string]topic `json:"topics"` // the topics that are replaced, by name
@@ -25,8 +25,8 @@ var (
 	doneKey     = []byte("done")     // the copy is being deleted: nothing depends on it
 )
 
-// journalPartition is the partition of the copy that has the journal. Each other
-// partition holds the records of one partition of the topics; see [Resizer.at].
+// journalPartition is the partition of the copy that has the journal. Every other partition
+// of the copy holds the records of one partition of a copied topic; see [Resizer.at].
 const journalPartition = 0
 
 // at returns the partition of the copy that holds the records of a topic's partition. The
@@ -51,7 +51,7 @@ func (r *Resizer) size(j *journal) int {
 
 // readJournal returns the journal of the copy, and whether the copy is complete. The
 // journal is nil if it was not written, or if nothing depends on the copy any more.
-// Without the lock, the result may lack the newest records.
+// If the caller does not hold the lock (l is nil), the result may lack the newest records.
 func (r *Resizer) readJournal(ctx context.Context, l *lock) (j *journal, complete bool, err error) {
 	span, err := r.journalRange(ctx, l)
 	if err != nil {
@@ -74,11 +74,10 @@ func (r *Resizer) readJournal(ctx context.Context, l *lock) (j *journal, complet
 	return j, complete, err
 }
 
-// journalRange returns the offsets of the journal. If the caller has the lock (l is not
-// nil), it waits until all transactions have ended, because Kafka confirms a
-// transaction a moment before its records can be read.
-// Without the lock, another command may write, or an interrupted one may have left a
-// transaction open. So the range then ends at the first open transaction.
+// journalRange returns the offsets of the journal. If the caller has the lock (l is not nil),
+// journalRange waits until all transactions have ended, because Kafka confirms a transaction a moment
+// before its records can be read. Without the lock, another command may write, or an interrupted one
+// may have left a transaction open. So the range then ends at the first open transaction.
 func (r *Resizer) journalRange(ctx context.Context, l *lock) (reader.Range, error) {
 	topic := r.cfg.Topics.Resize
 	if l != nil {

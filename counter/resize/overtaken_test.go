@@ -22,8 +22,8 @@ import (
 )
 
 // A command seems to hang after it has begun its copy, so a second command starts. The
-// first is interrupted while the second one's copy is the only place that holds the
-// counts. The first command must not delete that copy.
+// first command is interrupted while the counts exist only in the second command's
+// copy. The first command must not delete that copy.
 func TestInterruptedBesideAnother(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -126,7 +126,7 @@ func TestCopyThatIsNotVisibleYet(t *testing.T) {
 }
 
 // A command is suspended while it deletes the topics, and another one does the work.
-// When the first goes on, it does not delete the new topics.
+// When the first command resumes, it does not delete the new topics.
 func TestSuspendedWhileItDeletes(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -149,8 +149,8 @@ func TestSuspendedWhileItDeletes(t *testing.T) {
 	})
 }
 
-// A command is suspended when it is about to write, as on a laptop that sleeps. Another one
-// does the work, and processors count. When the first goes on, it writes nothing.
+// A command is suspended when it is about to write, as on a laptop that sleeps. A second command
+// does the work, and processors start counting again. When the first command resumes, it writes nothing.
 func TestSuspendedBeforeItWrites(t *testing.T) {
 	race.SkipSlow(t)
 	// The command's first two producers are for the lock and the copy.
@@ -182,8 +182,8 @@ func TestSuspendedBeforeItWrites(t *testing.T) {
 	}
 }
 
-// checkPositions checks that no position names an older repartition topic than the
-// position before it.
+// checkPositions checks that the positions never go back to an earlier repartition topic
+// once they have named a newer topic.
 func (c *counter) checkPositions() {
 	admin, topic := kadm.NewClient(c.cl), c.cfg.Topics.Positions
 	starts, err := admin.ListStartOffsets(c.Context(), topic)
@@ -217,7 +217,7 @@ func (c *counter) checkPositions() {
 	})
 }
 
-// A plan that was made before another change is not carried out.
+// Run refuses a plan if another resize has happened since the plan was made.
 func TestOldPlan(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -279,7 +279,8 @@ func (c *counter) finish() {
 	c.audit()
 }
 
-// suspension stops a command at an answer of Kafka, until resume is closed.
+// suspension is a hook that blocks a command once the command has received a set number of
+// answers from Kafka. The command continues when the test closes the channel in the field resume.
 type suspension struct {
 	key     kmsg.Key // only answers to this kind of request are counted
 	left    atomic.Int64

@@ -14,7 +14,7 @@ import (
 // partition is the state of an old repartition partition, built from its records: first
 // the records in its changelog, then the records in the partition itself.
 type partition struct {
-	pos      window.Position // the last position; its group is empty if there was none
+	pos      window.Position // the last position; pos.Group is empty if the changelog has no position
 	replaced map[string]bool // videos whose last record was written by another program
 	announce bool            // an operator has asked for running counts of all videos
 	rest     *window.Unpublished
@@ -74,7 +74,7 @@ func (p *partition) begin(number int, repartition, changelog window.TopicID, has
 	return nil
 }
 
-// fold takes in a record of the repartition partition. It skips a record that does not
-// fit, as a processor does. If likes are missing as a result, [divide] finds that the
+// fold takes in a record of the repartition partition. Like a processor, it skips
+// any record that cannot be folded. If likes are missing as a result, [divide] finds that the
 // partitions do not agree.
 func (p *partition) fold(rec *kgo.Record) { _ = p.rest.Fold(rec.Offset, rec.Value) }

@@ -16,14 +16,14 @@ type Step string
 const (
 	Drop    Step = "drop"    // delete the copy that an interrupted command has left
 	Copy    Step = "copy"    // copy the records of the topics
-	Replace Step = "replace" // replace the topics with new ones, fill these from the copy, and delete the copy
+	Replace Step = "replace" // create the topics again, fill them from the copy, and delete the copy
 )
 
 // Plan is what a resize has to do.
 type Plan struct {
 	From  int    `json:"from"` // the old number of partitions
 	To    int    `json:"to"`
-	Steps []Step `json:"steps"` // none if nothing is to be done
+	Steps []Step `json:"steps"` // empty if nothing is to be done
 	// Interrupted is an earlier resize that was interrupted, or nil.
 	Interrupted *Begun `json:"interrupted,omitempty"`
 }
@@ -42,8 +42,8 @@ const MaxPartitions = 1000
 
 // found is what a resize finds in Kafka.
 type found struct {
-	members []string // of the processors' groups
-	// Numbers of partitions; 0 if there is no such topic.
+	members []string // the members of the processors' groups
+	// Each of these fields is the number of partitions of a topic, or 0 if the topic does not exist.
 	repartition, changelog, live int
 
 	copied    bool // there is a copy, made by an earlier command
@@ -84,7 +84,7 @@ func (f *found) plan(to int, topics *likes.Topics) (*Plan, error) {
 	return p, nil
 }
 
-// errRunning is the error while processors are members of their groups.
+// errRunning is returned if the processors' groups still have members.
 var errRunning = errors.New("processors are running, or were killed less than COUNTER_SESSION_TIMEOUT ago: stop them all first")
 
 // settle is the advice in errors about topics that processors have to repair first.

@@ -13,8 +13,8 @@ import (
 )
 
 // replace deletes the topics, creates them with another number of partitions, and
-// fills them from the copy, which must be complete. It can begin again at any
-// point, because the copy is the last thing that it deletes.
+// fills them from the copy, which must be complete. After an interruption at any
+// point, replace can be called again, because deleting the copy is its last step.
 func (r *Resizer) replace(ctx context.Context, p *Plan, l *lock) error {
 	j, complete, err := r.readJournal(ctx, l)
 	if err == nil && !complete {
@@ -63,8 +63,8 @@ func (r *Resizer) createAnew(ctx context.Context, j *journal, n int) (map[string
 	return topics, nil
 }
 
-// fill divides published counts and running counts among the new partitions, and
-// returns the old partitions, with the likes that are not published.
+// fill divides published counts and running counts among the new partitions. It returns
+// the state of each old partition, which includes the likes that are not published yet.
 func (r *Resizer) fill(ctx context.Context, j *journal, n int, w *writer) ([]partition, error) {
 	t := &r.cfg.Topics
 	from, err := r.ranges(ctx, t.Resize)
@@ -109,7 +109,8 @@ func (r *Resizer) fill(ctx context.Context, j *journal, n int, w *writer) ([]par
 	})
 }
 
-// goOn writes what is not published, and the positions at which all tasks go on.
+// goOn writes the unpublished likes to the new repartition topic. It also writes the
+// positions from which the tasks of both stages will continue.
 func (r *Resizer) goOn(ctx context.Context, l *lock, parts []partition, topics map[string]topic, w *writer) error {
 	t := &r.cfg.Topics
 	positions, err := r.ranges(ctx, t.Positions)

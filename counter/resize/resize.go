@@ -21,8 +21,8 @@ type Config struct {
 	Brokers []string
 	Kafka   []kgo.Opt // how to reach the brokers
 	Topics  likes.Topics
-	Group   string // the consumer group of PARTITION; that of COUNT is Group + "-count"
-	User    string // who runs the command; if it is interrupted, the next command shows this name
+	Group   string // the consumer group of PARTITION; COUNT uses the group Group + "-count"
+	User    string // the operator's name; if the resize is interrupted, the next command shows this name
 	// Fence ends whatever transaction the owner of a transactional id has open,
 	// and takes the id from the owner.
 	Fence func(ctx context.Context, id string) error
@@ -36,8 +36,8 @@ type Resizer struct {
 	cl    *kgo.Client
 	admin *kadm.Client
 
-	mu        sync.Mutex // guards the rest
-	done, all int64      // records read, and to be read
+	mu        sync.Mutex // guards the fields below
+	done, all int64      // the number of records read so far, and the total number to read
 }
 
 // Open returns a Resizer. It does not wait for Kafka.
@@ -67,7 +67,7 @@ func (r *Resizer) Plan(ctx context.Context, partitions int) (*Plan, error) {
 	return r.plan(ctx, nil, partitions)
 }
 
-// plan is like [Resizer.Plan], but takes the command's lock, which is nil if the command has none.
+// plan is like [Resizer.Plan], but has an argument for the lock. Pass nil if the command does not hold the lock.
 func (r *Resizer) plan(ctx context.Context, l *lock, partitions int) (*Plan, error) {
 	f, err := r.look(ctx, l)
 	if err != nil {
@@ -76,7 +76,7 @@ func (r *Resizer) plan(ctx context.Context, l *lock, partitions int) (*Plan, err
 	return f.plan(partitions, &r.cfg.Topics)
 }
 
-// errChanged is the error if another command has been at work.
+// errChanged is returned if the topics have changed since the plan was made, for example by another resize.
 var errChanged = errors.New("something has changed since the plan was made: run this again")
 
 // Run carries out a plan. If copying fails, the error states that nothing has changed. If
@@ -118,8 +118,8 @@ func (r *Resizer) Run(ctx context.Context, p *Plan) error {
 	return nil
 }
 
-// undo deletes the copy after copying has failed with an error, and returns this
-// error. It leaves the copy if another command has taken the lock, since that
+// undo deletes the copy after copying has failed, and returns the error of that
+// failure. If another command has taken the lock, undo keeps the copy, because that
 // command may depend on the copy.
 func (r *Resizer) undo(ctx context.Context, l *lock, why error) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), openPatience+deletePatience)
@@ -130,8 +130,8 @@ func (r *Resizer) undo(ctx context.Context, l *lock, why error) error {
 	return why
 }
 
-// look looks at the topics, the groups and the copy. It looks again if the copy is listed
-// but gone: then an earlier command has just deleted it.
+// look examines the topics, the groups and the copy. If an earlier command has just deleted
+// the copy, Kafka may still list it although it is gone. In that case, look tries once more.
 func (r *Resizer) look(ctx context.Context, l *lock) (*found, error) {
 	f, err := r.tryLook(ctx, l)
 	if errors.Is(err, kerr.UnknownTopicOrPartition) {
@@ -187,7 +187,7 @@ func (r *Resizer) members(ctx context.Context) (all []string, err error) {
 	return all, nil
 }
 
-// read counts records that were read. expect counts records that will be read.
+// read adds n to the number of records read so far. The method expect adds n to the total number to read.
 func (r *Resizer) read(n int64)   { r.progress(n, 0) }
 func (r *Resizer) expect(n int64) { r.progress(0, n) }
 

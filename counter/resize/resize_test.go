@@ -26,9 +26,9 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// A counter gets another number of partitions several times, and the command is
-// cut off from Kafka at random points, as by kill -9. Likes come before, during and
-// after each change. The audit finds every one of them in its own window.
+// The test changes the number of partitions several times. To imitate kill -9, it cuts the
+// command off from Kafka at random points. Likes come before, during and after each change.
+// The audit must find every like in its own window.
 func TestResize(t *testing.T) {
 	race.SkipSlow(t)
 	cuts := 0
@@ -40,7 +40,7 @@ func TestResize(t *testing.T) {
 				c.like(3 * time.Minute)
 				stop()
 				for range 3 {
-					c.like(time.Duration(c.rng.IntN(20)) * time.Second) // nobody counts these yet
+					c.like(time.Duration(c.rng.IntN(20)) * time.Second) // no processor is running, so these likes wait
 					cuts += c.resize(1 + c.rng.IntN(7))
 					stop = c.start()
 					c.like(time.Duration(c.rng.IntN(150)) * time.Second)
@@ -59,7 +59,7 @@ func TestResize(t *testing.T) {
 	}
 }
 
-// counter is a counter on a Kafka of its own, reached over a network in memory.
+// counter is the system under test: a processor and its own Kafka cluster, connected by an in-memory network.
 type counter struct {
 	*testing.T
 	rng        *rand.Rand
@@ -135,8 +135,9 @@ func (c *counter) like(d time.Duration) {
 	}
 }
 
-// resize brings the counter to n partitions, in as many attempts as it takes. At random, it goes back
-// to the old number instead. It returns how many attempts failed, nearly all because they were cut off.
+// resize changes the number of partitions to n, in as many attempts as it takes. Before each attempt, it may
+// decide at random to go back to the old number instead. It returns the number of failed attempts.
+// Nearly all failures occur because the test has cut the command off from Kafka.
 func (c *counter) resize(n int) (cuts int) {
 	for ; ; cuts++ {
 		if c.rng.IntN(4) == 0 {

@@ -20,14 +20,14 @@ import (
 type topic struct {
 	Partitions int               `json:"partitions"`
 	Copies     int               `json:"copies"`
-	Settings   map[string]string `json:"settings"` // those that were set for this topic
+	Settings   map[string]string `json:"settings"` // only the settings that were set explicitly for this topic
 	MaxBatch   int               `json:"max_batch"`
 	ID         window.TopicID    `json:"id"`
 }
 
 const maxBatchSetting = "max.message.bytes"
 
-// describe returns the topics as they are.
+// describe returns the current properties of the named topics.
 func (r *Resizer) describe(ctx context.Context, names ...string) (map[string]topic, error) {
 	listed, err := r.admin.ListTopics(ctx, names...)
 	if err != nil {
@@ -88,10 +88,10 @@ func (r *Resizer) createTopic(ctx context.Context, name string, t topic) (window
 // were listed, and the topics are deleted by their identities. So even a command that was
 // suspended for a long time deletes nothing that another command has created or needs.
 //
-// If remove has no permission to delete the first topic, it deletes none. It waits
-// until the topics are no longer listed. That matters for the temporary topic of a resize:
-// while Kafka lists that topic, processors refuse to start,
-// and the next command would assume that a resize was interrupted.
+// If remove has no permission to delete the first topic, it deletes none. After deleting,
+// remove waits until Kafka no longer lists the topics. The wait matters for the topic of the
+// copy: while Kafka lists that topic, processors refuse to start, and the next command would
+// assume that a resize was interrupted.
 func (r *Resizer) remove(ctx context.Context, l *lock, mark []byte, names ...string) error {
 	old, err := r.identify(ctx, names)
 	if err != nil || len(old) == 0 {
@@ -131,8 +131,8 @@ func (r *Resizer) remove(ctx context.Context, l *lock, mark []byte, names ...str
 }
 
 // identify returns the identities of the given topics, without those that do not exist.
-// It asks Kafka each time, because the lists that kadm returns may be older than the
-// newest topic.
+// It sends its own metadata request, because kadm may return a cached list that lacks
+// the newest topic.
 func (r *Resizer) identify(ctx context.Context, names []string) (map[string]window.TopicID, error) {
 	req := kmsg.NewPtrMetadataRequest()
 	for _, name := range names {
@@ -174,9 +174,9 @@ func (r *Resizer) deleteTopic(ctx context.Context, id window.TopicID) error {
 	return nil
 }
 
-// openPatience bounds how long a resize waits for an open transaction to end. Kafka writes
-// the end of a transaction after it has confirmed the commit. Kafka 4.1.1 was seen to take
-// 34 s for that while topics were being deleted. A client's abandoned transaction stays
+// openPatience bounds how long a resize waits for an open transaction to end. Kafka confirms
+// a commit first, and writes the end marker later. While topics were being deleted, Kafka 4.1.1
+// was seen to take 34 s to write the marker. A client's abandoned transaction stays
 // open for 40 s by default, and for up to 10 s more until the broker notices.
 const openPatience = time.Minute
 

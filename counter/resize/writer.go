@@ -15,26 +15,26 @@ import (
 // whether somebody else did. A writer is safe for concurrent use. The records of a
 // partition that come from one goroutine keep their order.
 //
-// It writes in transactions, with a transactional id that every command takes. So if a
-// suspended command goes on after another command has done the work, Kafka refuses the
-// records of the suspended one.
+// It writes in transactions. Every resize command uses the same transactional id, and thus
+// fences the writers of earlier commands. So if a suspended command resumes after another
+// command has done the work, Kafka refuses the suspended command's records.
 type writer struct {
 	r   *Resizer
 	cl  *kgo.Client
 	ctx context.Context //nolint:containedctx // the command's context: records outlive their goroutine
 
-	mu      sync.Mutex // guards the rest
+	mu      sync.Mutex // guards the fields below
 	waiting []*kgo.Record
-	bytes   int                        // of the waiting records
+	bytes   int                        // the total size of the waiting records
 	written map[string]map[int32]int64 // the end offset that each partition should have
 	err     error                      // the first error
 }
 
 const (
-	// writerBytes and writerRecords bound a transaction.
+	// writerBytes and writerRecords limit the size of a transaction.
 	writerBytes   = 16 << 20
 	writerRecords = 50_000
-	// maxBatch bounds a batch of records, in bytes, as it does for processors.
+	// maxBatch is the maximum size of a batch of records, in bytes. Processors use the same limit.
 	maxBatch = 1_000_000
 	// deliveryTimeout bounds how long Kafka may take to store a record. It is long
 	// because Kafka first has to write the end of the client's previous transaction.
@@ -64,7 +64,8 @@ func (r *Resizer) newWriter(ctx context.Context, l *lock, topics map[string]topi
 	if err != nil {
 		return nil, err
 	}
-	// From here on, a command that takes the lock also takes the id from this writer.
+	// Writing the mark proves that this command still holds the lock. Any command that
+	// takes the lock later also fences this writer.
 	if err := l.mark(ctx, writeKey); err != nil {
 		cl.Close()
 		return nil, err
@@ -78,7 +79,7 @@ func (r *Resizer) newWriter(ctx context.Context, l *lock, topics map[string]topi
 
 func (w *writer) close() { w.cl.Close() }
 
-// write queues a record to be written. It returns the first error so far.
+// write queues a record to be written. If any write has failed so far, it returns the first such error.
 func (w *writer) write(rec *kgo.Record) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -119,7 +120,7 @@ func (w *writer) commit() {
 }
 
 // check flushes the writer, and then makes sure that the topics have what was
-// written, and nothing else: a processor that was suspended may have written, too.
+// written, and nothing else. Extra records could come from a suspended processor that has resumed.
 func (w *writer) check() error {
 	if err := w.flush(); err != nil {
 		return err
@@ -141,10 +142,10 @@ func (w *writer) check() error {
 	return nil
 }
 
-// errCommit marks an error of the request that commits a transaction.
+// errCommit is wrapped in the returned error if the request to commit a transaction fails.
 var errCommit = errors.New("commit")
 
-// commit writes records in one transaction of a client. It ends with ctx, even if the
+// commit writes records in one transaction of a client. It returns when ctx is done, even if the
 // client would go on trying forever.
 func commit(ctx context.Context, cl *kgo.Client, records ...*kgo.Record) error {
 	if err := cl.BeginTransaction(); err != nil {
@@ -166,8 +167,8 @@ func commit(ctx context.Context, cl *kgo.Client, records ...*kgo.Record) error {
 	if err != nil {
 		return fmt.Errorf("write: %w", err)
 	}
-	// EndTransaction returns nil without a commit if the client does not yet list a
-	// partition that it has written. So wait until it does.
+	// If the client has written to a partition that is not yet in its metadata, EndTransaction
+	// returns nil without committing. So wait until the client knows the leader of each partition.
 	for _, rec := range records {
 		for leader := int32(-1); leader < 0; {
 			if leader, _, _ = cl.PartitionLeader(rec.Topic, rec.Partition); leader < 0 {

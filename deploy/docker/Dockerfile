@@ -2,7 +2,7 @@
 # (The build needs BuildKit, to cache what was compiled, and to compile for another --platform without emulation.)
 # Targets: processor, functions (the API), gateway (with the page), counter (for operators), standalone (everything in
 # one process). VERSION and COMMIT become labels; --version and likes_build_info report them, too.
-# For releases, deploy/image makes the same images without Docker: it reads the stage "base" and all later ones.
+# For releases, deploy/image makes the same images without Docker: it reads the stage "base" and all later stages.
 #
 # An image has three things: one statically linked program, the certificates of public authorities, and /sbom.cdx.json,
 # which lists the program's components. There is no shell.
@@ -50,7 +50,7 @@ LABEL org.opencontainers.image.title="distributed-counter" \
       org.opencontainers.image.revision="$COMMIT"
 
 FROM base AS processor
-# A new volume takes the owner of the folder that it is mounted on.
+# This creates /data with the program's user as its owner. A new volume that is mounted there gets the same owner.
 COPY --from=source --chown=10001:10001 /empty /
 ENV COUNTER_DATA_DIR=/data
 COPY --from=counting /out/processor /usr/local/bin/

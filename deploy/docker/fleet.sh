@@ -1,11 +1,12 @@
 # shellcheck shell=bash
-# Manages our containers: sourced, never run. A fleet is a compose project, named after its number of brokers.
+# Functions that manage our containers. Source this file; do not run it.
+# A fleet is a compose project. There is one project with a single broker, and one with three brokers.
 
 # Tests set FLEET, to get compose projects of their own.
 fleets=("${FLEET:-distributed-counter}" "${FLEET:-distributed-counter}-three")
 
-# fleet_containers PROJECT [SERVICE-PREFIX [FLAG…]] prints the ids of a project's containers. Flags are those of
-# docker ps, such as --all.
+# fleet_containers PROJECT [SERVICE-PREFIX [FLAG…]] prints the ids of a project's containers. Each FLAG, such as
+# --all, is passed to docker ps.
 fleet_containers() {
   local project=$1 prefix=${2:-} id service
   shift $(($# > 2 ? 2 : $#))
@@ -16,8 +17,8 @@ fleet_containers() {
     done
 }
 
-# fleet_project prints the project with BROKERS brokers. Without BROKERS, it prints the project whose brokers run, or
-# else the project with a single broker.
+# fleet_project prints the name of the project that has $BROKERS brokers. If BROKERS is not set, it prints the project
+# whose brokers are running. If no broker is running, it prints the project with a single broker.
 fleet_project() {
   case ${BROKERS:-} in
     1) printf '%s\n' "${fleets[0]}" ;;
@@ -30,7 +31,8 @@ fleet_project() {
 fleet_file() { if [ "$1" = "${fleets[1]}" ]; then echo deploy/docker/three.yml; else echo docker-compose.yml; fi; }
 
 # fleet_stop PREFIX stops and removes the containers of all services whose names begin with PREFIX, in every fleet.
-# It removes a fleet's network with its last container. Volumes stay. Fails if there are no such containers.
+# If a fleet has no container left, the function also removes the fleet's network. Volumes stay. The function fails
+# if no container matches PREFIX.
 fleet_stop() {
   local project ids=()
   has_docker || return

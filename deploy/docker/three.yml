@@ -5,7 +5,7 @@
 #   docker compose -f deploy/docker/three.yml down --remove-orphans
 #
 # Scaling, logs and limits are as in docker-compose.yml, with three processors unless --scale asks for more.
-# The fleet has its own project and volumes: a single broker cannot become one of three.
+# The fleet has its own project and volumes, because a cluster of three brokers cannot reuse a single broker's data.
 name: distributed-counter-three
 
 x-quorum: &quorum

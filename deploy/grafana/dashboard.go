@@ -26,11 +26,11 @@ type panel struct {
 	kind  kind
 	width int    // the widths of a row's panels add up to 24
 	unit  string // Grafana's name for the unit, such as "s" or "bytes"
-	text  string // what it shows, what is normal, and what to do otherwise
+	text  string // what the panel shows, which values are normal, and what to do about other values
 	lines []line
 
 	// Values that reach warn are orange, and values that reach alarm are red. If warn > alarm > 0, lower values are
-	// worse: values below warn are orange, and values below alarm are red. 0 stands for no bound.
+	// worse: values below warn are orange, and values below alarm are red. A bound of 0 is ignored.
 	warn, alarm float64
 	empty       string // replaces "No data" in panels for which having no data is normal
 	last        string // the panel's own time range; if empty, the dashboard's range is used
@@ -48,7 +48,7 @@ const (
 	areaChart      // lines on top of each other
 	hourChart      // a bar for each hour
 	number         // the newest value
-	numbers        // the newest value of each line, beside each other
+	numbers        // the newest values of all lines, side by side
 	markdown       // the panel's text itself
 )
 
@@ -88,7 +88,7 @@ func (d dashboard) encode() ([]byte, error) {
 		"links":        []object{{"type": "dashboards", "title": "Likes", "tags": []string{"likes"}}},
 		"templating": object{"list": []object{
 			{"type": "datasource", "name": "source", "label": "Prometheus", "query": "prometheus"},
-			// for several fleets in one Prometheus
+			// This filter selects one fleet if Prometheus has the metrics of several.
 			{"type": "adhoc", "name": "only", "label": "Only", "datasource": source},
 		}},
 		"panels": panels,
@@ -146,7 +146,7 @@ func (p panel) encode() object {
 }
 
 // steps returns the color of each range of values, the lowest range first. Normal
-// values have no color, so that others stand out.
+// values have no color, so that abnormal values stand out.
 func (p panel) steps() []object {
 	colors, bounds := []string{"transparent", "orange", "red"}, []float64{p.warn, p.alarm}
 	if p.warn > p.alarm && p.alarm > 0 {
@@ -165,7 +165,7 @@ func (p panel) number() object {
 	options := object{"colorMode": "background", "graphMode": "none", "textMode": "value",
 		"reduceOptions": object{"calcs": []string{"lastNotNull"}}}
 	if p.kind == numbers {
-		options["textMode"], options["orientation"] = "value_and_name", "vertical" // beside each other
+		options["textMode"], options["orientation"] = "value_and_name", "vertical" // puts the numbers side by side
 		options["text"] = object{"titleSize": 13, "valueSize": 32}
 	}
 	return options

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// Grafana gets the committed files, so they must be those that the Go code describes.
+// Grafana gets the committed files, so these files must match what the Go code generates.
 func TestDashboardsAreWritten(t *testing.T) {
 	for name, d := range dashboards {
 		want, err := d.encode()
@@ -21,8 +21,8 @@ func TestDashboardsAreWritten(t *testing.T) {
 	}
 }
 
-// Each panel explains itself to somebody who has just been woken up. Whether its
-// queries have data is tested in standalone/stack.
+// Each panel has a title, a unit and a description, so that an operator needs no other
+// documentation. A test in standalone/stack checks that the panels' queries return data.
 func TestPanelsAreComplete(t *testing.T) {
 	for name, d := range dashboards {
 		for _, r := range d.rows {

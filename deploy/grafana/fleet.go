@@ -5,7 +5,8 @@ import (
 	"strings"
 )
 
-// fleet is for operators. From top to bottom: is anything wrong, since when, and where?
+// fleet is the dashboard for operators. From top to bottom, it shows whether anything is wrong, when the problem
+// began, and where it is.
 var fleet = dashboard{
 	uid: "likes-fleet", title: "Likes: the fleet", last: "1h",
 	text: "Is every like counted, and in time? Problems are shown in red; the command 'counter status' names the cause and what to do.",
@@ -139,11 +140,11 @@ var fleet = dashboard{
 	},
 }
 
-// ours is a suffix for a query. It restricts a metric that every Go program has to the counter's programs.
+// ours is a suffix for queries of metrics that every Go program exports. It selects only this project's programs.
 const ours = ` and on (instance, job) likes_build_info`
 
-// happened returns a query for how much a counter has grown in the time shown. The
-// result includes what a processor had counted before its first scrape. PromQL's
+// happened returns a query for how much a Prometheus counter has grown in the time shown. The
+// result includes the value that the metric already had at its first scrape. PromQL's
 // increase() alone would miss that part.
 func happened(metric string) string {
 	return `sum((` + metric + ` unless ` + metric + ` offset $__range) or increase(` + metric + `[$__range]))`

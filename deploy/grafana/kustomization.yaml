@@ -1,5 +1,5 @@
-# The dashboards for the Grafana of kube-prometheus-stack, which finds them by the label. ../kubernetes/monitoring
-# includes this folder.
+# The dashboards for the Grafana of kube-prometheus-stack, which finds them by the label grafana_dashboard.
+# The folder ../kubernetes/monitoring includes this folder.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 configMapGenerator:

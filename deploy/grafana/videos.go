@@ -1,6 +1,6 @@
 package main
 
-// videos is for the staff of a video platform: how much is liked and watched?
+// videos is the dashboard for the staff of a video platform. It shows the numbers of likes and viewers.
 var videos = dashboard{
 	uid: "likes", title: "Likes", last: "24h",
 	text: "How many likes videos get, and how many viewers follow them.",

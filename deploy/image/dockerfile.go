@@ -42,7 +42,8 @@ type copying struct {
 }
 
 // readStage returns a stage of a Dockerfile. It supports only the instructions that our
-// images use. Any other is an error, so that no image silently differs from Docker's.
+// images use. Any other instruction is an error, so that an image never silently differs
+// from the image that Docker would build.
 func readStage(dockerfile, name string, args map[string]string) (*stage, error) {
 	if name == "scratch" {
 		return &stage{config: config{ExposedPorts: map[string]struct{}{}, Labels: map[string]string{}}}, nil

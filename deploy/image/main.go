@@ -2,8 +2,9 @@
 // an archive of an OCI layout, with all architectures. The same files yield the same bytes.
 //
 // The Dockerfile stays the only description of the images: this command reads its last
-// stages, which only copy files and configure the image. It takes the files from a folder
-// ARCHITECTURE/STAGE, and adds ARCHITECTURE/licenses. deploy/release.sh fills the folders.
+// stages, which only copy files and configure the image. For "COPY --from=STAGE", the command
+// takes the files from the folder ARCHITECTURE/STAGE. It also adds the files of the folder
+// ARCHITECTURE/licenses to each image. deploy/release.sh fills these folders.
 package main
 
 import (

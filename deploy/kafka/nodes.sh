@@ -9,7 +9,7 @@ controller_port=${KAFKA_CONTROLLER_PORT:-$((port - 1))}
 data=${KAFKA_DATA:-$root/data/kafka}
 jars=$root/dist/kafka/$version
 
-# folder I prints the folder with the data, log and pid of broker I.
+# folder N prints the folder with the data, log and pid of broker N.
 folder() { if [ "$1" = 1 ]; then printf '%s\n' "$data"; else printf '%s-%d\n' "$data" "$1"; fi; }
 
 # nodes_running prints the number of running brokers.
@@ -22,8 +22,8 @@ nodes_running() {
   printf '%d\n' $count
 }
 
-# nodes_of_data prints the number of brokers that wrote the data, or BROKERS if there is no data. A single broker cannot
-# become one of three.
+# nodes_of_data prints the number of brokers that wrote the data, or BROKERS if there is no data. It fails if BROKERS
+# differs from that number, because data cannot be reused with another number of brokers.
 nodes_of_data() {
   local have=${BROKERS:-1}
   if [ -e "$(folder 2)/topics" ] || [ -e "$(folder 3)/topics" ]; then have=3; elif [ -e "$(folder 1)/topics" ]; then have=1; fi
@@ -31,8 +31,8 @@ nodes_of_data() {
   printf '%d\n' "$have"
 }
 
-# settings_of I BROKERS sets $settings to those settings of broker I that are the same on the host and in a container.
-# docker-compose.yml and deploy/docker/three.yml contain the same ones, but no zones.
+# settings_of N BROKERS sets $settings to those settings of broker N that are the same on the host and in a container.
+# docker-compose.yml and deploy/docker/three.yml repeat these settings, except for the settings about zones.
 settings_of() {
   local copies=$2 in_sync=$((($2 + 1) / 2))
   settings=(
@@ -54,7 +54,7 @@ settings_of() {
     transaction.state.log.num.partitions=4
     group.initial.rebalance.delay.ms=0
     num.partitions=3
-    # Only the programs create topics, with the right settings; a mistyped name must not create one.
+    # Only the programs create topics, with the right settings. A mistyped name must not create a topic.
     auto.create.topics.enable=false
   )
   # Three brokers are in three zones. A client that names its zone reads from the broker there.
@@ -62,7 +62,7 @@ settings_of() {
     settings+=("broker.rack=zone-$1" replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector)
 }
 
-# prepare I BROKERS formats the broker's folder the first time, and sets $command to the broker's command line.
+# prepare N BROKERS formats the folder of broker N if the folder is new, and sets $command to the broker's command line.
 prepare() {
   local i folder own control voters id
   folder=$(folder "$1") own=$((port + $1 - 1)) control=$((controller_port - $1 + 1))

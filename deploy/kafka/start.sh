@@ -1,18 +1,18 @@
 #!/usr/bin/env bash
-# Starts Apache Kafka (KRaft, combined brokers and controllers) and waits until it serves. If Kafka already
+# Starts Apache Kafka (KRaft, combined brokers and controllers) and waits until it is ready. If Kafka already
 # runs, that is not an error. The environment configures everything:
 #
 #   RUNNER            docker, host (Kafka's own jars, fetched by Maven, on this machine's Java), or auto (default):
-#                     docker if Docker and compose work and the image is there or can be pulled, else host
+#                     auto chooses docker if Docker and compose work and the image is available, and host otherwise
 #   KAFKA_VERSION     4.1.1 or newer (the default is in nodes.sh); an older version cannot use the data of a newer one
-#   BROKERS           1, or 3 to survive the loss of one; by default as many as before, or else 1
-#   KAFKA_PORT        on 127.0.0.1 (9094); three brokers also use the two after it
+#   BROKERS           1, or 3 to survive the loss of a broker; the default is the number in use so far, at first 1
+#   KAFKA_PORT        the port on 127.0.0.1 (9094); three brokers also use the next two ports
 #   KAFKA_HEAP        limit of each broker's Java heap (1g)
 #   KAFKA_WAIT        seconds to wait for the start (120)
 #
-# These also apply if the brokers run on the host:
+# If the brokers run on the host, two more variables apply:
 #   KAFKA_DATA        folder for data, log and pid (data/kafka); brokers 2 and 3 have KAFKA_DATA-2 and -3
-#   KAFKA_CONTROLLER_PORT  KAFKA_PORT - 1; three brokers also use the two before it
+#   KAFKA_CONTROLLER_PORT  the controller's port (KAFKA_PORT - 1); three brokers also use the two ports below it
 #
 # For tests, which have brokers of their own:
 #   KAFKA_HOST        with RUNNER=host, the address at which the brokers listen (127.0.0.1)
@@ -63,8 +63,8 @@ in_fleet() {
 }
 
 # The function alone starts a broker in a test's own container, with the settings of a broker on the host. The broker
-# talks to itself over an internal listener: the advertised address may be that of a test's proxy, which no container
-# can reach.
+# talks to itself over an internal listener, because the advertised address may belong to a test's proxy, and a
+# container cannot reach that proxy.
 alone() {
   local s name command
   settings_of 1 1
@@ -113,7 +113,8 @@ on_host() {
   say "Kafka serves at $(addresses "$brokers") after $SECONDS s; log: $data/kafka.log; stop it with make stop-kafka"
 }
 
-# await waits until broker I serves: it logs "Kafka Server started" once it is registered, unfenced and listening.
+# await N waits until broker N is ready. A broker logs "Kafka Server started" once it is registered, unfenced and
+# listening.
 await() {
   local begin=$SECONDS
   RUN=$(folder "$1")

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs one of Kafka's own commands by the name that Kafka's documentation and our messages give it. The scripts in bin
-# are links to this script. Like a broker on the host, they need Java, and Maven to fetch the jars once:
+# are links to this script. Like a broker on the host, the commands need Java. Maven fetches their jars once. Usage:
 #
 #   PATH=$PWD/deploy/kafka/bin:$PATH
 #   kafka-topics.sh --bootstrap-server localhost:9094 --list
@@ -24,6 +24,7 @@ esac
 need_java
 fetch_jars >&2
 class=org.apache.kafka.tools.$class
-# Kafka 4.1 has some of these classes in another package. grep can check: file names in a jar are plain text.
+# Kafka 4.1 has some of these classes in another package. grep can look for a class in a jar, because the
+# jar's file names are not compressed.
 grep -q "${class//.//}.class" "$jars"/kafka-tools-"$version".jar || class=kafka.admin.${class##*.}
 exec java -Xmx256m -cp "$jars/*" -Dorg.slf4j.simpleLogger.defaultLogLevel=warn "$class" "$@"

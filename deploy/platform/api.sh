@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The checks of the API's entry points, other than the load test: sourced by deploy/test-platform.sh, never run.
+# This file has the checks of the API's entry points, except for the load test. deploy/test-platform.sh sources it.
 
 # invoke_events gives each recorded event to sam local invoke, and logs its like for the judge.
 invoke_events() {
@@ -15,11 +15,11 @@ invoke_events() {
   say "sam local invoke: each of functions/events is answered 200"
 }
 
-# refuses URL reports whether the API at URL refuses a like without waiting for Kafka. It checks the text of the
-# answer, because the response time depends on the machine.
+# The function refuses reports whether the API at the URL $1 refuses a like without waiting for Kafka. It checks the
+# text of the answer, because the response time depends on the machine.
 refuses() { [[ $(curl -s --max-time 15 -X POST "$1/videos/outage/likes") == *"Kafka has stored no likes for a while"* ]]; }
 
-# accepts URL reports whether a like is stored.
+# The function accepts sends a like to the API at the URL $1, and reports whether the like was stored.
 accepts() { curl -sf --max-time 15 -o /dev/null -X POST "$1/videos/outage/likes"; }
 
 # The function healthy fails if any container of the fleet is unhealthy. A container that was paused stays unhealthy

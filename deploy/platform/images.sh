@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The checks of the images: sourced by deploy/test-platform.sh, never run.
+# This file has the checks of the images. deploy/test-platform.sh sources it.
 
 programs=(processor functions gateway counter)
 declare -A largest=([processor]=40 [functions]=25 [gateway]=25 [counter]=25) # MB, unpacked
@@ -57,8 +57,8 @@ build_images() {
   done
 }
 
-# emulated PROGRAM [FLAG…] [-- ARGUMENT…] runs an image of the other architecture in the fleet's network. Flags are those
-# of docker run.
+# emulated PROGRAM [FLAG…] [-- ARGUMENT…] runs an image of the other architecture in the fleet's network. Each FLAG is
+# passed to docker run.
 emulated() {
   local program=$1 flags=() command=()
   shift
@@ -78,7 +78,7 @@ remove_emulated() {
 }
 
 # count_emulated replaces the fleet's programs with the images of the other architecture, and checks that they count a
-# like. It uses the Docker engine's emulator or, if there is none, this machine's.
+# like. It uses the Docker engine's emulator. If the engine has no emulator, it uses this machine's QEMU.
 count_emulated() {
   local qemu="" video=${videos[0]} want
   if ! emulated counter --rm -- --version >/dev/null 2>&1; then
@@ -93,7 +93,7 @@ count_emulated() {
   emulated functions --detach --publish "127.0.0.1:$API_PORT:3000" --env COUNTER_API_ADDR=:3000 >/dev/null
   emulated gateway --detach --publish "127.0.0.1:$GATEWAY_1_PORT:8000" --env COUNTER_GATEWAY_ADDR=:8000 >/dev/null
   door "the API for $other" "http://localhost:$API_PORT/dev"
-  # With a key, the like can be sent until it is confirmed.
+  # The like has an idempotency key, so it counts once even if it is sent repeatedly until the API confirms it.
   await "the API for $other takes no like" \
     curl -sf -o /dev/null -X POST -H 'Idempotency-Key: "emulated"' "http://localhost:$API_PORT/dev/videos/$video/likes"
   await "the gateway for $other does not show a total of $want" shows "$GATEWAY_1_PORT" "$video" "$want"

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The checks of the compose profile "monitoring": sourced by deploy/test-platform.sh, never run.
+# This file has the checks of the compose profile "monitoring". deploy/test-platform.sh sources it.
 
 # query EXPRESSION prints the value of a Prometheus expression. The expression must have a single result.
 query() {
@@ -7,11 +7,11 @@ query() {
     sed -n 's/.*"value":\[[0-9.]*,"\([^"]*\)"\].*/\1/p'
 }
 
-# is EXPRESSION VALUE reports whether an expression has that value.
+# The function "is" reports whether the Prometheus expression $1 has the value $2.
 is() { [ "$(query "$1")" = "$2" ]; }
 
-# check_prometheus checks that Prometheus scrapes all programs and has all alerts, and that each program's memory limit
-# follows that of its container.
+# check_prometheus checks that Prometheus scrapes all programs and has all alerts. It also checks that Go's memory
+# limit in each program is below the container's limit, but above half of it.
 check_prometheus() {
   local job service limit heap
   await "Prometheus does not read two processors, the API and two gateways" is 'sum(up)' 5

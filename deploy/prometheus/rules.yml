@@ -1,12 +1,13 @@
-# Alerts for Prometheus: those of "What to watch" in docs/running.md. Severity "page" means that likes are lost, or that
-# counts do not reach viewers. Severity "ticket" can wait until morning. Thresholds assume the default COUNTER_PANE,
-# a minute. The alerts work if Prometheus scrapes once a minute, as it does by default, or more often.
+# These are the alerts for Prometheus that docs/running.md lists under "What to watch".
+# Severity "page" means that likes are lost, or that counts do not reach viewers. An alert of severity "ticket" can
+# wait until morning. The thresholds assume that COUNTER_PANE is one minute, which is the default.
+# Prometheus must scrape at least once a minute, as it does by default.
 #
-# increase() misses the value that a counter already had at the first scrape. So the alerts for problems that a
-# processor may find right at its start add "or (X > 0 unless X offset 1h)", which catches that value.
+# increase() misses the value that a counter already had at the first scrape. But a processor may find some problems
+# right at its start. The alerts for these problems therefore add "or (X > 0 unless X offset 1h)" to catch that value.
 #
-# "absent(X) unless absent_over_time(X[1d])" is true for a day after the last X is gone. So it pages nobody if X never
-# existed. For example, an API that runs as a Lambda function has no metrics in Prometheus.
+# "absent(X) unless absent_over_time(X[1d])" is true only for a day after the last X is gone. So it pages nobody if X
+# never existed. For example, an API that runs as a Lambda function has no metrics in Prometheus.
 #
 # To load the alerts, add this to the configuration of Prometheus:
 #

@@ -45,7 +45,7 @@ func hashes(algorithm, prefix, checksum string) []hash {
 	return []hash{{algorithm, hex.EncodeToString(sum)}}
 }
 
-// goModules returns the modules that the linker has recorded in a program, and the standard library.
+// goModules returns the standard library and the modules that the linker has recorded in a program.
 func goModules(program string) ([]component, error) {
 	info, err := buildinfo.ReadFile(program)
 	if err != nil {

@@ -4,8 +4,8 @@
 //
 // Each FILE is one of our programs, or a Debian package (.deb) whose libraries are linked
 // into them. Scanners find the Go modules of a program by themselves, but they miss static
-// libraries such as RocksDB, and the npm packages of the page. The same files yield the
-// same bytes.
+// libraries such as RocksDB, and the npm packages of the page. The output is identical
+// whenever the input files are identical.
 package main
 
 import (

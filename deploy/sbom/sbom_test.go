@@ -14,7 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// listed returns the components of the document for the page, an installed package and the files.
+// listed calls [run] with the given arguments, and returns the components that the printed document lists.
 func listed(t *testing.T, page, installed string, files ...string) []component {
 	t.Helper()
 	var out bytes.Buffer

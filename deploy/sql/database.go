@@ -11,13 +11,13 @@ import (
 	"sync"
 )
 
-// database is a SQL database, used through its command-line client. So this program needs no driver, and the
+// database is a SQL database, used through its command-line client. This program therefore needs no driver, and the
 // client's usual settings, such as PGPASSFILE, apply.
 type database struct {
-	// client is a command that runs a script from its standard input. It prints rows as values with a | between
-	// them, and stops with an error at the first statement that fails.
+	// client is a command that runs a script from its standard input. It prints each row as values separated
+	// by |, and stops with an error at the first statement that fails.
 	client []string
-	one    sync.Mutex // DuckDB opens a file for one process at a time
+	one    sync.Mutex // lets one client run at a time, because DuckDB allows only one process to open a file
 }
 
 // open returns the database at url, which is a PostgreSQL URL or the name of a file. A file is opened with DuckDB

@@ -1,10 +1,10 @@
-// Command sql copies the final counts from Kafka into a SQL database, and keeps it up to date:
+// Command sql copies the final counts from Kafka into a SQL database, and keeps the database up to date:
 //
 //	DATABASE_URL=postgres://localhost/likes go run ./deploy/sql
 //
 // docs/sql.md shows how to use it. It is an example of a consumer that counts every like exactly once: it
-// reads committed records only, and stores how far it has read in the same transaction as the counts. So it
-// may be stopped or killed at any time, and goes on where it was.
+// reads committed records only, and stores how far it has read in the same transaction as the counts. It may
+// therefore be stopped or killed at any time. After a restart, it continues from the stored offsets.
 package main
 
 import (
@@ -20,7 +20,7 @@ import (
 
 const (
 	group  = "likes-sql"
-	atOnce = 5000 // records in one transaction
+	atOnce = 5000 // the maximum number of records in one transaction
 )
 
 func main() { process.Main(process.Program{Name: "sql", Run: run}) }
@@ -35,7 +35,7 @@ func run(ctx context.Context, p *process.Process) error {
 	return follow(ctx, db, p.Settings.Topics, opts...)
 }
 
-// follow copies all final counts into a database, and then each new one, until ctx ends.
+// follow copies the existing final counts into a database, and then copies new counts as they arrive, until ctx ends.
 func follow(ctx context.Context, db *database, topics likes.Topics, opts ...kgo.Opt) error {
 	if _, err := db.run(ctx, tables); err != nil && ctx.Err() == nil {
 		return fmt.Errorf("create tables: %w", err)
@@ -43,12 +43,12 @@ func follow(ctx context.Context, db *database, topics likes.Topics, opts ...kgo.
 	client, err := kgo.NewClient(append(opts,
 		kgo.ConsumeTopics(topics.Aggregations[:]...),
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()),
-		// The group only shares the partitions between several copies of this program. The offsets come
+		// The group serves only to divide the partitions among instances of this program. The offsets come
 		// from the database, not from the group.
 		kgo.ConsumerGroup(group),
 		kgo.DisableAutoCommit(),
 		kgo.AdjustFetchOffsetsFn(db.offsets),
-		kgo.BlockRebalanceOnPoll(), // a partition moves to another copy only between two transactions
+		kgo.BlockRebalanceOnPoll(), // a partition moves to another instance only between two transactions
 	)...)
 	if err != nil {
 		return fmt.Errorf("connect to Kafka: %w", err)

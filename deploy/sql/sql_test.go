@@ -72,7 +72,7 @@ func TestParquet(t *testing.T) {
 	}
 }
 
-// The program goes on while somebody reads the database.
+// A write does not fail when another program is reading the database.
 func TestReadersOfSQLite(t *testing.T) {
 	file := inFile(t, "sqlite3", "likes.db")
 	db, err := open(file)
@@ -142,7 +142,8 @@ func TestUnreadableRecordStopsTheCopy(t *testing.T) {
 	}
 }
 
-// The program lacks a database, and then the database's client. Once it has both, it copies the counts.
+// If the database's URL or its client is missing, the error names the remedy. Once the program has both, it copies
+// the counts.
 func TestRemedies(t *testing.T) {
 	if _, err := open(""); err == nil || !strings.Contains(err.Error(), "set DATABASE_URL") {
 		t.Errorf("open without a URL: %v, want an error with the remedy", err)
@@ -234,7 +235,7 @@ func (k *kafka) copies(db *database, want [][]string) {
 	}
 }
 
-// inFile returns the name of a new database in a file.
+// inFile returns a file name for a new database. It skips the test if the database's client is not installed.
 func inFile(t *testing.T, client, name string) string {
 	if _, err := exec.LookPath(client); err != nil {
 		t.Skipf("NOT TESTED with %s: it is not installed", client)
@@ -248,7 +249,7 @@ func startPostgres(t *testing.T) string {
 	if _, err := exec.LookPath("psql"); err != nil || len(found) == 0 {
 		t.Skip("NOT TESTED with PostgreSQL: it is not installed: apt-get install postgresql")
 	}
-	dir, err := os.MkdirTemp("", "pg") // short enough for a socket, and open to another user
+	dir, err := os.MkdirTemp("", "pg") // this path is short enough for a socket, and the user postgres can reach it
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -23,8 +23,8 @@ CREATE TABLE IF NOT EXISTS likes_offsets (
   PRIMARY KEY (topic, part));
 `
 
-// offsets replaces the given offsets by those that the database has stored, and returns them all. Where the
-// database has none, the given offset stays.
+// offsets replaces each offset in the given map with the offset that the database has stored, and returns the map.
+// If the database has no offset for a partition, the map's entry stays unchanged.
 func (db *database) offsets(
 	ctx context.Context, from map[string]map[int32]kgo.Offset,
 ) (map[string]map[int32]kgo.Offset, error) {
@@ -48,8 +48,8 @@ func (db *database) offsets(
 	return from, nil
 }
 
-// statements returns a transaction that stores the counts from records, and the offsets after them. A record
-// that is stored again replaces its own row.
+// statements returns a SQL transaction that stores the counts in the given records, and the next offset to read
+// in each partition. If a record is stored a second time, it overwrites the row that it created the first time.
 func statements(records []*kgo.Record, topics likes.Topics) (string, error) {
 	type partition struct {
 		topic string
@@ -82,7 +82,7 @@ func statements(records []*kgo.Record, topics likes.Topics) (string, error) {
 	return b.String(), nil
 }
 
-// quote returns a text as a literal of SQL. Video ids come from clients, but they have no control characters,
+// quote returns text as a SQL string literal. Video ids come from clients, but they have no control characters,
 // so only quotes need escaping.
 func quote(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
 

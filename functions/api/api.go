@@ -19,14 +19,14 @@ import (
 
 // Config configures an API. A field that is zero gets its default.
 type Config struct {
-	// Brokers lists the Kafka brokers to connect to first, host:port each. The
+	// Brokers lists the Kafka brokers to connect to first, each as host:port. The
 	// default is localhost:9094.
 	Brokers []string
 	// Topic is the ingestion topic; the default is video_clicks_ingestion. The
-	// processor creates it, the API never does.
+	// processor creates the topic; the API never does.
 	Topic string
 	// Deadline is how long Kafka may take to confirm a like, at least 10 ms; the
-	// default is 4 s. It must be shorter than the processors' grace.
+	// default is 4 s. Deadline must be shorter than the processors' grace.
 	Deadline time.Duration
 	// InFlight is the maximum number of likes that wait for Kafka; the default is 4096.
 	InFlight int
@@ -34,11 +34,11 @@ type Config struct {
 	// 20,000.
 	Connections int
 	// ConnectionsPerAddress is the maximum number of open connections from one
-	// address. By default only Connections bounds them.
+	// address. By default, there is no limit other than Connections.
 	ConnectionsPerAddress int
 	// Origins lists the origins whose pages may use the API from a browser; "*"
 	// alone allows all, and the default is none. Pages on the API's own host, on any
-	// port, are always allowed. Clients that are not browsers ignore this.
+	// port, are always allowed. The list does not restrict clients other than browsers.
 	Origins []string
 	// Stages lists optional path prefixes; the default is dev and prod.
 	Stages []string
@@ -135,15 +135,15 @@ func New(cfg Config) (*API, error) {
 	}, nil
 }
 
-// Close waits until Kafka has confirmed the likes that were sent to it, for at most
-// one deadline, and closes the Kafka client. Later likes are answered 503; the list
+// Close waits until Kafka has confirmed the likes that were sent to it, but no longer than
+// [Config.Deadline]. Then it closes the Kafka client. Later likes are answered with 503; the list
 // of videos is still served. Call Close after the server has shut down.
 func (a *API) Close() { a.producer.close() }
 
 // resource is a resource of the API, with its methods.
 type resource struct {
 	name    string // a label of the metrics
-	route   string // the resource's name in traces; empty if it takes no likes
+	route   string // the resource's name in traces; empty if the resource accepts no likes
 	methods string // for the header Allow
 	hint    string // appended to the text of a 405 answer
 	serve   func(http.ResponseWriter, *http.Request) error
@@ -192,8 +192,8 @@ func allows(methods, method string) bool {
 }
 
 // resource returns the resource of a path. It splits the path before decoding it, so
-// that an id may contain an encoded slash. Paths are not cleaned: that would need a
-// redirect, which turns a POST into a GET.
+// that an id may contain an encoded slash. Paths are not cleaned, because cleaning would need a
+// redirect, and a redirect turns a POST into a GET.
 func (a *API) resource(u *url.URL) resource {
 	segments := strings.Split(strings.TrimPrefix(u.EscapedPath(), "/"), "/")
 	if a.stages[segments[0]] {

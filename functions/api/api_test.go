@@ -19,7 +19,7 @@ import (
 
 const cat = "93f98662-8907-4f43-bb4c-280501481046"
 
-// Bad requests get an error that states what to do, and store no like.
+// A bad request gets an error that states what to do. No like is stored.
 func TestRefusals(t *testing.T) {
 	kafka := broker(t)
 	a := newAPI(t, api.Config{Brokers: kafka.ListenAddrs(), Deadline: patient})
@@ -102,7 +102,7 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// The length of a body without Content-Length is checked while it is read.
+// If a request has no Content-Length, the API checks the length of the body while reading it.
 func TestLongBodyWithoutLength(t *testing.T) {
 	kafka := broker(t)
 	a := newAPI(t, api.Config{Brokers: kafka.ListenAddrs(), Deadline: patient})
@@ -169,8 +169,8 @@ func TestLikes(t *testing.T) {
 	}
 }
 
-// Body and content type are ignored. So all forms of navigator.sendBeacon work, and
-// so do tools that send a type without a body.
+// The body and the content type of a like are ignored. So navigator.sendBeacon works with any kind
+// of data, and a tool may send a content type without a body.
 func TestBodiesAreIgnored(t *testing.T) {
 	const form = "--x\r\nContent-Disposition: form-data; name=\"a\"\r\n\r\nb\r\n--x--\r\n"
 	kafka := broker(t)
@@ -203,7 +203,7 @@ func TestBodiesAreIgnored(t *testing.T) {
 	}
 }
 
-// Each of many concurrent requests adds one like. Their records are spread over all
+// Each of many concurrent requests adds one like. The records of these likes are spread over all
 // partitions.
 func TestConcurrentLikes(t *testing.T) {
 	kafka := broker(t)
@@ -247,8 +247,8 @@ func TestConcurrentLikes(t *testing.T) {
 	}
 }
 
-// Clients can revalidate the list of videos by its ETag, and get it compressed if they
-// accept that.
+// Clients can revalidate the list of videos by its ETag, and the list is compressed for clients
+// that accept gzip.
 func TestListIsRevalidatedAndCompressed(t *testing.T) {
 	videos := make([]api.Video, 100)
 	for i := range videos {

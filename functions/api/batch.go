@@ -14,7 +14,7 @@ const (
 	maxBatch     = 500       // likes
 	maxBatchBody = 256 << 10 // bytes; over twice the size of maxBatch likes with the longest ids and keys
 	maxBodies    = 64 << 20  // bytes of all batches that one process holds at a time
-	firstRead    = 1 << 10   // bytes of the first buffer for a batch; it doubles whenever it is full
+	firstRead    = 1 << 10   // initial size in bytes of a batch's buffer, which doubles whenever it is full
 )
 
 // serveBatch answers 200 once all likes of a batch are durable. If Kafka does not confirm
@@ -55,8 +55,8 @@ func (a *API) serveBatch(w http.ResponseWriter, r *http.Request) error {
 }
 
 // readBatch returns the body of a batch. It takes cap(body) places from a.bodies,
-// even if it returns an error, and the caller must give them back. A body takes memory only
-// as it arrives, so that slow clients do not keep others out.
+// even if it returns an error, and the caller must give them back. The buffer grows only as the
+// body arrives, so that slow clients cannot reserve the memory that other clients need.
 func (a *API) readBatch(w http.ResponseWriter, r *http.Request) (body []byte, err error) {
 	tooLarge := problem{status: http.StatusRequestEntityTooLarge,
 		detail: fmt.Sprintf("a batch has at most %d likes and %d bytes: send several batches", maxBatch, maxBatchBody)}
@@ -90,7 +90,7 @@ func (a *API) readBatch(w http.ResponseWriter, r *http.Request) (body []byte, er
 	return body, nil
 }
 
-// unconfirmed returns the 503 for a batch of n likes of which some failed.
+// unconfirmed returns the 503 answer for a batch of n likes in which some likes failed.
 func unconfirmed(failed []failure, n int) error {
 	const which = "send again those likes whose indexes are in the member 'unconfirmed'"
 	cause, remedy := notStored(failed[0].err)

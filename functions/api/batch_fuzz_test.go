@@ -9,8 +9,8 @@ import (
 	"distributed-counter/likes"
 )
 
-// encoding/json reads every accepted batch in the same way as parseBatch, and a
-// record can hold each of its items. Every refused batch is answered 400.
+// If parseBatch accepts a batch, encoding/json decodes the same items from it, and each item is
+// valid as a record. If parseBatch refuses a batch, its error has status 400.
 func FuzzParseBatch(f *testing.F) {
 	for _, seed := range []string{
 		`{"likes":[{"video":"cat","key":"k1","count":3},{"video":"\u732b\ud83d\udc31"}]}`,

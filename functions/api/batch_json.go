@@ -86,8 +86,7 @@ func cutValue(text []byte) (value, rest []byte) {
 	}
 }
 
-// parseString returns the text of a string. The text aliases value unless value has
-// escapes.
+// parseString decodes a JSON string. If the string has no escapes, the result aliases the argument.
 func parseString(value []byte) ([]byte, error) {
 	if value[0] != '"' {
 		return nil, errors.New("not a string")
@@ -121,7 +120,7 @@ func parseString(value []byte) ([]byte, error) {
 
 // parseEscape decodes an escape such as \u00e9, or two escapes that are a surrogate
 // pair. It returns the character and the number of bytes that it has read. The
-// character is -1 if a surrogate has no pair.
+// character is -1 if the escape is only half of a pair.
 func parseEscape(text []byte) (r rune, n int) {
 	unit := func(at int) rune {
 		if len(text) < at+6 || text[at] != '\\' || text[at+1] != 'u' {

@@ -28,9 +28,9 @@ const batchForm = `: send {"likes":[{"video":"cat","key":"k1","count":1},…]} w
 // parseBatch parses the body of a batch, and checks every item. Its error lists all
 // bad items with their indexes.
 //
-// encoding/json would accept repeated members, members in another letter case, and
-// null for anything. It would also replace text that is not UTF-8. So a mistake
-// would silently become another like.
+// parseBatch does not decode with encoding/json, which would accept repeated members, names in the
+// wrong letter case, and null for any value. That package would also replace bytes that are not
+// UTF-8. A client's mistake could then silently store a like that the client did not intend.
 func parseBatch(body []byte) ([]batchItem, error) {
 	items := make([]batchItem, 0, 16)
 	var faults []itemError

@@ -23,7 +23,7 @@ import (
 	"distributed-counter/likes"
 )
 
-// line returns a record as a text: video, key and count.
+// line formats a record as one line of text, with its video, idempotency key and count.
 func line(r *kgo.Record) string {
 	text := fmt.Sprintf("%q", r.Value)
 	for _, h := range r.Headers {
@@ -97,7 +97,7 @@ func TestGreatestBatch(t *testing.T) {
 	}
 }
 
-// A bad batch stores nothing, and its answer has the index of each bad item.
+// No like of a bad batch is stored, and the answer has the index of each bad item.
 func TestBadBatches(t *testing.T) {
 	kafka := broker(t)
 	a := newAPI(t, api.Config{Brokers: kafka.ListenAddrs(), Deadline: patient})
@@ -175,7 +175,7 @@ func TestBadBatches(t *testing.T) {
 	}
 }
 
-// The 503 has the indexes of the likes that Kafka has not confirmed, and of no others.
+// A 503 answer lists the indexes of exactly those likes that Kafka has not confirmed.
 func TestUnconfirmedLikesOfABatch(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, nil)
@@ -235,7 +235,7 @@ func TestBatchWithoutTopic(t *testing.T) {
 	})
 }
 
-// slowBody is the body of a request that has not arrived yet.
+// slowBody is a request body that arrives late: Read blocks until the channel arrive is closed.
 type slowBody struct{ reading, arrive chan struct{} }
 
 func (b slowBody) Read([]byte) (int, error) {
@@ -244,7 +244,7 @@ func (b slowBody) Read([]byte) (int, error) {
 	return 0, io.EOF
 }
 
-// Clients that send their batches slowly do not keep others out.
+// While many clients send their batches slowly, the API still reads the batch of another client.
 func TestSlowBatches(t *testing.T) {
 	a := newAPI(t, api.Config{Brokers: []string{"127.0.0.1:1"}})
 	const slow = 2000 // the default of COUNTER_API_CONNECTIONS_PER_ADDRESS
@@ -279,7 +279,7 @@ func TestBatchNeedsRoom(t *testing.T) {
 		time.Sleep(100 * time.Millisecond)
 		for _, tc := range []struct{ likes, code int }{
 			{3, http.StatusTooManyRequests}, {4, http.StatusRequestEntityTooLarge},
-			{2, http.StatusOK}, // must come last, since the first like is answered meanwhile
+			{2, http.StatusOK}, // must come last: the like of video a is answered while this batch waits
 		} {
 			if got := serve(w.api, request("POST", "/likes", batchOf(tc.likes))); got.Code != tc.code {
 				t.Errorf("a batch of %d likes while 2 more may wait for Kafka: %d %s, want %d", tc.likes, got.Code, got.Body, tc.code)

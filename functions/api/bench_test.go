@@ -10,7 +10,7 @@ import (
 	"distributed-counter/functions/api"
 )
 
-// BenchmarkLike measures the time and the memory of a like, including the broker's share.
+// BenchmarkLike measures the time and the memory that a like costs the API and the broker together.
 func BenchmarkLike(b *testing.B) {
 	kafka := broker(b, kfake.BlackholeProduce())
 	a := newAPI(b, api.Config{Brokers: kafka.ListenAddrs(), Deadline: patient})

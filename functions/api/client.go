@@ -11,11 +11,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 )
 
-// newClient returns a Kafka client for likes. It is idempotent, so that its own
-// retries add no likes, and waits for all in-sync replicas.
+// newClient returns a Kafka client for likes. The client waits for all in-sync replicas. It is an
+// idempotent producer, so its own retries do not duplicate likes.
 //
 // A connection may have died unnoticed, for example while a Lambda was frozen for
-// minutes. The client waits at most half a deadline for an answer, so that there is
+// minutes. The client waits at most half of [Config.Deadline] for an answer, so that there is
 // time to send the like over another connection.
 func (p *producer) newClient() (*kgo.Client, error) {
 	const shortest = 100 * time.Millisecond // the client's own lower bound
@@ -24,17 +24,17 @@ func (p *producer) newClient() (*kgo.Client, error) {
 		kgo.SeedBrokers(p.cfg.Brokers...),
 		kgo.ClientID("distributed-counter-api"),
 		kgo.RequiredAcks(kgo.AllISRAcks()),
-		// Other programs read this topic too, and some Python clients crash on
+		// Programs outside this project also read the ingestion topic, and some Python clients crash on
 		// snappy, the default of kgo.
 		kgo.ProducerBatchCompression(kgo.NoCompression()),
 		kgo.RecordPartitioner(partitioner{}),
-		// While a request is in flight, the next batch fills up anyway. A linger of
+		// Even without a linger, the next batch fills up while a request is in flight. A linger of
 		// 1 ms made likes slower at every load that was measured, from 1 to 256
 		// concurrent likes.
 		kgo.ProducerLinger(0),
 		kgo.MaxVersions(oneInFlight()),
 		// After its deadline a like is not retried, even if it may have been sent:
-		// its request has been answered 503, and the client may send it again.
+		// the API has answered with 503, and the HTTP client may send the like again.
 		kgo.AllowIdempotentProduceCancellation(),
 		// Leave room for twice Config.InFlight likes, since likes past their deadline may still be
 		// buffered.
@@ -43,7 +43,8 @@ func (p *producer) newClient() (*kgo.Client, error) {
 		kgo.RequestTimeoutOverhead(quarter),
 		kgo.DialTimeout(quarter),
 		kgo.RetryBackoffFn(func(tries int) time.Duration { return backoff(tries, quarter) }),
-		// Find new partitions quickly, and also a topic that is created later.
+		// Refresh metadata often, to notice new partitions, or a topic that is created after the
+		// API has started.
 		kgo.MetadataMinAge(max(quarter/4, 10*time.Millisecond)),
 		kgo.MetadataMaxAge(10 * time.Second),
 		kgo.DisableClientMetrics(), // do not send metrics to the brokers
@@ -63,14 +64,14 @@ func (p *producer) newClient() (*kgo.Client, error) {
 // oneInFlight returns versions of Kafka's protocol with which the client sends each broker
 // one produce request at a time. With newer versions the client has up to five requests in flight.
 //
-// A broker handles the requests of a connection one after the other, so behind five requests
-// a like would wait for six answers; behind one request it waits for two. With five in flight, nearly
-// all likes would miss their deadline whenever a busy broker took a sixth of the deadline for each
-// answer. When a like misses its deadline, its batch is dropped, and Kafka may then refuse
-// the requests behind it (OUT_OF_ORDER_SEQUENCE_NUMBER), or never answer them.
+// A broker handles the requests of a connection one after the other, so a like that is queued behind
+// five requests waits for six answers. Behind one request, it waits for only two answers. With five
+// requests in flight, nearly all likes would miss their deadline whenever a busy broker took a sixth
+// of the deadline for each answer. When a like misses its deadline, its batch is dropped, and Kafka
+// may then refuse the requests behind it (OUT_OF_ORDER_SEQUENCE_NUMBER), or never answer them.
 //
-// One request at a time also lets a fast broker take more likes, since batches are
-// fuller: see docs/performance.md.
+// With one request at a time, batches are also fuller, so a fast broker stores more likes per
+// second: see docs/performance.md.
 func oneInFlight() *kversion.Versions {
 	const produce, version = 0, 3 // the oldest version that Kafka 4 takes
 	v := kversion.Stable()
@@ -79,15 +80,16 @@ func oneInFlight() *kversion.Versions {
 }
 
 // backoff returns the pause before the next try: 50 ms at first, and then twice the last
-// pause, up to the limit 'most'. The caller sets that limit to a quarter of the deadline, so that likes that
-// are waiting when Kafka returns are still sent before their deadline.
+// pause, up to the limit 'most'. The caller sets that limit to a quarter of the deadline. So when
+// Kafka recovers from an outage, the client retries soon, and waiting likes can still meet their
+// deadline.
 func backoff(tries int, most time.Duration) time.Duration {
 	const first = 50 * time.Millisecond
 	return min(first<<min(max(tries-1, 0), 10), most)
 }
 
 // Warm opens the connections to Kafka, so that the first like need not wait for
-// them. Calling it is optional. It returns nil if ctx ends first.
+// them. Calling Warm is optional. If ctx ends before the connections are open, Warm returns nil.
 func (a *API) Warm(ctx context.Context) error {
 	a.producer.mu.Lock()
 	client := a.producer.client

@@ -15,7 +15,7 @@ import (
 // [API.Serve] bound how long a connection may be slow.
 type connections struct {
 	most       int // in total
-	perAddress int // 0 sets no bound
+	perAddress int // 0 means that there is no bound per address
 	refused    *prometheus.CounterVec
 
 	mu        sync.Mutex // guards what follows
@@ -28,7 +28,7 @@ func newConnections(cfg Config, refused *prometheus.CounterVec) *connections {
 		open: make(map[net.Conn]string), byAddress: make(map[string]int)}
 }
 
-// change handles a new state of a connection, as [http.Server.ConnState].
+// change handles a new state of a connection. It is the server's [http.Server.ConnState] hook.
 func (c *connections) change(conn net.Conn, state http.ConnState) {
 	switch state {
 	case http.StateNew:

@@ -19,8 +19,8 @@ import (
 	"distributed-counter/likes"
 )
 
-// A quotation above a test describes a fault of the original API. The test checks that
-// this API does not repeat the fault.
+// A quotation above a test describes a fault of the older program that this API replaces. The test
+// checks that this API does not repeat the fault.
 
 // "new random ids on each call"
 func TestTheListHasTheSameIDsOnEachCall(t *testing.T) {

@@ -6,11 +6,10 @@ import (
 	"strings"
 )
 
-// requestHeaders are the headers that a page on another origin may send with a
-// request: those that browsers and HTTP libraries add, those of tracing
-// (W3C Trace Context, Sentry), Authorization, which a proxy in front of the API may
-// require, and the idempotency key.
-// API Gateway answers preflights itself, so template.yaml and serverless.yml
+// requestHeaders are the headers that a page on another origin may send with a request. The list
+// has the headers that browsers and HTTP libraries add, the tracing headers (W3C Trace Context,
+// Sentry) and Idempotency-Key. It also has Authorization, which a proxy in front of the API may
+// require. API Gateway answers preflights itself, so template.yaml and serverless.yml
 // hold the same list.
 var requestHeaders = []string{
 	"accept", "content-type", "x-requested-with",
@@ -22,9 +21,9 @@ var requestHeaders = []string{
 // of the listed origins, and pages from the API's own host, on any port. Clients
 // that are not browsers ignore these headers.
 //
-// An allowed origin is echoed and may send credentials, even if all origins are
-// allowed: navigator.sendBeacon and requests with withCredentials always send
-// credentials, and browsers would block these requests otherwise. This is safe
+// Even if all origins are allowed, the answer names the request's origin instead of "*", and allows
+// credentials. Otherwise browsers would block navigator.sendBeacon and requests that set
+// withCredentials, since both always send credentials. Allowing credentials is safe
 // because the API reads no cookies or other credentials, and answers all clients
 // alike. If a proxy in front of the API authenticates users by cookies, list the
 // origins instead of allowing all.
@@ -43,7 +42,7 @@ func newCORS(origins []string) cors {
 }
 
 // allow permits the page that sent the request to read the answer, if the page's origin
-// is allowed. That includes answers with an error status.
+// is allowed. The page may also read answers with an error status.
 func (c cors) allow(h http.Header, r *http.Request) {
 	h.Add("Vary", "Origin") // caches must not reuse the answer for another origin
 	origin := r.Header.Get("Origin")
@@ -59,11 +58,11 @@ func (c cors) allow(h http.Header, r *http.Request) {
 	h.Set("Access-Control-Expose-Headers", "ETag, Retry-After")
 }
 
-// sameHost reports whether a page's origin is on the host to which it sent the
-// request. The gateway serves our page on another port of that host, under any of
-// the host's names and addresses. An attacker whose domain resolves to this machine gains
-// nothing: pages of that domain on the API's own port would be of the same origin,
-// which browsers always allow.
+// sameHost reports whether a page's origin is on the host to which the page sent the
+// request. The gateway serves our page on another port of that host, under any of the host's
+// names and addresses. This rule does not help an attacker who makes a domain resolve to
+// this machine. That attacker could already use a page on the API's own port: such a page
+// has the same origin as the API, so browsers always allow its requests.
 func sameHost(origin, host string) bool {
 	page, err := url.Parse(origin)
 	if err != nil || page.Scheme != "http" && page.Scheme != "https" {

@@ -11,8 +11,8 @@ import (
 	"distributed-counter/functions/api"
 )
 
-// API Gateway answers preflights in place of the Lambda. So each template must have the
-// routes and methods of the API, and allow the same request headers.
+// API Gateway answers preflights in place of the Lambda. So template.yaml and serverless.yml must
+// each have the same routes, methods and allowed request headers as the API.
 func TestTemplatesMatchTheAPI(t *testing.T) {
 	a := newAPI(t, api.Config{Brokers: []string{"127.0.0.1:1"}, Origins: []string{"*"}})
 	w := serve(a, request("OPTIONS", "/videos/x/likes", "", "Origin", "https://page.example", "Access-Control-Request-Method", "POST"))

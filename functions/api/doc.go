@@ -2,7 +2,7 @@
 // the like durably.
 //
 //	POST   [/{stage}]/videos/{id}/likes  200 {"new video":"<id>"}
-//	DELETE [/{stage}]/videos/{id}/likes  the same: takes a like back
+//	DELETE [/{stage}]/videos/{id}/likes  takes a like back; answers as POST does
 //	POST   [/{stage}]/likes              200 {"stored":2}: up to 500 likes at once, as {"likes":[
 //	                                     {"video":"…","key":"…","count":3},{"video":"…"}]}
 //	GET    [/{stage}]/videos/metadata    200 [{"unique_identifier":"…","title":"…"}]
@@ -11,24 +11,23 @@
 // Errors are problem details (RFC 9457) whose text states what to do:
 //
 //	400  the id is empty, longer than 128 bytes, not UTF-8, has control characters, or is "." or "..";
-//	     a malformed path or Idempotency-Key; a bad batch, with the index and the fault of each bad like
-//	     in "errors"; a body that ended early
+//	     a malformed path or Idempotency-Key; a bad batch ("errors" has the index and the fault of
+//	     each bad like); a body that ended early
 //	404  no such resource
 //	405  the resource does not take this method; the header Allow lists those that it takes
-//	413  a body of more than 64 KiB (for a like, which ignores it) or 256 KiB (for a batch);
-//	     or a batch with more likes than COUNTER_API_IN_FLIGHT
+//	413  the body has more than 64 KiB (for a single like, whose body is ignored) or 256 KiB (for a batch);
+//	     or a batch has more likes than COUNTER_API_IN_FLIGHT
 //	429  more likes than COUNTER_API_IN_FLIGHT would wait for Kafka, or too many batches come at once
 //	503  Kafka did not confirm the like by the deadline, or refused it; or Kafka has stored no like for a
 //	     while, so the API refuses this like at once; or the API is shutting down
 //
-// 429 and 503 have a Retry-After header. After a 429 the like is not stored. After a
-// 503 it may be stored, unless the text states that it is not: Kafka may have stored it
-// although its confirmation was lost. So send each like with an Idempotency-Key header,
-// either as a quoted string (RFC 8941) or without quotes. A like that is sent again with
-// the same key counts once. Without a key it may count twice. Once the API has answered
-// a like with 503, it never sends that like to Kafka. For a
-// batch, "unconfirmed" has the indexes of the likes that are not confirmed; the others
-// are stored.
+// 429 and 503 have a Retry-After header. After a 429 the like is not stored. After a 503 the
+// like may or may not be stored, because Kafka's confirmation can get lost. (If the like is
+// certainly not stored, the text states this.) Send each like with an Idempotency-Key
+// header, either as a quoted string (RFC 8941) or without quotes. A like that is sent again
+// with the same key counts once. Without a key it may count twice. Once the API has answered
+// a like with 503, it never sends that like to Kafka. For a batch, "unconfirmed" has the
+// indexes of the likes that are not confirmed; the others are stored.
 //
 // A key stands for one like of one video. The processors remember the key for
 // COUNTER_DEDUPE_WINDOW, so duplicates are found across restarts and across all instances of the

@@ -17,11 +17,11 @@ import (
 	"distributed-counter/likes"
 )
 
-// checkAnswer checks the answer to any request while Kafka is up, and reports whether
-// it confirms a like:
+// checkAnswer checks the answer to any request while Kafka is up, and reports whether the answer
+// confirms a like. The answer must meet these conditions:
 //
 //   - the status is one of those in the package comment, but neither 429 nor 503;
-//   - an error is a problem with the same status, and a 405 has the header Allow;
+//   - the body of an error has problem details that repeat the HTTP status, and a 405 has the header Allow;
 //   - a 200 to a POST contains a valid id.
 func checkAnswer(t *testing.T, method string, w *httptest.ResponseRecorder) (liked bool) {
 	t.Helper()
@@ -59,8 +59,8 @@ func checkAnswer(t *testing.T, method string, w *httptest.ResponseRecorder) (lik
 	return false
 }
 
-// fuzzRequest returns a request with any path. A path that no server could parse is
-// taken as an already decoded one.
+// fuzzRequest returns a request with any path. If the path cannot be parsed as a request URI, it
+// becomes the request's decoded path (URL.Path) unchanged.
 func fuzzRequest(method, path, contentType, content string) *http.Request {
 	r := &http.Request{Method: method, URL: &url.URL{Path: path}, Header: http.Header{},
 		ContentLength: int64(len(content)), Body: http.NoBody, Host: "localhost"}
@@ -96,8 +96,7 @@ func FuzzAPI(f *testing.F) {
 	})
 }
 
-// patient is a deadline for tests that do not test time, long enough for a busy
-// machine.
+// patient is the deadline for tests that do not check timing. It is long enough for a busy machine.
 const patient = time.Minute
 
 // Parts of random requests. Most of them are valid, or nearly so.
@@ -143,8 +142,7 @@ func TestRandomRequests(t *testing.T) {
 
 func pick(random *rand.Rand, of []string) string { return of[random.IntN(len(of))] }
 
-// randomPath returns a path that is often valid. One in twenty has a random byte
-// inserted.
+// randomPath returns a path that is often valid. One path in twenty has a random byte inserted.
 func randomPath(random *rand.Rand) string {
 	path := pick(random, stages) + pick(random, folders) + pick(random, ids) + pick(random, tails)
 	if random.IntN(20) == 0 {

@@ -39,7 +39,7 @@ func newAPI(t testing.TB, cfg api.Config) *api.API {
 	return a
 }
 
-// request returns a request for ServeHTTP. headers are pairs of name and value.
+// request returns a request for ServeHTTP. The arguments after body are pairs of header name and value.
 func request(method, target, body string, headers ...string) *http.Request {
 	var r *http.Request
 	if body == "" {

@@ -42,9 +42,9 @@ var (
 	errKeySpaces = errors.New("has a space, quote, comma, semicolon or backslash outside of quotes")
 )
 
-// parseKey returns the text of an Idempotency-Key: a string as in RFC 8941, section
-// 3.3.3, without parameters, or the same text without quotes. A proxy may join two
-// headers by a comma, so a comma is accepted within quotes only.
+// parseKey returns the key in an Idempotency-Key header. The header holds either the bare key, or a
+// quoted string (RFC 8941, section 3.3.3) without parameters. A comma is accepted only within
+// quotes, because a comma outside quotes may mean that a proxy has joined two headers.
 func parseKey(header string) (string, error) {
 	quoted, found := strings.CutPrefix(header, `"`)
 	if !found {

@@ -12,8 +12,8 @@ import (
 	"distributed-counter/likes"
 )
 
-// The key of a request becomes a header of its record, and decides its partition. A
-// DELETE has the count -1.
+// The idempotency key of a request becomes a header of the record, and decides the record's
+// partition. The record of a DELETE has the count -1.
 func TestKeysAndCounts(t *testing.T) {
 	trace := "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"
 	header := func(name, value string) kgo.RecordHeader { return kgo.RecordHeader{Key: name, Value: []byte(value)} }
@@ -106,8 +106,8 @@ func TestBadKeys(t *testing.T) {
 	}
 }
 
-// All records of a key are in one partition. Records without a key, sent at the same
-// time, are spread over all partitions.
+// All records with the same idempotency key are in one partition. The test also sends records
+// without a key in between, and these are spread over all partitions.
 func TestKeysKeepTheirPartition(t *testing.T) {
 	kafka := broker(t)
 	a := newAPI(t, api.Config{Brokers: kafka.ListenAddrs(), Deadline: patient})

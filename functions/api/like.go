@@ -16,13 +16,14 @@ import (
 )
 
 // maxBody is the greatest length of a like's body, in bytes. The body's content is ignored;
-// the page of the original program, which this counter replaces, sends "{}".
+// a body is accepted because some clients send one. For example, the page of the older program that
+// this project replaces sends "{}".
 const maxBody = 64 << 10
 
 const jsonType = "application/json; charset=utf-8"
 
-// serveLike answers 200 once a like, or for DELETE an unlike, is durable. All checks
-// come before the record is produced, so that a refused like is never stored.
+// serveLike stores a like (for POST) or an unlike (for DELETE), and answers 200 once it is durable.
+// All checks come before the record is produced, so that a refused like is never stored.
 func (a *API) serveLike(w http.ResponseWriter, r *http.Request, escapedID string) error {
 	id, err := parseID(escapedID)
 	if err != nil {
@@ -57,8 +58,8 @@ type likeAnswer struct {
 	Video likes.VideoID `json:"new video"`
 }
 
-// send produces records and returns those that Kafka has not confirmed. If it returns
-// an error, which is a 429, it has produced nothing.
+// send produces the records, and returns a failure for each record that Kafka has not confirmed.
+// The only error that it returns is a 429; in that case it has produced nothing.
 func (a *API) send(r *http.Request, records []*kgo.Record) ([]failure, error) {
 	n := len(records)
 	if !a.inFlight.take(n) {
@@ -91,8 +92,8 @@ func (a *API) send(r *http.Request, records []*kgo.Record) ([]failure, error) {
 // Outcome is what became of the likes of one request.
 type Outcome struct {
 	Stored int
-	Causes []string      // one for each like that is certainly or possibly not stored; see causeLabel
-	Took   time.Duration // time until all likes were confirmed or had failed; 0 after errOutage or a 429
+	Causes []string      // a cause for each like that is certainly or possibly not stored; see causeLabel
+	Took   time.Duration // time until all likes were confirmed or had failed; 0 if they were refused at once
 }
 
 func (a *API) count(stored int, causes []string, took time.Duration) {
@@ -145,10 +146,10 @@ var errLikeTooLarge = error(problem{status: http.StatusRequestEntityTooLarge,
 	detail: fmt.Sprintf("the body of a like is ignored: send none, or at most %d bytes", maxBody)})
 
 // readBody reads and discards a body of up to [maxBody] bytes, since a connection can
-// be reused only once a request has been read completely. Content and type are
-// ignored: navigator.sendBeacon sends any type, and some tools send a type without a
-// body. Requiring a type would not keep other sites from sending likes for their
-// visitors: browsers send forms and texts to other origins without a preflight.
+// be reused only once a request has been read completely. The content type is ignored as well,
+// because navigator.sendBeacon can send any type, and some tools send a type without a
+// body. Requiring a type would not stop other sites from making their visitors' browsers send
+// likes, because browsers send forms and plain text to other origins without a preflight.
 func readBody(w http.ResponseWriter, r *http.Request) error {
 	if r.ContentLength > maxBody {
 		return errLikeTooLarge

@@ -75,7 +75,7 @@ func causeLabel(err error) string {
 	case errors.Is(err, errClosed):
 		return "shutdown"
 	case errors.Is(err, context.Canceled):
-		return "canceled" // by the client
+		return "canceled" // the HTTP client canceled its request
 	case errors.As(err, &refused):
 		return "kafka"
 	}

@@ -11,23 +11,25 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// The bounds of a circuit breaker. If every like waited a whole deadline for its 503, an
+// These constants configure a circuit breaker. If every like waited a whole deadline for its 503, an
 // outage would be expensive: each waiting request holds a connection or, in AWS, an
 // instance of the Lambda. So after a few failures in a row, likes are refused at once.
-// Only probes are still sent: requests that find out whether Kafka stores likes again.
-// Nothing runs in the background, since Lambda freezes a process between requests.
+// Only a few requests, called probes, are still sent to Kafka, to find out whether it stores likes
+// again. The breaker does not check Kafka in the background, since Lambda freezes a process between
+// requests.
 const (
-	// failuresInRow is the number of failed requests in a row after which further ones are
-	// refused at once. If a like was stored less than half a deadline ago, no request is
-	// refused: perhaps only one partition has no leader.
+	// failuresInRow is the number of failed requests in a row after which the API refuses requests
+	// at once. The API does not begin to refuse them if a like was stored less than half a deadline
+	// ago. In that case, the failures may come from a single partition that has no leader.
 	failuresInRow = 3
-	// mostProbes is the greatest number of probes at the same time. There are several,
+	// mostProbes is the greatest number of probes in flight at the same time. Several are allowed,
 	// since a single probe might hit the only partition without a leader.
 	mostProbes = 8
 	// probePause is the time from a probe's failure to the next probe.
 	probePause = time.Second
-	// forgetAfter is the time after the last failure from which requests are sent normally again. A Lambda
-	// may have been frozen meanwhile: then the outage may be over, although its old connections are dead.
+	// forgetAfter is how long the breaker remembers the last failure. After that time, requests are
+	// sent normally again. This matters for a Lambda that was frozen: Kafka may have recovered
+	// meanwhile, but the Lambda's old connections may be dead, and a check on them would fail.
 	forgetAfter = 10 * time.Second
 )
 
@@ -72,8 +74,8 @@ func (p *producer) admit() (leave func(), err error) {
 }
 
 // tryReach checks whether any broker answers, and records the result. Only one HTTP request at a time runs
-// this check, since a slow broker would answer several checks one after the other. The caller
-// holds the mutex; tryReach releases it during the check.
+// this check, since a slow broker answers checks one after the other, and the later checks would
+// time out. The caller holds the mutex; tryReach releases it during the check.
 func (p *producer) tryReach() error {
 	client := p.client
 	p.reaching = true
@@ -81,7 +83,7 @@ func (p *producer) tryReach() error {
 	err := p.reach(client)
 	p.mu.Lock()
 	p.reaching = false
-	if err != nil && p.failing.Load() { // no like was stored meanwhile
+	if err != nil && p.failing.Load() { // p.failing is false if a like was stored during the check
 		p.outage.failed, p.outage.cause = time.Now(), err
 		return err
 	}
@@ -96,11 +98,11 @@ func (p *producer) leave() {
 	p.probes--
 }
 
-// reach returns nil if any broker answers within a quarter of the deadline, the time
-// that a like has for connecting. It asks all brokers at once, since some may be dead.
+// reach returns nil if any broker answers within a quarter of the deadline, which is also the Kafka
+// client's dial timeout. reach asks all brokers at once, since some may be dead.
 //
-// The metadata requests may go on for a whole deadline, even after reach has returned. So a slow
-// broker still has time to open a connection, which the next probe can then use.
+// The metadata requests may go on for a whole deadline, even after reach has returned. So the Kafka
+// client can finish connecting to a slow broker, and the next probe can use that connection.
 func (p *producer) reach(client *kgo.Client) error {
 	ctx, cancel := context.WithTimeout(p.base, p.cfg.Deadline)
 	context.AfterFunc(ctx, cancel)
@@ -130,9 +132,9 @@ func (p *producer) reach(client *kgo.Client) error {
 	return fmt.Errorf("no broker answers: %w", err)
 }
 
-// observe notes the result of a request: a success, or an error and the number of
-// likes that were refused with it. It logs the beginning and the end of an outage, and
-// replaces a Kafka client that keeps failing.
+// observe records the result of a request. If the request failed, err is its error, and the
+// argument 'refused' is the number of its likes that failed. observe logs the beginning and the end
+// of an outage, and replaces a Kafka client that keeps failing.
 func (p *producer) observe(ctx context.Context, err error, refused int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

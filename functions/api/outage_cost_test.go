@@ -27,8 +27,7 @@ type tally struct {
 	refused time.Time // when a like was last refused
 }
 
-// crowd sends a like every 10 ms for the duration d, and returns once all are
-// answered.
+// crowd sends a like every 10 ms for the duration d, and returns once all these likes are answered.
 func (w *world) crowd(d time.Duration) *tally {
 	var all sync.WaitGroup
 	got := new(tally)
@@ -53,8 +52,8 @@ func (w *world) crowd(d time.Duration) *tally {
 	return got
 }
 
-// In an outage of any kind nearly all likes are refused at once. Within two seconds of
-// the outage's end, likes are accepted again, and none is refused any more. Exactly the likes that were
+// In an outage of any kind nearly all likes are refused at once. At most two seconds after the
+// outage has ended, all likes are accepted again. Exactly the likes that were
 // answered 200 are stored.
 func TestOutageIsCheapAndEnds(t *testing.T) {
 	for _, tc := range []struct {
@@ -92,7 +91,7 @@ func TestOutageIsCheapAndEnds(t *testing.T) {
 				}
 
 				end := tc.begin(w, kafka)
-				first := w.crowd(deadline) // until the outage is noticed
+				first := w.crowd(deadline) // the API needs this long to notice the outage
 				during := w.crowd(time.Minute)
 				if average := during.waited / time.Duration(during.sent); average > deadline/20 {
 					t.Errorf("a like waited %s on average, want at most a twentieth of %s", average, deadline)
@@ -119,7 +118,7 @@ func TestOutageIsCheapAndEnds(t *testing.T) {
 	}
 }
 
-// However long the deadline is, only probes wait for it in an outage.
+// In an outage, only probes wait until their deadline, even if the deadline is long.
 func TestOutageWithALongDeadline(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const long = 25 * time.Second

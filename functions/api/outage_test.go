@@ -17,9 +17,9 @@ import (
 	"distributed-counter/functions/api"
 )
 
-// During an outage, the first likes are answered 503 by their deadline, and later ones at
-// once. None is sent to Kafka afterwards. When Kafka is back, likes are accepted without a
-// restart. The log has three lines about the outage.
+// During an outage, the first likes are answered 503 by their deadline, and later likes are
+// answered 503 at once. None of these likes is sent to Kafka after its answer. When Kafka is back,
+// likes are accepted without a restart. The log has three lines about the outage.
 func TestKafkaGoesAndComesBack(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, nil)
@@ -58,7 +58,8 @@ func TestKafkaGoesAndComesBack(t *testing.T) {
 	})
 }
 
-// The host of two brokers is dead, and connections to it hang. Likes reach the third broker in time.
+// Two of three brokers are on a dead host, and attempts to connect to that host hang. Likes reach
+// the third broker in time.
 func TestDeadHost(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var w *world
@@ -83,12 +84,13 @@ func TestDeadHost(t *testing.T) {
 	})
 }
 
-// The 503 of a like with a key recommends sending the like again with that key, even if this
-// request has stored nothing: an earlier request may have stored the like.
+// If a like has a key, its 503 answer recommends sending the like again with that key. The answer
+// never claims that the like is not stored: even if this request has stored nothing, an earlier
+// request may have stored the like.
 func TestUnconfirmedLikeWithAKey(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, nil)
-		for range 4 { // the last one is refused at once
+		for range 4 { // the last request is refused at once
 			start := time.Now()
 			got := serve(w.api, request("POST", "/videos/a/likes", "", "Idempotency-Key", `"k1"`))
 			unavailable(t, got, time.Since(start), "send it again with the same Idempotency-Key: it counts once")
@@ -111,15 +113,15 @@ func TestClientThatKeepsFailingIsReplaced(t *testing.T) {
 			t.Errorf("%d clients in ten deadlines, want 2 to 5", n)
 		}
 		w.start(topic)
-		time.Sleep(time.Second) // until the API sends likes to Kafka again
+		time.Sleep(time.Second) // wait until the API sends likes to Kafka again
 		if got, _ := w.like("b"); got.Code != 200 {
 			t.Errorf("a like with Kafka up: %d %s, want 200", got.Code, got.Body)
 		}
 	})
 }
 
-// If a client is replaced while likes wait in it, their answers do not state that the
-// server is shutting down.
+// If the Kafka client is replaced while likes wait in it, the answers to these likes do not state
+// that the server is shutting down.
 func TestLikeOfAReplacedClient(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, nil)
@@ -144,9 +146,9 @@ func TestLikeOfAReplacedClient(t *testing.T) {
 }
 
 // A like is answered by its deadline even if Kafka accepts connections but does not
-// answer, or if it reports again and again that replicas did not confirm in time. In the
-// second case the like is stored, once, and the answer states that it may or may not be
-// stored.
+// answer, or if Kafka reports again and again that replicas did not confirm in time. The answer
+// states that the like may or may not be stored. In the second case, the like is in fact stored
+// exactly once.
 func TestKafkaDoesNotConfirm(t *testing.T) {
 	for _, tc := range []struct {
 		name   string
@@ -173,8 +175,8 @@ func TestKafkaDoesNotConfirm(t *testing.T) {
 	}
 }
 
-// A dead connection is detected within the deadline, and the like is sent over another
-// one and stored once.
+// A dead connection is detected within the deadline, and the like is sent over another connection
+// and stored once.
 func TestConnectionThatDiedSilently(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, nil)
@@ -193,8 +195,8 @@ func TestConnectionThatDiedSilently(t *testing.T) {
 	})
 }
 
-// A request in a Lambda has a deadline of its own. If the request's deadline is earlier than
-// that of the like, the answer comes shortly before the request's deadline.
+// A request in a Lambda has a deadline of its own. If the request's deadline is earlier than the
+// like's deadline, the answer comes shortly before the request's deadline.
 func TestDeadlineOfTheRequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, nil)
@@ -220,7 +222,7 @@ func TestDeadlineOfTheRequest(t *testing.T) {
 	})
 }
 
-// A canceled request returns at once, and does not cancel the likes of others.
+// A canceled request returns at once, and does not cancel the likes of other requests.
 func TestCanceledRequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, nil)
@@ -251,7 +253,7 @@ func TestCanceledRequest(t *testing.T) {
 	})
 }
 
-// If too many likes wait for Kafka, the next is answered 429 at once.
+// If too many likes wait for Kafka, the next like is answered 429 at once.
 func TestTooManyInFlight(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, func(c *api.Config) { c.InFlight = 2 })
@@ -280,8 +282,8 @@ func TestTooManyInFlight(t *testing.T) {
 	})
 }
 
-// The processor creates the topic. Until then the answer states that the topic
-// is missing.
+// The processor creates the topic. Until the topic exists, the answer to a like states that the
+// topic is missing.
 func TestTopicIsMissing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, nil)
@@ -293,7 +295,7 @@ func TestTopicIsMissing(t *testing.T) {
 		if err := kafka.CreateTopic(topic, 3, nil); err != nil {
 			t.Fatal(err)
 		}
-		time.Sleep(time.Millisecond) // until the last like has ended
+		time.Sleep(time.Millisecond) // wait until the Kafka client has given up the previous like
 		if got, took := w.like("b"); got.Code != 200 {
 			t.Errorf("a like once the topic exists: %d %s after %s, want 200", got.Code, got.Body, took)
 		}
@@ -326,7 +328,7 @@ func TestCloseWaitsForLikes(t *testing.T) {
 	})
 }
 
-// Warm returns an error without Kafka, and nil if it is canceled.
+// Warm returns an error if Kafka cannot be reached. It returns nil if its context is canceled.
 func TestWarm(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, nil)

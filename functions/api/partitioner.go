@@ -8,10 +8,10 @@ import (
 	"distributed-counter/likes"
 )
 
-// partitioner sends all records of an idempotency key to one partition, since
-// processors find duplicates within a partition only. Records without a key go to the
-// partition with the fewest waiting records, so that a partition without a leader
-// delays few likes.
+// partitioner sends all records with the same idempotency key to one partition, since
+// processors find duplicates within a partition only. Records without a key go to the partition
+// with the fewest waiting records. If a partition has no leader, records pile up for it, so new
+// likes without a key avoid that partition.
 type partitioner struct{}
 
 // ForTopic implements [kgo.Partitioner].
@@ -49,7 +49,7 @@ func keyOf(r *kgo.Record) []byte {
 }
 
 // newRecord returns a record for the given number of likes of a video; a negative count takes likes
-// back. key may be nil. The record aliases video and key.
+// back. The key may be nil. The record shares memory with the slices video and key.
 func (p *producer) newRecord(video, key []byte, count int64) *kgo.Record {
 	r := &kgo.Record{Topic: p.cfg.Topic, Value: video}
 	if key != nil {

@@ -7,7 +7,7 @@ import (
 	"strconv"
 )
 
-// problem is an error with the status and the text of its answer. The text states
+// problem is an error that holds the status and the text of an HTTP answer. The text states
 // what is wrong and what to do.
 type problem struct {
 	status      int
@@ -48,8 +48,8 @@ func writeJSON(w http.ResponseWriter, r *http.Request, status int, contentType s
 	writeBody(w, r, status, contentType, bytes.TrimSuffix(body.Bytes(), []byte("\n")))
 }
 
-// writeBody writes an answer, without its body if the method is HEAD: net/http drops
-// that body, a Lambda does not.
+// writeBody writes an answer. It leaves out the body if the method is HEAD. A net/http server would
+// drop that body by itself, but a Lambda would send it.
 func writeBody(w http.ResponseWriter, r *http.Request, status int, contentType string, body []byte) {
 	h := w.Header()
 	h.Set("Content-Type", contentType)

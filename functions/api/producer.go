@@ -25,11 +25,11 @@ const (
 	// multiples of Config.Deadline. Replacing is a last resort for a client that does
 	// not recover by itself.
 	replaceAfter = 3
-	// rounds is the number of parts into which Config.Deadline is divided. Likes that
-	// begin within the same part share a context; see [producer.begin].
+	// rounds is the number of parts into which Config.Deadline is divided. Likes that are sent
+	// within the same part share a context; see [producer.begin].
 	rounds = 64
-	// logEvery is the shortest time between two log lines "likes are refused", in
-	// case Kafka fails again and again.
+	// logEvery is the shortest time between two log lines "likes are refused". It keeps the log
+	// short if Kafka fails again and again.
 	logEvery = 10 * time.Second
 	// answerMargin is the time reserved for sending the answer if the request's own
 	// context has a deadline.
@@ -54,7 +54,7 @@ type producer struct {
 	round    context.Context //nolint:containedctx // shared by likes that begin before roundEnd
 	roundEnd time.Time
 	outage   outage
-	probes   int       // number of requests in flight that find out whether the outage is over
+	probes   int       // number of probes in flight; a probe is a request that tests whether the outage is over
 	reaching bool      // whether [producer.tryReach] is waiting for any broker to answer
 	reached  time.Time // when a broker last answered that check
 }
@@ -72,10 +72,10 @@ func newProducer(cfg Config, m *metrics) (*producer, error) {
 }
 
 // begin returns the Kafka client for a like, and a context with the like's deadline. The argument
-// 'start' is when the like arrived. Likes that begin within the same 64th of a deadline share
-// one context, which saves a timer for each. A like with an earlier deadline gets a
-// context of its own. That happens to a probe, which has already waited for a broker, and to a
-// like in a Lambda invocation that has little time left.
+// 'start' is when the like arrived. Likes that are sent within the same 64th of Config.Deadline
+// share one context, so that they need only one timer. A like gets a context of its own if it has
+// less time left than the shared context allows. That is the case for a probe that has already
+// waited for a broker, and for a like in a Lambda invocation that is about to time out.
 func (p *producer) begin(
 	ctx context.Context, start time.Time,
 ) (life context.Context, stop func(), client *kgo.Client, err error) {
@@ -115,8 +115,8 @@ func (p *producer) replace(ctx context.Context, now time.Time) {
 	p.retired.Go(old.Close)
 }
 
-// close waits for the likes that have begun, for at most one deadline, and closes the
-// client.
+// close waits until the likes in flight are confirmed or have failed, but no longer than
+// Config.Deadline. Then it closes the client.
 func (p *producer) close() {
 	p.mu.Lock()
 	if p.closed {
@@ -128,16 +128,16 @@ func (p *producer) close() {
 	p.mu.Unlock()
 	ctx, cancel := context.WithTimeout(p.base, p.cfg.Deadline)
 	defer cancel()
-	_ = client.Flush(ctx) // likes that remain have been answered 503
+	_ = client.Flush(ctx) // if Flush times out, the remaining likes have already been answered with 503
 	p.cancel()
 	client.Close()
 	p.retired.Wait()
 }
 
 // unavailable returns the 503 for an error of [producer.send]. Its text states whether the like
-// may be stored; details such as addresses are only logged. Even if Kafka refused
-// the like, it may be stored, since an earlier attempt may have succeeded without
-// its confirmation arriving.
+// may be stored; details such as addresses are only logged. A like may be stored even if Kafka
+// refused the last attempt: an earlier attempt may have succeeded, and its confirmation may have
+// been lost.
 func unavailable(err error, keyed bool) error {
 	unknown := "it may or may not be stored; if you send it again, it may count twice, since it has no Idempotency-Key"
 	nothing, again := "the like is not stored", "send it again"

@@ -65,7 +65,7 @@ func TestReference(t *testing.T) {
 			waiting.Go(func() { w.like("a") })
 		}
 		time.Sleep(100 * time.Millisecond)
-		everything() // while the maximum number of likes waits for Kafka
+		everything() // while the API is full: two likes are waiting for Kafka
 		waiting.Wait()
 	})
 	if len(wanted) > 0 {
@@ -89,8 +89,8 @@ func described(t *testing.T) map[string]bool {
 	return all
 }
 
-// answered returns an error unless the operation at a path of the document describes the
-// answer.
+// answered returns an error if the operation does not describe the answer. The
+// argument path lists the keys that lead to the operation in the document.
 func answered(document *conform.Document, path []string, operation map[string]any, answer *httptest.ResponseRecorder) error {
 	status := fmt.Sprint(answer.Code)
 	response, is := operation["responses"].(map[string]any)[status].(map[string]any)

@@ -16,13 +16,13 @@ type failure struct {
 }
 
 // send produces records and returns those that are not known to be durable, in the
-// order of their indexes. They may be stored nevertheless: a confirmation may have been
-// lost.
+// order of their indexes. Kafka may have stored a returned record nevertheless,
+// because its confirmation may have been lost.
 //
 // A canceled request does not cancel the produced records, since the Kafka client
-// would fail the whole batch, with the likes of other viewers in it. For the same
-// reason, when the deadline of one like expires, the likes behind it in the same
-// partition fail too. So in an outage a like may be refused before its own deadline.
+// would fail the whole batch, with the likes of other viewers in it. When the deadline
+// of one like expires, the Kafka client does fail the likes that are queued behind it
+// in its partition. So in an outage a like may be refused before its own deadline.
 func (p *producer) send(ctx context.Context, records []*kgo.Record) []failure {
 	start := time.Now()
 	leave, err := p.admit()
@@ -54,8 +54,8 @@ func (p *producer) send(ctx context.Context, records []*kgo.Record) []failure {
 	return failed
 }
 
-// wait waits for the answers to n records, and returns the failures. Records without an
-// answer have failed once one of the two contexts, ctx and life, is done.
+// wait waits for the answers to n records, and returns the failures. As soon as either
+// of the two contexts is done, every record that has no answer yet is treated as failed.
 func wait(ctx, life context.Context, done <-chan failure, n int) (failed []failure) {
 	answered := make([]bool, n)
 	for range n {
@@ -82,7 +82,7 @@ func next(ctx, life context.Context, done <-chan failure) (failure, error) {
 		return f, nil
 	case <-life.Done():
 		select {
-		case f := <-done: // confirmed just in time, or with a more specific error
+		case f := <-done: // the record was confirmed just in time, or failed with a more specific error
 			return f, nil
 		default:
 			return failure{}, errDeadline

@@ -26,8 +26,8 @@ func (w *world) slow(c *kfake.Cluster, each time.Duration) (end func()) {
 	return func() { over.Store(true) }
 }
 
-// A busy machine can make Kafka slow for minutes. Likes are accepted even if Kafka takes a fifth
-// of their deadline for each request, also after an outage.
+// A busy machine can make Kafka slow for minutes. Likes are accepted even if each request
+// to Kafka takes a fifth of a like's deadline. That is still true after an outage.
 func TestSlowBroker(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, nil)
@@ -40,7 +40,7 @@ func TestSlowBroker(t *testing.T) {
 		w.mute.Store(true)
 		w.crowd(3 * deadline)
 		w.mute.Store(false)
-		w.crowd(4 * deadline) // connections have to be opened, one slow answer after the other
+		w.crowd(4 * deadline) // the API must reconnect, which takes several slow requests in a row
 		if got := w.crowd(time.Minute); got.stored != got.sent {
 			t.Errorf("after an outage, %d of %d likes were accepted, want all", got.stored, got.sent)
 		}

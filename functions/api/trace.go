@@ -10,8 +10,8 @@ import (
 	"distributed-counter/internal/trace"
 )
 
-// The headers of a trace context, spelled as net/http stores them. With another spelling, each
-// look-up would allocate.
+// The headers of a trace context, spelled as net/http stores them. With any other
+// spelling, each look-up would allocate memory.
 var (
 	parentHeader = http.CanonicalHeaderKey(trace.Header)
 	stateHeader  = http.CanonicalHeaderKey(trace.StateHeader)
@@ -20,8 +20,8 @@ var (
 // spanKey is the key of a request's span in its context.
 type spanKey struct{}
 
-// traceRequest starts the span of a request with likes, and puts it into the request's context. The
-// span is nil if the trace of the request is not recorded here.
+// traceRequest starts the span of a request that carries likes, and puts the span into the
+// request's context. The span is nil if the trace of the request is not recorded here.
 func (a *API) traceRequest(r *http.Request, res resource) (*http.Request, *trace.Span) {
 	if a.tracer == nil || res.route == "" || r.Method == http.MethodOptions {
 		return r, nil

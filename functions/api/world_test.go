@@ -20,8 +20,8 @@ import (
 	"distributed-counter/functions/api"
 )
 
-// world is an API and a Kafka that can be started and stopped, with a virtual network.
-// It is used with package synctest, so that no test waits for real time.
+// world connects an API to Kafka over a virtual network. Tests can start and stop
+// Kafka. A world is used with package synctest, so that no test waits for real time.
 type world struct {
 	t      *testing.T
 	net    kfake.VirtualNetwork

@@ -1,6 +1,7 @@
 'use strict';
 
-// serverless-offline calls this handler in its own process, in place of the bootstrap.
+// serverless-offline calls this handler in its own process. The handler passes each
+// event on to a bootstrap, which is the function's executable.
 
 const { pools } = require('./pool');
 

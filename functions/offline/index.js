@@ -1,9 +1,10 @@
 'use strict';
 
-// A plugin for serverless-offline, which accepts the runtimes provided.* but cannot run them: it answers 502. With this
+// This is a plugin for serverless-offline. On its own, serverless-offline accepts
+// functions whose runtime is "provided.*", but cannot run them and answers 502. With this
 // plugin, such functions run as on Lambda: the real bootstrap gets its events from a Runtime API.
 //
-// It affects only `serverless offline`. Nothing that is packaged or deployed changes.
+// The plugin affects only `serverless offline`. Nothing that is packaged or deployed changes.
 
 const path = require('node:path');
 const { Pool, pools } = require('./pool');

@@ -1,7 +1,8 @@
 'use strict';
 
-// Runs serverless offline with the plugin and a bootstrap that fails in several ways, and sends requests over HTTP:
-// node --test functions/offline/offline.test.js, in the repository's root.
+// These tests start serverless offline with the plugin and a bootstrap that can fail in
+// several ways. Then they send requests over HTTP. Run them in the repository's root:
+// node --test functions/offline/offline.test.js
 
 const { after, before, test } = require('node:test');
 const assert = require('node:assert');
@@ -81,7 +82,7 @@ before(async () => {
 after(async () => {
   offline.kill('SIGKILL');
   await ended;
-  for (const pid of seen) if (runs(pid)) process.kill(pid, 'SIGKILL'); // or they would keep the log's pipes open
+  for (const pid of seen) if (runs(pid)) process.kill(pid, 'SIGKILL'); // a live bootstrap keeps the log's pipes open
   fs.rmSync(dir, { recursive: true });
 });
 
@@ -92,7 +93,8 @@ const answer = async (name) => {
   seen.add(own.pid);
 };
 
-// An answer that is not an HTTP response, or is too large, counts as a failure of the function too.
+// A call fails after an error, a crash or a timeout. It also fails if the
+// function's answer is too large or is not an HTTP response.
 for (const [name, what, status] of [
   ['patient', 'err', 502],
   ['patient', 'panic', 502],

@@ -1,6 +1,7 @@
 'use strict';
 
-// The sandboxes of a function. As on Lambda, there are as many as concurrent calls, and idle ones are ended after a while.
+// A Pool holds the sandboxes of a function. As on Lambda, each concurrent call has
+// its own sandbox, and idle sandboxes are ended after a while.
 
 const { Sandbox } = require('./sandbox');
 

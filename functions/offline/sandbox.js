@@ -1,13 +1,14 @@
 'use strict';
 
-// A Lambda sandbox: a bootstrap, and the Runtime API (2018-06-01) from which it gets events. One bootstrap serves many
+// A Sandbox runs a bootstrap as Lambda does, and serves the Runtime API
+// (2018-06-01) from which the bootstrap gets events. One bootstrap serves many
 // invocations. If it exits, its current invocation fails, and the next invocation starts a new bootstrap. No bootstrap
 // keeps running after this program has ended, even if the program is killed.
 
 const http = require('node:http');
 const { spawn } = require('node:child_process');
 
-const MOST = 6 * 1024 * 1024; // bytes of an answer, as on Lambda
+const MOST = 6 * 1024 * 1024; // the maximum size of an answer in bytes, as on Lambda
 const GRACE = 250; // ms after a deadline until the bootstrap is killed, so that serverless-offline answers 504 first
 const PATIENCE = 5000; // ms from SIGTERM to SIGKILL, in which the bootstrap finishes its likes
 // This shell command ends the bootstrap if serverless-offline is killed. The command waits on a pipe, which closes when
@@ -43,7 +44,8 @@ class Sandbox {
   }
 }
 
-// Life is one run of the bootstrap. Each run has its own Runtime API, so that late answers of an earlier run are lost.
+// Life is one run of the bootstrap. Each run has its own Runtime API, so that a
+// late answer from an earlier run cannot be taken for the answer to a new event.
 class Life {
   alive = true;
   #server = http.createServer((request, response) => this.#serve(request, response));
@@ -92,7 +94,7 @@ class Life {
     if (pid === undefined) return; // it did not start
     const watcher = spawn('sh', ['-c', WATCH, String(pid)], { stdio: ['pipe', 'ignore', 'ignore'], detached: true });
     watcher.once('error', (e) => this.#over(`sh: ${e.message}`));
-    watcher.stdin.on('error', () => {}); // the watcher has ended, because the bootstrap has
+    watcher.stdin.on('error', () => {}); // the watcher was killed when the bootstrap exited
     this.#child.once('exit', () => watcher.kill('SIGKILL'));
   }
 
@@ -148,10 +150,10 @@ class Life {
           const { errorType = 'Error', errorMessage = text } = parse(text) ?? {};
           this.#fail(errorType, errorMessage);
         });
-      case 'POST /2020-01-01/extension/register': // the bootstrap registers to get SIGTERM, which it gets here anyway
+      case 'POST /2020-01-01/extension/register': // on Lambda, the bootstrap gets SIGTERM only if it registers
         response.writeHead(200, { 'Lambda-Extension-Identifier': 'bootstrap' });
         return response.end('{}');
-      case 'GET /2020-01-01/extension/event/next': // there are no such events
+      case 'GET /2020-01-01/extension/event/next': // the sandbox sends no events to extensions
         return undefined;
     }
     response.writeHead(404);

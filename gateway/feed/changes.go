@@ -27,9 +27,9 @@ func (c *change) video() likes.VideoID {
 	return c.final.Video
 }
 
-// recentPanes is how long a window counts as recent after its end, in panes. A
-// processor that was away for some minutes publishes the windows of all these minutes
-// at once, and viewers must get each of them.
+// recentPanes is the number of panes for which a window is considered recent after
+// its end. A processor that was down for some minutes publishes the windows of all
+// these minutes at once, and viewers must get each window.
 const recentPanes = 10
 
 // Recent reports whether the window of a final count ended within the last ten
@@ -42,8 +42,8 @@ func (f *Feed) Recent(final likes.Final) bool {
 // changes collects what one read from Kafka has changed. For each video, it keeps the
 // newest running counts, the final count of each recent window, and one older final count
 // per window length. A newer change takes the place of the older one.
-// Without that, a feed that has fallen behind would pass on outdated counts and stay
-// behind. The size is bounded by what one read returns.
+// Otherwise a feed that has fallen behind would spend its time passing on outdated counts,
+// and never catch up. The list is never longer than the number of records in one read.
 type changes struct {
 	list []change
 	at   map[changeKey]int // indexes of list

@@ -1,31 +1,32 @@
 // Package feed keeps the newest counts of every video: it reads the topics that
 // the processors publish and passes each change on to an [Audience].
 //
-// Callers need not care about Kafka: which partitions there are, where reading begins,
-// and what happens while Kafka or the topics are missing. The feed reads all partitions
+// Callers need not know anything about Kafka. The feed finds the partitions, decides where
+// reading begins, and waits while Kafka or the topics are missing. The feed reads all partitions
 // without a consumer group, so that every replica of the gateway holds all counts.
 //
 //	video_likes_live          compacted, read from its start: running counts and totals
 //	video_aggregations_1…10   read from 30 panes ago onward: final counts
 //
-// At the start the feed passes nothing on until it has read every partition up to
-// the end that the partition had then. After that, it passes on each change at
-// once. If one read has several changes of a video, the feed leaves out the outdated ones.
-// It passes on the newest running counts, every recent final count (see [Feed.Recent]),
-// and the newest of the older final counts for each window length.
+// At first, the feed passes nothing on until it has read every partition up to the end
+// offset that the partition had when the feed started. After that, it passes on each change
+// at once. If one read has several changes of a video, the feed leaves out the outdated
+// ones. It passes on the newest running counts, every recent final count (see
+// [Feed.Recent]), and the newest of the older final counts for each window length.
 //
 // # Memory
 //
 // A video takes about 350 bytes: its last running counts and its last final count
-// per window. That does not grow with time, and nothing is kept per client. A million
+// per window. This size does not grow with time, and nothing is kept per client. A million
 // videos take 350 MB. Like the compacted topic, the feed keeps all videos that ever got a like.
 //
 // With a [Store], only what has changed in the last second is in memory. Once a second
 // these changes are written to the store, in one step with the offsets up to which the
 // topics were read. After a restart, a feed goes on from these offsets. Even after a crash,
-// the counts in the store match its offsets. A store that does not fit the topics is
-// cleared.
+// the counts in the store match its offsets. If the store does not match the topics
+// in Kafka, the feed clears the store.
 //
-// The final counts of past windows take as much space as Config.HistoryBytes allows. After the start, the feed reads
-// as many of them as fit from Kafka, in the background. With a store, it does not read them again after a restart.
+// The history, which holds the final counts of past windows, takes as much space as Config.HistoryBytes
+// allows. After the start, the feed reads past windows from Kafka in the background until that
+// space is full. A feed with a store does not read these windows again after a restart.
 package feed

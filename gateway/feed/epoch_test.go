@@ -15,8 +15,8 @@ import (
 	"distributed-counter/likes"
 )
 
-// While a gateway is stopped, Kafka loses the end of a partition, and gives the lost offsets to new records. After
-// its start, the gateway reads the new records.
+// While a gateway is stopped, Kafka loses the end of a partition, and gives the lost
+// offsets to new records. When the gateway starts again, it reads the new records.
 func TestLostWhileAway(t *testing.T) {
 	t.Run("after a count", func(t *testing.T) { testLostWhileAway(t, func(*world) {}) })
 	t.Run("after a batch that cannot be read", func(t *testing.T) {
@@ -44,7 +44,7 @@ func testLostWhileAway(t *testing.T, writeLast func(*world)) {
 		stop()
 
 		w.restartKafka(kfake.DataDir(dir), func() { cutAfterFirstBatch(w.T, dir, w.topics.Live) })
-		if err := w.cluster.MoveTopicPartition(w.topics.Live, 0, 0); err != nil { // begins an epoch
+		if err := w.cluster.MoveTopicPartition(w.topics.Live, 0, 0); err != nil { // begins a new leader epoch
 			w.Fatal(err)
 		}
 		publish("new", "newer", "dog", "dog", "dog") // the partition grows beyond its old end
@@ -100,8 +100,8 @@ func TestSavedWithoutEpochs(t *testing.T) {
 	})
 }
 
-// restartKafka stops the running Kafka, calls the function lose, and starts a new Kafka.
-// The option disk names its data directory.
+// restartKafka stops the running Kafka, calls the function 'lose', and starts a new Kafka.
+// The argument 'disk' is the option that sets Kafka's data directory.
 func (w *world) restartKafka(disk kfake.Opt, lose func()) {
 	w.Helper()
 	w.cluster.Close()

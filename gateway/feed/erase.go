@@ -18,7 +18,7 @@ import (
 // There is one entry for each erased video, under a hash of the id.
 type erasures struct {
 	seed  maphash.Seed
-	mu    sync.RWMutex // guards until
+	mu    sync.RWMutex // guards the map 'until'
 	until map[uint64]time.Time
 }
 
@@ -34,7 +34,7 @@ func (e *erasures) add(id likes.VideoID, until time.Time) {
 	}
 }
 
-// erased reports whether a tombstone that the feed has already read covers a final count.
+// erased reports whether the feed has already read a tombstone that erases the final count.
 func (f *Feed) erased(final *likes.Final) bool {
 	f.erasures.mu.RLock()
 	defer f.erasures.mu.RUnlock()
@@ -44,7 +44,7 @@ func (f *Feed) erased(final *likes.Final) bool {
 
 // takeErasure erases a video if the record is a tombstone, and reports whether the record is
 // a tombstone. A tombstone in the topic of running counts also erases the video's running
-// counts. takeErasure fails if the store does.
+// counts. takeErasure returns any error from the store.
 func (f *Feed) takeErasure(r *kgo.Record) (bool, error) {
 	id, until, is, err := f.eraseHistory(r)
 	if !is || err != nil {
@@ -68,8 +68,8 @@ func (f *Feed) takeErasure(r *kgo.Record) (bool, error) {
 	return true, nil
 }
 
-// eraseHistory erases a video from the history if the record is a tombstone. It fails if
-// the store does.
+// eraseHistory erases a video from the history if the record is a tombstone. It
+// returns any error from the store.
 func (f *Feed) eraseHistory(r *kgo.Record) (id likes.VideoID, until time.Time, is bool, err error) {
 	at := slices.IndexFunc(r.Headers, func(h kgo.RecordHeader) bool { return h.Key == likes.ErasedUntil })
 	if r.Value != nil || at < 0 {
@@ -84,8 +84,8 @@ func (f *Feed) eraseHistory(r *kgo.Record) (id likes.VideoID, until time.Time, i
 	return id, until, true, f.history.erase(id, until)
 }
 
-// erase deletes the final counts of windows that have ended by the given instant. If
-// running is set, it also deletes the running counts.
+// erase deletes the final counts of windows that have ended by the given instant.
+// If the argument 'running' is true, erase also deletes the running counts.
 func (v *values) erase(until time.Time, running bool) {
 	if running {
 		left := values{finals: v.finals, stored: v.stored}

@@ -21,9 +21,9 @@ import (
 // ones are left out, so that a slow audience catches up. The audience then receives the newest running counts,
 // every recent final count (see [Feed.Recent]), and the newest of the older final counts for each window length.
 //
-// During a call about a video, the counts of this video do not change, and no
-// [Feed.View] of it runs. So the audience can send counts in the right order. The
-// methods must not block, and must not call the feed about this video.
+// While Running or Final is called for a video, the counts of this video do not change, and no
+// [Feed.View] of it runs. So the audience never sends older counts from a view after newer
+// counts from a change. The methods must not block, and must not call the feed for this video.
 type Audience interface {
 	// Running receives the running counts and the total of a video. It returns the number of clients to which it
 	// sends these counts.
@@ -50,14 +50,14 @@ type Config struct {
 	// Pane is the length of the shortest window, in whole milliseconds.
 	Pane     time.Duration
 	Audience Audience
-	// Health may be nil. Once the feed is ready it stays ready while Kafka is
-	// away: old counts are worth more than none, and otherwise all replicas would
-	// become unready at the same time.
+	// Health may be nil. Once the feed is ready, it stays ready even while Kafka is
+	// unreachable. Otherwise all gateways would become unready at the same time,
+	// and viewers would get no counts instead of old counts.
 	Health Health
 	// Changed, if not nil, is called when the field Stale or Reason of [Feed.State] has changed. It must not block.
 	Changed func()
-	// Group is the consumer group of the processors, whose offsets show whether they
-	// keep up. If it is empty, counts are not marked as stale when processors fall behind.
+	// Group is the consumer group of the processors, whose committed offsets show whether the processors
+	// keep up. If Group is empty, counts are not marked as stale when processors fall behind.
 	Group string
 	// Log receives lines for operators, for example when the feed waits for Kafka, when it
 	// is ready, and when counts become stale. The feed never logs a line per record.
@@ -68,7 +68,8 @@ type Config struct {
 	Kafka []kgo.Opt
 	// HistoryBytes bounds the size of [Feed.History], in memory or in the store; if it is 0, there is no history.
 	HistoryBytes int
-	// Store keeps all counts that have not changed in the last second. Without it, they stay in memory.
+	// Store keeps all counts that have not changed in the last second. If Store is
+	// nil, all counts stay in memory.
 	Store Store
 }
 
@@ -91,7 +92,7 @@ type Feed struct {
 	next      offsets // the next record to read of each partition; written by Run alone
 
 	// Only Run uses the rest.
-	layout   layout              // the topics from which the field values was filled
+	layout   layout              // the topics from which the counts in f.values were read
 	epochs   map[partition]int32 // the leader epoch of the last record read of each partition
 	caughtUp bool
 	progress progress
@@ -138,14 +139,14 @@ const (
 )
 
 // Run reads until ctx is done, and then returns nil. After an error of Kafka, Run waits,
-// and continues where it stopped. If the topics have been replaced by new ones, Run begins
-// again.
+// and continues where it stopped. If the topics have been replaced by new ones, Run
+// discards all counts and reads the new topics.
 func (f *Feed) Run(ctx context.Context) error {
 	var watching sync.WaitGroup
 	defer watching.Wait()
 	watching.Go(func() { f.watchState(ctx) })
 	defer f.save()
-	logged := "" // the last failure that was logged: while it lasts, it is logged once
+	logged := "" // the last failure that was logged; it is not logged again while it persists
 	for ctx.Err() == nil {
 		began := time.Now()
 		err := f.session(ctx)
@@ -164,9 +165,9 @@ func (f *Feed) Run(ctx context.Context) error {
 	return nil
 }
 
-// sameFailure returns a text that is equal for failures of the same kind:
-// Kafka's message without the partition that happened to fail first, or else
-// the error's whole text.
+// sameFailure returns a text that is equal for failures of the same kind. For an
+// error from Kafka, the text is Kafka's message, which omits the partition that
+// happened to fail first. For any other error, it is the error's whole text.
 func sameFailure(err error) string {
 	if answer := (*kerr.Error)(nil); errors.As(err, &answer) {
 		return answer.Message
@@ -190,13 +191,12 @@ func pause(ctx context.Context, d time.Duration) bool {
 // that it had when the feed started. The channel is closed before [Audience.CaughtUp] is called.
 func (f *Feed) Ready() <-chan struct{} { return f.ready }
 
-// View calls the function use with the counts of a video. Until that function returns, the counts do not change
-// and the audience is not called about this video. The function must not block, and must not
-// call the feed. If the store fails, View returns the error without calling the function.
+// View calls the function 'use' with the counts of a video. Until that function returns, the counts
+// do not change and the audience is not called for this video. The function must not block, and
+// must not call the feed. If the store fails, View returns the error without calling the function.
 func (f *Feed) View(id likes.VideoID, use func(Video)) error { return f.values.view(id, use) }
 
-// Video returns the counts of a video, or the zero Video if it has none. It fails if the
-// store does.
+// Video returns the counts of a video, or the zero Video if it has none. It returns any error from the store.
 func (f *Feed) Video(id likes.VideoID) (Video, error) {
 	var v Video
 	err := f.View(id, func(current Video) { v = current })

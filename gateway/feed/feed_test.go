@@ -35,7 +35,8 @@ func TestLikesTakenBack(t *testing.T) {
 	}
 }
 
-// The feed packs the counts of a video. Every field of a record must come out of the packing unchanged.
+// The feed packs the counts of a video. Every field of a record must be unchanged
+// when the counts are unpacked.
 func TestNothingIsLostInPacking(t *testing.T) {
 	f := newFeed(t)
 	start := time.UnixMilli(60_000).UTC()
@@ -81,7 +82,7 @@ func TestChangesArePassedOnOnceCaughtUp(t *testing.T) {
 			t.Errorf("cow: %+v, want nothing", v)
 		}
 		w.running("cat", 3, 3)
-		time.Sleep(time.Second) // so that the order of the topics is certain
+		time.Sleep(time.Second) // so that the feed reads the running count before the final count
 		w.final(2, "cat", 3, 3)
 		time.Sleep(time.Second)
 		w.received("running cat 3 of 3", "final 10min cat 3 of 3")
@@ -142,8 +143,8 @@ func TestPublishedDuringTheStart(t *testing.T) {
 	}
 }
 
-// A feed starts without Kafka and without the topics. It waits for both, and logs that
-// once.
+// A feed starts without Kafka and without the topics. It waits for both, and logs
+// only one line about the wait.
 func TestStartWithoutKafkaAndWithoutTopics(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.cut(true)
@@ -173,7 +174,7 @@ func TestStartWithoutKafkaAndWithoutTopics(t *testing.T) {
 	})
 }
 
-// When Kafka answers again, the feed reads on and logs that.
+// When Kafka answers again, the feed logs a line and continues to read.
 func TestKafkaGoesAndComesBack(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()
@@ -289,7 +290,7 @@ func TestOnlyCommittedCounts(t *testing.T) {
 	})
 }
 
-// Counts from topics that were deleted and created again are dropped.
+// If the topics are deleted and created again, the feed drops the counts that it read from the old topics.
 func TestTopicsAreCreatedAgain(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()
@@ -362,8 +363,8 @@ func TestForeignRecords(t *testing.T) {
 	})
 }
 
-// Once a window has ended by the gateway's clock, the running count is that of the
-// current window: 0.
+// Once the gateway's clock has passed the end of a video's newest window, Current
+// returns the window that contains the present time, with a count of 0.
 func TestCurrentWindowIsByTheClock(t *testing.T) {
 	start := time.Date(2026, 11, 22, 10, 4, 0, 0, time.UTC)
 	v := feed.Video{Live: likes.RunningCounts{Video: "cat", Total: 5}}

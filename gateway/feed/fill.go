@@ -17,13 +17,14 @@ import (
 // fillPause is the time between two attempts to fill the history.
 const fillPause = 5 * time.Second
 
-// past describes the final counts that were published before the records with which the feed
-// begins. They are read in the background, after the feed has caught up.
+// past describes the final counts that lie before the offsets at which the feed's
+// main reader begins. These counts are called "the past". A second reader adds them
+// to the history in the background, after the feed has caught up.
 type past struct {
 	begin time.Time           // the feed's main reader gets the counts of all windows that end after this time
 	from  offsets             // the offsets at which the main reader begins; the past ends there
 	left  map[partition]*span // what has not been read yet; nil before the first attempt
-	since time.Time           // when the past has been read, no window that begins after this time is missing
+	since time.Time           // once the past is read, the history has every window that begins after this time
 	done  bool
 
 	decoder likes.Decoder
@@ -39,7 +40,7 @@ type span struct {
 // fillHistory reads the past until it is complete or ctx is done.
 func (f *Feed) fillHistory(ctx context.Context) {
 	select {
-	case <-f.ready: // until then, leave the CPUs to reading the newest counts
+	case <-f.ready: // wait, so that the main reader has the CPUs to itself while it catches up
 	case <-ctx.Done():
 		return
 	}
@@ -55,8 +56,8 @@ func (f *Feed) fillHistory(ctx context.Context) {
 	}
 }
 
-// readPast reads what is left of the past with a client of its own, since a client can read a
-// partition at only one offset at a time.
+// readPast reads what is left of the past with a separate Kafka client, since one
+// client cannot read a partition at two offsets at once.
 func (f *Feed) readPast(ctx context.Context) error {
 	client, err := kgo.NewClient(f.options()...)
 	if err != nil {
@@ -150,12 +151,14 @@ func (f *Feed) planPast(ctx context.Context, kafka *kadm.Client) error {
 	return nil
 }
 
-// bytesPerCount is the space that one final count takes if its video gets likes in most windows. Counts of
-// other videos take more. If the history has no room for all counts that were read, it drops the oldest.
+// bytesPerCount is the space that one final count takes if its video gets likes in
+// most windows. A count of a rarely liked video takes more space. If the history
+// has no room for all counts that were read, it drops the oldest.
 const bytesPerCount = 16
 
-// historyCounts returns how many counts of a window size fit into the history. A size that has
-// more windows per hour gets a proportionally larger share, so that all sizes go back equally far.
+// historyCounts returns how many final counts of one window length fit into the
+// history. Shorter windows are more numerous, so they get a proportionally larger
+// share of the space. As a result, the history goes back equally far for all lengths.
 func (f *Feed) historyCounts(window int) int64 {
 	all := 0.0
 	for _, w := range likes.Windows {
@@ -165,8 +168,8 @@ func (f *Feed) historyCounts(window int) int64 {
 	return int64(share * float64(f.cfg.HistoryBytes) / bytesPerCount)
 }
 
-// takePast adds records of a partition to the history. It fails if the store does; it is
-// then safe to call it again with the same records.
+// takePast adds records of a partition to the history. It returns any error from the
+// store. After an error, it is safe to call takePast again with the same records.
 func (f *Feed) takePast(s *span, records []*kgo.Record) error {
 	for _, r := range records {
 		if !s.started && !s.whole && r.Timestamp.After(f.past.since) {
@@ -190,10 +193,10 @@ func (f *Feed) takePast(s *span, records []*kgo.Record) error {
 	return nil
 }
 
-// resetPast forgets the past, because the feed now begins with the records at the offsets f.next. From there
-// on, the topics have the counts of all windows that end after the time begin. The
-// argument saved describes the history in the store, or is nil if there is none. If that
-// history already contains the whole past, the past is not read again.
+// resetPast forgets the past, because the feed now begins with the records at the offsets
+// f.next. From there on, the topics have the counts of all windows that end after the time
+// 'begin'. The argument 'saved' describes the history in the store, or is nil if there is
+// none. If that history already contains the whole past, the past is not read again.
 func (f *Feed) resetPast(begin time.Time, saved *savedHistory) {
 	f.past = past{begin: begin, since: time.Unix(0, 0), from: maps.Clone(f.next)}
 	if f.history.clear(); saved != nil {

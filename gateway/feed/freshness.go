@@ -25,21 +25,21 @@ const (
 )
 
 const (
-	// staleAfter is the time after which counts are stale if they have not been
-	// confirmed again. A healthy system confirms them every one to two seconds:
-	// without any like, PARTITION writes a watermark each second, and COUNT commits
+	// staleAfter is how long counts stay fresh after the feed has last confirmed that they
+	// are complete. In a healthy system the feed can confirm that every one to two seconds:
+	// even without likes, PARTITION writes a watermark each second, and COUNT commits
 	// its offsets twice a second.
 	staleAfter = 3500 * time.Millisecond
-	// settle is the longest time that a like takes through all stages of a healthy
-	// system. Each stage is compared with the end offsets that its input had at one
-	// instant. A like that was still in an earlier stage lies beyond those offsets, and may
-	// not be in the counts yet. So the feed subtracts settle from that instant.
+	// settle is the longest time that a like takes to pass through all stages of a healthy system.
+	// The feed checks that each stage has reached the end offsets that the stage's input had at a
+	// certain instant. A like that was still in an earlier stage at that instant lies beyond those
+	// offsets, and may not be in the counts yet. So the feed subtracts settle from that instant.
 	settle = time.Second
-	// silentAfter is the time without an answer after which Kafka counts as away.
+	// silentAfter is how long Kafka may fail to answer before it is considered away.
 	silentAfter = 2 * time.Second
 )
 
-// offsets holds an offset per partition: its end, or the next one to process.
+// offsets holds an offset per partition: either the end offset, or the offset of the next record to process.
 type offsets map[partition]int64
 
 // cover reports whether all records before the given ends have been processed.
@@ -55,9 +55,9 @@ func (o offsets) cover(ends offsets) bool {
 // sample holds the offsets that Kafka reported at an instant, or a moment later.
 type sample struct {
 	at time.Time
-	// These three fields are about the topics that the feed reads. The field results holds their
-	// end offsets. The field readable holds their last stable offsets, up to which the feed can
-	// read. The field read holds the offset of the next record to read in each partition.
+	// These three fields are about the topics that the feed reads. The field 'results' holds
+	// the end offsets. The field 'readable' holds the last stable offsets, up to which the feed
+	// can read. The field 'read' holds the offset of the next record to read in each partition.
 	results, readable, read offsets
 	// The fields below are about the processors. A field is nil if its topic or group
 	// does not exist yet, if the gateway has no permission to see it, or if Config.Group
@@ -70,13 +70,13 @@ type sample struct {
 
 // freshness decides from a series of samples whether counts are fresh. It reads no
 // clock. It tracks how far three readers have come: PARTITION, COUNT, and the feed
-// itself. Without likes there is nothing to read, and a stopped processor would go
-// unnoticed. So if the gateway can see the repartition topic, counts are fresh only while
-// that topic grows, as it does with each watermark.
+// itself. While no likes arrive, even a stopped processor has read all its input, so its offsets
+// would not reveal that it has stopped. But a running processor keeps writing watermarks to the
+// repartition topic. So if the gateway can see that topic, counts are fresh only while the topic grows.
 type freshness struct {
 	began     time.Time  // the time of the first sample
 	answered  time.Time  // the time of the last sample
-	failing   bool       // the requests since then have failed
+	failing   bool       // a request has failed since the last sample
 	trackers  [3]tracker // one each for PARTITION, COUNT and the feed
 	behind    bool       // the feed has not read all that it can read
 	last      offsets    // the ends of the repartition topic, nil while they are not visible
@@ -125,7 +125,7 @@ func (f *freshness) answeredOnly(at time.Time) {
 // failed notes that Kafka did not answer.
 func (f *freshness) failed() { f.failing = true }
 
-// answers reports whether Kafka counts as answering at the given time.
+// answers reports whether Kafka is considered reachable at the given time.
 func (f *freshness) answers(now time.Time) bool {
 	return !f.failing && !f.began.IsZero() && now.Sub(f.answered) <= silentAfter
 }
@@ -163,7 +163,7 @@ func earlier(a, b time.Time) time.Time {
 const (
 	// maxPoints bounds the points of a tracker, however long its reader stands still.
 	// Beyond this bound, each new point displaces the point whose neighbors are closest
-	// together. The oldest point and the newest ones are never dropped.
+	// together. The oldest point and the few newest points are never dropped.
 	maxPoints = 64
 	newest    = 8
 )
@@ -180,8 +180,8 @@ type point struct {
 	ends offsets
 }
 
-// add records the end offsets that the partitions had at an instant. The argument done
-// holds the offsets that the reader has reached.
+// add records the end offsets that the partitions had at an instant. The argument
+// 'done' holds the offsets that the reader has reached.
 func (c *tracker) add(at time.Time, ends, done offsets) {
 	c.points = append(c.points, point{at, ends})
 	for len(c.points) > 0 && done.cover(c.points[0].ends) {

@@ -18,16 +18,16 @@ type step struct {
 
 const unknown = -1 // no instant
 
-// whole returns a sample of a system with one partition of each topic: the ends of the
-// ingestion, the repartition and a result topic, and the offsets that PARTITION, COUNT
-// and the feed have reached in them.
+// whole returns a sample of a system with one partition in each topic. The arguments are three
+// pairs, for the ingestion topic, the repartition topic and a result topic. Each pair is the
+// topic's end offset and the offset that its reader (PARTITION, COUNT or the feed) has reached.
 func whole(ingestion, partitioned, repartition, counted, results, read int64) *sample {
 	one := func(n int64) offsets { return offsets{partition{"t", 0}: n} }
 	return &sample{results: one(results), readable: one(results), read: one(read),
 		ingestion: one(ingestion), partitioned: one(partitioned), repartition: one(repartition), counted: one(counted)}
 }
 
-// blindLook returns a sample of a system whose processors are hidden.
+// blindLook returns a sample from a gateway that cannot see the offsets of the processors.
 func blindLook(results, read int64) *sample {
 	l := whole(0, 0, 0, 0, results, read)
 	return &sample{results: l.results, readable: l.readable, read: l.read}

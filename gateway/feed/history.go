@@ -14,19 +14,20 @@ import (
 // MaxHistory is the maximum number of windows in a History: a day of minutes, and one hour more.
 const MaxHistory = 1500
 
-// History holds the final counts of a video in the closed windows of one size.
+// History holds the final counts of a video in the closed windows of one length.
 type History struct {
-	// From and To are the requested period, extended to whole windows.
+	// From and To delimit the requested time range, extended to whole windows.
 	From, To time.Time
-	// CompleteSince is the start of a window. From that window on, no count is missing. Older counts
-	// are no longer in Kafka, have been dropped for newer ones, or have not been read yet.
+	// CompleteSince is the start of a window. From that window on, no count is
+	// missing. Older counts may be missing because Kafka no longer has them, because
+	// the feed has dropped them to make room, or because it has not read them yet.
 	CompleteSince time.Time
 	// Counts holds the windows with likes or unlikes, oldest first.
 	Counts []likes.Final
 }
 
-// History returns the final counts of a video in the windows that overlap [from, to). The period must
-// not have more than MaxHistory windows. It fails if the store does.
+// History returns the final counts of a video in the windows that overlap [from, to). This time
+// range must not contain more than MaxHistory windows. History returns any error from the store.
 func (f *Feed) History(window int, id likes.VideoID, from, to time.Time) (History, error) {
 	first := empty(window, from, f.cfg.Pane)
 	last := empty(window, to.Add(-time.Millisecond), f.cfg.Pane)
@@ -40,8 +41,8 @@ func (f *Feed) History(window int, id likes.VideoID, from, to time.Time) (Histor
 	return h, err
 }
 
-// history keeps the final counts of closed windows. A row has the counts of one video in one period: a series of
-// 32 windows of one size. When the size of all rows exceeds the field bound, the rows of
+// history keeps the final counts of closed windows. A row has the counts of one video in one period, which
+// is a series of 32 windows of one length. When the size of all rows exceeds the field 'bound', the rows of
 // the oldest period are dropped for all videos.
 //
 // With a store, only the rows that have changed since the last save are in memory.
@@ -56,7 +57,7 @@ type history struct {
 	size    int                                 // estimated bytes of all rows, including those in the store
 	unsaved int                                 // rows in memory
 	filled  int64                               // the counts of all windows since this instant have been read, in ms
-	done    bool                                // the past has been read, so the field filled is final
+	done    bool                                // the past has been read, so the field 'filled' is final
 	dropped [len(likes.Windows)]int64           // windows that begin before this instant were dropped; in ms
 }
 
@@ -71,7 +72,7 @@ func (h *history) length(window int) int64 {
 	return int64(likes.Windows[window].Panes) * h.pane.Milliseconds()
 }
 
-// add adds a final count; window is an index of likes.Windows. Adding it again has no effect.
+// add adds a final count; window is an index of likes.Windows. Adding the same count twice has no effect.
 func (h *history) add(window int, f *likes.Final) error {
 	if h.bound == 0 {
 		return nil
@@ -91,7 +92,7 @@ func (h *history) add(window int, f *likes.Final) error {
 	return err
 }
 
-// change replaces the row of a video. The caller holds mu.
+// change replaces the row of a video with the result of the function 'by'. The caller holds mu.
 func (h *history) change(p period, id likes.VideoID, by func(row []byte) []byte) error {
 	before, err := h.row(p, id)
 	if err != nil {
@@ -162,8 +163,8 @@ func (h *history) dropOldest() {
 	h.dropped[oldest.window] = begin(period{oldest.window, oldest.number + 1})
 }
 
-// read calls the function use with each count of a video in a range of windows, oldest first.
-// The arguments begin and end (exclusive) are numbers of windows, counted from the epoch.
+// read calls the function 'use' with each count of a video in the windows [begin,
+// end), oldest first. Windows are numbered from the Unix epoch.
 func (h *history) read(window int, id likes.VideoID, begin, end int64, use func(n int64, c closedCount)) error {
 	for p := (period{window, begin / perPeriod}); p.number*perPeriod < end; p.number++ {
 		h.mu.Lock()
@@ -219,8 +220,8 @@ func (h *history) bytes() int {
 	return h.size
 }
 
-// setFilled sets the instant since which the counts of all window sizes have been read.
-// The argument done is true if no older counts will be read.
+// setFilled sets the instant since which the counts of all window lengths have been read.
+// The argument 'done' is true if no older counts will be read.
 func (h *history) setFilled(since time.Time, done bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -33,8 +33,8 @@ func TestHistoryKeepsWhatCameAfterAnErasure(t *testing.T) {
 	}
 }
 
-// The final counts of windows that end after an erasure stay unchanged, even if the feed
-// reads them first and the tombstone of the running counts afterward.
+// The final counts of windows that end after an erasure stay unchanged, even if the
+// feed reads the tombstone of the running counts after these final counts.
 func TestTombstoneLeavesNewerCounts(t *testing.T) {
 	start := time.UnixMilli(0).UTC()
 	end := start.Add(time.Minute)

@@ -9,21 +9,22 @@ import (
 // perPeriod is the number of windows in a period.
 const perPeriod = 32
 
-// period is a series of perPeriod windows of one size. The field number is the index of
-// the period, counted from the epoch.
+// period is a series of perPeriod windows of one length. The field 'number' is the
+// index of the period, counted from the Unix epoch.
 type period struct {
 	window int // an index of likes.Windows
 	number int64
 }
 
-// key returns the key of a row in a store. The keys of a period are neighbors, so that its rows can be deleted at once.
+// key returns the key of a row in a store. The keys of one period share a prefix,
+// so that all its rows can be deleted as one range.
 func (p period) key(id likes.VideoID) []byte {
 	key := append([]byte{historyKey, byte(p.window)}, make([]byte, 8)...)
 	binary.BigEndian.PutUint64(key[2:], uint64(p.number))
 	return append(key, id...)
 }
 
-// bytesPerRow is the memory of a row without its counts, as measured. A test checks this number.
+// bytesPerRow is the measured memory that a row takes in addition to its counts. A test checks this number.
 const bytesPerRow = 150
 
 func rowSize(row []byte) int {
@@ -76,7 +77,7 @@ func keepFrom(row []byte, window byte) []byte {
 	return r.row
 }
 
-// eachCount calls the function use with each count of a row, in order.
+// eachCount calls the function 'use' with each count of a row, in order.
 func eachCount(row []byte, use func(window byte, c closedCount)) {
 	for r := (rowReader{row: row}); len(r.row) > 0; {
 		window := r.row[0]
@@ -84,7 +85,8 @@ func eachCount(row []byte, use func(window byte, c closedCount)) {
 	}
 }
 
-// closedCount reads the byte of a window and its count. There must be something left to read.
+// closedCount skips the byte with a window's index, and returns the count that
+// follows it. The reader must not be at the end of the row.
 func (r *rowReader) closedCount() closedCount {
 	r.row = r.row[1:]
 	return closedCount{r.unsigned(), r.unsigned(), r.unsigned(), r.signed()}

@@ -59,8 +59,9 @@ func (h *history) saved(written bool) {
 	h.saving = nil
 }
 
-// clearDropped deletes rows from the store: those of the periods that were dropped since an earlier save. A crash
-// may undo a deletion, so clearDropped always begins with the first period.
+// clearDropped deletes the rows of dropped periods from the store, if more periods
+// were dropped between the two given saves. A crash may have undone an earlier
+// deletion, so the deleted range always begins with period 0.
 func (h *history) clearDropped(before, now *savedHistory) error {
 	for i := range likes.Windows {
 		if before.Dropped[i] == now.Dropped[i] {
@@ -74,7 +75,7 @@ func (h *history) clearDropped(before, now *savedHistory) error {
 	return nil
 }
 
-// resume goes on with the rows in the store.
+// resume sets the history to the saved state s, so that it uses the rows that are already in the store.
 func (h *history) resume(s *savedHistory) {
 	h.clear()
 	h.mu.Lock()
@@ -86,7 +87,8 @@ func (h *history) resume(s *savedHistory) {
 	}
 }
 
-// isFull reports whether so many rows wait to be saved that reading the past has to wait.
+// isFull reports whether too many rows are unsaved. While that is the case, the
+// feed pauses its reading of the past.
 func (h *history) isFull() bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -15,8 +15,9 @@ import (
 	"distributed-counter/likes"
 )
 
-// The feed reads random final counts, in any order and with repetitions. A history then has exactly the counts of the
-// requested video and period. If some are missing because memory is bounded, their windows are before CompleteSince.
+// The feed reads random final counts, in any order and with repetitions. A history then has
+// exactly the counts of the requested video and time range. Counts may be missing because
+// memory is bounded, but only in windows before CompleteSince.
 func TestHistoryAgainstAModel(t *testing.T) {
 	start := time.Date(2026, 11, 22, 10, 0, 0, 0, time.UTC)
 	rapid.Check(t, func(rt *rapid.T) {
@@ -71,7 +72,7 @@ func newFeedWith(t *testing.T, historyBytes int) *feed.Feed {
 	return f
 }
 
-// publishHours publishes a final count of cat every minute, for some hours of fake time.
+// publishHours publishes a final count of the video "cat" every minute, for some hours of fake time.
 func (w *world) publishHours(hours int) {
 	w.Helper()
 	for i := range uint64(hours * 60) {
@@ -80,7 +81,8 @@ func (w *world) publishHours(hours int) {
 	}
 }
 
-// At its start, a feed reads the past from Kafka. It adds what is published from then on.
+// At its start, a feed reads the past from Kafka. From then on, it adds newly
+// published final counts to the history.
 func TestHistoryIsReadFromKafka(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.history = 1 << 20
@@ -115,13 +117,14 @@ func TestHistoryIsReadFromKafka(t *testing.T) {
 	})
 }
 
-// Counts that retention has deleted, or that do not fit into memory, all belong to windows before CompleteSince.
+// Counts can be missing because Kafka's retention has deleted them, or because they do not
+// fit into memory. In both cases, all missing counts belong to windows before CompleteSince.
 func TestHistoryIsCompleteSince(t *testing.T) {
 	for _, tc := range []struct {
 		name    string
 		bytes   int
 		deleted int64
-		least   int // counts
+		least   int // the minimum number of counts in the history
 	}{
 		{"retention", 1 << 20, 100, 80},
 		{"memory", 1_500, 0, 60},

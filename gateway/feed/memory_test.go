@@ -43,8 +43,8 @@ func records(i int, start time.Time) []*kgo.Record {
 	return append(all, &kgo.Record{Topic: topics.Live, Value: l.Append(nil)})
 }
 
-// A video takes about as much memory as the package comment states, and no more when its
-// counts change.
+// A video takes about as much memory as the package comment states. Its memory does
+// not grow when its counts change.
 func TestMemoryOfAVideo(t *testing.T) {
 	const (
 		videos = 5_000
@@ -78,8 +78,7 @@ func heap() int64 {
 	return int64(m.HeapAlloc)
 }
 
-// BenchmarkTake measures how the feed takes in running counts, with a hundred thousand
-// videos.
+// BenchmarkTake measures how fast a feed with a hundred thousand videos handles records of running counts.
 func BenchmarkTake(b *testing.B) {
 	const videos = 100_000
 	f := newFeed(b)

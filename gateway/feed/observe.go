@@ -13,9 +13,9 @@ import (
 )
 
 const (
-	observeEvery   = 500 * time.Millisecond // between two samples
-	observeTimeout = 2 * time.Second        // for one sample
-	watchEvery     = 250 * time.Millisecond // between two checks of the state
+	observeEvery   = 500 * time.Millisecond // the pause between two samples
+	observeTimeout = 2 * time.Second        // the time limit for taking one sample
+	watchEvery     = 250 * time.Millisecond // the pause between two checks of the state
 	// hiddenAfter is how long the offsets of the processors must be invisible before a log line
 	// reports it. The delay is needed because processors have no offsets before their first commit.
 	hiddenAfter = 30 * time.Second
@@ -74,7 +74,8 @@ func (f *Feed) observe(ctx context.Context, kafka *kadm.Client) {
 	}
 }
 
-// observation is a sample. If the sample lacks the offsets of the processors, the field hidden holds the reason.
+// observation is a sample. If the sample lacks the offsets of the processors, the
+// field 'hidden' holds the reason.
 type observation struct {
 	sample
 	hidden error
@@ -193,7 +194,8 @@ func (f *Feed) add(s sample) {
 	f.freshness.add(s)
 }
 
-// failed notes why no sample could be taken. If the reason is a missing topic, Kafka counts as having answered.
+// failed notes why no sample could be taken. If the reason is a missing topic,
+// Kafka is still considered reachable.
 func (f *Feed) failed(err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -205,8 +207,8 @@ func (f *Feed) failed(err error) {
 	f.failure = err
 }
 
-// watchState reports each change of State.Reason until ctx is done. Counts also become
-// stale when nothing happens, so it checks the state regularly.
+// watchState reports each change of State.Reason until ctx is done. Counts can
+// become stale merely because time passes, so watchState polls the state.
 func (f *Feed) watchState(ctx context.Context) {
 	before := f.State()
 	for pause(ctx, watchEvery) {
@@ -219,8 +221,7 @@ func (f *Feed) watchState(ctx context.Context) {
 	}
 }
 
-// reportState calls Config.Changed and logs the change. It logs nothing before the
-// counts have been complete once.
+// reportState calls Config.Changed and logs the change. It logs nothing while State.AsOf is still zero.
 func (f *Feed) reportState(before, now State) {
 	f.mu.Lock()
 	failure := f.failure

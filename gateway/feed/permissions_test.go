@@ -9,9 +9,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// A gateway needs only the permission to read the topics. While the permission for a
-// topic is missing, readiness names the topic. Once it is granted, the gateway goes on
-// without a restart.
+// A gateway needs only the permission to read the topics. While the permission for a topic
+// is missing, the gateway is not ready, and the reason names the topic. Once the permission
+// is granted, the gateway goes on without a restart.
 func TestPermissions(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()
@@ -42,8 +42,8 @@ func TestPermissions(t *testing.T) {
 	}, guarded(kmsg.ACLOperationRead, "video_likes_live", "video_aggregations_1", "video_aggregations_10")...)
 }
 
-// A topic that may be described but not read is logged once, although the feed keeps
-// trying.
+// If the feed may describe a topic but not read it, the error is logged only once,
+// although the feed keeps trying to read.
 func TestRepeatedReadErrorIsLoggedOnce(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()

@@ -11,8 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// Without permission to see the offsets of the processors, counts are shown all the same,
-// and are fresh while Kafka answers. One log line reports the missing permission.
+// A feed that may not see the offsets of the processors still shows counts, and treats
+// them as fresh as long as Kafka answers. One log line reports the missing permission.
 func TestOffsetsOfProcessorsAreHidden(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()
@@ -86,7 +86,8 @@ func TestOpenTransactionMakesCountsStale(t *testing.T) {
 }
 
 // process imitates processors for the duration d: it sends watermarks, and commits
-// offsets for the ingestion topic and the repartition topic.
+// offsets for the ingestion topic and the repartition topic. The argument read is
+// the offset for the ingestion topic.
 func (w *world) process(d time.Duration, read int64) {
 	w.Helper()
 	admin := kadm.NewClient(w.client)

@@ -7,7 +7,7 @@ import (
 	"distributed-counter/likes"
 )
 
-// The first byte of a row holds these flags, which show the parts that follow it. Bit i+1
+// The first byte of a row holds these flags, which show what the rest of the row contains. Bit i+1
 // stands for the final count of window i.
 const (
 	rowRunning = 1 << 0

@@ -15,11 +15,11 @@ import (
 )
 
 const (
-	layoutEvery         = 5 * time.Second // between two checks whether the topics have changed
+	layoutEvery         = 5 * time.Second // how often the feed checks whether the topics have changed
 	fetchWait           = 250 * time.Millisecond
-	fetchBytes          = 8 << 20  // at most, in one response of a broker
-	fetchPartitionBytes = 1 << 20  // at most, per partition in one response
-	batchBytes          = 64 << 20 // at most, in a decompressed batch of records; processors do not compress
+	fetchBytes          = 8 << 20  // the limit for one response of a broker
+	fetchPartitionBytes = 1 << 20  // the limit for one partition in one response
+	batchBytes          = 64 << 20 // the limit for a decompressed batch of records; processors do not compress
 )
 
 // session reads with one Kafka client, until ctx is done, the topics change, the store
@@ -136,9 +136,8 @@ func (f *Feed) pollOnce(ctx context.Context, client *kgo.Client) kgo.Fetches {
 	return fetches
 }
 
-// passOver skips the next batch of records in a partition if it cannot be read, and
-// reports whether it did. No processor writes such a batch. Without passOver, the
-// client would stop there forever.
+// passOver skips a partition's next batch of records if that batch cannot be read. It reports whether it skipped a
+// batch. No processor writes an unreadable batch. Without passOver, the client would stop at such a batch forever.
 func (f *Feed) passOver(ctx context.Context, client *kgo.Client, at partition) bool {
 	f.mu.Lock()
 	next, known := f.next[at]

@@ -17,11 +17,11 @@ type Store interface {
 	// Write applies all rows at once. A crash may undo the last calls. If it undoes a
 	// call, it undoes all of that call's rows, and all later calls, too.
 	Write(rows []Row) error
-	// Clear deletes all rows with keys from begin to end, exclusive. A crash may undo that, too.
+	// Clear deletes all rows whose keys lie in the range [begin, end). A crash may undo a Clear, like a Write.
 	Clear(begin, end []byte) error
 }
 
-// Row is a row of a Store. With a nil value, the row is deleted.
+// Row is a row of a Store. Writing a Row whose Value is nil deletes the row.
 type Row struct{ Key, Value []byte }
 
 const (
@@ -41,15 +41,15 @@ const (
 	endOfKeys  = 0xff
 )
 
-// savedState is written together with the counts that have been read up to its offsets. After a restart, a feed goes on
-// from these offsets.
+// savedState holds the offsets up to which the topics have been read. It is written to the store
+// together with the counts from those records. After a restart, a feed goes on from these offsets.
 type savedState struct {
 	Format int                   `json:"format"`
 	Pane   time.Duration         `json:"pane"`
 	At     time.Time             `json:"at"`
 	Topics map[string]savedTopic `json:"topics"`
 	Videos int64                 `json:"videos"`
-	// Boards are the rankings of the newest window of each size, and of the one before.
+	// Boards holds two rankings for each window length: for the newest window, and for the window before it.
 	Boards [len(likes.Windows)][2]savedRanking `json:"boards"`
 	// History describes the final counts of closed windows.
 	History savedHistory `json:"history"`
@@ -74,13 +74,13 @@ type saving struct {
 	at     time.Time
 	failed bool
 	past   savedHistory // the history as of the last save
-	// resumed reports whether the feed has begun with saved counts and has not caught up since.
+	// resumed reports whether the feed has begun with saved counts and has not caught up yet.
 	resumed bool
 	away    awayErasures // nil without a store
 }
 
 // saveIfDue saves the changes from time to time. Until they are saved, changes are in
-// memory only, and are read again after a crash.
+// memory only. After a crash, the feed reads the unsaved changes from Kafka again.
 func (f *Feed) saveIfDue() {
 	wait := saveEvery
 	if f.saving.failed {
@@ -138,7 +138,7 @@ func (f *Feed) state(videos int64, past savedHistory) []byte {
 		s.Topics[at.topic].Epochs[at.n] = epoch
 	}
 	for i := range f.boards {
-		for j, r := range [...]Ranking{f.boards[i].newest, f.boards[i].before} { // again, no other goroutine writes
+		for j, r := range [...]Ranking{f.boards[i].newest, f.boards[i].before} { // only this goroutine writes them
 			s.Boards[i][j] = savedRanking{r.Start, r.End, r.Videos, r.more}
 		}
 	}
@@ -168,8 +168,8 @@ func (f *Feed) resume(p plan) (bool, error) {
 	if next == nil {
 		return false, f.clearStore()
 	}
-	// If the history is switched off, delete any history on disk. It would get no new
-	// counts, and a later start would mistake it for a complete one.
+	// If the history is switched off, delete any history on disk. That history would
+	// get no new counts, and a feed that is started later would not notice the gap.
 	if f.cfg.HistoryBytes == 0 {
 		if err := f.cfg.Store.Clear([]byte{historyKey}, []byte{historyKey + 1}); err != nil {
 			return false, fmt.Errorf("clear the history on disk: %w", err)
@@ -232,13 +232,14 @@ func (b *board) restore(saved [2]savedRanking) {
 	}
 }
 
-// keepErasures is how long a feed that has caught up remembers an erasure. This must be
-// longer than it takes to read all tombstones of the erasure.
+// keepErasures is how long a feed that has caught up remembers an erasure. It must
+// exceed the time that the feed needs to read all tombstones of the erasure.
 const keepErasures = 10 * time.Minute
 
-// awayErasures holds the videos whose tombstones have been read lately. Kafka soon deletes the tombstone of the running
-// counts. A feed that was stopped until then never reads that tombstone, and would keep the erased counts.
-// But the tombstones of the final counts stay, so the feed can tell from them that it has missed an erasure.
+// awayErasures holds the videos whose tombstones have been read lately. Kafka soon deletes
+// the tombstone of the running counts. A feed that was not running while that tombstone
+// existed never reads it, and would keep the erased counts. But the tombstones of the final
+// counts stay, so the feed can tell from them that it has missed an erasure.
 type awayErasures map[likes.VideoID]erasedCounts
 
 // erasedCounts holds the newest instants up to which tombstones have erased the counts of a video, in milliseconds
@@ -271,7 +272,7 @@ func (a awayErasures) missed() bool {
 	return false
 }
 
-// forget drops the erasures before an instant.
+// forget drops the erasures that are older than the given instant.
 func (a awayErasures) forget(before time.Time) {
 	until := before.UnixMilli()
 	maps.DeleteFunc(a, func(_ likes.VideoID, e erasedCounts) bool { return max(e.Running, e.Final) < until })

@@ -21,7 +21,7 @@ import (
 
 // disk is a Store that can undo its last writes, as a crash does.
 type disk struct {
-	mu     sync.Mutex // guards the rest, except in tests that use a disk from one goroutine
+	mu     sync.Mutex // guards the other fields; tests with only one goroutine do not lock it
 	rows   map[string][]byte
 	before []map[string][]byte // the rows before each write since the last flush
 	full   bool
@@ -70,7 +70,7 @@ func (nobody) CaughtUp()                       {}
 type model struct {
 	*rapid.T
 	disk    *disk
-	logs    map[string][]*kgo.Record // without what compaction has deleted
+	logs    map[string][]*kgo.Record // the records that compaction has not deleted
 	ends    offsets
 	memory  *Feed
 	stored  *Feed
@@ -270,8 +270,9 @@ func (m *model) compare() {
 	}
 }
 
-// A feed with a store has the same counts as one that keeps everything in memory, whatever a crash takes from its
-// disk, whatever it has not read yet, and whatever compaction deletes while it is away.
+// Once a feed with a store has caught up, it has the same counts as a feed that keeps
+// everything in memory. This holds even if the feed crashes with records unread, its
+// disk loses the last writes, and compaction deletes records before the restart.
 func TestStoreAgainstMemory(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		m := newModel(t)
@@ -294,7 +295,8 @@ func TestStoreAgainstMemory(t *testing.T) {
 	})
 }
 
-// A compacted topic that is old has far more offsets than records.
+// An old compacted topic has far more offsets than records. The size of a filter
+// is chosen from the number of offsets, so the size needs a limit.
 func TestManyOffsetsNeedLittleMemory(t *testing.T) {
 	if n := 8 * len(newFilter(1<<50).bits); n > maxFilter+8 {
 		t.Errorf("a filter has %d bytes, want at most %d", n, maxFilter)
@@ -302,7 +304,7 @@ func TestManyOffsetsNeedLittleMemory(t *testing.T) {
 }
 
 // While a feed runs with the history switched off, the history on disk gets no new
-// counts. So the next feed that has the history switched on must build it anew.
+// counts. So the next feed that has the history switched on must build the history anew.
 func TestHistoryAfterAStartWithoutOne(t *testing.T) {
 	d := &disk{rows: make(map[string][]byte)}
 	live := partition{likes.DefaultTopics().Live, 0}

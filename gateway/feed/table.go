@@ -16,16 +16,17 @@ const shards = 1024
 // typicalRow is how many bytes a typical video takes in the store, with its id.
 const typicalRow = 128
 
-// table holds the values of all videos. With a store, only the values that have changed since the last save are in
-// memory. Only Feed.Run changes a table, in one goroutine at a time.
+// table holds the values of all videos. With a store, only the values that have changed since
+// the last save are in memory. Only Feed.Run changes a table, in one goroutine at a time.
 type table struct {
 	seed    maphash.Seed
 	shards  *[shards]shard
 	store   Store        // nil: everything stays in memory
 	unsaved int          // videos in memory
 	saved   atomic.Int64 // videos in the store
-	// written is a filter of all videos that the store may have. It is nil except while an empty store is being
-	// filled. Without the filter, filling would spend most of its time looking up videos that the store does not have.
+	// written is a filter of all videos that the store may have. It is set only while
+	// an empty store is being filled. Without the filter, filling would spend most of
+	// its time looking up videos that the store does not have.
 	written *filter
 }
 
@@ -82,7 +83,7 @@ func (t *table) view(id likes.VideoID, use func(Video)) error {
 	return err
 }
 
-// hold calls f while the values of a video cannot change.
+// hold calls f, and keeps the values of a video from changing until f returns.
 func (t *table) hold(id likes.VideoID, f func()) {
 	s := t.shard(t.hash(id))
 	s.mu.Lock()
@@ -144,7 +145,7 @@ func (t *table) changed() (rows []Row, videos int64) {
 	return rows, videos
 }
 
-// len returns the number of videos that have counts; with a store, as of the last save.
+// len returns the number of videos that have counts. With a store, it returns the number as of the last save.
 func (t *table) len() int {
 	if t.store != nil {
 		return int(t.saved.Load())
@@ -159,7 +160,7 @@ func (t *table) len() int {
 	return n
 }
 
-// clear drops everything in memory. saved is the number of videos in the store.
+// clear drops everything in memory. The argument saved is the number of videos in the store.
 func (t *table) clear(saved int64) {
 	t.saved.Store(saved)
 	for i := range t.shards {

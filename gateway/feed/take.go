@@ -11,8 +11,8 @@ import (
 )
 
 // take keeps the counts of one record and, once the feed has caught up, adds them
-// to the changes for the audience. It fails only if the store does; it is then safe to
-// call it again with the same record.
+// to the changes for the audience. It returns an error only if the store fails.
+// After an error, it is safe to call take again with the same record.
 func (f *Feed) take(r *kgo.Record) error {
 	if r.Attrs.IsControl() {
 		return nil // the end of a transaction: only its offset matters

@@ -16,7 +16,7 @@ import (
 const recall = 30
 
 const (
-	firstBackoff   = 100 * time.Millisecond // between two attempts while Kafka is away
+	firstBackoff   = 100 * time.Millisecond // the first wait between attempts while Kafka is away
 	lastBackoff    = 2 * time.Second
 	requestTimeout = 5 * time.Second // for connecting to a broker, and for the answer to a request
 )
@@ -34,15 +34,15 @@ type topicLayout struct {
 	partitions int
 }
 
-// errBeginAgain ends a session whose plan no longer holds: a topic has another id, or
-// another number of partitions, or saved counts turned out to be outdated.
+// errBeginAgain ends a session whose plan no longer holds: the id of a topic or its
+// number of partitions has changed, or the saved counts have turned out to be outdated.
 var errBeginAgain = errors.New("reading begins again")
 
 func (f *Feed) topics() []string {
 	return append([]string{f.cfg.Topics.Live}, f.cfg.Topics.Aggregations[:]...)
 }
 
-// listTopics returns the layout of the topics. It fails while one is missing.
+// listTopics returns the layout of the topics. It fails if a topic is missing.
 func (f *Feed) listTopics(ctx context.Context, kafka *kadm.Client) (layout, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
@@ -71,8 +71,7 @@ func (f *Feed) listTopics(ctx context.Context, kafka *kadm.Client) (layout, erro
 	return all, nil
 }
 
-// plan holds the offsets at which reading begins, and those that it must reach before
-// the feed has caught up.
+// plan holds the offsets at which reading begins, and the offsets that the feed must reach to catch up.
 type plan struct {
 	layout      layout
 	starts      map[partition]int64 // the first record that each partition still has
@@ -140,7 +139,7 @@ func (f *Feed) tryPlan(ctx context.Context, kafka *kadm.Client) (plan, error) {
 		if at.topic == f.cfg.Topics.Live {
 			p.from[at] = p.starts[at]
 		}
-		// If every record is older, ListOffsetsAfterMilli returns the current end,
+		// If every record is older than the requested time, ListOffsetsAfterMilli returns the current end,
 		// which may lie beyond the last stable offset.
 		p.from[at] = min(p.from[at], end)
 	}
@@ -149,8 +148,8 @@ func (f *Feed) tryPlan(ctx context.Context, kafka *kadm.Client) (plan, error) {
 
 // adopt prepares the feed to read as planned. Reading continues where it stopped, or at the
 // offsets in the store. New partitions are read from their start. If a topic has been replaced
-// by a new one, the old counts are no longer true, and all topics are read from where the plan
-// begins. adopt fails if the store does.
+// by a new one, the old counts are no longer true, and all topics are read from
+// where the plan begins. adopt returns an error if the store fails.
 func (f *Feed) adopt(p plan) error {
 	fresh := f.layout == nil
 	for name, topic := range p.layout {
@@ -158,7 +157,7 @@ func (f *Feed) adopt(p plan) error {
 	}
 	if fresh && f.layout != nil {
 		f.cfg.Log.Warn("topics were deleted and created again: reading all counts again")
-		f.cfg.Health.NotReady("reading counts") // not under mu: a Health may read the State
+		f.cfg.Health.NotReady("reading counts") // called without mu, because Health may call Feed.State
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -8,7 +8,8 @@ import (
 	"distributed-counter/internal/trace"
 )
 
-// traces starts a span for each traced like that the headers of a record of running counts name.
+// traces starts a span for each traced like in a record of running counts. The
+// record's headers identify these likes.
 func (f *Feed) traces(r *kgo.Record) (spans []*trace.Span) {
 	for _, h := range r.Headers {
 		if h.Key != trace.Header {
@@ -23,8 +24,8 @@ func (f *Feed) traces(r *kgo.Record) (spans []*trace.Span) {
 	return spans
 }
 
-// endSpans records the spans of running counts that were sent to clients. If nobody watches the
-// video here, nothing was sent, and nothing is recorded.
+// endSpans records the spans of running counts that were sent to clients. If no client
+// of this gateway watches the video, nothing was sent, so endSpans records no span.
 func endSpans(spans []*trace.Span, clients int) {
 	if clients == 0 {
 		return

@@ -12,17 +12,16 @@ import (
 // MaxTrending is the maximum length of a ranking.
 const MaxTrending = 100
 
-// maxKept is the number of videos that a board keeps. It keeps more than it shows: likes taken
-// back can push a video out of the ranking, and the board knows the video that moves up only if it has kept
-// that video. So the shown ranking is exact until more than MaxTrending videos have left it within one
-// window.
+// maxKept is the number of videos that a board keeps. A board keeps more videos than it shows,
+// because unlikes can push a video out of the ranking. One of the spare videos then moves up. The
+// shown ranking is exact unless more than MaxTrending videos drop out of it within one window.
 const maxKept = 2 * MaxTrending
 
 // Ranking lists the videos with the most likes in a window.
 type Ranking struct {
 	Start, End time.Time
 	Videos     []Ranked // most likes first, then by id; at most MaxTrending, or maxKept in a board
-	more       bool     // in a board: more videos rank below the last one
+	more       bool     // whether the board has dropped videos that rank below those in Videos
 }
 
 // Ranked is a video in a ranking.
@@ -34,8 +33,8 @@ type Ranked struct {
 	Total          int64 // the video's all-time total, as of its last like in the window
 }
 
-// Trending returns two rankings. The result current ranks the window that contains the given time, and the
-// result last ranks the window before it. The caller owns both. A window without likes has an empty ranking.
+// Trending returns two rankings. The second is for the window that contains the given time, and the first
+// is for the window before that one. The caller owns both. A window without likes has an empty ranking.
 func (f *Feed) Trending(window int, now time.Time) (last, current Ranking) {
 	b := &f.boards[window]
 	b.mu.Lock()
@@ -56,7 +55,7 @@ func (f *Feed) Trending(window int, now time.Time) (last, current Ranking) {
 }
 
 // board ranks the videos of the two newest windows of one size. It keeps only the first videos of
-// each ranking: any other video can enter the ranking only with a new record.
+// each ranking: any other video can enter the ranking when its next record is read.
 //
 // The newer window is ranked by running counts. When it closes, its final counts replace the last
 // running counts.
@@ -65,8 +64,7 @@ type board struct {
 	newest, before Ranking
 }
 
-// update updates the count of a video in a window. Counts of windows before the last two are
-// ignored.
+// update sets the count of a video in a window. It ignores windows that are older than the two newest.
 func (b *board) update(window likes.WindowCount, r Ranked) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -91,11 +89,11 @@ func (k *Ranking) update(r Ranked) {
 	}
 	behind := k.more && (len(k.Videos) == 0 || rank(r, k.Videos[len(k.Videos)-1]) > 0)
 	if behind && r.Unlikes == 0 {
-		return // common with many videos; a count without unlikes cannot fall, so the list has no entry to remove
+		return // the common case; without unlikes the video cannot have fallen, so it is not in the list
 	}
 	if i := slices.IndexFunc(k.Videos, func(o Ranked) bool { return o.Video == r.Video }); i >= 0 {
 		if r.records() < k.Videos[i].records() {
-			return // r holds older running counts, read after the final count from another topic
+			return // r holds outdated running counts: the final count, which is in another topic, was read first
 		}
 		k.Videos = slices.Delete(k.Videos, i, i+1)
 	}
@@ -123,7 +121,7 @@ func (r *Ranked) net() int64 { return int64(r.Count) - int64(r.Unlikes) }
 // records returns a number that grows with each change of the counts.
 func (r *Ranked) records() uint64 { return r.Count + r.Unlikes }
 
-// rank compares two videos by likes less unlikes, most first, then by id.
+// rank compares two videos by their likes minus their unlikes, in descending order. It breaks ties by id.
 func rank(a, b Ranked) int {
 	return cmp.Or(cmp.Compare(b.net(), a.net()), cmp.Compare(a.Video, b.Video))
 }

@@ -14,8 +14,8 @@ import (
 	"distributed-counter/likes"
 )
 
-// The rankings of the last two windows, updated record by record, equal the sorted lists of all
-// their videos. The test sends counts for both windows, takes likes back, and sends older
+// A board updates the rankings of the last two windows record by record. Each ranking must equal the result of
+// sorting all videos of its window. The test sends counts for both windows, takes likes back, and sends older
 // running counts after final counts.
 func TestTrendingIsTheSortedList(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
@@ -83,7 +83,7 @@ func sorted(counts map[likes.VideoID]feed.Ranked) []feed.Ranked {
 	return all[:min(len(all), feed.MaxTrending)]
 }
 
-// Trending returns the rankings of the window that contains the given time and of the one before.
+// Trending returns the rankings of the window that contains the given time and of the window before it.
 // Final counts correct the ranking of the earlier window.
 func TestTrendingOfTwoWindows(t *testing.T) {
 	inWorld(t, func(w *world) {

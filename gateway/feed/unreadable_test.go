@@ -29,8 +29,8 @@ func TestUnreadableBatch(t *testing.T) {
 	})
 }
 
-// If a gateway stops after a batch that nobody can read, it resumes past the batch, even if
-// a new leader had written the batch.
+// If a gateway stops after a batch that nobody can read, it resumes past that batch at its next
+// start. This holds even if the batch has a newer leader epoch than the records before it.
 func TestUnreadableBatchOfAnotherEpoch(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()
@@ -39,7 +39,7 @@ func TestUnreadableBatchOfAnotherEpoch(t *testing.T) {
 		time.Sleep(time.Second)
 		topic := w.topics.Aggregations[0]
 		w.final(0, "cat", 1, 1)
-		if err := w.cluster.MoveTopicPartition(topic, 0, 0); err != nil { // begins an epoch
+		if err := w.cluster.MoveTopicPartition(topic, 0, 0); err != nil { // begins a new leader epoch
 			t.Fatal(err)
 		}
 		w.unreadable(topic)

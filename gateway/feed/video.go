@@ -11,12 +11,12 @@ type Video struct {
 	// Live holds the last running counts. Live.Video is empty if there are none. The
 	// windows in Live may have ended: see [Video.Current].
 	Live likes.RunningCounts
-	// Finals holds the last final counts, indexed like likes.Windows. An empty Type
-	// means that there is none: a window without likes has no final count.
+	// Finals holds the last final counts, indexed like likes.Windows. An empty Type means that
+	// there is no final count of that length. Windows without likes produce no final counts.
 	Finals [len(likes.Windows)]likes.Final
 }
 
-// Total returns the likes that the video ever got, less those taken back. It prefers the total in the
+// Total returns the number of likes that the video ever got, minus its unlikes. It prefers the total in the
 // running counts, because they are at least as new as the final counts that were written with them.
 func (v *Video) Total() int64 {
 	if v.Live.Video != "" {
@@ -32,8 +32,8 @@ func (v *Video) Total() int64 {
 }
 
 // Current returns the running count of the window that contains the given time. No record is
-// published when a window begins. So if the last running counts are of a window that
-// has ended, the current one has 0 likes.
+// published when a window begins. So if the last running counts belong to a window
+// that has ended, the current window has 0 likes.
 func (v *Video) Current(window int, now time.Time, pane time.Duration) likes.WindowCount {
 	if last := v.Live.Windows[window]; last.End.After(now) {
 		return last

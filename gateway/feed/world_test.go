@@ -29,21 +29,21 @@ type world struct {
 	net     kfake.VirtualNetwork
 	cluster *kfake.Cluster
 	topics  likes.Topics
-	client  *kgo.Client // of a processor
+	client  *kgo.Client // writes records as a processor would
 	start   time.Time
 	guarded bool // the broker requires a login
 	history int  // Config.HistoryBytes
 	store   feed.Store
 
-	mu     sync.Mutex // guards the rest
+	mu     sync.Mutex // guards the fields below
 	away   bool
 	conns  []net.Conn
-	notes  []string // the calls of the audience since the last check
+	notes  []string // the calls to the audience since the last check
 	logged []string // log lines
 	ready  string
 }
 
-// inWorld calls f in a world. opts are more options for its Kafka.
+// inWorld calls f in a world. The arguments opts are additional options for the world's Kafka.
 func inWorld(t *testing.T, f func(w *world), opts ...kfake.Opt) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -91,8 +91,8 @@ func (w *world) reconnect() {
 	w.client = w.newClient()
 }
 
-// create creates the topics, with three partitions of running counts and one of each kind of
-// final counts.
+// create creates the topics, with three partitions for running counts and one
+// partition for each topic of final counts.
 func (w *world) create() {
 	w.Helper()
 	admin := kadm.NewClient(w.client)
@@ -109,7 +109,7 @@ func (w *world) feed() (*feed.Feed, func()) {
 	return w.feedOf("")
 }
 
-// feedOf is like feed, for processors of the given group.
+// feedOf is like feed, but the feed also observes the processors of the given group.
 func (w *world) feedOf(group string) (*feed.Feed, func()) {
 	w.Helper()
 	f, err := feed.New(feed.Config{
@@ -227,7 +227,7 @@ func (w *world) lines(text string) int {
 	return n
 }
 
-// received checks the calls of the audience since the last check.
+// received checks the calls that the audience has received since the last check.
 func (w *world) received(want ...string) {
 	w.Helper()
 	w.mu.Lock()
@@ -254,8 +254,7 @@ func (w *world) liveRecord(id likes.VideoID, count, total uint64) *kgo.Record {
 	return &kgo.Record{Topic: w.topics.Live, Partition: int32(likes.Partition([]byte(id), 3)), Key: []byte(id), Value: l.Append(nil)}
 }
 
-// final publishes a final count of the window that ends with the pane before
-// the current one.
+// final publishes a final count of the window that ends where the current pane begins.
 func (w *world) final(i int, id likes.VideoID, count, total uint64) {
 	w.Helper()
 	end := likes.PaneOf(time.Now().UnixMilli(), pane)

@@ -33,7 +33,7 @@ func (r *Replicas) Run(ctx context.Context) error {
 	}
 }
 
-// end ends all tunnels and requests, and prevents new ones.
+// end ends all tunnels and requests, and prevents new ones from starting.
 func (r *Replicas) end() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -67,7 +67,7 @@ func (r *Replicas) find(ctx context.Context, name string) string {
 func (r *Replicas) want() {
 	select {
 	case r.wanted <- struct{}{}:
-	default: // one is requested already
+	default: // a lookup has already been requested
 	}
 }
 
@@ -89,7 +89,7 @@ func (r *Replicas) lookUp(ctx context.Context) {
 	addresses := r.addresses(ctx)
 	hosts := make(map[string]bool, len(addresses))
 	for _, addr := range addresses {
-		host, _, _ := net.SplitHostPort(addr) // made by net.JoinHostPort
+		host, _, _ := net.SplitHostPort(addr) // cannot fail: net.JoinHostPort made the address
 		hosts[host] = true
 	}
 	r.mu.Lock()
@@ -131,8 +131,9 @@ func (r *Replicas) lookUp(ctx context.Context) {
 	r.mu.Unlock()
 }
 
-// addresses returns the current addresses of all peers. While DNS does not answer, it returns the last
-// known ones: otherwise the connections of a peer would be bounded like those of a single client.
+// addresses returns the current addresses of all peers. While DNS does not answer,
+// it returns the last known addresses. Otherwise the gateway would not recognize its
+// peers, and would allow each of them only as many connections as a single client.
 func (r *Replicas) addresses(ctx context.Context) []string {
 	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()

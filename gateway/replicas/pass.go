@@ -44,7 +44,7 @@ func (r *Replicas) pass(w http.ResponseWriter, req *http.Request, addr string) e
 }
 
 // tunnel connects a client's WebSocket with another replica, which answers the handshake. It copies
-// both directions until one side closes its connection or does not read for writeTimeout.
+// data in both directions until one side closes its connection or does not read for writeTimeout.
 func (r *Replicas) tunnel(w http.ResponseWriter, out *http.Request, addr string) error {
 	if !r.begin() {
 		return context.Canceled
@@ -80,8 +80,8 @@ func (r *Replicas) tunnel(w http.ResponseWriter, out *http.Request, addr string)
 	return nil
 }
 
-// begin counts a new tunnel. It returns false if the gateway is stopping, and then the tunnel must
-// not start.
+// begin registers a new tunnel, so that Run waits for it. It returns false if the gateway is
+// stopping, and then the tunnel must not start.
 func (r *Replicas) begin() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -92,7 +92,7 @@ func (r *Replicas) begin() bool {
 	return true
 }
 
-// move copies one direction of a tunnel until it ends.
+// move copies data in one direction of a tunnel, until a read or a write fails.
 func move(to net.Conn, from io.Reader) {
 	buffer := make([]byte, tunnelBuffer)
 	for {

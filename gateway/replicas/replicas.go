@@ -24,7 +24,7 @@ const (
 	findTimeout     = 3 * time.Second        // for a request to find its replica
 	dialTimeout     = 2 * time.Second
 	writeTimeout    = 10 * time.Second // for a write to the client or the replica
-	idleTimeout     = time.Minute      // between replicas; shorter than the HTTP server's idle timeout
+	idleTimeout     = time.Minute      // for connections to peers; below the HTTP server's idle timeout
 	idlePerPeer     = 64               // idle connections to keep per replica
 	tunnelBuffer    = 4 << 10          // bytes for each direction of a WebSocket
 	responseTimeout = 2 * time.Minute  // until a response begins; a poll can wait for 85 s
@@ -62,10 +62,10 @@ type Replicas struct {
 	total    atomic.Uint64  // forwarded requests since the start
 	running  sync.WaitGroup // tunnels
 
-	mu    sync.Mutex        // guards what follows
+	mu    sync.Mutex        // guards the fields below
 	known map[string]string // addresses of replicas, by name
 	hosts map[string]bool   // hosts of the peers at the last lookup
-	next  chan struct{}     // closed at the end of the next lookup that has yet to begin
+	next  chan struct{}     // closed when the next lookup, which has not begun yet, ends
 }
 
 // New returns a Replicas with a new name. It finds the other gateways only while Run runs.
@@ -104,8 +104,8 @@ func New(cfg Config) (*Replicas, error) {
 	return r, nil
 }
 
-// Name returns the name of this gateway, with which its session ids must begin: eight letters,
-// digits, dashes or underscores, random at each start.
+// Name returns the name of this gateway. The gateway's session ids must begin with it. The name
+// consists of eight letters, digits, dashes or underscores, and is chosen at random at each start.
 func (r *Replicas) Name() string { return r.name }
 
 // Forwards returns the number of requests that are being forwarded now, and the total since the
@@ -120,7 +120,7 @@ func (r *Replicas) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
 }
 
 // Forward forwards a request for the session sid to the replica that has it. It reports whether the
-// request was answered. If not, no replica that can be reached has the session.
+// request was answered. A result of false means that no other reachable replica has the session.
 func (r *Replicas) Forward(w http.ResponseWriter, req *http.Request, sid string) bool {
 	if len(sid) <= nameLength || strings.HasPrefix(sid, r.name) || req.Header.Get(passedOn) != "" {
 		return false
@@ -147,16 +147,16 @@ func (r *Replicas) Forward(w http.ResponseWriter, req *http.Request, sid string)
 	return err == nil
 }
 
-// IsPeer reports whether host is that of a peer. The connections of peers carry the requests of many
-// clients.
+// IsPeer reports whether the given host belongs to a peer. The connections of a peer carry
+// the requests of many clients, so the limit for a single client should not apply to them.
 func (r *Replicas) IsPeer(host string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.hosts[host]
 }
 
-// Notice requests a lookup if a request was forwarded by a host that is not a known peer: a new
-// gateway may have started.
+// Notice triggers a lookup if req was forwarded by a host that is not a known
+// peer. That host may be a gateway that has just started.
 func (r *Replicas) Notice(req *http.Request) {
 	if req.Header.Get(passedOn) == "" || len(r.cfg.Peers) == 0 {
 		return

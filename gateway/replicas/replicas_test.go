@@ -14,7 +14,7 @@ import (
 func TestFound(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.name("gateways", "b", "other")
-		w.serve("other", http.NotFound) // no gateway
+		w.serve("other", http.NotFound) // a server that is not a gateway
 		a := w.start("a", replicas.Config{Peers: []string{"nowhere:80", "gateways:80"}})
 		a.hasNot("unknown name", "abcdefgh-session")
 		b := w.start("b", replicas.Config{})
@@ -80,7 +80,7 @@ func TestPeersOutliveDNS(t *testing.T) {
 		a := w.start("a", replicas.Config{Peers: []string{"gateways:80"}})
 		a.has(b)
 		w.name("gateways")
-		a.hasNot("unknown name", "abcdefgh-session") // after a lookup
+		a.hasNot("unknown name", "abcdefgh-session") // causes a lookup
 		if !a.IsPeer("b") {
 			t.Error("b is not a peer any more, want it to be one while DNS does not answer")
 		}
@@ -92,7 +92,7 @@ func TestPeersOutliveDNS(t *testing.T) {
 	})
 }
 
-// Above MaxForwards, requests get a 503.
+// While MaxForwards requests are being forwarded, further requests get a 503.
 func TestMaxForwards(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.name("b", "b")

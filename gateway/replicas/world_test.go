@@ -20,9 +20,9 @@ import (
 type world struct {
 	*testing.T
 
-	mu        sync.Mutex // guards the rest
+	mu        sync.Mutex // guards the fields below
 	listeners map[string]*sockettest.Network
-	hosts     map[string][]string // by name, as DNS knows them
+	hosts     map[string][]string // the hosts that DNS returns for each name
 }
 
 func inWorld(t *testing.T, f func(w *world)) {
@@ -80,8 +80,8 @@ type gateway struct {
 	*replicas.Replicas
 	w    *world
 	stop func()
-	mute bool          // it refuses requests for its name
-	hold chan struct{} // if not nil, answers wait until it is closed
+	mute bool          // whether the gateway refuses requests for its name
+	hold chan struct{} // if not nil, answers wait until this channel is closed
 	held chan struct{} // receives a value for each answer that waits
 }
 
@@ -129,7 +129,7 @@ func (g *gateway) serve(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// ask sends a gateway a request for a session. headers are pairs of name and value.
+// ask sends a gateway a request for a session. The arguments headers are pairs of name and value.
 func (g *gateway) ask(ctx context.Context, sid string, headers ...string) (code int, body string) {
 	r := httptest.NewRequestWithContext(ctx, http.MethodPost, "http://public.example/socket.io/?sid="+sid, strings.NewReader("hello"))
 	for i := 0; i < len(headers); i += 2 {

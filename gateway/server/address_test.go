@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// A client counts under one address, however the proxy writes it and whatever the port.
+// A client is identified by one address. The port, and the notation that the proxy uses, make no difference.
 func TestClientAddress(t *testing.T) {
 	c := Config{AddressHeader: "X-Forwarded-For"}
 	for _, tc := range []struct{ header, want string }{

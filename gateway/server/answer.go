@@ -43,11 +43,12 @@ func writeProblem(w http.ResponseWriter, r *http.Request, err error) {
 	writeBody(w, r, p.status, body)
 }
 
-// writeCounts answers with counts as JSON, or with 304 if the client already has them. The JSON of the argument value
-// must end with the members of the argument fresh: as_of and stale. While counts are fresh, the entity tag does not
-// cover as_of, which keeps moving although the counts are the same. So the tag is the same on every replica.
+// writeCounts answers with counts as JSON, or with 304 if the client already has them. The
+// JSON of the argument value must end with the members of the argument fresh: as_of and
+// stale. While counts are fresh, as_of keeps moving even if the counts do not change, so the
+// entity tag leaves as_of out. Equal counts therefore have the same tag on every replica.
 func writeCounts(w http.ResponseWriter, r *http.Request, value any, fresh freshness) error {
-	body := encode(value) // encode only once: encoding takes a large part of a request's time
+	body := encode(value) // encode the value only once: encoding takes a large part of a request's time
 	counts := len(body) - len(encode(fresh)) + len("{")
 	writeTagged(w, r, body, append(body[:counts:counts], encode(fresh.lasting())[len("{"):]...))
 	return nil

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// Responses with status 429 and 503 state when to try again.
+// A response with status 429 or 503 has a Retry-After header.
 func TestTemporaryProblemsHaveRetryAfter(t *testing.T) {
 	for status, want := range map[int]string{
 		http.StatusTooManyRequests: "1", http.StatusServiceUnavailable: "1", http.StatusBadRequest: "", http.StatusNotFound: "",

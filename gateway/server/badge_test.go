@@ -8,7 +8,8 @@ import (
 	"time"
 )
 
-// A badge shows the total, and may be cached for seconds. It never contains the id, which may be markup.
+// A badge shows the total, and may be cached for ten seconds. It never contains
+// the video id, because an id could contain markup.
 func TestBadge(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()
@@ -50,7 +51,7 @@ func TestBadge(t *testing.T) {
 	})
 }
 
-// While counts are stale, the badge looks different, and its text states how old the total is.
+// While counts are stale, the badge is gray with a hollow heart, and its text states how old the total is.
 func TestStaleBadge(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()

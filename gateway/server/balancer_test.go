@@ -12,8 +12,8 @@ import (
 	"distributed-counter/gateway/socketio/sockettest"
 )
 
-// balancer is a plain TCP balancer on loopback. It gives each new connection to the next backend. It does
-// not interpret the bytes, and it closes a connection to a backend that is down.
+// balancer is a plain TCP balancer on loopback. It gives each new connection to the next backend. It
+// does not interpret the bytes. If the chosen backend is down, it closes the client's connection.
 type balancer struct {
 	net.Listener
 	backends []string
@@ -51,7 +51,7 @@ func (b *balancer) join(near net.Conn) {
 	b.open.Go(func() {
 		defer near.Close()
 		defer far.Close()
-		_, _ = io.Copy(far, near) // either side may end it
+		_, _ = io.Copy(far, near) // either side may close the connection
 	})
 	_, _ = io.Copy(near, far)
 }
@@ -124,7 +124,8 @@ func TestBalancedPolling(t *testing.T) {
 	}
 }
 
-// A polling session can be upgraded by a WebSocket that the balancer gives to the other replica.
+// A polling session can be upgraded by a WebSocket that the balancer gives to a
+// replica that does not have the session.
 func TestBalancedUpgrade(t *testing.T) {
 	f := newFleet(t, 2)
 	first := liveEvent(f.running("cat", 1, 1))
@@ -149,7 +150,8 @@ func TestBalancedUpgrade(t *testing.T) {
 	c.Close()
 }
 
-// Unknown sids are refused. So are those of a replica that has stopped: their clients open a new session.
+// Unknown session ids are refused, including the ids of a replica that has
+// stopped. A client of that replica can then open a new session.
 func TestBalancedUnknownSessions(t *testing.T) {
 	f := newFleet(t, 2)
 	first := liveEvent(f.running("cat", 1, 1))
@@ -165,7 +167,7 @@ func TestBalancedUnknownSessions(t *testing.T) {
 			unknown(sid[:min(9, len(sid))], &poller{f: f, sid: sid})
 		}
 	}
-	for range 4 { // a WebSocket for a session that is not there: the tunnel ends with the refusal
+	for range 4 { // a WebSocket for an unknown session is refused, and the refusal ends the tunnel
 		conn, err := net.Dial("tcp", f.host)
 		if err != nil {
 			t.Fatal(err)

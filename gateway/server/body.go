@@ -8,23 +8,23 @@ import (
 )
 
 // A client must send at least bodyPiece bytes of a request body in each bodyTimeout. Without this rule, a client
-// that sends a byte a second could keep its connection forever: if the handler has not read the body, net/http
-// reads it, and sends the response only then.
+// that sends a byte a second could keep its connection forever. Even a handler that ignores the
+// body would not prevent that, because net/http reads the body before it sends the response.
 const (
 	bodyTimeout = 10 * time.Second
 	bodyPiece   = 64 << 10
 )
 
 // body is a request body with a deadline for each piece. When the body has been read to its end,
-// the read deadline of the connection is removed, because the response to a poll may take long.
+// the read deadline of the connection is removed, because the response to a poll may take a long time.
 type body struct {
 	io.ReadCloser
 	control *http.ResponseController
 	left    int // bytes until the next deadline
 }
 
-// limitBody sets deadlines for the body of a request. A body that the handler does not read has a
-// single deadline.
+// limitBody sets deadlines for the body of a request. If the handler does not read
+// the body, one deadline applies to the whole body.
 func limitBody(w http.ResponseWriter, r *http.Request) {
 	if r.ContentLength == 0 {
 		return

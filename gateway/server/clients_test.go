@@ -17,8 +17,9 @@ import (
 
 var withClients = flag.Bool("clients", false, "install other people's Socket.IO clients and run them")
 
-// The JavaScript and Python clients of the original system, and the newest versions of both, work in three setups:
-// one gateway, two gateways behind a balancer, and the same two with polling only. Each client gets the counts
+// The Socket.IO clients for JavaScript and Python work with the gateway, both in their newest versions
+// and in the versions that this project's predecessor used. They are tested in three setups: one gateway,
+// two gateways behind a balancer, and those two gateways with polling only. Each client gets the counts
 // that were published before it connected, and then the changes in order.
 func TestClientsOfTheOriginal(t *testing.T) {
 	if !*withClients {
@@ -117,7 +118,7 @@ func checkReport(t *testing.T, report string, want map[string]string) {
 	}
 }
 
-// keepLiking publishes running counts of a video until it is stopped.
+// keepLiking publishes running counts of a video until the returned function is called.
 func (w *world) keepLiking(id likes.VideoID) (stop func()) {
 	quit, done := make(chan struct{}), make(chan struct{})
 	w.running(id, 1, 1)

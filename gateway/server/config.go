@@ -16,8 +16,8 @@ import (
 	"distributed-counter/likes"
 )
 
-// Config configures a gateway. Listener, Brokers and Pane are required. The defaults of the others
-// are given with each field.
+// Config configures a gateway. Listener, Brokers and Pane are required. The other
+// fields are optional; their comments give the defaults.
 type Config struct {
 	Listener net.Listener // closed by Run
 	// Brokers are the Kafka brokers to connect to first, host:port each.
@@ -27,36 +27,37 @@ type Config struct {
 	// offsets of both groups show whether the counts are fresh. If Group is empty, counts are not marked as stale
 	// when processors fall behind.
 	Group string
-	// Pane is the length of the shortest window. It must be that of the processors.
+	// Pane is the length of the shortest window. It must equal the pane length of the processors.
 	Pane time.Duration
 
 	// EventNames holds the names of the events for final counts, indexed like likes.Windows. The
 	// default names are live_aggregations_1, _5 and _10.
 	EventNames [len(likes.Windows)]string
-	// Origins lists the origins whose pages may use the gateway from a browser, besides the page
-	// that it serves itself; "*" stands for all. Clients other than browsers send no Origin header and are always
+	// Origins lists the origins whose pages may use the gateway from a browser; "*" stands for all origins. The
+	// gateway's own page is always allowed. Clients other than browsers send no Origin header and are always
 	// served.
 	Origins []string
 	// Page holds the files served at /, index.html among them. Files below assets/ must have names
 	// that change with their content. Without a page, a short text is served. Run reads the files
 	// once.
 	Page fs.FS
-	// APIURL is the URL to which the page sends likes. If it begins with a colon, the host is that
-	// of the page. The default is ":3000/dev".
+	// APIURL is the URL to which the page sends likes. If the URL begins with a colon,
+	// the page puts its own host in front. The default is ":3000/dev".
 	APIURL string
 	// Generator gives the page a like generator, at /generate.
 	Generator bool
 
-	MaxRooms int // videos that a client can register for, by default 200
+	MaxRooms int // how many videos a client can register for; the default is 200
 	// MaxClients bounds the number of clients that are connected at once; the default is 20,000.
 	// Connections that are not WebSockets have a bound of their own, which is twice as high.
 	MaxClients int
-	// MaxPerAddress bounds the clients with the same address, or in the same IPv6 network of 64 bits.
-	// For connections that are not WebSockets, the bound is twice MaxPerAddress. 0 sets no bound.
+	// MaxPerAddress bounds the number of clients that share an IPv4 address or an IPv6 /64 network.
+	// For connections that are not WebSockets, the bound is twice MaxPerAddress. If
+	// MaxPerAddress is 0, neither bound applies.
 	MaxPerAddress int
-	MaxPayload    int // bytes in one message of a client, by default 1,000,000
-	HistoryBytes  int // for past final counts, in memory or in Store; 0: there is no history
-	// Store keeps the counts that are not changing at the moment; nil: they stay in memory.
+	MaxPayload    int // the most bytes in one message from a client; the default is 1,000,000
+	HistoryBytes  int // the space for past final counts, in memory or in Store; 0 turns the history off
+	// Store keeps the counts that are not changing at the moment. If Store is nil, all counts stay in memory.
 	Store feed.Store
 	// AddressHeader names a header, such as X-Forwarded-For, whose last entry is the client's address as
 	// sent by a proxy in front of the gateway. The proxy must always set this header. If AddressHeader is
@@ -64,7 +65,7 @@ type Config struct {
 	AddressHeader string
 
 	// Peers lists the addresses of the gateways behind the same balancer, host:port each. It may
-	// contain this one. If a host name has several addresses, there is a gateway at each of them.
+	// contain this gateway. If a host name has several addresses, there is a gateway at each of them.
 	// Gateways forward the requests of polling clients to each other.
 	Peers []string
 

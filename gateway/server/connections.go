@@ -10,12 +10,14 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// connectionsPerClient is the factor by which MaxClients and MaxPerAddress are multiplied to get the
-// bounds for connections that are not WebSockets. A polling client uses two, for a GET and a POST.
+// connectionsPerClient is the factor by which MaxClients and MaxPerAddress are multiplied to
+// get the bounds for connections that are not WebSockets. A polling client uses two
+// connections, one for a GET and one for a POST.
 const connectionsPerClient = 2
 
-// connections bounds the number of accepted connections, in total and per address. A connection counts
-// until it becomes a WebSocket; the Socket.IO server bounds WebSockets. When a bound is reached, the
+// connections bounds the number of accepted connections, in total and per address.
+// Once a connection becomes a WebSocket, it no longer counts toward these bounds; the
+// Socket.IO server has its own bounds for WebSockets. When a bound is reached, the
 // connection that has been idle for the longest time is closed. If none is idle, the new connection is
 // closed.
 type connections struct {
@@ -26,17 +28,17 @@ type connections struct {
 	refused    *prometheus.CounterVec
 	evicted    prometheus.Counter
 
-	mu    sync.Mutex // guards what follows, and the fields of every host and connection
+	mu    sync.Mutex // guards the fields below, and the fields of every host and connection
 	open  map[net.Conn]*connection
 	hosts map[string]*host
-	idle  list.List // *connection between two requests, the longest idle first
+	idle  list.List // each *connection that waits for its next request, the longest idle first
 }
 
 // host is an address with open connections.
 type host struct {
 	address string
 	open    int
-	idle    list.List // *connection, like connections.idle
+	idle    list.List // like connections.idle, but only for this address
 }
 
 // connection is an open connection.
@@ -44,7 +46,8 @@ type connection struct {
 	conn   net.Conn
 	host   *host // nil if the bound per address does not apply to the connection
 	served bool  // the headers of a request have arrived
-	// The elements in the lists of idle connections, nil while this one is not idle.
+	// place and placeOfHost are this connection's elements in connections.idle and
+	// host.idle. Both are nil while the connection is not idle.
 	place, placeOfHost *list.Element
 }
 
@@ -76,8 +79,8 @@ func newConnections(cfg Config, isPeer func(host string) bool) *connections {
 	return c
 }
 
-// accept handles a new connection. If there are too many, it closes the connection before anything is
-// read from it. It is called by the http.Server.
+// accept handles a new connection. If a bound is reached and no idle connection can be evicted,
+// accept closes the new connection before anything is read from it. The http.Server calls accept.
 func (c *connections) accept(ctx context.Context, conn net.Conn) context.Context {
 	remote := conn.RemoteAddr().String()
 	address, bounded := clientOf(remote), c.perAddress > 0
@@ -103,7 +106,8 @@ func (c *connections) accept(ctx context.Context, conn net.Conn) context.Context
 	return context.WithValue(ctx, connectionKey{}, k)
 }
 
-// refuse closes a connection that has not been counted. The http.Server notices that at its first read.
+// refuse closes a new connection that has not been added to c.open. The
+// http.Server notices the closed connection at its first read.
 // The caller holds mu.
 func (c *connections) refuse(conn net.Conn, bound string) {
 	c.refused.WithLabelValues(bound).Inc()
@@ -111,8 +115,8 @@ func (c *connections) refuse(conn net.Conn, bound string) {
 }
 
 // evict closes the connection that has been idle for the longest time, and reports whether there was one.
-// HTTP allows that at any time: a browser that sends a request at this moment repeats it on another
-// connection. The caller holds mu.
+// HTTP allows a server to close an idle connection at any time. If a browser is just
+// sending a request, it repeats the request on another connection. The caller holds mu.
 func (c *connections) evict(idle *list.List) bool {
 	oldest := idle.Front()
 	if oldest == nil {

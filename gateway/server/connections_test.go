@@ -11,8 +11,8 @@ import (
 	"distributed-counter/gateway/server"
 )
 
-// begin connects and sends a text, the beginning of a request. The returned channel is closed
-// when the gateway has ended the connection.
+// begin connects to the gateway and sends the given text as the beginning of a request. The
+// returned channel is closed when the gateway has ended the connection.
 func (r *replica) begin(text string) (conn net.Conn, ended chan struct{}) {
 	r.w.Helper()
 	conn, err := r.net.DialContext(context.Background(), "tcp", "gateway:80")
@@ -40,7 +40,7 @@ func countEnded(ended []chan struct{}) (n int) {
 	return n
 }
 
-// Connections on which the headers of a request do not arrive are closed and counted.
+// If the headers of a request do not arrive in time, the gateway closes the connection and counts it in a metric.
 func TestConnectionsWithoutRequest(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()
@@ -76,7 +76,8 @@ func TestConnectionsWithoutRequest(t *testing.T) {
 	})
 }
 
-// Above a bound, new connections are closed at once and counted. Existing ones are not affected.
+// Once a bound is reached, the gateway closes new connections at once and counts
+// them in a metric. Existing connections are not affected.
 func TestTooManyConnections(t *testing.T) {
 	const some = 20
 	cases := []struct {
@@ -113,7 +114,7 @@ func TestTooManyConnections(t *testing.T) {
 					t.Errorf("counted %v refused connections, want %d", got, refused)
 				}
 				h.unaffected("more connections than are allowed")
-				time.Sleep(10 * time.Second) // those that were let in have been dropped, too
+				time.Sleep(10 * time.Second) // long enough for the accepted connections to time out
 				if got := g.metric("likes_gateway_connections_unserved_total", ""); int(got) != tc.most {
 					t.Errorf("counted %v connections without the headers of a request, want %d", got, tc.most)
 				}

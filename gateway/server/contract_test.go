@@ -15,8 +15,8 @@ import (
 	"distributed-counter/gateway/socketio/sockettest"
 )
 
-// A quotation above a test describes a defect of the original system. The test checks that the gateway does
-// not repeat the defect.
+// A quotation above a test describes a defect of the original system, which this project
+// replaces. The test checks that the gateway does not repeat the defect.
 
 // "nothing for a client that comes late"
 func TestLateClientGetsTheCountsAtOnce(t *testing.T) {
@@ -34,7 +34,8 @@ func TestLateClientGetsTheCountsAtOnce(t *testing.T) {
 	})
 }
 
-// If a client registers before the gateway has read any counts, it gets them later.
+// If a client registers before the gateway has read any counts, the client gets
+// its counts once the gateway has read them.
 func TestEarlyClientGetsTheCountsOnceTheyAreRead(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()
@@ -231,7 +232,7 @@ func TestConsumeAndUnknownEvents(t *testing.T) {
 	})
 }
 
-// The names of the events for final counts are settings. Two of them may be the same.
+// The names of the events for final counts are settings. Two window lengths may share one name.
 func TestEventNames(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()

@@ -18,8 +18,9 @@ func newCORS(origins []string) cors {
 	return c
 }
 
-// allow sets the headers with which the page may read the response, including errors. If all origins
-// are allowed, it sends the request's origin instead of "*", because browsers refuse "*" for requests
+// allow sets the headers that let the requesting page read the response, even if
+// the response is an error. If all origins are allowed, the method sends the
+// request's origin instead of "*", because browsers refuse "*" for requests
 // with credentials. The gateway uses no credentials, but a balancer may set a cookie.
 func (c cors) allow(h http.Header, r *http.Request) {
 	h.Add("Vary", "Origin") // a cache must not reuse the response for a different origin

@@ -27,12 +27,12 @@ type manyAnswer struct {
 type videoCounts struct {
 	ID    likes.VideoID `json:"id"`
 	Total int64         `json:"total"`
-	// Windows holds the counts of each window size, by the name in likes.Windows.
+	// Windows holds the counts of each window size, keyed by the window's name in likes.Windows.
 	Windows map[string]windowCounts `json:"windows"`
 }
 
-// windowCounts holds the counts of one window size: of the current window, and of the last
-// closed one that had likes.
+// windowCounts holds two counts for one window size: the running count of the
+// current window, and the final count of the last closed window that had likes.
 type windowCounts struct {
 	Running bounded `json:"running"`
 	Final   *closed `json:"final"` // null: no such window is known
@@ -141,8 +141,8 @@ func pathID(segment string) (likes.VideoID, error) {
 	return id, nil
 }
 
-// queryIDs returns the ids in the parameter "ids" of a query, which are separated by commas.
-// It fails if there are none or too many. It splits the list before decoding it, so that an
+// queryIDs returns the ids in a query's parameter "ids", a comma-separated list. It fails
+// if the list is empty or too long. It splits the list before decoding it, so that an
 // id may contain an encoded comma.
 func queryIDs(query string, most int) ([]likes.VideoID, error) {
 	form := fmt.Sprintf("ids: expected 1 to %d video ids, percent-encoded, with commas between them", most)

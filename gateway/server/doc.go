@@ -8,22 +8,22 @@
 //	GET /videos/{id}/likes/history    the final counts of one video in past windows
 //	GET /videos/{id}/badge.svg        the total of one video as a picture
 //	GET /videos/trending?window=1min  the videos with the most likes
-//	GET /videos/trending/stream       the same and its changes as server-sent events
-//	GET /docs                         the reference of all requests, events and topics; in the forms of
+//	GET /videos/trending/stream       that ranking and its changes as server-sent events
+//	GET /docs                         the reference of all requests, events and topics; also available as
 //	                                  OpenAPI and AsyncAPI: /docs/openapi.json and /docs/events.json
 //	GET /config.json                  settings for the page
 //	GET /replica                      the name of this gateway, for other gateways
-//	GET /                             the page; /v/{id} is that of one video, /generate the like generator
+//	GET /                             the page; /v/{id} shows one video, and /generate generates likes
 //
 // Callers need not care how the feed of counts, the Socket.IO server and HTTP work
 // together, nor how clients are limited.
 //
-// A client sends register_room with the list of all videos that it watches, and again
-// after each change of the list. It receives the current counts of each video at once,
-// before the acknowledgement if it requested one, and then every change. The event
-// live_counts has the running counts and the total. Final counts have one event per window
-// length, whose name is a setting: by default live_aggregations_1, _5 and _10. All counts
-// are absolute. A slow client gets only the newest running counts of each video, and the
+// A client sends register_room with the list of all videos that it watches, and sends the event again
+// whenever the list changes. The client receives the current counts of each video at once, and then every
+// change. If it requested an acknowledgement, the current counts arrive before the acknowledgement. The event
+// live_counts has the running counts and the total. Final counts have one event per window length. The
+// names of these events are settings, by default live_aggregations_1, _5 and _10. All counts are absolute
+// values, not increments. A slow client gets only the newest running counts of each video, and the
 // final count of each window of the last ten panes. A client that does not read is dropped,
 // and does not delay the others.
 //
@@ -33,36 +33,37 @@
 //
 // # Fresh and stale
 //
-// Counts are fresh while Kafka answers, the processors keep up, and the gateway has read
-// what they have published. If one of these fails, counts are stale within five seconds.
+// Counts are fresh while Kafka answers, the processors keep up, and the gateway has read what the processors
+// have published. If one of these conditions no longer holds, counts are marked as stale within five seconds.
 //
-// Responses with counts end with two members:
+// A response that contains counts ends with these two JSON members:
 //
 //	"as_of":"2026-11-27T12:47:02.123Z","stale":false
 //
-// as_of is the instant up to which the counts are complete: they include every like before
-// it. It is null if there is no such instant yet. While counts are fresh, as_of is a few
+// as_of is the instant up to which the counts are complete: they include every like before that
+// instant. The value is null if there is no such instant yet. While counts are fresh, as_of is a few
 // seconds ago and keeps moving. While counts are stale, as_of stands still, or is far behind
-// because processors are working through a backlog. A stale response has the windows that
-// were open at as_of, not those that are open now. Otherwise a running count would fall to
-// 0 at the end of its window, although there may be likes in the next one. The entity tag
-// does not cover as_of while counts are fresh: a 304 means that the counts have not changed.
+// because processors are working through a backlog. A stale response has the windows that were open
+// at as_of, not the windows that are open now. Otherwise the response would show 0 likes for a new
+// window whose likes the gateway has not seen yet. While counts are fresh, the entity tag does not
+// depend on as_of. So a 304 means that the counts have not changed, although as_of may have advanced.
 //
 // The headers Counts-As-Of and Counts-Stale carry both values, too. For CSV and badges, only the
 // headers carry them. A 304 has the headers as well, so that a cache updates its stored copy of them.
 //
-// The event feed_state has the same members. It is sent to each client that connects, and to all clients after
-// each change of the member "stale" or "reason":
+// The event feed_state also has the members as_of and stale. It is sent to each client that
+// connects, and to all clients after each change of the member "stale" or "reason":
 //
 //	{"stale":false,"as_of":"2026-11-27T12:47:02.123Z"}
 //	{"stale":true,"as_of":"2026-11-27T12:47:02.123Z","reason":"kafka"}
 //
-// The reason is there only if stale is true:
+// The member "reason" is present only if the counts are stale. It has one of these values:
 //
 //	kafka       Kafka does not answer
-//	processors  likes wait to be counted, or no processor runs
+//	processors  likes are waiting to be counted, or no processor is running
 //	gateway     this gateway has not read all counts yet, for example after its start
 //
-// The acknowledgement of the event get_feed_state has the same payload. A client can send this event every few
-// seconds to detect a dead connection. Socket.IO itself needs more than a minute for that.
+// The acknowledgement of the event get_feed_state has the same payload as
+// feed_state. A client can send get_feed_state every few seconds to detect a dead
+// connection. Socket.IO itself needs more than a minute to detect one.
 package server

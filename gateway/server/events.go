@@ -45,7 +45,7 @@ func (r *rooms) running(l likes.RunningCounts) socketio.Message {
 func (r *rooms) final(window int, f likes.Final) socketio.Message {
 	// The key contains the window size, because the settings may give two sizes the same event name.
 	key := likes.Windows[window].Name + " " + string(f.Video)
-	if r.feed.Recent(f) { // a count of another window must not replace this one in a queue
+	if r.feed.Recent(f) { // in a client's queue, the count of a later window must not replace this count
 		key = strconv.FormatInt(f.Start.UnixMilli(), 36) + " " + key
 	}
 	return r.message(key, r.cfg.EventNames[window],

@@ -15,7 +15,7 @@ import (
 	"distributed-counter/internal/reference/conform"
 )
 
-// Every event that clients get has the form that /docs/events.json describes, and every described event
+// Every event that a client receives has the form that /docs/events.json describes, and every described event
 // is sent.
 func TestEventsMatchTheReference(t *testing.T) {
 	document, err := conform.New(reference.Events())

@@ -25,14 +25,14 @@ import (
 // fleet is a number of gateways behind a balancer, on real connections.
 type fleet struct {
 	*world
-	host    string // the balancer's
+	host    string // the balancer's address
 	peers   []string
 	stop    []func()
 	metrics []*prometheus.Registry
-	http    *http.Client // each request on a connection of its own
+	http    *http.Client // opens a new connection for each request
 }
 
-// newFleet starts gateways. The functions in the argument change may modify their Configs.
+// newFleet starts gateways. It calls the optional functions to modify each gateway's Config.
 func newFleet(t *testing.T, replicas int, change ...func(*server.Config)) *fleet {
 	t.Helper()
 	f := &fleet{world: &world{T: t, topics: likes.DefaultTopics()}}
@@ -85,7 +85,7 @@ func (f *fleet) count(i int, name string) float64 {
 	return (&replica{w: f.world, metrics: f.metrics[i]}).metric(name, "")
 }
 
-// settles waits until a metric of one replica has the value want.
+// settles waits until a metric of one replica has the wanted value.
 func (f *fleet) settles(i int, name string, want float64) {
 	f.Helper()
 	for end := time.Now().Add(time.Minute); f.count(i, name) != want; time.Sleep(10 * time.Millisecond) {

@@ -26,7 +26,7 @@ func (i instant) String() string { return time.Time(i).UTC().Format("2006-01-02T
 // MarshalText implements encoding.TextMarshaler.
 func (i instant) MarshalText() ([]byte, error) { return []byte(i.String()), nil }
 
-// The headers that carry the members of a freshness, in the same form as in JSON.
+// These headers carry the members of a freshness. Their values have the same form as in JSON.
 const (
 	asOfHeader  = "Counts-As-Of" // left out if AsOf is not known
 	staleHeader = "Counts-Stale"
@@ -49,8 +49,8 @@ func freshnessOf(s feed.State) freshness {
 	return f
 }
 
-// lasting returns the part that the entity tag covers. While counts are fresh, AsOf keeps moving and
-// differs between replicas although the counts are the same, so it is left out.
+// lasting returns the part of f that the entity tag depends on. While counts are fresh, lasting leaves
+// AsOf out, because AsOf keeps moving and differs between replicas even if the counts do not change.
 func (f freshness) lasting() freshness {
 	if !f.Stale {
 		f.AsOf = nil
@@ -58,9 +58,9 @@ func (f freshness) lasting() freshness {
 	return f
 }
 
-// moment returns the instant that decides which windows count as current: the present
-// time or, while counts are stale, AsOf. With the present time, stale running counts
-// would fall to 0 when their window ends, although there may be likes in the next one.
+// moment returns the instant that decides which windows are current. Normally that is
+// the present time, but while counts are stale it is AsOf. Otherwise a stale response
+// would show 0 likes for a new window whose likes the gateway has not seen yet.
 func moment(s feed.State) time.Time {
 	if s.Stale && !s.AsOf.IsZero() {
 		return s.AsOf
@@ -75,8 +75,8 @@ type feedState struct {
 	Reason feed.Reason `json:"reason,omitempty"`
 }
 
-// stateChanged sends the state of the feed to all clients. The lock makes sure that a client which
-// connects at the same time receives the newest state last.
+// stateChanged sends the state of the feed to all clients. The lock keeps greet
+// from sending an older state after this one to a client that is just connecting.
 func (r *rooms) stateChanged() {
 	r.mu.Lock()
 	defer r.mu.Unlock()

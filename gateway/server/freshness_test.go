@@ -69,7 +69,7 @@ func TestFeedStateOnRequest(t *testing.T) {
 	})
 }
 
-// Responses in every form have the headers with which a client finds out how fresh the counts are.
+// The headers of a response show how fresh its counts are, whether the response is JSON, CSV or a badge.
 func TestFreshnessInHeaders(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()

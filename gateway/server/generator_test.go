@@ -9,7 +9,8 @@ import (
 	"distributed-counter/gateway/server"
 )
 
-// The like generator has an address, and the page links to it, only if it is switched on.
+// If Config.Generator is set, the gateway serves the like generator, and the page
+// links to it. Otherwise the generator's paths are answered with 404.
 func TestGeneratorIsOptional(t *testing.T) {
 	page := fstest.MapFS{"index.html": {Data: []byte("<p>list</p>")}, "generate.html": {Data: []byte("<p>generator</p>")}}
 	inWorld(t, func(w *world) {

@@ -12,7 +12,7 @@ import (
 	"distributed-counter/likes"
 )
 
-// defaultHistory is the length of the period, in windows, if the query has no "from".
+// defaultHistory is the number of windows that a response covers if the query has no parameter "from".
 const defaultHistory = 60
 
 // history is the response to GET /videos/{id}/likes/history.
@@ -71,8 +71,8 @@ func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, segment s
 	return writeCounts(w, r, answer, fresh)
 }
 
-// period returns the period in a query. If the query has no "to", the period ends now. If it has no
-// "from", the period begins defaultHistory windows before its end.
+// period returns the period that a query asks for. Without the parameter "to", the period ends
+// now. Without the parameter "from", the period begins defaultHistory windows before its end.
 func (g *gateway) period(r *http.Request, window int, now time.Time) (from, to time.Time, err error) {
 	length := time.Duration(likes.Windows[window].Panes) * g.cfg.Pane
 	to = now
@@ -98,7 +98,8 @@ func (g *gateway) period(r *http.Request, window int, now time.Time) (from, to t
 	return from, to, nil
 }
 
-// instantOf parses an instant in a query. Years are bounded so that times can be subtracted.
+// instantOf parses an instant in a query. It limits the year, so that the
+// difference between two instants fits into a time.Duration.
 func instantOf(text string) (time.Time, error) {
 	at, err := time.Parse(time.RFC3339, text)
 	if err != nil || at.Year() < 1970 || at.Year() > 2200 {
@@ -107,7 +108,8 @@ func instantOf(text string) (time.Time, error) {
 	return at, nil
 }
 
-// wantsCSV reports whether a request is for CSV: by the parameter format, or by its Accept header.
+// wantsCSV reports whether a request asks for CSV. The query parameter "format"
+// decides; without that parameter, the Accept header decides.
 func wantsCSV(r *http.Request) (bool, error) {
 	switch format := r.URL.Query().Get("format"); format {
 	case "csv":
@@ -130,7 +132,7 @@ func wantsCSV(r *http.Request) (bool, error) {
 	return false, nil
 }
 
-// csv returns counts with a header line. No value needs quotes.
+// csv encodes the counts as CSV, with a header line. No value needs quotes.
 func csv(counts []likes.Final) []byte {
 	text := []byte("start,end,count,late,total,unlikes\n")
 	for _, f := range counts {
@@ -141,7 +143,8 @@ func csv(counts []likes.Final) []byte {
 	return text
 }
 
-// windowOf returns the window size in a query, as an index of likes.Windows; by default the first.
+// windowOf returns the window size in a query, as an index into likes.Windows. The
+// default is 0, the shortest window.
 func windowOf(r *http.Request) (int, error) {
 	query := r.URL.Query()
 	if !query.Has("window") {

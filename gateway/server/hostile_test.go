@@ -103,7 +103,7 @@ func TestAcknowledgements(t *testing.T) {
 				}
 			}
 			got, err := c.ReadText()
-			if strings.HasPrefix(got, `42["feed_state",`) { // each client gets it
+			if strings.HasPrefix(got, `42["feed_state",`) { // every client gets this event when it connects
 				got, err = c.ReadText()
 			}
 			if err != nil || got != tc.want {
@@ -126,7 +126,7 @@ func (r *replica) healthy() *healthy {
 	return h
 }
 
-// unaffected publishes a change and checks that it arrives within the bound, in fake time.
+// unaffected publishes a change and checks that the client receives it within 200 ms of fake time.
 func (h *healthy) unaffected(what string) {
 	h.w.Helper()
 	const bound = 200 * time.Millisecond
@@ -142,8 +142,8 @@ func (h *healthy) unaffected(what string) {
 	h.events = nil
 }
 
-// flood is a client that sends lists of rooms without a pause, and counts the events that it receives, by
-// name. It never answers a ping.
+// flood is a client that sends lists of rooms without a pause, and never answers a
+// ping. It counts how many events of each name it receives.
 type flood struct {
 	*sockettest.Client
 	mu      sync.Mutex // guards answers
@@ -229,7 +229,7 @@ func TestTenThousandRooms(t *testing.T) {
 	})
 }
 
-// Clients that never read are dropped with a reason and delay no other client.
+// Clients that never read do not delay any other client. The gateway drops them, and a metric records the reason.
 func TestClientsThatNeverRead(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()
@@ -263,7 +263,7 @@ func TestClientsThatNeverRead(t *testing.T) {
 	})
 }
 
-// Above the bounds, new clients are refused and counted.
+// Once MaxClients or MaxPerAddress is reached, the gateway refuses new clients and counts them in a metric.
 func TestConnectStorm(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()
@@ -300,7 +300,7 @@ func TestConnectStorm(t *testing.T) {
 	})
 }
 
-// Clients that send too large or malformed packets are dropped with a reason, and counted.
+// A client that sends an oversized or malformed packet is dropped, and a metric records the reason.
 func TestBadFrames(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()

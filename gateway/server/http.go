@@ -9,7 +9,7 @@ import (
 	"distributed-counter/gateway/feed"
 )
 
-// answerTimeout is the time for writing a response to a slow client.
+// answerTimeout limits how long the gateway may take to write a response to a slow client.
 const answerTimeout = 10 * time.Second
 
 // ServeHTTP answers one request. It splits the path before decoding it, so that an id may contain an
@@ -26,7 +26,7 @@ func (g *gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	// The deadline also applies to what net/http writes after the handler has returned. The next
-	// request on the connection sets a new one.
+	// request on the connection sets a new deadline.
 	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(answerTimeout))
 	if r.ContentLength != 0 {
 		w.Header().Set("Connection", "close") // no resource uses the body, so net/http need not read it
@@ -96,8 +96,8 @@ func (g *gateway) serveNothing(_ http.ResponseWriter, r *http.Request) error {
 		"POST " + api + "/videos/{id}/likes and GET " + api + "/videos/metadata"}
 }
 
-// isClientFile reports whether this is a path at which the original server of Socket.IO, in JavaScript, serves
-// its client: /socket.io/socket.io.js, its variants and their source maps.
+// isClientFile reports whether the path names a file of the Socket.IO client: /socket.io/socket.io.js, one of its
+// variants, or a source map. The JavaScript server of Socket.IO serves these files, but the gateway does not.
 func isClientFile(path string) bool {
 	name, below := strings.CutPrefix(path, "/socket.io/socket.io.")
 	return below && (strings.HasSuffix(name, "js") || strings.HasSuffix(name, "js.map"))
@@ -109,7 +109,7 @@ func serveNoClient(http.ResponseWriter, *http.Request) error {
 		"version 4, or https://cdn.socket.io/4.8.1/socket.io.min.js"}
 }
 
-// checked returns a handler that refuses malformed queries, and passes all other requests to serve.
+// checked returns a handler that refuses malformed queries, and passes all other requests to the given handler.
 // Without this check, net/url would drop the malformed parts, and the gateway would answer a different request.
 func checked(serve func(http.ResponseWriter, *http.Request) error) func(http.ResponseWriter, *http.Request) error {
 	return func(w http.ResponseWriter, r *http.Request) error {

@@ -59,7 +59,7 @@ func TestLikesOfAVideo(t *testing.T) {
 			t.Errorf("5min final: got %+v, want null: there is none", f)
 		}
 
-		// Once the window has ended, the running count is that of the next one: 0.
+		// Once the window has ended, the response shows the next window, whose running count is 0.
 		time.Sleep(time.Until(live.Windows[0].End))
 		got = decode[likesAnswer](w, second(g.get("GET", "/videos/cat/likes")))
 		if run := got.Windows["1min"].Running; run.Count != 0 || !run.Start.Equal(live.Windows[0].End) || run.End.Sub(run.Start) != pane {
@@ -158,7 +158,7 @@ func TestTrending(t *testing.T) {
 			{"?limit=", 400, 0},
 			{"?window=2min", 400, 0},
 			{"?window=", 400, 0},
-			// Parts of a query that net/url would drop without an error.
+			// These queries have malformed parts, which net/url would drop without an error.
 			{"?limit=%zz", 400, 0},
 			{"?limit=1;window=5min", 400, 0},
 			{"?limit=3&%", 400, 0},
@@ -258,7 +258,7 @@ func TestCORS(t *testing.T) {
 	})
 }
 
-// If a resource is not on the gateway, the error states where it is.
+// If a resource is not on the gateway, the error states where to find the resource.
 func TestErrorsNameTheRightPlace(t *testing.T) {
 	inWorld(t, func(w *world) {
 		g := w.gateway(nil)

@@ -9,8 +9,7 @@ import (
 	"distributed-counter/gateway/server"
 )
 
-// A response for several videos has the same counts as a response for each of
-// them.
+// A response for several videos has the same counts as the separate responses for these videos.
 func TestLikesOfManyVideos(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()

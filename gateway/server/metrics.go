@@ -7,7 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// metrics holds the metrics of requests over HTTP. No label has a value that a client can
+// metrics holds the metrics of HTTP requests. No label has a value that a client can
 // choose.
 type metrics struct {
 	requests *prometheus.CounterVec
@@ -60,7 +60,7 @@ func newMetrics(r prometheus.Registerer, g *gateway) (*metrics, error) {
 
 func codeLabel(code int) string { return strconv.Itoa(code) }
 
-// sessions collects the counters of the Socket.IO server, and of replicas.
+// sessions collects the metrics of the Socket.IO server, and those of requests forwarded to other gateways.
 type sessions struct{ g *gateway }
 
 func desc(name, help string, labels ...string) *prometheus.Desc {

@@ -6,24 +6,25 @@ import (
 	"distributed-counter/gateway/socketio"
 )
 
-// The cost of a client's events is measured in time. Once a client has used up its credit, it has to wait for
-// as long as its events cost. Handling the events takes the gateway only about a hundredth of their cost.
+// The cost of a client's events is measured in time. Once a client has used up its credit, each further event
+// delays the client by the cost of that event. The gateway needs only about a hundredth of that time to handle
+// the event.
 const (
 	costOfRoom = int64(5 * time.Millisecond)
 	costOfByte = int64(2 * time.Microsecond)
 	credit     = 5 * time.Second
 )
 
-// pace slows down a client that causes much work. One that registers 200 rooms now and then is never
+// pace slows down a client that causes much work. A client that registers 200 rooms now and then is never
 // slowed down.
 //
 // There are two bounds. If the client sends too many bytes, the gateway stops reading from it for a while.
 // If it registers too many rooms, the gateway goes on reading, and only the newest list of rooms waits.
-// Reading on lets the gateway notice soon when the client leaves, because the close
-// packet comes only after all of the client's events.
+// The gateway has to go on reading to notice soon that the client has left, because the client's close packet
+// comes only after all of its events.
 type pace struct {
 	read, sent debt          // read: cost of the bytes from the client; sent: cost of the counts sent to it
-	waiting    *registration // nil: none
+	waiting    *registration // nil if no registration is waiting
 	timer      *time.Timer   // applies the waiting registration when it fires
 }
 
@@ -49,8 +50,8 @@ func (d *debt) add(nanoseconds int64) {
 // wait returns how long it takes until the debt no longer exceeds the constant credit.
 func (d *debt) wait() time.Duration { return time.Until(d.paid.Add(-credit)) }
 
-// take adds the cost of bytes from the client, and waits until the client may send more or the gateway
-// stops.
+// take charges the client for the bytes that it has sent. It then waits until the client may send more, or until
+// the gateway stops.
 func (p *pace) take(bytes int, stopping <-chan struct{}) {
 	p.read.add(costOfByte * int64(bytes))
 	wait := p.read.wait()
@@ -65,8 +66,9 @@ func (p *pace) take(bytes int, stopping <-chan struct{}) {
 	}
 }
 
-// request applies a registration at once, or as soon as the pace of the client allows it. If another one
-// already waits, the new one replaces it, and the old one is acknowledged as replaced.
+// request applies a registration at once, or as soon as the pace of the client allows it. If an older
+// registration is still waiting, the new registration takes its place, and the older one is acknowledged as
+// replaced.
 func (r *rooms) request(s *socketio.Socket, asked registration) {
 	p := s.Value.(*pace)
 	if old := p.waiting; old != nil {
@@ -97,7 +99,7 @@ func (r *rooms) apply(s *socketio.Socket, asked registration) {
 	reply(asked.event, map[string]any{"rooms": len(asked.list)})
 }
 
-// forget drops the registration that waits.
+// forget drops the waiting registration, if there is one.
 func (p *pace) forget() {
 	p.waiting = nil
 	if p.timer != nil {

@@ -45,8 +45,8 @@ func TestFloodThatLeaves(t *testing.T) {
 	}
 }
 
-// Of several waiting lists, the last one is applied, even if it is empty. All are
-// acknowledged.
+// If a client sends several lists of rooms while it is slowed down, only the last list is applied, even if that
+// list is empty. Every list is acknowledged.
 func TestLastListHolds(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()
@@ -54,7 +54,7 @@ func TestLastListHolds(t *testing.T) {
 		defer g.stop()
 		v := g.connect()
 		defer v.leave()
-		many := make([]string, 2000) // after these, the next list has to wait for five seconds
+		many := make([]string, 2000) // after this list, the next one has to wait for five seconds
 		for i := range many {
 			many[i] = fmt.Sprint(i)
 		}
@@ -68,7 +68,7 @@ func TestLastListHolds(t *testing.T) {
 		}
 		time.Sleep(5 * time.Second)
 		if got := g.metric("likes_gateway_rooms", ""); got != 1 {
-			t.Errorf("%v rooms after six seconds, want that of the last list", got)
+			t.Errorf("%v rooms after six seconds, want the one room of the last list", got)
 		}
 		v.expect()
 		v.expect(liveEvent(w.running("cat", 1, 1)))

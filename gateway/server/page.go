@@ -14,7 +14,7 @@ import (
 	"distributed-counter/likes"
 )
 
-// maxPage bounds the size of all files of the page. They are kept in memory.
+// maxPage bounds the total size of the page's files, which are kept in memory.
 const maxPage = 32 << 20
 
 // page serves files that do not change while the process runs.
@@ -136,8 +136,8 @@ func (g *gateway) serveConfig(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// apiURL returns the URL to which likes are sent. If the configured one begins with a colon, the host is
-// that of the request.
+// apiURL returns the URL to which likes are sent. If the configured URL begins with a colon, apiURL takes the
+// scheme and the host from the request.
 func (g *gateway) apiURL(r *http.Request) string {
 	if !strings.HasPrefix(g.cfg.APIURL, ":") {
 		return g.cfg.APIURL

@@ -15,7 +15,8 @@ import (
 	"distributed-counter/gateway/server"
 )
 
-// The bound per address does not apply to other gateways: each forwards the polls of many clients.
+// MaxPerAddress does not apply to a gateway's peers, because each peer forwards the polls
+// of many clients.
 func TestPeersAreNotBoundedAsOneAddress(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("needs a network in which all of 127.0.0.0/8 is this machine")

@@ -8,7 +8,7 @@ import (
 )
 
 // plainHost matches a Host header that may be written into a policy: a name or an IPv4 address, with or
-// without a port. Other values could contain further directives.
+// without a port. Any other value could inject directives into the policy.
 var plainHost = regexp.MustCompile(`^[A-Za-z0-9._\-]+(:[0-9]+)?$`)
 
 // ipv6Host matches a Host header with an IPv6 address. Browsers ignore such addresses in a policy.
@@ -28,8 +28,8 @@ func (g *gateway) servePage(w http.ResponseWriter, r *http.Request) error {
 	return g.page.serve(w, r)
 }
 
-// policy returns the Content-Security-Policy of the page: it may use its own files, this gateway over HTTP
-// and WebSocket, and the API.
+// policy returns the Content-Security-Policy of the page. The policy lets the page use its own files, this
+// gateway over HTTP and WebSocket, and the API.
 func (g *gateway) policy(r *http.Request) string {
 	// In some browsers 'self' does not include WebSockets.
 	connect := "'self'" + source("ws", r.Host) + source("wss", r.Host)

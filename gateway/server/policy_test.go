@@ -9,8 +9,8 @@ import (
 	"distributed-counter/gateway/server"
 )
 
-// The page may use its own files, this gateway at the host that the request names, and the API. Other sites may
-// not show it in a frame.
+// The page may use its own files, the API, and this gateway under the host name in the request. Other sites may
+// not show the page in a frame.
 func TestPagePolicy(t *testing.T) {
 	page := fstest.MapFS{"index.html": {Data: []byte("<!doctype html>")}, "icon.svg": {Data: []byte("<svg/>")}}
 	inWorld(t, func(w *world) {

@@ -11,8 +11,8 @@ import (
 	"distributed-counter/likes"
 )
 
-// A client may register for other videos again and again, as fast as its pace allows. If it needs a few
-// seconds to read all their counts, it is not dropped.
+// A client may register for other videos again and again, as fast as its pace allows. The gateway does not drop
+// the client if it needs a few seconds to read the counts of all these videos.
 func TestQueueHasRoomForSeveralLists(t *testing.T) {
 	const lists, videos = 6, 200
 	inWorld(t, func(w *world) {

@@ -13,7 +13,7 @@ type Health interface {
 	ReadyWith(note string)
 }
 
-// readiness passes the feed's readiness on, with a note while the counts are stale.
+// readiness forwards the feed's readiness to a Health, and adds a note while the counts are stale.
 // The gateway stays ready even with stale counts: the other replicas are nearly always stale too, and
 // a restart would not help. readiness implements feed.Health.
 type readiness struct {
@@ -40,8 +40,7 @@ func (r *readiness) NotReady(reason string) {
 	r.health.NotReady(reason)
 }
 
-// stateChanged adds, changes or removes the note. It does nothing unless the
-// gateway is ready.
+// stateChanged adds, changes or removes the note. It does nothing while the gateway is not ready.
 func (r *readiness) stateChanged() {
 	r.mu.Lock()
 	defer r.mu.Unlock()

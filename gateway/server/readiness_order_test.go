@@ -7,8 +7,8 @@ import (
 	"distributed-counter/gateway/feed"
 )
 
-// A change of the feed's state never makes a gateway ready: neither before it has read all counts nor while it
-// shuts down.
+// A change of the feed's state does not make a gateway ready if the gateway has not yet read all counts or is
+// shutting down.
 func TestChangesMakeNothingReady(t *testing.T) {
 	health := new(admin.Health)
 	state := feed.State{}

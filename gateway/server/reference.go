@@ -109,8 +109,7 @@ func (r route) content() map[string]any {
 	return forms
 }
 
-// schemaOf returns the JSON Schema for values of a type as package encoding/json encodes
-// them.
+// schemaOf returns the JSON Schema of what package encoding/json writes for a value of type t.
 func schemaOf(t reflect.Type) map[string]any {
 	type object = map[string]any
 	switch {
@@ -131,7 +130,7 @@ func schemaOf(t reflect.Type) map[string]any {
 		for _, f := range reflect.VisibleFields(t) {
 			name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
 			if f.Anonymous || name == "" {
-				continue // the members of an embedded struct are fields of their own
+				continue // VisibleFields also lists each field of an embedded struct
 			}
 			switch {
 			case options == "omitempty" && f.Type.Kind() == reflect.Pointer:
@@ -143,7 +142,7 @@ func schemaOf(t reflect.Type) map[string]any {
 				required = append(required, name)
 			}
 		}
-		// Members that are not listed are allowed: later versions may add some.
+		// The schema allows members that it does not list, because later versions may add members.
 		return object{"type": "object", "properties": properties, "required": required}
 	case t.Kind() == reflect.Uint64:
 		return object{"type": "integer", "minimum": 0}

@@ -36,7 +36,7 @@ func (g *gateway) serveReference(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// writingRequests returns the requests to the API at a URL.
+// writingRequests returns the requests that the API accepts. The argument is the API's URL.
 func writingRequests(api string) []shownRequest {
 	var all []shownRequest
 	for _, r := range reference.Requests() {
@@ -53,7 +53,7 @@ func writingRequests(api string) []shownRequest {
 	return all
 }
 
-// readingRequests returns the requests to the gateway at a URL.
+// readingRequests returns the requests that the gateway accepts. The argument is the gateway's URL.
 func readingRequests(base string) ([]shownRequest, error) {
 	var all []shownRequest
 	for _, route := range slices.Concat(routes, ownRoutes) {
@@ -140,8 +140,9 @@ func referencePage(writing, reading []shownRequest, channels []reference.Channel
 	return append(p, "</main></body></html>\n"...)
 }
 
-// markup is HTML. It is not made by html/template, which calls methods by names that the linker cannot know:
-// the linker would keep all methods of all types, and the gateway would be a fifth larger.
+// markup is HTML. The gateway does not use html/template, because that package calls methods by names that the
+// linker cannot know. The linker would therefore keep all methods of all types, and the program would be a fifth
+// larger.
 type markup []byte
 
 // add escapes the texts for HTML, inserts them into the format, and appends the result.

@@ -13,8 +13,8 @@ import (
 	"distributed-counter/gateway/server"
 )
 
-// Each response of the read API has exactly the form that /docs/openapi.json describes, and each
-// described resource is there.
+// Each response of the read API has exactly the form that /docs/openapi.json describes, and the gateway serves
+// each resource that is described there.
 func TestResponsesMatchTheReference(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()
@@ -88,7 +88,7 @@ func TestResponsesMatchTheReference(t *testing.T) {
 		}
 		for path, item := range reference.Paths {
 			if len(item.Get.Responses) == 0 || item.Get.Servers != nil {
-				continue // the API answers it: see its tests
+				continue // the API serves this path, and the API's tests check it
 			}
 			required, all := url.Values{}, url.Values{}
 			for _, p := range item.Get.Parameters {
@@ -132,7 +132,7 @@ func inSource(t *testing.T, file, pattern string) []string {
 	return found
 }
 
-// conforms returns an error unless a value has the form that a schema describes. It knows only the kinds of
+// conforms checks that a value has the form that a schema describes. It knows only the kinds of
 // schemas that the reference uses. It rejects an object with a member that the schema does not describe.
 func conforms(value any, schema map[string]any) error {
 	if choices, is := schema["anyOf"].([]any); is {
@@ -189,7 +189,7 @@ func conforms(value any, schema map[string]any) error {
 		}
 	}
 	if !ok {
-		text, _ := json.Marshal(value) // came from JSON
+		text, _ := json.Marshal(value) // cannot fail: the value was decoded from JSON
 		return fmt.Errorf("%s is not %v", text, kind)
 	}
 	return nil

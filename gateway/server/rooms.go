@@ -20,14 +20,14 @@ const liveEvent = "live_counts"
 // rooms sends counts to clients. It has a room for each video, and the type trends adds rooms for rankings. The
 // type rooms implements the Handler of the Socket.IO server and the Audience of the feed.
 //
-// No client misses the newest counts. A client enters its rooms first. Then it receives the current
-// counts of each video while the feed changes nothing about that video. So each change is
-// included in these counts, sent after them, or both.
+// No client misses the newest counts. A client enters its rooms first. Then the gateway sends it the current
+// counts of each video, and the feed cannot change that video's counts while they are being sent. So each change
+// is included in these counts, or is sent after them, or both.
 type rooms struct {
 	cfg     Config
 	feed    *feed.Feed
 	all     *socketio.Namespace
-	turn    chan struct{} // bounds the clients that receive current counts at the same time
+	turn    chan struct{} // bounds how many clients are sent their current counts at the same time
 	metrics *roomMetrics
 
 	mu sync.Mutex // held while the state of the feed is sent
@@ -69,8 +69,8 @@ func (r *rooms) Event(s *socketio.Socket, e socketio.Event) {
 		r.metrics.events.WithLabelValues("get_feed_state").Inc()
 		reply(e, r.state())
 	case "consume_1_min_aggregations", "consume_5_min_aggregations", "consume_10_min_aggregations":
-		// Clients written for the original program send these events. Here, a client gets all
-		// counts of its videos anyway.
+		// Clients written for the original program send these events. The gateway only acknowledges them, because
+		// it always sends a client all counts of its videos.
 		r.metrics.events.WithLabelValues("consume").Inc()
 		reply(e, map[string]any{})
 	default:
@@ -80,11 +80,12 @@ func (r *rooms) Event(s *socketio.Socket, e socketio.Event) {
 
 func reply(e socketio.Event, answer any) {
 	if err := e.Ack(answer); err != nil {
-		panic("server: acknowledgement: " + err.Error()) // numbers and texts can be encoded
+		panic("server: acknowledgement: " + err.Error()) // cannot happen: numbers and strings always encode
 	}
 }
 
-// refuse sends an error to the client: as the acknowledgement if it requested one, else as an event.
+// refuse sends an error to the client. If the client requested an acknowledgement, the acknowledgement carries
+// the error. Otherwise the event error_message carries it.
 func (r *rooms) refuse(s *socketio.Socket, e socketio.Event, why error) {
 	r.metrics.malformed.Inc()
 	answer := map[string]any{"event": e.Name, "error": why.Error(), "message": e.Name + ": " + why.Error()}
@@ -125,9 +126,10 @@ func (r *rooms) parse(args []json.RawMessage) ([]string, error) {
 	return list, nil
 }
 
-// register moves a client into exactly these rooms and sends it the current counts. While the feed
-// is still reading old counts, register sends no counts, because totals must not fall for a client
-// that comes from another gateway. In that case [rooms.CaughtUp] sends the current counts later.
+// register moves a client into exactly the listed rooms and sends the client the current counts. While the feed
+// is still reading old counts, register sends no counts, because a client that comes from another gateway may
+// have seen newer counts, and its totals would fall. In that case [rooms.CaughtUp] sends the current counts
+// later.
 func (r *rooms) register(s *socketio.Socket, list []string) {
 	r.turn <- struct{}{}
 	defer func() { <-r.turn }()
@@ -140,8 +142,8 @@ func (r *rooms) register(s *socketio.Socket, list []string) {
 	}
 }
 
-// current sends the current counts of a video. If the disk cannot be read, the store logs that, and clients get
-// only the next counts.
+// current sends the current counts of a video. If the disk cannot be read, the store logs the error, and clients
+// get no counts of the video until the counts change.
 func (r *rooms) current(room string, send func(socketio.Message)) {
 	_ = r.feed.View(likes.VideoID(room), func(v feed.Video) {
 		for _, m := range r.snapshot(v) {
@@ -150,8 +152,8 @@ func (r *rooms) current(room string, send func(socketio.Message)) {
 	})
 }
 
-// CaughtUp implements feed.Audience. It sends the current counts to the clients that registered before the
-// feed had read them.
+// CaughtUp implements feed.Audience. It sends the current counts to the clients that registered before the feed
+// had caught up.
 func (r *rooms) CaughtUp() {
 	for _, room := range r.videos() {
 		r.current(room, func(m socketio.Message) { r.all.Send(room, m) })

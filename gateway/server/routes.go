@@ -16,9 +16,9 @@ type route struct {
 	summary string
 	query   []parameter
 	example any    // an example response; the reference derives the schema from its type
-	other   string // a media type besides JSON, or instead of it if there is no example
-	sample  string // an example response in the media type of the field other
-	stream  bool   // the client decides how long a request takes
+	other   string // a media type other than JSON; if example is nil, the route has only this media type
+	sample  string // an example response in that media type
+	stream  bool   // whether the response goes on until the client disconnects
 	serve   func(g *gateway, w http.ResponseWriter, r *http.Request, segment string) error
 }
 
@@ -30,7 +30,7 @@ type parameter struct {
 	required   bool
 }
 
-// Parameters of several routes.
+// These parameters are shared by several routes.
 var (
 	idsParameter = parameter{Name: "ids", example: "cat,dog", required: true,
 		Text: "Video ids with commas between them, each percent-encoded; at most COUNTER_GATEWAY_ROOMS, 200 by default."}
@@ -66,7 +66,7 @@ var routes = []route{
 		path: "/videos/{id}/likes/history", name: "history", serve: (*gateway).serveHistory,
 		summary: "The final counts of a video in closed windows, oldest first. Windows without likes are left out. " +
 			"Counts before complete_since may be missing. To follow the history, read /videos/likes/stream: " +
-			"its events live_aggregations_1, _5 and _10 are the new counts.",
+			"its events live_aggregations_1, _5 and _10 carry each new final count.",
 		query: []parameter{windowParameter,
 			{Name: "from", example: "2026-12-17T00:00:00Z",
 				Text: "The beginning of the period. The default is 60 windows before its end. A period has at most 1,500 windows."},
@@ -84,7 +84,7 @@ var routes = []route{
 	},
 	{
 		path: "/videos/trending", name: "trending", serve: (*gateway).serveTrending,
-		summary: "The videos with the most likes in a window, less those taken back. With of=both, the response has " +
+		summary: "The videos with the most likes in a window. Unlikes are subtracted. With of=both, the response has " +
 			"the members 'last' and 'now', each with a ranking, instead of 'start', 'end' and 'videos'.",
 		query:   trendingParameters,
 		example: exampleTrending,
@@ -98,8 +98,8 @@ var routes = []route{
 	},
 }
 
-// ownRoutes describes the resources that are about the gateway itself. They have no counts, and they answer
-// before the gateway is ready. Their paths are matched in [gateway.resource].
+// ownRoutes describes the resources that are about the gateway itself. They contain no counts, and the gateway
+// serves them even before it is ready. Their paths are matched in [gateway.resource].
 var ownRoutes = []route{
 	{
 		path: "/config.json", name: "config",
@@ -113,7 +113,7 @@ var ownRoutes = []route{
 	{
 		path: "/replica", name: "replica",
 		summary: "The name of this gateway, chosen at random when it starts. The ids of its Socket.IO sessions begin " +
-			"with the name. Other gateways request it to find the owner of a session; clients do not need it.",
+			"with the name. Other gateways request the name to find the owner of a session; clients do not need it.",
 		other: "text/plain", sample: "kqzmwhtb",
 	},
 }
@@ -141,7 +141,7 @@ next:
 	return nil, ""
 }
 
-// The values of the examples.
+// The example responses are built from these values.
 var (
 	exampleTime      = time.Date(2026, 12, 17, 12, 0, 0, 0, time.UTC)
 	exampleFreshness = freshness{AsOf: (*instant)(&exampleTime)}

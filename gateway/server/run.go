@@ -20,7 +20,7 @@ import (
 	"distributed-counter/gateway/socketio/engineio"
 )
 
-// shutdownTimeout is the time for requests to end when the gateway stops.
+// shutdownTimeout is how long a stopping gateway waits for running requests to end.
 const shutdownTimeout = 5 * time.Second
 
 // gateway holds the parts of a gateway.
@@ -39,8 +39,8 @@ type gateway struct {
 }
 
 // Run serves until ctx is done. Then it refuses new clients, closes all sessions, finishes the requests
-// that have begun, and returns nil. It starts without Kafka, and goes on while Kafka is away. It fails
-// only if cfg is invalid, the listener fails, or the sessions do not end in time.
+// that have begun, and returns nil. Run does not need Kafka to start, and goes on while Kafka is unreachable. It
+// fails only if cfg is invalid, the listener fails, or the sessions do not end in time.
 func Run(ctx context.Context, cfg Config) error {
 	g, err := newGateway(cfg)
 	if err != nil {
@@ -102,7 +102,7 @@ func newGateway(cfg Config) (*gateway, error) {
 	return g, err
 }
 
-// stateChanged reports a change of the feed's state to clients and health.
+// stateChanged reports a change of the feed's state to the clients and to the health check.
 func (g *gateway) stateChanged() {
 	g.rooms.stateChanged()
 	if g.ready != nil {
@@ -141,8 +141,8 @@ func (c *Config) address(r *http.Request) string {
 	return clientOf(r.RemoteAddr)
 }
 
-// clientOf returns the address by which MaxPerAddress counts a client: its IP address or, for IPv6, its network
-// of 64 bits, because a single client usually has all of it. The argument may have a port.
+// clientOf returns the address by which MaxPerAddress counts a client: the IPv4 address, or the /64 network of an
+// IPv6 address. A single IPv6 client usually has a whole /64 network. The argument may have a port.
 func clientOf(address string) string {
 	host, _, err := net.SplitHostPort(address)
 	if err != nil {
@@ -162,7 +162,7 @@ func clientOf(address string) string {
 func (g *gateway) serve(ctx context.Context) error {
 	server := &http.Server{
 		Handler:           g,
-		ReadHeaderTimeout: 5 * time.Second, // limitBody sets the deadlines for bodies: a ReadTimeout would end polls
+		ReadHeaderTimeout: 5 * time.Second, // ReadTimeout would end polls, so limitBody sets deadlines for bodies
 		IdleTimeout:       2 * time.Minute,
 		MaxHeaderBytes:    16 << 10,
 		ErrorLog:          slog.NewLogLogger(g.cfg.Log.Handler(), slog.LevelDebug),

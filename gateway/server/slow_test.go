@@ -20,7 +20,7 @@ type slow struct {
 	name   string
 	begin  string // sent at once
 	more   string // sent once a second after that
-	deaf   bool   // it never reads
+	deaf   bool   // whether the client never reads
 	within time.Duration
 }
 
@@ -104,7 +104,7 @@ func TestSlowConnectionsEnd(t *testing.T) {
 	}
 }
 
-// Slow connections from one address are bounded, and do not affect other clients.
+// The number of slow connections from one address is bounded, and these connections do not affect other clients.
 func TestOneAddressCannotTakeAll(t *testing.T) {
 	const clients, perAddress, attackers = 100, 10, 210
 	inWorld(t, func(w *world) {
@@ -164,8 +164,8 @@ func ask(conn net.Conn, path string) *http.Response {
 	return resp
 }
 
-// Browsers keep idle connections. When a bound is reached, idle ones are closed, so that many viewers behind one
-// address do not lock each other out.
+// Browsers keep idle connections. When a bound on connections is reached, the gateway closes idle connections, so
+// that many viewers behind one address do not lock each other out.
 func TestIdleConnectionsMakeRoom(t *testing.T) {
 	const some = 10
 	for _, tc := range []struct {

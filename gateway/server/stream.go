@@ -13,7 +13,8 @@ import (
 const streamBuffer = 64 << 10
 
 // serveStream answers GET /videos/likes/stream?ids=… with server-sent events. The client gets the
-// same events as a client of Socket.IO that has registered these videos, with the same limits.
+// same events as a client of Socket.IO that has registered for these videos, and the same limits apply to both
+// kinds of client.
 func (g *gateway) serveStream(w http.ResponseWriter, r *http.Request, _ string) error {
 	ids, err := queryIDs(r.URL.RawQuery, g.cfg.MaxRooms)
 	if err != nil {
@@ -26,8 +27,8 @@ func (g *gateway) serveStream(w http.ResponseWriter, r *http.Request, _ string) 
 	return g.stream(w, r, func(s *socketio.Socket) { g.rooms.register(s, rooms) })
 }
 
-// stream answers with server-sent events until the client leaves. It calls the function
-// entered as soon as the client may enter rooms.
+// stream answers with server-sent events until the client leaves. It calls its last argument, a callback, as soon
+// as the client may enter rooms.
 func (g *gateway) stream(w http.ResponseWriter, r *http.Request, entered func(*socketio.Socket)) error {
 	if r.Method == http.MethodHead {
 		w.Header().Set("Content-Type", "text/event-stream")

@@ -17,7 +17,7 @@ import (
 	"distributed-counter/likes"
 )
 
-// stream is a client of server-sent events that reads.
+// stream is a client that keeps reading server-sent events.
 type stream struct {
 	w     *world
 	resp  *http.Response
@@ -35,7 +35,7 @@ func (r *replica) stream(ids string, headers ...string) *stream {
 	return r.follow("/videos/likes/stream?ids="+ids, headers...)
 }
 
-// follow opens a stream. headers are pairs of name and value.
+// follow opens a stream. The optional arguments are pairs of a header's name and its value.
 func (r *replica) follow(path string, headers ...string) *stream {
 	r.w.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
@@ -77,7 +77,8 @@ func (s *stream) read() {
 	}
 }
 
-// expect checks the blocks since the last call. A wanted block may be the beginning of the real one.
+// expect checks the blocks that have arrived since its last call. Each block must begin with the corresponding
+// argument.
 func (s *stream) expect(want ...string) {
 	s.w.Helper()
 	synctest.Wait()
@@ -93,7 +94,7 @@ func (s *stream) expect(want ...string) {
 	s.blocks = nil
 }
 
-// sse returns an event of Socket.IO, "name payload", as a server-sent event.
+// sse converts a Socket.IO event, given in the form "name payload", to a server-sent event.
 func sse(event string) string {
 	name, payload, _ := strings.Cut(event, " ")
 	return "event: " + name + "\ndata: " + payload
@@ -135,8 +136,8 @@ func TestStream(t *testing.T) {
 	})
 }
 
-// A stream that is opened before the gateway has read all counts gets them later. The gateway
-// must not refuse it, because a browser's EventSource does not try again after an error status.
+// A stream that is opened before the gateway has read all counts gets its counts later. The gateway must not
+// refuse the stream, because a browser's EventSource does not try again after an error status.
 func TestStreamBeforeTheCounts(t *testing.T) {
 	inWorld(t, func(w *world) {
 		g := w.gateway(nil)
@@ -156,7 +157,7 @@ func TestStreamBeforeTheCounts(t *testing.T) {
 	})
 }
 
-// When the gateway stops, streams end as complete responses.
+// When the gateway stops, it ends each stream cleanly, so that the client reads a complete HTTP response.
 func TestStreamEndsWithTheGateway(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()
@@ -247,7 +248,7 @@ func TestSlowStream(t *testing.T) {
 			}
 		}
 		if last := string(live.Append(nil)); len(events) > 3 || events[len(events)-1] != last {
-			t.Errorf("got %d events, the last %s; want few, and at last %s", len(events), events[len(events)-1], last)
+			t.Errorf("got %d events, the last %s; want few, ending with %s", len(events), events[len(events)-1], last)
 		}
 		time.Sleep(9 * time.Second)
 		if got := g.metric("likes_gateway_clients_closed_total", "slow client"); got != 1 {

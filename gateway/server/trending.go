@@ -14,7 +14,8 @@ import (
 // feed.MaxTrending.
 const defaultLimit = 10
 
-// trendingAnswer is the response to GET /videos/trending. It has either one ranking, or Last and Now.
+// trendingAnswer is the response to GET /videos/trending. Either the embedded ranking is set, or the fields Last
+// and Now are.
 type trendingAnswer struct {
 	Window string `json:"window"`
 	*ranking
@@ -47,11 +48,11 @@ func newRanking(r feed.Ranking, limit int) ranking {
 	return ranked
 }
 
-// trendingQuery is what a client requests of the rankings.
+// trendingQuery describes which rankings a client requests.
 type trendingQuery struct {
 	window int // an index of likes.Windows
-	// Which window is ranked: "now" is the current one, which is empty when it begins; "last" is the one that
-	// closed before it; "both" stands for both windows.
+	// The field "of" selects the window that is ranked. The value "now" selects the current window, whose ranking
+	// is empty at first; "last" selects the previous window; "both" selects both windows.
 	of    string
 	limit int // the length of a ranking
 }
@@ -79,7 +80,7 @@ func trendingQueryOf(r *http.Request) (trendingQuery, error) {
 	return q, nil
 }
 
-// answer returns the response to a query at this moment.
+// answer returns the current response to the query.
 func (q trendingQuery) answer(f *feed.Feed) trendingAnswer {
 	state := f.State()
 	last, now := f.Trending(q.window, moment(state))
@@ -96,7 +97,7 @@ func (q trendingQuery) answer(f *feed.Feed) trendingAnswer {
 	return answer
 }
 
-// lasting returns the answer without the parts that change although the rankings do not.
+// lasting returns the answer without the parts that can change while the rankings stay the same.
 func (a trendingAnswer) lasting() trendingAnswer {
 	a.freshness = a.freshness.lasting()
 	return a

@@ -14,7 +14,7 @@ import (
 // trendingEvent is the name of the event with rankings. Its payload is a trendingAnswer.
 const trendingEvent = "trending"
 
-// trendingPause is the time between two checks whether the rankings have changed.
+// trendingPause is the interval at which the gateway checks whether the rankings have changed.
 const trendingPause = 500 * time.Millisecond
 
 // notVideo is the prefix of the name of each room that belongs to no video. No video id contains this character.
@@ -32,7 +32,7 @@ type trends struct {
 // followedRanking is the newest response to a query that clients follow.
 type followedRanking struct {
 	answer  trendingAnswer
-	lasting []byte            // the answer last sent, as JSON, without as_of unless it is stale; nil at first
+	lasting []byte            // the answer last sent, as JSON; it has as_of only if it is stale; nil at first
 	message *socketio.Message // the answer as an event; nil until a client needs it
 }
 
@@ -79,7 +79,7 @@ func (t *trends) update() {
 	}
 }
 
-// enter moves a client into the room of a query, and sends it the current rankings. While the feed still reads
+// enter moves a client into the room of a query, and sends it the current rankings. While the feed is still reading
 // old counts, enter sends no rankings; [trends.update] sends them once the feed has caught up.
 func (t *trends) enter(s *socketio.Socket, query trendingQuery) {
 	t.mu.Lock()

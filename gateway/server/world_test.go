@@ -31,7 +31,8 @@ const (
 	patience = 5 * time.Second // all expected messages arrive within this much fake time
 )
 
-// world is a Kafka in memory, and gateways that read it, in a bubble of fake time.
+// world consists of an in-memory Kafka cluster and the gateways that read from it. It runs in a synctest bubble,
+// where time is fake.
 type world struct {
 	*testing.T
 	net     kfake.VirtualNetwork
@@ -103,7 +104,7 @@ func (w *world) running(id likes.VideoID, count, total uint64) likes.RunningCoun
 	return l
 }
 
-// final publishes a final count of the window that ended with the last pane, and returns it.
+// final publishes a final count of the window that ended when the current pane began, and returns that count.
 func (w *world) final(i int, id likes.VideoID, count, total uint64) likes.Final {
 	w.Helper()
 	return w.finalEnding(time.Now(), i, id, count, total)
@@ -136,7 +137,8 @@ type replica struct {
 	stop    func() // stops the gateway and checks that Run returns nil
 }
 
-// gateway starts a gateway and gives it time to read all counts. f may change its Config.
+// gateway starts a gateway and gives it time to read all counts. If f is not nil, it is called first and may
+// change the gateway's Config.
 func (w *world) gateway(f func(*server.Config)) *replica {
 	w.Helper()
 	r := &replica{w: w, net: sockettest.Listen(), metrics: prometheus.NewRegistry()}
@@ -195,7 +197,7 @@ func (r *replica) options() sockettest.Options {
 	return sockettest.Options{URL: "ws://gateway/socket.io/", Dial: r.net.DialContext}
 }
 
-// connect connects a client that reads.
+// connect connects a client that keeps reading events.
 func (r *replica) connect() *viewer {
 	r.w.Helper()
 	c, err := sockettest.Connect(context.Background(), r.options())
@@ -251,7 +253,7 @@ func (v *viewer) register(ids ...string) {
 	}
 }
 
-// got waits until all expected messages have arrived, and returns the events since the last call.
+// got waits until all expected messages have arrived, and returns the events received since its last call.
 func (v *viewer) got() []sockettest.Event {
 	time.Sleep(patience)
 	v.mu.Lock()
@@ -261,7 +263,7 @@ func (v *viewer) got() []sockettest.Event {
 	return events
 }
 
-// expect checks the events since the last call, each as "name payload".
+// expect checks the events received since the last call. Each argument describes one event as "name payload".
 func (v *viewer) expect(want ...string) {
 	v.w.Helper()
 	var got []string
@@ -277,7 +279,7 @@ func (v *viewer) expect(want ...string) {
 	}
 }
 
-// takeStates returns the payloads of feed_state since the last call.
+// takeStates returns the payloads of the feed_state events received since its last call.
 func (v *viewer) takeStates() []string {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -306,7 +308,8 @@ func finalEvent(i int, f likes.Final) string {
 		likes.Windows[i].Panes, f.Video, f.Count, f.Type, f.Start.Format(time.RFC3339), f.End.Format(time.RFC3339), f.Late, f.Total)
 }
 
-// get sends a request and returns the response with its body. headers are pairs of name and value.
+// get sends a request and returns the response with its body. The optional arguments are pairs of a header's name
+// and its value.
 func (r *replica) get(method, path string, headers ...string) (*http.Response, string) {
 	r.w.Helper()
 	req, err := http.NewRequest(method, "http://gateway"+path, nil)

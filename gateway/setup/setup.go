@@ -1,7 +1,7 @@
 // Package setup turns the settings from the environment into the configuration of a gateway.
 //
-// Callers need not know which setting belongs to which field. The programs "gateway" and "standalone"
-// both start a gateway, and a setting must mean the same in both.
+// The programs "gateway" and "standalone" both start a gateway. They share this package, so that a setting has
+// the same meaning in both, and neither has to know which setting belongs to which field.
 package setup
 
 import (

@@ -11,7 +11,7 @@ import (
 	"github.com/gorilla/websocket"
 )
 
-// Attachments are sent back as they came, as the official test suite expects.
+// The server sends attachments back unchanged. The official test suite of Socket.IO expects this.
 func TestAttachments(t *testing.T) {
 	inWorld(t, engineio.Config{}, func(w *world) {
 		client := w.enter()
@@ -29,7 +29,7 @@ func TestAttachments(t *testing.T) {
 }
 
 // The total size of a packet's attachments has the same limit as one message. So a packet
-// that is never completed holds no more memory than a complete one.
+// that is never completed cannot hold more memory than the largest complete packet.
 func TestAttachmentsAreBounded(t *testing.T) {
 	inWorld(t, engineio.Config{MaxPayload: 1000}, func(w *world) {
 		client := w.enter()

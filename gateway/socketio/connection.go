@@ -10,14 +10,14 @@ import (
 	"distributed-counter/gateway/socketio/engineio"
 )
 
-// Violations of the protocol by a client.
+// These errors report that a client has violated the protocol.
 var (
 	errOrder      = errors.New("packet out of order")
 	errAttachment = errors.New("attachment without a packet that announces it")
 	errSize       = errors.New("the attachments of a packet exceed the maximum payload")
 )
 
-// connection is one client with all namespaces that it has entered. The methods
+// connection represents one client, with all namespaces that it has entered. The methods
 // of engineio.Receiver are called one at a time.
 type connection struct {
 	server  *Server
@@ -70,9 +70,9 @@ func (c *connection) attachment(data []byte) error {
 	return c.handle(p, attachments)
 }
 
-// hold counts n bytes of the packet that waits for its attachments. If such packets of all clients together
-// take more than Config.Engine.MaxReadBytes, hold ends the session. Otherwise the client could keep its packet
-// waiting for as long as it answers pings.
+// hold records that the unfinished packet, which waits for its attachments, takes n more bytes. If the unfinished
+// packets of all clients together exceed Config.Engine.MaxReadBytes, hold ends the session. This limit is needed
+// because a client can keep an unfinished packet in memory for as long as it answers pings.
 func (c *connection) hold(n int) {
 	c.held += int64(n)
 	if c.server.unfinished.Add(int64(n)) > c.session.MaxReadBytes() {
@@ -168,7 +168,7 @@ func (c *connection) socket(namespace string) *Socket {
 	return nil
 }
 
-// add adds s, in the place of an earlier socket of its namespace.
+// add adds s to the connection. If the connection has an earlier socket in the same namespace, s replaces it.
 func (c *connection) add(s *Socket) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -5,7 +5,7 @@
 // and arguments, acknowledgements, binary attachments, and which clients are in
 // which room. The application has a [Socket] per client and namespace, receives
 // events through a [Handler], and sends a [Message] to a socket, a room or a whole
-// namespace. The content of the messages means nothing to the package.
+// namespace. The package does not interpret the messages.
 //
 // A message for many clients is encoded, framed and compressed once. A newer message
 // replaces a queued one with the same key, so a slow client gets only the newest.

@@ -25,7 +25,7 @@ const (
 	TypeBinaryAck    = typeBinaryAck
 )
 
-// Prepare encodes an event that replaces no other one in a queue.
+// Prepare encodes an event that never replaces another event in a client's queue.
 func (n *Namespace) Prepare(event string, args ...any) (Message, error) {
 	return n.prepare("", event, args)
 }
@@ -37,7 +37,7 @@ func (n *Namespace) Sockets() int {
 	return len(n.all.members)
 }
 
-// ID returns the sid that the client received when it entered.
+// ID returns the sid that the client received when it entered the namespace.
 func (s *Socket) ID() string { return s.id }
 
 // Namespace returns the name of the socket's namespace.

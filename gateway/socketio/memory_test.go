@@ -19,7 +19,7 @@ import (
 // connection.
 const idleBytes = 20 << 10
 
-// roomy puts each client into the room "all".
+// roomy is a handler that puts each client into the room "all".
 type roomy struct{}
 
 func (roomy) Connect(s *socketio.Socket, _ json.RawMessage) error {
@@ -29,7 +29,7 @@ func (roomy) Connect(s *socketio.Socket, _ json.RawMessage) error {
 func (roomy) Event(*socketio.Socket, socketio.Event)       {}
 func (roomy) Disconnect(*socketio.Socket, engineio.Reason) {}
 
-// serve serves on a real network until the test ends.
+// serve runs a server on a real TCP port until the test ends. It returns the server and its address.
 func serve(tb testing.TB) (*socketio.Server, string) {
 	tb.Helper()
 	server, err := socketio.New(socketio.Config{
@@ -54,7 +54,7 @@ func serve(tb testing.TB) (*socketio.Server, string) {
 	return server, listener.Addr().String()
 }
 
-// enterRaw connects a client that is only a TCP connection, and waits until it has
+// enterRaw connects a client over plain TCP, without a WebSocket library, and waits until the client has
 // entered the main namespace.
 func enterRaw(tb testing.TB, addr string) net.Conn {
 	tb.Helper()
@@ -107,7 +107,7 @@ func readFrame(tb testing.TB, r *bufio.Reader) string {
 	return string(data)
 }
 
-// inUse returns the memory of heap and stacks after a collection.
+// inUse returns the bytes that the heap and the stacks use after a garbage collection.
 func inUse() int64 {
 	runtime.GC()
 	runtime.GC() // the second collection frees what finalizers and pools kept during the first
@@ -145,7 +145,7 @@ func TestIdleClientsAreSmall(t *testing.T) {
 	runtime.KeepAlive(conns)
 }
 
-// BenchmarkFanOut sends one message to a thousand clients that read.
+// BenchmarkFanOut sends each message to a thousand clients, all of which keep reading.
 func BenchmarkFanOut(b *testing.B) {
 	const clients = 1000
 	server, addr := serve(b)

@@ -15,7 +15,7 @@ type Message struct {
 
 // PrepareLatest encodes an event that replaces older ones: if an event with the same name
 // and key is still queued for a socket, the new one takes its place in the queue.
-// Arguments are encoded as by Values.
+// The arguments are encoded in the same way as by [Values].
 func (n *Namespace) PrepareLatest(key, event string, args ...any) (Message, error) {
 	return n.prepare(latest(n.name, event, key), event, args)
 }
@@ -41,8 +41,8 @@ func encode(namespace, event string, args []any) ([]engineio.Part, error) {
 	return p.parts(payload.Attachments), nil
 }
 
-// latest returns the key of a queued message. Only the last argument may contain NUL:
-// otherwise two different events could have the same key, and one would be lost.
+// latest returns the key of a queued message. The arguments namespace and event must not contain NUL.
+// If they did, two different events could have the same key, and one event would replace the other.
 func latest(namespace, event, key string) string {
 	return namespace + "\x00" + event + "\x00" + key
 }

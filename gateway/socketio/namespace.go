@@ -18,13 +18,13 @@ type Namespace struct {
 	// taken while it is held.
 	mu    sync.Mutex
 	all   room
-	rooms map[string]*room // without empty ones
+	rooms map[string]*room // holds only rooms that have members
 }
 
 // room is a set of sockets.
 type room struct {
 	members map[*Socket]struct{}
-	list    []*Socket // the members, immutable; nil after a change of members
+	list    []*Socket // an immutable copy of the members; set to nil when the members change
 }
 
 func newNamespace(server *Server, name string, handler Handler) *Namespace {
@@ -53,7 +53,7 @@ func (n *Namespace) Broadcast(m Message) int {
 	return send(members, m)
 }
 
-// leastPerGoroutine is the least number of members for which it pays to start a goroutine. A
+// leastPerGoroutine is the smallest number of members for which it is worth starting a goroutine. A
 // message to a large room is sent by several goroutines.
 const leastPerGoroutine = 128
 

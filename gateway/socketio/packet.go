@@ -25,11 +25,11 @@ const (
 
 const (
 	mainNamespace  = "/" // never written in a packet
-	maxNamespace   = 256 // bytes in a namespace's name
-	maxAttachments = 10  // binary attachments of one packet, as in the reference implementation
+	maxNamespace   = 256 // the maximum number of bytes in a namespace's name
+	maxAttachments = 10  // the maximum number of binary attachments per packet, as in the reference implementation
 )
 
-// Errors of packets that cannot be decoded.
+// These errors are returned for packets that cannot be decoded.
 var (
 	errEmpty       = errors.New("empty packet")
 	errType        = errors.New("unknown packet type")
@@ -39,23 +39,25 @@ var (
 	errPayload     = errors.New("payload does not fit the packet type")
 )
 
-// packet is one Socket.IO packet. Its form on the wire, inside an Engine.IO text
-// message:
+// packet is one Socket.IO packet. It is sent inside an Engine.IO text message, and has
+// this form:
 //
 //	┌──────┬──────────────────┬───────────────┬──────┬──────┐
 //	│ type │ attachments, '-' │ namespace ',' │ id   │ JSON │
 //	└──────┴──────────────────┴───────────────┴──────┴──────┘
-//	 digit   decimal, of the    not for "/"     decimal, of events
-//	         binary types only                  and acks; optional
+//
+// The type is one digit. The number of attachments is decimal, and only the binary types have it.
+// The namespace is left out if it is "/". The id is decimal; an acknowledgement must have an id, and
+// an event may have one.
 //
 // Each attachment follows as an Engine.IO binary message of its own. In the JSON,
 // {"_placeholder":true,"num":n} stands for attachment n.
 type packet struct {
 	Type        packetType
 	Namespace   string // "/" or another name that begins with a slash
-	ID          uint64 // valid if HasID
+	ID          uint64 // valid only if HasID is true
 	HasID       bool
-	Data        json.RawMessage // nil for none
+	Data        json.RawMessage // nil if the packet has no JSON
 	Attachments int             // the number of binary messages that follow
 }
 

@@ -46,7 +46,7 @@ func TestPacketExamples(t *testing.T) {
 	}
 }
 
-// FuzzPacket checks that each packet that can be parsed is the same after writing and parsing it
+// FuzzPacket checks that a parsed packet does not change when it is written and then parsed
 // again.
 func FuzzPacket(f *testing.F) {
 	for _, seed := range []string{`0`, `0/admin,{"a":1}`, `2["foo"]`, `212["foo"]`, `52-/admin,3["baz"]`, `61-15[]`, `1/a`, `4"x"`, `2/,[1]`, `30[]`} {
@@ -78,7 +78,7 @@ func TestValues(t *testing.T) {
 	}
 }
 
-// Mistakes of the application are errors.
+// If the application misuses the package, it gets an error.
 func TestMisuse(t *testing.T) {
 	if _, err := socketio.New(socketio.Config{Namespaces: map[string]socketio.Handler{"chat": new(app)}}); err == nil {
 		t.Error("a namespace without a slash: got no error, want one")

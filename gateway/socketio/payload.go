@@ -6,15 +6,15 @@ import (
 	"fmt"
 )
 
-// Payload holds the arguments of an event or an acknowledgement: JSON values, in which
+// Payload holds the arguments of an event or an acknowledgement. They are JSON values, in which
 // {"_placeholder":true,"num":n} stands for Attachments[n].
 type Payload struct {
 	Args        []json.RawMessage
 	Attachments [][]byte
 }
 
-// Values returns a Payload with the JSON of each argument. A json.RawMessage stands for
-// the JSON that it holds.
+// Values returns a Payload with the JSON of each argument. An argument of type json.RawMessage
+// is treated as JSON that is already encoded.
 func Values(args ...any) (Payload, error) {
 	p := Payload{Args: make([]json.RawMessage, len(args))}
 	for i, arg := range args {

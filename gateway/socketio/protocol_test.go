@@ -22,7 +22,7 @@ func TestConnect(t *testing.T) {
 	cases := []struct {
 		name, send string
 		want       string   // the answer, or its beginning up to the socket's ID
-		noted      []string // by the application
+		noted      []string // the calls that the application records
 	}{
 		{"main namespace", "40", `40{"sid":"`, []string{"connect / "}},
 		{"with a payload", `40{"token":"123"}`, `40{"sid":"`, []string{`connect / {"token":"123"}`}},
@@ -82,7 +82,7 @@ func TestEmitWithinConnect(t *testing.T) {
 }
 
 // "If the server does not receive a CONNECT packet first, then it MUST close the
-// connection immediately", and a packet that cannot be decoded closes the connection, too.
+// connection immediately". The server also closes the connection if a packet cannot be decoded.
 func TestUndecodablePackets(t *testing.T) {
 	cases := []struct {
 		name    string
@@ -147,8 +147,8 @@ func TestUndecodablePackets(t *testing.T) {
 	}
 }
 
-// The server passes on events with any name and payload. An application that does not
-// expect them may ignore them.
+// The server passes events to the application, whatever their name and payload. The application
+// may ignore events that it does not expect.
 func TestUnknownEvents(t *testing.T) {
 	inWorld(t, engineio.Config{}, func(w *world) {
 		client := w.enter()
@@ -178,7 +178,7 @@ func TestDisconnect(t *testing.T) {
 		}
 		w.noted("connect /custom ")
 
-		// A connection that is in no namespace ends like one that never entered any.
+		// A connection that has left all its namespaces is closed after ConnectTimeout.
 		w.send(client, "41/custom,", "41")
 		begin := time.Now()
 		w.closed(client, websocket.ClosePolicyViolation)
@@ -189,7 +189,7 @@ func TestDisconnect(t *testing.T) {
 	})
 }
 
-// The application may end a connection within an event. After that, calls on the socket do
+// The application may end a connection while it handles an event. After that, calls on the socket do
 // nothing.
 func TestCloseWithinAnEvent(t *testing.T) {
 	inWorld(t, engineio.Config{}, func(w *world) {
@@ -245,7 +245,7 @@ func TestAcksFromTheClient(t *testing.T) {
 	})
 }
 
-// A session without CONNECT ends after ConnectTimeout.
+// A session whose client has not entered a namespace ends after ConnectTimeout.
 func TestConnectTimeout(t *testing.T) {
 	inWorld(t, engineio.Config{ConnectTimeout: time.Second}, func(w *world) {
 		silent, refused := w.open(), w.open()

@@ -102,7 +102,7 @@ func TestRoomsAgainstAModel(t *testing.T) {
 					sockets[i].Close()
 					synctest.Wait()
 				}
-				if gone[i] { // SetRooms has done nothing
+				if gone[i] { // SetRooms has no effect on a closed socket
 					clear(model[i])
 				}
 				event := fmt.Sprint(step)
@@ -127,7 +127,7 @@ func TestRoomsAgainstAModel(t *testing.T) {
 	})
 }
 
-// Broadcast reaches all sockets of its namespace and none of another one.
+// Broadcast reaches all sockets of its namespace, and no socket of another namespace.
 func TestBroadcast(t *testing.T) {
 	inWorld(t, engineio.Config{}, func(w *world) {
 		first, second, other := w.enter(), w.enter(), w.open()
@@ -176,8 +176,8 @@ func TestOnlyTheNewestPerKey(t *testing.T) {
 	})
 }
 
-// A thousand clients that never read do not delay a client that reads. The queues of the
-// thousand are bounded, and these clients are dropped and counted.
+// A thousand clients that never read do not delay a client that reads. When the queue of
+// a client is full, the server disconnects that client and counts it as a slow client.
 func TestClientsThatNeverRead(t *testing.T) {
 	const deaf = 1000
 	cfg := engineio.Config{MaxQueue: 10, WriteTimeout: 5 * time.Second}
@@ -208,8 +208,8 @@ func TestClientsThatNeverRead(t *testing.T) {
 	})
 }
 
-// A socket may be in ten thousand rooms: limits are up to the application. The rooms vanish
-// with the client.
+// A socket may be in ten thousand rooms: limits are up to the application. The rooms are removed
+// when the client disconnects.
 func TestManyRooms(t *testing.T) {
 	inWorld(t, engineio.Config{}, func(w *world) {
 		rooms := make([]string, 10_000)

@@ -15,12 +15,12 @@ import (
 const closeTimeout = 5 * time.Second
 
 // Handler handles the clients of a namespace. For one client its methods are called one
-// at a time and in order, and nothing more is read from the client while one runs. For
-// different clients they are called concurrently.
+// at a time and in order, and nothing more is read from the client while a method runs. For
+// different clients the methods are called concurrently.
 type Handler interface {
-	// Connect decides whether a client may enter. auth is a JSON object, or nil if the
+	// Connect decides whether a client may enter. The argument auth is a JSON object, or nil if the
 	// client sent none. Messages that Connect sends to s arrive after the confirmation.
-	// If it returns an error, the client is refused and receives the text of the error.
+	// If Connect returns an error, the client is refused and receives the text of the error.
 	Connect(s *Socket, auth json.RawMessage) error
 	// Event handles an event from a client that has entered.
 	Event(s *Socket, e Event)
@@ -74,7 +74,7 @@ func (s *Server) Namespace(name string) *Namespace { return s.namespaces[name] }
 func (s *Server) Stats() engineio.Stats { return s.engine.Stats() }
 
 // Run waits until ctx is done. Then it closes the server, which takes at most five
-// seconds. The clients connect again, to another replica.
+// seconds. The clients then reconnect to another gateway.
 func (s *Server) Run(ctx context.Context) error {
 	<-ctx.Done()
 	closing, cancel := context.WithTimeout(context.WithoutCancel(ctx), closeTimeout)

@@ -9,7 +9,7 @@ import (
 	"distributed-counter/gateway/socketio/engineio"
 )
 
-// maxHeld bounds the messages that are held for a socket until its Connect returns.
+// maxHeld is the maximum number of messages that are held for a socket until Handler.Connect returns.
 const maxHeld = 1_024
 
 // The states of a socket.
@@ -21,7 +21,7 @@ const (
 
 // Socket is one client in one namespace. Its methods may be called at any time and from
 // any goroutine, and never wait for the client. After the client has left the
-// namespace, they do nothing.
+// namespace, the methods do nothing.
 type Socket struct {
 	// Value is for the application. This package does not use it.
 	Value any
@@ -108,7 +108,7 @@ func (s *Socket) enter() {
 	s.release()
 }
 
-// release sends the messages that were held. Later ones are sent at once. The caller
+// release sends the messages that were held. Later messages are sent at once. The caller
 // holds mu.
 func (s *Socket) release() {
 	for _, m := range s.held {
@@ -150,8 +150,8 @@ func (s *Socket) drop() {
 	s.namespace.leave(s)
 }
 
-// leave ends the socket, unless it has ended. No method of the Handler may run for this
-// client meanwhile.
+// leave ends the socket, unless it has already ended. The caller must ensure that no method of the
+// Handler runs for this client during the call.
 func (s *Socket) leave(reason engineio.Reason) {
 	if s.left() {
 		return

@@ -9,16 +9,16 @@ import (
 
 // ServeEvents serves a client that only receives. The client enters the namespace without the
 // Socket.IO protocol, and the events that are sent to its socket are written to the response as
-// server-sent events. The name of an event becomes its type, and the argument its data:
+// server-sent events. The name of an event becomes its type, and the argument becomes its data:
 //
 //	event: live_counts
 //	data: {"video_uid":"cat",…}
 //
 // The Handler is called as for any other client, except that its method Event is never called, since
-// the client sends nothing. After Connect, ServeEvents calls the function entered, which may move the
-// socket into rooms. ServeEvents returns when the client or the server has ended the connection. If it
-// returns an error, it has refused the client and written nothing. The error is an *engineio.RefusedError
-// if there are too many clients.
+// the client sends nothing. After Connect, ServeEvents calls its argument entered, which may move the
+// socket into rooms. ServeEvents returns when the client or the server has ended the connection.
+// If ServeEvents returns an error, it has refused the client and written nothing.
+// The error is an *engineio.RefusedError if there are too many clients.
 func (n *Namespace) ServeEvents(w http.ResponseWriter, r *http.Request, entered func(*Socket)) error {
 	open := func(session *engineio.Session) (engineio.Receiver, error) {
 		c := &connection{server: n.server, session: session}
@@ -40,7 +40,7 @@ func (n *Namespace) ServeEvents(w http.ResponseWriter, r *http.Request, entered 
 }
 
 // appendEvent appends an event packet, 2["name",argument], as a server-sent event. Both name and
-// argument are JSON without line breaks, so neither can end a field.
+// argument are JSON without line breaks, so neither can accidentally end a field of the server-sent event.
 func appendEvent(dst, packet []byte) []byte {
 	begin := bytes.IndexByte(packet, '"') + 1
 	if packetType(packet[0]) != typeEvent || begin == 0 {

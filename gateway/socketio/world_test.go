@@ -18,8 +18,8 @@ import (
 	"github.com/gorilla/websocket"
 )
 
-// world is a server on a network in memory, in a bubble of fake time. Its
-// application is an app in the namespaces "/" and "/custom".
+// world is a server on an in-memory network. It runs in a synctest bubble, so its time is fake.
+// One value of type app handles the namespaces "/" and "/custom".
 type world struct {
 	*testing.T
 	network *sockettest.Network
@@ -37,7 +37,7 @@ type app struct {
 	sockets []*socketio.Socket
 
 	connect func(*socketio.Socket, json.RawMessage) error // if not nil, replaces the default behavior
-	event   func(*socketio.Socket, socketio.Event)        // likewise
+	event   func(*socketio.Socket, socketio.Event)        // if not nil, replaces the default behavior
 }
 
 func (a *app) note(format string, args ...any) {
@@ -78,7 +78,7 @@ func (a *app) Disconnect(s *socketio.Socket, reason engineio.Reason) {
 	a.note("disconnect %s %s", s.Namespace(), reason)
 }
 
-// inWorld runs f in a bubble.
+// inWorld runs f with a new world, in a synctest bubble.
 func inWorld(t *testing.T, cfg engineio.Config, f func(w *world)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -129,7 +129,7 @@ func (w *world) open() *sockettest.Client {
 	return c
 }
 
-// enter opens a connection to the main namespace.
+// enter opens a connection and enters the main namespace.
 func (w *world) enter() *sockettest.Client {
 	w.Helper()
 	c, err := sockettest.Connect(w.Context(), w.options())
@@ -167,7 +167,7 @@ func (w *world) read(c *sockettest.Client, want ...string) {
 	}
 }
 
-// quiet checks that nothing arrives for a second of fake time. c cannot be used after that.
+// quiet checks that nothing arrives for a second of fake time. Afterwards, the client c cannot be used.
 func (w *world) quiet(c *sockettest.Client) {
 	w.Helper()
 	c.Conn.SetReadDeadline(time.Now().Add(time.Second))
@@ -185,7 +185,7 @@ func (w *world) closed(c *sockettest.Client, code int) {
 	}
 }
 
-// noted checks the calls of the application since the last check.
+// noted checks which calls the application has received since the last check.
 func (w *world) noted(want ...string) {
 	w.Helper()
 	synctest.Wait()

@@ -20,7 +20,8 @@ import (
 	"distributed-counter/likes"
 )
 
-// A gateway cannot use its folder, and names a remedy. After the remedy, it has the right total.
+// If a gateway cannot use its folder, the error names a remedy. After the remedy has been applied, the gateway
+// has the right total.
 func TestRemedies(t *testing.T) {
 	topics := likes.DefaultTopics()
 	kafka, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, append(topics.Aggregations[:], topics.Live)...))
@@ -114,8 +115,8 @@ func (d fullDisk) GetDiskUsage(dir string) (vfs.DiskUsage, error) {
 	return d.FS.GetDiskUsage(dir)
 }
 
-// readDamaged damages the files of a store, and lets another process read from it. The error
-// has the output of that process, if it has failed.
+// readDamaged damages the files of a store, and lets another process read from the store. If that
+// process fails, readDamaged returns an error that contains the output of the process.
 func readDamaged(t *testing.T, dir string) error {
 	tables, _ := filepath.Glob(filepath.Join(dir, "counts", "*.sst"))
 	for _, name := range tables {
@@ -132,7 +133,8 @@ func readDamaged(t *testing.T, dir string) error {
 	return nil
 }
 
-// readerDir is the variable that makes the test program read from the store in a folder.
+// readerDir is the name of an environment variable. If the variable names a folder, the test program reads
+// from the store in that folder instead of running the tests.
 const readerDir = "STORE_TEST_READER_DIR"
 
 func TestMain(m *testing.M) {

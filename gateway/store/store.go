@@ -1,8 +1,8 @@
 // Package store keeps the counts of a gateway's videos on disk, so that they need not fit into memory.
 //
-// Callers need not care about Pebble, the database below it. Everything in the store can be read again from Kafka. So
-// there is no write-ahead log: after a crash, the last changes are missing, and are read again. A folder that is
-// damaged, or that another version wrote, is deleted.
+// The store is built on the database Pebble, which it hides from callers. It needs no write-ahead log, because
+// everything in it can be read again from Kafka. After a crash, the last changes are missing, and the gateway reads
+// them again. The database is deleted if it is damaged, or if another version wrote it in an unreadable format.
 package store
 
 import (
@@ -22,11 +22,11 @@ import (
 	"distributed-counter/gateway/feed"
 )
 
-// flushEvery is the time between two flushes; the first change after this time starts the flush. A flush writes to
-// disk the changes that are only in memory, and so bounds how much has to be read again after a crash.
+// flushEvery is the time between two flushes. Once this time has passed, the next change starts a flush. A flush
+// writes to disk the changes that are only in memory. It thus limits how much must be read again after a crash.
 const flushEvery = time.Minute
 
-// ErrFull is the error of Open and Write while there is too little space on the disk.
+// ErrFull is returned by Open and Write while there is too little space on the disk.
 var ErrFull = errors.New("the disk is full: free space, or set COUNTER_GATEWAY_DIR to a folder on another disk")
 
 // closeTimeout is how long Close tries to write the changes that are only in memory.
@@ -35,23 +35,23 @@ const closeTimeout = 10 * time.Second
 // maxMemTable bounds the memory for changes between two flushes. Pebble refuses a size of 4 GiB or more.
 const maxMemTable = 256 << 20
 
-// errRefused is the error of Write while the disk refuses files. Without this error, Pebble would wait until the
-// disk takes files again, and so would the gateway.
+// errRefused is returned by Write while Pebble's attempts to write files fail. Without this error, Write would
+// wait in Pebble until the disk accepts files again, and the gateway would be blocked for that time.
 var errRefused = errors.New("the disk refuses files: the log has the reason")
 
-// refusedFor is how long Write fails after the last file that the disk has refused. Pebble tries again at once, so if
-// no other refusal follows in this time, the disk takes files again.
+// refusedFor is how long Write keeps failing after the disk has last refused a file. Pebble retries at once after
+// each refusal. If this time passes without another refusal, a retry must therefore have succeeded.
 const refusedFor = 5 * time.Second
 
-// errClosed is the error of Get, Write and Clear after Close.
+// errClosed is returned by Get, Write and Clear after Close.
 var errClosed = errors.New("the store is closed")
 
 // Config configures a Store.
 type Config struct {
 	Dir string // created if it does not exist; only one process at a time can use it
-	// MemoryBytes bounds the memory for what was read or written recently.
+	// MemoryBytes limits the memory that holds recently read or written data.
 	MemoryBytes int64
-	// ReserveBytes is the space that must stay free on the disk. With less, nothing is written.
+	// ReserveBytes is the space that must stay free on the disk. If less is free, Open and Write fail.
 	ReserveBytes uint64
 	Log          *slog.Logger // nil: nothing is logged
 
@@ -63,11 +63,11 @@ type Store struct {
 	cfg  Config
 	lock *pebble.Lock
 
-	mu      sync.RWMutex // held for writing by Close alone
+	mu      sync.RWMutex // only Close takes the write lock
 	db      *pebble.DB   // nil once closed
 	flushed time.Time    // used only by Write and Clear, which are called one at a time
 	refused atomic.Int64 // when the disk last refused a file, in nanoseconds since the epoch
-	warned  atomic.Int64 // when Store.warn last logged, in the same unit
+	warned  atomic.Int64 // when Store.warn last logged, in nanoseconds since the epoch
 }
 
 var _ feed.Store = (*Store)(nil)
@@ -122,10 +122,11 @@ func (s *Store) damaged() string { return filepath.Join(s.cfg.Dir, "damaged") }
 func (s *Store) options() *pebble.Options {
 	o := &pebble.Options{
 		FS: s.cfg.fs, Logger: logger{s}, DisableWAL: true,
-		CacheSize:    s.cfg.MemoryBytes, // write buffers are taken from it
+		CacheSize:    s.cfg.MemoryBytes, // Pebble takes the memory of its memtables from the cache
 		MemTableSize: uint64(min(s.cfg.MemoryBytes/4, maxMemTable)),
 		// Merge files late: each merge rewrites most of the store, since the changed videos are spread
-		// all over it. Merging takes CPU time: from reading Kafka while a new store fills, and later from requests.
+		// all over it. A merge competes for CPU time with the reading of Kafka while a new store fills, and
+		// with requests after that.
 		L0CompactionThreshold: 16,
 		L0StopWritesThreshold: 1000,
 		LBaseMaxBytes:         256 << 20,
@@ -215,10 +216,10 @@ func (s *Store) space() error {
 	if err == nil && usage.AvailBytes < s.cfg.ReserveBytes {
 		return ErrFull
 	}
-	return nil // also if the free space is unknown
+	return nil // there is enough space, or the free space is unknown
 }
 
-// Close writes everything to disk, if the disk takes it, and releases the folder.
+// Close writes everything to disk, unless the disk is full or refuses files. Then it unlocks the folder.
 func (s *Store) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -237,7 +238,7 @@ func (s *Store) Close() error {
 	return nil
 }
 
-// flush writes everything to disk. It gives up after closeTimeout; Pebble would try forever.
+// flush writes everything to disk. It gives up after closeTimeout, because Pebble would try forever.
 func (s *Store) flush() error {
 	done, err := s.db.AsyncFlush()
 	if err != nil {
@@ -251,8 +252,8 @@ func (s *Store) flush() error {
 	}
 }
 
-// end ends the process, because the database is damaged. The next start reads all counts from Kafka. Going on
-// would show wrong counts.
+// end ends the process, because the database is damaged. The next start reads all counts from Kafka. If the
+// gateway kept running, it would show wrong counts.
 func (s *Store) end(why string) {
 	if f, err := s.cfg.fs.Create(s.damaged(), vfs.WriteCategoryUnspecified); err == nil {
 		_ = errors.Join(f.Sync(), f.Close())
@@ -261,7 +262,7 @@ func (s *Store) end(why string) {
 	os.Exit(1)
 }
 
-// warn logs a problem that may come again and again, at most once a minute.
+// warn logs a problem that may recur. It logs at most once a minute.
 func (s *Store) warn(err error) {
 	now := time.Now().UnixNano()
 	if last := s.warned.Load(); now-last >= int64(time.Minute) && s.warned.CompareAndSwap(last, now) {
@@ -272,7 +273,7 @@ func (s *Store) warn(err error) {
 // logger receives what Pebble logs.
 type logger struct{ s *Store }
 
-func (l logger) Infof(string, ...any) {} // drops these lines: Pebble would log one for each file
+func (l logger) Infof(string, ...any) {} // discards the message, because Pebble logs one for each file
 
 // Errorf logs a failed attempt to write a file. Pebble tries again at once.
 func (l logger) Errorf(format string, args ...any) {

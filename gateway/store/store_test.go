@@ -39,7 +39,7 @@ func TestCrashesAgainstAMap(t *testing.T) {
 			fs := vfs.NewCrashableMem()
 			syncRoot(t, fs)
 			s := open(t, fs, &log)
-			states := []map[string]string{{}} // when the store was last opened, and after each write since then
+			states := []map[string]string{{}} // the state at the last Open, and after each write since then
 			for range 10 {
 				for range rng.IntN(20) {
 					before := states[len(states)-1]
@@ -218,7 +218,7 @@ func TestLargeCache(t *testing.T) {
 	}
 }
 
-// On a disk that is nearly full, a store is not opened, and nothing is written to an open one.
+// On a disk that is nearly full, Open fails, and so does Write on a store that is already open.
 func TestFullDisk(t *testing.T) {
 	dir := t.TempDir()
 	cfg := Config{Dir: dir, MemoryBytes: 1 << 20, ReserveBytes: 1 << 62}

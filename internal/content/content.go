@@ -1,7 +1,7 @@
 // Package content serves bytes that rarely change, such as a list or the files of
-// a page. Callers need not care about the entity tags with which clients avoid
-// fetching the same bytes again (RFC 9110, section 8.8.3), nor about compression,
-// which a client has to accept (section 12.5.3).
+// a page. It handles entity tags, with which clients avoid fetching the same bytes
+// again (RFC 9110, section 8.8.3). It also compresses the bytes for clients that
+// accept compression (section 12.5.3). Callers need not care about either.
 package content
 
 import (
@@ -21,11 +21,11 @@ type Content struct {
 	contentType, cacheControl string
 
 	body    []byte
-	gzipped func() []byte // returns nil if compression saves too little; computed once
+	gzipped func() []byte // returns the compressed body, computed once, or nil if compression saves too little
 	tag     string
 }
 
-// shortest is the length from which a body is compressed, in bytes. A shorter one
+// shortest is the minimum length of a body that is compressed, in bytes. A shorter body
 // fits into one packet anyway.
 const shortest = 1024
 
@@ -36,8 +36,8 @@ func New(contentType, cacheControl string, body []byte) *Content {
 		gzipped: sync.OnceValue(func() []byte { return compress(body) })}
 }
 
-// NewWeak returns the content for a body with a weak tag. The tag is a hash of the
-// argument tagged: the part of the body that matters to clients. Bodies with the
+// NewWeak is like New, but gives the content a weak tag. The tag is a hash of the last
+// argument, which is the part of the body that matters to clients. Bodies with the
 // same weak tag are equivalent, but may differ in their bytes.
 func NewWeak(contentType, cacheControl string, body, tagged []byte) *Content {
 	c := New(contentType, cacheControl, body)
@@ -46,7 +46,7 @@ func NewWeak(contentType, cacheControl string, body, tagged []byte) *Content {
 }
 
 // writers is a pool of gzip writers. They are reused because each takes 800 kB, and
-// every change of a count makes new content.
+// because every change of a count creates a new Content that may be compressed.
 var writers = sync.Pool{New: func() any { return gzip.NewWriter(nil) }}
 
 func compress(body []byte) []byte {

@@ -2,7 +2,7 @@
 //
 // Fake time moves only while all goroutines are blocked, and a goroutine that waits for a mutex
 // does not count as blocked. The client holds some of its mutexes while it waits for the network.
-// If another goroutine then wants that mutex, time stops and the test hangs. With the build tag
+// If another goroutine then waits for such a mutex, time stops and the test hangs. With the build tag
 // "synctests", franz-go uses channels instead of mutexes.
 package faketime
 
@@ -22,12 +22,12 @@ import (
 // Main runs a package's tests with the build tag "synctests", and exits. Call it from TestMain.
 //
 // The command "make test" sets the tag, but a plain go test does not. A test binary without the
-// tag builds a second one with the tag, and runs it with the same arguments.
+// tag builds a second binary with the tag, and runs that binary with its own arguments.
 func Main(m *testing.M) {
 	if tagged {
 		if race.Enabled {
 			// The detector can crash if two threads fire fake timers at the same instant
-			// (https://go.dev/issue/78156). It finds races on one thread, too.
+			// (https://go.dev/issue/78156). So use only one thread; the detector still finds races.
 			runtime.GOMAXPROCS(1)
 		}
 		os.Exit(m.Run())
@@ -46,7 +46,7 @@ func runTagged(ctx context.Context) (code int, err error) {
 	if err != nil {
 		return 0, fmt.Errorf("create a folder for the test binary: %w", err)
 	}
-	defer func() { _ = os.RemoveAll(dir) }() // the exit status matters more
+	defer func() { _ = os.RemoveAll(dir) }() // a failed cleanup must not change the exit status
 	binary := filepath.Join(dir, filepath.Base(os.Args[0]))
 	args := []string{"test", "-c", "-tags", "synctests", "-o", binary}
 	if race.Enabled {

@@ -20,7 +20,7 @@ const (
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // Cut returns the first batch of a response, and the bytes that follow it. Both
-// are nil if the batch is not whole.
+// are nil if the response does not contain a complete batch.
 func Cut(in []byte) (batch, rest []byte) {
 	if len(in) < headerBytes {
 		return nil, nil

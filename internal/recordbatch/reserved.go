@@ -21,23 +21,23 @@ const (
 	reservedBits = 0xff80 // Kafka defines bits 0 to 6
 )
 
-// Reserved reports whether a whole batch is intact and has attributes that Kafka does not
-// define. It reports false for a control batch, since only brokers write those.
+// Reserved reports whether a batch is intact and has attributes that Kafka does not define. The
+// batch must be complete. Reserved reports false for a control batch, since only brokers write control batches.
 func Reserved(batch []byte) bool {
 	attributes := binary.BigEndian.Uint16(batch[attributesAt:])
 	return attributes&reservedBits != 0 && attributes&controlBit == 0 && batch[magicAt] == 2 && Intact(batch)
 }
 
 // StopAtReserved returns the options of a client that connects as cl does, but cannot read a batch for which
-// [Reserved] reports true. These options must come last.
+// [Reserved] reports true. Pass these options to kgo.NewClient after all others.
 //
 // A franz-go client ignores reserved attributes, and does not show them to its caller. So the
 // connection gives each such batch an unknown codec before the client sees it. The client
-// then fails at that batch, and the caller can fetch the true bytes with cl.
+// then fails at that batch, and the caller can fetch the unchanged batch with cl.
 func StopAtReserved(cl *kgo.Client) []kgo.Opt {
 	dial := cl.OptValue(kgo.Dialer).(func(context.Context, string, string) (net.Conn, error))
 	return []kgo.Opt{
-		kgo.DialTLSConfig(nil), // dial includes TLS, and a client refuses to have both options
+		kgo.DialTLSConfig(nil), // the function dial already does TLS, and kgo refuses DialTLSConfig with Dialer
 		kgo.Dialer(func(ctx context.Context, network, host string) (net.Conn, error) {
 			conn, err := dial(ctx, network, host)
 			if err != nil {
@@ -55,7 +55,7 @@ type markingConn struct {
 	fetches sync.Map // the version of each fetch that has no response yet, by correlation id
 
 	size   [4]byte // the field that precedes each response
-	due    int     // bytes of the response that follows; 0 if a size follows
+	due    int     // the size of the response that comes next on Conn; 0 if a size field comes next
 	unread []byte  // what was read from Conn, but not returned yet
 }
 
@@ -69,7 +69,7 @@ func (c *markingConn) Write(request []byte) (int, error) {
 	return c.Conn.Write(request)
 }
 
-// Read returns no byte of a response before the whole response has come. After an error,
+// Read waits until a whole response has arrived before it returns any of its bytes. After an error,
 // the connection must be closed.
 func (c *markingConn) Read(b []byte) (int, error) {
 	switch {
@@ -80,7 +80,7 @@ func (c *markingConn) Read(b []byte) (int, error) {
 			return copy(b, c.size[:n]), err
 		}
 		c.due, c.unread = max(int(int32(binary.BigEndian.Uint32(c.size[:]))), 0), c.size[:]
-	case len(b) >= c.due: // the client reads this way, so no byte is copied
+	case len(b) >= c.due: // the usual case: the client's buffer holds the whole response, so no copy is needed
 		return c.readResponse(b[:c.due])
 	default:
 		response := make([]byte, c.due)
@@ -107,7 +107,7 @@ func (c *markingConn) readResponse(response []byte) (int, error) {
 	return n, nil
 }
 
-// mark changes the batches with reserved attributes in a response to a fetch, in place.
+// mark gives an unknown codec to each batch that has reserved attributes. It changes the fetch response in place.
 func mark(r *kbin.Reader, version int16) {
 	resp := kmsg.FetchResponse{Version: version}
 	if resp.IsFlexible() {

@@ -47,8 +47,8 @@ type recorded struct {
 func (r recorded) Read(b []byte) (int, error)  { return r.responses.Read(b) }
 func (r recorded) Write(b []byte) (int, error) { return len(b), nil }
 
-// A connection changes only intact batches of records with reserved attributes, and only in
-// responses to fetches. The sizes of the reads do not matter.
+// A markingConn changes a batch only if the batch is in a response to a fetch, is intact, has reserved
+// attributes, and is not a control batch. The sizes of the reads do not matter.
 func TestConnectionMarksReservedBatches(t *testing.T) {
 	damaged := batchWith(0x0100)
 	damaged[headerBytes-1]++
@@ -72,7 +72,7 @@ func TestConnectionMarksReservedBatches(t *testing.T) {
 	}
 }
 
-// A client with these options still reads over TLS.
+// A client with the options from StopAtReserved still reads over TLS.
 func TestStopAtReservedKeepsTLS(t *testing.T) {
 	certified := httptest.NewTLSServer(nil) // only its certificate is used
 	defer certified.Close()

@@ -11,7 +11,7 @@ import (
 
 // Request is a request that the API answers.
 type Request struct {
-	Method, Path string // the path has {id} for a video id
+	Method, Path string // in Path, {id} stands for a video id
 	Summary      string
 	Parameters   []Parameter
 	Body         string // an example, as JSON; "" if the body is ignored
@@ -21,7 +21,7 @@ type Request struct {
 // Parameter is a parameter of a request.
 type Parameter struct{ Name, Text string }
 
-// Channel is a connection or a topic, with what is sent there.
+// Channel is a connection or a topic, together with the kinds of messages that it carries.
 type Channel struct {
 	Address, Text string
 	Messages      []Message
@@ -30,7 +30,7 @@ type Channel struct {
 // Message is a kind of event or record.
 type Message struct {
 	Name, Text string
-	Example    string // its payload, as JSON; "" if there is none
+	Example    string // an example of its payload, as JSON; "" if there is none
 }
 
 // Requests returns the requests that the API answers, in the order of the document. The caller must not
@@ -90,7 +90,7 @@ func parseChannels() []Channel {
 // document is a JSON document. Values taken from it keep the order of their members.
 type document json.RawMessage
 
-// at returns the value at a path of members and indexes, or nil if there is none. It follows references.
+// at returns the value at a path of members and indexes, or nil if there is none. It resolves "$ref".
 func (d document) at(path ...string) json.RawMessage {
 	value := json.RawMessage(d)
 	for _, step := range path {
@@ -138,7 +138,7 @@ func members(object json.RawMessage) []string {
 		}
 	}
 	if err != nil {
-		panic("reference: " + err.Error()) // the documents are part of the program, and tested
+		panic("reference: " + err.Error()) // cannot happen: tests parse the embedded documents
 	}
 	return names
 }

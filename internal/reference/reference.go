@@ -1,6 +1,6 @@
-// Package reference describes what other programs exchange with the counter, in documents that tools
-// read: the requests of the API (OpenAPI 3.1), and events and records of topics (AsyncAPI 3.0, with a
-// JSON Schema for each). The gateway serves them at /docs.
+// Package reference holds two machine-readable documents about the data that other programs exchange with
+// the counter. One describes the requests of the API (OpenAPI 3.1). The other describes the gateway's events and
+// the records in Kafka's topics (AsyncAPI 3.0, with a JSON Schema for each). The gateway serves both at /docs.
 //
 // The documents are written by hand. With package conform, the tests of each program check that the
 // program sends and receives what the documents describe.
@@ -18,7 +18,7 @@ var api []byte
 var events []byte
 
 // API returns the members "paths" and "components" of an OpenAPI document, for the requests that the API
-// answers. The caller may change them.
+// answers. The caller may change the result.
 func API() map[string]any { return parse(api) }
 
 // Events returns an AsyncAPI document. The caller may change it.
@@ -27,7 +27,7 @@ func Events() map[string]any { return parse(events) }
 func parse(text []byte) map[string]any {
 	var document map[string]any
 	if err := json.Unmarshal(text, &document); err != nil {
-		panic("reference: " + err.Error()) // the documents are part of the program, and tested
+		panic("reference: " + err.Error()) // cannot happen: tests parse the embedded documents
 	}
 	return document
 }

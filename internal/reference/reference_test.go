@@ -12,7 +12,7 @@ import (
 	"distributed-counter/likes"
 )
 
-// The golden records of the public topics are what the reference describes.
+// The golden records of the public topics conform to the schemas of the reference.
 func TestRecords(t *testing.T) {
 	events, err := conform.New(reference.Events())
 	if err != nil {
@@ -35,7 +35,7 @@ func TestRecords(t *testing.T) {
 	}
 }
 
-// Each example conforms to the schema beside it, which has to be valid, too.
+// Each example conforms to the schema beside it, and that schema is itself valid.
 func TestExamples(t *testing.T) {
 	for name, load := range map[string]func() map[string]any{"api.json": reference.API, "events.json": reference.Events} {
 		document, err := conform.New(load())
@@ -83,7 +83,7 @@ func TestExamples(t *testing.T) {
 	}
 }
 
-// The documents name the topics as the default settings do.
+// The documents use the default names of the topics.
 func TestTopics(t *testing.T) {
 	topics := likes.DefaultTopics()
 	described := make(map[string]bool)
@@ -97,7 +97,7 @@ func TestTopics(t *testing.T) {
 	}
 }
 
-// The outline has all requests and messages, with what a reader needs to try them.
+// Requests and Channels return the explanations and examples that a reader needs to try each request and message.
 func TestOutline(t *testing.T) {
 	for _, r := range reference.Requests() {
 		if r.Summary == "" || r.Answer == "" || r.Path == "/likes" && r.Body == "" || strings.Contains(r.Path, "{id}") && len(r.Parameters) < 2 {

@@ -2,5 +2,5 @@
 // the width of their terminal.
 //
 // Callers need not know how wide letters are, which escape sequences change a
-// color, and which characters of a video id could control the terminal.
+// color, or which characters of a video id could control the terminal.
 package terminal

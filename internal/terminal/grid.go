@@ -12,8 +12,8 @@ type Column struct {
 	// Spare is above 0 for a column that may be left out if the screen is too
 	// narrow. The column with the greatest Spare is left out first.
 	Spare int
-	// Cut allows the column to be narrower than its texts, whose ends are
-	// then cut off. At most one column may set Cut.
+	// Cut allows the column to be narrower than its texts. The ends of the texts
+	// are then cut off. At most one column may set Cut.
 	Cut bool
 }
 
@@ -43,8 +43,8 @@ const (
 	minCut    = 12 // the least width of a column with Cut
 )
 
-// Lines returns the grid as lines, the header row first. Each line begins with
-// indent spaces.
+// Lines returns the grid as lines, the header row first. The argument indent is
+// the number of spaces at the beginning of each line.
 func (g *Grid) Lines(s Screen, indent int) []string {
 	widths := make([]int, len(g.Columns))
 	for i, c := range g.Columns {
@@ -79,8 +79,8 @@ func (g *Grid) Lines(s Screen, indent int) []string {
 	return lines
 }
 
-// layout chooses the columns that fit into width, and narrows the one that may
-// be cut.
+// layout returns the indexes of the columns that fit into the given width. If
+// necessary, it reduces the entry in widths of the column that has Cut set.
 func (g *Grid) layout(widths []int, width int) []int {
 	var shown []int
 	cut := -1
@@ -104,7 +104,7 @@ func (g *Grid) layout(widths []int, width int) []int {
 		}
 		spare := slices.MaxFunc(shown, func(a, b int) int { return g.Columns[a].Spare - g.Columns[b].Spare })
 		if g.Columns[spare].Spare == 0 {
-			return shown // too narrow for the columns that must be there: the terminal wraps them
+			return shown // even the required columns do not fit, so the terminal will wrap the lines
 		}
 		shown = slices.DeleteFunc(shown, func(i int) bool { return i == spare })
 	}

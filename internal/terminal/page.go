@@ -16,8 +16,8 @@ type Page struct {
 
 // Escape sequences.
 const (
-	otherScreen = "\x1b[?1049h\x1b[?25l" // alternate screen, no cursor
-	backAgain   = "\x1b[?25h\x1b[?1049l" // cursor, normal screen
+	otherScreen = "\x1b[?1049h\x1b[?25l" // switches to the alternate screen and hides the cursor
+	backAgain   = "\x1b[?25h\x1b[?1049l" // shows the cursor and switches back to the normal screen
 	topLeft     = "\x1b[H"
 	restOfLine  = "\x1b[K"
 	restOfPage  = "\x1b[J"

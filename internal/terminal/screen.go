@@ -8,10 +8,10 @@ import (
 	"golang.org/x/term"
 )
 
-// Color is how a text stands out on a terminal that has colors.
+// Color is an escape sequence that makes a text stand out on a terminal that has colors.
 type Color string
 
-// Colors. A text must make sense without them.
+// These are the available colors. A text must make sense without its colors.
 const (
 	NoColor Color = ""
 	Bold    Color = "\x1b[1m"
@@ -23,7 +23,7 @@ const (
 
 const colorOff = "\x1b[0m"
 
-// Screen is what a text is laid out for.
+// Screen describes the terminal or file for which a text is laid out.
 type Screen struct {
 	Columns int // at least 40
 	Rows    int // 0 unless the screen is a terminal
@@ -51,7 +51,7 @@ func ScreenOf(w io.Writer, getenv func(string) string) Screen {
 	return s
 }
 
-// Paint returns a text in a color, or as it is if the screen has no colors.
+// Paint returns the text in the color c. If the screen has no colors, it returns the text unchanged.
 func (s Screen) Paint(c Color, text string) string {
 	if !s.Colors || c == NoColor || text == "" {
 		return text
@@ -59,10 +59,10 @@ func (s Screen) Paint(c Color, text string) string {
 	return string(c) + text + colorOff
 }
 
-// Wrap returns a text as lines that fit on the screen. It breaks between words;
-// only a word that is longer than a line is cut. All lines but the first are
-// indented by indent columns. The first line is not indented, but is short enough
-// for the caller to put a text of that width before it.
+// Wrap returns a text as lines that fit on the screen. It breaks between words; only a word
+// that is longer than a line is cut. The argument indent is the number of spaces before each
+// line except the first. The first line is not indented, but is short enough for the caller
+// to put a prefix as wide as the indentation before it.
 func (s Screen) Wrap(text string, indent int) []string {
 	width := max(s.Columns-1-indent, minColumns/2)
 	var lines []string

@@ -17,7 +17,7 @@ func grid() *terminal.Grid {
 	return g
 }
 
-// On a narrow screen, the ends of names are cut off, then columns are left out.
+// On a narrow screen, the ends of video ids are cut off. If that is not enough, columns are left out.
 // Numbers are never cut.
 func TestGridFitsTheScreen(t *testing.T) {
 	for columns, want := range map[int]string{

@@ -44,8 +44,8 @@ func Width(text string) int {
 	return n
 }
 
-// Fit returns a text of exactly width columns: padded with spaces, or shortened,
-// with an ellipsis at its end.
+// Fit returns a text of exactly the given width, in columns. A shorter text is padded
+// with spaces. A longer text is shortened, and ends with an ellipsis.
 func Fit(text string, width int) string {
 	if spaces := width - Width(text); spaces >= 0 {
 		return text + strings.Repeat(" ", spaces)
@@ -67,8 +67,8 @@ func Fit(text string, width int) string {
 	return b.String() + strings.Repeat(" ", max(0, width-used))
 }
 
-// Cut splits a text into lines of at most width columns, so that a command can be
-// read on a narrow terminal too. A character wider than that gets a line of its own.
+// Cut splits a text into lines of at most the given width, so that a command can be
+// read even on a narrow terminal. A character that exceeds the width gets a line of its own.
 func Cut(text string, width int) []string {
 	var lines []string
 	begin, used := 0, 0
@@ -83,7 +83,7 @@ func Cut(text string, width int) []string {
 	return append(lines, text[begin:])
 }
 
-// Right pads a text with spaces on its left, to width columns.
+// Right pads a text with spaces on its left until it has the given width.
 func Right(text string, width int) string {
 	return strings.Repeat(" ", max(0, width-Width(text))) + text
 }

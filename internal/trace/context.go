@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// Names of the headers with which a trace goes from one program to the next, in requests and in
+// These headers carry a trace from one program to the next, in requests and in
 // Kafka records. The value of StateHeader belongs to other vendors, and is passed on as it is.
 const (
 	Header      = "traceparent"
@@ -19,13 +19,13 @@ const (
 // that will be the parent of the next span.
 type Context struct {
 	trace [16]byte
-	span  [8]byte // zero where a trace begins
+	span  [8]byte // zero in a new trace, which has no span yet
 }
 
 // String returns the context as the value of the header [Header].
 func (c Context) String() string { return fmt.Sprintf("00-%x-%x-01", c.trace, c.span) }
 
-// sampledFlag marks a trace that is recorded, in the last byte of the header.
+// sampledFlag is the bit in the header's last field that marks a trace as recorded.
 const sampledFlag = 1
 
 // parse parses the value of the header [Header], of any version. It reports whether the trace is

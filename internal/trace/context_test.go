@@ -46,7 +46,7 @@ func FuzzParse(f *testing.F) {
 	})
 }
 
-// A program records all traces that a program with a smaller share records.
+// If a sampler records a trace, every sampler with a larger share records that trace, too.
 func TestSampler(t *testing.T) {
 	const all = 10_000
 	few, more := Sampler{Share: 0.01}, Sampler{Share: 0.1}
@@ -60,7 +60,7 @@ func TestSampler(t *testing.T) {
 			}
 		}
 		if (Sampler{Share: 0}).records(c, false, false) || !(Sampler{Share: 1}).records(c, false, false) {
-			t.Fatalf("%s: a share of 0 records it, or one of 1 does not", c)
+			t.Fatalf("%s: the trace is recorded with a share of 0, or is not recorded with a share of 1", c)
 		}
 	}
 	if recorded < all/200 || recorded > all/50 { // more than five standard deviations from the mean

@@ -39,7 +39,7 @@ func (t *Tracer) send(ctx context.Context, spans []*Span) error {
 		return &temporaryError{err} // err already names the URL
 	}
 	defer response.Body.Close()
-	const longest = 200 // bytes of the answer that are read
+	const longest = 200 // at most this many bytes of the answer are read
 	text, _ := io.ReadAll(io.LimitReader(response.Body, longest))
 	err = fmt.Errorf("the collector answers %s: %q", response.Status, text)
 	switch response.StatusCode {
@@ -51,8 +51,8 @@ func (t *Tracer) send(ctx context.Context, spans []*Span) error {
 	return err
 }
 
-// encode returns spans as an ExportTraceServiceRequest. That message has the same encoding as
-// TracesData, whose package needs no gRPC.
+// encode returns spans as an ExportTraceServiceRequest. It marshals a TracesData instead,
+// because the two messages have the same encoding, and the package of TracesData does not import gRPC.
 func encode(service string, spans []*Span) ([]byte, error) {
 	encoded := make([]*otlp.Span, len(spans))
 	for i, s := range spans {

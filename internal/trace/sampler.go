@@ -2,10 +2,10 @@ package trace
 
 import "encoding/binary"
 
-// Sampler decides which traces are recorded. All programs should have the same one: a program
-// that decides otherwise leaves a gap in a trace.
+// Sampler decides which traces are recorded. All programs should use equal Samplers. If one
+// program skips a trace that the other programs record, that trace has a gap.
 type Sampler struct {
-	// Share is the share of traces that are recorded, from 0 to 1. Whether a trace is among them
+	// Share is the share of traces that are recorded, from 0 to 1. Whether a trace is recorded
 	// depends on its id only, so that all programs record the same traces.
 	Share float64
 	// FollowParent leaves the decision to the sender of a request, if the request has a trace context.
@@ -13,7 +13,7 @@ type Sampler struct {
 }
 
 // records reports whether a trace is recorded. The argument sent is true if the trace context came
-// with a request or record. In that case, sampled is true if its sender records the trace.
+// with a request or a Kafka record. In that case, the argument sampled is true if the sender records the trace.
 func (s Sampler) records(c Context, sent, sampled bool) bool {
 	if sent && s.FollowParent {
 		return sampled

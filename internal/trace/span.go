@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Kind is what a span does in an exchange between programs. Its values are those of OTLP.
+// Kind is the role of a span in an exchange between programs. Its values are those of OTLP.
 type Kind int32
 
 // The kinds of spans.
@@ -25,7 +25,7 @@ type Span struct {
 	name       string
 	start, end time.Time
 	attributes []slog.Attr // texts and integers
-	failure    string      // why it failed; empty if it did not
+	failure    string      // why the span failed; empty if it has not failed
 }
 
 // Context returns the place of the span in its trace. Pass it to [Tracer.Start] to start a child span.

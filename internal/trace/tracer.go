@@ -25,20 +25,20 @@ type Config struct {
 	// Log receives a line when the collector refuses traces or does not answer, and another line
 	// when the collector accepts traces again.
 	Log     *slog.Logger
-	Metrics prometheus.Registerer // nil: not registered
+	Metrics prometheus.Registerer // if nil, the Tracer's metric is not registered
 }
 
 const (
-	// maxWaiting bounds the spans that wait to be sent, and so the spans sent per second. This many
-	// spans take about 2 MB.
+	// maxWaiting is the maximum number of spans that wait to be sent. It therefore also limits the
+	// number of spans that are sent per second. A full queue takes about 2 MB.
 	maxWaiting = 4096
 	// sendEvery is the time between two requests to the collector.
 	sendEvery = time.Second
 	// sendTimeout bounds a request to the collector.
 	sendTimeout = 10 * time.Second
-	// pauseAfterFailure is the time after a failed request in which no other one is sent.
+	// pauseAfterFailure is how long the Tracer sends no request after a request has failed.
 	pauseAfterFailure = 10 * time.Second
-	// closeTimeout bounds how long the end of a process waits for the last request.
+	// closeTimeout bounds how long Close waits for the last request.
 	closeTimeout = 2 * time.Second
 )
 
@@ -55,7 +55,7 @@ type Tracer struct {
 	failedAt time.Time
 	slow     atomic.Bool // the last request failed, or a Flush gave up waiting for it
 
-	mu      sync.Mutex // guards waiting
+	mu      sync.Mutex // guards the field waiting
 	waiting []*Span
 }
 
@@ -84,7 +84,7 @@ func New(cfg Config) (*Tracer, error) {
 }
 
 // Begin returns the context in which the span of a request starts, and reports whether its trace is
-// recorded. header is the request's trace context. If it is empty or malformed, a new trace begins.
+// recorded. The argument header is the request's trace context. If it is empty or malformed, a new trace begins.
 func (t *Tracer) Begin(header string) (Context, bool) {
 	if t == nil {
 		return Context{}, false
@@ -151,10 +151,10 @@ func (t *Tracer) Close() {
 	t.client.CloseIdleConnections()
 }
 
-// Flush sends the spans that wait, unless the collector has just failed. It returns when they are
+// Flush sends the waiting spans, unless a request to the collector has just failed. It returns when the spans are
 // sent, or when ctx is done. A Lambda calls Flush before it answers, since it may be frozen
-// afterwards. If the collector does not answer, only one call waits for each failing request; the
-// other calls do not wait.
+// afterwards. Once a request has failed or has taken too long, Flush returns at once if another call
+// is already sending. A collector that does not answer thus delays only one call at a time.
 func (t *Tracer) Flush(ctx context.Context) {
 	if t == nil || t.slow.Load() && len(t.sending) > 0 {
 		return
@@ -189,7 +189,7 @@ func (t *Tracer) flush(ctx context.Context, pause time.Duration) {
 		t.dropped.Add(float64(len(spans)))
 	}
 	if errors.Is(err, context.Canceled) {
-		return // the process stops, and Close tries again
+		return // the process is stopping, and Close will try again to send the spans
 	}
 	if err != nil {
 		t.failedAt = time.Now()
@@ -205,7 +205,7 @@ func (t *Tracer) flush(ctx context.Context, pause time.Duration) {
 	}
 }
 
-// keep keeps spans for the next request, as far as there is room.
+// keep puts spans back into the queue for the next request. If the queue overflows, the newest spans are dropped.
 func (t *Tracer) keep(spans []*Span) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -21,7 +21,7 @@ import (
 
 const header = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"
 
-// tracer returns a tracer that records all traces, and its log.
+// tracer returns a tracer that records all traces, and the buffer to which the tracer logs.
 func tracer(t *testing.T, c *tracetest.Collector, metrics prometheus.Registerer) (*trace.Tracer, *bytes.Buffer) {
 	t.Helper()
 	log := new(bytes.Buffer)
@@ -82,7 +82,7 @@ func TestCollectorRefuses(t *testing.T) {
 		parent, _ := tr.Begin("")
 		tr.Start(parent, trace.Server, "like").End()
 		tr.Flush(t.Context())
-		tr.Flush(t.Context()) // sends nothing so soon after a failure
+		tr.Flush(t.Context()) // this call sends nothing, because the first has only just failed
 		c.Answer(200)
 		tr.Close()
 		if n := len(c.Spans()); n != tc.sent {

@@ -1,6 +1,5 @@
-// Package unreadable finds the way past batches of records that nobody can read:
-// they are damaged, not compressed as their header states, or too large once they are
-// decompressed.
+// Package unreadable finds the way past batches of records that nobody can read. Such a batch is damaged,
+// or is not compressed in the way that its header states, or is too large once it is decompressed.
 //
 // A Kafka client stops forever at such a batch, and does not report where the batch
 // ends. Callers of this package need not know how to find that out.
@@ -21,7 +20,7 @@ import (
 	"distributed-counter/internal/recordbatch"
 )
 
-// patience bounds the requests for one batch.
+// patience is the time limit for all requests that are made to check one batch.
 const patience = 10 * time.Second
 
 // Batch describes a batch that nobody can read.

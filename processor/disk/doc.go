@@ -1,12 +1,12 @@
-// Package disk watches the space on the disk that holds a process's state, so
-// that a process with a full disk waits, and reports why, instead of ending.
+// Package disk watches the space on the disk that holds a process's state. If the disk
+// is full, the process does not end: it waits for space, and reports why it is waiting.
 //
 // Callers need not care how free space is measured, or how much of it is
-// enough. RocksDB cannot be trusted with a full disk: as Debian builds it, an
+// enough. RocksDB cannot be trusted with a full disk: in Debian's build of RocksDB, an
 // assertion fails when a store is opened on a full disk. That ends the process,
 // and after a few such starts, the store would count as damaged. So a [Guard]
 // keeps a reserve. While less space than this reserve is free, no store is
-// opened and no write batch is applied. That leaves room for open stores to
+// opened and no write batch is applied. The reserve leaves room for open stores to
 // flush what they have in memory. Nothing is lost: what was not applied can
 // still be read from Kafka.
 package disk

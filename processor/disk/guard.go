@@ -21,7 +21,7 @@ type Config struct {
 	Reserve uint64 // bytes that must be free
 	Metrics prometheus.Registerer
 	Log     *slog.Logger
-	// Check is ready while there is space. May be nil.
+	// Check is the health check, which is ready while there is space. It may be nil.
 	Check *admin.Check
 	// Free returns how many bytes are free on the disk of a folder. If it is nil,
 	// the function [Free] is used.
@@ -29,16 +29,16 @@ type Config struct {
 }
 
 const (
-	// lookEvery bounds how long a full disk goes unnoticed by health and
-	// metrics. In addition, the disk is looked at whenever a store is opened or a
+	// lookEvery bounds how long it takes until the health check and the metrics show a
+	// full disk. The free space is also measured whenever a store is opened or a
 	// write batch is applied.
 	lookEvery = time.Second
-	// refusalHolds is how long a disk counts as full after it has refused a
-	// write although it seemed to have space, as a disk with quotas does.
+	// refusalHolds is how long a disk counts as full after a write has failed for lack of
+	// space although the disk seemed to have space. That can happen on a disk with quotas.
 	refusalHolds = 5 * time.Second
 	// calm is how long a disk must have had space before it is trusted again. If it fills
-	// up again sooner, it counts as full for at least minHold. Each further time, this
-	// duration doubles, up to maxHold. Without the wait, stores could be opened and closed again and
+	// up again sooner, it counts as full for at least minHold. Each time that this happens again,
+	// the wait doubles, up to maxHold. Without the wait, stores could be opened and closed again and
 	// again: opening them fills the disk, closing them frees the space, and each round
 	// costs a restore and two log lines.
 	calm    = 2 * time.Minute
@@ -56,14 +56,15 @@ type Guard struct {
 	full    error         // why writing has to wait; nil while there is space
 	times   int           // how often the disk has become full
 	since   time.Time     // when the disk last became full
-	cleared time.Time     // when the disk last had space again
+	cleared time.Time     // when the disk last stopped being full
 	hold    time.Duration // the minimum time for which the disk counts as full once it has become full
 	refusal error         // error of the last write that failed for lack of space
 	until   time.Time     // the refused write makes the disk count as full until this time
 	blind   bool          // the warning that free space cannot be measured has been logged
 }
 
-// New returns a Guard. Its Check is not ready until [Guard.Err] has first measured the free space.
+// New returns a Guard. The health check in cfg.Check is not ready until [Guard.Err] has
+// first measured the free space.
 func New(cfg Config) (*Guard, error) {
 	if cfg.Free == nil {
 		cfg.Free = Free
@@ -93,8 +94,8 @@ func (g *Guard) Run(ctx context.Context) {
 
 // Err looks at the disk and returns nil if there is space to write. Otherwise
 // the error wraps [state.ErrNoSpace] and states in one line what to do. A
-// disk that is full counts as full until 1.25 times the reserve is free: otherwise
-// opening a store could fill the disk again each time.
+// disk that is full counts as full until 1.25 times the reserve is free. Without this
+// margin, opening a store could fill the disk again at once.
 func (g *Guard) Err() error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -103,7 +104,7 @@ func (g *Guard) Err() error {
 	return full
 }
 
-// Peek is like Err, but does not change the health, and logs only if free space
+// Peek is like Err, but does not update the health check, and logs only if free space
 // cannot be measured. It is for a program that ends if the disk is full.
 func (g *Guard) Peek() error {
 	g.mu.Lock()
@@ -172,11 +173,11 @@ func (g *Guard) set(full error) {
 	}
 }
 
-// note returns err, the result of a write to a store. The argument times is how often
-// the disk had become full before the store was opened. If the write failed for lack of space
-// although the disk seems to have space, note makes the disk count as full for a
-// while. If the disk became full after the store was opened, the error may be an
-// old one, and note ignores it.
+// note examines err, the result of a write to a store, and returns it unchanged. The
+// argument times is how often the disk had become full before the store was opened. If the
+// write failed for lack of space although the disk seems to have space, note makes the disk
+// count as full for a while. If the disk became full after the store was opened, the store
+// may only be repeating an error from that time, so note ignores the error.
 func (g *Guard) note(err error, times int) error {
 	if errors.Is(err, state.ErrNoSpace) && g.Err() == nil && g.timesFull() == times {
 		g.mu.Lock()

@@ -21,7 +21,7 @@ import (
 
 const mib = 1 << 20
 
-// world is a guard of a disk that has as much space as the test gives it.
+// world holds a Guard and a simulated disk, whose free space the test sets.
 type world struct {
 	guard   *disk.Guard
 	free    uint64
@@ -60,7 +60,7 @@ func (w *world) lines() (messages []string) {
 	return messages
 }
 
-// want checks the error of the guard, the health and the metric. The argument full
+// want checks the guard's error, the health check and the metric. The argument full
 // is the expected beginning of the error, or "" if the disk should have space.
 func (w *world) want(t *testing.T, full string) {
 	t.Helper()
@@ -81,7 +81,8 @@ func (w *world) want(t *testing.T, full string) {
 	}
 }
 
-// Each time the disk fills or empties, one line is logged, not one per check.
+// The guard logs one line when the disk becomes full, and one when it has space again.
+// It does not log a line at every check.
 func TestGuard(t *testing.T) { synctest.Test(t, testGuard) }
 
 func testGuard(t *testing.T) {
@@ -112,7 +113,7 @@ func testGuard(t *testing.T) {
 }
 
 // Closing stores frees the space that opening them takes. If the disk is full
-// whenever stores are open, the guard lets them open less and less often, and in
+// whenever stores are open, the guard allows the stores to be opened less and less often, and in
 // the end only once a minute.
 func TestGuardDoesNotFlap(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -153,7 +154,7 @@ func TestUnknownSpaceIsNoHindrance(t *testing.T) {
 	}
 }
 
-// stores count the calls that reach them, and fail on demand.
+// stores is a fake disk.Stores. It counts the calls of Open and Apply, and fails if err is set.
 type stores struct {
 	opened, applied int
 	err             error
@@ -250,7 +251,7 @@ func TestOldRefusalDoesNotHold(t *testing.T) {
 	}
 }
 
-// Health and the metric follow the disk even if nothing is written.
+// The health check and the metric stay up to date even if nothing is written.
 func TestRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 0)

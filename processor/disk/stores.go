@@ -13,7 +13,7 @@ type Stores interface {
 	Partitions() ([]int, error)
 }
 
-// Stores returns stores that are opened and written only while there is space.
+// Stores wraps s, so that a store is opened or written only while there is space.
 // Without space, Open and Apply do nothing and fail with the error of [Guard.Err].
 func (g *Guard) Stores(s Stores) Stores { return stores{s, g} }
 

@@ -54,16 +54,16 @@ type duties struct {
 // assign divides partitions among members. The same members, in the same order,
 // always get the same duties.
 //
-//   - A partition stays with its leader, unless this member leads too many. In the
-//     end, the numbers of partitions that members lead differ by at most one.
+//   - A partition stays with its leader, unless that member leads too many partitions. Once all
+//     moves are complete, the busiest member leads at most one partition more than the least busy member.
 //   - A partition whose leader is gone goes to a member with the best copy, or
 //     to a member that cannot follow partitions and leads too few.
 //   - A partition that has to move stays with its leader until the next leader has
 //     a current copy. A next leader that cannot follow partitions needs no copy.
 //     Once the old leader has to give the partition up, no member leads it until
 //     the next assignment, so that two members never lead it at the same time.
-//   - The parameter standbys is the number of followers of each partition; there are
-//     fewer if too few members can follow. If a partition has to move and its next
+//   - The parameter standbys is the number of followers of each partition; a partition gets
+//     fewer followers if too few members can follow. If a partition has to move and its next
 //     leader can follow partitions, that member is an additional follower.
 func assign(members []candidate, partitions, standbys int) []duties {
 	a := &assignment{
@@ -93,24 +93,25 @@ func assign(members []candidate, partitions, standbys int) []duties {
 // nobody stands for no member.
 const nobody = -1
 
-// assignment is an assignment that is being made. Members are known by their
-// index.
+// assignment holds the working state of one call of assign. A member is identified by
+// its index in the field members.
 type assignment struct {
 	members  []candidate
 	standbys int
 	duties   []duties
 
-	owner  []int // by partition: which member has led it so far
-	leader []int // by partition: which member leads it now
+	owner  []int // by partition: which member led it before this assignment
+	leader []int // by partition: which member leads it in this assignment
 	heir   []int // by partition: which member it moves to
-	leads  []int // by member: how many partitions it will lead once all have moved
+	leads  []int // by member: how many partitions it will lead once all moves are complete
 
 	followed []int // by member: how many partitions it follows
 	most     int   // how many partitions each member should follow, at most
 }
 
 // keep leaves each partition to the member that owns it. If several members claim
-// to own it, all but one have missed an assignment.
+// to own a partition, the member with the newest generation keeps it, because the
+// others have missed an assignment.
 func (a *assignment) keep() {
 	for p := range a.owner {
 		a.owner[p], a.heir[p] = nobody, nobody
@@ -203,12 +204,12 @@ func (a *assignment) shares() []int {
 	return share
 }
 
-// move is a partition that could move to another member.
+// move describes a possible move of a partition to another member.
 type move struct {
 	partition, to int
-	copy          Copy // the other member's copy
-	// free means that the partition can move at once. That requires that its leader is gone,
-	// and that the other member either has as good a copy as any or cannot follow partitions.
+	copy          Copy // the copy that the receiving member has
+	// free means that the partition can move at once. That is the case if the partition's leader is
+	// gone, and the receiving member either has one of the best copies or cannot follow partitions.
 	free bool
 }
 
@@ -227,10 +228,9 @@ func (m move) better(than move) bool {
 
 func (a *assignment) canFollow(member int) bool { return a.standbys > 0 && a.members[member].follows }
 
-// chooseStandbys chooses the members that follow a partition: the member that
-// the partition moves to, if any, and as many others as there should be
-// standbys. It prefers the members with the best copies, but a member that already
-// follows its share of the partitions comes last.
+// chooseStandbys chooses the members that follow a partition: the member that the partition
+// moves to, if any, and up to a.standbys other members. It prefers the members with the best
+// copies, but a member that already follows its share of the partitions comes last.
 func (a *assignment) chooseStandbys(partition int) {
 	heir := a.heir[partition]
 	if heir != nobody && a.canFollow(heir) {
@@ -253,7 +253,7 @@ func (a *assignment) chooseStandbys(partition int) {
 	}
 }
 
-// followsRather reports whether member m should follow a partition rather than n.
+// followsRather reports whether member m is a better follower for a partition than member n.
 func (a *assignment) followsRather(m, n, partition int) bool {
 	if full := a.followed[m] >= a.most; full != (a.followed[n] >= a.most) {
 		return !full

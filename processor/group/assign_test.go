@@ -17,8 +17,8 @@ type simMember struct {
 	next    []int32
 }
 
-// simGroup is a model of a group: it does with assignments what the members and
-// Kafka's coordinator do.
+// simGroup is a model of a group: it handles assignments in the same way as real
+// members and Kafka's coordinator.
 type simGroup struct {
 	t                    *rapid.T
 	partitions, standbys int
@@ -42,7 +42,7 @@ func (g *simGroup) leader(p int32) *simMember {
 }
 
 // rebalance makes an assignment, and checks it. It reports whether a member has
-// given up a partition: then the member joins again.
+// given up a partition. Such a member joins the group again, which causes another rebalance.
 func (g *simGroup) rebalance() (again bool) {
 	g.generation++
 	candidates := make([]candidate, len(g.members))
@@ -251,8 +251,8 @@ func TestAssign(t *testing.T) {
 	}
 }
 
-// Assignments may follow each other faster than members catch up. Each partition keeps
-// its followers: otherwise, none of them would ever be current.
+// A new assignment may be made before the followers have caught up. Each partition must
+// then keep its followers: otherwise, no follower's copy would ever become current.
 func TestFollowersStay(t *testing.T) {
 	kept := func() map[int32]Copy { return map[int32]Copy{0: Kept, 1: Kept, 2: Kept, 3: Kept, 4: Kept, 5: Kept} }
 	members := []candidate{

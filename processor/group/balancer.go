@@ -8,8 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// protocol is the name of the group's protocol: cooperative-sticky, with user data
-// of ours. The group uses it once all members know it.
+// protocol is the name of the group's protocol: cooperative-sticky, extended with this
+// package's user data. The group uses this protocol once all members support it.
 const protocol = "cooperative-sticky-peers"
 
 // balancer speaks the client's cooperative-sticky protocol, and assigns
@@ -80,14 +80,14 @@ func (b *balancer) MemberBalancer(
 	return f, topics, nil
 }
 
-// roster is all members of a group, as they have joined.
+// roster lists all members of a group, with the data that each member sent when it joined.
 type roster struct {
 	standbys int
 	members  []joined
-	known    []Member // those that can be connected to, sorted by ID
+	known    []Member // the members that have announced an address, sorted by ID
 }
 
-// joined is what a member has joined with.
+// joined holds the data that a member sent when it joined the group.
 type joined struct {
 	memberID string
 	meta     kmsg.ConsumerMemberMetadata
@@ -139,9 +139,9 @@ type plan []kmsg.SyncGroupRequestGroupAssignment
 
 func (p plan) IntoSyncAssignment() []kmsg.SyncGroupRequestGroupAssignment { return p }
 
-// fallback is the client's cooperative-sticky balancer. A group uses this balancer
-// while some of its members support only this one. Then no member learns the addresses of
-// the others, and none follows a partition.
+// fallback is the client's cooperative-sticky balancer. A group uses this balancer while
+// some of its members do not support this package's protocol. Then no member learns the
+// addresses of the others, and none follows a partition.
 type fallback struct {
 	kgo.GroupBalancer
 	m *Membership

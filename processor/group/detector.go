@@ -6,20 +6,20 @@ const (
 	// removalInterval is the shortest time between two removals by this process.
 	removalInterval = time.Second
 	// trustFor is how long a process is trusted after it was removed and has joined
-	// again. Such a process was alive, and only its connections are bad. During this
-	// time, it is removed again only if there are more signs of its death than at its
-	// last removal. The process that removed it by mistake needs more signs than at that
-	// removal to remove any other peer, too.
+	// again. Such a process was alive, and only its connections are bad. While it is trusted,
+	// it is removed again only if there are more signs of its death than there were at its
+	// last removal. (There are two signs: a closed connection and a refused one.) For the same
+	// period, the process that made the mistake applies this stricter rule to all its peers.
 	trustFor = time.Minute
-	// maxDelay is the longest normal delay of a heartbeat. After a longer delay,
-	// this process seems to lack CPU time, and peers on the same machine may lack
-	// it, too. So for the duration slowFor, silence alone does not make a peer count as dead.
+	// maxDelay is the longest normal delay of a heartbeat. A longer delay suggests that this process
+	// lacks CPU time. Peers on the same machine may then be too slow to send their heartbeats. So
+	// for the duration slowFor after such a delay, silence alone does not make a peer count as dead.
 	maxDelay = 100 * time.Millisecond
 	slowFor  = 10 * time.Second
 )
 
-// detector decides which peers are dead, by what happens to the connections to
-// them. It never suspects a peer that it has not reached before, so a blocked port
+// detector decides which peers are dead. It judges each peer by what happens to the connection
+// to that peer. It never suspects a peer that it has not reached before, so a blocked port
 // or a wrong address removes nobody.
 type detector struct {
 	peers    map[ID]*peer
@@ -43,19 +43,19 @@ func (m mistake) covers(now time.Time, signs int) bool {
 // peer is another process, with what is known of it.
 type peer struct {
 	addr    string
-	members map[string]string // by group: its member id
-	before  map[string]string // by group: its last member id, even after it was removed
-	absent  time.Time         // since when it has been in no group; zero while it is in one
+	members map[string]string // by group: the peer's member id
+	before  map[string]string // by group: the peer's last member id, kept even after a removal
+	absent  time.Time         // since when the peer has been in no group; zero while it is in a group
 
 	reached  bool // a connection has worked
 	lost     bool // that connection has broken, and there is no new one yet
 	closed   bool // the lost connection was closed from the other side, as the kernel does for a dead process
-	signs    int  // signs of its death at the last attempt to reach it
+	signs    int  // how many signs of death the last attempt to reach the peer showed
 	removed  bool // this process has removed the peer
 	returned mistake
 }
 
-// update replaces the members of a group. The new list does not include this process.
+// update replaces the members of a group. The given list must not include this process.
 func (d *detector) update(now time.Time, group string, members []Member) {
 	listed := make(map[ID]bool, len(members))
 	for _, m := range members {
@@ -108,16 +108,16 @@ func (d *detector) answered(id ID) {
 	}
 }
 
-// beat notes that this process has sent a heartbeat, and when it sent the
-// previous one.
+// beat notes that this process has just sent a heartbeat. The argument last is the time
+// of the previous heartbeat.
 func (d *detector) beat(last, now time.Time) {
 	if now.Sub(last) > heartbeatInterval+maxDelay {
 		d.slow = now
 	}
 }
 
-// broken notes that the connection to a peer has broken: closed from the other
-// side, or silent for too long.
+// broken notes that the connection to a peer has broken. The argument closed is true if the other side
+// closed the connection, and false if the connection ended otherwise, for example after a long silence.
 func (d *detector) broken(id ID, closed bool) {
 	if p := d.peers[id]; p != nil && p.reached {
 		p.lost, p.closed = true, closed
@@ -131,8 +131,8 @@ func (d *detector) left(id ID) {
 	}
 }
 
-// unreachable notes that an attempt to connect to a peer has failed, and when
-// the attempt began. It reports whether the peer is dead and has to be removed
+// unreachable notes that an attempt to connect to a peer has failed. The argument began is the time
+// at which the attempt began. The method reports whether the peer is dead and has to be removed
 // now. The parameter vacant is true if the connection was refused, or if another
 // process answered at the peer's address.
 func (d *detector) unreachable(began, now time.Time, id ID, vacant bool) bool {
@@ -160,10 +160,9 @@ func (d *detector) unreachable(began, now time.Time, id ID, vacant bool) bool {
 			}
 		}
 	}
-	// A process that loses most peers at once is more likely to be cut off itself.
-	// Such a process sees only silence. So if most peers are lost, a peer is removed only
-	// with a sign of death: one sign is enough if no other peer is lost, otherwise
-	// both are needed.
+	// A process that loses most peers at once is probably cut off from the network itself. Such a process
+	// sees only silence, and no signs of death. So if most peers are lost, a peer is removed only
+	// with a sign of death: one sign is enough if no other peer is lost; otherwise both signs are needed.
 	if 2*lost > reached && (p.signs == 0 || p.signs == 1 && lost > 1) {
 		return false
 	}
@@ -171,6 +170,6 @@ func (d *detector) unreachable(began, now time.Time, id ID, vacant bool) bool {
 		return false
 	}
 	p.removed, d.removed = true, now
-	p.reached, p.lost = false, false // if it is alive, it must be connected once more before it can be lost again
+	p.reached, p.lost = false, false // a living peer must be reached again before it can count as lost again
 	return true
 }

@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// fleet is some processes in a group, under fake time. It plays the group's
-// coordinator: a process that is removed although it is alive joins again.
+// fleet simulates several processes in a group, under fake time. It also acts as the
+// group's coordinator. A process that is removed although it is alive joins again.
 type fleet struct {
 	t     *testing.T
 	net   *network
@@ -170,10 +170,9 @@ func TestDeadProcessesAreRemoved(t *testing.T) {
 	}
 }
 
-// On a bad network, processes suspect others that are alive. But few are
-// removed: for a while after a process has come back from its removal, more signs
-// of death than the first time are needed to remove it again. The process that
-// removed it needs those additional signs to remove any other peer, too.
+// On a bad network, processes suspect others that are alive. But few are removed. For a while
+// after a removed process has come back, a second removal requires more signs of death than the
+// first one did. The process that made the mistake applies this stricter rule to all its peers.
 func TestFalseSuspicionsAreFew(t *testing.T) {
 	for _, tt := range []struct {
 		name   string
@@ -213,8 +212,8 @@ func TestFalseSuspicionsAreFew(t *testing.T) {
 	}
 }
 
-// A process that loses most of its peers is cut off itself, and must not remove them
-// one by one.
+// A process that loses most of its peers is probably cut off itself, so it must not
+// remove those peers one by one.
 func TestProcessThatIsCutOffRemovesNone(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, "a", "b", "c", "d", "e")

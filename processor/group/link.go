@@ -10,13 +10,13 @@ import (
 	"time"
 )
 
-// redialInterval is the time between two attempts to connect to a peer. When a
-// connection breaks, the next attempt is made at once. But if the last two
-// connections each lasted less than redialInterval, the attempt waits as well.
+// redialInterval is the time between two attempts to connect to a peer. When a connection
+// breaks, the next attempt is made at once. But if the last two connections each lasted less
+// than redialInterval, the next attempt is made only after redialInterval.
 const redialInterval = time.Second
 
 const (
-	// maxNotices bounds the notices that wait for a connection.
+	// maxNotices is the greatest number of notices that can wait to be sent to one peer.
 	maxNotices = 8
 	// warnAfter is the time without a connection to a new peer after which this
 	// process logs a warning. It is longer than the default session timeout, so a
@@ -33,8 +33,8 @@ type link struct {
 	notices chan notice // notices to send to the peer; new ones are dropped while the channel is full
 }
 
-// watch keeps a peer connected until ctx is done, and removes it from its groups
-// if it is dead.
+// watch maintains a connection to a peer until ctx is done. If the peer is dead, watch
+// removes it from its groups.
 func (p *Peers) watch(ctx context.Context, l *link) {
 	short := false
 	for ctx.Err() == nil {
@@ -134,8 +134,7 @@ func (p *Peers) send(ctx context.Context, l *link, conn net.Conn) {
 
 var errLeft = errors.New("the peer has left")
 
-// The numbers that Windows reports instead of ECONNRESET and ECONNREFUSED. No other
-// system has them.
+// Windows reports these error numbers instead of ECONNRESET and ECONNREFUSED. No other system uses them.
 const (
 	wsaConnReset   = syscall.Errno(10054)
 	wsaConnRefused = syscall.Errno(10061)

@@ -9,7 +9,7 @@ import (
 	"slices"
 )
 
-// ID names a process, from its start to its end.
+// ID identifies one run of a process. A process that restarts gets a new ID.
 type ID [16]byte
 
 func newID() (id ID) {
@@ -29,17 +29,17 @@ const (
 	// all others.
 	mostPeers = 32
 	// A larger group forms a ring, in the order of the IDs. Each member watches
-	// its nearest neighbors on both sides; ringSide is their number on each side. So
+	// its nearest neighbors on both sides; ringSide is how many it watches on each side. So
 	// each member is watched by four others.
 	ringSide = 2
 )
 
-// neighbors returns the members that a given member watches. The same members
-// watch it. The list of all members must be sorted by ID.
+// neighbors returns the members that a given member watches. Each of these members
+// watches the given member in turn. The list of all members must be sorted by ID.
 func neighbors(sorted []Member, of ID) []Member {
 	at := slices.IndexFunc(sorted, func(m Member) bool { return m.ID == of })
 	if at < 0 {
-		return nil // it cannot be connected to, so it watches nobody
+		return nil // a member without an address is not in the list, and watches nobody
 	}
 	if len(sorted) <= mostPeers {
 		return slices.Delete(slices.Clone(sorted), at, at+1)
@@ -62,7 +62,7 @@ func neighbors(sorted []Member, of ID) []Member {
 //	assignment  version (1) | number of members (2) | for each: member id, id (16), address |
 //	            number of followed partitions (2) | for each: partition (4), 1 if the member gets it next (1)
 //
-// Members with another version of the encoding are treated like members without
+// Members that use a different version of the encoding are treated like members without
 // an address. A member that cannot follow partitions joins without the list of
 // copies.
 const version = 1
@@ -72,7 +72,7 @@ const longest = 1 << 10
 
 var errEncoding = errors.New("not in a known encoding")
 
-// appendSelf appends what a member joins with: its id and its address.
+// appendSelf appends the data that a member sends when it joins: its id and its address.
 func appendSelf(b []byte, id ID, addr string) []byte {
 	b = append(append(b, version), id[:]...)
 	return appendText(b, addr)
@@ -119,8 +119,8 @@ func parseFollowed(b []byte) (followed []Followed) {
 	return followed
 }
 
-// eachPartition reads a list of partitions with a byte for each. It returns false
-// if there is no complete list.
+// eachPartition reads a list in which each partition is followed by one byte, and calls
+// the function see for each entry. It returns false if b does not hold a complete list.
 func eachPartition(b []byte, see func(partition int32, about byte)) bool {
 	const size = 4 + 1
 	if len(b) < 2 || len(b) < 2+size*int(binary.BigEndian.Uint16(b)) {

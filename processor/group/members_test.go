@@ -10,7 +10,7 @@ import (
 
 func id(n byte) ID { return ID{n, 0xff} }
 
-// The bytes are pinned: processors of different versions share a group.
+// The encoded bytes must not change, because processors of different versions share a group.
 func TestEncodings(t *testing.T) {
 	for _, tt := range []struct {
 		name  string
@@ -68,7 +68,7 @@ func FuzzSelf(f *testing.F) {
 	})
 }
 
-// The members that a member watches also watch it, so they know it when it connects.
+// If member A watches member B, then B also watches A. So B already knows A when A connects.
 func TestNeighborsAreMutual(t *testing.T) {
 	for _, n := range []int{1, 2, 3, mostPeers, mostPeers + 1, 50, 255} {
 		members := make([]Member, n)

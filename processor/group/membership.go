@@ -16,7 +16,8 @@ const (
 	// removalTimeout bounds the request that removes a dead member.
 	removalTimeout = 5 * time.Second
 	// mostRejoins bounds how often a member joins again within rejoinSpan because of
-	// a peer's notice. Beyond that limit, the member ignores notices and waits until Kafka reports the rebalance.
+	// a peer's notice. Beyond that limit, the member ignores notices and waits until
+	// Kafka reports the rebalance.
 	mostRejoins = 20
 	rejoinSpan  = 10 * time.Second
 )
@@ -33,20 +34,20 @@ type Membership struct {
 	joining  bool
 	missed   int32      // the newest generation of a notice that came while joining, or -1
 	followed []Followed // according to the last assignment
-	rejoins  int        // in the current rejoinSpan
+	rejoins  int        // how many notices have called for a rejoin in the current rejoinSpan
 	since    time.Time  // when the current rejoinSpan began
 }
 
-// Follow lets this member follow partitions that others lead. If this member
-// assigns the partitions, the parameter standbys is how many members should follow each
-// partition. The function copies returns the partitions of which this process has a copy; it
+// Follow lets this member follow partitions that others lead. The parameter standbys is how
+// many members should follow each partition; it is used only when this member assigns the
+// partitions. The function copies returns the partitions of which this process has a copy; it
 // is called whenever the member joins the group, and must not block. Follow must
 // be called before Balancers.
 func (m *Membership) Follow(standbys int, copies func() map[int32]Copy) {
 	m.standbys, m.copies = standbys, copies
 }
 
-// Followed returns the partitions that this member has to follow. They may change
+// Followed returns the partitions that this member has to follow. The list may change
 // whenever the client calls OnPartitionsAssigned.
 func (m *Membership) Followed() []Followed {
 	m.mu.Lock()
@@ -62,7 +63,7 @@ func (m *Membership) Balancers() []kgo.GroupBalancer {
 	}
 }
 
-// Use sets the client that is in the group.
+// Use sets the Kafka client through which this process takes part in the group.
 func (m *Membership) Use(cl *kgo.Client) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -70,8 +71,8 @@ func (m *Membership) Use(cl *kgo.Client) {
 }
 
 // joins notes that the member is about to join the group again, and informs
-// the others. Kafka would inform them at their next heartbeat, up to a second
-// later, and partitions that move would wait that long.
+// the others. Kafka would inform them only at their next heartbeat, which would delay
+// the move of partitions by up to a second.
 func (m *Membership) joins(generation int32) {
 	m.mu.Lock()
 	m.joining = true
@@ -79,8 +80,8 @@ func (m *Membership) joins(generation int32) {
 	m.peers.announce(notice{m.group, generation})
 }
 
-// joined notes that the group has made an assignment, with the members to watch
-// and the partitions to follow.
+// joined notes that the group has made an assignment. The arguments are the members
+// that this member has to watch, and the partitions that it has to follow.
 func (m *Membership) joined(members []Member, followed []Followed) {
 	m.mu.Lock()
 	m.joining, m.followed = false, followed
@@ -105,8 +106,7 @@ func (m *Membership) Alone() bool {
 	return true
 }
 
-// Leave leaves the group, and informs the others, so that they share this
-// member's partitions at once.
+// Leave leaves the group, and informs the others, so that they take over this member's partitions at once.
 func (m *Membership) Leave(ctx context.Context) error {
 	m.mu.Lock()
 	cl := m.cl
@@ -119,8 +119,8 @@ func (m *Membership) Leave(ctx context.Context) error {
 	return nil
 }
 
-// follow joins the group again because a peer has sent notice that it joins or leaves.
-// A notice from a generation older than this member's is ignored.
+// follow joins the group again because a peer has sent a notice that it is joining or
+// leaving. The notice is ignored if its generation is older than this member's generation.
 func (m *Membership) follow(generation int32) {
 	if m.behind(generation) {
 		m.Rejoin()
@@ -150,7 +150,7 @@ func (m *Membership) behind(generation int32) bool {
 }
 
 // Rejoin joins the group again, so that the partitions are assigned again. That is needed
-// when a member has gone, or when this process has a current copy of one more partition.
+// when a member has gone, or when this process has caught up on a partition that it follows.
 // Rejoin does nothing if the member is already joining.
 func (m *Membership) Rejoin() {
 	m.mu.Lock()

@@ -142,7 +142,7 @@ func newCluster(t *testing.T) *kfake.Cluster {
 	return cluster
 }
 
-// confirmHeartbeats lets the group's coordinator confirm every heartbeat, so that no
+// confirmHeartbeats makes the group's coordinator answer every heartbeat without an error, so that no
 // member learns from Kafka that others join or leave.
 func confirmHeartbeats(cluster *kfake.Cluster) {
 	cluster.ControlKey(int16(kmsg.Heartbeat), func(r kmsg.Request) (kmsg.Response, error, bool) {
@@ -218,7 +218,7 @@ func TestPeerLeavesWhileAMemberJoins(t *testing.T) {
 	eventually(t, "the other one owns all", func() bool { return a.owns() == 6 })
 }
 
-// During an upgrade, some members know only the client's own protocol. The
+// During an upgrade, some members know only the Kafka client's built-in protocol, cooperative-sticky. The
 // group uses that protocol until the last of those members has left.
 func TestMembersOfTwoVersionsShareAGroup(t *testing.T) {
 	cluster := newCluster(t)

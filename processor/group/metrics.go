@@ -18,5 +18,5 @@ func NewMetrics() *Metrics {
 	}
 }
 
-// All returns the metrics, to register them.
+// All returns the metrics, so that the caller can register them.
 func (m *Metrics) All() []prometheus.Collector { return []prometheus.Collector{m.connected, m.removed} }

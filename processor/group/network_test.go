@@ -26,7 +26,8 @@ func newNetwork() *network {
 	return &network{listeners: make(map[string]*listener), lost: make(map[direction]bool), conns: make(map[net.Conn]direction)}
 }
 
-// lose holds back what one process sends to another, or lets it through again.
+// lose holds back what one process sends to another if the argument lost is true.
+// Otherwise it lets the data through again.
 func (n *network) lose(lost bool, from, to string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -44,8 +45,7 @@ func (n *network) setDelay(d time.Duration) {
 	n.delay = d
 }
 
-// wait waits until nothing is held back in a direction. It returns false if
-// done is closed before that.
+// wait waits until nothing is held back in a direction. It returns false if the channel done is closed first.
 func (n *network) wait(done <-chan struct{}, d direction) bool {
 	for {
 		n.mu.Lock()
@@ -129,7 +129,8 @@ func (p *place) DialContext(ctx context.Context, _, to string) (net.Conn, error)
 	return near, nil
 }
 
-// carry delivers what is sent in one direction, and the end of the connection.
+// carry delivers the bytes that are sent in one direction. When the sender closes its
+// end of the connection, carry closes the receiver's end.
 func (n *network) carry(from, to net.Conn, d direction) {
 	type packet struct {
 		bytes []byte

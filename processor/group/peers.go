@@ -16,12 +16,13 @@ const Off = "off"
 // Config configures the connections to other processors.
 type Config struct {
 	// Addr is the address to listen at, host:port. If its host is empty, the field Host is used. With port 0,
-	// the system chooses a free port. With Off or "", this process neither listens nor watches others.
+	// the system chooses a free port. If Addr is Off or "", this process neither listens nor watches others.
 	Addr string
 	// Host is the address from which this machine reaches Kafka. Other processors
 	// connect to this address if Addr names no specific host.
 	Host string
-	// Network is TCP if nil. Tests use simulated networks.
+	// Network provides the connections. If it is nil, real TCP connections are used.
+	// Tests use simulated networks.
 	Network Network
 	Log     *slog.Logger
 	Metrics *Metrics
@@ -37,11 +38,11 @@ type tcp struct{ net.Dialer }
 
 func (*tcp) Listen(network, addr string) (net.Listener, error) { return net.Listen(network, addr) }
 
-// Peers is what a process knows of the other processors, and its connections to
-// them.
+// Peers holds a process's connections to the other processors, and what the process
+// knows about these processors.
 type Peers struct {
 	id       ID
-	addr     string // where others connect to; empty if this process does not listen
+	addr     string // the address to which others connect; empty if this process does not listen
 	log      *slog.Logger
 	metrics  *Metrics
 	listener net.Listener // nil if this process does not listen
@@ -55,11 +56,11 @@ type Peers struct {
 	detector detector
 	links    map[ID]*link
 	served   map[net.Conn]bool
-	warned   bool // whether it was logged that a peer cannot be reached
+	warned   bool // whether the warning about an unreachable peer has been logged
 }
 
 // Listen listens for other processors. If that fails, it logs a warning, and the
-// process works without connections to them: if the process dies, its partitions
+// process works without connections to other processors. If such a process dies, its partitions
 // are taken over only when its session has timed out. The caller must close the
 // Peers.
 func Listen(cfg Config) *Peers {
@@ -99,8 +100,7 @@ func newPeers(cfg Config) *Peers {
 	}
 }
 
-// Join returns the membership of this process in a group that it is about to
-// join.
+// Join returns this process's membership in a group. It is called before the process joins that group.
 func (p *Peers) Join(group string) *Membership {
 	m := &Membership{peers: p, group: group, missed: -1}
 	p.mu.Lock()
@@ -185,8 +185,8 @@ func (p *Peers) beat(last, now time.Time) {
 	p.detector.beat(last, now)
 }
 
-// ended handles the end of a connection. A peer that has said goodbye is not suspected
-// of being dead. This process joins the peer's groups again at once, without waiting for Kafka.
+// ended handles the end of a connection. If the peer has sent a goodbye, it is not suspected of
+// being dead, and this process rejoins the peer's groups at once, without waiting for Kafka.
 func (p *Peers) ended(id ID, why error) {
 	p.mu.Lock()
 	if errors.Is(why, errLeft) {

@@ -7,18 +7,18 @@ import (
 )
 
 const (
-	// maxServed bounds the connections of others to this process. Each peer has
-	// one.
+	// maxServed bounds the number of incoming connections. Each peer opens one connection to this process.
 	maxServed = 4 * mostPeers
-	// idleTimeout is how long a connection is kept without a heartbeat. It may
-	// be long, since it does not decide whether a peer is dead.
+	// idleTimeout is how long a connection is kept without a heartbeat. This timeout
+	// can be generous, since it plays no part in deciding whether a peer is dead.
 	idleTimeout = 10 * time.Second
 	// goodbyeTimeout bounds how long this process, when it ends, waits for its peers
 	// to hang up.
 	goodbyeTimeout = 200 * time.Millisecond
 )
 
-// serve lets others watch this process at an address.
+// serve accepts connections from the peers that watch this process. The argument addr
+// is the address at which they reach the listener.
 func (p *Peers) serve(l net.Listener, addr string) {
 	p.listener, p.addr = l, addr
 	p.serving.Go(func() {
@@ -98,8 +98,8 @@ func (p *Peers) dismiss(conn net.Conn) {
 	delete(p.served, conn)
 }
 
-// answer answers a peer until the connection ends. Only members of this process's
-// groups get more than a greeting.
+// answer answers a peer until the connection ends. A process that is not a member of
+// any of this process's groups gets only the greeting.
 func (p *Peers) answer(conn net.Conn) error {
 	conn.SetReadDeadline(time.Now().Add(dialTimeout))
 	conn.SetWriteDeadline(time.Now().Add(dialTimeout))

@@ -9,14 +9,14 @@ import (
 	"time"
 )
 
-// Processors talk to each other over TCP. The processor that has connected
-// watches the other one. Both begin with a greeting:
+// Processors talk to each other over TCP. The processor that opened the connection
+// watches the one that accepted it. Both begin with a greeting:
 //
 //	"LIKE" | the highest version that the sender supports (1) | the sender's id (16)
 //
 // The processor that has accepted the connection adds a byte: 1 if it knows the
 // other one as a member of its groups. Otherwise it adds 0 and closes the
-// connection. Both use the lower of the two versions. Then messages follow,
+// connection. Both processors use the lower of their two versions. Then messages follow,
 // each with its kind in front:
 //
 //	heartbeat   1                                                     answered with a heartbeat
@@ -32,8 +32,7 @@ const magic = "LIKE"
 
 const (
 	heartbeatInterval = 200 * time.Millisecond
-	// silence is the time without a message from a peer after which the connection
-	// counts as broken.
+	// silence is how long a peer may send nothing before the connection to it counts as broken.
 	silence = time.Second
 	// dialTimeout bounds the time until a new connection is open and the peer has
 	// sent its greeting.

@@ -27,7 +27,7 @@ func likeAll(t *testing.T, cfg pipeline.Config, cl *kgo.Client, videos int) {
 }
 
 // A pane that takes a minute to send is published in several transactions. The first
-// ones may fail, but soon they are small enough to commit in time.
+// transactions may fail, but the task soon makes them small enough to commit in time.
 func TestPublicationOverASlowLink(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {

@@ -13,8 +13,8 @@ import (
 	"distributed-counter/processor/pipeline"
 )
 
-// Old likes are filled in while live likes arrive. The old likes count in the
-// total and, marked as late, in the open window.
+// Likes with old timestamps arrive among current likes. The old likes are counted in the
+// total. They are also counted in the open window, where they are marked as late.
 func TestBackfillDuringLiveLikes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cfg, network := broker(t)

@@ -8,8 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 )
 
-// batchLimits holds how large a batch of records each topic accepts, in bytes.
-// Somebody may lower a topic's max.message.bytes, or the brokers'
+// batchLimits holds the size, in bytes, of the largest batch of records that each topic
+// accepts. Somebody may lower a topic's max.message.bytes, or the brokers'
 // message.max.bytes, at any time. A batchLimits is safe for concurrent use.
 type batchLimits struct {
 	mu      sync.Mutex       // guards the rest
@@ -17,7 +17,7 @@ type batchLimits struct {
 	refused bool             // a batch was refused since the last call of learn
 }
 
-// leastBatch is the lowest limit that refusals lead to, in bytes.
+// leastBatch is the size in bytes below which the method refuse does not lower a limit.
 const leastBatch = 4 << 10
 
 // of returns the size of the largest batch to send to a topic, in bytes: the caller's
@@ -31,8 +31,8 @@ func (l *batchLimits) of(topic string, most int32) int32 {
 	return most
 }
 
-// refuse lowers the limit of a topic that refused a batch as too large. The parameter
-// allowed is the old limit. The new limit is half of it, but at least leastBatch.
+// refuse lowers the limit of a topic that refused a batch as too large. The caller
+// passes the old limit. The new limit is half of it, but at least leastBatch.
 func (l *batchLimits) refuse(topic string, allowed int32) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -40,7 +40,7 @@ func (l *batchLimits) refuse(topic string, allowed int32) {
 	l.refused = true
 }
 
-// outdated reports whether a batch was refused since the last call of learn.
+// outdated reports whether a batch was refused since the last call of [batchLimits.learn].
 func (l *batchLimits) outdated() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -49,7 +49,7 @@ func (l *batchLimits) outdated() bool {
 
 // learn takes the limits from the topics' configurations. If a topic has refused a
 // batch since the last call, learn takes its configured limit only if that is lower
-// than the limit before the refusal. A limit that is not lower may be out of date:
+// than the limit before the refusal. Otherwise the configuration may be out of date:
 // the broker that returned it may not know of the change yet.
 func (l *batchLimits) learn(configs kadm.ResourceConfigs) {
 	l.mu.Lock()

@@ -3,11 +3,10 @@ package pipeline
 import "time"
 
 // A like waits twice on its way to a running count: for a transaction of PARTITION, and for one of
-// COUNT. If each task kept its own pace, the like would wait half an interval
-// each time, on average. So all tasks follow the same beat: time is divided
-// into intervals. In each interval, a task that keeps up begins one transaction
-// with sums or running counts. Tasks of PARTITION that have likes commit together,
-// at the start of an interval. A task of COUNT follows as soon as it has their sums.
+// COUNT. If each task kept its own pace, the like would wait half an interval each time, on average.
+// So all tasks follow the same beat: time is divided into intervals. In each interval, a task that has
+// no backlog begins one transaction with sums or running counts. Tasks of PARTITION that have likes
+// commit together, at the start of an interval. A task of COUNT commits as soon as it has their sums.
 //
 // Only speed depends on the beat. If the processors' clocks differ, a like
 // waits as long as it would without a beat.
@@ -27,7 +26,7 @@ func nextBeat(t time.Time, interval time.Duration) time.Time {
 // task folded that batch.
 type busySenders map[int]time.Time
 
-// folded notes that a batch from an ingestion partition was folded.
+// folded is called when COUNT has folded a batch from the given ingestion partition.
 func (b busySenders) folded(partition int, hadLikes bool, now time.Time) {
 	if hadLikes {
 		b[partition] = now

@@ -10,8 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// A change of the brokers' clock is accepted at once. The exception is a jump ahead,
-// which has to last a while first, since a watermark cannot be taken back.
+// A change of the brokers' clock is accepted at once. The exception is a jump ahead. It is
+// accepted only after a while, because it advances watermarks, and a watermark cannot be taken back.
 func TestBrokerClock(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var c brokerClock
@@ -65,7 +65,7 @@ func TestBrokerClock(t *testing.T) {
 	})
 }
 
-// While a look at the brokers' clock is under way, a task does not begin another look:
+// A task does not start a second call of lookAtClock while the first call is under way, because
 // the reader allows only one subscription per partition.
 func TestOneLookAtTheClockAtATime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

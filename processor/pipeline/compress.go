@@ -16,7 +16,7 @@ func (w *worker) behind(reached time.Time) bool {
 }
 
 // compress compresses what a task writes to a partition of an internal topic, unless the task is
-// behind. The task's progress in event time is passed in reached. The public topics
+// behind. The caller passes the event time that the task has reached. The public topics
 // are never compressed, since some clients in other languages lack the codecs.
 func (w *worker) compress(p *transaction.Partition, reached time.Time) {
 	if w.cfg.Compress && !w.behind(reached) {

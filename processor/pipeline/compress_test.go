@@ -11,7 +11,7 @@ import (
 	"distributed-counter/likes"
 )
 
-// The internal topics are compressed, and the public ones are not. This test runs in real time,
+// Only the internal topics are compressed. This test runs in real time,
 // since franz-go cannot read zstd under fake time.
 func TestOnlyInternalTopicsAreCompressed(t *testing.T) {
 	cfg, network := broker(t)

@@ -27,8 +27,8 @@ type Config struct {
 	Group string
 	// Member names this process in logs and client ids. May be empty.
 	Member string
-	// AdminAddr is where this process serves its health, host:port, for the
-	// operators' command. May be empty.
+	// AdminAddr is the address, host:port, at which this process reports its health to
+	// the operators' command. May be empty.
 	AdminAddr string
 	// PeerAddr is where other processors connect to this one, host:port, as in
 	// [group.Config]. Through these connections, they notice at once when this process
@@ -42,7 +42,7 @@ type Config struct {
 
 	Topics              likes.Topics
 	IngestionPartitions int                     // partitions of a new ingestion topic; an existing topic may have more
-	LogPartitions       int                     // partitions of the repartition topic; only "counter resize" changes it
+	LogPartitions       int                     // partitions of the repartition topic; changed only by "counter resize"
 	OutputPartitions    [len(likes.Windows)]int // partitions of each aggregation topic
 	Replication         int                     // replicas of each topic; with 3 or more, min.insync.replicas is 2
 	IngestionRetention  time.Duration
@@ -58,10 +58,10 @@ type Config struct {
 	LiveBudget     int           // running counts per second and partition, at most
 
 	// SessionTimeout is the time without a heartbeat after which the group gives a
-	// member's partitions to others, and TransactionTimeout the time after which a
+	// member's partitions to others, and TransactionTimeout is the time after which a
 	// broker aborts an open transaction. A field that is 0 means the default: 6 s
-	// for the session, 10 s for the transaction. Brokers have bounds for both. If they
-	// refuse a default, the processor adopts a timeout that they allow.
+	// for the session, 10 s for the transaction. Brokers have bounds for both timeouts.
+	// If the brokers refuse a default, the processor adopts a timeout that they allow.
 	SessionTimeout, TransactionTimeout time.Duration
 
 	// Keys bounds how many idempotency keys each ingestion partition remembers,
@@ -69,7 +69,7 @@ type Config struct {
 	Keys window.KeyConfig
 
 	// Compress makes tasks compress the repartition topic and the changelog. It is not
-	// a setting: only tests leave it off, since franz-go's zstd fails under fake time.
+	// a setting: it is always true, except in tests, where franz-go's zstd fails under fake time.
 	Compress bool
 
 	// Memory bounds what the processor holds.
@@ -95,9 +95,9 @@ type Config struct {
 	DevInterval time.Duration
 
 	// Hold, if set, is called before each attempt of a task and before it writes likes
-	// or counts. While its error wraps state.ErrNoSpace, the task waits. Hold is
-	// needed only if a broker shares its disk with this process, since a full disk
-	// then stops the writes to Kafka as well as the writes of Stores.
+	// or counts. The task waits as long as Hold returns an error that wraps state.ErrNoSpace.
+	// Hold is needed only if a broker shares its disk with this process. In that case, a
+	// full disk stops the writes to Kafka as well as the writes to the stores.
 	Hold func() error
 
 	// Tracer records traces of likes. May be nil.
@@ -105,10 +105,10 @@ type Config struct {
 
 	adopted  *adoptedTimeouts
 	throttle *throttle // a hook of all clients
-	lifetime kgo.Opt   // gives all clients a context; once that is done, their requests fail at once
+	lifetime kgo.Opt   // gives all clients a context; once it is canceled, their requests fail immediately
 
-	// DataDir is the folder of the stores. The processor records there how many partitions
-	// the stores were filled with. It is empty if the stores are in memory.
+	// DataDir is the folder of the stores, or "" if the stores are in memory. The processor
+	// notes in this folder how many repartition partitions there were when the stores were filled.
 	DataDir string
 
 	Stores  Stores
@@ -134,10 +134,10 @@ type Stores interface {
 // Health receives the health of the processor's components. Its methods are
 // called by several goroutines.
 type Health interface {
-	// Set records that a component is well if err is nil, and otherwise why it
-	// is not ready.
+	// Set records the health of a component. A nil err means that the component is well.
+	// Any other err is the reason why the component is not ready.
 	Set(part string, err error)
-	// Note records that a component is well, and what there is to know about it.
+	// Note records that a component is well, and attaches a remark to it.
 	Note(part, note string)
 }
 
@@ -191,12 +191,12 @@ const (
 	// single request that has no limit of its own.
 	requestTimeout = 10 * time.Second
 	// fetchWait is how long a broker may wait for records before it answers a
-	// fetch without any. A starting task waits that long at worst, since a fetch
-	// under way does not include its partition.
+	// fetch with none. A new task may have to wait that long for its first records,
+	// since a fetch that is already under way does not include the task's partition.
 	fetchWait = 200 * time.Millisecond
 	// handOverTimeout bounds how long a task goes on working after SIGTERM, or after the
 	// group has given its partition to another process. The task stops earlier if its
-	// successor fences it, and at once if no other process is there to succeed it.
+	// successor fences it. It stops at once if there is no other process that could take over.
 	handOverTimeout = time.Second
 	// stopTimeout bounds a clean stop.
 	stopTimeout = 10 * time.Second
@@ -206,7 +206,7 @@ const (
 	// lastCommitTimeout takes the place of commitTimeout during a hand-over. Otherwise a
 	// task could still wait for its last transaction when a clean stop has to be over.
 	lastCommitTimeout = stopTimeout - 2*handOverTimeout
-	// sessionTimeout is the least that brokers accept by default.
+	// sessionTimeout is the shortest session timeout that brokers accept by default.
 	sessionTimeout    = 6 * time.Second
 	heartbeatInterval = time.Second
 	// rebalanceTimeout bounds how long a rebalance waits for a member that does
@@ -217,18 +217,18 @@ const (
 	// metadataMaxAge bounds how long a new partition goes unnoticed.
 	metadataMaxAge = 10 * time.Second
 	// partRecords is about the largest number of records in one transaction of a
-	// publication, unless Config.PartRecords is less.
+	// publication, unless Config.PartRecords sets a lower limit.
 	partRecords = 25_000
 	// keepSums is how long the repartition topic keeps a record, at least, unless
-	// Config.KeepSums differs. It is longer than unusedStoreAfter: a task that begins
-	// with any store of a running processor finds all records that it needs.
+	// Config.KeepSums differs. It is longer than unusedStoreAfter. So if a task begins with
+	// a store that a running processor has kept, the topic still has all records that the task needs.
 	keepSums = time.Hour
 	// maxDuePanes is the number of due panes at which COUNT stops folding until it has
-	// published some. So a backlog of hours waits in Kafka, not in memory. A new leader
+	// published some of them. So a backlog of hours waits in Kafka, not in memory. A new leader
 	// publishes nothing until it has folded everything that its predecessor may have folded.
-	// Otherwise its running counts could be lower than those of its predecessor. But it
-	// publishes as soon as maxDuePanes panes are due, since its predecessor stopped
-	// folding there, too.
+	// Otherwise its running counts could be lower than those of its predecessor. But the
+	// new leader may publish as soon as maxDuePanes panes are due, because its predecessor
+	// cannot have folded beyond that point.
 	maxDuePanes = 3
 	// againInterval is the least time between two restarts of a task after interruptions. Each attempt fences
 	// and restores, which costs the brokers work.
@@ -239,11 +239,11 @@ const (
 	// endsInterval is the time between two requests for the end offsets of the
 	// partitions that tasks read.
 	endsInterval = time.Second
-	// topicsInterval is the time between two looks at the settings of the topics.
+	// topicsInterval is the time between two checks of the settings of the topics.
 	topicsInterval = time.Minute
 	// offsetsInterval is the time between two commits of the group's offsets while
-	// they move. Lag tools read them, and gateways conclude from them whether counts
-	// are fresh. Offsets that stand still are committed again after offsetsAgain, in
+	// the offsets change. Tools that measure lag read the offsets, and gateways use them to decide
+	// whether counts are fresh. Unchanged offsets are committed again after offsetsAgain, in
 	// case they were reset.
 	offsetsInterval = 500 * time.Millisecond
 	offsetsAgain    = 5 * time.Second

@@ -15,9 +15,9 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// count is an attempt of a COUNT task: it restores the store, and then leads. It
-// goes on folding the repartition topic while a transaction with a publication or
-// running counts is under way.
+// count runs one attempt of a COUNT task: it restores the store, and then does the work
+// of the active task. Transactions with a publication or with running counts are committed
+// in the background, so the task goes on folding the repartition topic meanwhile.
 func (w *worker) count(ctx context.Context, base *task) (err error) {
 	t := &countTask{base}
 	r, err := t.restore(ctx)
@@ -26,8 +26,8 @@ func (w *worker) count(ctx context.Context, base *task) (err error) {
 	}
 	defer func() {
 		if err = errors.Join(err, r.close()); damaged(err) {
-			// The next attempt might not notice the damage when it opens the
-			// store.
+			// Destroy the store now, because the next attempt might not notice the
+			// damage when it opens the store.
 			err = errors.Join(err, w.cfg.Stores.Destroy(int(t.partition)))
 		}
 	}()
@@ -61,10 +61,10 @@ type countRun struct {
 	rest        fetched   // what remains of the last fetch, not yet folded
 	fetchedAt   time.Time // when records were last folded, or [subscription.suspect] was last called
 	runningFrom int64     // running counts are sent only once everything before this offset is folded
-	inParts     bool      // the counter holds only a part of the videos, or is still catching up after doing so
+	inParts     bool      // the counter is partial, or was partial and has not caught up yet
 	takenAt     time.Time // when running counts were last taken from the counter
 	announcedAt time.Time // the last instant at which running counts were sent, or none were waiting
-	caughtUpAt  endOffset // the partition's end that folding has to reach next
+	caughtUpAt  endOffset // the end offset that folding has to reach before caughtUpTo advances
 	caughtUpTo  time.Time // everything that was in the partition at this instant is folded
 	announced   bool      // running counts were sent more recently than a chunk, so a chunk has the next turn
 	allUpTo     string    // id of the last video that [countRun.announceAll] has sent
@@ -81,8 +81,8 @@ type countRun struct {
 	value    []byte // reused buffer for the value of a record
 
 	gaps      gaps
-	deleteTo  int64     // the position's Replay at the last deletion; the next deletion ends there
-	deletedAt time.Time // when the last deletion was
+	deleteTo  int64     // the replay offset at the last deletion; the next deletion stops there at the latest
+	deletedAt time.Time // the time of the last deletion
 }
 
 func (c *countRun) lead(ctx context.Context) error {
@@ -180,8 +180,8 @@ func (c *countRun) fold() error {
 			continue
 		}
 		if err != nil {
-			// If the record was a batch of ours after all, the batch after it does not
-			// continue the chain, and so reveals the gap.
+			// Skip the record. If it was a batch from PARTITION after all, the next batch
+			// will not continue the chain, so the task will notice the gap.
 			if err := c.passRecord(rec, err); err != nil {
 				return err
 			}
@@ -218,8 +218,8 @@ func (c *countRun) fold() error {
 	return c.batches.failed(f)
 }
 
-// judge notes the instant up to which all work that was due is done: batches
-// folded, windows published after their end, running counts sent.
+// judge notes the instant up to which the task has done all work that was due. That work is
+// to fold batches, to publish windows after their end, and to send running counts.
 func (c *countRun) judge() {
 	now := time.Now()
 	if c.folded >= c.caughtUpAt.offset && !c.caughtUpAt.clock.IsZero() {
@@ -252,9 +252,9 @@ func (c *countRun) judge() {
 }
 
 // deletedUnread handles a repartition topic that no longer has the next record.
-// A successor that has fenced us may have published the likes of that record,
-// and then deleted the record. In that case nothing is wrong. If we still lead, the next
-// attempt asks the PARTITION tasks for what is missing.
+// A successor that has fenced this task may have published the likes of that record,
+// and then deleted the record. In that case nothing is wrong. If this task is still the
+// active one, its next attempt asks the PARTITION tasks for the missing sums.
 func (c *countRun) deletedUnread(ctx context.Context) error {
 	if err := c.finish(ctx); err != nil {
 		return err
@@ -268,7 +268,7 @@ func (c *countRun) deletedUnread(ctx context.Context) error {
 // write begins a transaction if there is something to write. If both running
 // counts and a chunk of a publication are due, they take turns: the kind that the
 // previous transaction wrote has to wait. So neither kind waits for more than one
-// transaction of the other.
+// transaction of the other kind.
 func (c *countRun) write(ctx context.Context) error {
 	if err := c.hold(); err != nil {
 		return err
@@ -333,7 +333,7 @@ func (c *countRun) commit(ctx context.Context) {
 }
 
 // finishTxn handles the result of a transaction. The store gets what was
-// published only now that the commit is certain, so it is never ahead of Kafka.
+// published only now that the commit is certain, so the store is never ahead of Kafka.
 func (c *countRun) finishTxn(ctx context.Context, err error) error {
 	c.txnDone = nil
 	chunk := c.chunk

@@ -5,12 +5,11 @@ import (
 	"fmt"
 )
 
-// announceAll sends running counts of all videos in the store, whether they have
-// new likes or not. It does so when an operator has asked for it, and after the
-// topic of running counts was created again: without these counts, gateways
-// would show a total of 0 for a video until its next like. Each call begins at
-// most one transaction, with some of the videos. announceAll uses at most half
-// of the allowance, and leaves the rest to videos that are being liked.
+// announceAll sends running counts of all videos in the store, whether they have new likes or
+// not. It does so at an operator's request. It also does so after the topic of running counts
+// was created again, because gateways would otherwise show a total of 0 for a video until its
+// next like. Each call begins at most one transaction, with some of the videos. announceAll
+// uses at most half of the allowance, and leaves the rest to videos that are being liked.
 func (c *countRun) announceAll(ctx context.Context) error {
 	topic := c.w.ids[c.w.cfg.Topics.Live]
 	if c.counter.Position().Running == topic || c.folded < c.runningFrom || c.counter.Partial() {

@@ -6,16 +6,16 @@ import (
 	"time"
 )
 
-// Kafka can lose the end of the changelog. If the processor that leads the partition next
-// has an older store or none, its task begins at an earlier position, and folds again
-// what was published since. If it folds the same records as before, each late like gets
+// Kafka can lose the end of the changelog. If the partition then moves to a processor that
+// has an older store or no store, the new task begins at an earlier position. It folds likes
+// that were already published. If it folds the same records as before, each late like gets
 // into the same pane as before, and so into exactly one final count. Therefore the
 // repartition topic keeps each record for a while after its likes were published.
 
 // tidy deletes old records of the repartition partition that no replay needs any more,
-// at most once per pane length. It deletes only up to the replay offset of the previous
-// deletion, not up to the current one. If there is nothing to publish, the current
-// replay offset can be the partition's end, and deleting up to there could remove the
+// at most once per pane length. It deletes only up to the replay offset that it noted at
+// the previous deletion. The current replay offset is not safe to use: if there is nothing to
+// publish, it can be the partition's end, and deleting up to there could remove the
 // newest records before other readers have read them.
 func (c *countRun) tidy(ctx context.Context) {
 	if time.Since(c.deletedAt) < c.w.cfg.Pane {

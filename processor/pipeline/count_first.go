@@ -12,13 +12,13 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// A task that has neither a store nor a position begins all totals at 0. That is right at the
+// A task that has neither a store nor a position begins all totals at 0. That is correct at the
 // very first start, or if Kafka still has every like that was ever counted. If the topics
 // suggest that counted likes are gone, the process ends, so that a processor with a store of
 // the partition can take over. If the repartition topic and the final counts were
-// deleted along with the changelog, the task takes that for a first start.
+// deleted along with the changelog, the task cannot see the loss and assumes a first start.
 
-// writeFirstPosition writes a position at the start of the repartition topic, unless
+// writeFirstPosition writes a position that points to the start of the repartition topic, unless
 // the topics suggest that totals would be lost.
 func (t *countTask) writeFirstPosition(ctx context.Context, r *leadership) error {
 	first, err := t.firstSums(ctx)
@@ -68,8 +68,9 @@ func (t *countTask) firstSums(ctx context.Context) (first *window.Batch, err err
 	return first, err
 }
 
-// hasAllLikes reports whether the ingestion topic begins at offset 0, and the topic of positions
-// has no position. A position may count likes of an ingestion topic that was replaced since.
+// hasAllLikes reports whether the ingestion topic is sure to have every like that was ever counted.
+// For that, all its partitions must begin at offset 0, and the topic of positions must have no position.
+// A position could mean that likes were counted from an earlier ingestion topic, which was then replaced.
 func (w *worker) hasAllLikes(ctx context.Context) (bool, error) {
 	topics := w.cfg.Topics
 	starts, err := w.startOffsets(ctx, topics.Ingestion, topics.Positions)

@@ -19,8 +19,8 @@ import (
 )
 
 // The topics of COUNT are deleted, and the ingestion topic has lost old likes. The first
-// processor to start has no store. It must end, or it would begin all totals at 0, and the
-// stores of the other processor would be wiped as outdated.
+// processor to start has no store. It must exit. Otherwise it would begin all totals at 0,
+// and the processor that has the stores would later wipe them as outdated.
 func TestTotalsWaitForTheProcessorWithTheStore(t *testing.T) {
 	race.SkipSlow(t)
 	topics := likes.DefaultTopics()
@@ -58,7 +58,8 @@ func TestTotalsWaitForTheProcessorWithTheStore(t *testing.T) {
 }
 
 // The topics of COUNT are deleted, and the first processor to start has an old store. The likes that
-// came later have expired. The processor must end; the test follows both of its remedies.
+// are newer than this store have expired. The processor must exit with an error that names two
+// remedies. The test tries both.
 func TestOutdatedStoreCompletesNoChangelog(t *testing.T) {
 	race.SkipSlow(t)
 	cut := func(s *storage) { s.truncate(s.cfg.Topics.Changelog, s.partitionOf("cat"), 4) }
@@ -126,8 +127,8 @@ func (s *storage) expireLikes() {
 }
 
 // The changelog is deleted, and each of two processors has only one partition's store. Each must
-// finish rewriting its partition before it ends for lack of the other store. Otherwise the
-// two would end in turn forever.
+// finish rewriting its partition before it exits for lack of the other store. Otherwise the
+// two processors would take turns exiting forever, and the changelog would never be complete.
 func TestSplitStoresCompleteTheChangelog(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -159,7 +160,8 @@ func TestSplitStoresCompleteTheChangelog(t *testing.T) {
 	})
 }
 
-// splitStores has the store of one partition. It takes the stores of other partitions from elsewhere.
+// splitStores takes the store of one partition from the embedded Stores. It takes the stores of all
+// remaining partitions from a second source.
 type splitStores struct {
 	pipeline.Stores
 	others pipeline.Stores

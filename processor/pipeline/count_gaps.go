@@ -10,19 +10,19 @@ import (
 )
 
 // A batch that does not continue the chain of its ingestion partition shows that
-// Kafka has lost records. Either earlier batches are lost, or positions of the PARTITION
-// task are. In the second case, the task repeats likes that it has already sent.
-// COUNT passes over such a batch, and asks the PARTITION task to resume at the
-// end of the chain in the repartition partition. So likes that are missing are
-// sent again.
+// Kafka has lost records. It has lost either earlier batches or positions of the PARTITION
+// task. If positions are lost, the task repeats likes that it has already sent.
+// In both cases, COUNT skips the batch and asks the PARTITION task to resume at the
+// end of the chain in the repartition partition. The PARTITION task then sends any
+// missing likes again.
 
 const (
 	// gapPatience is how long a chain must have been broken before the PARTITION task is
 	// asked to resume. After a restart, no request is needed: the batches that mend the chain follow at once.
 	gapPatience = 2 * time.Second
-	// askAgain is the time between the first two requests. It doubles each time, up to
-	// askMost, because each request interrupts the task, and the task may need longer than
-	// one pause to send what is missing.
+	// askAgain is the pause between the first two requests to resume. The pause doubles after
+	// each request, up to askMost. A fixed pause could be too short: each request interrupts
+	// the PARTITION task, so the task might never finish sending the missing likes.
 	askAgain = 10 * time.Second
 	askMost  = 10 * time.Minute
 )
@@ -34,7 +34,7 @@ var resumeKey = []byte(window.ResumeKey)
 // gaps holds the gap of each ingestion partition whose chain is broken.
 type gaps map[int]gap
 
-// gap is when to ask for what is missing, and how long to wait before asking again.
+// A gap holds the time of the next request to resume, and the pause that follows that request.
 type gap struct {
 	due   time.Time
 	pause time.Duration
@@ -61,7 +61,7 @@ func (c *countRun) closeGap(rec *kgo.Record) {
 	}
 }
 
-// askForGaps asks the PARTITION tasks whose chains are broken to resume.
+// askForGaps sends a request to resume to each PARTITION task whose chain is broken.
 func (c *countRun) askForGaps(ctx context.Context) {
 	for ingestion, g := range c.gaps {
 		if time.Now().Before(g.due) {

@@ -13,8 +13,8 @@ import (
 	"distributed-counter/likes"
 )
 
-// Kafka has lost sums, and PARTITION needs longer to send them again than COUNT waits
-// before it asks a second time. The second request interrupts PARTITION, but in the
+// Kafka has lost sums, and COUNT asks PARTITION to send them again. PARTITION is so slow
+// that COUNT asks a second time. The second request interrupts PARTITION, but in the
 // end the sums arrive.
 func TestResumeThatTakesLong(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -33,9 +33,9 @@ func TestResumeThatTakesLong(t *testing.T) {
 	})
 }
 
-// The program that this one replaces has counted the first likes of the ingestion
-// topic. After the processors have taken over, Kafka loses their first sums. The likes
-// in these sums are read again; the likes that the other program has counted are not.
+// An older program has counted the first likes of the ingestion topic, and the processors
+// take over from it. Then Kafka loses the first sums that the processors wrote. The processors
+// read the likes of these sums again, but skip the likes that the older program has counted.
 func TestFirstBatchesLostAfterATakeover(t *testing.T) {
 	race.SkipSlow(t)
 	topics := likes.DefaultTopics()
@@ -66,9 +66,9 @@ func TestFirstBatchesLostAfterATakeover(t *testing.T) {
 	}
 }
 
-// Kafka loses the first sums of an ingestion partition that is newer than the last final
-// counts, so COUNT knows nothing of this partition. Still, COUNT notices that the next
-// sums are not the first, and the likes are sent again.
+// An ingestion partition is added after the last final counts were published. Kafka loses the
+// first sums from this partition, so after a restart COUNT knows nothing of it. Still, COUNT
+// notices that the next sums do not begin the chain, and the lost likes are sent again.
 func TestFirstBatchesLost(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {

@@ -15,10 +15,11 @@ import (
 
 // storeFaults are the reasons why a store cannot complete the changelog.
 type storeFaults struct {
-	// partial is set if the store was only partly brought up to date. Such a store was
+	// partial reports that the store was only partly brought up to date. Such a store was
 	// filled from an incomplete changelog, or has newer counts than its position shows.
 	partial bool
-	// foreign is set if the store has a video of another partition. It is valid only if partial is not set.
+	// foreign reports that the store has a video of another partition. This field is valid
+	// only if the field partial is false.
 	foreign bool
 }
 
@@ -44,9 +45,9 @@ func (t *countTask) inspect(ctx context.Context, store state.Store, pos *window.
 	return faults, nil
 }
 
-// checkOwner checks that a store was filled with the present number of partitions. If it was not,
-// checkOwner returns an error that ends the process: the topics were created again with another
-// number of partitions, and some totals would never be found.
+// checkOwner checks that the number of partitions has not changed since a store was filled. A change
+// means that the topics were created again with a different number. Videos then belong to different
+// partitions, and some totals would never be found. So checkOwner returns an error that ends the process.
 func (t *countTask) checkOwner(pos *window.Position, faults storeFaults) error {
 	cfg := t.w.cfg
 	// If the new number divides the old one, no store has a video of another partition. Then only the
@@ -91,9 +92,9 @@ func (t *countTask) checkReplay(ctx context.Context, pos *window.Position) error
 	return nil
 }
 
-// markerPrefix returns how the name of a changelog's marker begins. A marker is an empty file
-// beside the stores. Its name ends with the number of partitions with which the changelog was used.
-// Each changelog has its own marker, so a start with a wrong number overwrites nothing.
+// markerPrefix returns the first part of the file name of a changelog's marker. A marker is an empty
+// file beside the stores. Its name ends with the number of partitions with which the changelog was used.
+// The name includes the topic id, so a start with a new changelog and a wrong number keeps the old marker.
 func markerPrefix(changelog window.TopicID) string {
 	return fmt.Sprintf("changelog-%x-partitions-", changelog)
 }
@@ -110,8 +111,8 @@ func (w *worker) markPartitions() {
 	}
 }
 
-// hadOtherPartitions reports whether markers show that a changelog was used only with other numbers
-// of partitions than the present one. It reports false if the changelog has no marker.
+// hadOtherPartitions reports whether a changelog was used with a different number of partitions.
+// It returns true if the changelog has at least one marker, but no marker with the present number.
 func (c *Config) hadOtherPartitions(changelog window.TopicID) (bool, error) {
 	if c.DataDir == "" {
 		return false, nil

@@ -9,8 +9,8 @@ import (
 )
 
 // Both topics of COUNT are created again with one partition instead of three. The processor sees
-// only the store of partition 0, and each video in that store is still in its place. The
-// processor must refuse nevertheless, or the totals of the other partitions would begin at 0.
+// only the store of partition 0, and each video in that store still belongs to partition 0. The
+// processor must nevertheless refuse to run, or the totals from the two removed partitions would begin at 0.
 func TestFewerPartitionsAreFoundWithOneStore(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {

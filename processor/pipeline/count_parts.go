@@ -10,7 +10,7 @@ func (c *countRun) subscribe() {
 
 // limitVideos gives the counter its share of the memory for videos with
 // unpublished likes. All COUNT tasks of this process get the same share.
-// limitVideos also records the counter's memory use for the metric.
+// limitVideos also records the counter's memory use, which a metric reports.
 func (c *countRun) limitVideos() {
 	c.videoBytes.Store(int64(c.counter.Memory()))
 	c.counter.Limit(c.w.cfg.Memory.Videos / max(int(c.w.counting.Load()), 1))

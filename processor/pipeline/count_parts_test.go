@@ -15,7 +15,7 @@ import (
 )
 
 // A minute has several times as many videos as memory has room for. The videos are
-// counted in several parts, each window exactly once and on time. Meanwhile the
+// counted in several parts, and each final count is published exactly once and on time. Meanwhile the
 // processor reports why running counts wait.
 func TestMoreVideosThanMemory(t *testing.T) {
 	race.SkipSlow(t)
@@ -80,7 +80,7 @@ func TestMoreVideosThanMemory(t *testing.T) {
 	})
 }
 
-// A part of the videos is read to the end long before its pane is due. The process
+// A task has folded all likes for one part of the videos long before their pane is due. The process
 // does not consider the task stuck while the task waits for the pane.
 func TestPartWaitsForItsPane(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// addChunk adds the records of a chunk to a transaction: final counts, changelog, running
-// counts, and the position last. It returns the position's record.
+// addChunk adds the records of a chunk to a transaction: first the final counts, then the changelog
+// records, the running counts, and the position. It returns the position's record.
 func (c *countRun) addChunk(records *transaction.Records, chunk *window.Chunk) *kgo.Record {
 	topics := &c.w.cfg.Topics
 	for i := range chunk.Panes {

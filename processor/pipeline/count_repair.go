@@ -13,11 +13,11 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// changelogRepair finds the records that other programs have written into a
-// partition of the changelog, and the videos that have to be written again
-// because of them. Kafka keeps only the last record of a key, so a foreign record
-// under a video's key replaces the video's counts. Without this repair, nobody
-// would notice until the store is lost, too.
+// changelogRepair finds the records that other programs have written into a partition of the
+// changelog. It also tracks the videos that have to be written again because of these
+// foreign records. Kafka keeps only the last record of a key, so a foreign record under a
+// video's key replaces the video's counts. Without this repair, nobody would notice the
+// damage until a lost store had to be restored.
 type changelogRepair struct {
 	written int64 // offset of the last record that this task wrote to the changelog
 	// videos has the ids of the videos whose last record has no counts. The value
@@ -42,8 +42,8 @@ func (r *changelogRepair) addAll(videos map[string]bool) {
 }
 
 // checkChangelog looks for foreign and for lost records in the changelog after a
-// transaction. Its arguments are the transaction's last changelog record, and the
-// number of its changelog records. The offsets show whether any records
+// transaction. The caller passes the last changelog record of the transaction, and the
+// number of changelog records in the transaction. The offsets show whether any records
 // are foreign or lost: each record takes one offset, and so does the marker that
 // ended the previous transaction.
 func (c *countRun) checkChangelog(ctx context.Context, last *kgo.Record, records int) error {
@@ -71,8 +71,8 @@ func (c *countRun) checkChangelog(ctx context.Context, last *kgo.Record, records
 }
 
 // mend repairs a changelog in which foreign records have replaced the counts of
-// videos: it begins a transaction that writes these counts again, or as many of
-// them as can be committed in good time. Nothing else is written until all these
+// videos: it begins a transaction that writes these counts again. If there are too many
+// to commit in time, later calls write the rest. Nothing else is written until all these
 // counts are back, because meanwhile a restore or a "counter resize" would find the
 // foreign records.
 func (c *countRun) mend(ctx context.Context) error {
@@ -90,8 +90,8 @@ func (c *countRun) mend(ctx context.Context) error {
 	return nil
 }
 
-// lookUpReplaced makes records of the videos that have to be written again, with
-// the counts that the store has.
+// lookUpReplaced prepares changelog records for the videos that have to be written
+// again. It takes their counts from the store.
 func (c *countRun) lookUpReplaced() error {
 	replaced := c.repair.videos
 	c.repair.videos = nil
@@ -106,7 +106,7 @@ func (c *countRun) lookUpReplaced() error {
 		case videos[i].Published():
 			rec = &kgo.Record{Key: []byte(id), Value: videos[i].Append(nil)}
 		case !replaced[id]:
-			continue // this store has no counts of the video either
+			continue // the changelog already marks the video as having no counts, and the store has none
 		default:
 			c.log.Warn("no counts of a video are left in the changelog: if the video had any, its total begins at 0 again", "video", id)
 			rec = schema.NoCounts(id)

@@ -14,8 +14,8 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// leadership holds the results of a restore, with which a COUNT task can lead:
-// the position, a producer that has fenced all earlier ones, and a store that is
+// leadership holds the results of a restore. They are what a COUNT task needs to become active:
+// the position, a producer that has fenced all earlier producers, and a store that is
 // up to date with the changelog.
 type leadership struct {
 	producer *producer
@@ -47,9 +47,9 @@ func (r *leadership) setProducer(p *producer) {
 }
 
 // restore keeps the store up to date with the changelog for as long as the task
-// is a standby, then fences the transactional id, and applies the rest. A store
-// that is damaged or of another version is deleted and restored from nothing: it
-// is only a copy. But a store that has more than the changelog is kept.
+// is a standby. Then it fences the transactional id, and applies the rest of the changelog.
+// A store that is damaged or of another version is deleted and restored from nothing, since
+// it is only a copy. But a store is kept if it has counts that the changelog has lost.
 func (t *countTask) restore(ctx context.Context) (*leadership, error) {
 	store, head, err := t.openStore()
 	if err != nil {
@@ -80,7 +80,8 @@ func (t *countTask) restore(ctx context.Context) (*leadership, error) {
 		t.differs = nil
 		return r, nil
 	}
-	// An empty store must not outlive a refusal: it would pass for a copy of the counts.
+	// If the error ends the process, an empty store is deleted. Otherwise it could later be
+	// mistaken for a copy of the counts.
 	stop := (*stopError)(nil)
 	empty := errors.As(err, &stop) && isEmpty(r.store)
 	if err = errors.Join(err, r.close()); empty || damaged(err) {
@@ -119,13 +120,13 @@ func (t *countTask) openStore() (state.Store, state.Head, error) {
 	if err != nil {
 		return nil, head, fmt.Errorf("open store: %w", err)
 	}
-	t.w.markPartitions() // only now, since nothing may be written to a full disk
+	t.w.markPartitions() // must follow Open, which fails if the disk is too full to write to
 	return store, head, nil
 }
 
-// errErased is the error for a store that may have videos that were erased after
-// it was filled. The store cannot delete just these videos, since their rows are
-// in blocks with the rows of other videos.
+// errErased means that an operator erased videos after the store was filled, so the
+// store may still hold them. The store cannot delete just these videos, since their rows
+// share blocks with the rows of other videos.
 var errErased = errors.New("videos were erased after the store was filled")
 
 // restoreBatch is the number of changelog records that are applied to the store
@@ -152,7 +153,7 @@ func (t *countTask) follow(ctx context.Context, r *leadership, head *state.Head)
 	if err := t.checkEpoch(ctx, head); err != nil {
 		return err
 	}
-	from := kgo.NewOffset().At(head.Changelog - 1) // read the store's last record again, so that fits can check it
+	from := kgo.NewOffset().At(head.Changelog - 1) // read the store's last record again, so that [fits] can check it
 	if head.Changelog == 0 {
 		from = kgo.NewOffset().AtStart()
 	}
@@ -209,9 +210,9 @@ func (t *countTask) follow(ctx context.Context, r *leadership, head *state.Head)
 // newFollower returns a Follower for the changelog, whose end offset is end.
 //
 // If there is much to read, newFollower first finds out from the last position
-// which panes the store will keep. Without knowing that, a restore from nothing
-// would write the last ten panes of every video there ever was, and delete most of
-// them at the end.
+// which panes the store will keep. Otherwise a restore from nothing
+// would write the last ten panes of every video that was ever liked, and delete most of
+// these rows at the end.
 func (t *countTask) newFollower(
 	ctx context.Context, r *leadership, head *state.Head, end int64,
 ) (*state.Follower, error) {
@@ -230,8 +231,8 @@ func (t *countTask) newFollower(
 	return state.Follow(r.store, *head, since, limit), nil
 }
 
-// see applies one changelog record to the store. It skips foreign records, and
-// records that the store had before the restore.
+// see applies one changelog record to the store. It skips records that other programs wrote,
+// and records that the store already had before the restore.
 func (t *countTask) see(r *leadership, rec *kgo.Record, had *state.Head, f *state.Follower) error {
 	next := rec.Offset + 1
 	if string(rec.Key) == string(positionKey) {
@@ -309,8 +310,8 @@ func (t *countTask) takePosition(ctx context.Context, r *leadership, head state.
 		}
 		same := r.position.From == t.countIdentity().From
 		r.position.Identity = t.countIdentity()
-		// Unpublished likes that are missing are sent again: the PARTITION tasks
-		// notice that the topic was replaced, or askForGaps asks them.
+		// If the repartition topic has lost unpublished likes, the PARTITION tasks send these likes
+		// again. Either the tasks notice that the topic was replaced, or askForGaps sends them a request.
 		switch replay := r.position.Replay; {
 		case !same:
 			t.log.Error("the repartition topic was deleted and created again: counting goes on with the likes that are not published yet, all counts are kept", "topic", topics.Repartition)
@@ -328,7 +329,7 @@ func (t *countTask) takePosition(ctx context.Context, r *leadership, head state.
 		return t.noPosition(noStore)
 	case start > 0:
 		if err := t.stillOurs(ctx, r.producer, topics.Changelog); err != nil {
-			return err // the processor that has fenced us may have published since
+			return err // the processor that has fenced us may have published in the meantime
 		}
 		return t.noPosition(noStore)
 	}

@@ -23,7 +23,7 @@ var errStoreDiffers = errors.New("the store and the changelog differ")
 // fits returns errStoreDiffers if a position in the changelog shows that the
 // store was not built from this changelog. The last record that a store has
 // applied is a position, unless a restore was interrupted. A restore reads
-// this position again for the check, unless compaction has removed it.
+// this position again and passes it to fits, provided that compaction has not removed it.
 func fits(head *state.Head, offset int64, pos *window.Position) error {
 	if pos.Incomplete() && head.HasPosition && !head.Position.Incomplete() && !behind(&head.Position, pos) {
 		return fmt.Errorf("%w: a processor has begun to rewrite the changelog from its store", errStoreDiffers)
@@ -42,9 +42,9 @@ func behind(a, b *window.Position) bool {
 
 // reconcile handles a store that differs from the changelog. If the store is ahead, it is the
 // only copy of the totals and of what was published, so reconcile completes the changelog
-// from the store. If another processor has published since, the changelog is ahead,
-// and the store is restored from nothing. The same happens to a store that was only
-// partly brought up to date, since it has newer counts than its position shows.
+// from the store. If another processor has published in the meantime, the changelog is ahead,
+// and the store is restored from nothing. A store that was only partly brought up to date
+// is also restored from nothing, because it has newer counts than its position shows.
 //
 // A standby writes nothing to Kafka. If its store is ahead, the standby keeps the
 // store until it becomes the active task, or until the changelog is ahead.
@@ -120,8 +120,8 @@ func (t *countTask) reconcile(ctx context.Context, r *leadership, head state.Hea
 	return t.complete(ctx, r, head, last.Published, why)
 }
 
-// awaitRewrites waits until no task of this process reconciles its store with the changelog. A task calls
-// it before it ends the process. Otherwise the changelog might never be complete again: in a
+// awaitRewrites waits until no task of this process is reconciling its store with the changelog. A task calls
+// awaitRewrites before it ends the process. Otherwise the changelog might never be complete again: in a
 // fleet, each processor may have the store of one partition, and lack the store of another.
 func (w *worker) awaitRewrites(ctx context.Context) {
 	const interval = 100 * time.Millisecond
@@ -129,8 +129,8 @@ func (w *worker) awaitRewrites(ctx context.Context) {
 	}
 }
 
-// rewriteAll handles a changelog that has lost its end while this task led, and has
-// since received records of later transactions. No restore would notice the loss, so
+// rewriteAll handles a changelog that has lost its newest records while this task was active.
+// The task has written more records after the loss, so no restore would notice it. Therefore
 // all videos are written again. rewriteAll always returns an error, so that the
 // task begins again.
 func (c *countRun) rewriteAll(ctx context.Context) error {
@@ -159,9 +159,9 @@ func (t *countTask) complete(ctx context.Context, r *leadership, head state.Head
 	return nil
 }
 
-// rewrite copies videos from the store to the changelog: all that have counts
+// rewrite copies videos from the store to the changelog. It copies every video that has counts
 // in the given pane or in a later one. Then it writes the store's position. If
-// that takes several transactions, all but the last one write an incomplete
+// the copy takes several transactions, all but the last one write an incomplete
 // position, so that no other processor starts from incomplete counts.
 func (t *countTask) rewrite(
 	ctx context.Context, r *leadership, head state.Head, since likes.Pane,

@@ -15,8 +15,8 @@ import (
 // transaction does not have enough time to write the counts of 2,000 videos to the changelog.
 const slowBytes = 5 << 10
 
-// slowStorage returns a storage, and the link that its processor uses, which has
-// no limit at first.
+// slowStorage returns a new [storage], and the network link between its processor and Kafka.
+// At first, the bandwidth of the link is unlimited.
 func slowStorage(t *testing.T) (*storage, *link) {
 	t.Cleanup(func() { time.Sleep(time.Minute) }) // until the link has delivered everything
 	s := newStorage(t)
@@ -79,7 +79,7 @@ func TestChangelogRewrittenOverASlowLink(t *testing.T) {
 // A processor stops while it rewrites a deleted changelog. A second processor
 // has an older store, which lacks videos that are in the changelog by now. If
 // the second processor completed the changelog, the likes of these videos
-// would be counted a second time. So it ends with an error that offers two
+// would be counted a second time. So the second processor exits with an error that offers two
 // remedies, and the test tries both.
 func TestOlderStoreCompletesNoChangelog(t *testing.T) {
 	race.SkipSlow(t)

@@ -19,15 +19,15 @@ const (
 	// scrubAfter is the time from a takeover to the first round of a scrub. It is also
 	// the time until a scrub tries again after an error.
 	scrubAfter = time.Minute
-	// scrubRest is the time between two rounds.
+	// scrubRest is the time between two rounds. A round reads the partition once.
 	scrubRest = time.Hour
-	// scrubBytes is how much a scrub asks for at once. It gets at least one whole batch.
+	// scrubBytes is how much a scrub asks for at once. The broker still sends at least one whole batch.
 	scrubBytes = 64 << 10
 	// After each response, all scrubs of the process pause for scrubPause, plus
 	// scrubRecordPause for each record in the response.
 	scrubPause       = time.Second
 	scrubRecordPause = time.Millisecond
-	// scrubMemory limits the decompressed batches of one response, as in [readerMemory].
+	// scrubMemory limits the memory for the decompressed batches of one response: see [readerMemory].
 	scrubMemory = 1 << 20
 	// A scrub collects the videos whose last record has no counts. Once it has maxScrubVideos of them,
 	// it hands them to its task, even if the round has not ended.
@@ -35,8 +35,8 @@ const (
 )
 
 // scrub slowly reads a partition of the changelog from its start to its end, again and again.
-// Without it, old records would be read only when a store is rebuilt from nothing. By then, no store
-// might be left to repair the damage. Decision 34 has the reasons.
+// Without a scrub, old records would be read only when a store is rebuilt from nothing. By then, no store
+// might be left from which damaged records could be repaired. See decision 34 in docs/decisions.
 type scrub struct {
 	t        *task
 	requests requests
@@ -44,11 +44,11 @@ type scrub struct {
 	videos   map[string]bool      // as in [changelogRepair], for the records read so far
 	next     int64                // offset of the next record to check; -1 before a round
 	end      int64                // the round ends at this offset
-	damaged  bool                 // a restore would stop at the offset in the field next
+	damaged  bool                 // the next record to check is damaged, so a restore would stop there
 }
 
 // startScrub starts the scrub of the task's partition. The channel delivers videos whose
-// last record has no counts. The returned function ends the scrub, and waits for it.
+// last record has no counts. The returned function stops the scrub, and waits until it has ended.
 func (t *countTask) startScrub(ctx context.Context) (replaced <-chan map[string]bool, stop func()) {
 	s := &scrub{
 		t: t.task, requests: t.w.reader.requests(topicPartition{t.w.cfg.Topics.Changelog, t.partition}),
@@ -161,7 +161,8 @@ func (s *scrub) read(ctx context.Context, leader source) (records int, err error
 }
 
 // check returns a [holdError] if a restore would stop at a record. It notes the videos whose
-// last record has no counts. Other foreign records do no harm, and were reported when they came.
+// last record has no counts. It ignores foreign records whose key is not a video id: they do no
+// harm, and the task reported them when they were written.
 func (s *scrub) check(rec *kgo.Record) error {
 	var err error
 	_, erased := schema.ErasedUntil(rec)
@@ -187,8 +188,8 @@ func (s *scrub) check(rec *kgo.Record) error {
 	return nil
 }
 
-// handOver gives the task the videos whose last record had no counts. A video may have got a
-// newer record since. That does no harm: the task writes the counts that it has now.
+// handOver gives the task the videos whose last record had no counts. A video may have received a
+// newer record in the meantime. That does no harm, because the task writes the video's current counts.
 func (s *scrub) handOver(ctx context.Context) {
 	foreign := 0
 	for _, is := range s.videos {

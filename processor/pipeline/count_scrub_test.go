@@ -43,7 +43,7 @@ func (s *storage) rot(video string) (undo func()) {
 }
 
 // replaceUnnoticed replaces the counts of a video in the changelog, and restarts the
-// processor. The processor publishes once more before it stops, but cannot read the changelog.
+// processor. Before it stops, the processor publishes once more, while all reads of the changelog fail.
 // So its store is ahead of the new record, and its next restore does not read that record.
 func (s *storage) replaceUnnoticed(video, value string) {
 	s.t.Helper()
@@ -78,8 +78,8 @@ func (s *storage) wantAfterRestore(video string, likes uint64) {
 	s.want(video, likes+1)
 }
 
-// A single processor finds old data in the changelog that would stop a restore. It reports
-// that once, and keeps counting. After the remedy in its message, a restore finds all counts.
+// A single processor finds old data in the changelog that would stop a restore. It reports the damage
+// once, and keeps counting. After the test has applied the remedy from that report, a restore finds all counts.
 func TestScrubFindsDamage(t *testing.T) {
 	race.SkipSlow(t)
 	deleteChangelog := func(s *storage) { s.deleteTopic(s.cfg.Topics.Changelog) }
@@ -129,7 +129,7 @@ func TestScrubFindsDamage(t *testing.T) {
 	}
 }
 
-// A record that rots after the first round of the scrub is found in the next one.
+// If a record is damaged after the first round of the scrub, the next round finds the damage.
 func TestScrubBeginsAgain(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {

@@ -9,19 +9,19 @@ import (
 	"distributed-counter/processor/state"
 )
 
-// standby is how far a standby task has followed the topic that has the stage's
-// positions: the changelog in COUNT, the topic of positions in PARTITION.
+// standby records how far a standby task has read the topic that holds the stage's
+// positions. In COUNT that is the changelog, and in PARTITION it is the topic of positions.
 type standby struct {
 	next    atomic.Int64 // offset after the last record that was read
-	current atomic.Bool  // the task has the state of the active task, except for the changes of the last moment
+	current atomic.Bool  // the task has the state of the active task, except for the most recent changes
 	// ends receives the topic's end offset from [member.watch].
 	ends chan endOffset
-	keys knownKeys // in PARTITION; only the task's own goroutine uses them
+	keys knownKeys // in PARTITION; only the task's own goroutine uses this field
 }
 
 // standBy applies each new record of the changelog to the store, until the task
 // has to lead. It reads committed records only, and writes nothing to Kafka. So it
-// cannot disturb the active task, and its store never has more than the changelog.
+// cannot disturb the active task, and the store is never ahead of the changelog.
 func (t *countTask) standBy(
 	ctx context.Context, r *leadership, sub *subscription, head *state.Head, f *state.Follower,
 ) (err error) {

@@ -14,10 +14,10 @@ import (
 // storeUse tracks which stores are in use, so that a store whose partition has
 // long been assigned elsewhere can be deleted.
 type storeUse struct {
-	mu      sync.Mutex          // guards using, unused and checked; held while a store is deleted
+	mu      sync.Mutex          // guards the next three fields; held while a store is deleted
 	using   map[int32]int       // number of tasks, by repartition partition
 	unused  map[int32]time.Time // since when each store has had no task
-	checked time.Time           // when expired last returned stores
+	checked time.Time           // the last time that [storeUse.expired] returned any stores
 
 	known atomic.Pointer[[]int32] // partitions that have a store, for callers that must not wait for mu
 }
@@ -38,7 +38,7 @@ func (s *storeUse) use(partition int32, n int) {
 	s.note()
 }
 
-// note updates the field known. The caller holds mu.
+// note updates s.known. The caller holds mu.
 func (s *storeUse) note() {
 	all := slices.AppendSeq(slices.Collect(maps.Keys(s.using)), maps.Keys(s.unused))
 	s.known.Store(&all)
@@ -65,8 +65,9 @@ func (s *storeUse) find(partitions []int) {
 // nothing while this process is outside its groups: after an outage, the process may
 // get its partitions back, and keeping their stores then saves a restore.
 //
-// A store is deleted only if another processor has published its partition since. If that
-// processor is held up by a damaged changelog, this store may be the only copy of the totals.
+// A store is deleted only if another processor has published counts of its partition since the
+// store was last used. A processor that has not published may be held up by a damaged changelog,
+// and then this store may be the only copy of the totals.
 func (w *worker) deleteUnused(ctx context.Context, joined bool) {
 	expired := w.stores.expired(joined)
 	if len(expired) == 0 {
@@ -78,7 +79,7 @@ func (w *worker) deleteUnused(ctx context.Context, joined bool) {
 		for p, since := range expired {
 			// "counter resize" may have removed the partition, and moved its counts to the others.
 			last, found, err := w.lastPosition(ctx, p%int32(w.cfg.LogPartitions))
-			had := likes.PaneOf(since.Add(-w.cfg.Grace).UnixMilli(), w.cfg.Pane) // the store has no later position
+			had := likes.PaneOf(since.Add(-w.cfg.Grace).UnixMilli(), w.cfg.Pane) // the store has no later pane
 			if err == nil && found && !last.Incomplete() && last.Published > had {
 				w.stores.delete(w.cfg, p)
 			}
@@ -89,8 +90,8 @@ func (w *worker) deleteUnused(ctx context.Context, joined bool) {
 // unusedCheckInterval is the least time between two attempts to delete unused stores.
 const unusedCheckInterval = time.Minute
 
-// expired returns the stores that have been unused for long enough, each with the time since which it
-// is unused. It returns stores at most once per unusedCheckInterval.
+// expired returns the stores that have been unused for long enough, each with the time at which it
+// became unused. It returns stores at most once per unusedCheckInterval.
 func (s *storeUse) expired(joined bool) map[int32]time.Time {
 	s.mu.Lock()
 	defer s.mu.Unlock()

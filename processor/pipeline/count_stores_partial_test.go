@@ -13,8 +13,8 @@ import (
 )
 
 // A processor was stopped while it restored a store. Then the changelog was deleted and
-// created again. The new changelog has other records at the offsets that the store has
-// applied from the old one. So the store must be restored from nothing.
+// created again. The store has applied the old changelog up to some offset, but the new
+// changelog has different records before that offset. So the store must be restored from nothing.
 func TestPartOfAnotherChangelog(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -45,8 +45,8 @@ func TestPartOfAnotherChangelog(t *testing.T) {
 }
 
 // A processor with an old store was stopped while it caught up: the store has newer counts
-// than its position shows. Then the changelog loses its end. What is missing must not be
-// written from that store, since a replay from its position would add the newer likes again.
+// than its position shows. Then the changelog loses its end. The changelog must not be
+// completed from that store, since a replay from the store's position would add the newer likes again.
 func TestPartOfALostChangelog(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {

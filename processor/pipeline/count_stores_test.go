@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// storeInDeletion is a Stores whose method Destroy asks which stores there are, as a
-// member does when it joins its group, and returns once it has the answer.
+// storeInDeletion implements [Stores]. Its method Destroy asks which stores exist, and
+// waits for the answer. A member asks the same question when it joins its group.
 type storeInDeletion struct {
 	Stores
 	use    *storeUse

@@ -9,7 +9,7 @@ import (
 
 // turnSize bounds the size of a COUNT task's transactions while the task is not in a backlog. Running counts
 // wait for the transaction under way, so that transaction must be short even on a narrow link. A smaller
-// transaction does not make the broker's round trips shorter, so their time is not counted.
+// transaction does not make the broker's round trips shorter, so turnSize ignores their time.
 type turnSize struct {
 	bytes     int           // the limit; 0 means firstTurn
 	roundTrip time.Duration // average duration of a small request
@@ -20,7 +20,7 @@ const (
 	firstTurn = 64 << 10
 	// turnTime is how long sending the bytes of a transaction should take if the broker is near.
 	turnTime = 125 * time.Millisecond
-	// turnGrowth is how many times larger than the last transaction the next one may be.
+	// turnGrowth is the largest factor by which the size may grow from one transaction to the next.
 	turnGrowth = 8
 )
 
@@ -32,8 +32,8 @@ func (s *turnSize) done(bytes int, took, roundTrip time.Duration) {
 	if bytes < s.limit()/2 {
 		return // a small transaction does not show how fast the link is
 	}
-	// Even the smallest transaction takes two round trips. If these are long, short turns
-	// would gain little, and would slow the publication down.
+	// Even the smallest transaction takes two round trips. If round trips are long, small
+	// transactions would hardly shorten the wait of running counts, and would slow the publication down.
 	fixed := 2 * s.roundTrip
 	goal := turnTime + fixed
 	next := int64(bytes) * int64(goal) / int64(max(took-fixed, goal/turnGrowth))
@@ -50,8 +50,8 @@ func (c *countRun) room() int {
 	return min(records, max(c.turn.limit()/c.size.record, 1))
 }
 
-// untilRunning returns how long running counts have to wait: for the next LiveInterval, and then
-// for the sums that are on their way. After a time without likes, running
+// untilRunning returns how long running counts have to wait. They wait for the next LiveInterval to
+// begin, and then for the sums that are on their way. After a time without likes, running
 // counts do not wait at all.
 func (c *countRun) untilRunning() time.Duration {
 	now, interval := time.Now(), c.w.cfg.LiveInterval

@@ -13,16 +13,16 @@ import (
 )
 
 // Final counts are committed together with a position in the changelog. Kafka can
-// lose that position and keep the final counts. Then their likes are counted
-// again, since the changelog needs the totals, but the final counts are not
-// written again. The last records of the aggregation topics show which final counts exist.
+// lose that position and keep the final counts. Then the task counts the same likes
+// again, since the changelog needs the totals. But it does not write the final counts a
+// second time. The last records of the aggregation topics show which final counts exist.
 //
-// Only a changelog partition that got a new leader can have lost its end, and
-// each record has the epoch of its leader. So before it leads, a task looks at the
-// topics of final counts only if its changelog partition has no position, differs
-// from the store, or got a new leader after the last position was written.
+// A changelog partition can lose its end only when another broker becomes its leader.
+// The leader epoch in each record reveals such a change. So a task that becomes active
+// reads the topics of final counts in only three cases: its changelog partition has no
+// position, differs from the store, or got a new leader after the last position was written.
 
-// checkEnd handles a changelog that has changed its leader since its last position.
+// checkEnd handles a changelog partition that got a new leader after its last position was written.
 // If the changelog has lost later positions, checkEnd writes the position again,
 // now with a note of which final counts are already in their topics.
 func (t *countTask) checkEnd(ctx context.Context, r *leadership, head *state.Head) error {
@@ -72,9 +72,9 @@ const (
 
 // lastFinals finds the newest final counts that this task or a predecessor has
 // written to a partition of a window's topic. If there are any, it finds at least
-// one. For each, it calls the callback with the window's last pane and the video's id.
-// The search goes backwards from the partition's end, and
-// has to go far only if few of the last final counts come from the task's partition.
+// one. For each count that it finds, it passes the window's last pane and the video's id to the
+// callback. The search goes backwards from the partition's end. It has to go far only if
+// the newest final counts all come from other tasks.
 func (t *countTask) lastFinals(ctx context.Context, win int, partition int32, see func(likes.Pane, string)) error {
 	topic := t.w.cfg.Topics.Aggregations[win]
 	start, end, err := t.w.bounds(ctx, topic, partition)
@@ -91,7 +91,7 @@ func (t *countTask) lastFinals(ctx context.Context, win int, partition int32, se
 			f, err := likes.ParseFinal(r.Value)
 			if err != nil || f.Type != likes.Windows[win].Name || string(f.Video) != string(r.Key) ||
 				f.End.IsZero() || f.End.After(time.Now().Add(clocksAgree)) {
-				return nil // no processor wrote it; perhaps the program that this one replaces did
+				return nil // the record is not from a processor; it may be from an older program
 			}
 			found = true
 			see(likes.PaneOf(f.End.UnixMilli(), t.w.cfg.Pane)-1, string(f.Video))

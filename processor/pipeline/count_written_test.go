@@ -13,16 +13,16 @@ import (
 	"distributed-counter/likes"
 )
 
-// The changelog loses its last records, and no store has all of them. Their likes
-// are counted again for the totals, but no window gets a second final count, even
-// if the processor ends in the middle.
+// The changelog loses its last records, and no store has all of them. The likes in these records
+// are counted again for the totals. But no window gets a second final count, even
+// if the processor is stopped during the recount.
 func TestFinalCountsWrittenOnce(t *testing.T) {
 	race.SkipSlow(t)
 	for name, tt := range map[string]struct {
 		before  int  // panes that are published before the first store is put aside
 		after   int  // panes that are published from then on, until the changelog loses records
 		batches int  // number of record batches that the changelog keeps
-		old     bool // the first store is put aside and used again; if false, it is lost with the records
+		old     bool // whether the first store is put aside and reused; if not, no store survives the loss
 	}{
 		"no store, the changelog has lost its end":     {0, 4, 20, false},
 		"an old store, the changelog has lost its end": {2, 2, 35, true},
@@ -99,7 +99,7 @@ func TestLateLikesAfterALoss(t *testing.T) {
 }
 
 // The repartition topic was created again, so it lacks the likes that were published
-// before. Then all of the changelog is lost, and there is no store: a processor that
+// earlier. Then all of the changelog is lost, and there is no store: a processor that
 // counted from the beginning of the repartition topic would begin totals at 0 again. So
 // the processor must end with an error.
 func TestProcessorEndsIfTotalsAreLost(t *testing.T) {
@@ -161,7 +161,7 @@ func (s *storage) videosBeside(video string, n int) []string {
 	return videos
 }
 
-// likeEach sends a like of each video in each of n panes, and waits until the
+// likeEach sends one like for each video in each of n panes, and waits until the
 // panes have closed.
 func (s *storage) likeEach(videos []string, n int) {
 	s.t.Helper()
@@ -174,8 +174,8 @@ func (s *storage) likeEach(videos []string, n int) {
 	time.Sleep(5 * time.Second)
 }
 
-// wantEach checks that each video has n likes, in its total and in its final
-// counts of each length, and that no window has two final counts.
+// wantEach checks that the total of each video is n, and that its final counts add up
+// to n for each window length. It also checks that no window has two final counts.
 func (s *storage) wantEach(videos []string, n uint64) {
 	s.t.Helper()
 	for i, topic := range s.cfg.Topics.Aggregations {

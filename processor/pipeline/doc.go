@@ -6,8 +6,8 @@
 //
 // Callers need not care about groups, transactions, fences and restores in Kafka, or
 // about what can go wrong with them. Package window decides, without I/O, what is
-// counted. This package reads the input, writes the counts, and finds out which of
-// them are committed.
+// counted. Package pipeline reads the input, writes the counts, and finds out which
+// counts are committed.
 //
 // A task is the work on one partition in one stage: one goroutine and one
 // transactional producer. The group decides which process should run a task. The
@@ -26,10 +26,10 @@
 //
 // A task that the group has assigned to this process leads: it is an active task,
 // in the terms of Kafka Streams. There are also standby tasks, for partitions that
-// other processes lead. In COUNT, a standby keeps its store up to date with the
-// changelog; in PARTITION, it keeps the set of idempotency keys up to date with the
-// positions. A standby writes nothing to Kafka. When the group assigns the
-// partition to this process, the same task becomes the active one, and begins with
+// other processes lead. In COUNT, a standby reads the changelog to keep its store up
+// to date. In PARTITION, it reads the active task's positions to keep its idempotency
+// keys up to date. A standby writes nothing to Kafka. When the group assigns the
+// partition to this process, the standby task becomes the active task, and begins with
 // the fence.
 //
 // # Goroutines
@@ -46,15 +46,15 @@
 //     that commits it; in COUNT, a goroutine that writes the store's write-back buffer
 //     to disk; in PARTITION, goroutines that read old idempotency keys, and
 //     now and then a short-lived one that looks at the brokers' clock; in
-//     development, another one that creates likes
+//     development, a goroutine that creates likes
 //
 // # Locks
 //
 // No goroutine holds a lock while it waits for Kafka. If two locks are held at the
-// same time, member.mu is taken first. The second is the lock of a stallDetector, the
-// hold-ups, the throttle or the health. A member needs both to read the state of its tasks
-// and report it in one step, so that an older report cannot replace a newer one. When
-// a member is created, member.mu is also held with the lock of its
-// group.Membership. storeUse.mu is held while a store is deleted, so that no task
-// can open it meanwhile. All other locks guard a few fields and are held alone.
+// same time, member.mu is taken first. The second lock belongs to a value of type
+// stallDetector, holdUps, throttle or [Health]. A member holds both locks so that it can read
+// and report the state of its tasks in one step. Otherwise an older report could replace a
+// newer one. While a member is being created, member.mu is also held together with the lock
+// of the member's group.Membership. storeUse.mu is held while a store is deleted, so that no
+// task can open the store meanwhile. All other locks guard a few fields and are held alone.
 package pipeline

@@ -26,10 +26,10 @@ import (
 type link struct {
 	*kfake.VirtualNetwork
 	request time.Duration // the delay of each request
-	commit  time.Duration // extra time of a transaction; each write and the commit take half of it
+	commit  time.Duration // extra delay of a transaction; each Produce or EndTxn request waits half this time
 	bytes   int           // how many bytes all connections together can send per second; 0 sets no limit
 	quota   int           // bytes per second that the broker accepts on average; 0 sets no limit
-	hangs   atomic.Bool   // nothing arrives any more, but connections stay open
+	hangs   atomic.Bool   // if true, nothing arrives any more, but connections stay open
 
 	mu   sync.Mutex // guards the rest
 	paid time.Time  // when the quota covers everything sent so far
@@ -91,8 +91,8 @@ func (c *linkConn) Close() error {
 	return c.Conn.Close()
 }
 
-// queue returns the time until the given number of further bytes has arrived.
-// Small requests do not wait, since they fit between the large ones of other
+// queue puts a request of the given size in line, and returns how long it takes to arrive.
+// Small requests do not wait, since they fit between the large requests of other
 // connections.
 func (l *link) queue(bytes int) time.Duration {
 	if l.bytes == 0 || bytes < 1000 {
@@ -173,7 +173,7 @@ func start(t *testing.T, cfg pipeline.Config) (stop func()) {
 
 // In each second, 50 videos get likes, but each of three partitions may send only ten
 // running counts, and a transaction takes longer than LiveInterval.
-// Still, every window closes on time, and running counts go on all the while.
+// Still, every window closes on time, and running counts are sent throughout the test.
 func TestFinalCountsDoNotStarve(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -227,7 +227,7 @@ func TestBacklogStaysInKafka(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cfg, network := broker(t)
 		cfg.Client = []kgo.Opt{kgo.Dialer((&link{VirtualNetwork: network, request: 5 * time.Millisecond}).dial)}
-		cfg.IngestionPartitions = 1 // with more, a pane stays open until the slowest partition has been read
+		cfg.IngestionPartitions = 1 // otherwise a pane stays open until the slowest partition has been read
 		stop := start(t, cfg)
 		time.Sleep(10 * time.Second)
 		stop()
@@ -264,7 +264,7 @@ func TestBacklogStaysInKafka(t *testing.T) {
 			t.Errorf("%v transactions for %d panes, want at most %d, with several panes in each", n, panes, panes/2)
 		}
 		// PARTITION sends the likes of up to 64 panes at once, and a few more panes
-		// may wait already. 100 panes leave some room.
+		// may already be waiting. A limit of 100 panes leaves some margin.
 		if most := float64(100 * each); waiting > most {
 			t.Errorf("%v likes were folded but not published, want at most %v", waiting, most)
 		}

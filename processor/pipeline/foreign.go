@@ -29,20 +29,20 @@ func (e *holdError) Error() string { return e.text }
 
 func holdf(format string, args ...any) error { return &holdError{fmt.Sprintf(format, args...)} }
 
-// holdPause is the time between two attempts of a task that is held. It is short
+// holdPause is the time between two attempts of a task after a [holdError]. It is short
 // enough that counting goes on within ten seconds after the cause has ended.
 const holdPause = 5 * time.Second
 
-// maxVersion is the highest version that an encoding of ours will ever have. Each
-// encoding begins with its version. Neither text nor the usual binary formats begin
-// with such a byte, so the first byte identifies most foreign records.
+// maxVersion is the highest version that an encoding of this project will ever have. Each
+// encoded value begins with its version, a byte from 1 to maxVersion. Neither text nor the usual
+// binary formats begin with such a byte, so the first byte identifies most records of other programs.
 const maxVersion = 7
 
 // ours reports whether a value that cannot be parsed may still have been
-// written by a processor, for example by a later version.
+// written by a processor, for example by a later version of the program.
 func ours(value []byte) bool { return len(value) > 0 && value[0] > 0 && value[0] <= maxVersion }
 
-// passRecord passes over a record of a topic that only processors should write.
+// passRecord skips a record that cannot be parsed, in a topic that only processors should write to.
 // But if a processor may have written the record, passRecord returns a
 // [holdError]: without the record, counts would be missing.
 func (t *task) passRecord(rec *kgo.Record, reason error) error {

@@ -18,8 +18,8 @@ import (
 	"distributed-counter/processor/schema"
 )
 
-// Records that other programs write into our own topics do not stop the counting,
-// neither at once nor at a later start, with the stores or without them.
+// Other programs write records into the internal topics. A running processor keeps counting.
+// Counting also goes on after a restart, whether the stores are kept or deleted.
 func TestForeignRecordsInStateTopics(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -122,8 +122,8 @@ func TestForeignRecordsInStateTopics(t *testing.T) {
 	})
 }
 
-// A record that a processor may have written, but that cannot be read, holds up
-// its partition and no other.
+// A record cannot be read, but a processor may have written it. The record holds up
+// only its own partition.
 func TestRecordOfAnotherVersionHoldsItsPartition(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -222,8 +222,8 @@ func TestManyReplacedVideosOnASlowLink(t *testing.T) {
 	})
 }
 
-// A task searches topics after the positions are lost, and after the changelog gets a new leader. All these
-// topics have batches that cannot be read, and the task skips those batches.
+// The positions are lost, and the changelog gets a new leader, so tasks have to search several topics for their
+// progress. Each of these topics has a batch that cannot be read, and the tasks skip these batches.
 func TestUnreadableBatchesInASearch(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {

@@ -28,7 +28,7 @@ type member struct {
 	leaving bool       // no further task may start
 	logged  reminders  // when a warning about held-up tasks is due
 	refused error      // why the last attempt to join failed; nil once the group let us in
-	asked   time.Time  // when this member last joined again to get partitions, see askForPartitions
+	asked   time.Time  // when this member last rejoined the group to get partitions, see askForPartitions
 	running map[int32]*runningTask
 	tasks   sync.WaitGroup
 
@@ -63,8 +63,8 @@ func (r *runningTask) ended() bool {
 	}
 }
 
-// isStandby reports whether the task follows a partition that another process
-// leads.
+// isStandby reports whether the task follows a partition whose active task runs in
+// another process.
 func (r *runningTask) isStandby() bool { return !r.revoked && !r.ended() && !r.task.leads() }
 
 // join joins the group of a stage. Tasks start as partitions are assigned, and
@@ -104,9 +104,9 @@ func (w *worker) join(ctx context.Context, s *stage, fatal chan<- error) (*membe
 	return m, nil
 }
 
-// assigned starts tasks, and lets standbys lead. It is a group callback and does
-// nothing slow: a task whose predecessor in this process has not ended yet waits
-// for it in its own goroutine.
+// assigned starts a task for each assigned partition, or makes the partition's standby
+// active. It is a group callback and does nothing slow. If an earlier task for the partition
+// is still running in this process, the new task waits for it in a goroutine of its own.
 func (m *member) assigned(ctx context.Context, partitions []int32) {
 	defer m.report()
 	followed := m.group.Followed()
@@ -129,13 +129,13 @@ func (m *member) assigned(ctx context.Context, partitions []int32) {
 	m.follow(ctx, followed)
 }
 
-// serves reports whether a partition has a task. A repartition partition that was added
-// later stays empty, and has none.
+// serves reports whether a partition has a task. A partition that was added to the
+// repartition topic later stays empty, so it needs no task.
 func (m *member) serves(p int32) bool {
 	return m.stage.name != stageCount || int(p) < m.w.cfg.LogPartitions
 }
 
-// start starts a task. The task is a standby at first; the callback begin may make it lead.
+// start starts a task. The task is a standby at first; the callback may make it active.
 // The caller holds mu.
 func (m *member) start(ctx context.Context, p int32, begin func(*task)) {
 	before := m.running[p]
@@ -235,7 +235,7 @@ func (m *member) ask(ctx context.Context) error {
 }
 
 // leave leaves the group and ends the tasks. If this process is connected to other
-// members, they take over while the tasks still work.
+// members, the tasks keep working while those members take the partitions over.
 func (m *member) leave() {
 	ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
 	defer cancel()
@@ -257,7 +257,7 @@ func (m *member) leave() {
 	if !alone {
 		m.commitLast(ctx, id, generation)
 		m.leaveGroup(ctx)
-		id, generation = "", -1 // if all members have left, the group takes offsets from anybody
+		id, generation = "", -1 // a group without members accepts offsets from any client
 	}
 	select {
 	case <-ended:

@@ -11,8 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// A processor whose groups have no room for it shows the broker's reason. It counts as soon
-// as there is room.
+// If the consumer groups are full, a processor reports the broker's refusal as its reason for not being ready. The
+// processor begins to count as soon as it can join the groups.
 func TestGroupThatIsFull(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStorage(t)

@@ -12,8 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 )
 
-// report sets the stage's health: ready if the process is in the group, and every
-// task has done what was due.
+// report sets the stage's health. The stage is ready if the process is in the group and no task is held up.
 func (m *member) report() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -64,9 +63,8 @@ func (m *member) report() {
 	m.w.cfg.Health.Note(m.stage.name, m.duties())
 }
 
-// explained reports whether the log already names a task's hold-up. A task logs why its attempts fail. But the
-// logged error may not show the cause, and the task logs nothing while it waits
-// for the group.
+// explained reports whether the log already shows why t is held up. A task logs the errors of its failed attempts. That
+// is not always enough: such an error may not show the cause, and a task that waits for the group logs nothing.
 func (m *member) explained(t *task, h holdUp) bool {
 	err := t.stall.failure()
 	if err == nil {
@@ -91,7 +89,7 @@ func (m *member) warnIfOutside(why error) {
 
 const remedyMemory = "raise COUNTER_MEMORY_MIB, or add processors"
 
-// holdUpOf returns what holds up a task that is not ready.
+// holdUpOf returns the reason why the task t is not ready.
 func (m *member) holdUpOf(t *task) holdUp {
 	if t.stall.keysFull() {
 		return holdUp{causeKeys, "raise COUNTER_DEDUPE_MIB, or lower COUNTER_DEDUPE_WINDOW, and start again"}
@@ -134,7 +132,7 @@ func (m *member) tasksThat(match func(*runningTask) bool) []*task {
 }
 
 // watch passes the end offsets of the stage's topic to the tasks, and checks
-// their progress against what they can read. It returns an error if a task has
+// each task's progress against the last stable offset. It returns an error if a task has
 // been stuck for longer than exitAfter.
 func (m *member) watch(l *look) error {
 	defer m.report()
@@ -165,8 +163,8 @@ func (m *member) watch(l *look) error {
 
 // OnGroupManageError is called by the client when it is not in the group and will
 // try again. If a retry is unlikely to help, as with a missing permission or a wrong
-// password, the error is logged as a warning. Repeats of the same error are not.
-// An absent broker causes no warning here, because other components log it.
+// password, the error is logged as a warning. If the error repeats, it is logged at debug level.
+// An unreachable broker causes no warning here, because other components log that problem.
 func (m *member) OnGroupManageError(err error) {
 	adopts := false // if set, [worker.watchSession] logs the refusal
 	if errors.Is(err, kerr.InvalidSessionTimeout) {

@@ -25,10 +25,9 @@ func (m *member) offsets() map[int32]int64 {
 	return all
 }
 
-// ourOffset is the prefix of the metadata of the offsets that processors commit. It is
-// followed by the address at which the process serves its health to operators, and by
-// the id of the topic. An offset whose metadata lacks the prefix was committed by another
-// program.
+// ourOffset begins the metadata of every offset that a processor commits. This prefix is followed by the address at
+// which the process serves its health to operators, and by the id of the topic. An offset whose metadata lacks the
+// prefix was committed by another program.
 const ourOffset = "admin="
 
 // isOurs reports whether an offset with this metadata was committed by a
@@ -46,8 +45,8 @@ func (m *member) commitOffsets(ctx context.Context, offsets map[int32]int64) err
 	return m.commitAs(ctx, id, generation, offsets)
 }
 
-// commitAs commits offsets as a given member. A group without members also takes them
-// from a client that is no member: the id is empty then, and the generation -1.
+// commitAs commits offsets as a given member. If the group has no members, Kafka also accepts offsets from a client
+// outside the group. Such a client passes an empty id and the generation -1.
 func (m *member) commitAs(ctx context.Context, id string, generation int32, offsets map[int32]int64) error {
 	if len(offsets) == 0 {
 		return nil
@@ -81,8 +80,8 @@ func (m *member) commitAs(ctx context.Context, id string, generation int32, offs
 	return err
 }
 
-// run commits offsets when they have changed, and every offsetsAgain if they have
-// not, until ctx is done.
+// run commits the offsets whenever they have changed. It commits unchanged offsets at intervals of offsetsAgain. It
+// returns when ctx is done.
 func (m *member) run(ctx context.Context) {
 	var last map[int32]int64 // the offsets that were committed last
 	var at time.Time         // when that was

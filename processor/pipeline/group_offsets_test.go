@@ -14,13 +14,13 @@ import (
 )
 
 // A processor that has given a partition away must stop committing offsets for
-// it: they would be outdated.
+// that partition, because its offsets would be outdated.
 func TestOffsetsOfTheGroupStay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cfg, net := broker(t)
 		ctx, stop := context.WithCancel(context.Background())
 		done := make(chan error, 2)
-		for range 2 { // the second takes partitions over from the first
+		for range 2 { // the second processor takes partitions over from the first
 			one := cfg
 			one.Stores, one.Metrics = new(disks), prometheus.NewRegistry()
 			go func() { done <- pipeline.Run(ctx, one) }()

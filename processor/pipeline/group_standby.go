@@ -10,8 +10,8 @@ import (
 	"distributed-counter/processor/group"
 )
 
-// joinAgain is the least time between two requests of a member for partitions that it
-// has become able to lead. The member makes such a request by joining the group again.
+// joinAgain is the minimum time between two requests for partitions. When a member has become able to lead a partition,
+// it requests the partition by joining the group again.
 const joinAgain = 5 * time.Second
 
 // follow starts and ends standbys, so that the member follows the partitions that
@@ -98,7 +98,7 @@ func (m *member) askForPartitions() {
 	}
 }
 
-// duties describes what this process leads and follows, for people. The caller
+// duties returns a text for operators that lists the partitions that this process leads and follows. The caller
 // holds mu.
 func (m *member) duties() string {
 	var leads, follows []string

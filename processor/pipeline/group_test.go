@@ -16,8 +16,8 @@ type noHealth struct{}
 func (noHealth) Set(string, error)   {}
 func (noHealth) Note(string, string) {}
 
-// The group may make an assignment while the process is leaving the group. No task starts then:
-// nothing would wait for its end.
+// The group may make an assignment while the process is leaving the group. No task may start then, because the process
+// would not wait for that task to end.
 func TestNoTaskStartsWhileLeaving(t *testing.T) {
 	m, err := newMetrics(prometheus.NewRegistry())
 	if err != nil {

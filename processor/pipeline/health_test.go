@@ -25,7 +25,7 @@ import (
 )
 
 // patient is how long these tests watch a processor: longer than any timeout
-// after which it could end.
+// that could make the processor exit.
 const patient = 5 * time.Minute
 
 // trial is a processor with a cluster that can fail, and a client that sends
@@ -93,7 +93,7 @@ func (r *trial) like() {
 	}
 }
 
-// held watches the health while something holds counting up: the processor must
+// held watches the processor's health while counting is held up. The processor must
 // stop being ready within the given time, and not become ready again.
 func (r *trial) held(part string, within time.Duration) {
 	r.Helper()
@@ -130,9 +130,9 @@ func (r *trial) recovers() {
 	r.stop()
 }
 
-// If anything keeps counts from being written, the processor is not ready until
-// the cause has ended, logs that once a minute, and pauses between attempts. It
-// does not exit: another process would have the same problem.
+// If anything keeps counts from being written, the processor is not ready until the cause has ended. It logs the
+// failure once a minute, and pauses between attempts. It does not exit, because another process would have the same
+// problem.
 func TestWritesThatFailForLong(t *testing.T) {
 	race.SkipSlow(t)
 	topics := likes.DefaultTopics()
@@ -159,8 +159,8 @@ func TestWritesThatFailForLong(t *testing.T) {
 	}
 }
 
-// The brokers are away for a long time. The processor's health and its log show
-// that, and it goes on when they are back.
+// The brokers are unreachable for a long time. The processor's health and its log show the outage. Counting resumes
+// when the brokers are back.
 func TestKafkaIsAway(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newTrial(t)
@@ -180,7 +180,7 @@ func TestKafkaIsAway(t *testing.T) {
 	})
 }
 
-// A broker answers, but the groups have no coordinator, and transactions have none either.
+// A broker answers, but no coordinator is available for groups or for transactions.
 // That happens if most brokers are down. The log names the remedy, again and again.
 func TestCoordinatorsAreAway(t *testing.T) {
 	race.SkipSlow(t)
@@ -200,9 +200,8 @@ func TestCoordinatorsAreAway(t *testing.T) {
 	})
 }
 
-// Another program writes into one of our topics and does not end the
-// transaction. Readers of committed records get no further, so nothing is
-// counted.
+// Another program writes into one of our topics and does not end the transaction. Readers of
+// committed records cannot read past the open transaction, so nothing is counted.
 func TestStrangersOpenTransaction(t *testing.T) {
 	race.SkipSlow(t)
 	for topic, part := range map[string]string{likes.DefaultTopics().Ingestion: "partition", likes.DefaultTopics().Repartition: "count"} {
@@ -238,9 +237,9 @@ func TestStrangersOpenTransaction(t *testing.T) {
 	}
 }
 
-// The ingestion topic grows, but the processor has no permission to add partitions to
-// the topic of positions. Until the permission is granted, only the new partition
-// waits, even after a restart.
+// The ingestion topic grows, but the processor has no permission to add partitions to the
+// topic of positions. Until the permission is granted, the new partition is not counted. The
+// other partitions are counted as usual, even after a restart.
 func TestGrowthDelaysOnlyItself(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {

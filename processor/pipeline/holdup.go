@@ -13,10 +13,10 @@ import (
 	"distributed-counter/processor/state"
 )
 
-// holdUp is what keeps a task from its work, for example something outside this
-// process that keeps a partition from being read or written.
+// holdUp is the reason why a task makes no progress. For example, something outside this process may keep a partition
+// from being read or written.
 type holdUp struct {
-	cause string // a label of metrics, see causes
+	cause string // a label value for metrics; the variable causes lists all values
 	text  string // details of the cause, and what to do; empty if the task's error already includes both
 }
 
@@ -42,7 +42,7 @@ var causes = []string{
 
 const remedyLeader = "start the brokers that hold the partition"
 
-// holdUpOf returns the hold-up that has caused an error of a task. The text of
+// holdUpOf returns the hold-up that has caused err, the error of a task. The text of
 // the hold-up does not repeat the error.
 func holdUpOf(err error) holdUp {
 	held := (*holdError)(nil)
@@ -77,7 +77,7 @@ const remedyBrokers = "look at the brokers: start those that are down, and check
 
 // openFor is how long the last stable offset of a partition may stand still behind
 // the end offset before an open transaction is reported. With the default
-// timeout, transactions of processors have usually ended by then, or were aborted.
+// timeout, a processor's transaction has usually been committed or aborted by then.
 const openFor = transactionTimeout + 2*time.Second
 
 // describeTimeout bounds the requests that find out whose transaction is open.
@@ -93,17 +93,16 @@ type holdUps struct {
 	found map[topicPartition]holdUp
 }
 
-// openTransaction is a transaction that keeps the last stable offset of a
-// partition where it is.
+// openTransaction is a transaction that keeps the last stable offset of a partition from advancing.
 type openTransaction struct {
 	stable int64
 	since  time.Time
-	text   string    // empty until it has been described
-	asked  time.Time // when it was last described
+	text   string    // the description of the transaction; empty until the brokers have been asked
+	asked  time.Time // when the brokers were last asked about the transaction
 }
 
-// of returns what holds up a partition of one of the given topics, and false if
-// nothing does.
+// of returns the hold-up of the given partition in any of the given topics. The second result is false if there is no
+// hold-up.
 func (h *holdUps) of(partition int32, topics ...string) (holdUp, bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

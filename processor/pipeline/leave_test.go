@@ -42,8 +42,8 @@ func (f *fleet) endAll(t *testing.T) {
 	}
 }
 
-// All processors are stopped at once, and the brokers end a moment later. Nobody takes
-// over, and the last transactions cannot end. Still, the processors end in time.
+// All processors are stopped at once, and the brokers shut down a moment later. No processor takes over, and the last
+// transactions cannot be committed. The processors must still exit in time.
 func TestBrokersEndDuringHandOver(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -60,8 +60,7 @@ func TestBrokersEndDuringHandOver(t *testing.T) {
 	})
 }
 
-// Kafka does not answer when processors leave their groups. Their tasks end in time all
-// the same.
+// Kafka does not answer when processors leave their groups. Their tasks must still end in time.
 func TestGroupHangsDuringHandOver(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 2)
@@ -99,8 +98,8 @@ func TestStopWhileBrokersHang(t *testing.T) {
 	}
 }
 
-// If topics are deleted, a processor begins anew, with the same metrics. Then its old
-// tasks must have no gauges, since other processors may lead their partitions.
+// If topics are deleted, a processor starts its work again but keeps its metrics. The gauges of its old tasks must be
+// gone by then, since other processors may now lead the partitions of those tasks.
 func TestStoppedTasksHaveNoGauges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cfg, _ := broker(t)

@@ -6,28 +6,24 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// Memory bounds what a processor holds, in bytes unless a comment states
-// otherwise. A zero field means its default.
+// Memory bounds how much data a processor holds. Sizes are in bytes. If a field is zero, its default applies.
 type Memory struct {
-	// Fetches bounds the size of all records that were read and wait for their tasks.
-	// Beyond this bound, only partitions without waiting records are read. 128 MiB by
-	// default.
+	// Fetches bounds the size of all records that have been fetched but that no task has processed yet.
+	// Beyond this bound, a partition is read only if none of its records wait for its task. The default is 128 MiB.
 	Fetches int64
-	// Fetch is the compressed size of a partition's part of a fetch. 1 MiB by
-	// default.
+	// Fetch bounds the compressed size of the records that one fetch returns for one partition. The default is 1 MiB.
 	Fetch int32
 	// KeyFetch is the compressed size of a fetch when a partition's idempotency keys
-	// are read again. 1 MiB by default.
+	// are read back from Kafka. The default is 1 MiB.
 	KeyFetch int32
 	// Transaction is the size of the keys and values that a task writes in one
-	// transaction. 32 MiB by default.
+	// transaction. The default is 32 MiB.
 	Transaction int
 	// Sums is the number of sums that a task of PARTITION holds between two
-	// transactions. [window.MaxSum] by default.
+	// transactions. The default is [window.MaxSum].
 	Sums int
 	// Videos bounds the memory for videos with unpublished likes, in all tasks of
-	// COUNT together. If the videos need more, they are counted in several parts. 0
-	// sets no limit.
+	// COUNT together. If the videos need more, they are counted in several parts. Zero means no limit.
 	Videos int
 }
 

@@ -47,7 +47,7 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 		published: counter("final_counts_total", "Final counts published."),
 		announced: counter("running_counts_total", "Running counts announced."),
 		skew: prometheus.NewGauge(prometheus.GaugeOpts{Namespace: "likes", Name: "clock_skew_seconds",
-			Help: "How far the clock of this machine is ahead of the brokers', at least; negative if it is behind."}),
+			Help: "Lower bound on how far the local clock is ahead of the brokers' clock; negative if it is behind."}),
 		passedOver: prometheus.NewCounterVec(prometheus.CounterOpts{Namespace: "likes", Name: "passed_over_total",
 			Help: "Batches that cannot be read, and records in our own topics that no processor wrote."}, []string{"topic"}),
 		interrupted: prometheus.NewCounterVec(prometheus.CounterOpts{

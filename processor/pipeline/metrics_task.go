@@ -6,9 +6,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// taskMetrics are gauges with a value for each task. They are set once a second,
-// so that they keep rising while a task stands still, and are deleted when the
-// partition is assigned elsewhere.
+// taskMetrics are gauges with a value for each task. The values are set once a second, so that they keep rising while a
+// task stands still. A task's values are deleted when its partition is assigned to another processor.
 type taskMetrics struct{ lag, unstable, restoring, estimate, age, standby *prometheus.GaugeVec }
 
 func newTaskMetrics() taskMetrics {

@@ -20,8 +20,8 @@ var (
 	atStable = whichOffset{timestamp: -1, isolation: 1} // the last stable offset
 )
 
-// atTime selects the first record of the given Unix millisecond or later. If there is no
-// such record, it selects the end.
+// atTime selects the first record whose timestamp is at least ms, in Unix milliseconds. If there is no such record, it
+// selects the end offset.
 func atTime(ms int64) whichOffset {
 	if ms < 0 { // Kafka does not look up offsets for a time before 1970
 		return atStart
@@ -34,8 +34,8 @@ func (t *task) offset(ctx context.Context, which whichOffset, topic string) (int
 	return listOffset(ctx, t.w.client, which, topicPartition{topic, t.partition})
 }
 
-// listOffset returns an offset of one partition. kadm would ask for all partitions of the
-// topic, and would fail if any of them had no leader.
+// listOffset returns an offset of one partition. It does not use kadm, which asks for all partitions of the topic and
+// fails if any of them has no leader.
 func listOffset(ctx context.Context, cl kmsg.Requestor, which whichOffset, at topicPartition) (int64, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()

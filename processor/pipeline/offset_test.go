@@ -13,7 +13,7 @@ import (
 )
 
 // A processor starts while one ingestion partition has no leader. The likes of the other
-// partitions get their running counts all the same.
+// partitions must still appear in running counts.
 func TestMissingLeaderDelaysOnlyItsPartition(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newTrial(t)
@@ -25,7 +25,7 @@ func TestMissingLeaderDelaysOnlyItsPartition(t *testing.T) {
 			}
 		}
 		like("before")
-		time.Sleep(time.Minute) // until it is published
+		time.Sleep(time.Minute) // wait until the like is published
 		r.stop()
 		r.cluster.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.ListOffsets}, Topic: r.cfg.Topics.Ingestion,
 			Partitions: []int32{0}, Err: kerr.NotLeaderForPartition, Count: -1})

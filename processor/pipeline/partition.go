@@ -17,7 +17,7 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// partition is an attempt of a PARTITION task: it finds its position, and reads
+// partition runs one attempt of a PARTITION task. It finds the task's position, and reads
 // likes from there. Likes are summed in memory. A transaction is open only for as
 // long as it takes to write the sums and to commit them, because no reader of
 // committed records gets past an open transaction in the repartition topic.
@@ -69,9 +69,9 @@ func (w *worker) partition(ctx context.Context, base *task) error {
 	}
 }
 
-// maxLeftOut bounds how many places in the chain a task leaves out, see
-// [window.IngestionPosition.Chain]. With this bound, two tasks hardly ever leave out
-// the same number, and a chain has room for 2³¹ tasks.
+// maxLeftOut bounds the random number of places in the chain that a task leaves out; see
+// [window.IngestionPosition.Chain]. The bound is large enough that two tasks hardly ever
+// choose the same number, and small enough that a chain has room for 2³¹ tasks.
 const maxLeftOut = 1 << 32
 
 // partitionTask is a task of PARTITION.
@@ -86,7 +86,7 @@ type partitionRun struct {
 	rest       []*kgo.Record    // what remains of the last fetch, not yet added
 	unreadable *unreadableBatch // an unreadable batch that follows the records in r.rest; nil if there is none
 	fetchedAt  time.Time        // when records were last added, or [subscription.suspect] was last called
-	caughtUpAt endOffset        // the partition's end that must be reached before the watermark follows the clock
+	caughtUpAt endOffset        // the watermark follows the clock once the task has read up to this end offset
 	caughtUpTo time.Time        // everything that was in the partition at this instant has been added
 
 	traced    tracedLikes
@@ -94,24 +94,23 @@ type partitionRun struct {
 	deadBytes int
 	keysFull  bool               // see waitForKeys
 	keys      []window.RecordKey // reused by expectKeys
-	expected  int64              // the offset up to which the combiner expects keys
+	expected  int64              // expectKeys has passed the keys before this offset to the combiner
 
 	txnDone   chan error  // result of the transaction under way; nil if there is none
 	position  *kgo.Record // position record of the transaction under way, or else of the previous transaction
 	next      int64       // the next ingestion offset according to that record
 	txnBegan  time.Time   // when the transaction began
-	upTo      time.Time   // what was in the partition at this instant is in this transaction or an earlier one
+	upTo      time.Time   // all records from before this instant are in this transaction or an earlier one
 	watermark time.Time   // the watermark in the position record
 	sums      int         // how many sums the transaction writes
-	txnBytes  int         // the size of its records
+	txnBytes  int         // the size of the transaction's records
 	deletedAt time.Time   // when old positions were last deleted
-	clockAt   time.Time   // when the brokers' clock was last looked at
+	clockAt   time.Time   // when the brokers' clock was last checked
 	looking   sync.WaitGroup
-	atClock   atomic.Bool // a look at the brokers' clock is under way
+	atClock   atomic.Bool // set while the brokers' clock is being checked
 }
 
-// deletePositionsInterval is the time between two deletions of positions that
-// newer ones have replaced.
+// deletePositionsInterval is the time between two deletions of outdated positions.
 const deletePositionsInterval = time.Minute
 
 func (r *partitionRun) read(ctx context.Context) (err error) {
@@ -172,12 +171,12 @@ func (r *partitionRun) read(ctx context.Context) (err error) {
 	}
 }
 
-// full reports whether what was added must be written before more is added.
+// full reports whether the task must commit before it adds more records.
 func (r *partitionRun) full() bool {
 	return r.keysFull || r.combiner.Full() || r.deadBytes >= min(maxDeadBytes, r.size.bytes)
 }
 
-// fetch adds what remains of the last fetch, or else the next fetch.
+// fetch adds the remaining records of the last fetch. If none remain, it adds the records of the next fetch.
 func (r *partitionRun) fetch() error {
 	if len(r.rest) > 0 || r.unreadable != nil {
 		r.add()
@@ -190,7 +189,7 @@ func (r *partitionRun) fetch() error {
 	return r.sub.failed(f)
 }
 
-// add adds as much of the last fetch as there is room for.
+// add passes records of the last fetch to the combiner, until none remain or [partitionRun.full] reports true.
 func (r *partitionRun) add() {
 	r.fetchedAt = time.Now()
 	_, now, known := r.w.clock.at(r.fetchedAt)
@@ -212,7 +211,7 @@ func (r *partitionRun) add() {
 		}
 		// An event time set by the broker is taken as it is, unless the broker's
 		// clock has jumped. Any other event time comes from a client and may be
-		// wrong: if it is in the future, the like counts as of now.
+		// wrong: if it is in the future, the current time is used instead.
 		at := rec.Timestamp.UnixMilli()
 		if at > ms && (at > most || rec.Attrs.TimestampType() != appendTime) {
 			if at > ms+schema.MaxAhead.Milliseconds() {
@@ -251,10 +250,10 @@ func (r *partitionRun) add() {
 // appendTime is the timestamp type of a record whose time the broker set.
 const appendTime = 1
 
-// advanceWatermark lets the watermark follow the clock. r.caughtUpAt holds the
-// partition's end offset at some instant. Once the task has read up to that offset,
-// the watermark advances to that instant minus IdleAfter.
-// Silence alone does not prove that no likes came: the broker may be absent.
+// advanceWatermark lets the watermark follow the clock. r.caughtUpAt holds the partition's
+// end offset at some instant. Once the task has read up to that offset, the watermark
+// advances to that instant minus IdleAfter. An absence of new records alone does not prove
+// that no likes came, because the broker may be unreachable.
 func (r *partitionRun) advanceWatermark() {
 	if r.caughtUpAt.clock.IsZero() || r.combiner.Next() < r.caughtUpAt.offset {
 		return
@@ -265,7 +264,7 @@ func (r *partitionRun) advanceWatermark() {
 	r.caughtUpAt = endOffset{}
 }
 
-// commit begins the transaction that writes what was added.
+// commit begins the transaction that writes the sums and dead letters collected since the previous commit.
 func (r *partitionRun) commit(ctx context.Context) {
 	r.txnBegan, r.upTo, r.sums = time.Now(), r.caughtUpTo, r.combiner.Sums()
 	flush := r.combiner.Flush(int(r.w.ingestionPartitions.Load()))

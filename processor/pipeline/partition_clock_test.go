@@ -19,9 +19,9 @@ import (
 	"distributed-counter/processor/pipeline"
 )
 
-// appendTimes makes a cluster put its own time into records, which kfake does
-// only if the producer requests it. kfake then leaves the old checksum in the
-// batch, so readers must not check it.
+// appendTimes makes a cluster put its own time into records. kfake does this only if the producer requests it, so
+// appendTimes changes each produce request. kfake does not update the batch's checksum for the new time, so readers
+// must not verify checksums.
 func appendTimes(cluster *kfake.Cluster) {
 	cluster.ControlKey(int16(kmsg.Produce), func(r kmsg.Request) (kmsg.Response, error, bool) {
 		cluster.KeepControl()
@@ -35,8 +35,8 @@ func appendTimes(cluster *kfake.Cluster) {
 	})
 }
 
-// brokersAhead is how far the brokers' clock is ahead of a processor's: it changes
-// the timestamps that the processor reads.
+// brokersAhead holds how far the brokers' clock is ahead of a processor's clock. It is a client hook that adds this
+// duration to the timestamps that the processor reads.
 type brokersAhead struct{ atomic.Int64 }
 
 func (a *brokersAhead) OnFetchRecordBuffered(r *kgo.Record) {
@@ -83,7 +83,7 @@ func likeAndCount(t *testing.T, cfg pipeline.Config, network *kfake.VirtualNetwo
 	return sent, counted
 }
 
-// The brokers' clock decides. If a processor's own clock is a minute off, each
+// The brokers' clock determines the minute of a like. If a processor's own clock is a minute off, each
 // like is still counted in its minute, and each window closes on time.
 func TestWrongClockOfAProcessor(t *testing.T) {
 	race.SkipSlow(t)

@@ -16,19 +16,18 @@ const (
 	reasonBytes = 16 << 10
 )
 
-// addDeadLetter turns a record that is not a like into a dead letter: its bytes
-// unchanged, with headers for the reason and the origin. The timestamp of the record is
-// kept in a header only, since a broker may refuse a dead letter with this
-// timestamp. A record that was compressed can be larger than any topic accepts;
-// then only the beginning of its value is kept, because a letter that cannot be
-// sent would hold up all likes behind it.
+// addDeadLetter turns a record that is not a like into a dead letter. The letter contains the record's
+// bytes unchanged, and has headers for the reason and the origin. The timestamp of the record is kept in
+// a header only, since a broker may refuse a record that has this timestamp as its own. A record that was
+// compressed can be too large for any topic once it is decompressed. In that case, only the beginning of
+// its value is kept, because a letter that cannot be sent would hold up all likes behind it.
 func (r *partitionRun) addDeadLetter(rec *kgo.Record, reason error) {
 	r.addLetter(rec, reason, nil)
 }
 
-// addDeadBatch turns a batch that cannot be read into a dead letter: its bytes as
-// Kafka has them, so that its likes can still be recovered. Counting goes on with
-// the records after the batch.
+// addDeadBatch turns a batch that cannot be read into a dead letter. The letter contains the
+// batch's bytes as Kafka stores them, so that the likes in the batch can still be recovered.
+// Counting goes on with the records after the batch.
 func (r *partitionRun) addDeadBatch(b *unreadableBatch) {
 	r.w.passOver(r.log, r.w.cfg.Topics.Ingestion, b.first, len(b.bytes), b.reason)
 	rec := &kgo.Record{Topic: r.w.cfg.Topics.Ingestion, Partition: r.partition, Offset: b.first, Timestamp: b.timestamp,
@@ -62,8 +61,8 @@ func (r *partitionRun) addLetter(rec *kgo.Record, reason error, more []kgo.Recor
 	r.deadBytes += letterBytes(letter)
 }
 
-// letterBytes estimates what a record takes in memory, which is more than its
-// size in a batch: records and headers have overhead.
+// letterBytes estimates how much memory a record takes. The estimate exceeds the record's size in a batch, because
+// records and headers have overhead.
 func letterBytes(rec *kgo.Record) int {
 	const record, header = 256, 64
 	n := record + len(rec.Key) + len(rec.Value)

@@ -16,8 +16,8 @@ import (
 	"distributed-counter/processor/pipeline"
 )
 
-// A record that was sent compressed can be larger than the dead-letter topic
-// accepts. It must not hold up the likes behind it.
+// A record that was sent compressed can be too large for the dead-letter topic. Such a record must not hold up the
+// likes behind it.
 func TestHugeRecordHoldsNothingUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cfg, net := broker(t)

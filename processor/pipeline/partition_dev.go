@@ -7,17 +7,16 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// devVideos are the ids of the videos that get likes in development. The program
-// that this one replaces uses the same ids.
+// devVideos are the ids of the videos that get likes in development. The ids are taken from the program that this
+// project replaces.
 var devVideos = [...]string{
 	"93f98662-8907-4f43-bb4c-280501481046",
 	"69e7266c-753e-4ed3-b7fc-9035133a293f",
 }
 
-// createLikes creates a like of a random video per DevInterval until ctx is done.
-// Only the task of ingestion partition 0 calls it, so that a fleet creates as
-// many likes as one process. The likes go through the ingestion topic like all
-// others.
+// createLikes creates one like for a random video every Config.DevInterval, until ctx is done.
+// Only the task of ingestion partition 0 calls it, so that a fleet creates no more likes than a single process does.
+// These likes go through the ingestion topic, just as real likes do.
 func (t *partitionTask) createLikes(ctx context.Context) {
 	cl, err := kgo.NewClient(append(t.w.cfg.clientOptions("dev"), kgo.ProducerBatchCompression(kgo.NoCompression()))...)
 	if err != nil {

@@ -11,9 +11,9 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// readKeys finds the idempotency keys that must still be remembered after a
-// start. It reads the records before the position again, as far back as their
-// keys matter, and takes only the keys.
+// readKeys finds the idempotency keys that must still be remembered after a start. It rereads
+// the records before the task's position, beginning with the oldest record whose key may
+// still be needed. It takes only the keys from these records, and does not count their likes.
 func (r *partitionRun) readKeys(ctx context.Context) error {
 	topic, from, next := r.w.cfg.Topics.Ingestion, r.combiner.KeysFrom(), r.combiner.Next()
 	if from == next {
@@ -50,9 +50,9 @@ func (r *partitionRun) readKeys(ctx context.Context) error {
 	return nil
 }
 
-// readKeysOfRecords reads one response, from the offset at which a keyReader has stopped. It remembers the keys
-// of the records before the task's position (the parameter next), and returns the offset
-// at which to go on.
+// readKeysOfRecords reads one fetch response, beginning at the offset where a keyReader has stopped. It remembers the
+// keys of the records before the task's position (the parameter next), and returns the offset at which reading
+// continues.
 func (r *partitionRun) readKeysOfRecords(
 	ctx context.Context, reader *committedReader, at, next int64, epoch int32,
 ) (int64, error) {
@@ -65,7 +65,7 @@ func (r *partitionRun) readKeysOfRecords(
 	var keys []window.OldKey
 	for _, rec := range records {
 		if rec.Offset >= next || epoch != window.NoEpoch && rec.LeaderEpoch > epoch {
-			break // this record was not counted yet, even if it has the offset of a lost record that was
+			break // this record is not counted yet, even if it reuses the offset of a counted record that Kafka lost
 		}
 		if h, err := keyAndCount(rec); err == nil {
 			if key, ok := hasher.OldKey(rec.Offset, rec.Timestamp.UnixMilli(), rec.Value, &h); ok {
@@ -101,8 +101,8 @@ func (r *partitionRun) expectKeys(records []*kgo.Record) int64 {
 	return records[len(records)-1].Offset + 1
 }
 
-// addLikes adds a record with an event time in milliseconds. An error is the
-// reason why the record is not counted.
+// addLikes adds a record with an event time in milliseconds. If the record is not counted, the returned error gives the
+// reason.
 func (r *partitionRun) addLikes(rec *kgo.Record, at int64) error {
 	if len(rec.Headers) == 0 {
 		return r.combiner.Add(rec.Offset, at, rec.Value)
@@ -122,8 +122,8 @@ func (r *partitionRun) addLikes(rec *kgo.Record, at int64) error {
 	return nil
 }
 
-// waitForKeys holds up the partition for good: there is no room for the
-// idempotency key of its next record. Only a start with other settings helps.
+// waitForKeys stops the counting of the partition, because there is no room for the idempotency key of its next record.
+// Counting resumes only after a restart with different settings.
 func (r *partitionRun) waitForKeys() {
 	r.keysFull = true
 	r.stall.waitForKeys()

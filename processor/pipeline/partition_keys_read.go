@@ -13,10 +13,10 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// keyReader takes the idempotency keys of old records. It parses the batches of
-// Kafka's responses itself, and allocates nothing for each record, so it needs only
-// a fraction of the CPU time that the client would need. It stops at everything that is not simple,
-// such as an aborted transaction or a damaged batch; a [committedReader] then reads that part.
+// keyReader extracts the idempotency keys from records that were already counted. It parses the batches of
+// Kafka's responses itself, and allocates nothing for each record, so it needs only a fraction of the CPU
+// time that the client would need. It handles only simple batches, and stops at anything else, such as an
+// aborted transaction or a damaged batch. A [committedReader] then reads the batches at which it stopped.
 //
 // One goroutine fetches, one parses, and the caller's goroutine passes the keys
 // to the combiner.
@@ -27,15 +27,15 @@ type keyReader struct {
 	combiner *window.Combiner
 
 	from, next int64 // the first offset to read, and the offset after the last one
-	epoch      int32 // records of later leader epochs were not read yet; window.NoEpoch if the epoch is not known
+	epoch      int32 // the position's leader epoch, or window.NoEpoch; records of later epochs are not counted yet
 
 	hasher window.KeyHasher
 	parsed chan parsedKeys
-	found  parsedKeys      // not sent yet
-	spare  []window.OldKey // the array of the keys that are being remembered
+	found  parsedKeys      // keys that have not been sent on the channel parsed yet
+	spare  []window.OldKey // the array that was sent last; the combiner may still be reading it
 }
 
-// parsedKeys are the keys of consecutive records, at most mostParsed.
+// parsedKeys holds the keys of consecutive records. The constant mostParsed limits the number of keys.
 type parsedKeys struct {
 	keys  []window.OldKey
 	after int64 // if these are the last keys of a response, the offset after that response; otherwise 0
@@ -61,7 +61,7 @@ func (k *keyReader) read(ctx context.Context, progress func(at int64)) int64 {
 		defer close(k.parsed)
 		for batches := range responses {
 			if ctx.Err() != nil {
-				continue // an earlier response was not simple, or the caller has canceled ctx
+				continue // an earlier response could not be parsed, or the caller has canceled ctx
 			}
 			after, err := k.take(batches)
 			k.found.after = after
@@ -71,7 +71,7 @@ func (k *keyReader) read(ctx context.Context, progress func(at int64)) int64 {
 			}
 		}
 	}()
-	for found := range k.parsed { // it is closed once both goroutines have ended
+	for found := range k.parsed { // the channel is closed once both goroutines have ended
 		k.combiner.Remember(found.keys)
 		if found.after > at {
 			at = found.after
@@ -102,9 +102,9 @@ func (k *keyReader) fetchAll(ctx context.Context, leader source, responses chan<
 	}
 }
 
-// take parses all whole batches of a response, and sends their keys, except for the
-// last keys, which stay in k.found. It returns the offset after the last batch that
-// it could parse, or 0 if there is none.
+// take parses all whole batches of a response, and collects their keys in k.found. It sends k.found whenever that is
+// full, and leaves the remaining keys for the caller to send. It returns the offset after the last batch that it could
+// parse, or 0 if it could parse none.
 func (k *keyReader) take(batches []byte) (after int64, err error) {
 	for {
 		raw, rest := recordbatch.Cut(batches)
@@ -147,7 +147,7 @@ func (k *keyReader) takeBatch(b *kmsg.RecordBatch) error {
 		var headers likes.Headers
 		var refused error
 		for range r.VarintArrayLen() {
-			name := r.UnsafeVarintString() // Add does not keep it
+			name := r.UnsafeVarintString() // headers.Add does not keep the name
 			refused = errors.Join(refused, headers.Add(name, r.VarintBytes()))
 		}
 		if !in.Ok() || !r.Ok() {
@@ -165,9 +165,8 @@ func (k *keyReader) takeBatch(b *kmsg.RecordBatch) error {
 	return nil
 }
 
-// send sends k.found to the goroutine that runs [keyReader.read]. Two arrays are used
-// in turn: once that goroutine has received one array, it is done with the keys in
-// the other, which can then be reused.
+// send sends k.found to the goroutine that runs [keyReader.read]. Two arrays are used in turn: once
+// that goroutine has received one array, it no longer needs the other array, which can then be reused.
 func (k *keyReader) send() {
 	k.parsed <- k.found
 	k.found, k.spare = parsedKeys{keys: k.spare[:0]}, k.found.keys

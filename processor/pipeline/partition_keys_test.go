@@ -13,7 +13,7 @@ import (
 	"distributed-counter/internal/race"
 )
 
-// likeWithKey appends a like of cat with an idempotency key.
+// likeWithKey appends a like of the video "cat" with an idempotency key.
 func (s *storage) likeWithKey(key string) {
 	s.t.Helper()
 	r := &kgo.Record{Topic: s.cfg.Topics.Ingestion, Value: []byte("cat"), Headers: []kgo.RecordHeader{{Key: "idempotency-key", Value: []byte(key)}}}
@@ -48,8 +48,7 @@ func TestLikeSentAgain(t *testing.T) {
 	})
 }
 
-// client returns another client. Like s.cl, it writes each record to the partition that
-// the record names.
+// client returns a new client. As with s.cl, each record is written to the partition in the record's field Partition.
 func (s *storage) client(opts ...kgo.Opt) *kgo.Client {
 	s.t.Helper()
 	cl, err := kgo.NewClient(append(opts, kgo.SeedBrokers(s.cfg.Brokers...), kgo.Dialer(s.net.DialContext), kgo.RecordPartitioner(kgo.ManualPartitioner()))...)
@@ -60,8 +59,7 @@ func (s *storage) client(opts ...kgo.Opt) *kgo.Client {
 }
 
 // When a processor starts, it reads all keys again, whatever kind of batch lies between the likes.
-// The likes of an aborted transaction were never counted, so their keys do not
-// matter.
+// The likes of an aborted transaction were never counted, so their keys must not be remembered.
 func TestKeysAreReadAgain(t *testing.T) {
 	race.SkipSlow(t)
 	keyed := func(s *storage, key string) *kgo.Record {
@@ -122,14 +120,13 @@ func TestKeysAreReadAgain(t *testing.T) {
 				s.start()
 				send("a", "in between", "b", "c", "d", "new")
 				time.Sleep(time.Minute)
-				s.want(strings.Repeat("cat", 20), 6) // the like with the key "in between" counts, too, before the restart or after it
+				s.want(strings.Repeat("cat", 20), 6) // "in between" counts once, before or after the restart
 			})
 		})
 	}
 }
 
-// All keys are read again, even if there are thousands of them, more than the combiner
-// gets at once.
+// All keys are read again, even if there are so many that the combiner gets them in several calls.
 func TestManyKeysAreReadAgain(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -181,9 +178,9 @@ func TestKeysOfATruncatedPartition(t *testing.T) {
 	})
 }
 
-// Without room for another key, a partition waits and reports why, until the
-// process is started with more room. Nothing is lost, and nothing is counted
-// twice.
+// If there is no room for another key, the partition's task waits and reports the reason. It
+// continues when the process is restarted with more memory for keys. Nothing is lost, and
+// nothing is counted twice.
 func TestNoRoomForKeys(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {

@@ -9,19 +9,18 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// An ingestion partition can change under its task: its last records are lost
-// when a broker fails, retention deletes likes before they are read, or the
-// topic is deleted and created again. Then counting goes on with the records
-// that were not counted yet, whatever offsets they have, and nothing is counted
-// twice.
+// An ingestion partition can change while a task depends on it: the partition's last records
+// are lost when a broker fails, retention deletes likes before they are read, or the topic
+// is deleted and created again. Then counting goes on with the records that were not counted
+// yet, whatever offsets they have, and nothing is counted twice.
 
 // truncated handles a partition that has lost its last records after they were
-// read. Every record that the partition now has from the point of the loss on is new.
+// read. Every record that is now at or after the first lost offset is new.
 func (r *partitionRun) truncated(lost *kgo.ErrDataLoss) {
 	pos := r.combiner.Position()
 	if lost.ConsumedTo != pos.Next || lost.ResetTo >= pos.Next {
 		// The client had read ahead of the position. Reading again from the
-		// position shows whether records before it are lost, too.
+		// position shows whether records before the position are lost, too.
 		return
 	}
 	r.move(pos.Next, lost.ResetTo, lost.ResetToEpoch)
@@ -48,9 +47,9 @@ func (r *partitionRun) outOfRange(ctx context.Context) error {
 	if end >= next {
 		return fmt.Errorf("read %s/%d: offset %d was out of range, but is no longer", topic, r.partition, next)
 	}
-	// The broker does not have the epoch of the last record read. So it is unknown
-	// at which offset the partition begins to differ from what was read. The
-	// partition's end is the latest possibility, so going on there counts nothing twice.
+	// The broker does not have the epoch of the last record read. So it is unknown at which
+	// offset the partition begins to differ from what was read. That offset cannot be beyond the
+	// partition's end, so nothing is counted twice if reading continues at the end.
 	r.move(next, end, window.NoEpoch)
 	return nil
 }
@@ -61,11 +60,11 @@ func (r *partitionRun) move(from, to int64, epoch int32) {
 		"topic", topic, "from", to, "to", from)
 	r.w.metrics.truncated.Add(float64(from - to))
 	r.combiner.Move(r.w.ids[topic], to, epoch)
-	r.caughtUpAt = endOffset{} // this was the end of the partition before the loss
+	r.caughtUpAt = endOffset{} // the field held the partition's end offset from before the loss
 }
 
-// continueInNewTopic moves a position to an ingestion topic that was created
-// after the position was written: all of its records are new.
+// continueInNewTopic moves a position to an ingestion topic that was created after the position
+// was written. All records of such a topic are new, so the position moves to the topic's start.
 func (t *partitionTask) continueInNewTopic(ctx context.Context, p *producer, pos *window.IngestionPosition) error {
 	topic := t.w.cfg.Topics.Ingestion
 	start, err := t.offset(ctx, atStart, topic)

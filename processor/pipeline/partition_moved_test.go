@@ -50,8 +50,8 @@ func TestIngestionTruncated(t *testing.T) {
 	}
 }
 
-// Kafka loses the end of an ingestion partition after the reader had to read around
-// a batch that cannot be read. Still, each like is counted once.
+// Kafka loses the end of an ingestion partition after the reader has skipped an unreadable batch. Still, each like is
+// counted once.
 func TestIngestionTruncatedAfterAnUnreadableBatch(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStorage(t)
@@ -67,8 +67,8 @@ func TestIngestionTruncatedAfterAnUnreadableBatch(t *testing.T) {
 	})
 }
 
-// The last batch that a processor reads before it stops is unreadable. Its position must
-// keep that batch's leader epoch, or the next start would not notice a loss.
+// The last batch that a processor reads before it stops is unreadable. The task's position must keep that batch's
+// leader epoch, or the next start would not notice a loss.
 func TestIngestionTruncatedBeforeALastUnreadableBatch(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStorage(t)
@@ -118,7 +118,7 @@ func TestIngestionCreatedAnewWhileRunning(t *testing.T) {
 				s := newStorage(t)
 				s.start()
 				s.like("cat", 9)
-				time.Sleep(25 * time.Second) // until the counts are final
+				time.Sleep(25 * time.Second) // wait until the counts are final
 				s.recreateIngestion()
 				s.like("cat", n)
 				time.Sleep(6 * time.Second)
@@ -152,9 +152,9 @@ func metric(t *testing.T, r *prometheus.Registry, name string) float64 {
 	return 0
 }
 
-// Kafka loses the ends of the ingestion partition and of the positions at once.
+// Kafka loses the last records of both the ingestion partition and the topic of positions.
 // So new likes get places in the chain that lost likes had before. The repartition
-// partitions, which lost nothing, must not take the new likes for the lost ones.
+// partitions, which lost nothing, must not mistake the new likes for the lost ones.
 func TestIngestionAndPositionsTruncated(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStorage(t)
@@ -178,7 +178,7 @@ func TestIngestionAndPositionsTruncated(t *testing.T) {
 	})
 }
 
-// Kafka loses the ends of the ingestion partition and of one repartition partition. Only
+// Kafka loses the last records of the ingestion partition and of one repartition partition. Only
 // this repartition partition gets its missing sums again; the others get nothing twice.
 func TestIngestionAndSumsTruncated(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -15,14 +15,14 @@ func (t *partitionTask) positionRecord(pos window.IngestionPosition) *kgo.Record
 		Value: pos.Append(nil)}
 }
 
-// committedPosition is what the topic of positions has for a partition.
+// committedPosition holds the last position that the topic of positions contains for a partition.
 type committedPosition struct {
 	pos   window.IngestionPosition
 	found bool
-	asked bool // COUNT has asked to resume since the position was written
+	asked bool // since the position was written, COUNT has asked for missing likes to be sent again
 }
 
-// see takes a record of the topic of positions.
+// see updates c with a record of the topic of positions.
 func (c *committedPosition) see(t *partitionTask, r *kgo.Record) error {
 	switch string(r.Key) {
 	case string(positionKey):
@@ -41,10 +41,10 @@ func (c *committedPosition) see(t *partitionTask, r *kgo.Record) error {
 	return nil
 }
 
-// findPosition follows the positions for as long as the task is a standby. Then it
-// fences the transactional id, and returns the position to begin at: the last one
-// that was written, if that is still valid. Otherwise findPosition writes a new
-// position, and returns it. The caller closes the producer.
+// findPosition reads the topic of positions for as long as the task is a standby. Then it
+// fences the transactional id, and returns the position to begin at: the last position that
+// was written. If there is no such position, or if it is no longer valid, findPosition
+// writes a new position, and returns it. The caller closes the producer.
 func (t *partitionTask) findPosition(
 	ctx context.Context,
 ) (*producer, window.IngestionPosition, []window.Resumption, error) {
@@ -74,8 +74,8 @@ func (t *partitionTask) findPosition(
 	return producer, pos, resume, nil
 }
 
-// checkPosition returns the position to begin at, given the last one that was
-// written, if any was found.
+// checkPosition returns the position at which the task begins. The argument pos is the last position that was written,
+// and the argument found reports whether there is such a position.
 func (t *partitionTask) checkPosition(
 	ctx context.Context, p *producer, pos window.IngestionPosition, found bool,
 ) (window.IngestionPosition, []window.Resumption, error) {
@@ -123,9 +123,9 @@ func (t *partitionTask) checkPosition(
 
 // firstOffset returns the offset at which a task without a position begins. If another
 // program, such as the counter's predecessor, has committed an offset for the group, the
-// task begins there, and otherwise at the partition's start. An offset that a processor
-// has committed is ignored. So is an offset beyond the partition's end, which
-// must belong to an earlier topic of the same name.
+// task begins at that offset. Otherwise it begins at the partition's start. An offset that a
+// processor has committed is ignored. An offset beyond the partition's end is also ignored,
+// because it must belong to an earlier topic of the same name.
 func (t *partitionTask) firstOffset(ctx context.Context) (int64, error) {
 	topic := t.w.cfg.Topics.Ingestion
 	start, end, err := t.w.bounds(ctx, topic, t.partition)

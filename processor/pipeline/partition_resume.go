@@ -11,12 +11,12 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// resumeFromBatches returns where to continue if there is no valid position:
-// the task starts for the first time, the topic of positions has lost the position,
-// the repartition topic was deleted, or COUNT has asked for likes that are missing.
-// It reads the progress of the ingestion partition in each repartition partition, and
-// returns false if there is none. The offset at which counting originally began is
-// passed in the parameter first.
+// resumeFromBatches returns where a task without a valid position continues. There is no
+// valid position if the task starts for the first time, the topic of positions has lost the
+// position, the repartition topic was deleted, or COUNT has asked for likes that are
+// missing. resumeFromBatches reads the progress of the ingestion partition in each
+// repartition partition. The boolean result is false if no repartition partition shows any
+// progress. The offset at which counting originally began is passed in the parameter first.
 func (t *partitionTask) resumeFromBatches(
 	ctx context.Context, id window.Identity, first int64,
 ) (window.IngestionPosition, []window.Resumption, bool, error) {
@@ -36,8 +36,7 @@ func (t *partitionTask) resumeFromBatches(
 	return pos, resume, known, nil
 }
 
-// progressIn returns the progress of the task's ingestion partition in a repartition
-// partition.
+// progressIn returns the progress of the task's ingestion partition in repartition partition q.
 func (t *partitionTask) progressIn(
 	ctx context.Context, q int32, topic window.TopicID,
 ) (window.IngestionProgress, error) {
@@ -49,8 +48,8 @@ func (t *partitionTask) progressIn(
 	return window.IngestionProgress{}, err
 }
 
-// sharedProgress lets tasks share what they read of the repartition partitions: when
-// processors start for the first time, every task of PARTITION needs all partitions.
+// sharedProgress lets tasks share the progress that they read from the repartition partitions. When processors start
+// for the first time, every task of PARTITION needs the progress in all of these partitions.
 type sharedProgress struct {
 	mu    sync.Mutex // guards reads
 	reads map[int32]*progressRead
@@ -59,15 +58,15 @@ type sharedProgress struct {
 // progressRead is one reading of a repartition partition.
 type progressRead struct {
 	began time.Time
-	done  chan struct{} // closed once all and err are set
+	done  chan struct{} // closed once the two fields below are set
 	all   []window.IngestionProgress
 	err   error
 }
 
-// of returns the progress of all ingestion partitions in repartition partition q. The
-// result was read at the given instant or later, because a task may use only what was
-// read after its fence. If another task has a reading that is new enough, that reading
-// is shared; otherwise the callback reads the partition.
+// of returns the progress of all ingestion partitions in repartition partition q. The result comes from a reading that
+// began at the given instant or later, because a task may use only what was read after the task fenced its
+// transactional id. If another task has a reading that is new enough, that reading is shared; otherwise the callback
+// reads the partition.
 func (s *sharedProgress) of(ctx context.Context, q int32, since time.Time,
 	read func() ([]window.IngestionProgress, error)) ([]window.IngestionProgress, error) {
 	for {
@@ -101,14 +100,13 @@ func (s *sharedProgress) of(ctx context.Context, q int32, since time.Time,
 	}
 }
 
-// readProgress returns the progress of each ingestion partition in a repartition
-// partition: it begins with the position of the COUNT task, and adds the batches
-// that follow.
+// readProgress returns the progress of each ingestion partition in a repartition partition. It begins
+// with the position of the COUNT task, and adds the progress of the batches after that position.
 func (w *worker) readProgress(ctx context.Context, q int32, topic window.TopicID) ([]window.IngestionProgress, error) {
 	pos, found, err := w.lastPosition(ctx, q)
 	for err == nil && (!found || pos.Incomplete()) {
 		// Wait for the position that the COUNT task writes as soon as it starts:
-		// its store may have progress that the topics have lost.
+		// that task's store may have progress that the topics have lost.
 		if !sleep(ctx, positionInterval) {
 			return nil, ctx.Err()
 		}
@@ -128,7 +126,7 @@ func (w *worker) readProgress(ctx context.Context, q int32, topic window.TopicID
 		if r.Attrs.IsControl() {
 			return nil
 		}
-		// COUNT passes over records that are not batches of this topic, or do not continue the chain.
+		// As COUNT does, skip records that are not batches of this topic, and batches that do not continue the chain.
 		b, err := window.ParseBatch(r.Value)
 		if err == nil && b.Topic == topic {
 			_ = pos.At.Fold(&b)
@@ -138,8 +136,7 @@ func (w *worker) readProgress(ctx context.Context, q int32, topic window.TopicID
 	return pos.At.Ingestion, err
 }
 
-// positionInterval is the time between two looks for a position that is not
-// there yet.
+// positionInterval is the time between two attempts to find a position that has not been written yet.
 const positionInterval = 200 * time.Millisecond
 
 // lastPosition returns the last position of a COUNT task, and false if there is

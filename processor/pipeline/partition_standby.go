@@ -7,10 +7,9 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// standBy follows the positions that the active task commits, and keeps the set of
-// idempotency keys up to date with them, until this task has to lead. Then only the
-// keys of about the last second are missing. If the positions show that no like has
-// a key, the standby reads no likes. A standby writes nothing to Kafka.
+// standBy follows the positions that the active task commits, and reads the idempotency keys of the likes up to the
+// latest position. It returns when this task has to lead. By then, the task lacks only the keys of about the last
+// second. If the positions show that no like has a key, the standby reads no likes. A standby writes nothing to Kafka.
 func (t *partitionTask) standBy(ctx context.Context, sub *subscription, last *committedPosition) error {
 	end, err := t.offset(ctx, atEnd, sub.at.topic)
 	if err != nil {
@@ -73,7 +72,7 @@ func (t *partitionTask) followPositions(sub *subscription, last *committedPositi
 }
 
 // followKeys reads the keys up to the last position. It stops at once when the task
-// has to lead: the fence comes first.
+// has to lead, because fencing the previous owner is more urgent.
 func (t *partitionTask) followKeys(ctx context.Context, last *committedPosition) error {
 	if last.found && last.pos.From == t.w.ids[t.w.cfg.Topics.Ingestion] {
 		reading, stop := context.WithCancel(ctx)
@@ -101,12 +100,12 @@ func (t *partitionTask) followKeys(ctx context.Context, last *committedPosition)
 
 // knownKeys are the idempotency keys that a task has read without counting likes.
 type knownKeys struct {
-	in   *window.Combiner // has no keys of records after its position; nil if no keys were read
+	in   *window.Combiner // holds the keys, but none from beyond its position; nil if no keys were read
 	next int64            // the combiner has all keys of the records before this offset
 }
 
-// findKeys gives the combiner the idempotency keys that it must remember: those that
-// this task knows already, and the others from Kafka.
+// findKeys gives the combiner the idempotency keys that it must remember. It reuses the keys that this task knows
+// already, and reads the remaining keys from Kafka.
 func (r *partitionRun) findKeys(ctx context.Context) error {
 	known := &r.standby.keys
 	if known.in != nil {
@@ -126,7 +125,7 @@ func (r *partitionRun) findKeys(ctx context.Context) error {
 	return nil
 }
 
-// continues reports whether the combiner's position continues an earlier one. That is
+// continues reports whether the combiner's position is a continuation of the given earlier position. That is
 // the case only if the partition still has the records before the earlier position.
 func (r *partitionRun) continues(ctx context.Context, earlier window.IngestionPosition) (bool, error) {
 	now := r.combiner.Position()

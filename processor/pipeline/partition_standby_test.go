@@ -17,7 +17,7 @@ import (
 	"distributed-counter/processor/pipeline"
 )
 
-// pair is two processors, each of which follows what the other one leads.
+// pair is two processors, each of which is the standby for the partitions that the other leads.
 type pair struct {
 	*storage
 	stops [2]func()
@@ -37,7 +37,7 @@ func newPair(t *testing.T) *pair {
 	return p
 }
 
-// begin starts a processor, and waits until it follows what it does not lead.
+// begin starts a processor, and waits until it follows all partitions that it does not lead.
 func (p *pair) begin(i int) {
 	ctx, cancel := context.WithCancel(context.Background())
 	cfg, ended := p.cfg, make(chan error, 1)
@@ -53,7 +53,7 @@ func (p *pair) begin(i int) {
 	time.Sleep(30 * time.Second)
 }
 
-// end stops a processor that runs. The other one leads everything then.
+// end stops processor i if it is running. The other processor then leads all partitions.
 func (p *pair) end(i int) {
 	if p.stops[i] != nil {
 		p.stops[i]()
@@ -61,9 +61,8 @@ func (p *pair) end(i int) {
 	}
 }
 
-// takeOver stops processor 1, and checks that the standby of processor 0 leads
-// partition 0 then. Until then, processor 1 leads this partition, because
-// processor 1 was started last.
+// takeOver stops processor 1, and checks that the standby of processor 0 takes over partition 0. Before the call,
+// processor 1 leads this partition, because processor 1 was started last.
 func (p *pair) takeOver() {
 	p.t.Helper()
 	const line = `msg="a standby takes over" processor=0 stage=partition partition=0 `
@@ -73,8 +72,8 @@ func (p *pair) takeOver() {
 	p.wantLine(line, before+1)
 }
 
-// A like that is sent again after a takeover counts once. The next leader does not
-// read again what it has read as a standby.
+// A like that is sent again after a takeover counts once. The task that takes over does not reread the records that it
+// has read as a standby.
 func TestStandbyKnowsKeys(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -118,9 +117,9 @@ func TestStandbyKnowsKeys(t *testing.T) {
 	})
 }
 
-// Kafka loses likes that a standby has read. The likes that took their offsets have
-// other keys, and the standby finds them. There is no pause after the loss, so the
-// standby sees no position that goes back: only the leader epoch reveals the loss.
+// Kafka loses likes that a standby has read. The likes that took their offsets have different
+// keys, and the standby must find these keys. There is no pause after the loss, so the standby
+// sees no position with a lower offset than before. Only the leader epoch reveals the loss.
 func TestStandbyOfATruncatedPartition(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -142,8 +141,8 @@ func TestStandbyOfATruncatedPartition(t *testing.T) {
 	})
 }
 
-// A standby begins again, but Kafka refuses to return the positions. Until the standby has read
-// them, it must not claim to be current: the group would let it lead.
+// A standby begins again, but Kafka refuses to return the positions. Until the standby has read the positions, it must
+// not claim to be current, or the group would let it lead.
 func TestStandbyWithoutPositionsIsNotCurrent(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {

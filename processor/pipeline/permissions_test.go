@@ -19,7 +19,7 @@ import (
 	"distributed-counter/processor/pipeline"
 )
 
-// parts is a Health that keeps the last report of each part.
+// parts is a Health that keeps the last report of each part of the processor.
 type parts struct {
 	mu  sync.Mutex
 	bad map[string]error
@@ -36,7 +36,7 @@ func (p *parts) Set(part string, err error) {
 
 func (p *parts) Note(part, _ string) { p.Set(part, nil) }
 
-// of returns why a part is not ready, or "" if it is.
+// of returns why a part is not ready, or "" if the part is ready.
 func (p *parts) of(part string) string {
 	p.mu.Lock()
 	defer p.mu.Unlock()

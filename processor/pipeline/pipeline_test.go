@@ -31,10 +31,9 @@ type health struct{}
 func (health) Set(part string, err error) {}
 func (health) Note(part, note string)     {}
 
-// broker starts a Kafka that is reached over a network in memory, and returns the
-// configuration of a processor that uses it, with three partitions. This Kafka
-// compacts nothing: kfake's cleaner may lose what an open transaction has yet to
-// commit.
+// broker starts a Kafka that is reached over an in-memory network. It returns the configuration of a processor that
+// uses this Kafka and has three partitions. Compaction is turned off, because kfake's cleaner may lose the records of
+// an open transaction.
 func broker(t *testing.T) (pipeline.Config, *kfake.VirtualNetwork) { return brokers(t, 9092) }
 
 // brokers starts a Kafka with a broker per port.
@@ -42,7 +41,7 @@ func brokers(t *testing.T, ports ...int) (pipeline.Config, *kfake.VirtualNetwork
 	return brokersWith(t, nil, ports...)
 }
 
-// brokersWith is like brokers, and takes options of the cluster.
+// brokersWith is like brokers, but also takes options for the cluster.
 func brokersWith(t *testing.T, opts []kfake.Opt, ports ...int) (pipeline.Config, *kfake.VirtualNetwork) {
 	t.Helper()
 	_, cfg, net := clusterWith(t, opts, ports...)
@@ -63,7 +62,7 @@ func clusterWith(t *testing.T, opts []kfake.Opt, ports ...int) (*kfake.Cluster, 
 }
 
 // processor returns the configuration of a processor with three partitions. If
-// the test fails, it prints the processor's log.
+// the test fails, the processor's log is printed.
 func processor(t *testing.T, brokers []string, net *kfake.VirtualNetwork) pipeline.Config {
 	log := new(lines)
 	t.Cleanup(func() {
@@ -80,7 +79,7 @@ func processor(t *testing.T, brokers []string, net *kfake.VirtualNetwork) pipeli
 	}
 }
 
-// After a burst of likes, nothing else comes. The running counts have all likes, and
+// After a burst of likes, nothing else comes. The running counts include all likes, and
 // each window's final count appears once and on time.
 func TestLikesBecomeCounts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

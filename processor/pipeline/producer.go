@@ -20,8 +20,8 @@ type producer struct {
 	txn    *transaction.Producer
 	limits *batchLimits
 	most   func(topic string) int32 // size of the largest batch, in bytes
-	yields func() bool              // reports whether another process takes over from the task
-	// records holds the records of the transaction under way, or else of the next one.
+	yields func() bool              // reports whether another process is taking over the task
+	// records holds the records of the transaction under way. Between transactions, it collects the next records.
 	records transaction.Records
 }
 
@@ -67,9 +67,9 @@ func (w *worker) newProducer(ctx context.Context, stage, id string) (*producer, 
 // close closes the producer and abandons its open transaction.
 func (p *producer) close() { p.cl.Close() }
 
-// errNotCommitted is the error of a transaction that may not have committed: it
-// was refused or aborted, or its outcome is unknown. The producer must be
-// dropped, and with it all state that assumes the commit.
+// errNotCommitted is the error of a transaction that may not have committed: it was refused
+// or aborted, or its outcome is unknown. The caller must discard the producer, and all state
+// that assumes that the transaction has committed.
 var errNotCommitted = errors.New("transaction not committed")
 
 // begin returns an empty set of records for the next transaction. The caller adds records,
@@ -79,10 +79,10 @@ func (p *producer) begin() *transaction.Records {
 	return &p.records
 }
 
-// end writes the records that were added since begin: all of them or none. A nil
-// error means that they are committed. The call is bounded by commitTimeout, or by
-// lastCommitTimeout during a hand-over. Canceling ctx does not end it, since that would
-// only leave the outcome unknown.
+// end writes the records that were added since the call of [producer.begin]. It writes all
+// of them or none. A nil error means that they are committed. The call is bounded by
+// commitTimeout, or by lastCommitTimeout during a hand-over. Canceling ctx does not
+// interrupt the call, because an interruption would only leave the outcome unknown.
 func (p *producer) end(ctx context.Context) error {
 	timeout := commitTimeout
 	if p.yields() {
@@ -107,9 +107,9 @@ func (p *producer) add(records ...*kgo.Record) {
 	}
 }
 
-// locate sets Offset and LeaderEpoch of a committed record, which must be the
+// locate sets the fields Offset and LeaderEpoch of a committed record, which must be the
 // last record that the transaction wrote to its partition. The record's true
-// epoch may be later than the one that is set: see [transaction.Partition.Last].
+// epoch may be later than the epoch that locate sets: see [transaction.Partition.Last].
 func (p *producer) locate(last *kgo.Record) {
 	last.Offset, last.LeaderEpoch = p.records.To(last.Topic, last.Partition).Last()
 }

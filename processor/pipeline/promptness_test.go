@@ -15,8 +15,8 @@ import (
 	"distributed-counter/processor/pipeline"
 )
 
-// Many videos get a like in the last minute of a ten-minute window, so each has three final
-// counts. These come in time, and other likes get their running counts in time meanwhile.
+// Many videos get a like in the last minute of a ten-minute window, so each video has three final counts. The final
+// counts must come in time. While they are published, the running counts of new likes must also come in time.
 func TestBothKindsOfCountsComeInTime(t *testing.T) {
 	race.SkipSlow(t)
 	for _, tt := range []struct {
@@ -24,13 +24,13 @@ func TestBothKindsOfCountsComeInTime(t *testing.T) {
 		link    *link
 		videos  int
 		budget  int
-		running time.Duration // from a like to its running count, at most
+		running time.Duration // the longest allowed delay from a like to its running count
 	}{
 		{"more videos than the budget", &link{request: time.Millisecond}, 20_000, 400, time.Second},
 		{"1 MB a second", &link{request: time.Millisecond, bytes: 1_000_000}, 4_000, 5000, time.Second},
 		{"a quota", &link{request: time.Millisecond, quota: 400_000}, 6_000, 5000, time.Second},
-		// A like passes two transactions, so a limit of 1 s is out of reach. It may also wait for one other
-		// transaction before its first transaction, and for two others before its second.
+		// A like passes through two transactions, so a limit of 1 s cannot be met. The like may also have to wait: for
+		// one earlier transaction in PARTITION, and for two in COUNT.
 		{"transactions of 500 ms", &link{commit: 500 * time.Millisecond}, 4_000, 5000, 3500 * time.Millisecond},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -38,7 +38,7 @@ func TestBothKindsOfCountsComeInTime(t *testing.T) {
 				cfg, network := broker(t)
 				tt.link.VirtualNetwork = network
 				cfg.Client, cfg.LiveBudget = []kgo.Opt{kgo.Dialer(tt.link.dial)}, tt.budget
-				// The world begins with a ten-minute window.
+				// The fake clock starts at the beginning of a ten-minute window.
 				end := time.Now().Add(10 * time.Minute)
 				time.Sleep(7 * time.Minute)
 				defer start(t, cfg)()
@@ -57,9 +57,8 @@ func TestBothKindsOfCountsComeInTime(t *testing.T) {
 }
 
 // delays sends likes for many videos at once. A second later it begins to send single likes as probes, until
-// well after the given end. It returns the longest delay of a final count, measured from that end, and the
-// longest
-// delay of a probe's running count.
+// well after the window's end, which the caller passes. It returns the longest delay of a final count, measured from
+// the window's end, and the longest delay of a probe's running count.
 func delays(t *testing.T, cfg pipeline.Config, dialer kgo.Opt, videos int, end time.Time) (final, running time.Duration) {
 	t.Helper()
 	cl, err := kgo.NewClient(kgo.SeedBrokers(cfg.Brokers...), dialer, kgo.ProducerLinger(0),

@@ -13,29 +13,28 @@ import (
 
 // reader reads partitions for tasks, with one client that is in no group. It
 // reads committed records only, and never resets an offset by itself. Control
-// records are delivered too, because a task's position counts them.
+// records are delivered too, because a task's position must advance past their offsets.
 //
-// Subscriptions change between two polls only, in the goroutine that polls. So
-// a subscription gets the records of its own fetches, and never those that an
-// earlier subscription of the same partition has left in the client.
+// Subscriptions are changed only between two polls, by the goroutine that polls. So a subscription gets the records of
+// its own fetches, and never the records that an earlier subscription of the same partition has left in the client.
 //
 // A batch that cannot be read is delivered as an unreadableBatch, and reading
 // goes on after it: see [subscription.readAround].
 type reader struct {
 	cl     *kgo.Client
-	single *kgo.Client // for single requests, which must not wait behind the other client's fetches
+	single *kgo.Client // for single requests (see the type requests), which must not wait behind the fetches of cl
 	memory *readerMemory
 	fetch  int32          // bytes of a partition to request at a time
 	inZone bool           // the client reads from replicas in its own zone; single requests cannot do that
-	done   chan struct{}  // closed once run has closed the client
+	done   chan struct{}  // closed once [reader.run] has closed the client
 	around sync.WaitGroup // goroutines that run readAround or readBacklog
 	// ingestion is the name of the ingestion topic. It is set before the reader runs.
 	ingestion string
 	// leftToClient maps a partition to the last time that readBacklog could not read it.
 	leftToClient sync.Map
 
-	mu    sync.Mutex                  // guards the next three
-	queue []func(ctx context.Context) // for the polling goroutine
+	mu    sync.Mutex                  // guards the next three fields
+	queue []func(ctx context.Context) // functions that the polling goroutine has to call
 	wake  func()                      // ends the poll under way
 	subs  map[topicPartition]*subscription
 }
@@ -46,9 +45,9 @@ type topicPartition struct {
 }
 
 // newReader returns a reader of the given topics. The client learns their leaders in
-// advance. Otherwise, it would have to ask a broker about the first offset that it reads
-// from each topic. If a subscription changed during that request, the client would repeat
-// the request only after a second, which would delay the task.
+// advance. Otherwise, it would have to send an extra request to a broker before it first
+// reads from each topic. If a subscription changed during that request, the client would
+// repeat the request only after a second, which would delay the task.
 func newReader(single *kgo.Client, m Memory, topics []string, opts []kgo.Opt) (*reader, error) {
 	memory, err := newReaderMemory(m.Fetches)
 	if err != nil {
@@ -119,7 +118,7 @@ func (r *reader) run(ctx context.Context) {
 			r.mu.Unlock()
 			f := fetched{records: p.Records, err: p.Err, memory: share}
 			if errors.Is(p.Err, errNoMemory) {
-				full, f.err = true, nil // the client fetches it again
+				full, f.err = true, nil // the client fetches the refused batch again
 			}
 			if sub == nil {
 				r.memory.release(share)
@@ -156,8 +155,8 @@ func (r *reader) between(f func()) {
 	}
 }
 
-// subscribe starts to read a partition, to which there must be no other
-// subscription. The caller closes the subscription.
+// subscribe starts to read a partition. The partition must not have another subscription. The caller closes the
+// subscription.
 func (r *reader) subscribe(topic string, partition int32, from kgo.Offset) *subscription {
 	return r.open(topic, partition, from, false)
 }
@@ -179,8 +178,8 @@ func (r *reader) open(topic string, partition int32, from kgo.Offset, brief bool
 }
 
 const (
-	// maxFetches bounds how many fetches of one partition wait for its task. At
-	// the bound, the partition is paused. If memory is full, it is paused earlier.
+	// maxFetches bounds how many fetches of one partition wait for its task. At the bound, the
+	// partition is paused. If memory is full, the partition is paused before it reaches the bound.
 	maxFetches = 8
 	// fetchShare bounds one response of a broker, before it is decompressed, to
 	// 1/fetchShare of the memory for fetches. Once decoded, the records take several

@@ -15,7 +15,7 @@ import (
 // transactions, damaged batches, and all errors.
 
 const (
-	// backlogFrom is how many offsets a partition must be behind before single requests read it.
+	// backlogFrom is how many offsets a partition must be behind before it is read with single requests.
 	backlogFrom = 50_000
 	// backlogAhead is how many responses may wait for the task.
 	backlogAhead = 2
@@ -42,7 +42,8 @@ func (s *subscription) farBehind(p *kgo.FetchPartition) bool {
 	return !found || time.Since(left.(time.Time)) >= backlogPause
 }
 
-// leaveToClient keeps single requests from reading the partition for a while, in any subscription.
+// leaveToClient turns off [subscription.readBacklog] for the partition until backlogPause has passed. This also applies
+// to later subscriptions of the partition.
 func (s *subscription) leaveToClient() { s.r.leftToClient.Store(s.at, time.Now()) }
 
 // readBacklog reads a partition to its end with single requests, and then
@@ -69,7 +70,7 @@ func (s *subscription) readBacklog(ctx context.Context) {
 	s.readOn(next)
 }
 
-// fetchPlain fetches plain batches, starting at the offset next. It also
+// fetchPlain fetches plain batches, starting at the given offset. It also
 // returns the last stable offset.
 func (s *subscription) fetchPlain(ctx context.Context, leader source, next int64) (plainBatches, int64, error) {
 	got, err := s.requests().fetch(ctx, leader, next, s.r.fetch)

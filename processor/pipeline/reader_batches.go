@@ -35,7 +35,7 @@ func afterBatch(b *kmsg.RecordBatch) int64 { return b.FirstOffset + int64(b.Last
 // plainBatches are batches that are whole, intact and not compressed.
 type plainBatches struct {
 	bytes      []byte
-	from, next int64 // the first offset that is wanted, and the offset after the last batch
+	from, next int64 // the first offset to deliver, and the offset after the last batch
 	epoch      int32 // leader epoch of the last batch
 }
 
@@ -59,7 +59,7 @@ const decodedRecords = 512
 // decoder decodes plain batches into records that it reuses.
 type decoder struct {
 	batches plainBatches     // the batches after the current one
-	batch   kmsg.RecordBatch // the current batch; Records and NumRecords cover only its undecoded rest
+	batch   kmsg.RecordBatch // the current batch; Records and NumRecords cover only the records not yet decoded
 	attrs   kgo.RecordAttrs
 
 	records []*kgo.Record

@@ -52,7 +52,7 @@ func FuzzDecoder(f *testing.F) {
 	f.Fuzz(func(t *testing.T, records []byte, n int32, attributes int16, from uint8) {
 		attributes &= attrAppendTime | attrTransactional | attrControl
 		first := rawBatch(0, 0, 10, rawRecords(10))
-		response := slices.Concat(first, rawBatch(10, attributes, n, records), first[:70]) // the last one is cut off
+		response := slices.Concat(first, rawBatch(10, attributes, n, records), first[:70]) // the last batch is cut off
 		batches := cutPlain(response, int64(from%10))
 		client, next := kgo.ProcessFetchPartition(
 			kgo.ProcessFetchPartitionOpts{KeepControlRecords: true, Offset: batches.from, Topic: "likes", Partition: 2},
@@ -94,7 +94,7 @@ func TestPlainBatchesEndAtWhatIsNotSimple(t *testing.T) {
 	}
 }
 
-// A response is decoded in several steps. Its memory counts until the task has processed the last records.
+// A response is decoded in several steps. Its memory is counted as held until the task has processed the last records.
 func TestResponseCountsUntilItIsDecoded(t *testing.T) {
 	const n = 2*decodedRecords + 1
 	batches := cutPlain(rawBatch(0, 0, n, rawRecords(n)), 0)

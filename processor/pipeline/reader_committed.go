@@ -18,19 +18,19 @@ const (
 	// readTimeout bounds how long readCommitted waits for the next records. With the default of
 	// Config.TransactionTimeout, a broker aborts an open transaction of ours before this time is over.
 	readTimeout = 2 * transactionTimeout
-	// readPause is the time until readCommitted asks again, if no records have come.
+	// readPause is how long readCommitted waits before it repeats a request that returned no records.
 	readPause = 50 * time.Millisecond
 	// readMemory limits the decompressed batches of one response, as in [readerMemory].
 	readMemory = 8 << 20
 )
 
 // readCommitted calls the callback for the committed records and the control records of a
-// partition, from an offset to the end that the partition has now. An offset of
-// -1 stands for the partition's start. readCommitted sends single requests, since the
-// reader serves one task per partition.
+// partition, from the given offset to the partition's current end offset. An offset of
+// -1 stands for the partition's start. readCommitted sends single requests, since the reader allows only one
+// subscription per partition.
 //
-// It skips batches that cannot be read. But at a damaged batch in an internal topic it
-// returns a [holdError], since a processor may have written that batch.
+// It skips batches that cannot be read. But if it finds a damaged batch in an internal topic, it returns a [holdError],
+// since a processor may have written that batch.
 func (w *worker) readCommitted(
 	ctx context.Context, topic string, partition int32, from int64, see func(*kgo.Record) error,
 ) error {
@@ -67,7 +67,7 @@ type committedReader struct {
 	epoch    int32 // leader epoch of the last record
 }
 
-// await repeats its request until the reader has advanced, for at most readTimeout.
+// await repeats the request for records until r.next has advanced. It gives up after readTimeout.
 func (r *committedReader) await(ctx context.Context) ([]*kgo.Record, error) {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()

@@ -10,35 +10,31 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// A broker accepts a batch of kilobytes that becomes gigabytes once it is
-// decompressed. So a limit on the size of a fetch does not bound memory, but
-// these limits do. A megabyte of likes takes 5 MiB if the videos' ids are UUIDs, and
-// more if they are shorter.
+// A broker accepts a batch of a few kilobytes even if it grows to gigabytes when it is decompressed. So a limit on the
+// size of a fetch does not bound memory, and the following limits are needed. A megabyte of likes takes 5 MiB of memory
+// if the video ids are UUIDs, and more if the ids are shorter.
 const (
-	// maxBatchMemory bounds what one decompressed batch may take, in bytes. A
-	// larger one cannot be read.
+	// maxBatchMemory bounds the memory that one decompressed batch may take, in bytes. A larger batch is treated as
+	// unreadable.
 	maxBatchMemory = 64 << 20
 	// maxBatchInflated bounds the decompressed bytes of a batch, before its records are
 	// parsed.
 	maxBatchInflated = 16 << 20
-	// recordMemory and headerMemory are what a record and a header take besides
-	// their bytes.
+	// recordMemory and headerMemory are the memory overheads of a record and of a header, in bytes.
 	recordMemory = 168
 	headerMemory = 40
-	// memoryPause is the time between two attempts to read more while there is no room
-	// for it.
+	// memoryPause is the time between two attempts to read more records while there is no memory for them.
 	memoryPause = 10 * time.Millisecond
 )
 
-// errNoMemory is the error of a batch that will be fetched again once tasks have
-// processed what they have.
+// errNoMemory is returned for a batch that does not fit into memory now. The batch will be fetched again once the tasks
+// have processed their waiting batches.
 var errNoMemory = errors.New("too many batches wait for their tasks")
 
-// readerMemory counts the memory of all batches that no task has processed yet.
-// Once that reaches the limit, each partition with a waiting fetch is paused. At
-// twice the limit, all compressed batches are refused (readerMemory is also the
-// reader's decompressor), since kilobytes may become gigabytes before a partition
-// can be paused.
+// readerMemory counts the memory of all batches that no task has processed yet. Once this
+// amount reaches the limit, each partition with a waiting fetch is paused. At twice the limit,
+// readerMemory, which is also the reader's decompressor, refuses all compressed batches.
+// Otherwise a few kilobytes could grow to gigabytes before their partition is paused.
 type readerMemory struct {
 	inner kgo.Decompressor
 	most  int64        // the limit, in bytes
@@ -87,8 +83,7 @@ func (m *readerMemory) lend(src []byte, codec kgo.CompressionCodecType) ([]byte,
 	return out, err
 }
 
-// OnFetchBatchRead implements [kgo.HookFetchBatchRead]. It counts batches that
-// are not compressed.
+// OnFetchBatchRead implements [kgo.HookFetchBatchRead]. It accounts for the memory of batches that are not compressed.
 func (m *readerMemory) OnFetchBatchRead(_ kgo.BrokerMetadata, _ string, _ int32, b kgo.FetchBatchMetrics) {
 	if b.CompressedBytes == b.UncompressedBytes {
 		m.add(int64(b.UncompressedBytes + recordMemory*b.NumRecords))
@@ -103,7 +98,7 @@ func (m *readerMemory) add(size int64) {
 // full reports whether partitions with waiting fetches must be paused.
 func (m *readerMemory) full() bool { return m.held.Load() >= m.most }
 
-// memoryOf returns what the records of a batch take once they are parsed.
+// memoryOf returns how much memory the records of a batch take once they are parsed.
 func memoryOf(records []byte) int64 {
 	size := int64(len(records))
 	for len(records) > 0 {
@@ -138,8 +133,8 @@ func headersOf(record []byte) int64 {
 	return min(max(next(), 0), int64(len(record))) // a header takes at least a byte
 }
 
-// claim returns how much memory was taken since the last claim. The caller must
-// release it, in one or more parts.
+// claim returns how much memory was taken since the last claim. The caller must release this amount, in one or more
+// calls of [readerMemory.release].
 func (m *readerMemory) claim() int64 { return m.fresh.Swap(0) }
 
 func (m *readerMemory) release(size int64) {

@@ -20,7 +20,8 @@ type requests struct {
 	cl *kgo.Client
 	at topicPartition
 	// strict makes a batch with reserved attributes unreadable. It is set only for the ingestion
-	// topic. If a later Kafka used these attributes in an internal topic, counts would be lost.
+	// topic. If it were set for an internal topic, and a later version of Kafka used these attributes there, counts
+	// would be lost.
 	strict bool
 }
 
@@ -30,7 +31,7 @@ func (r *reader) requests(at topicPartition) requests {
 
 func (s *subscription) requests() requests { return s.r.requests(s.at) }
 
-// source is where a partition can be read.
+// source describes the leader from which a partition can be read.
 type source struct {
 	broker int
 	// epoch is the partition's leader epoch. Each request carries this epoch, so that a
@@ -39,10 +40,9 @@ type source struct {
 	topic [16]byte // the topic's id
 }
 
-// locate returns the offset to read from, and where the partition can be read. The
-// offset is the parameter next, or the partition's start if next is negative. The
-// parameter epoch is the leader epoch of the record before that offset. If the partition
-// has lost this record, locate returns a [kgo.ErrDataLoss], as the client would.
+// locate returns the offset to read from, and the partition's leader. The offset is the parameter next, or the
+// partition's start if that parameter is negative. The parameter epoch is the leader epoch of the record before that
+// offset. If the partition has lost this record, locate returns a [kgo.ErrDataLoss], as the client would.
 func (r requests) locate(ctx context.Context, next int64, epoch int32) (int64, source, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
@@ -68,8 +68,8 @@ func (r requests) locate(ctx context.Context, next int64, epoch int32) (int64, s
 	return next, source{int(partition.Leader), partition.LeaderEpoch, detail.ID}, err
 }
 
-// validate returns a [kgo.ErrDataLoss] if the given epoch ends before the offset next: then the
-// partition has lost records that were read.
+// validate returns a [kgo.ErrDataLoss] if the given epoch ends before the given offset. In that case, the partition has
+// lost records that were read.
 func (r requests) validate(ctx context.Context, admin *kadm.Client, next int64, epoch int32) error {
 	var req kadm.OffsetForLeaderEpochRequest
 	req.Add(r.at.topic, r.at.partition, epoch)
@@ -87,10 +87,10 @@ func (r requests) validate(ctx context.Context, admin *kadm.Client, next int64, 
 	return nil
 }
 
-// fetch requests records up to the last stable offset. The parameter next is the
-// offset at which to begin. The response may include records of aborted transactions,
-// and then lists these transactions. The parameter size is the approximate limit of the response,
-// in bytes. The response has at least one whole batch, but its last batch may be cut off.
+// fetch requests records up to the last stable offset. The parameter next is the offset at
+// which to begin. If the response includes records of aborted transactions, it also lists
+// these transactions. The parameter size is the approximate limit of the response, in bytes.
+// The response has at least one whole batch, but its last batch may be cut off.
 func (r requests) fetch(
 	ctx context.Context, from source, next int64, size int32,
 ) (*kmsg.FetchResponseTopicPartition, error) {

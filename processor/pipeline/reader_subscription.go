@@ -18,11 +18,11 @@ type subscription struct {
 	ready chan struct{}
 	// room gets a value when the task has taken a fetch, or has closed the subscription.
 	room chan struct{}
-	// around is true while single requests read the partition, and the client does
-	// not. Only the polling goroutine uses it.
+	// around is true while the partition is read with single requests instead of by the client. Only the polling
+	// goroutine uses this field.
 	around bool
 
-	mu      sync.Mutex // guards the rest; never held together with the reader's mu
+	mu      sync.Mutex // guards the fields below; never held together with the reader's mu
 	queue   []fetched
 	decoder decoder // holds the undecoded rest of the batches that the task has taken
 	next    int64   // the offset after the last record that was pushed
@@ -119,8 +119,7 @@ func (s *subscription) take() fetched {
 }
 
 // processed notes that the task no longer needs the records that it took
-// last. The memory of their fetch is
-// released once all of the fetch is decoded.
+// last. If their fetch is completely decoded, its memory is released.
 func (s *subscription) processed() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -135,7 +134,7 @@ func (s *subscription) release() {
 	s.taken = 0
 }
 
-// wait waits for a fetch and returns it. It must be called only if there is more to read.
+// wait waits for a fetch and returns it. It must be called only if the partition has more records to read.
 func (s *subscription) wait(ctx context.Context) (fetched, error) {
 	for {
 		if f := s.take(); !f.empty() {

@@ -14,8 +14,8 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// unreadableBatch is a batch of records that no attempt can read: it is damaged,
-// too large once it is decompressed, or has an unknown codec or unknown attributes.
+// unreadableBatch is a batch of records that no attempt can read: the batch is damaged, is too large once it is
+// decompressed, or has an unknown codec or unknown attributes.
 type unreadableBatch struct {
 	first, next int64     // offset of its first record, and the offset after its last record
 	timestamp   time.Time // the timestamp of its newest record, according to the batch's header
@@ -41,9 +41,9 @@ const (
 	maxStretch = 1 << 20
 )
 
-// startAround stops the client from reading a partition, and runs the
-// function read (readAround or readBacklog) in a new goroutine. The
-// polling goroutine calls it between two polls, or after a poll that returned this partition.
+// startAround stops the client from reading a partition, and runs the given function
+// (readAround or readBacklog) in a new goroutine. The polling goroutine calls startAround
+// between two polls, or after a poll that returned this partition.
 func (r *reader) startAround(ctx context.Context, s *subscription, read func(context.Context)) {
 	if s.around {
 		return
@@ -57,11 +57,10 @@ func (r *reader) startAround(ctx context.Context, s *subscription, read func(con
 // exist. After that time, the partition is read with single requests.
 const suspectAfter = 5 * time.Second
 
-// suspect makes the reader read a partition with single requests for a while. It is
-// called when no records arrive although the partition has more. That happens if a batch
-// has fewer records than its header states: the client requests the batch again forever,
-// without an error. Rarely, the client also forgets a partition that was added while
-// another one was removed.
+// suspect makes the reader read a partition with single requests for a while. It is called when no
+// records arrive although the partition has unread records. That happens if a batch has fewer records
+// than its header states: the client requests the batch again forever, without an error. Rarely, the
+// client also forgets a partition that was added while another partition was being removed.
 func (s *subscription) suspect() {
 	s.r.mu.Lock()
 	defer s.r.mu.Unlock()
@@ -76,9 +75,10 @@ func (s *subscription) suspect() {
 	s.r.wake()
 }
 
-// readAround reads a partition with single requests, since the client never gets
-// past a batch that it cannot read. It delivers such a batch as unreadable, and
-// gives the partition back to the client once nothing is wrong any more.
+// readAround reads a partition with single requests, since the client never gets past a
+// batch that it cannot read. It delivers such a batch as unreadable, and gives the partition
+// back to the client once it has reached the partition's end, or has made a request for
+// maxStretch bytes without finding an unreadable batch.
 func (s *subscription) readAround(ctx context.Context) {
 	s.mu.Lock()
 	next, epoch := s.next, s.epoch
@@ -147,7 +147,7 @@ func (s *subscription) waitForTask(ctx context.Context, n int) bool {
 	}
 }
 
-// readStretch reads up to size bytes of a partition, or up to the first batch
+// readStretch reads about as many bytes of a partition as the parameter size allows. It stops early at the first batch
 // that cannot be read. It returns the offset to continue at.
 func (r requests) readStretch(
 	ctx context.Context, from source, next int64, size int32, memory *readerMemory,
@@ -211,10 +211,10 @@ func reasonOf(err error) error {
 	return err
 }
 
-// firstBatch describes the first batch of a response. The parameter next is an
-// offset in this batch, and the parameter end is the partition's end offset. The
-// header of the batch may be damaged, too. So whatever the header states, the batch ends no
-// later than where the following batch begins, and no later than the end of the partition.
+// firstBatch describes the first batch of a response. The parameter next is an offset in
+// this batch, and the parameter end is the partition's end offset. The header of the batch
+// may be damaged, too. So whatever the header states, the returned batch never extends into
+// the following batch, or beyond the end of the partition.
 func firstBatch(in []byte, next, end int64, leaderEpoch int32) *unreadableBatch {
 	const (
 		lengthAt, epochAt, lastAt, timestampAt = 8, 12, 23, 35
@@ -235,7 +235,8 @@ func firstBatch(in []byte, next, end int64, leaderEpoch int32) *unreadableBatch 
 	}
 	b.intact = recordbatch.Intact(b.bytes)
 	// A damaged header may state an earlier epoch than the true one. That would look like a
-	// loss of records, and likes would be counted again. The leader's present epoch is always safe.
+	// loss of records, and likes would be counted again. So a damaged batch's epoch is used only if it equals the
+	// leader's current epoch, which is always safe.
 	if epoch := int32(binary.BigEndian.Uint32(in[epochAt:])); b.intact || epoch == leaderEpoch {
 		b.epoch = epoch
 	}

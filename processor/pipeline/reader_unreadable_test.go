@@ -29,7 +29,7 @@ import (
 // poison is a malformed batch.
 type poison struct {
 	codec   int16
-	claimed int32 // records, according to the header
+	claimed int32 // the number of records, according to the header
 	records []byte
 }
 
@@ -168,10 +168,9 @@ func TestUnreadableBatchesHoldNothingUp(t *testing.T) {
 	}
 }
 
-// If a batch has fewer records than its header states, the client repeats its
-// request without an error and without a pause. (Fake time would stand still, so
-// this test runs in real time.) Such a batch must not keep windows from
-// closing: they also hold the likes of other partitions.
+// If a batch has fewer records than its header states, the client repeats its request without an error
+// and without a pause. (Fake time would stand still, so this test runs in real time.) Such a batch
+// must not keep windows from closing, because the windows also hold the likes of other partitions.
 func TestBatchThatIsCutHoldsNoWindowUp(t *testing.T) {
 	race.SkipSlow(t)
 	t.Parallel()
@@ -205,7 +204,7 @@ func TestBatchThatIsCutHoldsNoWindowUp(t *testing.T) {
 }
 
 // reading returns a client that reads topics from their start, and writes each record
-// to the partition that the record names.
+// to the partition in the record's field Partition.
 func reading(t *testing.T, cfg pipeline.Config, network *kfake.VirtualNetwork, topics ...string) *kgo.Client {
 	t.Helper()
 	cl, err := kgo.NewClient(kgo.SeedBrokers(cfg.Brokers...), kgo.Dialer(network.DialContext), kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerLinger(0), kgo.DisableFetchCRCValidation(),
@@ -227,7 +226,7 @@ func header(r *kgo.Record, key string) string {
 }
 
 // A batch with reserved attributes is passed over in the ingestion topic only. In an internal
-// topic, a processor may have written it.
+// topic, such a batch is read as usual, because a processor may have written it.
 func TestReservedAttributesInInternalTopicsAreRead(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {

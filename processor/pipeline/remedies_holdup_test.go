@@ -28,7 +28,7 @@ import (
 // holdUps has the cases of TestRemediesForHoldUps.
 var holdUps = []struct {
 	cause  string
-	remedy string                        // as the log has it
+	remedy string                        // the text of the remedy in the log
 	begin  func(*repair) (follow func()) // begins the hold-up; follow does what the remedy demands
 }{
 	{"open transaction", "wait until Kafka ends it", func(r *repair) func() {
@@ -69,7 +69,7 @@ var holdUps = []struct {
 	{"data missing", "is damaged…delete the topic: the processors rebuild it", damaged(likes.DefaultTopics().Repartition)},
 	{"data missing", "is damaged…delete the topic: the processors rebuild it", damaged(likes.DefaultTopics().Positions)},
 	{"data missing", "is damaged…and only then delete the topic", func(r *repair) func() {
-		// The store lacks the damaged batch, so the processor has to read it.
+		// The old store lacks the batch that will be damaged, so the processor has to read that batch.
 		r.stop()
 		older := r.cfg.Stores
 		r.cfg.Stores = new(disks)
@@ -80,7 +80,8 @@ var holdUps = []struct {
 		return damaged(r.cfg.Topics.Changelog)(r)
 	}},
 	{"data missing", "start the version that wrote it", func(r *repair) func() {
-		// This case makes the record readable again. The tests of package standalone build a later version.
+		// Instead of starting a later version, this case makes the record readable again. The tests of package
+		// standalone build a real later version.
 		r.stop()
 		undo := r.changeBatch(r.cfg.Topics.Repartition, r.partitionOf("cat"), laterVersion(r.t))
 		r.start()
@@ -115,9 +116,9 @@ var holdUps = []struct {
 	}},
 }
 
-// Each row of the table of hold-ups in docs/running.md is true. The test begins the
-// hold-up, sends likes, and waits for the row's line, metric and remedy. Then it follows
-// the remedy, and recounts.
+// Each row of the table of hold-ups in docs/running.md is true. The test causes the hold-up, sends likes, and waits
+// until the metric names the cause and the log contains the row's line and its remedy. Then it follows the remedy, and
+// recounts.
 func TestRemediesForHoldUps(t *testing.T) {
 	race.SkipSlow(t)
 	rows := holdUpRows(t)
@@ -175,8 +176,8 @@ func holdUpRows(t *testing.T) map[string]string {
 	return rows
 }
 
-// overQuota answers a processor's Produce request like a broker that holds it back
-// because of a quota. kfake has no quotas.
+// overQuota answers a processor's Produce request as a broker does when it delays the request because of a quota. kfake
+// has no quotas.
 func overQuota(r kmsg.Request) kmsg.Response {
 	req := r.(*kmsg.ProduceRequest)
 	if req.TransactionID == nil { // the test's own likes
@@ -197,7 +198,7 @@ func overQuota(r kmsg.Request) kmsg.Response {
 }
 
 // guardDisk restarts the processor on a disk with the given free space and reserve, both in MiB. It returns the
-// number of free bytes.
+// variable that holds the number of free bytes, so that the test can change that number.
 func (r *repair) guardDisk(free, reserve uint64) *atomic.Uint64 {
 	bytes := new(atomic.Uint64)
 	bytes.Store(free << 20)
@@ -235,8 +236,8 @@ func (r *repair) tooManyKeys() {
 	}
 }
 
-// tooManyVideos likes more videos in each pane than a processor has memory for, until the
-// test ends. The returned function calls follow, and checks that the processor then has enough memory.
+// tooManyVideos sends likes until the test ends. Each pane gets more videos than fit into a processor's memory. The
+// returned function calls follow, and checks that the processor then has enough memory.
 func (r *repair) tooManyVideos(follow func()) func() {
 	const videos = 300
 	r.cfg.Memory.Videos = 3 * 20_000
@@ -249,7 +250,7 @@ func (r *repair) tooManyVideos(follow func()) func() {
 			}
 		}
 	}()
-	r.t.Cleanup(func() { time.Sleep(time.Second) }) // until that goroutine has ended
+	r.t.Cleanup(func() { time.Sleep(time.Second) }) // waits until the goroutine above has ended
 	return func() {
 		follow()
 		time.Sleep(30 * time.Second)

@@ -19,7 +19,7 @@ import (
 	"distributed-counter/internal/race"
 )
 
-// A processor runs on, and logs a remedy. The test follows it, and recounts. After a
+// A processor logs a remedy and keeps running. The test follows the remedy, and recounts. After a
 // restart, the processor does not log the remedy again.
 func TestRemediesInTheLog(t *testing.T) {
 	race.SkipSlow(t)
@@ -65,7 +65,7 @@ func TestRemediesInTheLog(t *testing.T) {
 			return func() { r.cfg.ClockWrong = 0; r.restart() }
 		}},
 		{"set COUNTER_PEER_ADDR to a free address of this machine", func(r *repair) func() {
-			r.cfg.PeerNetwork, r.cfg.PeerAddr = r.net, "localhost:9092" // the broker's
+			r.cfg.PeerNetwork, r.cfg.PeerAddr = r.net, "localhost:9092" // the broker's address
 			r.restart()
 			return func() { r.cfg.PeerAddr = "localhost:9200"; r.restart() }
 		}},
@@ -87,7 +87,7 @@ func TestRemediesInTheLog(t *testing.T) {
 	}
 }
 
-// follow waits for a remedy in the log, calls do, and recounts. It checks that the next
+// follow waits for a remedy in the log, calls the function do, and recounts. It checks that the next
 // start does not log the remedy again.
 func (r *repair) follow(remedy string, do func()) {
 	r.t.Helper()
@@ -100,7 +100,7 @@ func (r *repair) follow(remedy string, do func()) {
 	r.wantLine(remedy, before)
 }
 
-// A processor lacks a permission, and its log names it.
+// A processor lacks a permission, and its log names that permission.
 func TestRemediesForPermissions(t *testing.T) {
 	race.SkipSlow(t)
 	for _, tc := range []struct {
@@ -145,7 +145,7 @@ func TestRemedyForAStuckTask(t *testing.T) {
 		s := newStorage(t)
 		var hangs atomic.Bool
 		ended := make(chan struct{})
-		defer func() { close(ended); time.Sleep(time.Minute) }() // until the tasks of the first process have ended
+		defer func() { close(ended); time.Sleep(time.Minute) }() // lets the tasks of the first process end
 		s.cfg.Hold = func() error {
 			if hangs.Load() {
 				<-ended
@@ -166,14 +166,14 @@ func TestRemedyForAStuckTask(t *testing.T) {
 			t.Fatal("the processor still runs")
 		}
 		hangs.Store(false)
-		r.cfg.Stores = new(disks) // the tasks that hang have the old ones open
+		r.cfg.Stores = new(disks) // the tasks that hang still have the old stores open
 		r.start()
 		r.recount()
 	})
 }
 
-// expire lets retention delete likes while the processor is away. The returned function raises the retention,
-// and lets the processor be away for as long again.
+// expire lets retention delete likes while the processor is stopped. The returned function raises the retention, and
+// stops the processor again for the same length of time.
 func (r *repair) expire(setting, low, high string) (follow func()) {
 	away := func(value string) {
 		r.alter(r.cfg.Topics.Ingestion, setting, value)
@@ -229,7 +229,7 @@ func (f *firewall) DialContext(ctx context.Context, network, addr string) (net.C
 	return f.VirtualNetwork.DialContext(ctx, network, addr)
 }
 
-// behindFirewall puts the processor behind a firewall, and adds another one.
+// behindFirewall puts the processor behind a firewall, and adds a second processor.
 func (r *repair) behindFirewall() *firewall {
 	wall := &firewall{VirtualNetwork: r.net}
 	r.cfg.PeerNetwork, r.cfg.PeerAddr = wall, "localhost:9201"

@@ -19,7 +19,7 @@ import (
 	"distributed-counter/processor/pipeline"
 )
 
-// repair is a storage in which a test follows a remedy, and then recounts.
+// repair extends the test fixture storage for tests that follow a remedy and then recount.
 type repair struct {
 	*storage
 	health *parts
@@ -120,13 +120,13 @@ func (r *repair) recount() {
 	r.want("cat", r.sent)
 }
 
-// fault makes Kafka refuse requests until end is called.
+// fault makes Kafka refuse requests until the returned function is called.
 func (r *repair) fault(key kmsg.Key, f kfake.Fault) (end func()) {
 	f.Keys, f.Count = []kmsg.Key{key}, -1
 	return r.cluster.Fault(f).Remove
 }
 
-// answer makes Kafka call respond for each request of a kind, until end is called. If
+// answer makes Kafka pass each request of a kind to the function respond, until the returned function is called. If
 // respond returns nil, Kafka answers as usual.
 func (r *repair) answer(key kmsg.Key, respond func(kmsg.Request) kmsg.Response) (end func()) {
 	ended := make(chan struct{})
@@ -143,7 +143,7 @@ func (r *repair) answer(key kmsg.Key, respond func(kmsg.Request) kmsg.Response) 
 	return func() { close(ended) }
 }
 
-// changeBatch changes the last batch with records in a partition, on the broker's disk.
+// changeBatch changes a partition's last record batch on the broker's disk, not counting control batches.
 // It returns a function that undoes the change.
 func (r *repair) changeBatch(topic string, partition int32, change func(batch []byte)) (undo func()) {
 	r.t.Helper()

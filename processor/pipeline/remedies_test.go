@@ -25,7 +25,7 @@ func TestRemedyForLostPosition(t *testing.T) {
 				s.cfg.KeepSums = s.cfg.Pane
 				s.start()
 				s.like("cat", 7)
-				time.Sleep(40 * time.Second) // until the counts are final, and the repartition topic no longer has their likes
+				time.Sleep(40 * time.Second) // until the counts are final, and the sums have been deleted
 				s.stop()
 				s.deleteTopic(s.cfg.Topics.Changelog)
 				store := s.cfg.Stores
@@ -53,9 +53,9 @@ func TestRemedyForLostPosition(t *testing.T) {
 	}
 }
 
-// A processor ends while it writes the changelog again from its store. Another
-// processor must not continue with only some of the counts: it ends with an error.
-// The test follows the remedy in that error.
+// A processor exits while it is rewriting the changelog from its store. A second processor
+// must not continue with only some of the counts, so it exits with an error. The test
+// follows the remedy in that error.
 func TestRemedyForIncompleteChangelog(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -100,9 +100,8 @@ func TestRemedyForIncompleteChangelog(t *testing.T) {
 	})
 }
 
-// If the topics belong to another group, or their panes have another length,
-// the error states which setting to change. After the change, the processor
-// goes on.
+// If the topics were written with a different group or pane length than the processor has, its error states which
+// setting to change. After the change, the processor continues to count.
 func TestRemedyForOtherSettings(t *testing.T) {
 	race.SkipSlow(t)
 	for remedy, change := range map[string]func(*pipeline.Config){

@@ -114,8 +114,8 @@ func TestRemediesBySetting(t *testing.T) {
 	}
 }
 
-// A processor of another group, or with other panes, gets topics of its own, but at first
-// keeps the stores of the old topics. It must not fill its new changelog from these stores.
+// A processor whose group or pane length has changed gets topics of its own, but at first keeps the stores of the old
+// topics. It must not fill its new changelog from these stores.
 func TestRemedyOfOwnTopics(t *testing.T) {
 	race.SkipSlow(t)
 	for name, change := range map[string]func(*pipeline.Config){
@@ -177,8 +177,8 @@ type listedDisks struct {
 
 func (d listedDisks) Partitions() ([]int, error) { return d.partitions, nil }
 
-// With one partition instead of three, each video of the first store is still in its place. The
-// processor must refuse nevertheless, or it would lose the totals in its other stores.
+// With one partition instead of three, each video in the store of partition 0 still belongs to that partition. The
+// processor must nevertheless refuse to start, or it would lose the totals in its other stores.
 func TestRemedyForStoresOfPartitionsThatAreGone(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {

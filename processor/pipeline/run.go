@@ -16,10 +16,10 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// Run runs a processor until ctx is done: it creates missing topics, joins the
-// groups, and works on the partitions that they assign. Then it commits what it
-// has begun, closes its stores, leaves the groups, and returns nil. If it cannot
-// go on, its error explains why, and what to do.
+// Run runs a processor until ctx is done: it creates missing topics, joins the groups, and
+// works on the partitions that the groups assign to it. When ctx is done, Run commits the
+// work that it has begun, closes its stores, leaves the groups, and returns nil. If the
+// processor cannot continue, Run returns an error that explains the cause and the remedy.
 func Run(ctx context.Context, cfg Config) error {
 	if err := cfg.validate(); err != nil {
 		return err
@@ -62,7 +62,7 @@ func run(ctx context.Context, cfg Config, m *metrics, clock *brokerClock) error 
 		w.cfg.Health.Set(part, errors.New("joining the group"))
 	}
 	if err := w.openTopics(ctx); err != nil || ctx.Err() != nil {
-		w.reader.cl.Close() // only a running reader closes itself
+		w.reader.cl.Close() // the reader has not been started, so it will not close its own client
 		if ctx.Err() != nil {
 			return nil
 		}
@@ -83,8 +83,8 @@ type worker struct {
 	ingestionPartitions atomic.Int32              // number of ingestion partitions that are summed
 	limits              batchLimits
 	holdUps             holdUps
-	hidden              atomic.Pointer[holdUp] // what hides new counts from readers; nil if nothing does
-	away                atomic.Bool            // set while no broker answers; [worker.watch] logs the outage
+	hidden              atomic.Pointer[holdUp] // the hold-up that hides new counts from readers, or nil
+	away                atomic.Bool            // true while no broker answers; [worker.watch] logs the outage
 	jobs                backgroundJobs
 	undeletableTopics   sync.Map // topics, by name, for which a missing permission to delete records was logged
 	stores              storeUse
@@ -96,7 +96,7 @@ type worker struct {
 	foreign             foreignData
 	fewCopies           sync.Map  // topics, by name, with fewer copies than COUNTER_REPLICATION
 	logged              sync.Map  // for each key, the last value that was passed to [worker.news]
-	fewSince            time.Time // since when there have been too few brokers; zero while there are enough
+	fewSince            time.Time // the time when a shortage of brokers began; zero while there are enough
 	peers               *group.Peers
 	host                group.Host // the host at which other processors reach this machine
 
@@ -116,7 +116,7 @@ func newWorker(cfg Config, m *metrics, clock *brokerClock) (*worker, error) {
 	w.scrubTurn, w.sessionRefused = make(chan struct{}, 1), make(chan struct{}, 1)
 	read := []string{cfg.Topics.Ingestion, cfg.Topics.Positions, cfg.Topics.Repartition, cfg.Topics.Changelog}
 	for _, topic := range read {
-		m.passedOver.WithLabelValues(topic) // at 0, so that an alert sees the first increase
+		m.passedOver.WithLabelValues(topic) // creates the series at 0, so that an alert sees the first increase
 	}
 	cl, err := kgo.NewClient(append(cfg.clientOptions("admin"), kgo.WithHooks(&w.host))...)
 	if err != nil {
@@ -131,8 +131,8 @@ func newWorker(cfg Config, m *metrics, clock *brokerClock) (*worker, error) {
 	return w, nil
 }
 
-// work joins the groups, works until ctx is done or an error ends it, and leaves the
-// groups. If stopping takes longer than abandonAfter, it calls abandon, which ends all requests.
+// work joins the groups, runs the tasks until ctx is done or a fatal error occurs, and leaves the groups. If stopping
+// takes longer than abandonAfter, work calls the function abandon, which cancels all requests.
 func (w *worker) work(ctx context.Context, abandon func()) error {
 	var running sync.WaitGroup
 	live, stopReading := context.WithCancel(context.WithoutCancel(ctx))
@@ -215,7 +215,7 @@ const (
 // Further jobs are skipped. That is harmless, because a later job of the same kind does their work.
 const maxJobs = 8
 
-// backgroundJobs are short jobs. No task waits for them, but the process does before it ends.
+// backgroundJobs are short jobs. No task waits for them, but the process waits for them before it exits.
 type backgroundJobs struct {
 	sync.WaitGroup
 	running atomic.Int32

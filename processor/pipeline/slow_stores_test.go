@@ -14,7 +14,7 @@ import (
 )
 
 // slowStores opens one store at a time, and slowly. Stores open like this after kill -9,
-// when each is read in full.
+// because each store is then read in full.
 type slowStores struct {
 	pipeline.Stores
 	turn chan struct{}
@@ -28,8 +28,9 @@ func (s *slowStores) Open(partition int) (state.Store, error) {
 	return s.Stores.Open(partition)
 }
 
-// Reading large stores takes longer than a task may stand still. But the reading counts as work: the
-// processor is not ready meanwhile, but it does not exit, and it goes on once it has read the stores.
+// Reading large stores can take longer than the time after which a task is considered stuck. But reading a store is
+// progress, so the processor does not exit. It is not ready while it reads the stores, and it continues to count
+// afterwards.
 func TestSlowStoresAreNoStall(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {

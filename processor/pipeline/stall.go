@@ -12,13 +12,12 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// A task is judged by its results. It is not ready if something that was due
-// lateAfter ago has not happened, whatever the cause, or if several attempts in a
-// row have failed. The process exits only if a restart can help. For that, three things must
-// have been true throughout exitAfter: the task had records to read; the brokers answered;
-// and the task had either no error, or an error that a restart may fix. A gap between two
-// observations counts as at most maxUnseen, because an absent broker or a halted
-// process is no evidence of a stuck task.
+// A task is judged by its results. It is not ready if its work is overdue by more than lateAfter, whatever the cause,
+// or if several attempts in a row have failed. The process exits only if a restart can help. Before the process exits,
+// three things must have been true for as long as exitAfter: the task had records to read; the brokers answered; and
+// the task had either no error, or an error that a restart may fix. A gap between two observations adds at most
+// maxUnseen to that time. A longer gap means that a broker was absent or the process was halted, which does not show
+// that the task is stuck.
 const (
 	lateAfter = 20 * time.Second
 	exitAfter = 60 * time.Second
@@ -30,37 +29,37 @@ const (
 	logAgain = time.Minute
 )
 
-// stallDetector records the results of a task, and decides whether it is behind,
-// fails or is stuck. It is safe for concurrent use.
+// stallDetector records the results of a task, and decides whether the task is behind, failing or stuck. It is safe for
+// concurrent use.
 type stallDetector struct {
-	mu    sync.Mutex // guards the rest
+	mu    sync.Mutex // guards the other fields
 	known bool       // whether the field next was ever set
-	next  int64      // the next offset of the stage's topic that PARTITION has to commit, or COUNT has to fold
+	next  int64      // the next offset of the stage's topic to commit (in PARTITION) or to fold (in COUNT)
 
 	// done is the instant up to which all work that was due has been done. In PARTITION,
 	// all likes that the topic had at that instant are summed and committed. In COUNT,
 	// all batches that the topic had at that instant are folded, all windows that should
 	// have closed are published, and all running counts that were due are sent.
 	done   time.Time
-	judged bool      // whether upTo was called; until then, the field done is when the task was assigned
+	judged bool      // whether upTo was called; if not, the field done holds the time of the assignment
 	waits  *upstream // the ingestion partition that COUNT waits for; nil if it waits for none
 	// watermark is the committed watermark in PARTITION, and the frontier in
 	// COUNT; zero until there is one.
 	watermark time.Time
 
-	restoredAt time.Time // when this attempt finished restoring; zero before
+	restoredAt time.Time // when this attempt finished restoring; zero until it has finished
 	worked     bool      // whether any attempt has finished restoring
 	restoring  restoring
 
 	full     bool  // the task waits because it has no room for another idempotency key
 	parts    bool  // the task lacks memory for all videos, so it counts only some of them at a time
-	failures int   // attempts that ended with an error since the last result
-	failed   error // error of the last attempt, until there is a result
+	failures int   // number of attempts that have ended with an error since the last result
+	failed   error // the error of the last failed attempt; the next result clears it
 	results  bool  // there was a result since the last failure
-	settled  bool  // the task has recovered from failures in a row, and the recovery is not logged yet
+	settled  bool  // the task has recovered from repeated failures, and the recovery is not logged yet
 
 	observedAt time.Time     // when observe was last called
-	stuck      time.Duration // for how long the task had been stuck then
+	stuck      time.Duration // how long the task had been stuck at observedAt
 }
 
 // failsAfter is the number of failures in a row after which a task is not ready.
@@ -102,8 +101,8 @@ func (d *stallDetector) advance(next int64) {
 	d.known, d.next = true, next
 }
 
-// resume notes that the task has been restored, and begins its work at the offset
-// next. It reports whether the attempt before this one failed.
+// resume notes that the task has been restored, and begins its work at the given offset. It reports whether the
+// previous attempt failed.
 func (d *stallDetector) resume(next int64) (failing bool) {
 	d.advance(next)
 	d.mu.Lock()
@@ -127,7 +126,7 @@ func (d *stallDetector) hasResult() {
 
 // upTo notes that the task has finished all work that was due before the given instant.
 // It also notes which ingestion partition the task waits for, if any. If the instant is
-// at least settledAfter past the end of the restore, the call counts as a result, too.
+// at least settledAfter past the end of the restore, upTo also notes a result.
 func (d *stallDetector) upTo(done time.Time, waits *upstream) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -180,7 +179,7 @@ func (d *stallDetector) memoryFull() bool {
 	return d.parts
 }
 
-// settle reports whether the task has recovered from failures in a row since the last call.
+// settle reports whether, since the last call of settle, the task has recovered from repeated failures.
 func (d *stallDetector) settle() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -211,22 +210,22 @@ func (d *stallDetector) problem() error {
 	return fmt.Errorf("is %v behind%s", late.Round(time.Second), d.restoring)
 }
 
-// late reports whether work that was due lateAfter ago is still not done.
+// late reports whether the task's work is overdue by more than lateAfter.
 func (d *stallDetector) late() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return time.Since(d.done) > lateAfter
 }
 
-// failure returns the error of the last failed attempt, or nil if the task has had a result since.
+// failure returns the error of the last failed attempt, or nil if the task has had a result after that attempt.
 func (d *stallDetector) failure() error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.failed
 }
 
-// waitsFor returns the ingestion partition that a task of COUNT waits for, and
-// false if it waits for none.
+// waitsFor returns the ingestion partition that a task of COUNT waits for. It returns false if the task waits for no
+// partition.
 func (d *stallDetector) waitsFor() (int32, bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -252,9 +251,10 @@ func (r restoring) rest() time.Duration {
 	return time.Duration(float64(time.Since(r.began)) * float64(r.end-r.next) / float64(r.next-r.first))
 }
 
-// read notes the progress of a task that is being restored, or that counts only some of its videos
-// at a time. The arguments are the topic that the task reads, the offset at which it began, the
-// next offset, and the offset that it has to reach. Such a task makes progress, so it is not stuck.
+// read notes the progress of a task that is being restored, or that counts only some of its
+// videos at a time. The arguments are the topic that the task reads, the offset at which it
+// began, the next offset, and the offset that it has to reach. Because the task has made
+// progress, read resets the time for which it has been stuck.
 func (d *stallDetector) read(topic string, from, next, end int64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -264,14 +264,14 @@ func (d *stallDetector) read(topic string, from, next, end int64) {
 	d.restoring.next, d.stuck = next, 0
 }
 
-// reached notes a watermark.
+// reached notes the watermark that the task has reached.
 func (d *stallDetector) reached(watermark time.Time) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.watermark = watermark
 }
 
-// watermarkAge returns the age of the watermark, and false if none is known.
+// watermarkAge returns the age of the watermark, and whether a watermark is known.
 func (d *stallDetector) watermarkAge() (time.Duration, bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -293,9 +293,9 @@ func (d *stallDetector) position() (int64, bool) {
 	return d.next, d.known
 }
 
-// observe is called once a second, and returns for how long the task has been
-// stuck. The parameter topic is the stage's topic. The function readable returns the offset up to which
-// the task's partition of a topic can be read, and false if the brokers do not report that offset.
+// observe is called once a second, and returns for how long the task has been stuck. The first argument
+// is the stage's topic. The second is a function that returns the offset up to which the task's
+// partition of a topic can be read. That function returns false if the brokers do not report the offset.
 func (d *stallDetector) observe(topic string, readable func(topic string) (int64, bool)) time.Duration {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -324,7 +324,7 @@ func restartHelps(err error) bool {
 	return errors.Is(err, kerr.UnknownTopicID) || errors.Is(err, kerr.InconsistentTopicID)
 }
 
-// endOffset is the end offset of a partition. It was read at or after the instant in the field clock.
+// endOffset is the end offset of a partition. The offset was read no earlier than the time that endOffset.clock holds.
 type endOffset struct {
 	clock  time.Time
 	offset int64

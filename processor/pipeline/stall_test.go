@@ -17,7 +17,7 @@ func TestExitOnlyWhereARestartHelps(t *testing.T) {
 	for _, tc := range []struct {
 		name   string
 		before func(d *stallDetector) // what the task did before it came to a halt
-		end    int64                  // up to which offset it can read; -1 if the brokers do not report it
+		end    int64                  // the offset up to which the task can read; -1 if no broker reports it
 		exits  bool
 	}{
 		{"nothing happens", func(d *stallDetector) { d.resume(5) }, 9, true},
@@ -55,8 +55,7 @@ func TestExitOnlyWhereARestartHelps(t *testing.T) {
 	}
 }
 
-// One failure between results is not reported; two in a row are, until there is a
-// result.
+// A single failure between two results is not reported. Two failures in a row are reported until the task has a result.
 func TestFailuresInARow(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := stallDetector{done: time.Now()}

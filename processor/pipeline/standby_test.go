@@ -31,7 +31,7 @@ type fleet struct {
 
 type run struct {
 	disks *disks
-	full  atomic.Bool // its disk is full
+	full  atomic.Bool // whether the processor's disk is full
 	stop  context.CancelFunc
 	done  chan error
 
@@ -82,7 +82,7 @@ func (f *fleet) end(t *testing.T, i int) {
 
 // All processors are restarted, one after the other. The next leader of a partition
 // already has the partition's state, and a processor that comes back gets partitions only
-// once it has caught up. So running counts hardly pause.
+// once it has caught up. Running counts therefore pause only briefly.
 func TestRollingRestart(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -128,8 +128,7 @@ func TestRollingRestart(t *testing.T) {
 	})
 }
 
-// While the group decides who gets the partitions of a processor that stops, the
-// processor goes on counting.
+// A processor that is stopping continues to count while the group decides who gets its partitions.
 func TestStoppedProcessorHandsOver(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -184,15 +183,15 @@ func TestStandbyWaitsForSpace(t *testing.T) {
 	})
 }
 
-// If the last batch of the topic that a standby follows is unreadable, the standby has nothing
-// left to read. So it has no lag.
+// If the last batch of the topic that a standby follows is unreadable, the standby skips that batch. It then has
+// nothing left to read, so it reports no lag.
 func TestStandbysPassAnUnreadableLastBatch(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 2)
 		time.Sleep(20 * time.Second)
 		cl := reading(t, f.cfg, f.vnet, f.cfg.Topics.Dead)
-		// While no task can commit, no batch follows the unreadable ones.
+		// The fault keeps all tasks from committing, so that the unreadable batches remain the last ones.
 		fault := f.cluster.Fault(kfake.Fault{
 			Keys: []kmsg.Key{kmsg.InitProducerID, kmsg.EndTxn}, Err: kerr.TransactionalIDAuthorizationFailed, Count: -1,
 		})

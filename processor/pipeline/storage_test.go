@@ -35,9 +35,8 @@ type storage struct {
 	kafka   []kfake.Opt // more options of the cluster
 	login   []kgo.Opt   // how the test's own clients log in
 
-	// twice makes [storage.truncate] imitate two unclean elections: the partition has no record
-	// of epoch 1 any more, and the second new leader has more records of epoch 0 than
-	// the first new leader had.
+	// twice makes [storage.truncate] imitate two unclean elections in a row. After them, the partition has no record of
+	// epoch 1. The winner of the second election has more records of epoch 0 than the winner of the first had.
 	twice bool
 
 	stopProcessor context.CancelFunc // nil while no processor runs
@@ -46,15 +45,15 @@ type storage struct {
 
 func newStorage(t *testing.T) *storage { return newStorageWith(t, nil) }
 
-// newStorageWith is like newStorage, and takes options of the cluster and a login for
+// newStorageWith is like newStorage, but also takes options for the cluster and a login for
 // the test's own clients.
 func newStorageWith(t *testing.T, kafka []kfake.Opt, login ...kgo.Opt) *storage {
 	s := &storage{t: t, dir: t.TempDir(), net: new(kfake.VirtualNetwork), log: new(lines), kafka: kafka, login: login}
 	s.startKafka()
 	t.Cleanup(func() { s.cluster.Close() })
 	s.cfg = processor(t, s.cluster.ListenAddrs(), s.net)
-	// On a network without delay, fake time would stand still, since Kafka's client
-	// makes no pause when it repeats its requests for a topic that was deleted.
+	// On a network without delay, fake time would stand still, since Kafka's client repeats its requests for a deleted
+	// topic without pausing.
 	s.cfg.Client = []kgo.Opt{kgo.Dialer((&link{VirtualNetwork: s.net, request: time.Millisecond}).dial)}
 	s.cfg.Pane = 10 * time.Second
 	s.cfg.Log = slog.New(slog.NewTextHandler(s.log, nil))
@@ -151,9 +150,9 @@ func (s *storage) truncate(topic string, partition int32, batches int) {
 	}
 }
 
-// epochEnds answers a request for the ends of epochs as Kafka does: the first
-// epoch of a truncated partition ends where the partition was cut. kfake
-// returns that offset only once the partition has a record of the next epoch.
+// epochEnds answers an OffsetForLeaderEpoch request as Kafka does: the first epoch of a
+// truncated partition ends where the partition was cut. It is needed because kfake returns
+// that offset only after the partition has received a record of the next epoch.
 func (s *storage) epochEnds(r *kmsg.OffsetForLeaderEpochRequest, topic string, partition int32, end int64) kmsg.Response {
 	resp := r.ResponseKind().(*kmsg.OffsetForLeaderEpochResponse)
 	for _, t := range r.Topics {
@@ -175,7 +174,7 @@ func (s *storage) epochEnds(r *kmsg.OffsetForLeaderEpochRequest, topic string, p
 	return resp
 }
 
-// hideOffsets makes Kafka refuse all requests for offsets until it restarts, as it does
+// hideOffsets makes Kafka refuse all requests for offsets until Kafka restarts. The error is the one that Kafka returns
 // for a partition without a leader.
 func (s *storage) hideOffsets() {
 	s.cluster.ControlKey(kmsg.ListOffsets.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
@@ -206,7 +205,7 @@ func (s *storage) like(video string, n int) {
 	}
 }
 
-// likeAt sends a like with a time of its own. The ingestion topic keeps that time if
+// likeAt sends a like with the given timestamp. The ingestion topic keeps that timestamp if
 // [pipeline.Config.CreateTime] is set.
 func (s *storage) likeAt(video string, at time.Time) {
 	s.t.Helper()
@@ -266,7 +265,7 @@ func (s *storage) finals(video string) (sum, total uint64) {
 	return sum, total
 }
 
-// read calls the function see for each committed record that a topic has now.
+// read passes each committed record that a topic has now to the given function.
 func (s *storage) read(topic string, see func(*kgo.Record)) {
 	s.t.Helper()
 	cl, err := kgo.NewClient(append(s.login, kgo.SeedBrokers(s.cfg.Brokers...), kgo.Dialer(s.net.DialContext),
@@ -282,8 +281,7 @@ func (s *storage) read(topic string, see func(*kgo.Record)) {
 	}
 }
 
-// want checks that a video has this number of likes, in its final counts and in its
-// total.
+// want checks that a video has the given number of likes, both in its final counts and in its total.
 func (s *storage) want(video string, likes uint64) {
 	s.t.Helper()
 	if sum, total := s.finals(video); sum != likes || total != likes {

@@ -24,7 +24,7 @@ import (
 type machine struct {
 	*kfake.VirtualNetwork
 
-	peers net.Listener // for connections of other processors
+	peers net.Listener // accepts connections from other processors
 
 	mu    sync.Mutex // guards the rest
 	dead  bool
@@ -75,7 +75,7 @@ func (m *machine) DialContext(ctx context.Context, network, addr string) (net.Co
 	return conn, nil
 }
 
-// kill closes all connections, as the kernel of a killed process does.
+// kill closes all connections, as the kernel does when a process is killed.
 func (m *machine) kill() {
 	m.mu.Lock()
 	m.dead = true
@@ -87,9 +87,9 @@ func (m *machine) kill() {
 	}
 }
 
-// A processor is killed while likes come in. Running counts must not wait for the
-// end of the dead member's session, which takes six seconds. The test measures
-// that in fake time, so a busy machine does not matter.
+// A processor is killed while likes come in. Running counts must not wait for the end of the
+// dead member's session, which takes six seconds. The test measures the pause in fake time,
+// so a busy machine does not matter.
 func TestTakeoverNeedsNoSession(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -128,9 +128,8 @@ func TestTakeoverNeedsNoSession(t *testing.T) {
 	})
 }
 
-// silence sends likes of a video for each pair of an ingestion partition and a
-// repartition partition, and finds the longest time for which one of these
-// videos got no running count.
+// silence measures pauses in running counts. It sends likes for nine videos: one video for each pair of an ingestion
+// partition and a repartition partition. It notes the longest time for which any of these videos got no running count.
 type silence struct {
 	cl *kgo.Client
 
@@ -180,7 +179,7 @@ func (s *silence) begin() {
 	s.most = 0
 }
 
-// longest returns the longest silence since the last call of begin, including silences that have not
+// longest returns the longest silence since the method begin was last called, including silences that have not
 // ended.
 func (s *silence) longest() time.Duration {
 	s.mu.Lock()

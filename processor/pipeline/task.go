@@ -18,19 +18,18 @@ import (
 
 // stage is one of the two stages, PARTITION or COUNT.
 type stage struct {
-	name  string // in logs and metrics
+	name  string // the name of the stage in logs and metrics
 	group string
-	topic string // the group assigns its partitions
+	topic string // the topic whose partitions the group assigns
 	// positions is the topic that has the positions of the tasks.
 	positions string
-	// attempt is one attempt at the work of a task: (*worker).partition or
-	// (*worker).count. It returns the error that ended it. Once ctx is done, what
-	// it returns does not matter.
+	// attempt is one attempt at the work of a task: (*worker).partition or (*worker).count. It
+	// returns the error that ended the attempt. Once ctx is done, the returned error is ignored.
 	attempt func(ctx context.Context, t *task) error
 }
 
-// task is the work on one partition in one stage, for as long as the group
-// assigns it to this process. While it runs, other goroutines use only the atomic fields,
+// task is the work on one partition in one stage, for as long as the group assigns that
+// partition to this process. While the task runs, other goroutines use only the atomic fields,
 // the fields that never change, and the fields named stall, endOffsets, standby and lead.
 type task struct {
 	w          *worker
@@ -38,18 +37,18 @@ type task struct {
 	partition  int32
 	log        *slog.Logger
 	stall      stallDetector
-	endOffsets chan endOffset // member.watch sends end offsets here, and drops them while the channel is full
+	endOffsets chan endOffset // gets end offsets from member.watch, which drops them if the channel is full
 	report     func()         // updates the health of the stage
 	size       transactionSize
-	lead       chan struct{} // closed once the group has assigned the partition; until then, the task is a standby
+	lead       chan struct{} // closed when the task has to lead; until then, the task is a standby
 	standby    standby
 
 	working  atomic.Bool // the task has fenced its predecessor, and does the work now
-	yields   atomic.Bool // another process takes over: the task ends at its next interruption
+	yields   atomic.Bool // another process is taking over, so the task will end at its next interruption
 	relieved atomic.Bool // the task has ended because another process took over
 
 	interruptedAt atomic.Int64 // when the last attempt failed, in Unix milliseconds
-	videoBytes    atomic.Int64 // memory of COUNT's videos with unpublished likes
+	videoBytes    atomic.Int64 // bytes of memory that COUNT uses for videos with unpublished likes
 
 	// differs is the reason why COUNT's store does not match the changelog. It
 	// is kept until the mismatch is repaired, because a later check could miss
@@ -57,13 +56,13 @@ type task struct {
 	differs error
 
 	// restoring is true once this process has begun to restore COUNT's store. After an
-	// interruption, the restore continues with what the store has.
+	// interruption, the restore continues from the data that the store already has.
 	restoring bool
 
 	fencing, fenced time.Time // when [task.fence] began and finished committing its last barrier
 }
 
-// leads reports whether the task leads its partition, or has to from now on.
+// leads reports whether the task has been made the leader of its partition.
 func (t *task) leads() bool {
 	select {
 	case <-t.lead:
@@ -98,11 +97,10 @@ func (e *stopError) Error() string { return e.text }
 
 func stopf(format string, args ...any) error { return &stopError{fmt.Sprintf(format, args...)} }
 
-// run works until ctx is done or another process has taken over, and returns nil
-// then. If trying again would change nothing, it returns an error. After any other
-// interruption, the work starts over from the state in Kafka: no cached offset is
-// trusted. After the first interruption, the task begins again almost immediately. After that, it begins again
-// at most once per againInterval.
+// run works until ctx is done or another process has taken over; in both cases it returns nil. If an attempt fails and
+// trying again would change nothing, run returns the error. After any other interruption, the work starts over from the
+// state in Kafka: no cached offset is trusted. After the first interruption, the task begins again almost immediately.
+// After further interruptions, it begins again at most once per againInterval.
 func (t *task) run(ctx context.Context, ask func(context.Context) error) error {
 	var logged time.Time
 	var again time.Time // when the task last began again
@@ -137,7 +135,7 @@ func (t *task) run(ctx context.Context, ask func(context.Context) error) error {
 			level, logged = slog.LevelWarn, time.Now()
 		}
 		if errors.Is(err, state.ErrNoSpace) {
-			// The guard of the disk logs this.
+			// The guard in package disk already logs that the disk is full.
 			level, logged = slog.LevelDebug, time.Time{}
 		}
 		wait := max(time.Until(again.Add(againInterval)), minBackoff)
@@ -161,7 +159,7 @@ func (t *task) run(ctx context.Context, ask func(context.Context) error) error {
 	}
 }
 
-// confirm calls ask until the group confirms that this process is still its member. It returns false if ctx
+// confirm calls the function ask until the group confirms that this process is still a member. It returns false if ctx
 // ends first, which happens if the partition is revoked.
 func (t *task) confirm(ctx context.Context, ask func(context.Context) error) bool {
 	for backoff := minBackoff; ; backoff = min(4*backoff, maxBackoff) {
@@ -193,8 +191,8 @@ func (t *task) pause(ctx context.Context, d time.Duration) bool {
 	return true
 }
 
-// resume records and logs that the task has been restored. The parameter what is the
-// log message, and the parameter from is the offset at which the task begins its work.
+// resume notes that the task has been restored, and logs that fact. The first argument is the log message, and the
+// second is the offset at which the task begins its work.
 func (t *task) resume(what string, from int64) {
 	level := slog.LevelInfo
 	if t.stall.resume(from) {
@@ -222,13 +220,12 @@ var (
 	barrierKey  = []byte(window.BarrierKey)
 )
 
-// fence fences the task's transactional id, and commits a barrier to the
-// partition that holds the task's position. Tasks of both stages call fence
-// before they lead. Once that partition has been read up to the barrier, the
-// task knows everything that earlier owners of the id have committed there, and
-// they can add nothing. Reading up to the partition's end offset would be harder than reading
-// up to a barrier, since control records and compaction leave gaps in the offsets. The caller
-// closes the producer.
+// fence fences the task's transactional id, and commits a barrier to the partition that holds
+// the task's position. Tasks of both stages call fence before they lead. Once that partition
+// has been read up to the barrier, the task knows everything that earlier owners of the id
+// have committed there, and those owners can commit nothing more. Reading up to the
+// partition's end offset would be harder than reading up to a barrier, since control records
+// and compaction leave gaps in the offsets. The caller must close the returned producer.
 func (t *task) fence(ctx context.Context, topic string) (*producer, *kgo.Record, error) {
 	if t.w.limits.outdated() {
 		t.w.learnLimits(ctx)
@@ -248,24 +245,22 @@ func (t *task) fence(ctx context.Context, topic string) (*producer, *kgo.Record,
 	return p, barrier, nil
 }
 
-// stillOurs commits another barrier. A nil error means that the producer was not
-// fenced, so no successor has written anything yet. A task calls stillOurs
-// before it concludes that records are lost: a successor may have
-// published the likes in these records, and then deleted the records.
+// stillOurs commits another barrier. A nil error means that the producer was not fenced, so no
+// successor has written anything yet. A task calls stillOurs before it concludes that missing
+// records are lost, because a successor may have published their likes and then deleted the records.
 func (t *task) stillOurs(ctx context.Context, p *producer, topic string) error {
 	return p.commit(ctx, []*kgo.Record{{Topic: topic, Partition: t.partition, Key: barrierKey}})
 }
 
-// readTo reads a partition from an offset up to the barrier, and calls the function see for
-// each record before the barrier, except for control records and earlier
-// barriers. It sets the LeaderEpoch of the barrier.
+// readTo reads a partition from an offset up to the barrier, and passes each record before the barrier to the given
+// function. It skips control records and earlier barriers. It also sets the LeaderEpoch of the barrier.
 func (t *task) readTo(ctx context.Context, barrier *kgo.Record, from kgo.Offset, see func(*kgo.Record) error) error {
 	sub := t.w.reader.subscribe(barrier.Topic, t.partition, from)
 	defer sub.close()
 	return t.readOn(ctx, sub, barrier, see)
 }
 
-// readOn does the same as readTo with a subscription that exists already.
+// readOn is like readTo, but uses an existing subscription.
 func (t *task) readOn(
 	ctx context.Context, sub *subscription, barrier *kgo.Record, see func(*kgo.Record) error,
 ) (err error) {
@@ -311,10 +306,9 @@ func (t *task) readOn(
 	}
 }
 
-// checkIdentity returns an error that ends the process if a position was written
-// by a processor with other settings. The ids of the topics may differ, since
-// topics can be deleted and created again. The parameter at describes where
-// the position was found, for the text of the error.
+// checkIdentity checks that a position was written with this processor's group and pane length. If it was not,
+// checkIdentity returns an error that ends the process. The ids of the topics may differ, since topics can be deleted
+// and created again. The last argument describes where the position was found, and appears in the text of the error.
 func checkIdentity(got, want window.Identity, at string) error {
 	switch {
 	case got.Group != want.Group:
@@ -330,9 +324,9 @@ func (t *task) positionIn(topic string) string {
 	return fmt.Sprintf("the position in %s/%d", topic, t.partition)
 }
 
-// deleteBefore deletes a partition's records below an offset, in the background.
-// If that fails, a later call deletes them. A missing permission is logged once
-// per topic, because the topic grows until the permission is granted.
+// deleteBefore deletes a partition's records below an offset, in the background. If that
+// fails, a later call deletes them. A missing permission is logged as a warning, because the
+// topic grows until the permission is granted. The warning appears once per topic.
 func (t *task) deleteBefore(ctx context.Context, topic string, offset int64) {
 	t.w.background(func() {
 		ctx, cancel := context.WithTimeout(ctx, requestTimeout)

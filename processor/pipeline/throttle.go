@@ -10,33 +10,33 @@ import (
 )
 
 // throttle finds out from the brokers' answers whether a quota slows this
-// process down. It is a hook of all clients.
+// process down. It is installed as a hook in all Kafka clients.
 type throttle struct {
 	seconds prometheus.Counter
 
-	mu           sync.Mutex // guards the rest
+	mu           sync.Mutex // guards the fields below
 	until        time.Time  // when the last pause ends
-	before, last pauses     // in the previous throttleWindow, and in the current one
+	before, last pauses     // the pauses in the previous throttleWindow, and in the current one
 }
 
 // pauses holds the pauses that began in the same throttleWindow.
 type pauses struct {
 	since time.Time
-	total time.Duration // time in which several pauses overlap counts once
+	total time.Duration // the time spent in pauses; where pauses overlap, the time is added only once
 }
 
-// A quota holds up tasks if its pauses in this throttleWindow and the one before add
-// up to at least throttleMatters. A client that is only a little above its quota is
-// paused often, but briefly. A hold-up ends at the latest when there has
-// been no pause for throttleWindow.
+// A quota holds up tasks if its pauses in the current and the previous throttleWindow add up
+// to at least throttleMatters. A client that is only a little above its quota is paused
+// often, but so briefly that the sum stays below that limit. A hold-up ends at the latest
+// when a whole throttleWindow has passed without a pause.
 const (
 	throttleWindow  = 30 * time.Second
 	throttleMatters = 5 * time.Second
 )
 
-// OnBrokerThrottle implements [kgo.HookBrokerThrottle]. A broker may ask for a
-// pause of hours if a large batch meets a small quota, but no producer waits
-// longer than commitTimeout: it begins again with a new connection.
+// OnBrokerThrottle implements [kgo.HookBrokerThrottle]. A broker may ask for a pause of hours
+// if a large batch far exceeds the quota. But a producer waits only for commitTimeout, and then
+// begins again with a new connection. A longer pause is therefore recorded as commitTimeout.
 func (h *throttle) OnBrokerThrottle(_ kgo.BrokerMetadata, pause time.Duration, _ bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -57,7 +57,7 @@ func (h *throttle) OnBrokerThrottle(_ kgo.BrokerMetadata, pause time.Duration, _
 	}
 }
 
-// holdUp returns the hold-up that a quota causes, and false if there is none.
+// holdUp returns the hold-up that a quota causes. It returns false if no quota holds up the tasks.
 func (h *throttle) holdUp() (holdUp, bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -69,8 +69,9 @@ func (h *throttle) holdUp() (holdUp, bool) {
 		total.Round(time.Second), h.before.since.UTC().Format(time.DateTime))}, true
 }
 
-// causeOf returns the hold-up that has caused an error of a task. A request that
-// was held back by a quota fails with a timeout, which does not name the quota.
+// causeOf returns the hold-up that has caused an error of a task. A request that was held
+// back by a quota fails with a timeout, which does not name the quota. So while a quota
+// holds up the tasks, causeOf attributes each error without a known cause to the quota.
 func (h *throttle) causeOf(err error) holdUp {
 	found := holdUpOf(err)
 	if found.cause == causeOther {

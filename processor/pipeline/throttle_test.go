@@ -14,7 +14,7 @@ import (
 )
 
 // A quota that pauses every request holds tasks up. A quota that has paused a
-// single request does not.
+// single request does not hold them up.
 func TestThrottlingIsAHoldUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := throttle{seconds: prometheus.NewCounter(prometheus.CounterOpts{Name: "x"})}
@@ -40,9 +40,9 @@ func TestThrottlingIsAHoldUp(t *testing.T) {
 	})
 }
 
-// A process that is always a little above its quota is paused often and briefly.
-// That holds nothing up, however long it lasts. The quota is reported only while
-// the pauses are long.
+// A process that is always a little above its quota is paused often and briefly. Brief
+// pauses hold nothing up, no matter how long they keep occurring. The quota is reported only
+// while the pauses are long.
 func TestBriefPausesAreNoHoldUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := throttle{seconds: prometheus.NewCounter(prometheus.CounterOpts{Name: "x"})}
@@ -61,8 +61,8 @@ func TestBriefPausesAreNoHoldUp(t *testing.T) {
 	})
 }
 
-// Pauses of several connections at the same time are not added up. However
-// long a pause is, at most commitTimeout of it counts: no producer waits longer.
+// Pauses of several connections at the same time are not added up. A pause that is longer than commitTimeout is
+// recorded as commitTimeout, because no producer waits longer than that.
 func TestThrottlingIsMeasuredOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := throttle{seconds: prometheus.NewCounter(prometheus.CounterOpts{Name: "x"})}

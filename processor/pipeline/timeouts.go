@@ -16,10 +16,10 @@ import (
 	"distributed-counter/processor/transaction"
 )
 
-// Brokers bound the timeouts of sessions and transactions. If they refuse a default, the processor
-// adopts a timeout that they allow. It first tries the bound in a broker's settings. It may lack the
-// permission to read these settings, so it then tries the steps below, in their order. The processor
-// never replaces a timeout that the operator has set.
+// Brokers limit the timeouts of sessions and transactions. If they refuse a default timeout, the processor adopts a
+// timeout that they allow. It first tries the limit that it reads from a broker's settings. If that fails, for example
+// because it may not read these settings, it tries the values below (the steps) in order. The processor never replaces
+// a timeout that the operator has set.
 var (
 	sessionSteps = []time.Duration{
 		10 * time.Second, 15 * time.Second, 20 * time.Second, 30 * time.Second, 45 * time.Second,
@@ -29,14 +29,14 @@ var (
 )
 
 const (
-	// boundsTimeout bounds the request for a broker's settings. It leaves time for the steps.
+	// boundsTimeout bounds the request for a broker's settings. It is short, so that time is left to try the steps.
 	boundsTimeout = requestTimeout / 4
 	// sessionAgain is the time between two searches for a session timeout.
 	sessionAgain = 10 * time.Second
 )
 
 // adoptedTimeouts are the timeouts that replace the defaults, in nanoseconds. A field is 0
-// until the brokers refuse that default.
+// until the brokers refuse the corresponding default.
 type adoptedTimeouts struct{ session, transaction atomic.Int64 }
 
 // errSessionChanged makes [Run] begin again, since a client cannot change its session timeout.
@@ -47,7 +47,7 @@ func (w *worker) sessionTimeout() time.Duration {
 }
 
 // watchSession waits until a group refuses the default session timeout. Then it looks for
-// a timeout that both groups allow, and sends errSessionChanged to fatal.
+// a timeout that both groups allow, and sends errSessionChanged on the channel fatal.
 func (w *worker) watchSession(ctx context.Context, members []*member, fatal chan<- error) {
 	for {
 		select {
@@ -92,7 +92,8 @@ func (w *worker) findSession(ctx context.Context, members []*member) (timeout ti
 }
 
 // trySession returns nil if a group allows a session timeout. It asks to join under a member id that
-// the group has never given out, so the group does not change. Brokers check the timeout before the id.
+// the group has never given out, so the group does not change. Brokers check the timeout before they check the member
+// id, so their error shows whether they allow the timeout.
 func (w *worker) trySession(ctx context.Context, group string, timeout time.Duration) error {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
@@ -131,7 +132,7 @@ func (w *worker) fenceID(ctx context.Context, cl *kgo.Client, id string) (*trans
 			continue
 		}
 		txn, err = transaction.Fence(ctx, cl, transaction.Config{ID: id, Timeout: timeout})
-		if err == nil && adopted.CompareAndSwap(before, int64(timeout)) { // only the first task logs
+		if err == nil && adopted.CompareAndSwap(before, int64(timeout)) { // only one task logs the change
 			w.logAdopted("COUNTER_TRANSACTION_TIMEOUT", refused, timeout)
 		}
 		if !errors.Is(err, kerr.InvalidTransactionTimeout) {
@@ -141,8 +142,8 @@ func (w *worker) fenceID(ctx context.Context, cl *kgo.Client, id string) (*trans
 	return txn, err
 }
 
-// brokerBounds returns the numeric settings of one broker by name, read as milliseconds. It returns
-// none if it cannot read them.
+// brokerBounds returns the numeric settings of one broker by name, read as milliseconds. The result is empty if the
+// settings cannot be read.
 func (w *worker) brokerBounds(ctx context.Context) map[string]time.Duration {
 	ctx, cancel := context.WithTimeout(ctx, boundsTimeout)
 	defer cancel()
@@ -150,7 +151,7 @@ func (w *worker) brokerBounds(ctx context.Context) map[string]time.Duration {
 	if err != nil || len(brokers) == 0 {
 		return nil
 	}
-	described, _ := w.admin.DescribeBrokerConfigs(ctx, brokers[0].NodeID) // after an error, the steps remain
+	described, _ := w.admin.DescribeBrokerConfigs(ctx, brokers[0].NodeID) // on error, callers try the steps
 	bounds := make(map[string]time.Duration)
 	for _, broker := range described {
 		for _, c := range broker.Configs {

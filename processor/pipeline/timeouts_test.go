@@ -43,7 +43,7 @@ func (s *storage) hideBrokerSettings() {
 }
 
 // If the brokers refuse the default timeouts, a processor adopts timeouts that they allow, logs
-// one line for each, and counts.
+// one line for each timeout, and counts likes as usual.
 func TestDefaultTimeoutsFollowTheBrokers(t *testing.T) {
 	race.SkipSlow(t)
 	for _, tc := range []struct {
@@ -75,7 +75,7 @@ func TestDefaultTimeoutsFollowTheBrokers(t *testing.T) {
 	}
 }
 
-// If no step fits the brokers' bounds, the log names the setting once.
+// If none of the timeouts that the processor tries is within the brokers' bounds, the log names the setting once.
 func TestNoSessionTimeoutFits(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {

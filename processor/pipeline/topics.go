@@ -21,12 +21,10 @@ func (c *Config) schema() *schema.Config {
 	}
 }
 
-// patience is how long a starting processor waits for Kafka before it logs that it
-// waits.
+// patience is how long a starting processor waits for Kafka before it logs a warning about the wait.
 const patience = time.Second
 
-// openTopics waits for Kafka, creates the topics that are missing, and checks
-// the others.
+// openTopics waits for Kafka, creates the topics that are missing, and checks the existing ones.
 func (w *worker) openTopics(ctx context.Context) error {
 	began, logged := time.Now(), make(map[string]bool)
 	for backoff := minBackoff; ; backoff = min(2*backoff, maxBackoff) {
@@ -63,7 +61,7 @@ func (w *worker) tryTopics(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := w.checkPartitions(listed); err != nil { // before a missing topic is created
+	if err := w.checkPartitions(listed); err != nil { // checked before any missing topic is created
 		return errors.Join(err, w.checkExisting(ctx, specs, listed))
 	}
 	for _, s := range specs {
@@ -99,7 +97,7 @@ func (w *worker) tryTopics(ctx context.Context) error {
 	if w.growPositions(ctx, have, want) == nil {
 		have = want
 	}
-	w.ingestionPartitions.Store(int32(min(have, want))) // [worker.watch] adds the other partitions once it can
+	w.ingestionPartitions.Store(int32(min(have, want))) // [worker.watch] adds any remaining partitions later
 	return nil
 }
 
@@ -153,7 +151,7 @@ func (w *worker) growPositions(ctx context.Context, have, want int) error {
 	if err == nil {
 		err = grown.Error()
 	}
-	if err != nil && !errors.Is(err, kerr.InvalidPartitions) { // InvalidPartitions: another member was first
+	if err != nil && !errors.Is(err, kerr.InvalidPartitions) { // InvalidPartitions: another member added them
 		return fmt.Errorf("add partitions to %s: %w", w.cfg.Topics.Positions, err)
 	}
 	return nil

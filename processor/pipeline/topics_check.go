@@ -31,8 +31,9 @@ func (w *worker) checkPartitions(listed kadm.TopicDetails) error {
 	return nil
 }
 
-// checkSettings checks the settings of existing topics. It returns an error that names each setting that could
-// lose counts, and the remedy. For each other setting that is weaker than ours, it logs one warning.
+// checkSettings checks the settings of existing topics. It returns an error that names each setting with which counts
+// could be lost, and its remedy. It logs one warning for each remaining setting that is weaker than the value with
+// which a processor would create the topic.
 func (w *worker) checkSettings(specs []schema.Topic, configs kadm.ResourceConfigs) error {
 	var dangerous []error
 	for i := range specs {
@@ -46,7 +47,7 @@ func (w *worker) checkSettings(specs []schema.Topic, configs kadm.ResourceConfig
 				continue
 			}
 			if _, few := w.fewCopies.Load(d.Topic.Name); few && d.Key == "min.insync.replicas" {
-				continue // with so few copies, our value would stop all writes
+				continue // the topic has too few copies for the expected value, which would stop all writes
 			}
 			if !w.news(d.Topic.Name+" "+d.Key, d.Have) {
 				continue
@@ -62,7 +63,7 @@ func (w *worker) checkSettings(specs []schema.Topic, configs kadm.ResourceConfig
 	return errors.Join(dangerous...)
 }
 
-// checkExisting is checkSettings for the topics that exist already. It returns nil if Kafka does
+// checkExisting calls checkSettings for the topics that exist already. It returns nil if Kafka does
 // not describe them.
 func (w *worker) checkExisting(ctx context.Context, specs []schema.Topic, listed kadm.TopicDetails) error {
 	specs = slices.DeleteFunc(slices.Clone(specs), func(s schema.Topic) bool { return listed[s.Name].Err != nil })
@@ -72,16 +73,16 @@ func (w *worker) checkExisting(ctx context.Context, specs []schema.Topic, listed
 	return nil
 }
 
-// news reports whether this is the first call with the key, or the value
-// has changed since the last call with the key.
+// news notes the value for a key, and reports whether that value is new. It is new if this is the first call with the
+// key, or if the previous call with the key had a different value.
 func (w *worker) news(key, value string) bool {
 	before, known := w.logged.Swap(key, value)
 	return !known || before != value
 }
 
-// watchTopics checks once a minute whether the settings of topics have changed,
-// until ctx is done. If a setting is dangerous, the processor reports that it
-// is not ready. It keeps working, since stopping would not change the setting.
+// watchTopics runs until ctx is done, and checks once a minute whether the settings of topics have changed. If a
+// setting is dangerous, the processor reports that it is not ready. It keeps working, since stopping would not change
+// the setting.
 func (w *worker) watchTopics(ctx context.Context) {
 	specs := w.cfg.schema().All()
 	for sleep(ctx, topicsInterval) {
@@ -108,9 +109,8 @@ func (w *worker) watchTopics(ctx context.Context) {
 	}
 }
 
-// warnOfFewCopies logs a warning for existing topics with fewer replicas than
-// COUNTER_REPLICATION requires: if the few brokers with these replicas are
-// lost, so are the records.
+// warnOfFewCopies logs a warning for existing topics with fewer replicas than COUNTER_REPLICATION
+// requires. Such a topic loses its records after fewer broker failures than the operator expects.
 func (w *worker) warnOfFewCopies(listed kadm.TopicDetails) {
 	for _, detail := range listed.Sorted() {
 		if have := detail.Partitions.NumReplicas(); have >= w.cfg.Replication {
@@ -121,15 +121,16 @@ func (w *worker) warnOfFewCopies(listed kadm.TopicDetails) {
 	}
 }
 
-// logIgnored logs the settings that have no effect because an existing topic keeps likes longer, or has
-// more copies. That does no harm. The opposite cases get a warning elsewhere.
+// logIgnored logs the settings that have no effect because an existing topic keeps likes longer, or has more copies,
+// than these settings ask for. That does no harm. checkSettings warns of a retention that is too short, and
+// warnOfFewCopies warns of too few copies.
 func (w *worker) logIgnored(listed kadm.TopicDetails, configs kadm.ResourceConfigs) {
 	topic := w.cfg.Topics.Ingestion
 	ignored := func(setting, topic string, value any) {
 		w.cfg.Log.Info("a setting has no effect on a topic that exists", "setting", setting, "topic", topic,
 			"topic_has", value)
 	}
-	described, _ := configs.On(topic, nil) // checkSettings has found the topic
+	described, _ := configs.On(topic, nil) // cannot fail, because checkSettings has already found the topic
 	for _, c := range described.Configs {
 		ms, err := strconv.ParseInt(c.MaybeValue(), 10, 64)
 		if c.Key == "retention.ms" && err == nil && (ms < 0 || ms > w.cfg.IngestionRetention.Milliseconds()) {
@@ -143,9 +144,9 @@ func (w *worker) logIgnored(listed kadm.TopicDetails, configs kadm.ResourceConfi
 	}
 }
 
-// warnOfOldTransactions logs a warning if the brokers lack the transactions of
-// KIP-890: then a record that was under way when its transaction was aborted
-// can join the next transaction of the same producer.
+// warnOfOldTransactions logs a warning if the brokers lack the transactions of KIP-890. On
+// such brokers, a record that was in flight when its transaction was aborted can join the
+// next transaction of the same producer.
 func (w *worker) warnOfOldTransactions(ctx context.Context) {
 	resp, err := kmsg.NewPtrApiVersionsRequest().RequestWith(ctx, w.client)
 	if err != nil {

@@ -43,16 +43,15 @@ func configOf(pairs ...string) map[string]*string {
 	return config
 }
 
-// An existing topic with weaker settings than ours is used, and each difference
-// is logged once, with the command that fixes it. Stronger settings are not
-// reported.
+// A processor uses an existing topic even if its settings are weaker than expected. Each difference is logged once,
+// with the command that fixes it. Stronger settings are not reported.
 func TestWeakerSettingsOfTopics(t *testing.T) {
 	race.SkipSlow(t)
 	for _, tc := range []struct {
 		name   string
 		topic  string
 		config map[string]*string
-		want   []string // one line each
+		want   []string // each text must appear in exactly one log line
 	}{
 		{"weaker settings", likes.DefaultTopics().Ingestion, configOf("retention.ms", "900000"), []string{
 			`setting=retention.ms value=900000 expected=86400000 mend="kafka-configs.sh --bootstrap-server localhost:9092 --alter --entity-type topics --entity-name video_clicks_ingestion --add-config retention.ms=86400000" ignored=COUNTER_INGESTION_RETENTION`,
@@ -107,8 +106,8 @@ func TestLikesInASingleCopy(t *testing.T) {
 	})
 }
 
-// A processor divides its memory among as many partitions as the setting states. If
-// the topic has more, the processor may take more memory, and the log names the remedy.
+// A processor divides its memory among as many partitions as its settings state. If the ingestion topic has more
+// partitions, the processor may exceed its memory budget, and the log names the remedy.
 func TestMorePartitionsThanTheSetting(t *testing.T) {
 	for partitions, want := range map[int32]int{3: 0, 4: 1} {
 		synctest.Test(t, func(t *testing.T) {
@@ -129,9 +128,8 @@ func TestMorePartitionsThanTheSetting(t *testing.T) {
 	}
 }
 
-// While the counts are being moved to another number of partitions, a processor
-// creates nothing, and its error names the command. A processor that still runs when
-// the move begins ends, too.
+// During a resize, a starting processor creates no topics, and returns an error that names the command "counter
+// resize". A processor that is still running when the resize begins exits with such an error, too.
 func TestNoStartDuringAResize(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cfg, network := broker(t)
@@ -207,10 +205,9 @@ func TestTopicThatIsChangedWhileRunning(t *testing.T) {
 	})
 }
 
-// Partitions that are added to our own topics cannot be removed. So they stay
-// empty, and counting goes on, even after the next start. If the setting is
-// raised to the new number of partitions, the processor refuses to start, and its
-// error names the right number.
+// Partitions that are added to the repartition topic cannot be removed. The processor leaves them empty and continues
+// to count, even after the next start. If Config.LogPartitions is raised to the new number of partitions, the processor
+// refuses to start, and its error names the right number.
 func TestPartitionsThatWereAdded(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -285,7 +282,8 @@ func TestOneErrorNamesAllWrongTopics(t *testing.T) {
 	})
 }
 
-// If an existing topic keeps likes longer, or has more copies, the log names the settings that have no effect.
+// If an existing topic keeps likes longer, or has more copies, than the processor's settings ask for, the log names the
+// settings that have no effect.
 func TestIgnoredSettingsAreNamed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, cfg, network := clusterWith(t, nil, 9092, 9093)

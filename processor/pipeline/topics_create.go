@@ -14,26 +14,27 @@ import (
 	"distributed-counter/processor/schema"
 )
 
-// optionalSettings make topics cheaper, refuse input that producers should not send,
-// or let dead letters be larger. Some managed clusters do not allow these settings.
+// optionalSettings are the topic settings that a processor can do without. They make topics cheaper, make brokers
+// refuse input that producers should not send, or allow larger dead letters. Some managed clusters do not allow these
+// settings.
 var optionalSettings = []string{
 	"segment.bytes", "segment.ms", "min.cleanable.dirty.ratio", "delete.retention.ms",
 	"message.timestamp.after.max.ms", "message.timestamp.before.max.ms", "max.message.bytes",
 }
 
-// brokersWithin is how long a processor waits until there are as many brokers as a
-// topic needs for its copies. After that, the processor assumes that COUNTER_REPLICATION is too high.
+// brokersWithin is how long a processor waits for enough brokers to hold all copies of a topic. After that, the
+// processor assumes that COUNTER_REPLICATION is too high.
 const brokersWithin = time.Minute
 
-// createTopic creates a topic that is missing. If the brokers refuse its
-// settings, it is created without the optional ones.
+// createTopic creates a topic that is missing. If the brokers refuse the topic's settings, createTopic tries again
+// without the optional settings.
 func (w *worker) createTopic(ctx context.Context, s schema.Topic) error {
 	err := w.requestTopic(ctx, s)
 	if !errors.Is(err, kerr.InvalidReplicationFactor) {
 		w.fewSince = time.Time{}
 	}
 	switch {
-	case errors.Is(err, kerr.TopicAlreadyExists): // another processor was first
+	case errors.Is(err, kerr.TopicAlreadyExists): // another processor has just created the topic
 		return nil
 	case errors.Is(err, kerr.InvalidReplicationFactor):
 		return w.fewBrokers(err)
@@ -68,8 +69,8 @@ func (w *worker) requestTopic(ctx context.Context, s schema.Topic) error {
 	return nil
 }
 
-// fewBrokers returns the error for a cluster with fewer brokers than a topic has
-// copies. Once brokers have been missing for the duration brokersWithin, the error ends the process.
+// fewBrokers returns the error to report when the cluster has too few brokers to hold all copies of a topic. Once
+// brokers have been missing for the duration brokersWithin, the error ends the process.
 func (w *worker) fewBrokers(err error) error {
 	if w.fewSince.IsZero() {
 		w.fewSince = time.Now()

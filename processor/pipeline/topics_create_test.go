@@ -16,7 +16,7 @@ import (
 	"distributed-counter/processor/pipeline"
 )
 
-// controlled does the same as the function broker, and also returns the cluster.
+// controlled is like the function broker, but also returns the cluster.
 func controlled(t *testing.T) (pipeline.Config, *kfake.VirtualNetwork, *kfake.Cluster) {
 	t.Helper()
 	cfg, _ := brokers(t, 9192)
@@ -31,8 +31,8 @@ func controlled(t *testing.T) (pipeline.Config, *kfake.VirtualNetwork, *kfake.Cl
 	return cfg, network, cluster
 }
 
-// refuse gives a cluster a policy: it refuses to create topics for which the function bad returns
-// true, and gives the text as the reason.
+// refuse makes a cluster reject the creation of each topic for which the given function returns true. The cluster
+// reports a policy violation, with the given text as the reason.
 func refuse(cluster *kfake.Cluster, text string, bad func(kmsg.CreateTopicsRequestTopic) bool) {
 	cluster.ControlKey(int16(kmsg.CreateTopics), func(r kmsg.Request) (kmsg.Response, error, bool) {
 		cluster.KeepControl()
@@ -80,8 +80,8 @@ func TestTopicsWithoutWhatAPolicyRefuses(t *testing.T) {
 	})
 }
 
-// If a policy refuses a topic for good, the error has the broker's message, and
-// no like is accepted meanwhile.
+// If a policy permanently refuses a topic, the error contains the broker's message. The ingestion topic is not created,
+// so no like is accepted.
 func TestTopicThatAPolicyRefuses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cfg, network, cluster := controlled(t)
@@ -147,8 +147,8 @@ func TestBrokersThatComeLate(t *testing.T) {
 	}
 }
 
-// Brokers bound the timeouts of groups and transactions. If the operator has set a
-// value out of bounds, the error names the setting to change.
+// Brokers limit the timeouts of groups and transactions. If the operator has set a
+// value outside these limits, the error names the setting to change.
 func TestTimeoutsThatBrokersRefuse(t *testing.T) {
 	for _, mended := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {

@@ -15,25 +15,24 @@ import (
 const (
 	// identityInterval is the time between two checks for topics that were deleted or replaced.
 	identityInterval = 5 * time.Second
-	// missingFor is how long a topic has to be missing before processors create
-	// it. So an administrator has time to create it first.
+	// missingFor is how long a topic has to be missing before processors create it. The delay gives an administrator
+	// time to create the topic first.
 	missingFor = 10 * time.Second
 )
 
-// topicsReplaced is the error that ends all work if topics were deleted: clients
-// never go on with a topic that was created again. [Run] then starts over with new clients.
+// topicsReplaced is the error that ends all work if topics were deleted. The work has to end because existing Kafka
+// clients cannot continue with a topic that was created again. [Run] then starts over with new clients.
 type topicsReplaced struct{ topics []string }
 
 func (e *topicsReplaced) Error() string {
 	return "deleted while in use: " + strings.Join(e.topics, ", ")
 }
 
-// watchIdentity looks for topics that were deleted, and for a "counter resize",
-// until ctx is done. If it finds either, it sends an error on the channel fatal and
-// returns.
+// watchIdentity runs until ctx is done, and checks whether topics were deleted or "counter resize" has begun. In either
+// case, it sends an error on the channel fatal and returns.
 func (w *worker) watchIdentity(ctx context.Context, fatal chan<- error) {
 	specs := w.cfg.schema().All()
-	missing := make(map[string]time.Time) // since when
+	missing := make(map[string]time.Time) // for each missing topic, when its absence was first noticed
 	for sleep(ctx, identityInterval) {
 		asked, cancel := context.WithTimeout(ctx, requestTimeout)
 		listed, err := w.listTopics(asked, specs)
@@ -73,9 +72,9 @@ func (w *worker) watchIdentity(ctx context.Context, fatal chan<- error) {
 	}
 }
 
-// checkCopy returns an error that ends the process if a position was not written for
-// the changelog that it is in. Then all topics are copies, for example in a mirrored
-// cluster, and the offsets in positions belong to the original topics.
+// checkCopy checks that a position was written for the changelog in which it was found. If it was not, checkCopy
+// returns an error that ends the process, because all topics are then copies, for example in a mirrored cluster, and
+// the offsets in positions belong to the original topics.
 func (w *worker) checkCopy(ctx context.Context, pos *window.Position) error {
 	topic := w.cfg.Topics.Changelog
 	if pos.To == w.ids[topic] {
@@ -87,10 +86,9 @@ func (w *worker) checkCopy(ctx context.Context, pos *window.Position) error {
 	return stopf("%s is a copy of another topic, in which likes had other offsets: stop the copying and all processors, and run counter adopt before you start the processors again", topic)
 }
 
-// checkReplaced returns a topicsReplaced if a topic was deleted and created again since
-// this worker has begun. A starting task calls it before it writes a
-// position. Without this check, the position could have the id of the
-// deleted changelog, and the new changelog would then look like a copy.
+// checkReplaced returns a topicsReplaced error if a topic has been deleted and created again since this worker started.
+// A starting task calls checkReplaced before writing a position. Without this check, the position could have the id of
+// the deleted changelog, and the new changelog would then look like a copy.
 func (w *worker) checkReplaced(ctx context.Context, topic string) error {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()

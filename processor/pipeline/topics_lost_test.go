@@ -14,10 +14,9 @@ import (
 	"distributed-counter/likes"
 )
 
-// Somebody deletes topics while no processor runs, when some likes are final
-// and others were only summed. The next start creates the topics and rebuilds
-// what was in them. Every like is in one final count of each length, and totals
-// go on.
+// Somebody deletes topics while no processor runs. At that time, some likes are in final counts, and others have only
+// been summed. The next start creates the topics and rebuilds what was in them. Afterwards, every like is in exactly
+// one final count of each window length, and totals continue from their previous values.
 func TestTopicsDeletedWhileStopped(t *testing.T) {
 	race.SkipSlow(t)
 	topics := likes.DefaultTopics()
@@ -62,8 +61,8 @@ func TestTopicsDeletedWhileStopped(t *testing.T) {
 // not published again, and no total is lost.
 func TestChangelogTruncated(t *testing.T) {
 	race.SkipSlow(t)
-	// A transaction is two batches: its records, and the mark that ends it. What a
-	// processor writes when it starts can take the offsets of lost records.
+	// A transaction is two batches: its records, and the marker that ends it. The records that a processor writes when
+	// it starts can get the offsets that the lost records had.
 	for name, batches := range map[string]int{
 		"everything is lost": 0, "the end is lost": 8, "a transaction is lost": -2, "two transactions are lost": -4,
 	} {
@@ -94,7 +93,7 @@ func TestChangelogTruncated(t *testing.T) {
 	}
 }
 
-// The changelog loses its end while its processor runs, and gets records again.
+// The changelog loses its newest records while its processor runs, and then gets new records.
 // Even so, a processor that starts without the store restores all totals.
 func TestChangelogTruncatedWhileRunning(t *testing.T) {
 	race.SkipSlow(t)
@@ -116,16 +115,16 @@ func TestChangelogTruncatedWhileRunning(t *testing.T) {
 	})
 }
 
-// The changelog loses its end while a processor is stopped. Before the processor starts
+// The changelog loses its newest records while a processor is stopped. Before that processor starts
 // again, another processor writes more records than were lost. Some of the new records have offsets
-// that the old store has applied already.
+// that the first processor's store has applied already.
 func TestChangelogGrownBeyondItsOldEnd(t *testing.T) {
 	race.SkipSlow(t)
 	for name, twice := range map[string]bool{"after an unclean election": false, "after two": true} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				s := newStorage(t)
-				s.cfg.PartRecords = 1 // more transactions, and so more offsets, than the other processor needs
+				s.cfg.PartRecords = 1 // so that this processor uses more offsets than the second one will
 				s.twice = twice
 				videos := s.videosBeside("cat", 5)
 				s.start()
@@ -154,7 +153,7 @@ func TestChangelogGrownBeyondItsOldEnd(t *testing.T) {
 	}
 }
 
-// The changelog loses its end, and gets other records, while a standby follows it.
+// While a standby follows the changelog, the changelog loses its newest records and then gets new ones.
 // The store of the standby has the lost records, but lacks the new records at the same offsets.
 func TestChangelogTruncatedWhileFollowed(t *testing.T) {
 	race.SkipSlow(t)
@@ -188,10 +187,9 @@ func TestChangelogTruncatedWhileFollowed(t *testing.T) {
 	})
 }
 
-// The repartition topic loses its end, with likes that are not published yet.
-// Or the topic of positions loses its end, and the PARTITION task sends likes
-// that the repartition topic has already. In both cases, COUNT asks the
-// PARTITION task to resume at the right offset.
+// In one case, the repartition topic loses its newest records, which contain unpublished likes. In the other case, the
+// topic of positions loses its newest records, so the PARTITION task sends likes that the repartition topic has
+// already. In both cases, COUNT asks the PARTITION task to resume at the right offset.
 func TestChainBroken(t *testing.T) {
 	race.SkipSlow(t)
 	topics := likes.DefaultTopics()
@@ -228,9 +226,8 @@ func TestChainBroken(t *testing.T) {
 	}
 }
 
-// A task ignores an offset that a processor has committed for its group. It
-// begins at an offset that another program has committed, unless that offset is
-// beyond the partition's end.
+// A task ignores an offset that a processor has committed for the consumer group. If a different program has committed
+// the offset, the task begins there, provided that the offset is not beyond the partition's end.
 func TestFirstOffset(t *testing.T) {
 	for name, tt := range map[string]struct {
 		offset   int64
@@ -326,15 +323,15 @@ func TestIngestionTopicShrinks(t *testing.T) {
 	}
 }
 
-// The topic of running counts is deleted. Once it is there again, it has the
-// total of every video, even of those that get no more likes.
+// The topic of running counts is deleted. After the processor has created it again, the topic contains the total of
+// every video, including the videos that get no more likes.
 func TestRunningCountsDeleted(t *testing.T) {
 	race.SkipSlow(t)
 	for name, running := range map[string]bool{"while the processor runs": true, "while the processor is stopped": false} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				s := newStorage(t)
-				s.cfg.LiveBudget = 10 // so that it takes several transactions
+				s.cfg.LiveBudget = 10 // so that refilling the topic takes several transactions
 				s.start()
 				for i := range 40 {
 					s.like(fmt.Sprintf("quiet-%d", i), 1+i%3)

@@ -8,9 +8,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 )
 
-// checkResize returns an error that ends the process while "counter resize" moves
-// the counts to another number of partitions, or if such a move was interrupted. Without
-// this check, a processor would create the topics that are missing, and begin at zero.
+// checkResize checks whether "counter resize" is changing the number of partitions, or was interrupted while it did so.
+// In either case, checkResize returns an error that ends the process. Without this check, a processor would create the
+// topics that are missing, and begin all counts at zero.
 func (w *worker) checkResize(ctx context.Context) error {
 	topic := w.cfg.Topics.Resize
 	listed, err := w.admin.ListTopics(ctx, topic)

@@ -19,8 +19,8 @@ import (
 	"distributed-counter/processor/pipeline"
 )
 
-// An existing topic that does not fit stops the start, with an error that
-// states what to do.
+// If an existing topic has unsuitable partitions or settings, the processor refuses to start, with an error that states
+// what to do.
 func TestTopicsThatDoNotFit(t *testing.T) {
 	topics := likes.DefaultTopics()
 	for _, tc := range []struct {
@@ -64,7 +64,7 @@ func TestTopicsThatDoNotFit(t *testing.T) {
 	}
 }
 
-// A topic with fewer copies than the setting requires is used, with a warning.
+// A topic with fewer copies than COUNTER_REPLICATION requires is used, with a warning.
 func TestTopicsWithFewCopies(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cfg, net := brokers(t, 9092, 9093, 9094)
@@ -98,8 +98,8 @@ func TestTopicsWithFewCopies(t *testing.T) {
 	})
 }
 
-// A processor that waits for Kafka logs that once, and logs once more if it
-// then waits for another reason.
+// A processor that waits for Kafka logs one line about the wait. It logs another line if the reason for the wait
+// changes.
 func TestWaitingIsLoggedOncePerReason(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cfg, network := brokersWith(t, []kfake.Opt{kfake.EnableSASL(), kfake.EnableACLs(), kfake.User("PLAIN", "stranger", "stranger")}, 9092)

@@ -18,12 +18,12 @@ import (
 // context, and then its video. The video is needed because the batch has sums of many videos.
 // A record with running counts is about one video, so it needs only the trace context.
 type tracedLikes struct {
-	tracer  *trace.Tracer // nil: no traces are recorded
-	waiting []tracedLike  // read, and in no transaction yet
-	writing []tracedLike  // in the transaction under way
+	tracer  *trace.Tracer // nil if no traces are recorded
+	waiting []tracedLike  // the likes that have been read, but are not in a transaction yet
+	writing []tracedLike  // the likes in the current transaction
 }
 
-// tracedLike is a like with the span of this task.
+// tracedLike is a like together with the span that this task adds to its trace.
 type tracedLike struct {
 	video string
 	span  *trace.Span
@@ -40,13 +40,14 @@ const (
 	videoHeader = "video"
 )
 
-// read adds a like that was read from a topic, with its trace context, if its trace is recorded.
+// read starts a span for a like that was read from a topic, and adds the like to the waiting likes. It does nothing if
+// the given trace context shows that the trace is not recorded.
 func (t *tracedLikes) read(topic string, context, video []byte) {
 	parent, recorded := t.tracer.Continue(context)
 	if !recorded {
 		return
 	}
-	if len(t.waiting) == maxTraced { // the oldest may wait for running counts that never come
+	if len(t.waiting) == maxTraced { // drop the oldest like, because its running counts may never be sent
 		t.waiting = slices.Delete(t.waiting, 0, 1)
 	}
 	span := t.tracer.Start(parent, trace.Consumer, "process "+topic, slog.String("messaging.system", "kafka"),
@@ -54,8 +55,8 @@ func (t *tracedLikes) read(topic string, context, video []byte) {
 	t.waiting = append(t.waiting, tracedLike{string(video), span})
 }
 
-// readLike adds a record of the ingestion topic that was counted. After the first maxTraced likes of
-// a transaction it does nothing, so that it stays cheap even if all likes are traced.
+// readLike passes a counted record of the ingestion topic to the method read, if the record has a trace header. Once
+// maxTraced likes are waiting, readLike does nothing, so that it stays cheap even if all likes are traced.
 func (t *tracedLikes) readLike(r *kgo.Record) {
 	if t.tracer == nil || len(t.waiting) == maxTraced {
 		return
@@ -67,7 +68,7 @@ func (t *tracedLikes) readLike(r *kgo.Record) {
 	}
 }
 
-// readBatch adds the traced likes of a record of the repartition topic.
+// readBatch passes each traced like in a record of the repartition topic to the method read.
 func (t *tracedLikes) readBatch(r *kgo.Record) {
 	if t.tracer == nil {
 		return
@@ -81,7 +82,7 @@ func (t *tracedLikes) readBatch(r *kgo.Record) {
 
 // writeBatches adds the headers of each traced like to a batch of the transaction. Of the batches
 // for the repartition partition that owns the video, it takes the last one that has room. If none
-// of them has room, the trace ends here. largest is the size of the largest batch that the topic
+// of them has room, the trace ends here. The last argument is the size of the largest batch that the topic
 // accepts, in bytes.
 func (t *tracedLikes) writeBatches(batches []*kgo.Record, partitions, largest int) {
 	t.write(func(l *tracedLike) bool {
@@ -117,7 +118,7 @@ func traceHeader(l *tracedLike) kgo.RecordHeader {
 	return kgo.RecordHeader{Key: trace.Header, Value: []byte(l.span.Context().String())}
 }
 
-// write calls the function add for each waiting like. If add returns true, the
+// write calls the given function for each waiting like. If the function returns true, the
 // like stops waiting, and belongs to the transaction that is about to begin.
 func (t *tracedLikes) write(add func(*tracedLike) bool) {
 	t.waiting = slices.DeleteFunc(t.waiting, func(l tracedLike) bool {

@@ -12,8 +12,8 @@ import (
 // transaction that takes too long fails, and would fail forever if it were tried
 // again unchanged.
 type transactionSize struct {
-	most   int // upper bound of the field bytes; 0 means mostTransaction
-	bytes  int // the limit; 0 at first
+	most   int // upper bound of the limit; 0 means mostTransaction
+	bytes  int // the limit, in bytes; 0 until the first use
 	record int // average size of a record, in bytes
 }
 
@@ -30,7 +30,7 @@ const (
 	slowTransaction  = 2 * time.Second
 )
 
-// typicalRecord is about the size of a record of a publication, in bytes.
+// typicalRecord is the approximate size of one record in a publication, in bytes.
 const typicalRecord = 200
 
 // records returns how many records the next transaction may have, assuming
@@ -42,9 +42,8 @@ func (s *transactionSize) records() int {
 	return max(s.bytes/s.record, 1)
 }
 
-// done notes how long a transaction took, or that it failed. After a failure
-// for any reason, the next transaction is smaller, unless the failed
-// transaction was no larger than leastTransaction.
+// done notes how long a transaction took, or that it failed. If a transaction that is larger than leastTransaction
+// fails for any reason, the limit for the next transaction is lowered.
 func (s *transactionSize) done(records, bytes int, took time.Duration, failed bool) {
 	if records >= min(100, s.records()) { // average over at least 100 records, or over a full transaction
 		s.record = max(bytes/records, 1)

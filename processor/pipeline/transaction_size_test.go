@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// Transactions over links of any speed reach a size that commits in good time,
-// and fail at most a few times on the way, never twice at one size.
+// On a link of any speed, transactions reach a size at which they commit in good time. Until then, a few of them may
+// fail, but each failed transaction is smaller than the previous one that failed.
 func TestTransactionSizeFitsTheLink(t *testing.T) {
 	for _, rate := range []int{20 << 10, 100 << 10, 1 << 20, 10 << 20, 1 << 30} { // bytes a second
 		var s transactionSize
@@ -64,7 +64,7 @@ func TestTransactionSizeGrowsBackWithNeed(t *testing.T) {
 // Even if the limit allows only a few records, a full transaction updates the average size of a record.
 func TestTransactionSizeLearnsFromFewRecords(t *testing.T) {
 	var s transactionSize
-	s.done(10, 10*typicalRecord, commitTimeout, false) // a leader was elected meanwhile
+	s.done(10, 10*typicalRecord, commitTimeout, false) // slow, as during the election of a partition's leader
 	if n := s.records(); n >= 100 {
 		t.Fatalf("%d records are allowed, want fewer than 100 for this test", n)
 	}

@@ -10,14 +10,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 )
 
-// look holds the brokers' answers about the topics that tasks read, as of an
-// instant. If a broker or a partition does not answer, only its offsets are missing.
+// look is a snapshot of the offsets that the brokers report for some topics. If a broker or a partition does not
+// answer, only its offsets are missing.
 type look struct {
 	// clock is the time just before the brokers were asked. So all records that
 	// a partition held at that instant are before the partition's end offset.
 	clock time.Time
-	// ends has the end offset of each partition. The field stable has each partition's
-	// last stable offset, which an open transaction of any program can hold back.
+	// These two fields hold each partition's end offset and its last stable offset. An open transaction of any program
+	// can keep the last stable offset from advancing.
 	ends, stable kadm.ListedOffsets
 }
 
@@ -28,14 +28,14 @@ func offsetOf(l kadm.ListedOffsets, topic string, partition int32) (int64, bool)
 	return o.Offset, ok && o.Err == nil
 }
 
-// lookTimeout bounds a call of [worker.look] if the brokers are near. It is short, since the
-// watermarks of partitions without traffic advance only after each call. With
-// a long timeout, one unreachable broker would delay all these watermarks.
+// lookTimeout is the base timeout of [worker.look], which extends it for slow brokers. It is
+// short, since the watermarks of partitions without traffic advance only after each call.
+// With a long timeout, one unreachable broker would delay all these watermarks.
 const lookTimeout = 3 * time.Second
 
-// look requests the offsets from the brokers. It returns an error if no broker answers.
-// The argument usual holds the average duration of successful calls, and this method updates it. A high average
-// extends the timeout, so that a broker that is far away does not seem absent.
+// look requests the offsets from the brokers. It returns an error if no broker answers. The
+// last argument points to the average duration of successful calls, which this method updates.
+// A high average extends the timeout, so that a broker that is far away does not seem absent.
 func (w *worker) look(ctx context.Context, usual *time.Duration) (look, error) {
 	ctx, cancel := context.WithTimeout(ctx, min(lookTimeout+*usual*2, requestTimeout))
 	defer cancel()
@@ -65,7 +65,7 @@ func (w *worker) lookAt(ctx context.Context, topics ...string) (look, error) {
 // reported as not ready.
 const awayAfter = 10 * time.Second
 
-// watch looks at Kafka once a second, and judges the tasks by what it sees.
+// watch requests the offsets from Kafka once a second, and uses them to check whether the tasks make progress.
 func (w *worker) watch(ctx context.Context, members []*member, fatal chan<- error) {
 	var outage, growth reminder
 	var usual time.Duration
@@ -106,9 +106,9 @@ func (w *worker) watch(ctx context.Context, members []*member, fatal chan<- erro
 	}
 }
 
-// servePartitions follows the growth of the ingestion topic. Its new partitions are
-// summed once the topic of positions has as many partitions. Until then, they do not
-// delay the other partitions.
+// servePartitions handles partitions that were added to the ingestion topic. They are summed once the topic of
+// positions has as many partitions as the ingestion topic. While the new partitions wait, they do not delay the old
+// ones.
 func (w *worker) servePartitions(ctx context.Context, l *look, growth *reminder) {
 	want := partitions(l.ends, w.cfg.Topics.Ingestion)
 	if want <= int(w.ingestionPartitions.Load()) {
@@ -134,8 +134,7 @@ func partitions(l kadm.ListedOffsets, topic string) int {
 	return n
 }
 
-// reminder decides when to log a lasting problem: at once, and again once a
-// minute.
+// reminder decides when to log a lasting problem: immediately, and then once a minute.
 type reminder struct{ logged time.Time }
 
 func (r *reminder) due() bool {

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// outputsInterval is the time between two looks at the topics of final and running counts.
+// outputsInterval is the time between two checks of the topics of final and running counts.
 const outputsInterval = 3 * time.Second
 
 // watchOutputs looks for a transaction that another program has left open in a topic of

@@ -8,13 +8,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 )
 
-// Difference is a setting of an existing topic that is weaker than ours.
+// Difference is a setting of an existing topic whose value is weaker than the value with which a processor would create
+// the topic.
 type Difference struct {
 	Topic     *Topic
 	Key       string
 	Have      string
 	Want      string
-	Dangerous bool // counts, or likes that are not counted yet, could be lost
+	Dangerous bool // whether the difference could cause the loss of counts, or of likes that are not counted yet
 }
 
 // Differences compares an existing topic with the one that a processor would
@@ -39,7 +40,7 @@ func (t *Topic) Differences(configs kadm.ResourceConfigs) ([]Difference, error) 
 	return found, nil
 }
 
-// weaker reports whether a value of a topic's setting promises less than ours.
+// weaker reports whether the actual value of a topic's setting guarantees less than the wanted value.
 func weaker(key, have, want string) bool {
 	switch key {
 	case "cleanup.policy", "message.timestamp.type":
@@ -56,10 +57,10 @@ func weaker(key, have, want string) bool {
 	return false
 }
 
-// infinite is Kafka's value for no bound.
+// infinite is the value that means "no limit" in Kafka's settings.
 const infinite = -1
 
-// Mend returns the command that gives the topic our setting.
+// Mend returns the command that changes the topic's setting to the wanted value.
 func (d *Difference) Mend(brokers []string) string {
 	return fmt.Sprintf("kafka-configs.sh --bootstrap-server %s --alter --entity-type topics --entity-name %s --add-config %s=%s", brokers[0], d.Topic.Name, d.Key, d.Want)
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 )
 
-// If the brokers do not describe a topic, its settings are unknown. That is an
-// error, not a topic without differences.
+// If the brokers do not describe a topic, its settings are unknown. Differences must then return an error, instead of
+// reporting that there are no differences.
 func TestDifferencesOfATopicThatWasNotDescribed(t *testing.T) {
 	topic := config().All()[0]
 	found, err := topic.Differences(kadm.ResourceConfigs{{Name: topic.Name, Err: kerr.RequestTimedOut}})

@@ -1,7 +1,6 @@
-// Package schema describes the topics of a counter: their partitions, and the
+// Package schema describes the Kafka topics of the system: their partitions, and the
 // settings that a processor creates them with.
 //
-// The package also decides which differences between an existing topic and this
-// description matter. Processors check their topics with this package, and so does
-// the command for operators, which is linked without RocksDB.
+// The package also decides whether an existing topic differs from this description in a way that matters. Processors
+// check their topics with this package, and so does the command for operators, which is linked without RocksDB.
 package schema

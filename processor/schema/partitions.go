@@ -3,7 +3,7 @@ package schema
 import "fmt"
 
 // CheckPartitions returns an error with a remedy if an existing topic has the wrong
-// number of partitions. The function count returns the number of a topic's
+// number of partitions. The first argument is a function that returns the number of a topic's
 // partitions, or 0 if the topic does not exist yet. A missing topic causes no error.
 func (c *Config) CheckPartitions(count func(topic string) int, brokers []string) error {
 	t, n := c.Topics, c.RepartitionPartitions
@@ -18,7 +18,8 @@ func (c *Config) CheckPartitions(count func(topic string) int, brokers []string)
 		if log == 0 {
 			there = t.Changelog
 		}
-		// Another name for the topic is no remedy: stores may hold counts of the old partitions.
+		// The error does not suggest another name for the topic, because stores may still hold counts that were divided
+		// among the old number of partitions.
 		return fmt.Errorf("topic %s has %d partitions, expected %d: set %s_PARTITIONS=%[2]d", there, max(log, changelog), n, RepartitionSetting)
 	}
 	for _, s := range c.All() {

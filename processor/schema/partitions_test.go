@@ -15,8 +15,8 @@ func config() *Config {
 	}
 }
 
-// The ingestion topic has grown while no processor ran. The topic of positions
-// has not, but the processor adds partitions to it.
+// The ingestion topic has grown while no processor ran. The topic of positions now has too few partitions. That is not
+// an error, because the processor adds the missing ones.
 func TestPositionsMayHaveFewerPartitions(t *testing.T) {
 	c := config()
 	for _, tt := range []struct {

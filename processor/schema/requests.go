@@ -10,20 +10,20 @@ import (
 )
 
 // These are the keys of the requests that operators write into a partition of the changelog.
-// A request is written with the transactional id of the task that owns the partition. This
-// fences the task, which begins again and finds the requests. The keys begin with a byte
-// that no video id has, and compaction keeps the newest record of each key.
+// A request is written with the transactional id of the task that owns the partition. Using
+// that id fences the task, so the task begins again and finds the request. The keys begin
+// with a byte that no video id has, and compaction keeps the newest record of each key.
 var (
 	// ErasedKey is the key of a record that follows the tombstones of videos. A
 	// store that was filled earlier may still have these videos, and must be
 	// emptied and restored.
 	ErasedKey = []byte{0, 'e'}
-	// AnnounceKey is the key of a request for running counts of all videos.
+	// AnnounceKey is the key of a request to publish the running counts of all videos.
 	AnnounceKey = []byte{0, 'a'}
 )
 
-// Tombstone returns the record that erases a video from a topic, up to an
-// instant. The caller sets the topic and the partition.
+// Tombstone returns the record that erases a video's likes up to the given instant. The caller sets the record's topic
+// and partition.
 func Tombstone(video string, until time.Time) *kgo.Record {
 	return &kgo.Record{Key: []byte(video), Headers: []kgo.RecordHeader{
 		{Key: likes.ErasedUntil, Value: strconv.AppendInt(nil, until.UnixMilli(), 10)},
@@ -40,8 +40,8 @@ func IsNoCounts(r *kgo.Record) bool {
 	return ok && until.UnixMilli() == 0
 }
 
-// ErasedUntil returns the instant up to which a tombstone erases a video, and
-// false if the record is not a tombstone of ours.
+// ErasedUntil returns the instant up to which a tombstone erases a video. It returns false if the record was not made
+// by [Tombstone].
 func ErasedUntil(r *kgo.Record) (time.Time, bool) {
 	if r.Value != nil {
 		return time.Time{}, false

@@ -19,13 +19,13 @@ type Config struct {
 	CreateTime            bool // the ingestion topic keeps its producers' timestamps
 }
 
-// Topic is a topic as processors need it.
+// Topic describes a topic that processors need.
 type Topic struct {
 	Name       string
 	Setting    string // common prefix of the topic's two environment variables, *_NAME and *_PARTITIONS
 	Partitions int
 	MayGrow    bool // the topic may have more partitions than the field Partitions states
-	State      bool // its records are needed, however old they are
+	State      bool // the topic's records are needed, no matter how old they are
 	Settings   map[string]string
 }
 
@@ -47,15 +47,14 @@ const (
 	delete_ = "delete"
 	compact = "compact"
 
-	// Each transaction ends with a mark in the topic. After compaction has
-	// removed the transaction's last record, the mark stays for another
-	// delete.retention.ms, by default a day. Running counts alone leave ten marks
-	// a second: in a day, 70 MB per partition. No program of ours needs the marks
-	// or the deleted keys.
+	// keepMarks is the delete.retention.ms of the compacted topics. Each transaction ends with a marker in the topic.
+	// After compaction has removed the transaction's last record, the marker stays for delete.retention.ms, by default
+	// a day. Running counts alone leave ten markers a second, which take 70 MB per partition in a day. No program of
+	// ours needs the markers or the deleted keys, so the time can be short.
 	keepMarks = 10 * time.Minute
 )
 
-// All returns the topics that processors create, in the order in which they do so.
+// All returns the topics that processors create, in the order of their creation.
 // Some topics get small segments. Kafka never deletes or compacts the
 // active segment, so large segments would keep old records for too long.
 func (c *Config) All() []Topic {
@@ -69,8 +68,9 @@ func (c *Config) All() []Topic {
 	if c.CreateTime {
 		ingestion["message.timestamp.type"] = "CreateTime"
 		ingestion["message.timestamp.after.max.ms"] = ms(MaxAhead) // the broker refuses likes from the future
-		// Kafka deletes by these timestamps. So the broker refuses likes that are older than half
-		// of the retention. That leaves at least the other half for counting an accepted like.
+		// Kafka's retention uses the producers' timestamps, so an old like could be deleted before it is counted. The
+		// next setting therefore makes the broker refuse likes that are older than half of the retention. That leaves
+		// at least the other half for counting an accepted like.
 		ingestion["message.timestamp.before.max.ms"] = ms(c.IngestionRetention / 2)
 	}
 	specs := []Topic{

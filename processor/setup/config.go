@@ -10,7 +10,7 @@ import (
 )
 
 // Stores returns the configuration of a process's stores: whether they are in
-// RocksDB or in memory, and how much memory those in RocksDB may use.
+// RocksDB or in memory, and how much memory they may use if they are in RocksDB.
 func Stores(s settings.Settings) state.Config {
 	m := divide(s)
 	return state.Config{
@@ -18,9 +18,8 @@ func Stores(s settings.Settings) state.Config {
 	}
 }
 
-// Disk returns a guard of the disk of the data directory, with a health check
-// named "disk". The guard calls the function free to find out how many bytes are left; if
-// free is nil, it asks the system.
+// Disk returns a guard for the disk that holds the data directory, with a health check named "disk". The guard calls
+// the given function to find out how many bytes are free. If that function is nil, the guard asks the operating system.
 func Disk(p *process.Process, free func(dir string) (uint64, error)) (*disk.Guard, error) {
 	return disk.New(disk.Config{
 		Dir: p.Settings.DataDir, Reserve: uint64(p.Settings.DiskReserveMiB) << 20, Free: free,
@@ -28,11 +27,10 @@ func Disk(p *process.Process, free func(dir string) (uint64, error)) (*disk.Guar
 	})
 }
 
-// Config returns the processor's configuration for the settings. dir must outlive the
-// processor; guard must watch the disk of the same directory. If state is kept in memory,
-// guard is not used, since the stores write nothing to the disk. State in
-// memory makes each start slow if there are many videos. So in that case,
-// Config logs a note, and adds a health check with the same note.
+// Config returns the processor's configuration for the settings. The directory dir must stay open while the processor
+// runs, and the guard must watch the disk that holds dir. If state is kept in memory, the guard is not used, since the
+// stores write nothing to the disk. Keeping state in memory makes each start slow if there are many videos. So whenever
+// state is kept in memory, Config logs a note, and adds a health check with the same note.
 func Config(p *process.Process, dir *state.Dir, guard *disk.Guard) pipeline.Config {
 	s, memory := p.Settings, divide(p.Settings)
 	var stores pipeline.Stores = dir

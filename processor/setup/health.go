@@ -6,8 +6,7 @@ import (
 	"distributed-counter/admin"
 )
 
-// health passes the pipeline's reports on to an admin.Health, with a check per
-// part.
+// health passes the pipeline's reports on to an admin.Health, with one check for each part of the pipeline.
 type health struct {
 	process *admin.Health
 
@@ -15,8 +14,8 @@ type health struct {
 	checks map[string]*admin.Check
 }
 
-// newHealth adds the check of Kafka at once: without any check, the process
-// would be ready before the pipeline has reported anything.
+// newHealth returns a health that already has the check "kafka". Without any check, the process would appear ready
+// before the pipeline has reported anything.
 func newHealth(process *admin.Health) *health {
 	h := &health{process: process}
 	h.check("kafka")

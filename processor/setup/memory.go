@@ -15,9 +15,8 @@ const (
 	// COUNTER_MEMORY_MIB nor a container sets a limit.
 	defaultMemory = 512 << 20
 
-	// transactionOverhead is what the records of a transaction take in memory, as
-	// a multiple of the size of their keys and values. sumBytes is what one of
-	// PARTITION's sums takes in memory.
+	// transactionOverhead is the memory that the records of a transaction take, as a multiple of the size of their keys
+	// and values. sumBytes is the memory that one of PARTITION's sums takes.
 	transactionOverhead = 2
 	sumBytes            = 160
 
@@ -30,20 +29,21 @@ const (
 )
 
 // memory is how a processor divides its memory, in bytes. One process may own all
-// partitions, since the other processes may be gone. So each partition gets only its share. The
-// lists below show the parts, as fractions of all memory. These parts are outside of Go's memory:
+// partitions, since the other processes may be gone. So the memory for each partition is
+// calculated as if this process owned all of them. The lists below show the parts, as
+// fractions of all memory. The first three parts are outside of Go's memory:
 //
 //	1/8   RocksDB's cache
 //	1/8   RocksDB's write buffers, two for each repartition partition
 //	1/16  what C's allocator and the kernel need in addition
 //
-// Everything else is Go's (GOMEMLIMIT), and contains:
+// The rest is the memory of Go's runtime (GOMEMLIMIT), which contains:
 //
 //	1/8   idempotency keys, divided among the ingestion partitions
 //	1/8   records that were read, and wait for their tasks
 //	1/16  sums between two transactions, divided among the ingestion partitions
 //	1/16  transactions that are being written, divided among the repartition partitions
-//	1/16  recent publications that RocksDB does not have yet, divided likewise
+//	1/16  recent publications that RocksDB does not have yet, divided among the repartition partitions
 //	1/6   videos with unpublished likes
 //
 // What remains is for the program itself, and for Go's garbage collector. The
@@ -56,10 +56,9 @@ type memory struct {
 	pipeline           pipeline.Memory
 }
 
-// divide divides the processor's memory into its parts. The total is
-// COUNTER_MEMORY_MIB if that is set, otherwise the memory limit of the
-// container, otherwise defaultMemory. A part that has a setting of its own
-// gets what that setting allows.
+// divide divides the processor's memory into its parts. The total is COUNTER_MEMORY_MIB if
+// that is set, otherwise the memory limit of the container, otherwise defaultMemory. If the
+// operator has set the size of a part, that size replaces the calculated one.
 func divide(s settings.Settings) memory {
 	total := s.MemoryMiB << 20
 	if total == 0 {
@@ -98,9 +97,8 @@ func divide(s settings.Settings) memory {
 
 func between(least, n, most int) int { return min(max(least, n), most) }
 
-// LimitMemory sets the memory limit of Go's runtime, unless GOMEMLIMIT has set one. It
-// is for a process that is a processor and nothing else. If state is kept in
-// memory, LimitMemory sets no limit, since state grows with the number of
+// LimitMemory sets the memory limit of Go's runtime, unless GOMEMLIMIT has set one. Call it only in a process that runs
+// nothing but a processor. If state is kept in memory, LimitMemory sets no limit, since state grows with the number of
 // videos.
 func LimitMemory(s settings.Settings, dir *state.Dir) {
 	if dir.Kind() != state.InMemory && debug.SetMemoryLimit(-1) == math.MaxInt64 {

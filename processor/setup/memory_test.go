@@ -8,8 +8,8 @@ import (
 	"distributed-counter/settings"
 )
 
-// All that a processor can hold at the same time fits into its memory, whatever
-// the number of partitions.
+// Even if all buffers and caches of a processor are full at the same time, they fit
+// into its memory. This holds for any number of partitions.
 func TestPartsFitIntoTheMemory(t *testing.T) {
 	for _, mib := range []int{512, 2048, 16384} {
 		for _, partitions := range []int{1, 3, 12, 100} {

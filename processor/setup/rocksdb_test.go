@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// If the state is in RocksDB, neither the log nor a health check mentions it.
+// If the state is in RocksDB, neither the log nor a health check reports that it is kept in memory.
 func TestStateInRocksDBIsNotReported(t *testing.T) {
 	for _, store := range []string{"auto", "rocksdb"} {
 		var log bytes.Buffer

@@ -23,7 +23,7 @@ import (
 )
 
 // config returns the Config of a process with the given environment, and the
-// health that it reports to.
+// admin.Health to which the process reports.
 func config(t *testing.T, environ ...string) (pipeline.Config, *admin.Health) {
 	t.Helper()
 	return loggedConfig(t, io.Discard, environ...)
@@ -69,8 +69,8 @@ func TestConfigLeavesNothingOut(t *testing.T) {
 		if !field.IsExported() {
 			continue
 		}
-		// These are set by the caller, are for tests only, or exist only in a started
-		// process. DataDir was checked above.
+		// The following fields may be zero: they are set by the caller, are for tests only,
+		// or exist only in a started process. DataDir was checked above.
 		others := []string{
 			"Client", "Hold", "PartRecords", "KeepSums", "ClockWrong", "AdminAddr", "PeerNetwork", "Tracer", "DataDir",
 		}

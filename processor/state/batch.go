@@ -11,9 +11,9 @@ import (
 )
 
 // WriteBatch is a set of changes that become visible together. It builds
-// RocksDB's own encoding of a write batch in Go memory and hands it over in one
-// call. In an experiment with a call into C for every key, these calls took half
-// of the time.
+// RocksDB's own encoding of a write batch in Go memory, so that RocksDB receives
+// the whole batch in one call. In an experiment with a call into C for every key,
+// these calls took half of the time. The encoding is:
 //
 //	uint64   sequence number; RocksDB fills it in
 //	uint32   number of records, little endian
@@ -64,8 +64,8 @@ func (b *WriteBatch) Reset() {
 	*b = WriteBatch{rep: b.rep[:0], scratch: b.scratch[:0], block: b.block, single: b.single}
 }
 
-// Videos returns how often Put and Publish were called since the batch was
-// empty.
+// Videos returns the number of calls to Put and Publish since the batch was
+// created or last reset.
 func (b *WriteBatch) Videos() int { return b.videos }
 
 // Size returns the length of the encoded changes, in bytes.
@@ -80,8 +80,8 @@ func (b *WriteBatch) Size() int {
 // Publish stores the published state of a video, and its row in pane p. The video
 // must have likes or unlikes in that pane. Publish is for the active task, which
 // publishes the videos of a pane in ascending order of their ids, each once. So
-// the rows form blocks with disjoint ranges of ids. A reader of the pane depends on that.
-// So no other call may write a row of this pane whose id lies within the range of a block.
+// the rows form blocks with disjoint ranges of ids. Readers of the pane rely on disjoint ranges.
+// Therefore no later call may write a row of this pane whose id lies within the range of a block.
 func (b *WriteBatch) Publish(id string, v *window.Video, p likes.Pane) {
 	b.video(id, v)
 	if len(b.block.key) > 0 && b.block.pane == p && id <= b.block.last {
@@ -95,12 +95,12 @@ func (b *WriteBatch) Publish(id string, v *window.Video, p likes.Pane) {
 	b.has(p)
 }
 
-// Put stores the published state of a video, and its rows from a given pane on,
-// each row as a block of its own. The video must have been published. Put is for a [Follower], whose
-// store may also lack the rows of the video's earlier panes. The given pane must be late enough
-// to leave out the rows that the store already has from Publish. It may also leave out the
-// rows of panes that the store no longer keeps. If the given pane is [likes.Never], Put stores
-// all rows.
+// Put stores the published state of a video, and the video's rows in the given pane and in all later panes.
+// Each row becomes a block of its own. The video must have been published. Put is for a [Follower], whose
+// store may lack not only the video's newest row but also its earlier rows. The given pane must be later
+// than every pane in which Publish has already stored a row of the video. The caller may choose an even
+// later pane, to leave out the panes that the store no longer keeps. If the given pane is [likes.Never],
+// Put stores all rows.
 func (b *WriteBatch) Put(id string, v *window.Video, since likes.Pane) {
 	b.video(id, v)
 	b.follows = true
@@ -123,9 +123,9 @@ func (b *WriteBatch) Put(id string, v *window.Video, since likes.Pane) {
 	}
 }
 
-// Erase deletes a video and the rows that Put has stored of it. The video's newest
+// Erase deletes a video and those of its rows that Put has stored. The video's newest
 // pane must be earlier than the given pane. The store must have no rows from
-// Publish, because these share blocks with rows of other videos.
+// Publish, because Publish packs the rows of several videos into one block.
 func (b *WriteBatch) Erase(id string, before likes.Pane) {
 	b.open()
 	b.endSingles() // the deletions must come after these rows
@@ -156,7 +156,7 @@ func (b *WriteBatch) video(id string, v *window.Video) {
 	b.put(b.scratch[:n], b.scratch[n:])
 }
 
-// has is called for each row that is added, and keeps the oldest pane up to date.
+// has notes that the batch has a row in pane p. It keeps the field oldest up to date.
 func (b *WriteBatch) has(p likes.Pane) {
 	if !b.rows || p < b.oldest {
 		b.rows, b.oldest = true, p
@@ -180,9 +180,9 @@ func (b *WriteBatch) endSingles() {
 }
 
 // SetHead sets the head that the store has once the batch is applied. The batch
-// then also deletes the rows of all panes before the last ten that the head's
-// position shows as published. If SetHead is called several times, the last call
-// counts. It may be called before or after Put and Publish. The head's slices must not
+// then also deletes the rows of all panes that are older than the last ten published
+// panes; see [Head.FirstKept]. If SetHead is called several times, only the last call
+// takes effect. SetHead may be called before or after Put and Publish. The head's slices must not
 // change until the batch is applied.
 func (b *WriteBatch) SetHead(h Head) {
 	if h.Changelog < 0 {
@@ -252,7 +252,7 @@ const noRows likes.Pane = math.MaxInt64
 // oldest pane afterwards.
 //
 // The deletion of old rows begins at that pane. If each batch with a position deleted everything
-// up to some pane, RocksDB would collect ranges that all begin at the same key, and the cost of
+// up to some pane, RocksDB would accumulate deleted ranges that all begin at the same key, and the cost of
 // each read would grow with the square of the number of ranges. So each deletion begins where the
 // previous one ended, and most batches have no deletion.
 func (b *WriteBatch) seal(oldest likes.Pane) ([]byte, likes.Pane) {

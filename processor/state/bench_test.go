@@ -24,8 +24,8 @@ func benchVideos(n int) []string {
 	return ids
 }
 
-// fillPane makes b the write batch that publishes pane p, with likes for all ids. All
-// of them also have likes in the three panes before.
+// fillPane resets b and fills it with a publication of pane p. Each of the given videos
+// has likes in that pane and in the three preceding panes.
 func fillPane(b *state.WriteBatch, ids []string, p likes.Pane) {
 	b.Reset()
 	var v window.Video
@@ -38,7 +38,7 @@ func fillPane(b *state.WriteBatch, ids []string, p likes.Pane) {
 	b.SetHead(historyHead(int(p)))
 }
 
-// stores are the kinds of stores by name.
+// stores maps the name of each kind of store to a function that opens such a store.
 var stores = map[string]func(b *testing.B) state.Store{
 	"memory": func(b *testing.B) state.Store {
 		dir, err := state.OpenDir(b.TempDir(), state.Config{Kind: state.InMemory})
@@ -64,7 +64,7 @@ func each(b *testing.B, f func(b *testing.B, open func(b *testing.B) state.Store
 	}
 }
 
-// applyAll applies a pane of all ids, 100,000 in a batch.
+// applyAll publishes all given videos in pane p, in write batches of 100,000 videos.
 func applyAll(b *testing.B, s state.Store, ids []string, p likes.Pane) {
 	var batch state.WriteBatch
 	for part := range slices.Chunk(ids, 100_000) {
@@ -152,8 +152,8 @@ func BenchmarkPane(b *testing.B) {
 	})
 }
 
-// BenchmarkRestore restores a million videos from nothing, in the order in
-// which they were last liked. Their rows are too old to be kept.
+// BenchmarkRestore restores a million videos into an empty store. As in a changelog, the videos
+// are not sorted by id. Their rows are too old to be kept.
 func BenchmarkRestore(b *testing.B) {
 	const videos = 1_000_000
 	ids := benchVideos(videos)

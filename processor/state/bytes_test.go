@@ -25,8 +25,8 @@ import (
 
 var rewrite = flag.Bool("rewrite", false, "rewrite the files in testdata")
 
-// goldenBatch returns a batch with every kind of key, and every kind of record but a
-// delete.
+// goldenBatch returns a batch with every kind of key, and every kind of record except
+// the deletion of a single key.
 func goldenBatch() *state.WriteBatch {
 	var b state.WriteBatch
 	var v window.Video
@@ -50,7 +50,7 @@ func goldenBatch() *state.WriteBatch {
 	return &b
 }
 
-// The layout is on users' disks: a change of these bytes needs a new version.
+// Users have stores with this layout on their disks. So any change to the encoding needs a new layout version.
 func TestGoldenBatch(t *testing.T) {
 	withoutPosition := new(state.WriteBatch)
 	withoutPosition.SetHead(state.Head{Changelog: 5, Epoch: window.NoEpoch})
@@ -72,8 +72,8 @@ func TestGoldenBatch(t *testing.T) {
 	}
 }
 
-// Invariants: no bytes make the decoder panic, and the changes that it returns are
-// the same after they were encoded and decoded again.
+// Invariants: the decoder does not panic on any input. If the changes that it returns
+// are encoded and then decoded, the result equals the original changes.
 func FuzzBatch(f *testing.F) {
 	f.Add(state.Seal(goldenBatch(), -5))
 	f.Add([]byte{})
@@ -95,7 +95,7 @@ func FuzzBatch(f *testing.F) {
 	})
 }
 
-// Invariants: no content of a store makes a reader panic; rejected content
+// Invariants: the parsers do not panic, whatever a store contains; rejected content
 // is reported as damaged; accepted content is consistent.
 func FuzzContent(f *testing.F) {
 	f.Add([]byte("r12345678cat"), []byte{15, 1, 1, 9})
@@ -128,7 +128,7 @@ func FuzzContent(f *testing.F) {
 	})
 }
 
-// A store of version 1.0.0 has no leader epoch.
+// A store written by release 1.0.0 has no leader epoch in its head. The head can still be read.
 func TestHeadWithoutEpoch(t *testing.T) {
 	h, ok, err := state.ReadHead(func(key []byte) ([]byte, error) {
 		if string(key) == "c" {

@@ -3,17 +3,17 @@ package state
 import "errors"
 
 // Config configures the stores of a process: whether they are in RocksDB or in
-// memory, and how much memory those in RocksDB may use. A zero field means its
-// default.
+// memory, and how much memory the RocksDB stores may use. A field that is zero
+// takes its default value.
 type Config struct {
-	// Kind is where the stores are. The default is [Auto].
+	// Kind selects where the stores are kept. The default is [Auto].
 	Kind Kind
 	// CacheBytes is the size of the cache of blocks, indexes and filters that
 	// all stores share. The default is 64 MiB.
 	CacheBytes int
 	// WriteBufferBytes is how much a store collects in memory before it writes a
-	// file. The store can use twice that amount of memory, or the size of two write batches
-	// if that is more. WriteBufferBytes also bounds what is replayed after a crash.
+	// file. The store can use twice that amount of memory, or twice the size of a write batch
+	// if the batch is larger. WriteBufferBytes also limits how much is read again after a crash.
 	// The default is 8 MiB.
 	//
 	// Each open store has a buffer of its own: RocksDB can share one budget
@@ -26,7 +26,7 @@ type Config struct {
 	WriteBackBytes int
 }
 
-// Kind is where the stores of a process are.
+// Kind specifies where the stores of a process are kept.
 type Kind string
 
 const (
@@ -55,7 +55,7 @@ func (c Config) kind() (Kind, error) {
 	return InRocksDB, nil
 }
 
-// newStores returns the stores of a process. Those in RocksDB are below dir.
+// newStores returns the stores of a process. RocksDB stores are kept in the directory dir.
 func newStores(k Kind, dir string, c Config) stores {
 	if k == InMemory {
 		return &memoryDisks{byPartition: make(map[int]*Disk)}

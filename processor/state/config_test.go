@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// A program without RocksDB refuses COUNTER_STORE=rocksdb. It opens its folder with the
-// settings that the error names, and so does a program with RocksDB.
+// A program without RocksDB refuses COUNTER_STORE=rocksdb. Each remedy that the error names
+// works: setting COUNTER_STORE to memory or auto, or building the program with RocksDB.
 func TestRemediesWithoutRocksDB(t *testing.T) {
 	open := func(kind Kind) error {
 		d, err := OpenDir(t.TempDir(), Config{Kind: kind})

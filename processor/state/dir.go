@@ -15,7 +15,8 @@ import (
 )
 
 // Dir is the data directory of a process. It holds the stores of the process's
-// repartition partitions, locks them against other processes, and has a name.
+// repartition partitions, and locks them against other processes. It also has a
+// name, which identifies the process in the consumer group.
 // [OpenDir] opens it.
 //
 //	lock        locked while the process lives; names that process
@@ -36,8 +37,8 @@ type Dir struct {
 	closed bool
 }
 
-// stores are the stores of a process, by partition. Several goroutines may
-// use them, but only one goroutine at a time may use a given partition.
+// stores is the set of a process's stores, by partition. Several goroutines may
+// use the set, but only one goroutine at a time may use a given partition.
 type stores interface {
 	// Open opens a store, and creates an empty one if there is none.
 	Open(partition int) (Store, error)
@@ -47,7 +48,7 @@ type stores interface {
 	Partitions() ([]int, error)
 
 	interrupt() // makes long calls of Open fail with ErrInterrupted, from now on
-	free()      // frees what the stores share, once all are closed
+	free()      // frees the memory that the stores share; all stores must be closed
 }
 
 // OpenDir locks the directory, and creates it if it is missing. If the path ends
@@ -110,7 +111,7 @@ func (d *Dir) Path() string { return d.path }
 
 // Member returns the name of this directory as a member of the consumer group,
 // in lower-case hexadecimal. The name is chosen at random once, and stays
-// with the directory even if that is mounted on another machine. So the
+// the same even if the directory is mounted on another machine. So the
 // group recognizes a member by its stores, not by its machine.
 func (d *Dir) Member() string { return d.member }
 
@@ -120,7 +121,7 @@ func (d *Dir) Kind() Kind { return d.kind }
 // Open opens the store of a partition, and creates an empty one if there is
 // none. It fails with [ErrInterrupted] if it is called after Close, or if Interrupt stops it.
 func (d *Dir) Open(partition int) (Store, error) {
-	// What the stores share must not be freed meanwhile.
+	// Count the store as open first, so that Close does not free the shared memory during this call.
 	if !d.begin() {
 		return nil, fmt.Errorf("open store %d: %w", partition, ErrInterrupted)
 	}
@@ -132,14 +133,14 @@ func (d *Dir) Open(partition int) (Store, error) {
 	return &dirStore{Store: s, closed: sync.OnceFunc(d.end)}, nil
 }
 
-// Interrupt stops calls of Open that are reading a store in full, because the
-// process is about to end. This does not damage the store: the next process
-// reads it again.
+// Interrupt stops calls of Open that are reading a store in full. Call it when the
+// process is about to end. The interruption does not damage the store: the next
+// process reads the store again.
 func (d *Dir) Interrupt() { d.interrupt() }
 
 // Close frees what the stores shared, and unlocks the directory. If a store is
-// still open or being opened, it frees nothing and returns an error, because that
-// store still uses the shared memory; the end of the process frees it.
+// still open or being opened, Close frees nothing and returns an error, because that
+// store still uses the shared memory. The memory is then freed when the process ends.
 func (d *Dir) Close() error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -154,7 +155,7 @@ func (d *Dir) Close() error {
 	return nil
 }
 
-// begin counts a store that is about to be opened. It reports false if the
+// begin adds one to the number of open stores, before a store is opened. It returns false if the
 // directory is closed.
 func (d *Dir) begin() bool {
 	d.mu.Lock()
@@ -165,7 +166,7 @@ func (d *Dir) begin() bool {
 	return !d.closed
 }
 
-// end counts a store that was closed, or could not be opened.
+// end subtracts one from the number of open stores, after a store was closed or failed to open.
 func (d *Dir) end() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -183,8 +184,8 @@ func (s *dirStore) Close() error {
 	return s.Store.Close()
 }
 
-// memberName returns the name in a file, or writes a new one if the file is
-// missing or was cut off by a crash.
+// memberName returns the name that a file contains. If the file is missing or
+// was cut off by a crash, memberName chooses a new name and writes it to the file.
 func memberName(path string) (string, error) {
 	var random [4]byte
 	text, err := os.ReadFile(path)

@@ -23,8 +23,8 @@ func (s *slowStores) Open(int) (Store, error) {
 
 func (s *slowStores) free() { s.freed = true }
 
-// A process that ends while it opens a store does not free what that store uses:
-// RocksDB would crash.
+// If a process ends while it is opening a store, it must not free the memory that the store uses.
+// Otherwise RocksDB would crash.
 func TestDirCloseWhileOpening(t *testing.T) {
 	d, err := OpenDir(t.TempDir(), Config{Kind: InMemory})
 	if err != nil {

@@ -41,7 +41,7 @@ func TestDirKeepsStores(t *testing.T) {
 	}
 }
 
-// Only one process can use a directory. Others get an error that names that process. A
+// Only one process can use a directory. Any other process gets an error that names the lock's holder. A
 // lock belongs to an open file, not to a process, so this test needs no second process.
 func TestDirIsLocked(t *testing.T) {
 	path := t.TempDir()
@@ -82,7 +82,7 @@ func TestDirOfASharedParent(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	// Another error is not taken for a folder in use.
+	// If a folder fails to open for a reason other than its lock, OpenDir does not treat it as in use.
 	blocked := filepath.Join(t.TempDir(), "file")
 	if err := os.WriteFile(blocked, nil, 0o644); err != nil {
 		t.Fatal(err)
@@ -93,7 +93,7 @@ func TestDirOfASharedParent(t *testing.T) {
 }
 
 // In containers, most programs are process 1. So if the lock is held in another
-// container or on another machine, the error names its host, too.
+// container or on another machine, the error names the holder's host as well as its process id.
 func TestLockNamesItsHolder(t *testing.T) {
 	path := t.TempDir()
 	defer openDir(t, path).Close()
@@ -165,7 +165,7 @@ func TestDirUnusable(t *testing.T) {
 }
 
 // A directory keeps its member name. If a crash has truncated the file with the
-// name, the directory gets a new one.
+// name, the directory gets a new name.
 func TestDirMember(t *testing.T) {
 	path := t.TempDir()
 	member := func() string {

@@ -2,7 +2,7 @@
 // the repartition topic: on disk in RocksDB, or in memory. [OpenDir] opens the
 // stores of a process; a [Disk] is a memory store that outlives a simulated
 // process and fails on demand. All stores take the same write batches, and one
-// test suite (package statetest) holds them to the same behavior.
+// test suite (package statetest) checks that they all behave alike.
 //
 // Callers need not care how RocksDB is tuned, what its errors mean, which
 // memory belongs to C, or how keys and values are laid out (see below). No
@@ -10,31 +10,28 @@
 //
 // # What survives
 //
-// Kafka is the write-ahead log, so RocksDB keeps none of its own. A write batch
-// becomes visible at once, either all of it or nothing. After a crash, the store is as
-// it was after one of its batches, though perhaps not the last one. Its [Head] records
-// which batch that is. The changes since then are read from the changelog again.
-// Their size is at most about twice [Config.WriteBufferBytes] plus four times
-// [Config.WriteBackBytes], because anything beyond that is already on disk.
-// [Store.Close] writes everything, so a clean restart
-// reads nothing again.
+// Kafka is the write-ahead log, so RocksDB keeps none of its own. A write batch becomes visible at
+// once, either all of it or nothing. After a crash, the store is as it was after one of its batches,
+// though perhaps not the last one. The store's [Head] identifies that batch. All later changes are
+// read from the changelog again. Their size is at most about twice [Config.WriteBufferBytes] plus
+// four times [Config.WriteBackBytes], because a store holds no more unwritten changes than that.
+// [Store.Close] writes everything, so a clean restart reads nothing again.
 //
-// A store is a copy. If it is damaged, or was written by another version of
-// this program, it is reported as [ErrDamaged]; the caller destroys it and
+// A store is only a copy of the changelog. If a store is damaged, or has a layout
+// that this program cannot read, it is reported as [ErrDamaged]; the caller destroys it and
 // restores it from the changelog.
 //
-// Some corruption makes RocksDB abort the process instead of returning an
-// error. Before each opening, the files are searched for the known kinds of
-// such corruption (rocksdb_tables.go). To catch the other kinds, a store that was not
-// closed cleanly is read in full at the next start; an open marker (rocksdb_marker.go)
-// shows whether it was. If the process ends during this check three times in a row,
-// the store is treated as damaged. So after a process is killed, its
-// stores are read once, but need no restore.
+// Some corruption makes RocksDB abort the process instead of returning an error. Before each
+// opening, the files are searched for the known kinds of such corruption
+// (rocksdb_tables.go). To catch the other kinds, a store that was not closed cleanly is read
+// in full at the next start; an open marker (rocksdb_marker.go) shows how the store was
+// left. If the process ends during this check three times in a row, the store is treated as
+// damaged. So after a process is killed, its stores are read once, but need no restore.
 //
 // # Layout
 //
-// There is one column family, because without RocksDB's own log only a batch
-// within one column family is atomic. Keys begin with a tag:
+// There is only one column family. Without RocksDB's own log, a batch that
+// spanned several column families would not be atomic. Keys begin with a tag:
 //
 //	'c'                  → byte version, 4; uvarint next changelog offset;
 //	                       varint leader epoch, which version 3 lacks
@@ -44,8 +41,8 @@
 //	                       their ids. The id of the first row is in the key.
 //	                       A row is a count, as window.Count.Append writes it;
 //	                       varint lifetime total at the end of the pane.
-//	                       Before each further row come the uvarint length of
-//	                       its id and the id.
+//	                       Each row after the first is preceded by its id:
+//	                       a uvarint length, then the bytes.
 //	'v' video id         → the video, as window.Video.Append writes it
 //
 // A pane is a 64-bit big-endian number with its sign bit flipped, so that byte
@@ -57,6 +54,6 @@
 // its own, and skips the rows that an active task has already packed into this store.
 // So all ids in a block are less than the first id of the next block.
 //
-// The version covers the whole layout. Every batch writes the version
+// The version under the key 'c' covers the whole layout. Every batch writes the version
 // again, so every store that is not empty has a version.
 package state

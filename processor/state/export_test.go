@@ -5,7 +5,7 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// This file exports what the tests of package state_test need of the encodings.
+// This file exports the encoding functions that the tests in package state_test need.
 
 // Seal returns the encoded batch for a store that has no rows before the given pane.
 func Seal(b *WriteBatch, oldest likes.Pane) []byte {

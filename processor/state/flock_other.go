@@ -8,7 +8,7 @@ import (
 	"syscall"
 )
 
-// tryLock locks an open file until it is closed, by an advisory lock that
+// tryLock locks an open file until the file is closed. It takes an advisory lock that
 // belongs to the open file. It returns [ErrLocked] if another open file holds
 // the lock.
 func tryLock(f *os.File) error {

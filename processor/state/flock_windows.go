@@ -10,7 +10,7 @@ import (
 // tryLock locks an open file until it is closed. It returns [ErrLocked] if
 // another open file holds the lock. Other processes cannot read a locked
 // range. So tryLock locks a single byte far beyond the file's content, and
-// they can still read the file to find out which process holds the lock.
+// other processes can still read the file to find out which process holds the lock.
 func tryLock(f *os.File) error {
 	const farBehind = 1 << 30 // in units of 4 GiB
 	err := windows.LockFileEx(windows.Handle(f.Fd()), windows.LOCKFILE_EXCLUSIVE_LOCK|windows.LOCKFILE_FAIL_IMMEDIATELY,

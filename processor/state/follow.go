@@ -8,17 +8,17 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// Follower brings a store up to date with a changelog, many records per write batch.
+// Follower brings a store up to date with a changelog. It applies many records per write batch.
 //
 // Until the last batch, the store keeps the position that it had. That position
 // shows which rows were published into the store and which may be missing. The Follower
 // needs to know this because a changelog is compacted: the last record of a video may
-// be the only one that still has the counts of much earlier panes. A Follower that
-// is interrupted finds the same position when it starts again.
+// be the only one that still has the counts of much earlier panes. If a Follower
+// is interrupted, the next Follower therefore finds the position unchanged.
 //
 // End applies the last batch. A standby task calls End only when it takes over. Until
-// then it calls Read, Ends and Settle. Once no record is missing any more, the store gets
-// a position after each publication, as the active task's store does.
+// then it calls Read, Ends and Settle. Once the standby has caught up, Settle gives the store
+// a new position after each publication, just as the active task does with its own store.
 type Follower struct {
 	store   Store
 	had     Head // head of the store at the beginning, or when it last settled
@@ -30,27 +30,28 @@ type Follower struct {
 	whole   bool // the last record in the batch is a position
 	applied int
 
-	// rows is the offset after the last record that is not a position, and rowsEpoch its
-	// leader epoch. A batch that keeps the store's old position reports that offset as its
-	// progress. If it reported an offset just after a newer position, the store's old position
+	// rows is the offset after the last record that is not a position; rowsEpoch is that record's
+	// leader epoch. A batch that keeps the store's old position writes this offset into the head.
+	// If the head held the offset just after a newer position's record, the store's old position
 	// would not match that record, and the store would seem to belong to another changelog.
 	rows      int64
 	rowsEpoch int32
 
 	next    int64     // the offset after the last record that was read
-	missing time.Time // when a record was last found missing
-	end     int64     // the changelog's end offset, asked for after the instant in the field missing; or -1
+	missing time.Time // when Read last found a gap in the offsets
+	end     int64     // the changelog's end offset, requested after the last gap was found; -1 if unknown
 }
 
 // Follow returns a Follower that continues from a store's head. It leaves out
 // the rows of panes that are older than the argument since; [likes.Never]
-// includes all. limit is how many records are applied at once, at least 1.
+// includes all panes. The argument limit is the number of records per write batch,
+// and must be at least 1.
 func Follow(s Store, head Head, since likes.Pane, limit int) *Follower {
 	return &Follower{store: s, had: head, head: head, since: since, limit: limit,
 		rows: head.Changelog, rowsEpoch: head.Epoch, next: head.Changelog, end: -1}
 }
 
-// Video adds a video's record. next is the offset after the record, and epoch is the
+// Video adds a video's record. The argument next is the offset after the record, and epoch is the
 // leader epoch of the record.
 func (f *Follower) Video(id []byte, v *window.Video, next int64, epoch int32) error {
 	if err := f.room(); err != nil {
@@ -87,13 +88,13 @@ func (f *Follower) Position(pos window.Position, next int64, epoch int32) error 
 	return nil
 }
 
-// Read notes that the changelog was read up to and including an offset. Settle depends
-// on it. So a standby task must call Read for every record, control records too, before
-// it adds the record.
+// Read notes that the changelog was read up to and including an offset. Settle needs to
+// know of every gap in these offsets. So a standby task must call Read for every record,
+// including control records, and must do so before it adds the record.
 func (f *Follower) Read(offset int64, now time.Time) {
 	if offset != f.next {
-		// Compaction has removed records, because later ones have the same keys.
-		// The later records are in the changelog by now, but may be far ahead.
+		// Compaction has removed records, because later records have the same keys.
+		// The later records may be far ahead, but any end offset requested from now on lies after them.
 		f.missing, f.end = now, -1
 	}
 	f.next = offset + 1
@@ -107,8 +108,9 @@ func (f *Follower) Ends(end int64, asked time.Time) {
 	}
 }
 
-// Settle reports whether the store is current. It is current once the Follower has read up to an end
-// offset that was asked for after the last gap in the offsets was found. If the store is current and
+// Settle reports whether the store is current. The store is current once the Follower has read up to
+// the end offset from [Follower.Ends]. Each gap that Read finds makes that end offset invalid, and
+// the caller must then ask the brokers for a new one. If the store is current and
 // the last record is a position, Settle applies all pending records. It returns the head from which a
 // later Follower would continue.
 func (f *Follower) Settle() (head Head, current bool, err error) {
@@ -137,7 +139,7 @@ func (f *Follower) End() (Head, int, error) {
 	return f.head, f.applied, nil
 }
 
-// room applies the batch if it is full, and counts the next record. It is
+// room applies the batch if it is full, and counts the next record as pending. room is
 // called before a record is added, so that at least one record is left for the last
 // batch, which sets the position.
 func (f *Follower) room() error {

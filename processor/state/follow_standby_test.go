@@ -58,8 +58,8 @@ func (s *standby) read(t *rapid.T, c *changelog, n int) {
 }
 
 // A standby reads while its leader publishes and the changelog is compacted, and
-// it may be restarted at any time. Whenever it takes over, its store equals the
-// leader's.
+// the standby may be restarted at any time. Whenever it takes over, its store equals the
+// leader's store.
 func TestStandbyEqualsLeader(t *testing.T) {
 	settled := 0
 	rapid.Check(t, func(t *rapid.T) {

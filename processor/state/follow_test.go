@@ -13,8 +13,8 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// changelog holds what an active task has written: a record per offset, some of
-// which compaction has removed.
+// changelog holds what an active task has written, one record per offset.
+// Records that compaction has removed are marked as gone.
 type changelog struct {
 	records []logged // by offset
 }
@@ -123,8 +123,8 @@ func (c *changelog) follow(t *rapid.T, s state.Store, stop int) {
 	}
 }
 
-// A follower's store equals its leader's, whether it was empty at first or
-// not, and in spite of compaction and interruptions. The follower can then become the leader.
+// A follower ends up with the same content as its leader, despite compaction and interruptions.
+// The follower's store need not be empty at first. The follower can then become the leader.
 func TestFollowerEqualsLeader(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		l := &leader{store: state.NewMemory(), videos: map[string]window.Video{}, pane: likes.Pane(rapid.IntRange(-15, 5).Draw(t, "first pane"))}

@@ -12,16 +12,16 @@ import (
 )
 
 // A history is what an active task writes for ten videos, one pane per write
-// batch. The whole content of the store after batch n follows from n, which is
-// also its changelog offset. So a store that lost batches can be checked against
-// its own head.
+// batch. The whole content of the store after batch n can be computed from n, and
+// the head holds n as its changelog offset. So even if a store has lost batches,
+// its head shows what the store must contain.
 
 const historyVideos = 10
 
 func historyID(i int) string { return fmt.Sprintf("video-%02d", i) }
 
 // historyLikes returns the likes of video i in pane n. In every third pane, a
-// video has none.
+// video has no likes.
 func historyLikes(i, n int) uint64 { return uint64((i*7 + n) % 3 * (1 + n%50)) }
 
 // historyVideo returns video i after batch n. The first batch is 1.
@@ -47,7 +47,7 @@ func historyHead(n int) state.Head {
 	}
 }
 
-// writeHistory applies each batch n with from < n ≤ to.
+// writeHistory applies the batches whose numbers are in the interval (from, to].
 func writeHistory(s state.Store, from, to int) error {
 	var b state.WriteBatch
 	videos := make([]*window.Video, historyVideos)

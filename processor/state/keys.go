@@ -17,8 +17,8 @@ const (
 	tagVideo     = 'v'
 )
 
-// layoutVersion is the version of everything in a store, including its keys.
-// versionWithoutEpoch differs from it only in the head, which has no leader epoch.
+// layoutVersion is the version of everything in a store, including its keys. versionWithoutEpoch
+// is the previous version. The only difference is that its head has no leader epoch.
 const (
 	layoutVersion       = 4
 	versionWithoutEpoch = 3
@@ -53,7 +53,7 @@ func afterID(dst []byte, p likes.Pane, id string) []byte {
 	return append(appendRowKey(dst, p, id), 0)
 }
 
-// parseVideo parses the value of a video. A nil value is a video that was never
+// parseVideo parses the value of a video. A nil value means that the video was never
 // published.
 func parseVideo(id string, value []byte) (window.Video, error) {
 	if value == nil {
@@ -130,9 +130,9 @@ func readHead(get func(key []byte) ([]byte, error)) (Head, bool, error) {
 	return h, true, nil
 }
 
-// oldestPane returns the oldest pane in which a newly opened store may have rows, for
-// [WriteBatch.seal]. If the store has a head, it may still have rows of any pane, however
-// old.
+// oldestPane returns the oldest pane in which a newly opened store may have rows.
+// [WriteBatch.seal] needs that pane. A store that has a head may have rows of any pane,
+// however old. A store without a head has no rows.
 func oldestPane(head bool) likes.Pane {
 	if head {
 		return likes.Never

@@ -7,9 +7,9 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// memoryStore is a [Store] without files: the counterpart of RocksDB, for
-// simulations and for programs without RocksDB. It applies the same encoded write
-// batches. The cost of a change grows with the logarithm of the store's size.
+// memoryStore is a [Store] without files. It is used in simulations and in programs
+// without RocksDB. It applies write batches in the same encoding that RocksDB
+// reads. The cost of a change grows with the logarithm of the store's size.
 // A video takes about 110 bytes, and so does each row that Put adds.
 type memoryStore struct {
 	disk   *Disk
@@ -26,7 +26,7 @@ func newMemory() *memoryStore {
 	return m
 }
 
-// use calls f with the disk while holding its lock. It fails if the store is closed.
+// use locks the store's disk and calls f with that disk. It fails if the store is closed.
 func (m *memoryStore) use(f func(d *Disk) error) error {
 	d := m.disk
 	d.mu.Lock()

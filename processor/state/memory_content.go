@@ -19,7 +19,7 @@ func newEntry(key, value []byte) entry {
 	return entry{b, len(key)}
 }
 
-// atKey returns an entry to search with.
+// atKey returns an entry that has only a key, for searching the tree.
 func atKey(key []byte) entry { return entry{key, len(key)} }
 
 func (e entry) key() []byte   { return e.bytes[:e.keyLen] }
@@ -27,8 +27,8 @@ func (e entry) value() []byte { return e.bytes[e.keyLen:] }
 
 // content is what a memory store holds: entries in the order of their keys. Taking
 // a snapshot copies nothing; a node of the tree is copied when it is first changed
-// afterwards. Content is used under a lock, but a snapshot may be read while
-// the original changes.
+// afterwards. The original content is used only under a lock. A snapshot needs no
+// lock, and may be read while the original changes.
 type content struct{ tree *btree.BTreeG[entry] }
 
 func newContent() content {

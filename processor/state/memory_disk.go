@@ -6,22 +6,22 @@ import (
 	"sync"
 )
 
-// Disk is the content of a memory store: the counterpart of a directory. In
-// simulations, it survives the process that has it open, and fails on demand.
+// Disk holds the content of a memory store, as a directory does for a RocksDB store. In
+// simulations, a Disk survives the process that has opened it, and fails on demand.
 // The zero Disk is empty. Several goroutines may use it, because a simulated
 // process that was killed may still run.
 type Disk struct {
 	// lossless is set if the Disk belongs to a real process. When that process
-	// ends, the whole Disk is gone, so no earlier content is kept for a crash to
-	// fall back to.
+	// ends, the whole Disk is gone. So such a Disk never has to return to an earlier
+	// content, and keeps no snapshots in the field unflushed.
 	lossless bool
 
-	mu      sync.Mutex // guards all below
+	mu      sync.Mutex // guards the fields below
 	content content    // its tree is nil before the first Open
-	// unflushed are the contents before each of the last write batches, oldest first.
-	// A crash may fall back to one of them.
+	// unflushed holds snapshots of the content, oldest first. One was taken before each of
+	// the last write batches. A simulated crash may reset the content to one of these snapshots.
 	unflushed []content
-	open      *memoryStore // nil if it is not open
+	open      *memoryStore // nil if the store is not open
 	damaged   bool
 }
 
@@ -50,8 +50,8 @@ func (d *Disk) Open() (*memoryStore, error) {
 	return d.open, nil
 }
 
-// Kill simulates kill -9 of the process that has the store open: its handle
-// fails from now on, and the last batches are lost. The argument lost is the
+// Kill simulates kill -9 of the process that has the store open. All further calls
+// on that process's Store fail, and the last batches are lost. The argument lost is the
 // number of batches to lose. At most [MaxUnflushed] batches are lost, and only
 // batches that were applied since the store was opened or wiped. Kill returns the
 // number of batches that were lost.
@@ -67,7 +67,7 @@ func (d *Disk) Kill(lost int) int {
 }
 
 // Damage makes Open fail with [ErrDamaged] until the store is destroyed or
-// wiped. A store that is open keeps working, but what it writes is damaged too.
+// wiped. A store that is open keeps working, but cannot be reopened once it is closed.
 func (d *Disk) Damage() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -85,7 +85,7 @@ func (d *Disk) Destroy() error {
 	return nil
 }
 
-// remember keeps the current content for a crash to fall back to. The caller
+// remember takes a snapshot of the current content, which Kill can restore. The caller
 // holds mu.
 func (d *Disk) remember() {
 	if d.lossless {

@@ -7,7 +7,7 @@ import (
 )
 
 // memoryDisks are the memory stores of a process. A store keeps its content
-// when it is closed, until it is destroyed or the process ends: a task that
+// when it is closed, until it is destroyed or the process ends. So a task that
 // returns to its partition restores only what it has missed.
 type memoryDisks struct {
 	mu          sync.Mutex // guards byPartition

@@ -47,7 +47,7 @@ func (r *memoryRows) skipTo(c content, p likes.Pane, after string) {
 	}
 }
 
-// at notes whether the iterator is at an entry of this pane.
+// at sets the field done if the iterator no longer points to an entry of this pane.
 func (r *memoryRows) at(found bool) {
 	r.done = !found || bytes.Compare(r.it.Item().key(), r.end) >= 0
 }
@@ -67,8 +67,8 @@ func (r *memoryRows) Next() bool {
 	return r.err == nil
 }
 
-// Row returns the current row. The next call overwrites the row's ID, as happens
-// with RocksDB's rows, so that tests find callers that keep the ID for too long.
+// Row returns the current row. The next call deliberately overwrites the row's ID, as
+// happens with RocksDB's rows. That lets tests detect callers that keep the ID for too long.
 func (r *memoryRows) Row() window.Row {
 	row := r.block.row
 	r.id = append(r.id[:0], row.ID...)

@@ -10,8 +10,8 @@ import (
 	"distributed-counter/processor/state"
 )
 
-// A kill may lose the last write batches but keeps all before them, and the
-// killed process can do nothing more.
+// Kill may lose the last write batches, but keeps all earlier batches. The
+// killed process can no longer use the store.
 func TestDiskKill(t *testing.T) {
 	tests := []struct {
 		name             string
@@ -89,8 +89,8 @@ func TestDiskDamage(t *testing.T) {
 	}
 }
 
-// The cost of a write batch does not depend on the size of the store, even if
-// the contents before the last batches are kept.
+// The cost of a write batch does not depend on the size of the store. This holds
+// even for a simulated disk, which takes a snapshot before each batch.
 func TestMemoryBatchCostsItsSize(t *testing.T) {
 	const videos, batches = 100_000, 100
 	for name, open := range map[string]func() (state.Store, error){
@@ -125,7 +125,7 @@ func TestMemoryBatchCostsItsSize(t *testing.T) {
 	}
 }
 
-// Old panes are freed: a store that keeps getting the same videos is no larger hours later.
+// The rows of old panes are freed. So a store does not grow if the same videos are published for hours.
 func TestMemoryIsBounded(t *testing.T) {
 	race.SkipSlow(t)
 	ids := benchVideos(2_000)

@@ -12,16 +12,16 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// overlay combines several publications. It holds each video's newest state, its count in each pane,
-// and the [Head] of the last publication. Several goroutines may read it, once it no longer changes.
+// overlay combines several publications in memory. It holds each video's newest state and rows, and the
+// [Head] of the last publication. Once an overlay no longer changes, several goroutines may read it.
 type overlay struct {
 	videos    videoTable
 	panes     map[likes.Pane][]block // the blocks of each pane, sorted by key; a block never changes
 	rowBytes  int
-	firstKept likes.Pane // the rows of older panes count as deleted, here and on disk
-	applied   int        // bytes of all videos that were applied, replaced ones included
+	firstKept likes.Pane // the rows of older panes are treated as deleted, even if they are on disk
+	applied   int        // total bytes of all applied videos, even those that were later replaced
 
-	position  []byte // encoded, since the caller may change the slices of its head
+	position  []byte // an encoded copy, because the caller may later change the slices in its Head
 	changelog int64
 	epoch     int32
 }
@@ -52,7 +52,7 @@ func (o *overlay) apply(b *WriteBatch) {
 			o.putBlock(block{bytes.Clone(key), bytes.Clone(value)})
 			continue
 		}
-		id := unsafe.String(&key[0], len(key))[1:] // the batch does not change meanwhile
+		id := unsafe.String(&key[0], len(key))[1:] // safe: the batch does not change while id is in use
 		if ids, values = append(ids, id), append(values, value); len(ids) == prefetched {
 			putVideos()
 		}
@@ -75,7 +75,7 @@ func (o *overlay) putBlock(b block) {
 	blocks := o.panes[p]
 	i, found := slices.BinarySearchFunc(blocks, b, func(a, b block) int { return bytes.Compare(a.key, b.key) })
 	if i < len(blocks) {
-		blocks = slices.Clone(blocks) // rows that are being read stay as they were
+		blocks = slices.Clone(blocks) // open readers of the pane still use the old slice
 	}
 	if found {
 		o.rowBytes -= len(blocks[i].key) + len(blocks[i].value)
@@ -90,7 +90,7 @@ func (o *overlay) head() (Head, error) {
 	return Head{Position: position, HasPosition: true, Changelog: o.changelog, Epoch: o.epoch}, err
 }
 
-// batch returns the overlay as one batch. Its keys ascend, which halves the time that RocksDB
+// batch returns the overlay as one batch. The keys are in ascending order, which halves the time that RocksDB
 // needs to insert them.
 func (o *overlay) batch() (*WriteBatch, error) {
 	b := &WriteBatch{rep: make([]byte, 0, o.size())}
@@ -142,13 +142,14 @@ func (r *blockRows) next() bool {
 	return r.err == nil
 }
 
-// mergedRows merges a pane's rows in an overlay with its older rows, on disk or in an earlier
-// overlay. A row that is in both is returned once: the overlay may already be on the disk.
+// mergedRows merges two sources of a pane's rows. The newer source is an overlay; the older source is the
+// disk, perhaps merged with an earlier overlay. A row can be in both sources, because the overlay may
+// already have been written to disk. Such a row is returned only once.
 type mergedRows struct {
 	older              window.Rows
 	newer              *blockRows
-	hasOlder, hasNewer bool // whether older and newer have a current row
-	order              int  // compares those rows: negative if older's comes first, 0 if they are the same
+	hasOlder, hasNewer bool // whether the fields older and newer each have a current row
+	order              int  // negative if the current row of r.older comes first, 0 if the ids are equal
 	closed             bool
 }
 

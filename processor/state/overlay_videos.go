@@ -10,23 +10,23 @@ import (
 )
 
 // videoTable maps the ids of videos to their encoded states. It is a hash table with linear
-// probing. A video takes about 80 bytes, half of what it would take in a map, and has no
+// probing. A video takes about 80 bytes, half of what it would take in a map. An entry has no
 // pointer that the garbage collector would have to follow.
 type videoTable struct {
 	seed   maphash.Seed
 	slots  []videoSlot // the length is a power of two; at most three quarters are in use
 	used   int
-	pages  [][]byte // hold the entries; only the last page has room for more
+	pages  [][]byte // memory for the entries; new entries are added to the last page
 	loaded uint32   // written by prefetch, so that the compiler does not drop its loads
 }
 
-// videoSlot is free if it is zero.
+// videoSlot is a slot of the hash table. The zero value is a free slot.
 type videoSlot struct {
 	hash uint32 // never 0; its low bits are the first slot to try
 	at   uint32 // the index of the entry's page times pageBytes, plus the entry's offset in the page
 }
 
-// entryHead is the size of what precedes the id and the value in an entry:
+// entryHead is the size of an entry's header, which precedes the id and the value:
 //
 //	byte    length of the id
 //	uint16  length of the value
@@ -153,7 +153,7 @@ func (t *videoTable) grow() {
 
 // ascending returns all ids and their values, in the order of the ids.
 func (t *videoTable) ascending() iter.Seq2[[]byte, []byte] {
-	// The first eight bytes decide most comparisons, without a look at the entries.
+	// A key holds the first eight bytes of an id, so most comparisons need not read the entries.
 	type key struct {
 		head uint64
 		slot videoSlot

@@ -11,7 +11,7 @@ import (
 	"distributed-counter/likes"
 )
 
-// rocksStore is a [Store] in RocksDB, in a directory. [rocksShared.Open] opens
+// rocksStore is a [Store] that RocksDB keeps in a directory. [rocksShared.Open] opens
 // it.
 type rocksStore struct {
 	shared *rocksShared
@@ -103,8 +103,8 @@ func (r *rocksStore) Close() error {
 }
 
 // classify wraps [ErrLocked], [ErrDamaged] or [ErrNoSpace] around an error of
-// RocksDB. It decides by the text, because the C interface returns nothing
-// else.
+// RocksDB. It goes by the error's text, because the C interface returns no
+// error codes.
 func classify(err error) error {
 	if err == nil {
 		return nil

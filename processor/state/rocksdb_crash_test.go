@@ -15,7 +15,7 @@ import (
 	"distributed-counter/processor/state"
 )
 
-// small makes RocksDB write many files for few likes.
+// small is a configuration with which RocksDB writes many files, even for little data.
 var small = state.Config{WriteBufferBytes: 64 << 10, CacheBytes: 1 << 20}
 
 // killedDir is an environment variable that is set in the process that TestKill kills.
@@ -23,8 +23,8 @@ const killedDir = "STATE_TEST_KILLED_DIR"
 
 const killedBatches = 1500
 
-// A killed process leaves everything up to some write batch and nothing after it,
-// and the next process continues from there.
+// After a process is killed, its store holds all write batches up to some point and none
+// after that point. The next process continues from there.
 func TestKill(t *testing.T) {
 	if dir := os.Getenv(killedDir); dir != "" {
 		writeAndDie(dir)
@@ -117,7 +117,7 @@ func TestDamagedFiles(t *testing.T) {
 		return b
 	}
 	tests := []struct {
-		name, files string              // the damage, and a pattern: the first file that matches is damaged
+		name, files string              // files is a glob pattern; the test damages the first match
 		change      func([]byte) []byte // nil removes the file
 	}{
 		{"is empty", "CURRENT", func([]byte) []byte { return nil }},
@@ -182,7 +182,7 @@ func readFile(t *testing.T, path string) []byte {
 }
 
 // A copy of an open store's directory, like a volume snapshot, opens as the store
-// was at an earlier time. Here this store is empty, since nothing was flushed yet.
+// was at an earlier time. In this test the copy is empty, since nothing was flushed yet.
 func TestCopyOfOpenStore(t *testing.T) {
 	shared := newShared(t, small)
 	dir, copied := t.TempDir(), t.TempDir()

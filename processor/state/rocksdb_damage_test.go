@@ -26,15 +26,15 @@ var (
 )
 
 // These environment variables are set in the process in which TestDamageIsDetected
-// uses damaged stores. It is a separate process, because RocksDB may abort it.
+// uses damaged stores. The test uses a child process for that, because RocksDB may abort the process.
 const (
 	damagedDir   = "STATE_TEST_DAMAGED_DIR"
 	damagedSeed  = "STATE_TEST_DAMAGED_SEED"
 	damagedTries = "STATE_TEST_DAMAGED_TRIES"
 )
 
-// Whatever happens to its files, a store is reported as damaged or has correct
-// content, and the process survives. Each seed is one kind of damage.
+// Whatever happens to its files, a store either is reported as damaged or has correct
+// content. In both cases the process survives. Each seed determines which file is damaged, and how.
 func TestDamageIsDetected(t *testing.T) {
 	race.SkipSlow(t)
 	if dir := os.Getenv(damagedDir); dir != "" {
@@ -67,7 +67,8 @@ func TestDamageIsDetected(t *testing.T) {
 	}
 }
 
-// useDamagedStores stops at the first store that misbehaves. It prints the
+// useDamagedStores damages one copy of the store per seed, and then uses that copy.
+// It stops at the first copy that fails with an error other than ErrDamaged. It prints the
 // damage before it opens a store, because RocksDB may abort the process.
 func useDamagedStores(t *testing.T, dir string) {
 	seed, _ := strconv.ParseUint(os.Getenv(damagedSeed), 10, 64)
@@ -79,7 +80,7 @@ func useDamagedStores(t *testing.T, dir string) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if random.IntN(2) == 0 { // most other files are message logs, which are not read
+		if random.IntN(2) == 0 { // favor tables: most other files are message logs, which are never read
 			files = slices.DeleteFunc(files, func(f os.DirEntry) bool { return filepath.Ext(f.Name()) != ".sst" })
 		}
 		name := files[random.IntN(len(files))].Name()
@@ -89,8 +90,8 @@ func useDamagedStores(t *testing.T, dir string) {
 			t.Fatal(err)
 		}
 		fmt.Printf("seed %d: %s: %s\n", seed, name, what)
-		// Each copy gets a cache of its own, because the blocks of other copies
-		// differ.
+		// Each copy gets a cache of its own. Otherwise it could read cached blocks
+		// of a copy that was damaged in a different way.
 		shared := state.NewShared(small)
 		n, err := use(shared, copied)
 		shared.Close()
@@ -205,7 +206,7 @@ func TestDamageAbortsFourStartsAtMost(t *testing.T) {
 }
 
 // checkTable covers each part of a table that RocksDB does not verify: if any byte in or
-// after the table's properties changes, the change is reported as damage, or has no effect.
+// after the table's properties is altered, checkTable reports damage, or the change is harmless.
 func TestDamagedTail(t *testing.T) {
 	dir := written(t)
 	tables, _ := filepath.Glob(filepath.Join(dir, "*.sst"))
@@ -232,7 +233,7 @@ func TestDamagedTail(t *testing.T) {
 	}
 }
 
-// Invariant: no bytes make the check panic, or return an error that is not damage.
+// Invariant: CheckTable does not panic on any input, and every error that it returns wraps ErrTable.
 func FuzzTable(f *testing.F) {
 	f.Add(make([]byte, 53))
 	f.Add([]byte("short"))

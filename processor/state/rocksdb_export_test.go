@@ -2,8 +2,8 @@
 
 package state
 
-// Shared and the variables below export what the tests of package state_test
-// need of RocksDB's stores and tables.
+// Shared and the variables below give the tests in package state_test
+// access to RocksDB's stores and tables.
 type Shared = rocksShared
 
 var (

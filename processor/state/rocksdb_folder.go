@@ -14,7 +14,7 @@ import (
 )
 
 // rocksFolder holds the RocksDB stores of a process, each in a directory of its
-// own, count-<partition>. Several goroutines may use it, but only one
+// own, count-<partition>. Several goroutines may use a rocksFolder, but only one
 // goroutine at a time may use a given partition.
 type rocksFolder struct {
 	shared *rocksShared
@@ -46,13 +46,13 @@ func (f *rocksFolder) Open(partition int) (Store, error) {
 	return newWriteBack(r, f.shared.writeBack, &f.shared.writing)
 }
 
-// Destroy deletes the store of a partition, and its directory if nothing else
-// is in it.
+// Destroy deletes the store of a partition. It also deletes the store's directory,
+// unless the directory contains other files.
 func (f *rocksFolder) Destroy(partition int) error {
 	if err := destroyStore(f.path(partition)); err != nil {
 		return err
 	}
-	_ = os.Remove(f.path(partition)) // fails if it has other files or is missing: both are fine
+	_ = os.Remove(f.path(partition)) // fails harmlessly if the directory has other files or is missing
 	return nil
 }
 

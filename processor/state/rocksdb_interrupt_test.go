@@ -11,8 +11,8 @@ import (
 	"distributed-counter/processor/state"
 )
 
-// A store that is being read in full when its process has to end is not
-// damaged, and the next process can open it.
+// If a process has to end while it reads a store in full, the store is not
+// reported as damaged, and the next process can open it.
 func TestInterruptedCheckIsNoDamage(t *testing.T) {
 	dir := t.TempDir()
 	store := filepath.Join(dir, "count-0")
@@ -39,9 +39,9 @@ func TestInterruptedCheckIsNoDamage(t *testing.T) {
 	}
 }
 
-// A process that is killed while it reads a store in full leaves no sign of
-// damage either: the next process reads the store again. Only if this happens
-// several times in a row may the store itself be the cause.
+// If a process is killed while it reads a store in full, that is not a sign of
+// damage: the next process reads the store again. The store is reported as
+// damaged only after three such unfinished checks in a row.
 func TestKillDuringCheckIsNoDamage(t *testing.T) {
 	for _, left := range []struct {
 		mark    string

@@ -16,11 +16,11 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// C memory is freed: after some rounds of everything that a store does, many
-// more rounds do not make the process larger.
+// Memory that is allocated in C is freed. In each round, the test opens, writes, reads and closes
+// a store. After a few rounds to warm up, further rounds must not make the process larger.
 func TestCMemoryIsFreed(t *testing.T) {
 	race.SkipSlow(t)
-	// The buffers are larger than those of the configuration in the variable small: with small buffers,
+	// This test does not use the package variable small as its configuration. With such small buffers,
 	// the test would mostly wait for compactions.
 	shared := newShared(t, state.Config{WriteBufferBytes: 512 << 10, CacheBytes: 1 << 20})
 	dir := t.TempDir()
@@ -78,13 +78,13 @@ func TestCMemoryIsFreed(t *testing.T) {
 	}
 	grown := residentBytes(t) - before
 	t.Logf("%d KiB after %d rounds, %+d KiB after %d more", before>>10, warm, grown>>10, more)
-	// If nothing but the batches leaked, the process would grow by more than this.
+	// A leak of the write batches alone would be enough to exceed this limit.
 	if limit := more * 20 * len(ids) * 100 / 4; grown > limit {
 		t.Errorf("grown by %d bytes, want less than %d", grown, limit)
 	}
 }
 
-// residentBytes returns the resident memory of the process, including C's.
+// residentBytes returns the resident memory of the process, including memory allocated in C.
 func residentBytes(t *testing.T) int {
 	b, err := os.ReadFile("/proc/self/statm")
 	if err != nil {

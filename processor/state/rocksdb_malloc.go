@@ -19,13 +19,14 @@ import "C"
 import "time"
 
 // Go calls RocksDB from any thread. The GNU C library gives each thread one of
-// up to eight heaps per core, and memory that is freed stays with its heap: in a
-// soak test of an hour, a processor's memory kept growing for twenty minutes.
+// up to eight heaps per core. Freed memory stays in its heap, where the threads of
+// other heaps cannot reuse it. As a result, a processor's memory kept growing for
+// twenty minutes in a one-hour soak test. The following settings limit that growth.
 const (
 	// mapFrom is the size, in bytes, of the smallest allocation that is mapped
 	// separately, and returned to the kernel when it is freed. Examples are the blocks of a
-	// memtable, and read-ahead buffers. The value is also the library's default, but unless it
-	// is set explicitly, the library raises it to the size of any larger mapping that is freed.
+	// memtable, and read-ahead buffers. The value equals the library's default, but must be set
+	// explicitly. Otherwise the library raises the threshold whenever a larger mapping is freed.
 	mapFrom = 128 << 10
 	// giveBackEvery is how often free pages of all heaps are returned to the
 	// kernel. With a million videos in a store this takes less than a
@@ -34,8 +35,8 @@ const (
 	giveBackEvery = time.Minute
 )
 
-// keepSmall regularly gives the memory that RocksDB has freed back to the kernel, until the channel
-// stop is closed. It has an effect only with the GNU C library. It overrides the environment variable
+// keepSmall periodically returns to the kernel the memory that RocksDB has freed. It does so until the given
+// channel is closed. It has an effect only with the GNU C library. It overrides the environment variable
 // MALLOC_MMAP_THRESHOLD_.
 func keepSmall(stop <-chan struct{}) {
 	C.map_from(mapFrom)

@@ -11,21 +11,21 @@ import (
 )
 
 // openMarker is the file "mark" in a store's directory. It records whether the
-// store was closed cleanly, because RocksDB aborts the process at corruption
-// that it does not foresee, and later processes must not abort forever.
+// store was closed cleanly. Some kinds of corruption make RocksDB abort the process.
+// Without the marker, every later process would open the same files and abort too.
+// The marker has one of these states:
 //
 //	closed    closed cleanly: the store can be trusted
-//	open      in use, or its process ended while it was: the store is read in
-//	          full before it is trusted
-//	checking  being read in full, or the process ended during that, for the
-//	          first, second or third time in a row
+//	open      the store is in use, or its process ended without closing it: the
+//	          store is checked (read in full) before it is trusted
+//	checking  a check is under way, or the process ended during a check; the state
+//	          also shows whether this is the first, second or third check in a row
 //
-// A process may also be killed during a check, and that is not a sign of damage.
-// So the check is repeated, and the store counts as damaged only after mostChecks
-// unfinished checks in a row. So damaged files can abort at most four
-// starts. The file is locked while the store is in use, because two
-// processes that open one store would overwrite each other's state. A state is
-// one byte, so it is written entirely or not at all.
+// A process may also be killed during a check, and that is not a sign of damage. So the check is
+// repeated, and the store counts as damaged only after mostChecks unfinished checks in a row.
+// Damaged files can therefore abort at most four processes: one during normal use, and three during
+// checks. The file is locked while the store is in use, because two processes that open one store
+// would overwrite each other's state. A state is one byte, so it is written entirely or not at all.
 type openMarker struct{ file *os.File }
 
 const (
@@ -48,7 +48,7 @@ func unfinished(state byte) int {
 }
 
 // takeMarker locks the marker of a store, creating it if necessary, and returns
-// its state. It returns [ErrLocked] if another process holds it.
+// the marker's state. It returns [ErrLocked] if another process holds the lock.
 func takeMarker(dir string) (*openMarker, byte, error) {
 	path := filepath.Join(dir, markerName)
 	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o644)
@@ -82,7 +82,7 @@ func lockMarker(f *os.File, path string) (byte, error) {
 	return state[0], nil
 }
 
-// set writes another state. States other than "closed" are synced to disk before
+// set writes a new state to the marker. States other than "closed" are synced to disk before
 // set returns, because the machine may crash. If a crash loses the state
 // "closed", that only costs one full read of the store.
 func (m *openMarker) set(state byte) error {

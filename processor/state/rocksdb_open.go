@@ -29,7 +29,7 @@ func (s *rocksShared) Open(dir string) (*rocksStore, error) {
 }
 
 // destroyStore deletes the store in a directory. If there is none, that is not
-// an error. Files that do not belong to a store stay. It returns [ErrLocked] if
+// an error. Files that do not belong to a store are kept. destroyStore returns [ErrLocked] if
 // the store is open.
 func destroyStore(dir string) error {
 	m, _, err := takeMarker(dir)
@@ -56,7 +56,8 @@ func destroy(dir string) error {
 	return classify(grocksdb.DestroyDb(dir, o))
 }
 
-// openMarked takes the marker, and opens the store as the marker's state allows.
+// openMarked locks the marker. Depending on the marker's state, it then opens the store
+// directly, checks the store first, or reports the store as damaged.
 func (r *rocksStore) openMarked() error {
 	m, state, err := takeMarker(r.dir)
 	if err != nil {
@@ -97,8 +98,8 @@ func (r *rocksStore) openChecked(before int) error {
 	return errors.Join(err, r.marker.set(markerOpen))
 }
 
-// interruptRows is the number of rows after which readAll checks whether it must
-// stop.
+// interruptRows is the number of keys that readAll reads between two checks for an
+// interruption.
 const interruptRows = 1024
 
 // readAll reads everything that RocksDB has on disk. It fails with

@@ -14,17 +14,17 @@ const (
 	defaultWriteBuffer = 8 << 20
 
 	// RocksDB gets two threads, one to flush and one to compact. All stores of a
-	// process share them. There are no more, because a processor has other work to do.
+	// process share them. The number is small because a processor needs the CPU for other work.
 	backgroundJobs = 2
 	// Files have about 32 MiB. At most maxOpenFiles of them are open per store; the others
 	// are opened when they are read.
 	fileBytes    = 32 << 20
 	maxOpenFiles = 128
 	// levelBytes is the size of level 1, the first level below the newly
-	// flushed files. Compaction there and below removes the rows of old panes;
-	// the smaller the level, the sooner they are removed.
+	// flushed files. Compaction in this and lower levels removes the rows of old panes;
+	// the smaller the level, the sooner these rows are removed.
 	levelBytes = 64 << 20
-	// These two limit RocksDB's own message log, which is in the store's directory.
+	// logBytes and logFiles limit RocksDB's own message log, which is in the store's directory.
 	logBytes, logFiles = 1 << 20, 2
 	manifestBytes      = 4 << 20
 	bloomBits          = 10
@@ -36,7 +36,7 @@ const (
 // options. It may be used by several goroutines.
 type rocksShared struct {
 	checking    sync.Mutex  // held while a store is read in full
-	interrupted atomic.Bool // reading a store in full must stop
+	interrupted atomic.Bool // set when the process is about to end; stops readAll
 	writeBack   int         // Config.WriteBackBytes
 	writing     sync.Mutex  // held while a writeBack writes to RocksDB
 
@@ -50,8 +50,8 @@ type rocksShared struct {
 	closed chan struct{}
 }
 
-// newRocksShared returns what all stores of a process share. Its memory belongs
-// to C, so the caller must call Close.
+// newRocksShared returns the cache and the options that all stores of a process share.
+// They are allocated in C, so the caller must call Close.
 func newRocksShared(c Config) *rocksShared {
 	if c.CacheBytes == 0 {
 		c.CacheBytes = defaultCache
@@ -95,7 +95,7 @@ func tableOptions(cache *grocksdb.Cache) *grocksdb.BlockBasedTableOptions {
 	t.SetPinL0FilterAndIndexBlocksInCache(true)
 	t.SetFilterPolicy(grocksdb.NewBloomFilterFull(bloomBits))
 	// checkTable depends on these two settings, and on two of RocksDB's defaults:
-	// an index of the blocks' keys, and no hash index in data blocks.
+	// a table's index holds the keys of its blocks, and data blocks have no hash index.
 	t.SetFormatVersion(tableVersion)
 	t.SetChecksum(checksumCRC)
 	return t

@@ -12,12 +12,12 @@ import (
 )
 
 // rocksRows are the rows of a pane. RocksDB's iterator sees the store as it was when the
-// iterator was created. A step to the next block takes four calls into C, about 350 ns,
-// which grocksdb cannot combine.
+// iterator was created. A step to the next block takes four calls into C, about 350 ns in all.
+// grocksdb offers no way to combine these calls.
 type rocksRows struct {
 	store   *rocksStore
 	options *grocksdb.ReadOptions // holds the bounds that C points to
-	it      *grocksdb.Iterator    // nil once freed: at its end, or at Close
+	it      *grocksdb.Iterator    // freed and set to nil after the last row, or by Close
 	started bool                  // whether the iterator is at a block whose rows are being read
 	block   blockReader
 	err     error
@@ -32,7 +32,7 @@ func (r *rocksStore) Pane(p likes.Pane, after string) window.Rows {
 	o.SetIterateLowerBound(appendRowKey(nil, p, ""))
 	o.SetIterateUpperBound(afterPane(nil, p))
 	o.SetReadaheadSize(scanReadahead)
-	// The cache is for videos: a pane is read only a few times in ten minutes.
+	// Leave the cache to the videos. Caching rows gains little: a pane is read only a few times in ten minutes.
 	o.SetFillCache(false)
 	rows := &rocksRows{store: r, options: o, it: r.db.NewIterator(o)}
 	r.rows[rows] = struct{}{}

@@ -16,8 +16,8 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// A store whose disk becomes full reports that, not damage. Once there is space,
-// it opens as it was after one of its write batches.
+// A store whose disk becomes full returns ErrNoSpace, not ErrDamaged. Once there is space,
+// the store can be opened again, and is in the state after one of its write batches.
 func TestFullDiskIsNotDamage(t *testing.T) {
 	dir := t.TempDir()
 	if err := unix.Mount("tmpfs", dir, "tmpfs", 0, "size=12m"); errors.Is(err, unix.EPERM) {

@@ -15,12 +15,12 @@ import (
 
 // RocksDB verifies the checksum of a block before it parses the block, and
 // returns an error if the checksum is wrong. There are two exceptions in a
-// table: the footer has no checksum, and the properties are parsed before their
+// table (a file *.sst): the footer has no checksum, and the properties are parsed before their
 // checksum is verified. Corruption there aborts the process: an assertion fails
 // in the parser, or a corrupt length leads to an allocation of more memory than
-// there is. So both are checked here before RocksDB reads them. (As of RocksDB
-// 7.8, for table format 5 with a one-level index, which is what tableOptions
-// selects.)
+// there is. So this file checks the footer and the properties before RocksDB reads
+// them. This description applies to RocksDB 7.8 and to the format that tableOptions
+// selects, which is table format 5 with a one-level index:
 //
 //	table    blocks footer
 //	block    data; compression byte; masked CRC-32C of data and that byte
@@ -39,18 +39,18 @@ const (
 	blockTrailer  = 5
 	propertiesKey = "rocksdb.properties"
 
-	// The metaindex and the properties have some hundred bytes each, or a few
-	// thousand, never this many.
+	// maxMetaBlock is the largest accepted size of the metaindex and of the properties.
+	// In an intact table, each has a few thousand bytes at most.
 	maxMetaBlock = 1 << 20
 )
 
 var errTable = errors.New("broken table")
 
-// removeBrokenTables deletes the tables of a store that RocksDB must not open,
-// and describes their defects in its first result. That alone does not make
+// removeBrokenTables deletes those tables that RocksDB must not open,
+// and describes their defects in its first result. A deletion alone does not make
 // the store damaged: only RocksDB can decide which tables belong to the
 // store. If a deleted table was still being written at a crash, RocksDB
-// would have deleted it as well. If it belonged to the store, RocksDB reports
+// would have deleted it as well. If the table belonged to the store, RocksDB reports
 // it as missing.
 func removeBrokenTables(dir string) (broken, err error) {
 	paths, err := filepath.Glob(filepath.Join(globQuote(dir), "*.sst"))

@@ -11,21 +11,21 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// Videos implements [window.Table]. The ids ascend. If most of a store's videos
-// are requested, Videos steps from key to key, because a step costs much less
-// than a look-up. Otherwise it looks up each id. It chooses between the
-// two methods by how many steps the recent ids have needed.
+// Videos implements [window.Table]. The ids should be in ascending order. If most of a
+// store's videos are requested, Videos steps from key to key, because a step costs much less
+// than a look-up. Otherwise it looks up each id. It chooses between the two methods by how
+// many steps the recent ids have needed.
 func (r *rocksStore) Videos(ids []string, videos []window.Video) error {
 	if r.db == nil {
 		return fmt.Errorf("read videos: %w", errClosed)
 	}
 	w := walk{store: r, pause: minPause}
 	if len(ids) <= minPause {
-		w.resting = len(ids) // too few to find out whether steps pay
+		w.resting = len(ids) // look up each id: there are too few ids to find out whether stepping is faster
 	}
 	defer w.close()
 	for i, id := range ids {
-		if i > 0 && id <= ids[i-1] { // out of order: correct, only slower
+		if i > 0 && id <= ids[i-1] { // an id that is out of order is still found, but needs a new seek
 			w.stands = false
 		}
 		r.key = appendVideoKey(r.key[:0], id)
@@ -41,24 +41,24 @@ func (r *rocksStore) Videos(ids []string, videos []window.Video) error {
 // that is faster than looking up each key.
 type walk struct {
 	store  *rocksStore
-	it     *grocksdb.Iterator // nil before it is needed
+	it     *grocksdb.Iterator // nil until the first seek
 	stands bool               // whether the iterator is positioned at the field key
 	key    []byte             // in C's memory; nil after the last key
-	// After steps have failed to reach a key, pause is the number of videos that are
-	// looked up before steps are tried again. The field resting is the number
-	// of look-ups that are left in the current pause.
+	// If maxSteps steps do not reach a key, the walk stops stepping for a while and looks up
+	// each video instead. The field pause is the length of the next such pause, in look-ups.
+	// The field resting is the number of look-ups that are left in the current pause.
 	pause, resting int
 }
 
 const (
-	// maxSteps is how many steps cost about as much as a look-up.
+	// maxSteps is the number of steps that together cost about as much as one look-up.
 	maxSteps = 8
-	// Steps that do not reach a key cost as much as two or three look-ups. The
-	// longer the pause, the less that matters.
+	// A failed attempt to reach a key by steps costs as much as two or three look-ups.
+	// Each failure doubles the pause, up to maxPause, so that such attempts become rare.
 	minPause, maxPause = 16, 512
 )
 
-// video reads the value of a key. The key must not be less than that of
+// video reads the value of a key. The key must not be less than the key of
 // the previous call, unless the field stands was set to false.
 func (w *walk) video(id string, key []byte) (window.Video, error) {
 	if w.resting > 0 {

@@ -14,7 +14,7 @@ func TestMemory(t *testing.T) {
 	statetest.Run(t, func(testing.TB) statetest.Disk { return memoryDisk{new(state.Disk)} })
 }
 
-// The memory stores of a process pass the same suite as a simulated disk.
+// The memory stores of a process pass the suite that TestMemory runs on a simulated disk.
 func TestMemoryOfProcess(t *testing.T) {
 	race.SkipSlow(t)
 	dir := openMemory(t)
@@ -25,7 +25,7 @@ func TestMemoryOfProcess(t *testing.T) {
 	})
 }
 
-// memoryDisk and ofProcess are statetest.Disks.
+// memoryDisk and ofProcess implement statetest.Disk.
 type memoryDisk struct{ *state.Disk }
 
 func (d memoryDisk) Open() (state.Store, error) { return d.Disk.Open() }

@@ -11,12 +11,12 @@ import (
 // An error wraps [ErrDamaged], unless the system has failed (a full disk, for example)
 // or the store was closed before.
 type Store interface {
-	// Pane returns the rows as they were when it was called. The caller must
-	// close the rows before it closes the store.
+	// The method Pane of window.Table returns the rows as they were at the time of
+	// the call. The caller must close the rows before it closes the store.
 	window.Table
 	// List returns the published state of up to limit videos, in ascending order
-	// of the bytes of their ids, beginning after an id. If it returns fewer,
-	// there are no more.
+	// of the bytes of their ids, beginning after the given id. If List returns fewer
+	// videos than the limit, there are no more.
 	List(after string, limit int) ([]window.Value, error)
 	// Head returns the head of the last write batch, and false if nothing was
 	// ever applied or the store was wiped.
@@ -25,14 +25,14 @@ type Store interface {
 	// nothing. It may wait while RocksDB catches up with its compactions. It panics
 	// if the batch has no head. Afterwards the batch may be reset and used again.
 	Apply(b *WriteBatch) error
-	// Wipe deletes everything. After an error the store is closed, and what is
-	// left on disk is empty or damaged, never a part that looks complete.
+	// Wipe deletes everything. After an error the store is closed, and the store
+	// on disk is either empty or damaged. A partly deleted store never looks intact.
 	Wipe() error
 	// Discard may drop the last batches, as a crash would, so that Close has less to
 	// write. Only Close may follow it.
 	Discard()
 	// Close writes to disk what is only in memory, and frees everything even if
-	// it returns an error. After it, all methods return errors.
+	// it returns an error. After Close, all methods return errors.
 	Close() error
 }
 
@@ -44,8 +44,8 @@ type Head struct {
 	// Changelog is the offset after the last changelog record that the content
 	// includes. It is not negative.
 	Changelog int64
-	// Epoch is the leader epoch of that record, or an earlier epoch. It shows whether the
-	// changelog has lost the record, even after another record has taken the same offset. It
+	// Epoch is the leader epoch of that last record, or an earlier epoch. It shows whether the
+	// changelog has lost the record, even after another record has taken the same offset. Epoch
 	// is window.NoEpoch if it is unknown.
 	Epoch int32
 }

@@ -14,17 +14,17 @@ import (
 // panes. Therefore, much of the published data never has to reach the disk.
 // The rest is written in the background, in large sorted batches.
 //
-// Each batch that the disk gets has all changes up to one head. So a crash takes the store back to
+// Each batch that is written to disk contains all changes up to its head. So a crash takes the store back to
 // the state after one of its batches, just as it would without a writeBack.
 type writeBack struct {
 	disk  Store       // a background goroutine may call disk.Apply while the task reads from this store
 	limit int         // size at which the recent publications are written to disk, in bytes
-	turn  *sync.Mutex // lets one store of this process write at a time, since a write takes memory
+	turn  *sync.Mutex // lets only one store of the process write at a time, to save memory
 
 	recent  *overlay   // nil if nothing was published since the last write began
 	writing *overlay   // the overlay that is being written, or whose write failed; otherwise nil
 	written chan error // result of the write under way; nil if there is none
-	failed  error      // error of a failed write; after it, the store accepts no more batches
+	failed  error      // error of a failed write; once it is set, the store accepts no more batches
 	bare    bool       // the disk has no videos, so Videos need not look there
 	closed  bool
 
@@ -73,8 +73,8 @@ func (w *writeBack) Apply(b *WriteBatch) error {
 	return nil
 }
 
-// full reports whether the recent publications have to be written: they take too much
-// memory, or too much of the changelog would have to be read again after a crash.
+// full reports whether the recent publications have to be written. That is the case if they take
+// too much memory, or if too much of the changelog would have to be read again after a crash.
 func (w *writeBack) full() bool {
 	return w.recent != nil && (w.recent.size() >= w.limit || w.recent.applied >= 2*w.limit)
 }
@@ -123,7 +123,7 @@ func (w *writeBack) drain() error {
 // overlays returns the two overlays that may not be on disk yet, the newer first. Either may be nil.
 func (w *writeBack) overlays() [2]*overlay { return [2]*overlay{w.recent, w.writing} }
 
-// hasDropped reports whether the rows of a pane are deleted, even if the disk still has them.
+// hasDropped reports whether an overlay has deleted the rows of a pane. The disk may still have these rows.
 func (w *writeBack) hasDropped(p likes.Pane) bool {
 	return w.recent != nil && p < w.recent.firstKept || w.writing != nil && p < w.writing.firstKept
 }

@@ -16,7 +16,8 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// behindWriteBack is a statetest.Disk whose stores have a write-back buffer of limit bytes.
+// behindWriteBack is a statetest.Disk whose stores have a write-back buffer.
+// The field limit is the buffer's size in bytes.
 type behindWriteBack struct {
 	statetest.Disk
 	limit int
@@ -41,7 +42,7 @@ func TestWriteBack(t *testing.T) {
 	}
 }
 
-// slowStore is a store whose Apply waits for the channel step twice: before
+// slowStore is a store whose Apply method receives from its channel twice: before
 // it writes, and before it returns.
 type slowStore struct {
 	state.Store
@@ -55,7 +56,7 @@ func (s slowStore) Apply(b *state.WriteBatch) error {
 	return errors.Join(s.Store.Apply(b), <-s.step)
 }
 
-// publisher publishes random videos in one pane after the other, in two chunks each.
+// publisher publishes random videos, pane by pane. It publishes each pane in two chunks.
 type publisher struct {
 	random *rand.Rand
 	videos map[string]*window.Video
@@ -121,7 +122,7 @@ func openDisk(t *testing.T) state.Store {
 }
 
 // Before, during and after a write, a writeBack returns the same content as a plain
-// store. A crash would always leave the disk in the state after one of the batches.
+// store. At any time, the disk is in the state after one of the batches, so a crash would be safe.
 func TestWriteBackHidesItsWrites(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		plain, disk := openDisk(t), slowStore{openDisk(t), make(chan error)}

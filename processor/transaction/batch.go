@@ -76,10 +76,10 @@ func (b *batch) seal(id identity, sequence int32) {
 	be.PutUint32(b.bytes[checksumFrom-4:], crc32.Checksum(b.bytes[checksumFrom:], castagnoli))
 }
 
-// buffers holds the memory of batches that are no longer needed: buffers[i] has
+// buffers holds the memory of batches that are no longer needed: buffers[i] is a pool of
 // buffers of 2^i bytes. Allocating a buffer takes longer than filling it, since the
 // kernel has to map the memory and the runtime has to clear it. The garbage collector empties
-// the pools, so a large transaction does not hold on to memory.
+// the pools, so the memory of a large transaction is not kept forever.
 var buffers [bits.UintSize]sync.Pool
 
 // leastBuffer is the size of the smallest buffer, in bytes.
@@ -114,6 +114,6 @@ func (b *batch) free() {
 	}
 }
 
-// abandon leaves the batch's memory to the garbage collector, since a
-// canceled request may still read it.
+// abandon leaves the batch's memory to the garbage collector. The memory must not
+// return to a pool, since a canceled request may still read it.
 func (b *batch) abandon() { b.bytes = nil }

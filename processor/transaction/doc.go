@@ -19,11 +19,11 @@
 //	}
 //
 // Callers need not care about coordinators, leaders, sequence numbers, retries, or
-// which version of Kafka's transactions the brokers have. The franz-go client
+// the version of the transaction protocol that the brokers support. The franz-go client
 // that carries the requests handles connections, TLS, SASL and quotas.
 //
-// The package never aborts a transaction, and never recovers a producer: the next call of
-// [Fence] does both. See docs/decisions/0029 for the reasons, and these sources for the
+// The package has no method to abort a transaction or to recover a producer: the next call
+// of [Fence] does both. See docs/decisions/0029 for the reasons. These sources describe the
 // protocol:
 //
 //   - https://kafka.apache.org/documentation/#recordbatch

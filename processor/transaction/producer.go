@@ -26,8 +26,8 @@ type Producer struct {
 	cl  *kgo.Client
 	cfg Config
 	id  identity
-	// implicit is true if the brokers support the transactions of KIP-890. Then a write
-	// adds its partition to the transaction, and each transaction has a new epoch.
+	// implicit is true if the brokers support the transactions of KIP-890. With such brokers, a
+	// write implicitly adds its partition to the transaction, and each transaction has a new epoch.
 	implicit    bool
 	coordinator int32 // noBroker if it must be looked up
 	topics      topics
@@ -138,7 +138,8 @@ func (p *Producer) add(ctx context.Context, partitions []*Partition) error {
 	return p.ask(ctx, upTo{req, explicitAddPartitions}, func(r kmsg.Response) (refused error) {
 		for _, t := range r.(*kmsg.AddPartitionsToTxnResponse).Topics {
 			for _, part := range t.Partitions {
-				// If one partition is refused, the others are not attempted.
+				// If the broker refuses one partition, it marks the others as not
+				// attempted. Report the refused one.
 				if part.ErrorCode != 0 && (refused == nil || errors.Is(refused, kerr.OperationNotAttempted)) {
 					refused = &WriteError{t.Topic, part.Partition, kerr.ErrorForCode(part.ErrorCode)}
 				}

@@ -32,11 +32,12 @@ type world struct {
 	*testing.T
 	cluster *kfake.Cluster
 	network kfake.VirtualNetwork
-	lose    atomic.Int32 // how many of the next answers to a producer are lost, with their connections
+	lose    atomic.Int32 // number of answers to a producer that will be lost; each loss closes the connection
 	records transaction.Records
 }
 
-// run runs a test with brokers that have the transactions of KIP-890, and with older ones.
+// run runs a test twice: with brokers that support the transactions of
+// KIP-890, and with brokers that do not.
 func run(t *testing.T, test func(*world)) {
 	for name, versions := range map[string]*kversion.Versions{"KIP-890": kversion.Stable(), "3.8": kversion.V3_8_0()} {
 		t.Run(name, func(t *testing.T) {
@@ -101,7 +102,8 @@ func (w *world) fence(opts ...kgo.Opt) *transaction.Producer {
 	return p
 }
 
-// commit writes the numbers in a range to each partition, a few in each batch.
+// commit writes the numbers in the range [from, to) to each partition.
+// Each batch holds only a few numbers.
 func (w *world) commit(p *transaction.Producer, from, to int) error {
 	w.records.Reset(time.Now(), func(string) int32 { return 150 })
 	for i := from; i < to; i++ {
@@ -254,7 +256,8 @@ func (h *countingHook) OnProduceBatchWritten(_ kgo.BrokerMetadata, _ string, _ i
 	h.records.Add(int64(m.NumRecords))
 }
 
-// The client's metrics count what a producer writes.
+// A producer calls the client's hooks for each batch, so the client's
+// metrics include the producer's records.
 func TestHooksSeeEachBatch(t *testing.T) {
 	run(t, func(w *world) {
 		var hook countingHook
@@ -265,8 +268,8 @@ func TestHooksSeeEachBatch(t *testing.T) {
 	})
 }
 
-// A producer looks up its leaders now and then, at any broker. If that broker
-// hangs, the producer asks another one.
+// From time to time, a producer asks an arbitrary broker for the leaders of its partitions.
+// If that broker hangs, the producer asks another one.
 func TestHangingBrokerDoesNotFailALookUp(t *testing.T) {
 	run(t, func(w *world) {
 		p := w.fence()

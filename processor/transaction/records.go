@@ -19,7 +19,7 @@ type Records struct {
 
 // Reset drops all records. Records that are added later without a timestamp get the
 // given time. The function limit returns the size of the largest batch that a topic
-// accepts, in bytes. A record that is larger gets a batch of its own.
+// accepts, in bytes. A record that exceeds this limit gets a batch of its own.
 func (r *Records) Reset(now time.Time, limit func(topic string) int32) {
 	for _, p := range r.partitions {
 		for i := range p.batches {
@@ -36,7 +36,8 @@ func (r *Records) Len() int { return r.records }
 // Size returns the size of all keys and values, in bytes.
 func (r *Records) Size() int { return r.bytes }
 
-// To returns the records for a partition. The result is valid until the next Reset.
+// To returns the [Partition] that collects the records for one partition
+// of a topic. The result is valid until the next Reset.
 // Each call searches all partitions of the transaction, so callers that add
 // many records should keep the result.
 func (r *Records) To(topic string, partition int32) *Partition {
@@ -123,7 +124,7 @@ func (p *Partition) room(size int, at int64) *batch {
 	}
 	b := batch{first: at, newest: at}
 	if len(p.batches) > 0 {
-		size = max(size, p.limit-batchHeader) // the previous batch filled up, so this one may, too
+		size = max(size, p.limit-batchHeader) // the previous batch filled up, so the new one may fill up as well
 	}
 	b.grow(batchHeader + size)
 	b.bytes = b.bytes[:batchHeader]
@@ -135,7 +136,7 @@ func (p *Partition) room(size int, at int64) *batch {
 // attributes, a timestamp and an offset.
 const recordSlack = 5 + 1 + 10 + 5
 
-// appendBytes appends a length and the bytes, or −1 for nil.
+// appendBytes appends the length of b and then its bytes. If b is nil, it appends only the length −1.
 func appendBytes(dst, b []byte) []byte {
 	if b == nil {
 		return appendVarint(dst, -1)

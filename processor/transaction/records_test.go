@@ -99,7 +99,7 @@ func FuzzRecords(f *testing.F) {
 }
 
 // BenchmarkCompress compresses what the internal topics hold: random UUIDs with small
-// numbers. The smaller case matches PARTITION's batches at 5,000 likes a second.
+// numbers. The case with 40 videos is the size of PARTITION's batches at 5,000 likes a second.
 func BenchmarkCompress(b *testing.B) {
 	lz4, err1 := kgo.DefaultCompressor(kgo.Lz4Compression())
 	zstd, err2 := kgo.DefaultCompressor(kgo.ZstdCompression())

@@ -16,8 +16,8 @@ const (
 	// is short: a coordinator needs only milliseconds to finish the previous transaction.
 	leastPause = 5 * time.Millisecond
 	mostPause  = 250 * time.Millisecond
-	// unknownFor is how long a topic may be unknown. Brokers learn of a new topic within
-	// that time; after it, the topic is taken to be deleted.
+	// unknownFor is how long the error "unknown topic" is retried. Brokers learn of a new topic
+	// within that time, so a topic that stays unknown for longer is assumed to be deleted.
 	unknownFor = 2 * time.Second
 	// See askAny.
 	askAnotherAfter = 250 * time.Millisecond
@@ -29,8 +29,8 @@ type progress struct{ error }
 
 func (p progress) Unwrap() error { return p.error }
 
-// retry calls try until it succeeds, fails for good, or ctx is done. If ctx is done and
-// the last try made no progress, the error also wraps the failure that was being retried.
+// retry calls the function try until a call succeeds or fails for good, or until ctx is done. If ctx
+// is done and the last try made no progress, the error also wraps the failure that was being retried.
 func retry(ctx context.Context, try func() error) error {
 	var before error
 	var unknownSince time.Time

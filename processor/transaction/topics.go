@@ -26,15 +26,15 @@ type leader struct {
 	broker, epoch int32
 }
 
-// topicsFor is how long the producer caches the leaders. The cache must
-// expire, because a failed write does not reveal every change: a broker that
-// has lost the leadership and regained it in a later epoch accepts the write.
+// topicsFor is how long the producer caches the leaders. The cache must expire, because a
+// failed write does not reveal every change: if a broker has lost the leadership and
+// regained it, writes still succeed, but the cached leader epoch is out of date.
 const topicsFor = 10 * time.Second
 
-// errReplaced is the error for a topic whose id has changed. What a task
-// writes depends on what it wrote earlier, so its producer must not go on in the new topic.
-// Brokers before Kafka 4.1 identify a write's topic by name. With these
-// brokers, the producer notices the new id within topicsFor.
+// errReplaced is the error for a topic whose id has changed. What a task writes depends on
+// what it wrote earlier, and the new topic lacks those records. So the producer must not
+// write to the new topic. Before Kafka 4.1, a produce request identifies its topic by name,
+// not by id. With such old brokers, the producer notices the new id within topicsFor.
 var errReplaced = fmt.Errorf("the topic was deleted and created again: %w", kerr.UnknownTopicID)
 
 // locate makes sure that the leaders of the partitions are known.

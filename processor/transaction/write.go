@@ -30,7 +30,7 @@ func (p *Partition) failed(err error) error { return &WriteError{p.topic, p.numb
 
 const (
 	// mostRequest bounds the total size of a request's batches, in bytes. A
-	// single batch may exceed it.
+	// request with only one batch may be larger.
 	mostRequest = 500 << 10
 	// replicationTimeout is how long a leader waits for its followers before it answers.
 	replicationTimeout = 10 * time.Second
@@ -201,8 +201,8 @@ func (r produceUpTo) MaxVersion() int16 { return r.version }
 
 var errNoAnswer = errors.New("the broker's response does not include the partition")
 
-// confirm notes that a partition's next batch is written, or returns the
-// reason why the write failed.
+// confirm looks for a partition's answer in resp. If the write succeeded, confirm marks
+// the partition's next batch as written. Otherwise it returns the reason for the failure.
 func (p *Producer) confirm(part *Partition, broker int32, resp *kmsg.ProduceResponse) error {
 	id := p.topics.byName[part.topic].id
 	for _, t := range resp.Topics {
@@ -224,7 +224,7 @@ func (p *Producer) confirm(part *Partition, broker int32, resp *kmsg.ProduceResp
 	return part.failed(errNoAnswer)
 }
 
-// stored notes that a partition's next batch is stored at an offset.
+// stored marks a partition's next batch as written at the given offset.
 func (p *Producer) stored(part *Partition, broker int32, offset int64) {
 	b := &part.batches[part.written]
 	part.written++

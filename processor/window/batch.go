@@ -16,17 +16,17 @@ import (
 // than [MaxBatch] bytes for one partition, it writes several batches to that partition.
 //
 // The batches of an ingestion partition form a chain: the first commit begins at 0, and
-// each later commit begins where the previous one ended, see [IngestionPosition.Chain].
+// each later commit begins where the previous one ended. See [IngestionPosition.Chain].
 //
 // A batch names the repartition topic that it was written for. If that topic is
 // deleted and created again, a task that has not noticed this yet may still
 // write batches for the old topic. Such batches are not part of the chain, and COUNT skips them.
 //
-// Each ingestion offset that a batch covers stands for [likes.MaxCount] likes at
-// most, and times and panes are within the bounds of the [Combiner]. ParseBatch
-// refuses any other batch: no Combiner wrote it, and its sums might overflow.
+// A batch holds at most [likes.MaxCount] likes for each ingestion offset that it covers. Its
+// times and panes lie within the bounds to which a [Combiner] clamps event times. ParseBatch
+// refuses a batch that breaks these rules: no Combiner wrote it, and its sums might overflow.
 //
-// Its layout:
+// A batch is encoded as follows:
 //
 //	byte     version, 2
 //	byte     1 in the commit's last batch for this repartition partition, otherwise 0
@@ -37,14 +37,14 @@ import (
 //	uvarint  place in the chain where the commit begins
 //	uvarint  place in the chain where it ends
 //	in the last batch only:
-//	  varint   watermark less grace, ms
-//	           origin of the end: 16 bytes ingestion topic, varint base, varint
+//	  varint   watermark minus grace, ms
+//	           Origin of the place where the commit ends: 16 bytes ingestion topic, varint base, varint
 //	           leader epoch
 //	per pane:
 //	  varint   pane
 //	  per video:
 //	    uvarint  length of the id, at least 1, and its bytes
-//	             count, as in a Video, without late ones
+//	             count, as Count.Append writes it; Late is always 0
 //	  byte     0
 type Batch struct {
 	Topic               TopicID       // the repartition topic
@@ -52,12 +52,12 @@ type Batch struct {
 	IngestionPartition  int
 	IngestionPartitions int   // number of ingestion partitions, as the combiner knew it
 	From, To            int64 // places in the chain that the commit covers, To exclusive
-	Last                bool  // the commit's last batch: Watermark and Origin are set
+	Last                bool  // true in the commit's last batch; only then are Watermark and Origin set
 	Watermark           int64 // milliseconds since the epoch, minus the grace
 	Origin              Origin
 
 	panes []byte // the encoded deltas, which ParseBatch has checked
-	sum   uint64 // of all likes and unlikes
+	sum   uint64 // number of all likes and unlikes in the batch
 }
 
 // MaxBatch is the size, in bytes, at which a batch is split. A batch may exceed
@@ -66,10 +66,10 @@ const MaxBatch = 512 << 10
 
 const (
 	batchVersion = 2
-	endOfPane    = 0 // no id is empty
+	endOfPane    = 0 // a length of 0 can mark the end, because no id is empty
 )
 
-// Delta is a number of likes and unlikes of one video in one pane, to be added.
+// Delta is the number of likes and unlikes to add to the count of one video in one pane.
 type Delta struct {
 	Pane likes.Pane
 	ID   []byte // aliases the encoding

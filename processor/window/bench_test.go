@@ -14,7 +14,7 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// Benchmarks of the work per like, per delta and per video. The ids are UUIDs.
+// These benchmarks measure the work per like, per delta and per video. The ids are UUIDs.
 // The benchmarks of adding a like give most likes to a few videos, as viewers do.
 
 const benchVideos = 100_000
@@ -44,12 +44,12 @@ func benchCombiner() *window.Combiner {
 	return window.NewCombiner(window.CombinerConfig{RepartitionPartitions: 3, Grace: 5 * time.Second}, pos)
 }
 
-// The cost of one like. It includes a share of the cost of a flush, which comes
-// every 20,000 likes. That is one commit interval at 200,000 likes a second.
+// BenchmarkCombinerAdd measures the cost of one like, including its share of a flush. The benchmark
+// flushes every 20,000 likes, because one commit interval has that many at 200,000 likes a second.
 func BenchmarkCombinerAdd(b *testing.B) {
 	likes := zipf(uuids(benchVideos), 1<<20)
 	s := benchCombiner()
-	for i, id := range likes { // every id has been seen
+	for i, id := range likes { // let the combiner see every id before the measurement
 		_ = s.Add(int64(i), 60_000, id)
 	}
 	s.Flush(3)
@@ -65,7 +65,7 @@ func BenchmarkCombinerAdd(b *testing.B) {
 	}
 }
 
-// A flush of 10,000 videos.
+// BenchmarkCombinerFlush measures a flush of 10,000 videos.
 func BenchmarkCombinerFlush(b *testing.B) {
 	const videos = 10_000
 	ids := uuids(videos)
@@ -102,7 +102,7 @@ func benchCounter() *window.Counter {
 	})
 }
 
-// A pane of 100,000 videos is folded, each video ten times.
+// BenchmarkCounterFold folds a pane of 100,000 videos, with ten deltas for each video.
 func BenchmarkCounterFold(b *testing.B) {
 	log := benchLog(slices.Concat(slices.Repeat([][][]byte{uuids(benchVideos)}, 10)...), 9)
 	b.ReportAllocs()
@@ -117,8 +117,8 @@ func BenchmarkCounterFold(b *testing.B) {
 	b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N)/(10*benchVideos), "ns/delta")
 }
 
-// benchTable is a published store of the videos in ids, with likes in every
-// pane from 0 to 8. Reading it costs next to nothing, so that the benchmark
+// benchTable imitates a store in which each video in ids has published likes in
+// every pane from 0 to 8. Reading it costs next to nothing, so that the benchmark
 // measures Plan.
 type benchTable struct{ ids []string }
 
@@ -158,8 +158,8 @@ func (r *benchRows) Row() window.Row {
 }
 func (r *benchRows) Close() error { return nil }
 
-// A pane of 100,000 videos is planned in chunks of 100,000 records, with all
-// three windows ending: ten rows are merged for every video.
+// BenchmarkPlan plans a pane of 100,000 videos in chunks of 100,000 records. Windows
+// of all three lengths end with this pane, so ten rows are merged for every video.
 func BenchmarkPlan(b *testing.B) {
 	ids := uuids(benchVideos)
 	log := append(benchLog(ids, 9), benchClose(benchVideos, 10))
@@ -189,7 +189,7 @@ func BenchmarkPlan(b *testing.B) {
 	b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N)/benchVideos, "ns/video")
 }
 
-// benchClose returns a batch without likes that makes a pane the frontier.
+// benchClose returns a batch that has no likes and moves the frontier to the given pane.
 func benchClose(next, pane int64) []byte {
 	pos := window.IngestionPosition{Identity: window.Identity{Pane: time.Minute}, Next: next, Known: true}
 	s := window.NewCombiner(window.CombinerConfig{RepartitionPartitions: 1}, pos)
@@ -197,8 +197,8 @@ func benchClose(next, pane int64) []byte {
 	return s.Flush(1).Batches[0][0]
 }
 
-// 500 running counts are picked while a million videos wait. By default,
-// a partition may publish 500 in a tenth of a second.
+// BenchmarkAnnounce takes the running counts of 500 videos from a queue of up to a million
+// videos. By default, a partition may publish 500 running counts in a tenth of a second.
 func BenchmarkAnnounce(b *testing.B) {
 	const waiting, limit = 1_000_000, 500
 	log := benchLog(uuids(waiting), 9)
@@ -240,7 +240,7 @@ func TestAddAllocatesNothing(t *testing.T) {
 	}
 }
 
-// One like with a key, while five million keys are remembered.
+// BenchmarkAddKeyed measures the cost of one like with a key, while five million keys are remembered.
 func BenchmarkAddKeyed(b *testing.B) {
 	const remembered = 5_000_000
 	ids := zipf(uuids(benchVideos), 1<<20)

@@ -163,8 +163,9 @@ func TestCombinerIsFullInTime(t *testing.T) {
 }
 
 // Whatever the input, a parser neither panics nor uses much more memory than
-// the input takes. A value that a parser accepts is unchanged after Append and another
-// parse. A batch has no Append, so its test checks that an accepted batch can be folded.
+// the input takes. If a parser accepts a value, then encoding the value
+// with Append and parsing it again gives an equal value. A batch has no
+// Append, so its test checks that an accepted batch can be folded.
 
 func FuzzParseBatch(f *testing.F) {
 	f.Add([]byte("\x02\x010123456789abcdef\xe8\x07\x00\x01\x00\x02\x00" + "0123456789abcdef\x00\x01" + "\x00\x03cat\x04\x03dog\x06\x01\x00"))

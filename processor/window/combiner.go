@@ -15,11 +15,11 @@ type CombinerConfig struct {
 	IngestionPartition    int
 	RepartitionPartitions int           // number of partitions of the repartition topic
 	Grace                 time.Duration // how long after a pane's end likes may still come
-	Resume                []Resumption  // which likes the repartition partitions have already: see the function Resume
+	Resume                []Resumption  // the likes that each repartition partition already has; see the func Resume
 	LeaveOut              int64         // how many places in the chain to leave out; see IngestionPosition.Chain
 	Keys                  KeyConfig     // how many idempotency keys to remember, and for how long
-	MaxSums               int           // bounds the sums between two commits; 0 or more than MaxSum means MaxSum
-	MaxBatch              int           // bytes at which a batch is split; 0 or more than MaxBatch means MaxBatch
+	MaxSums               int           // bounds the sums of one commit; the default and the maximum is MaxSum
+	MaxBatch              int           // bytes at which a batch is split; the const MaxBatch is default and maximum
 }
 
 // MaxSum and MaxSumPanes bound what a [Combiner] holds between two commits: the
@@ -41,11 +41,11 @@ const (
 )
 
 // Combiner is PARTITION's core. It sums the likes of one ingestion partition
-// per pane and video, so that a commit writes one delta per video however many
-// likes the video got, and it keeps the partition's watermark. (MapReduce calls
-// this a combiner, Flink SQL a local aggregation.)
+// per pane and video, so that a commit writes one delta per video, no matter
+// how many likes the video got. It also keeps the partition's watermark. (The
+// name comes from MapReduce; Flink SQL calls the technique local aggregation.)
 //
-// One goroutine drives it. That goroutine calls Add or Skip for each record, in the order
+// One goroutine drives a Combiner. That goroutine calls Add or Skip for each record, in the order
 // of offsets, and AdvanceWatermark when nothing is left to read. It calls Flush to get
 // what a transaction has to write. Unless that transaction is known to have committed,
 // the Combiner must be dropped, because its watermark would be ahead of what
@@ -63,10 +63,10 @@ type Combiner struct {
 	videos  knownVideos // kept across commits
 	sums    map[likes.Pane]*sum
 	last    lastSum
-	spare   []*sum // of earlier commits, for reuse
+	spare   []*sum // sums of earlier commits, kept for reuse
 	count   int    // number of sums, one per video and pane; likes and unlikes are separate sums
 	most    int    // upper bound of the field count
-	known   int    // [Combiner.reset] forgets all videos once this many are known; at least the field most
+	known   int    // [Combiner.reset] forgets all videos once this many are known; known >= most
 	crowded bool   // there are too many panes, or too many known videos for this number of panes
 }
 
@@ -77,7 +77,7 @@ type sum struct{ likes, unlikes column }
 // always belongs to the same pane.
 type lastSum struct {
 	*sum
-	from, length int64 // of its pane, in ms
+	from, length int64 // start and length of the sum's pane, in ms
 }
 
 // NewCombiner returns a Combiner that continues at pos.
@@ -98,7 +98,8 @@ func NewCombiner(cfg CombinerConfig, pos IngestionPosition) *Combiner {
 	}
 }
 
-// Limit makes the Combiner full at n sums, or at CombinerConfig.MaxSums if that is less.
+// Limit makes Full report true once the Combiner holds n sums. It cannot
+// raise the limit above CombinerConfig.MaxSums.
 func (c *Combiner) Limit(n int) { c.most = min(n, c.known) }
 
 // Sums returns the number of sums since the last Flush. Likes and unlikes are separate sums.
@@ -117,10 +118,10 @@ func (c *Combiner) Add(offset, eventTime int64, value []byte) error {
 	return c.add(offset, eventTime, value, 1)
 }
 
-// AddLikes is Add for a record with headers. It returns [ErrRepeated] for a
-// record that repeats an earlier one with the same video and key, and counts
-// nothing. It returns [ErrKeysFull] if it cannot remember another key: then
-// nothing has changed. The caller must not go on to a later record, or this record would be skipped and lost.
+// AddLikes is like Add, but for a record with headers. If the record repeats an earlier one
+// with the same video and key, AddLikes counts nothing and returns [ErrRepeated]. If there is
+// no room for another key, it changes nothing and returns [ErrKeysFull]. After ErrKeysFull,
+// the caller must not go on to a later record, because the current record would be lost.
 func (c *Combiner) AddLikes(offset, eventTime int64, value []byte, h *likes.Headers) error {
 	if h.Key != nil && likes.CheckVideoID(value) == nil {
 		if err := c.addKey(offset, eventTime, value, h.Key); errors.Is(err, ErrKeysFull) {
@@ -172,7 +173,7 @@ func (c *Combiner) Refuse(offset, eventTime int64) {
 // see notes the event time of a record, and returns it clamped to its bounds.
 func (c *Combiner) see(eventTime int64) int64 {
 	eventTime = min(max(eventTime, earliest), latest)
-	if eventTime > c.newest { // the watermark is never behind the newest record
+	if eventTime > c.newest { // an older record cannot raise the watermark
 		c.newest = eventTime
 		c.AdvanceWatermark(eventTime)
 	}
@@ -188,8 +189,8 @@ func (c *Combiner) Skip(offset int64) {
 }
 
 // ReadEpoch notes the leader epoch of the records that are added or skipped
-// from now on, or [NoEpoch] if it is not known. It must be called before the first
-// record of another epoch.
+// from now on, or [NoEpoch] if it is not known. Whenever the epoch changes,
+// ReadEpoch must be called before the first record of the new epoch is added.
 func (c *Combiner) ReadEpoch(epoch int32) {
 	c.pos.Epoch = epoch
 	for i := range c.resume {
@@ -202,8 +203,8 @@ func (c *Combiner) ReadEpoch(epoch int32) {
 // Position returns the position after everything added so far.
 func (c *Combiner) Position() IngestionPosition { return c.pos }
 
-// Move calls [IngestionPosition.Move] on the Combiner's position. What was
-// added before stays in the sums.
+// Move calls [IngestionPosition.Move] on the Combiner's position. The
+// likes that were added before the call stay in the sums.
 func (c *Combiner) Move(topic TopicID, next int64, epoch int32) {
 	last := c.pos.Epoch
 	if last == NoEpoch || topic != c.pos.From {
@@ -211,9 +212,9 @@ func (c *Combiner) Move(topic TopicID, next int64, epoch int32) {
 	}
 	c.pos.Move(topic, next, epoch)
 	for i := range c.resume {
-		// The records that follow have a later epoch than the last one that was read.
-		// If a repartition partition has also seen a later epoch, it may already
-		// have some of these records. ReadEpoch decides that case.
+		// The records that follow have a later epoch than the last record that was read. A
+		// repartition partition that has seen no later epoch lacks all of them. Any other
+		// repartition partition may already have some of them, so ReadEpoch decides for it.
 		if r := &c.resume[i]; r.Epoch <= last {
 			c.lacks(r)
 		}
@@ -235,8 +236,8 @@ func (c *Combiner) AdvanceWatermark(ms int64) {
 func (c *Combiner) Full() bool { return c.count >= c.most || c.crowded }
 
 // crowd updates the field crowded after a new pane or a new video. Each pane may allocate an
-// entry for every known video, see [column]. Without a bound, a backlog of quiet panes would
-// take several times the memory that is meant for the sums.
+// entry for every known video (see [column]), even if the pane has few likes. Without a bound,
+// a backlog of such panes would take several times the memory that is meant for the sums.
 func (c *Combiner) crowd() {
 	const usual, places = 8, 16 // usual number of panes; column entries that are allowed per sum
 	panes := len(c.sums)
@@ -258,7 +259,7 @@ type Commit struct {
 }
 
 // Flush returns the sums of everything added since the last Flush, and the
-// position after it. partitions is the current number of ingestion partitions.
+// position after it. The argument partitions is the current number of ingestion partitions.
 // There are no batches until there is a watermark, which the first Add or
 // AdvanceWatermark sets.
 func (c *Combiner) Flush(partitions int) Commit {

@@ -10,16 +10,16 @@ import (
 var (
 	// ErrRepeated is the error of AddLikes for a record that repeats an earlier one.
 	ErrRepeated = errors.New("repeats an earlier record")
-	// ErrKeysFull is the error of AddLikes for a key that there is no room for.
-	// Forgetting another key instead could count a like twice.
+	// ErrKeysFull is the error of AddLikes if there is no room for a record's key. The Combiner
+	// does not forget another key to make room, because a like could then count twice.
 	ErrKeysFull = errors.New("no room for another idempotency key")
 )
 
 // MaxExpected is the greatest number of keys that one call of ExpectKeys should get.
 const MaxExpected = 64
 
-// ExpectKeys prepares for the records with keys that AddLikes will get next,
-// in the same order. The call is optional, and saves time.
+// ExpectKeys announces the keys of the next records, in the order in which AddLikes
+// will get these records. The call is optional, but makes AddLikes faster.
 func (c *Combiner) ExpectKeys(next []RecordKey) {
 	if len(next) > 0 {
 		c.keySet().expect(next)
@@ -46,25 +46,25 @@ func (c *Combiner) addKey(offset, eventTime int64, video, key []byte) error {
 	return nil
 }
 
-// KeysFrom returns the offset of the first record whose key matters to the
-// records at and after Next. Before the first Add, a Combiner that continues at
-// a position must get all records from KeysFrom up to Next through
-// Remember. If KeysFrom equals Next, there are no such records.
+// KeysFrom returns the offset of the first record whose key is needed to detect
+// repeats among the records at and after Next. If a Combiner continues at a position,
+// the caller must pass the keys of all records from KeysFrom up to Next to Remember,
+// before the first Add. If KeysFrom equals Next, there are no such records.
 func (c *Combiner) KeysFrom() int64 { return max(c.keysFrom, c.flushed.Next-c.flushed.Keys) }
 
 // TakeKeys takes the idempotency keys of another Combiner. The other Combiner must
-// have the keys of all records before the offset given as next. It must have no key
-// of a record at or after this Combiner's position. After the call, the other
-// Combiner may only be asked for its position, or give its keys to a third Combiner.
+// have the keys of all records with offsets below the argument next. It must have no key
+// of a record at or after this Combiner's position. After the call, only two uses of the other
+// Combiner are allowed: reading its position, and passing it to TakeKeys of a third Combiner.
 func (c *Combiner) TakeKeys(from *Combiner, next int64) {
-	if c.flushed.Keys > 0 { // otherwise all keys have left the window
+	if c.flushed.Keys > 0 { // otherwise all keys are older than KeyConfig.Window
 		c.keys, c.keysFrom = from.keys, next
 	}
 }
 
-// KeysSince returns the event time, in milliseconds since the epoch, before which
-// no key matters. If the first record with this event time or a later one comes
-// after KeysFrom, Remember may begin with that record.
+// KeysSince returns the event time, in milliseconds since the epoch, of the oldest keys
+// that can still be needed. So the keys that are passed to Remember may begin at the first
+// record with this event time or a later one, even if that record comes after KeysFrom.
 func (c *Combiner) KeysSince() int64 { return c.newest - c.cfg.Keys.Window.Milliseconds() }
 
 // An OldKey is the idempotency key of a record that was added before a Combiner's
@@ -77,8 +77,8 @@ type OldKey struct {
 // KeyHasher returns the hasher that makes OldKeys for this Combiner.
 func (c *Combiner) KeyHasher() KeyHasher { return c.keySet().hasher }
 
-// OldKey returns the key of the record with that offset, event time in milliseconds,
-// value and headers. ok is false if the record has no key that matters. The OldKey
+// OldKey returns the key of the record with the given offset, event time in milliseconds, value
+// and headers. ok is false if the record has no key, or if its value is not a video id. The OldKey
 // keeps none of the arguments. Any goroutine may call OldKey.
 func (k *KeyHasher) OldKey(offset, eventTime int64, value []byte, h *likes.Headers) (old OldKey, ok bool) {
 	if h.Key == nil || likes.CheckVideoID(value) != nil {
@@ -97,8 +97,8 @@ func (c *Combiner) Remember(keys []OldKey) {
 			s.touch(some[i].hash)
 		}
 		for i := range some {
-			// A time in the future was corrected before the record was added,
-			// but the record still has the original time.
+			// If the record's time was in the future, the caller corrected it when the record was
+			// first added. The record in Kafka still has the uncorrected time, so cap it here.
 			s.add(some[i].hash, some[i].offset, min(some[i].at, c.newest))
 		}
 	}

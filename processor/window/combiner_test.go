@@ -9,11 +9,11 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// In a backlog of quiet panes, each pane has few likes, but allocates an
-// entry for every known video. The combiner reports that it is full
+// In a backlog, a pane may have few likes and still allocate an entry
+// for every known video. The combiner reports that it is full
 // before these entries take more memory than is allowed for its sums.
 func TestQuietPanesTakeNoMoreMemory(t *testing.T) {
-	const sums, sumBytes = 10_000, 160 // as a processor divides its memory
+	const sums, sumBytes = 10_000, 160 // a processor budgets sumBytes of memory for each sum
 	c := window.NewCombiner(window.CombinerConfig{RepartitionPartitions: 1, MaxSums: sums}, window.IngestionPosition{Identity: modelIdentity})
 	like := func(pane int64, video int) {
 		if err := c.Add(c.Next(), pane*modelPane.Milliseconds(), fmt.Appendf(nil, "v%d", video)); err != nil {
@@ -35,8 +35,8 @@ func TestQuietPanesTakeNoMoreMemory(t *testing.T) {
 	runtime.KeepAlive(c)
 }
 
-// While likes are sent again, a combiner skips those that a repartition
-// partition has already. The number of their videos is bounded, too.
+// While likes are sent again, a combiner skips the likes that a repartition partition already has.
+// Skipped likes add no sums, but their videos take memory, so they must still make the combiner full.
 func TestSkippedVideosAreBounded(t *testing.T) {
 	const sums = 100
 	have := []window.IngestionProgress{{}, {Known: true, Next: 1 << 20, Origin: window.Origin{Topic: modelIdentity.From}}}

@@ -7,8 +7,8 @@ import (
 	"distributed-counter/likes"
 )
 
-// knownVideos numbers the videos that a Combiner has seen lately. It is a hash
-// table with linear probing. Every like is looked up here, and with many videos
+// knownVideos assigns a number to each video that a Combiner has seen lately. It is a hash
+// table with linear probing. The video of every like is looked up here, and with many videos
 // each memory access is a cache miss. This table needs two accesses: one to the slot, and
 // one to the bytes of the id. A map from string to number needs four accesses, and an
 // allocation for each new video.
@@ -19,7 +19,7 @@ type knownVideos struct {
 	list  []knownVideo
 }
 
-// knownSlot is free if its length is 0.
+// knownSlot is a slot of the hash table. A slot is free if its field length is 0.
 type knownSlot struct {
 	hash, number uint32
 	at, length   uint32 // where its id begins in ids, and how long it is
@@ -53,7 +53,7 @@ func (k *knownVideos) number(id []byte) (number uint32, hash uint64, ok bool) {
 	}
 }
 
-// learn adds a video that is not known, with its hash, and returns its number.
+// learn adds a video that is not known yet, and returns its number. hash is the hash of the id.
 func (k *knownVideos) learn(id []byte, hash uint64, partitions int) uint32 {
 	if 2*len(k.list) >= len(k.slots) {
 		k.grow()
@@ -91,7 +91,7 @@ func (k *knownVideos) forget() {
 	k.ids, k.list = k.ids[:0], k.list[:0]
 }
 
-// column is a sum per video. It cannot overflow: that would take 2⁴⁴ records in
+// column holds one sum per video. A sum cannot overflow: that would take 2⁴⁴ records in
 // one commit.
 type column struct {
 	sums    []uint64 // by the video's number
@@ -99,7 +99,7 @@ type column struct {
 }
 
 // add adds n likes to a video, and reports whether the video had none before.
-// videos is the number of known videos.
+// The argument videos is the number of known videos.
 func (c *column) add(video uint32, n uint64, videos int) (first bool) {
 	if int(video) >= len(c.sums) {
 		c.sums = append(c.sums, make([]uint64, max(int(video)+1, videos, 2*len(c.sums))-len(c.sums))...)
@@ -112,7 +112,7 @@ func (c *column) add(video uint32, n uint64, videos int) (first bool) {
 	return first
 }
 
-// of returns a video's sum.
+// of returns the sum of the video with the given number.
 func (c *column) of(video uint32) uint64 {
 	if int(video) >= len(c.sums) {
 		return 0

@@ -30,8 +30,8 @@ const (
 	countFlags   = 2 // bits
 )
 
-// Append appends the encoding of c to dst. c must not be the zero Count. Nearly
-// all counts have likes only, and take one number:
+// Append appends the encoding of c to dst. c must not be the zero Count. Nearly all
+// counts have neither late likes nor unlikes, and are encoded as a single number:
 //
 //	uvarint  likes times 4, plus 1 if some are late, plus 2 if there are unlikes
 //	uvarint  late, if flagged

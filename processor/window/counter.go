@@ -9,50 +9,49 @@ import (
 )
 
 // ErrForeign is the error of Fold for a record that does not belong to the
-// counter's partition of the repartition topic: foreign bytes, another pane
-// length, more likes than can be counted, or a batch that does not continue its
-// chain (see [ErrGap]). The record leaves the counter unchanged. The caller may go on with the
+// counter's partition of the repartition topic. Such a record is not a batch, has another pane
+// length than the counter, has more likes than can be counted, or does not continue its chain
+// (see [ErrGap]). The record leaves the counter unchanged. The caller may go on with the
 // next record: if the failed record had likes, a later Fold notices the gap that it leaves.
 var ErrForeign = errors.New("repartition topic does not fit")
 
 // ErrGap wraps [ErrForeign] for a record that does not begin where the previous
 // record of its ingestion partition ended. (The first record must begin at 0.) Either
-// batches before it are missing, or it repeats likes that were folded already.
+// earlier batches are missing, or the record repeats likes that were already folded.
 var ErrGap = fmt.Errorf("%w: this batch does not continue the chain", ErrForeign)
 
 // Counter is COUNT's core. It folds one partition of the repartition topic into
 // panes, and plans what to publish. It folds each record's deltas first, and
 // then the record's watermark, which may move the frontier. A like counts in
 // its own pane, unless that pane is before the frontier already. Then the like
-// is late, and counts in the frontier's pane. Kafka Streams and Flink would
-// drop it; here it is never lost, and is in exactly one window of each length.
-// So the pane of each like depends on the topic alone: a replay from
+// is late, and counts in the frontier's pane. Kafka Streams and Flink would drop a
+// late like; here it counts in exactly one window of each length. Only records move
+// the frontier, so the pane of each like depends on the topic alone: a replay from
 // [Position.Replay], with the progress in [Position.At], puts every like
 // into the same pane as before.
 //
-// The active task and a standby fold alike. The active task also calls Plan,
-// writes the [Chunk], and calls Apply once it is committed. A standby calls
-// Follow with the positions that the active task has committed. Fold may be
-// called between Plan and Apply.
+// The active task and a standby task fold records in the same way. The active task also calls Plan,
+// writes the [Chunk], and calls Apply once the chunk is committed. A standby calls Follow with the
+// positions that the active task has committed. Fold may be called between Plan and Apply.
 //
-// One goroutine drives it. Its memory grows with the number of videos that have
-// unpublished likes, unless Limit bounds it.
+// One goroutine drives a Counter. Unless Limit sets a bound, the Counter's
+// memory grows with the number of videos that have unpublished likes.
 type Counter struct {
 	length   time.Duration
-	pos      Position // the last one applied or followed
+	pos      Position // the position of the last call of Apply or Follow
 	progress Progress // after folding all records before the offset in the field next; changed in place
 	next     int64
-	newest   likes.Pane // the newest pane with likes: "now" for running counts
+	newest   likes.Pane // the newest pane with likes; running counts treat it as the current pane
 	folded   uint64     // number of all likes and unlikes folded; an upper bound of each single sum
 	panes    openPanes
 	videos   tallies
 	queues   runningQueues
-	part     part // which videos it holds
+	part     part // the range of videos that the counter holds
 	counts   int  // number of unpublished counts, one per video and pane
-	most     int  // memory for videos and counts, in bytes; 0: no limit
+	most     int  // limit on the memory for videos and counts, in bytes; 0 means no limit
 
-	// epoch changes whenever the published state changes, except in Apply. After each new
-	// epoch, videos that were looked up before are looked up again.
+	// epoch grows with each call of Follow, which means that another task may have changed the store.
+	// A video that was looked up in the store during an earlier epoch must be looked up again.
 	epoch   uint64
 	asked   []*tally // lookUp's buffers, for reuse
 	ids     []string
@@ -88,7 +87,7 @@ func (c *Counter) Frontier() likes.Pane { return c.progress.Frontier }
 func (c *Counter) IngestionPartitions() int { return c.progress.partitions() }
 
 // Slowest returns the ingestion partition that holds back the frontier, and its
-// watermark, which is zero if the partition has not reported yet.
+// watermark. The watermark is the zero time if the partition has not sent one yet.
 func (c *Counter) Slowest() (partition int, watermark time.Time) {
 	marks := c.progress.Ingestion
 	for i, m := range marks {
@@ -114,9 +113,9 @@ func (c *Counter) DuePanes() int { return c.panes.search(c.progress.Frontier) }
 // FoldResult is what one call of Fold counted.
 type FoldResult struct {
 	From    int    // the ingestion partition that the batch came from
-	Likes   uint64 // likes counted, without those that were published before
+	Likes   uint64 // number of likes counted, excluding likes that are already published
 	Late    uint64 // how many of Likes count in a later pane than their own
-	Unlikes uint64 // likes taken back, without those that were published before
+	Unlikes uint64 // number of unlikes counted, excluding unlikes that are already published
 }
 
 // Fold folds the record at offset. It skips a record that was written for an
@@ -209,8 +208,8 @@ func (c *Counter) Apply(chunk *Chunk) {
 }
 
 // Follow notes that the active task has committed pos, and drops the counts
-// that are published as of pos. If some of these counts have not been folded yet,
-// Fold will skip them. Follow panics if pos is behind the last position, because the
+// that are published as of pos. If pos also covers likes that have not been folded yet,
+// Fold will skip those likes. Follow panics if pos is behind the last position, because the
 // counter has already dropped the likes that the last position covers.
 func (c *Counter) Follow(pos Position) {
 	c.epoch++

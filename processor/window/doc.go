@@ -3,21 +3,20 @@
 // what happened (a record was read, a transaction was committed) and gets back,
 // as data, what to write.
 //
-// Callers need not care how likes become panes, how panes become windows, when
-// a window is due, what must be remembered to repeat all of that after a crash,
-// or how the internal records are encoded.
+// The package hides how likes become panes, how panes become windows, when
+// a window is due, what must be remembered to repeat this work after a
+// crash, and how the internal records are encoded.
 //
 // There are two state machines, one for each stage of the processor.
 //
 // A [Combiner] belongs to PARTITION. It sums the likes of one ingestion
-// partition per pane and video, and keeps the partition's watermark. The loop
-// that drives it:
+// partition per pane and video, and keeps the partition's watermark. This loop drives it:
 //
 //	c := window.NewCombiner(cfg, position)
 //	for {
 //		for each record read at c.Next() or after {
-//			c.ReadEpoch(epoch)              // if it differs from the last one
-//			c.Add(offset, eventTime, value) // an error: dead letter
+//			c.ReadEpoch(epoch)              // if it differs from the previous record's epoch
+//			c.Add(offset, eventTime, value) // on an error, write a dead letter
 //		}
 //		if the partition has been read to its end {
 //			c.AdvanceWatermark(clock - idleLimit)
@@ -31,12 +30,12 @@
 //
 // A [Counter] belongs to COUNT. It folds one partition of the repartition
 // topic, whose records are the [Batch] values that combiners wrote, and plans
-// what to publish. The loop that drives it:
+// what to publish. This loop drives it:
 //
 //	c := window.NewCounter(position)
 //	for {
 //		for each record read at c.Next() or after {
-//			c.Fold(offset, value) // an error: go on with the next record
+//			c.Fold(offset, value) // on an error, go on with the next record
 //		}
 //		if chunk, _ := c.Plan(table, limit); chunk != nil {
 //			write chunk.Panes, .Running and .Position in one transaction;
@@ -47,7 +46,7 @@
 //		}
 //	}
 //
-// A standby calls Fold as well, and Follow with the positions that the active
-// task has committed. A counter reads what has been published from the store, through
-// the interface [Table]. The package example runs the second loop on three batches.
+// A standby task also calls Fold. Instead of publishing, it calls Follow with the positions
+// that the active task has committed. A counter reads what has been published from the store,
+// through the interface [Table]. The package example runs the second loop on three batches.
 package window

@@ -7,8 +7,8 @@ import (
 	"distributed-counter/likes"
 )
 
-// String returns the counter's state for tests and debugging: where it stands,
-// its ingestion partitions, and what is unpublished.
+// String returns the counter's state for tests and debugging: its position,
+// the progress of its ingestion partitions, and the unpublished counts.
 //
 //	next 3 frontier 2 published 1 cursor "cat" replay 0
 //	ingestion 0 watermark 135000 next 7

@@ -10,13 +10,13 @@ import (
 
 // A combiner sums the likes of ingestion partition 0. A counter folds what the
 // combiner wrote, and publishes each minute once it is over. A slice stands for
-// Kafka, and an append for a transaction.
+// Kafka, and each append to the slice stands for a transaction.
 func Example() {
 	identity := window.Identity{Group: "example", Pane: time.Minute}
 	combiner := window.NewCombiner(
 		window.CombinerConfig{RepartitionPartitions: 1, Grace: 5 * time.Second},
 		window.IngestionPosition{Identity: identity})
-	var repartition [][]byte // the records of its one partition
+	var repartition [][]byte // the records of the repartition topic, which has one partition
 	commit := func() {
 		repartition = append(repartition, combiner.Flush(1).Batches[0]...)
 	}

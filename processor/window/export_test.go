@@ -2,18 +2,18 @@ package window
 
 import "fmt"
 
-// Index is the index of a counter's videos, with hashes of a test's choice.
+// Index is the index of a counter's videos. Its methods let a test choose the hashes.
 type Index struct{ x index }
 
 func NewIndex() *Index { return &Index{newIndex()} }
 
-// Insert inserts an id that is not there.
+// Insert inserts an id that is not in the index.
 func (x *Index) Insert(hash uint64, id string) { x.x.insert(hash, &tally{id: id}) }
 
-// Find reports whether an id is there.
+// Find reports whether an id is in the index.
 func (x *Index) Find(hash uint64, id string) bool { return x.x.find(hash, []byte(id)) != nil }
 
-// Remove removes an id that is there.
+// Remove removes an id that is in the index.
 func (x *Index) Remove(hash uint64, id string) { x.x.remove(hash, x.x.find(hash, []byte(id))) }
 
 // Slots returns the number of slots, and how many of them have a tally.

@@ -8,8 +8,8 @@ import (
 
 // The ingestion topic is created again with fewer partitions. The partitions
 // that are gone hold back the frontier only until each partition of the new
-// topic has reported. While a topic grows, a task may not know the new
-// partitions yet. A batch from such a task is not enough to mark the new partitions as gone.
+// topic has reported. When a topic gains partitions, a task may report the old, smaller number
+// of partitions for a while. A batch from such a task must not mark the new partitions as gone.
 func TestIngestionPartitionsGone(t *testing.T) {
 	first := window.Position{Identity: modelIdentity, Published: never, At: window.Progress{Frontier: never}}
 	counter, unpublished := window.NewCounter(first), window.NewUnpublished(first)
@@ -60,8 +60,8 @@ func TestIngestionPartitionsGone(t *testing.T) {
 	tasks[2].Move(window.TopicID{9}, 0, window.NoEpoch)
 	report(2, 9, 3)
 	want(9, 3)
-	// The topic is created again. The third task notices first, and the others do not
-	// know its partition. So this partition looks as if it were gone, although it is
+	// The topic is created again. The third task notices first, and the other tasks still report
+	// only two partitions. So the third partition looks as if it were gone, although it is
 	// not.
 	tasks[2].Move(window.TopicID{10}, 0, window.NoEpoch)
 	report(2, 10, 3)

@@ -106,10 +106,10 @@ func TestHostileBatches(t *testing.T) {
 	}
 }
 
-// Sums near the end of their range are refused: they must not wrap.
+// Likes that would raise a sum above its bound are refused, so that no sum wraps around.
 func TestSumsDoNotWrap(t *testing.T) {
 	const most = 1<<62 - 1
-	batch := func(from, to uint64, likes uint64) []byte { // of one video, in pane 0, which closes at once
+	batch := func(from, to uint64, likes uint64) []byte { // has likes of one video in pane 0, and closes that pane
 		b := binary.AppendUvarint([]byte("\x02\x010123456789abcdef\xe8\x07\x00\x01"), from)
 		b = binary.AppendUvarint(b, to)
 		b = binary.AppendVarint(b, 1000)
@@ -141,7 +141,7 @@ func TestSumsDoNotWrap(t *testing.T) {
 	}
 }
 
-// Sums of pane numbers must not overflow for any pane.
+// Arithmetic on pane numbers must not overflow, even for the earliest and the latest panes.
 func TestVideoAtTheEndsOfTime(t *testing.T) {
 	for _, first := range []likes.Pane{likes.Never + 10, -3, 0, math.MaxInt64 - 3} {
 		var v window.Video
@@ -174,8 +174,8 @@ func TestPlanWithoutRoomMakesProgress(t *testing.T) {
 	}
 }
 
-// A counter cannot go back to an earlier position: it has dropped what was published
-// since then.
+// A counter cannot go back to an earlier position: it has already
+// dropped the counts that were published after that position.
 func TestFollowRefusesToGoBack(t *testing.T) {
 	at := func(published likes.Pane, cursor string, replay int64) window.Position {
 		return window.Position{Identity: modelIdentity, Published: published, Cursor: cursor, Replay: replay}
@@ -203,8 +203,8 @@ func TestFollowRefusesToGoBack(t *testing.T) {
 	}
 }
 
-// fold folds one record of ingestion partition 0: likes of these videos at the start of a
-// pane, which makes that pane the frontier.
+// fold folds one record of ingestion partition 0. The record has one like for each of
+// the given videos at the start of the given pane, and moves the frontier to that pane.
 func fold(t *testing.T, c *window.Counter, pane int64, ids ...string) {
 	t.Helper()
 	s := window.NewCombiner(window.CombinerConfig{RepartitionPartitions: 1}, window.IngestionPosition{Identity: modelIdentity, Next: next(c), Known: next(c) > 0})
@@ -221,7 +221,8 @@ func fold(t *testing.T, c *window.Counter, pane int64, ids ...string) {
 	}
 }
 
-// next returns the offset at which ingestion partition 0 continues, as the counter prints it.
+// next returns the offset at which ingestion partition 0 continues. It
+// parses the offset from the output of c.String.
 func next(c *window.Counter) (offset int64) {
 	for line := range strings.Lines(c.String()) {
 		var watermark int64

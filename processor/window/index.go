@@ -9,7 +9,7 @@ import "hash/maphash"
 // table needs two, since it keeps the hash next to the pointer and a tally
 // holds the bytes of its id.
 //
-// It takes 32 to 128 bytes per video, and frees them when videos are gone.
+// An index takes 32 to 128 bytes per video, and shrinks when videos are removed.
 // Growing or shrinking moves all entries, but happens so rarely that the average
 // cost of a change does not depend on the size.
 type index struct {
@@ -18,7 +18,7 @@ type index struct {
 	used  int
 }
 
-// indexSlot is free if it has no tally.
+// indexSlot is a slot of the hash table. A slot is free if it has no tally.
 type indexSlot struct {
 	hash uint64
 	t    *tally
@@ -66,8 +66,8 @@ func (x *index) place(s indexSlot) {
 	x.slots[i] = s
 }
 
-// remove removes a tally that is in the index. Tallies that were placed behind
-// it move up, so that a search may still end at the first free slot.
+// remove removes a tally that is in the index. Tallies in the following slots
+// are moved to close the gap, because a search ends at the first free slot.
 func (x *index) remove(hash uint64, t *tally) {
 	mask := uint64(len(x.slots) - 1)
 	free := hash & mask
@@ -75,8 +75,8 @@ func (x *index) remove(hash uint64, t *tally) {
 		free = (free + 1) & mask
 	}
 	for i := (free + 1) & mask; x.slots[i].t != nil; i = (i + 1) & mask {
-		// A tally whose home slot lies after the free slot stays: a search
-		// for it would not pass the free slot.
+		// The search for a tally begins at its home slot. If the home slot lies after the
+		// free slot, that search never meets the free slot, so the tally stays where it is.
 		if home := x.slots[i].hash & mask; (i-home)&mask >= (i-free)&mask {
 			x.slots[free] = x.slots[i]
 			free = i

@@ -9,13 +9,13 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// TestIndexIsAMap compares the index with a map, with hashes that collide
+// TestIndexIsAMap compares the index with a map. The test chooses hashes that collide
 // at both ends of the table.
 func TestIndexIsAMap(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		ids := rapid.IntRange(1, 3000).Draw(t, "ids")
 		homes := rapid.SampledFrom([]uint64{1, 2, 7, 100, 1 << 40}).Draw(t, "homes")
-		hash := func(id int) uint64 { return uint64(id)*0x9e3779b97f4a7c15%homes - 1 } // also the last slots
+		hash := func(id int) uint64 { return uint64(id)*0x9e3779b97f4a7c15%homes - 1 } // -1 wraps to the last slot
 		x, model := window.NewIndex(), map[int]bool{}
 		for range rapid.IntRange(0, 40).Draw(t, "rounds") {
 			from, n := rapid.IntRange(0, ids-1).Draw(t, "from"), rapid.IntRange(1, 400).Draw(t, "n")
@@ -43,7 +43,7 @@ func TestIndexIsAMap(t *testing.T) {
 	})
 }
 
-// TestIndexGivesMemoryBack checks that the index shrinks after many videos.
+// TestIndexGivesMemoryBack checks that the index shrinks again when its many videos are removed.
 func TestIndexGivesMemoryBack(t *testing.T) {
 	const flood = 100_000
 	x := window.NewIndex()

@@ -13,13 +13,13 @@ type IngestionPosition struct {
 	Identity
 	Next      int64 // offset in the ingestion partition: the one after the last record read
 	Epoch     int32 // leader epoch of that record; NoEpoch if there is none
-	Base      int64 // what Chain adds to Next
-	Known     bool  // there is a watermark
-	Watermark int64 // milliseconds since the epoch, the grace not yet subtracted
+	Base      int64 // Base + Next is the place in the chain; see Chain
+	Known     bool  // true if there is a watermark
+	Watermark int64 // milliseconds since the epoch, before the grace is subtracted
 	// First is the offset at which counting began in this ingestion topic, or
 	// 0 if counting began at the topic's start. Another program, such as the
 	// one that this program replaces, has counted the likes before First. So
-	// those likes must not be read, even if everything else is read again.
+	// those likes must not be read, even if the task reads the topic again from the beginning.
 	First int64
 	// Resuming means that some repartition partitions lack likes before Next:
 	// a task that starts from this position must call Resume.
@@ -40,14 +40,15 @@ const NoEpoch int32 = -1
 // The place in the chain never goes back, because Base grows by as much as the offset
 // falls. So COUNT can distinguish new likes from the likes that it already has.
 //
-// Kafka can also lose positions. Then a new task begins at a place in the chain that an earlier
-// task has already passed, with other likes. If a batch of the new task began where a batch of the
-// earlier one ended, COUNT would mistake the batches of the two tasks for one chain. So the first commit of
-// each task leaves out a random number of places, see [CombinerConfig].
+// Kafka can also lose positions. Then a new task begins at a place in the chain that an
+// earlier task has already passed, and may put different likes at the same places. If a
+// batch of the new task began where a batch of the earlier one ended, COUNT would mistake
+// the batches of the two tasks for one chain. So the first commit of each task leaves out a
+// random number of places; see [CombinerConfig.LeaveOut].
 func (p *IngestionPosition) Chain() int64 { return p.Base + p.Next }
 
-// Move continues at another offset, in the same ingestion topic or in another one.
-// All records from there on are new, whatever their offsets. epoch is the leader
+// Move moves the position to another offset, in the same ingestion topic or in another one. All
+// records from there on count as new, even if their offsets were read before. epoch is the leader
 // epoch of the record before that offset, or [NoEpoch].
 func (p *IngestionPosition) Move(topic TopicID, next int64, epoch int32) {
 	p.Base = p.Chain() - next
@@ -57,7 +58,7 @@ func (p *IngestionPosition) Move(topic TopicID, next int64, epoch int32) {
 	p.From, p.Next, p.Epoch = topic, next, epoch
 }
 
-// Origin returns where in Kafka the position's place in the chain is.
+// Origin returns the [Origin] that maps the position's place in the chain to an offset in Kafka.
 func (p *IngestionPosition) Origin() Origin { return Origin{p.From, p.Base, p.Epoch} }
 
 // Origin maps places in the chain of an ingestion partition to offsets.

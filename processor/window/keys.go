@@ -10,7 +10,7 @@ import (
 
 // KeyConfig bounds what a [Combiner] remembers of idempotency keys.
 type KeyConfig struct {
-	// Window is how long a key is remembered, in event time: from a millisecond to
+	// Window is how long a key is remembered, in event time. It must be between a millisecond and
 	// [MaxKeyWindow].
 	Window time.Duration
 	// Most is the greatest number of keys that are remembered. It must be at least 1.
@@ -41,8 +41,8 @@ type keySet struct {
 	tables [keyTables]keyTable
 	newest int64 // greatest event time so far, in ms
 	next   int64 // the event time at which the next slice begins
-	swept  int   // the table to sweep next
-	keys   int   // in all slices
+	swept  int   // index of the next table from which old keys are swept
+	keys   int   // number of keys in all slices
 	slices []keySlice
 
 	expected []expectedKey // in the order of their records
@@ -52,18 +52,18 @@ type keySet struct {
 // RecordKey is the video and the idempotency key of a record.
 type RecordKey struct{ Video, Key []byte }
 
-// expectedKey is a key that was hashed before its record is added.
+// expectedKey is a key that has been hashed in advance. Its record has not been added yet.
 type expectedKey struct {
-	key  *byte // the address of its first byte, which identifies it
+	key  *byte // the address of the key's first byte, which identifies the key
 	hash keyHash
 }
 
-// keySlice is a span of event time. Its length is that of the window, divided by
+// keySlice is an interval of event time. Its length is [KeyConfig.Window] divided by
 // the constant keySlices.
 type keySlice struct {
 	begin int64 // event time, in ms
-	from  int64 // ingestion offset of its first record with a key
-	keys  int   // keys that were last seen in it
+	from  int64 // ingestion offset of the first record in the interval that has a key
+	keys  int   // number of keys that were last seen in the interval
 }
 
 const (
@@ -112,7 +112,7 @@ func (s *keySet) expect(next []RecordKey) {
 // CPU waits for all of them at the same time.
 func (s *keySet) touch(h keyHash) {
 	if t := &s.tables[h.table]; len(t.slots) > 0 {
-		s.waited += t.slots[t.home(h.high)].high // or else the compiler omits the access
+		s.waited += t.slots[t.home(h.high)].high // the compiler would omit a read whose result is unused
 	}
 }
 
@@ -176,8 +176,8 @@ func (s *keySet) sliceOf(at, offset int64) *keySlice {
 	return &s.slices[len(s.slices)-1]
 }
 
-// begin returns when the slice of an event time begins.
-func (s *keySet) begin(at int64) int64 { return at - (at-earliest)%s.slice } // no event time is before the earliest
+// begin returns the start of the slice that contains the given event time.
+func (s *keySet) begin(at int64) int64 { return at - (at-earliest)%s.slice } // at is never below earliest
 
 // timeOf returns the event time whose low 32 bits are given. That time is neither after
 // s.newest nor more than two windows before s.newest, because older keys have been swept.
@@ -213,8 +213,8 @@ func (s *keySet) advance(newest int64) {
 	}
 }
 
-// from returns the offset of the first record whose key is still remembered, or
-// the given offset if there is none.
+// from returns the offset of the first record whose key is still
+// remembered. If there is no such record, it returns the argument next.
 func (s *keySet) from(next int64) int64 {
 	for _, slice := range s.slices {
 		next = min(next, slice.from)
@@ -223,14 +223,14 @@ func (s *keySet) from(next int64) int64 {
 }
 
 // keyTable is a hash table with linear probing. Nearly every key is new, and the
-// search for it ends at a free slot, usually in the first cache line that it reads. To keep it
-// so, a slot holds all data of a key, and each rebuild leaves nearly half of the slots free.
+// search for it ends at a free slot, usually in the first cache line that it reads. To keep searches
+// that short, a slot holds all data of a key, and each rebuild leaves nearly half of the slots free.
 type keyTable struct {
 	slots []keySlot
 	used  int
 }
 
-// keySlot is free if high is 0.
+// keySlot is a slot of a keyTable. A slot is free if its field high is 0.
 type keySlot struct {
 	high      uint64
 	low, seen uint32 // the field seen holds the low 32 bits of an event time
@@ -264,7 +264,8 @@ func (t *keyTable) home(high uint64) int {
 	return int(home)
 }
 
-// rebuild drops the keys that have left the window, and makes room for more.
+// rebuild drops the keys that have left the window, and makes room for new
+// keys. The argument more is the number of keys that are about to be added.
 func (t *keyTable) rebuild(s *keySet, more int) {
 	live, first := 0, s.newest-s.window
 	for _, slot := range t.slots {

@@ -44,7 +44,8 @@ func repeats(records []keyRecord, n int, window int64) bool {
 const keyWindow = 1000 // ms
 
 // keyWorld is a combiner that adds the records of a partition, commits, aborts
-// and starts again. Each of its verdicts is compared with the definition.
+// and starts again. Whenever the combiner decides whether a record is a
+// duplicate, the decision is compared with the result of the function repeats.
 type keyWorld struct {
 	keyMutation
 	rng       *rand.Rand
@@ -56,7 +57,7 @@ type keyWorld struct {
 	committed window.IngestionPosition
 	repeated  int // how many duplicates there were
 	replayed  int // how many of them came soon after a restart
-	takenOver int // how many restarts had the keys of a standby
+	takenOver int // how many restarts took over the keys of a standby
 	restored  int64
 	fault     string
 }
@@ -82,7 +83,7 @@ func (w *keyWorld) restart() {
 		w.task.TakeKeys(w.standby, w.known)
 		w.takenOver++
 	}
-	w.standby = nil // it would have keys that are not committed
+	w.standby = nil // its key set may now be the task's, which will get uncommitted keys
 	end := w.task.Next()
 	if w.keepAborted {
 		end = max(end, next)
@@ -114,7 +115,7 @@ func rememberKey(c *window.Combiner, offset, at int64, video string, h *likes.He
 	}
 }
 
-// follow brings a standby up to the committed position, or stops on the way.
+// follow brings a standby up to the committed position, or, at random, only part of the way.
 func (w *keyWorld) follow() {
 	c := newKeyCombiner(w.committed)
 	if w.standby != nil {
@@ -151,7 +152,7 @@ func (w *keyWorld) produce() {
 	w.records = append(w.records, r)
 }
 
-// expect passes some of the keys that follow to ExpectKeys.
+// expect passes the keys of some of the next records to ExpectKeys.
 func (w *keyWorld) expect() {
 	var next []window.RecordKey
 	for _, r := range w.records[w.task.Next():] {
@@ -254,8 +255,8 @@ func TestKeysModelCatches(t *testing.T) {
 	}
 }
 
-// When no other key can be remembered, a record with a new key is refused until
-// event time has moved on: forgetting a key could count a like twice.
+// When there is no room for another key, a record with a new key is refused until
+// event time has moved on. If the combiner forgot a key to make room, a like could count twice.
 func TestKeysFull(t *testing.T) {
 	const most = 100
 	c := window.NewCombiner(window.CombinerConfig{

@@ -7,9 +7,9 @@ import (
 	"distributed-counter/likes"
 )
 
-// merge iterates over videos in the order of their ids: those of the pane that
-// is being published, and those of the earlier panes in the windows that end
-// with this pane. These are up to ten sorted ranges.
+// merge iterates over videos in the order of their ids. It visits the videos of the pane
+// that is being published, and the videos of the earlier panes of each window that ends with
+// this pane. The videos of each pane form a sorted range, and up to ten ranges are merged.
 type merge struct {
 	c         *Counter
 	chunk     *Chunk
@@ -18,13 +18,13 @@ type merge struct {
 
 	id    string
 	total int64  // the current video's total as of its newest earlier pane; 0 if no range has the video
-	own   *tally // the current video's tally if it has likes in the pane itself
+	own   *tally // the current video's tally if the video has likes in the pane that is being published
 
-	ranges []earlierPane // ascending
+	ranges []earlierPane // in ascending order of panes
 	hits   []int         // the ranges that have the current video
 	counts [likes.LongestWindow]Count
 
-	videos []*tally // of the pane, not yet visited
+	videos []*tally // the videos of the pane being published that have not been visited yet
 	looked int      // how many of these videos have been looked up
 	failed error
 }
@@ -130,8 +130,8 @@ func (m *merge) step() {
 	}
 }
 
-// sum returns the current video's count in the panes from the given one to the
-// one that is being published.
+// sum returns the current video's count over a range of panes. The range begins
+// with the argument first, and ends with the pane that is being published.
 func (m *merge) sum(first likes.Pane) Count {
 	var c Count
 	for q := first; q <= m.pane; q++ {

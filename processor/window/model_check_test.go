@@ -55,8 +55,8 @@ func (w *world) checkPane(m *member, p *window.ChunkPane) {
 	}
 }
 
-// checkReplay compares the replay offset of a position, which is about to
-// replace the last committed one, with the oracle.
+// checkReplay compares the replay offset of pos with the oracle. pos is
+// about to replace the last committed position.
 func (w *world) checkReplay(m *member, pos *window.Position) {
 	if first := w.oracle.replay(pos.Published, pos.Cursor); pos.Replay > first {
 		w.fault("replay offset %d is after the unpublished like at %d", pos.Replay, first)
@@ -187,7 +187,7 @@ func (w *world) checkMembers(lead *member) {
 func (w *world) checkComplete() {
 	next := int64(len(w.log))
 	for _, c := range w.oracle.counts {
-		count := func(first likes.Pane, n int) window.Count { // the final count of n panes, beginning with first
+		count := func(first likes.Pane, n int) window.Count { // the final count of a window of n panes
 			return w.finals[finalKey{c.id, n, first + likes.Pane(n) - 1}]
 		}
 		for _, n := range [...]int{1, 5, 10} {

@@ -19,12 +19,12 @@ var modelIdentity = window.Identity{
 type ingestion struct {
 	number    int
 	topic     window.TopicID
-	epoch     int32 // of the leader
+	epoch     int32 // the current leader epoch
 	records   []ingestionRecord
 	committed window.IngestionPosition
 	task      *window.Combiner
-	added     []ingestionRecord // by the task, since its last commit
-	known     bool              // the task must have a watermark
+	added     []ingestionRecord // the records that the task has added since its last commit
+	known     bool              // whether the task must have a watermark
 	watermark int64             // the watermark that the task must have, ms
 }
 
@@ -53,9 +53,8 @@ func (w *world) restart(p *ingestion) {
 	w.validate(p)
 }
 
-// validate moves the task if its partition no longer has the records that it
-// read. Like Kafka's clients, it looks up where the last epoch that was read
-// ends.
+// validate moves the task's position if the partition no longer has the records that the task has read.
+// Like Kafka's clients, validate looks up the end offset of the last epoch that the task has read.
 func (w *world) validate(p *ingestion) {
 	pos := p.task.Position()
 	if pos.From != p.topic {
@@ -163,7 +162,7 @@ func (w *world) read(p *ingestion, n int) {
 			p.task.Skip(at)
 		} else {
 			add := func() error { return p.task.Add(at, r.at, []byte(r.id)) }
-			if r.n != 1 || w.oneIn(2) { // a header of 1 is the same as none
+			if r.n != 1 || w.oneIn(2) { // a count header of 1 is the same as no header
 				add = func() error { return p.task.AddLikes(at, r.at, []byte(r.id), &likes.Headers{Count: r.n}) }
 			}
 			if err := add(); (err != nil) != (r.id == "bad\n") {
@@ -189,8 +188,8 @@ func (p *ingestion) reached(ms int64) {
 	}
 }
 
-// commit ends a commit interval of an ingestion partition. It writes its sums and
-// its position, or nothing at all.
+// commit ends a commit interval of an ingestion partition. It writes the
+// task's sums and position, or aborts and writes nothing.
 func (w *world) commit(p *ingestion) {
 	if !p.task.Dirty() {
 		return

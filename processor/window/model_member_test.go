@@ -9,19 +9,19 @@ import (
 // member is a processor with one COUNT task.
 type member struct {
 	name    int
-	store   *shelf          // survives a crash, unless it is lost too
+	store   *shelf          // survives most crashes
 	counter *window.Counter // nil before a position is known
 	role    role
-	epoch   int  // of its last fence
+	epoch   int  // epoch in which the member last fenced the others
 	barrier int  // changelog offset of the barrier that it must read before it leads
 	passed  bool // whether the barrier was read
 	caught  int  // repartition offset up to which it must fold before it publishes running counts
 
-	plan    *window.Chunk          // being published
+	plan    *window.Chunk          // the chunk that is being published
 	planned int64                  // how far the repartition topic was folded when the plan was made
-	running []window.RunningCounts // being published
+	running []window.RunningCounts // the running counts that are being published
 	txn     *txn
-	values  []window.Value // of plan, for the changelog
+	values  []window.Value // the plan's values, for the changelog
 	stage   int            // how many changelog records are written: first the values, then the position
 	written int            // changelog offset after the last of these records
 }
@@ -34,8 +34,7 @@ const (
 	leads
 )
 
-// stepMember lets a member take one of its possible steps. It reports whether
-// there was one.
+// stepMember lets a member take one of its possible steps. It reports whether any step was possible.
 func (w *world) stepMember(m *member) bool {
 	if m.role == fenced && m.passed {
 		m.role, m.caught = leads, len(w.log)
@@ -178,7 +177,7 @@ func (w *world) running(m *member) bool {
 	}
 	running, err := m.counter.TakeRunning(m.store, 1+w.rng.IntN(5))
 	for i := range running {
-		running[i].ID = strings.Clone(running[i].ID) // the model keeps them
+		running[i].ID = strings.Clone(running[i].ID) // the id is valid only until the next Fold
 	}
 	if err != nil {
 		w.fault("member %d: %v", m.name, err)
@@ -221,7 +220,7 @@ func (w *world) stepDown(m *member) {
 	}
 }
 
-// crash ends a member between any two of its steps and starts it again. Its
+// crash stops a member between any two of its steps and starts it again. The member's
 // open transaction stays open until another member fences this one, or until
 // the transaction expires.
 func (w *world) crash(m *member) {
@@ -235,10 +234,9 @@ func (w *world) crash(m *member) {
 	w.stepDown(m)
 }
 
-// elect makes a follower fence the others and write a barrier. Once it has read the
-// barrier, it leads. A member that is itself fenced before it reads its barrier may find the barrier
-// compacted away. Then it must not lead, because the videos that it has
-// read may be newer than its position.
+// elect makes a follower fence the others and write a barrier. Once it has read the barrier, it leads.
+// A member that is itself fenced before it reads its barrier may find the barrier compacted away. Such
+// a member must not lead, because the videos that it has read may be newer than its position.
 func (w *world) elect(m *member) {
 	if m.role != follows {
 		return

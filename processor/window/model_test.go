@@ -13,19 +13,22 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// The model has ingestion partitions, whose likes real Combiners write to a log, and two
-// or three members, each with a real Counter and a plain store. Normally one member
-// leads, but several may act as leaders. A seed decides each step:
+// The model has ingestion partitions, a log, and two or three members. Real Combiners write the
+// likes of the ingestion partitions to the log, which stands for the repartition topic. Each
+// member stands for a processor, and has a real Counter and a plain store. Normally one member
+// leads, but several may act as leaders at once. A seed decides each step:
 //
 //   - likes come in order, late or after a long pause;
-//   - partitions are added, and lag, abort, restart, lose their end, or are recreated;
-//   - members fold, follow, are elected, crash between any two steps with or without
-//     their store, stay on as zombies, plan, write, commit, abort, or do not get the
-//     outcome of a commit;
+//   - ingestion partitions are added, lose their last records, or are
+//     recreated, and their tasks lag, abort or restart;
+//   - members fold, follow, are elected, plan, write, commit or abort; a
+//     member may also crash between any two steps, lose its store in a
+//     crash, go on after it was fenced, or miss the outcome of a commit;
 //   - panes are published in chunks, with folds and running counts in between;
-//   - the changelog is compacted, the repartition topic truncated.
+//   - the changelog is compacted, and the repartition topic is truncated.
 //
-// What must hold, checked at every commit and at the end against the oracle:
+// At every commit and at the end, the test checks the following properties
+// against the oracle, a simple second implementation of counting:
 //
 //	final counts   every window has its count, late count and total, once (I3);
 //	               no pane is published before the watermarks allow it (I4); none is
@@ -39,8 +42,8 @@ import (
 //	stores         a store that was kept equals one restored from nothing, and
 //	               all counters print the same state (I5)
 //
-// A fence is one step. Package simulation tests brokers and rebalances; its comment
-// explains I1 to I5.
+// In the model, a fence is a single step. Brokers and rebalances are tested in
+// package simulation, whose package comment explains the invariants I1 to I5.
 var (
 	seeds = flag.Int("seeds", 1500, "schedules of the model to run")
 	seed  = flag.Int64("seed", -1, "run this schedule of the model alone, and print it")
@@ -71,8 +74,8 @@ func TestModel(t *testing.T) {
 	}
 }
 
-// Each of these mistakes was made on paper once. A model that does not notice
-// them proves nothing.
+// Each of these mistakes once appeared in a draft of the design. The model
+// must notice each of them, or else a pass of TestModel proves nothing.
 func TestModelCatches(t *testing.T) {
 	for _, tt := range []struct {
 		name string
@@ -101,7 +104,7 @@ func TestModelCatches(t *testing.T) {
 	}
 }
 
-// mutation is a deliberate mistake in a world; the zero mutation is none. If a
+// mutation is a deliberate mistake in a world; the zero value means no mistake. If a
 // mutation changes the replay offset, the offset itself is not checked: the
 // model must notice the consequences.
 type mutation struct {
@@ -159,7 +162,7 @@ const (
 	modelVideo = 6
 )
 
-// world is one schedule.
+// world is the state of one schedule, that is, of one random run of the model.
 type world struct {
 	mutation
 	tally
@@ -171,9 +174,9 @@ type world struct {
 	errs  []string
 
 	partitions   []*ingestion
-	produced     int          // records in ingestion partitions, ever
+	produced     int          // number of records ever written to ingestion partitions
 	counted      map[int]bool // by record number: whether the record is in a commit
-	repartitions int          // partitions of the repartition topic; the model follows number 0
+	repartitions int          // number of repartition partitions; the model checks only partition 0
 
 	log      [][]byte // of the repartition topic, by offset; nil if not a data record
 	logStart int64
@@ -183,10 +186,10 @@ type world struct {
 	changelog []change
 	txns      []*txn
 	members   []*member
-	epoch     int // of the last fence
+	epoch     int // epoch of the last fence
 
 	finals map[finalKey]window.Count
-	live   map[string]window.RunningCounts // last committed
+	live   map[string]window.RunningCounts // the last committed running counts of each video
 }
 
 func runWorld(seed int64, m mutation) (w *world) {
@@ -226,7 +229,7 @@ func (w *world) begin(partitions, members int) {
 	for range partitions {
 		w.addIngestion()
 	}
-	t := w.open(0) // the first start's position: nothing published
+	t := w.open(0) // write the position of a first start, when nothing is published
 	start := window.Position{Identity: modelIdentity, Published: never, At: window.Progress{Frontier: never}}
 	w.write(t, change{value: start.Append(nil)})
 	t.state = committed

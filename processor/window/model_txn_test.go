@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// change is a record of the changelog; without a key it is a position.
+// change is a record of the changelog. A change without a key is a position.
 type change struct {
 	key       string
 	value     []byte
@@ -14,7 +14,7 @@ type change struct {
 	compacted bool
 }
 
-// barrierKey is the key of barriers, which no video has.
+// barrierKey is the record key of barriers. No video has this id.
 const barrierKey = "\xff"
 
 type txn struct {
@@ -33,7 +33,7 @@ const (
 type finalKey struct {
 	id     string
 	window int
-	pane   likes.Pane // its last
+	pane   likes.Pane // the last pane of the window
 }
 
 func (w *world) open(epoch int) *txn {
@@ -86,8 +86,8 @@ func (w *world) stepTxn(m *member) bool {
 	return true
 }
 
-// end aborts the open transaction, or commits it, sometimes without the leader
-// learning the outcome.
+// end aborts the open transaction, or commits it. Sometimes the leader
+// does not learn that the transaction has committed.
 func (w *world) end(m *member) {
 	if w.oneIn(12) {
 		w.Aborts++

@@ -8,8 +8,8 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// One ingestion partition is far behind another, so that very many panes are
-// open. A publication must not look at all of them for each chunk.
+// One ingestion partition is far behind another, so very many panes are open. Plan must not look at every open pane for
+// each chunk.
 func TestPlanDoesNotGrowWithOpenPanes(t *testing.T) {
 	const panes, published = 50_000, 100
 	c := window.NewCounter(window.Position{Identity: modelIdentity, Published: never, At: window.Progress{Frontier: never}})
@@ -63,7 +63,8 @@ func TestPlanDoesNotGrowWithDuePanes(t *testing.T) {
 		window.IngestionPosition{Identity: modelIdentity})
 	minute := modelIdentity.Pane.Milliseconds()
 	for p := range int64(panes) {
-		// Adding a count with unlikes allocates memory, so the allocations show how often counts are added.
+		// Each addition of a count that has unlikes allocates memory, so the allocations show how many additions Plan
+		// makes.
 		if err := s.AddLikes(s.Next(), p*minute, []byte("cat"), &likes.Headers{Count: -1}); err != nil {
 			t.Fatal(err)
 		}

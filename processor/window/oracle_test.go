@@ -8,9 +8,9 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// oracle recounts the repartition topic with slices and loops. It gets what each commit of
-// PARTITION was made from (likes with their event times, not sums in batches),
-// and uses only types of the package under test, none of its functions.
+// oracle recounts the repartition topic with slices and loops. Instead of the sums in batches, it gets the likes from
+// which each commit of PARTITION was made, with their event times. It uses types of the package under test, but none of
+// that package's functions.
 type oracle struct {
 	paneMS int64
 	counts []counted         // in the order of the repartition topic
@@ -24,7 +24,7 @@ type partitionCommit struct {
 	to                    int64 // place in the chain after the commit
 	origin                window.Origin
 	likes                 []like
-	watermark             int64 // minus the grace
+	watermark             int64 // the grace is already subtracted
 }
 
 // like is a record of an ingestion partition.
@@ -34,7 +34,7 @@ type like struct {
 	n  int64 // how many likes it stands for; negative: unlikes
 }
 
-// counted is a like in the pane it counts in.
+// counted is a like, together with the pane in which it is counted.
 type counted struct {
 	offset int64
 	pane   likes.Pane
@@ -47,8 +47,7 @@ func newOracle(paneMS int64) *oracle {
 	return &oracle{paneMS: paneMS, now: window.Progress{Frontier: likes.Never}}
 }
 
-// add folds the repartition topic's next record. nil stands for a control
-// record or an aborted one.
+// add folds the repartition topic's next record. A nil commit stands for a control record or an aborted record.
 func (o *oracle) add(c *partitionCommit) {
 	offset := int64(len(o.before))
 	o.before = append(o.before, window.Progress{Ingestion: slices.Clone(o.now.Ingestion), Frontier: o.now.Frontier})
@@ -98,7 +97,7 @@ func (o *oracle) add(c *partitionCommit) {
 
 // recreated reports whether a commit shows that the ingestion topic was created
 // again with fewer partitions. That is the case if each partition that still exists has the new
-// topic as its origin, and every other partition has an older one.
+// topic as its origin, and every other partition has an older topic as its origin.
 func (o *oracle) recreated(c *partitionCommit) bool {
 	old, present := 0, 0
 	for i, m := range o.now.Ingestion {
@@ -196,7 +195,7 @@ func (o *oracle) running(id string, next int64) window.RunningCounts {
 }
 
 // replay returns the offset of the first record with a like that is not covered by
-// a position, or the end of the repartition topic if there is none.
+// a position, or the end offset of the repartition topic if the position covers all likes.
 func (o *oracle) replay(published likes.Pane, cursor string) int64 {
 	for _, c := range o.counts {
 		if c.pane > published || c.pane == published && c.id > cursor {

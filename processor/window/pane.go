@@ -9,18 +9,17 @@ import (
 	"distributed-counter/likes"
 )
 
-// openPanes holds the panes with unpublished likes. There can be very many:
-// months of them, if the likes of one ingestion partition are read long after
-// those of the others. So a publication must find its panes without a search
-// through all of them.
+// openPanes holds the panes with unpublished likes. There can be very many: if one ingestion
+// partition is read long after the others, months of panes stay open. So a publication must
+// find its panes without a search through all open panes.
 type openPanes struct {
 	byNumber []*pane // ascending
-	// byAge has the panes in the order of their first folded likes. Published
+	// byAge has the panes in the order in which they got their first like. Published
 	// panes may stay in it for a while, see removeBefore.
 	byAge []*pane
 }
 
-// search returns how many panes have a lower number.
+// search returns how many panes have a number below the given one.
 func (o *openPanes) search(number likes.Pane) int {
 	n := len(o.byNumber)
 	if n > 0 && o.byNumber[n-1].number < number {
@@ -29,7 +28,7 @@ func (o *openPanes) search(number likes.Pane) int {
 	return sort.Search(n, func(i int) bool { return o.byNumber[i].number >= number })
 }
 
-// find returns the pane of a number, or nil.
+// find returns the pane with the given number, or nil.
 func (o *openPanes) find(number likes.Pane) *pane {
 	if i := o.search(number); i < len(o.byNumber) && o.byNumber[i].number == number {
 		return o.byNumber[i]
@@ -43,7 +42,7 @@ func (o *openPanes) add(p *pane) {
 	o.byAge = append(o.byAge, p)
 }
 
-// removeBefore removes the panes that have a lower number, and returns them.
+// removeBefore removes the panes whose numbers are below the given one, and returns them.
 func (o *openPanes) removeBefore(number likes.Pane) []*pane {
 	n := o.search(number)
 	removed := slices.Clone(o.byNumber[:n])
@@ -60,8 +59,8 @@ func (o *openPanes) removeBefore(number likes.Pane) []*pane {
 	return removed
 }
 
-// oldest looks at the panes with this number or a higher one, and returns
-// the pane that got a like first. It returns nil if there is no such pane.
+// oldest looks at the panes with the given number or a higher one, and returns the pane that was the first to get a
+// like. It returns nil if there is no such pane.
 func (o *openPanes) oldest(number likes.Pane) *pane {
 	for _, p := range o.byAge {
 		if p.number >= number {
@@ -76,7 +75,7 @@ type pane struct {
 	number likes.Pane
 	// from is the offset of the first record that has an unpublished count for this
 	// pane. That count may belong to a video that the counter does not hold. A
-	// replay that begins there finds everything.
+	// replay that begins at this offset finds all unpublished counts of the pane.
 	from int64
 	at   Progress // the progress before that record
 
@@ -90,7 +89,7 @@ func (p *pane) add(t *tally) {
 }
 
 // ordered returns the videos in the order of their ids' bytes. A pane that is
-// due gets no more videos, so it is sorted once.
+// due gets no more videos, so its videos are sorted only once.
 func (p *pane) ordered() []*tally {
 	if p.sorted {
 		return p.videos

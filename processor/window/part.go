@@ -6,29 +6,27 @@ import (
 	"unsafe"
 )
 
-// The open panes may have more videos than there is memory for. Then they are counted
-// in parts, by ranges of ids. A part folds the repartition topic from the position's
-// replay offset like any counter, but holds only the videos of its range. It publishes
-// their counts in the first pane that is due, and leaves a position whose cursor is the
-// last id of the range: the pane is partly published. The next counter goes on from
-// there, with all remaining videos or with another part of them. So any number of
-// videos can be counted with limited memory, but the topic is read several times.
+// The open panes may have more videos than there is memory for. Then the videos are counted in parts, each
+// of which is a range of ids. A partial counter folds the repartition topic from the position's replay
+// offset like any counter, but holds only the videos of its range. It publishes the counts that these videos
+// have in the first due pane. That pane is then partly published, and the position's cursor is the last id
+// of the range. The next counter goes on from that position, with all remaining videos or with another part
+// of them. So any number of videos can be counted with limited memory, but the topic is read several times.
 
 // part is the range of ids that a counter holds. The zero part has all ids.
 type part struct {
 	limited bool
-	after   string // exclusive; the cursor of the position at which it began
+	after   string // exclusive; the cursor of the position at which the counter began
 	last    string // inclusive; "" means no end
-	done    bool   // its videos are published in the first due pane: the counter can do no more
+	done    bool   // the part's counts in the first due pane are published, so the counter can do no more
 }
 
 func (p *part) has(id []byte) bool {
 	return !p.limited || string(id) > p.after && (p.last == "" || string(id) <= p.last)
 }
 
-// newPart returns a Counter that starts to fold at pos.Replay. It holds only the
-// videos whose ids are greater than pos.Cursor and, unless last is "", not
-// greater than last.
+// newPart returns a Counter that starts to fold at pos.Replay. It holds only the videos whose ids are greater than
+// pos.Cursor. The argument last is the greatest id that the counter may hold; "" means no upper bound.
 func newPart(pos Position, last string) *Counter {
 	c := NewCounter(pos)
 	c.part = part{limited: true, after: pos.Cursor, last: last}
@@ -36,10 +34,10 @@ func newPart(pos Position, last string) *Counter {
 }
 
 // Partial reports whether the counter holds only a part of the videos. Such a
-// counter has no running counts of the other videos.
+// counter has no running counts of the videos outside its part.
 func (c *Counter) Partial() bool { return c.part.limited }
 
-// Limit sets the memory, in bytes, at which the counter is full. 0 sets no limit.
+// Limit sets the memory, in bytes, at which the counter is full. The value 0 means no limit.
 func (c *Counter) Limit(bytes int) {
 	c.most = bytes
 	c.videos.most = maxIdle
@@ -49,8 +47,8 @@ func (c *Counter) Limit(bytes int) {
 	c.videos.forget()
 }
 
-// The sizes of the counter's structures, in bytes: a video with its entries
-// in the index and in the queues, and a video's count in one pane.
+// videoBytes is the size of a video, including its entries in the index and in the queues. countBytes is the size of a
+// video's count in one pane.
 const (
 	videoBytes = int(unsafe.Sizeof(tally{})) + 4*int(unsafe.Sizeof(indexSlot{})) + 16
 	countBytes = int(unsafe.Sizeof(paneCount{})) + 16
@@ -67,17 +65,16 @@ func (c *Counter) Memory() int {
 	return c.videos.byID.used*videoBytes + c.videos.long + c.counts*countBytes
 }
 
-// Successor returns a new counter that continues at the position of this one,
-// which is full. The new one starts to fold at [Position.Replay] again.
-// Successor returns nil if this counter cannot be divided: then this one goes on,
-// without a limit. It must not be called between Plan and Apply.
+// Successor returns a new counter that continues at the position of c. The counter c must be full. The new counter
+// starts to fold at [Position.Replay] again. If the videos of c cannot be divided, Successor returns nil, and c goes on
+// without a limit. Successor must not be called between Plan and Apply.
 func (c *Counter) Successor() *Counter {
 	var next *Counter
 	switch last, ok := c.split(); {
 	case c.part.done && c.pos.Cursor == "":
 		next = NewCounter(c.pos)
 	case c.part.done:
-		next = newPart(c.pos, "") // unlike NewCounter, this skips the published ids, and so fills up later
+		next = newPart(c.pos, "") // a part skips the published ids, so it fills up later than a counter of all ids
 	case ok:
 		next = newPart(c.pos, last)
 	default:

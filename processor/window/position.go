@@ -9,12 +9,12 @@ import (
 	"distributed-counter/likes"
 )
 
-// The keys of internal records that do not belong to a video. They begin with a
+// These are the keys of internal records that do not belong to a video. Each key begins with a
 // byte that no video id can have.
 const (
 	PositionKey = "\x00p" // in the changelog and in the topic of positions
 	BarrierKey  = "\x00b" // marks the end of what earlier owners can have written
-	ResumeKey   = "\x00r" // in the topic of positions: do not rely on positions before it
+	ResumeKey   = "\x00r" // in the topic of positions: readers must not rely on positions before this record
 )
 
 // TransactionalID returns the transactional id of the task that writes its position
@@ -24,12 +24,12 @@ func TransactionalID(topic string, partition int32) string {
 }
 
 // TopicID is the identity that Kafka gives a topic when it is created. A topic
-// that is deleted and created again has another one.
+// that is deleted and created again gets a new TopicID.
 type TopicID = [16]byte
 
-// Identity names the group, the topics and the length of a pane that a position
-// belongs to. A processor must not start from a position whose identity is not its
-// own: the offsets or panes would mean something else.
+// Identity names the group, the topics and the length of a pane that a position belongs to.
+// A processor must not start from a position whose identity differs from the processor's
+// own, because the offsets or panes would mean something else.
 type Identity struct {
 	Group string        // the consumer group
 	Pane  time.Duration // length of a pane
@@ -53,20 +53,20 @@ type Position struct {
 	Replay int64
 	// At is the progress before the record at Replay was folded.
 	At Progress
-	// Running is the id of the last topic of running counts that was known to be complete:
-	// it had a record for every video that has final counts. If the current topic of running counts has another id,
-	// that topic lacks the videos that have had no likes since it was created.
+	// Running is the id of the last topic of running counts that was known to be complete. A complete topic has a
+	// record for every video that has final counts. If the current topic of running counts has another id, it lacks
+	// each video that has had no likes since the topic was created.
 	Running TopicID
-	// Written is set if Kafka has lost later positions, but has kept some of the final counts
-	// that those positions covered. For each of [likes.Windows], it names the last final
-	// count in that window's topic. Publishing continues from this position, and skips the
-	// final counts that are in their topics already.
+	// Written is set if Kafka has lost the positions after this one, but has kept some of the
+	// final counts that the lost positions covered. For each of [likes.Windows], Written names
+	// the last final count in that window's topic. Publishing continues from this position, and
+	// skips the final counts that are in their topics already.
 	Written [len(likes.Windows)]LastFinal
 }
 
-// LastFinal is the last final count that a COUNT task has written for a window
-// length. Final counts are written in the order of their panes, and those of the
-// same pane in the order of their videos. The zero LastFinal covers none.
+// LastFinal is the last final count that a COUNT task has written for a window length. Final
+// counts are written in the order of their panes, and within a pane in the order of their
+// video ids. The zero LastFinal covers no final count.
 type LastFinal struct {
 	Pane  likes.Pane // the last pane of the window
 	Video string
@@ -78,10 +78,9 @@ func (l *LastFinal) covers(pane likes.Pane, id string) bool {
 	return l.Video != "" && (pane < l.Pane || pane == l.Pane && id <= l.Video)
 }
 
-// SkipFinals notes the last final count that is already in the topic of likes.Windows[win].
-// The arguments name its video and the last pane of its window. Publishing then skips that
-// final count and all earlier ones.
-// It returns false if the position already covered these final counts.
+// SkipFinals notes the last final count that is already in the topic of likes.Windows[win]. The
+// arguments name its video and the last pane of its window. Publishing then skips that final count
+// and all earlier ones. SkipFinals returns false if the position already covered these final counts.
 func (p *Position) SkipFinals(win int, pane likes.Pane, video string) bool {
 	if p.covers(pane, []byte(video)) || p.Written[win].covers(pane, video) {
 		return false
@@ -90,8 +89,8 @@ func (p *Position) SkipFinals(win int, pane likes.Pane, video string) bool {
 	return true
 }
 
-// Incomplete reports whether the position was written in the middle of rewriting its
-// changelog. Until that is finished, the changelog lacks published counts.
+// Incomplete reports whether the position was written while its changelog was being rewritten. Until the rewrite is
+// finished, the changelog lacks published counts.
 func (p *Position) Incomplete() bool { return p.To == TopicID{} }
 
 // covers reports whether the count of a video in a pane is published.
@@ -111,8 +110,8 @@ func (p *Position) Unpublished(id []byte) likes.Pane {
 // so that parsing a corrupt record does not allocate memory without limit.
 const MaxIngestionPartitions = 1 << 16
 
-// A position whose field Written is set has its own version, since an older program must
-// not continue from it.
+// A position whose field Written is set has its own version, since an older program, which does not know that field,
+// must not continue from such a position.
 const (
 	positionVersion        = 2
 	positionWrittenVersion = 3
@@ -134,7 +133,7 @@ const (
 //	  uvarint  next place in the chain
 //	         its origin: 16 bytes ingestion topic, varint base, varint leader epoch
 //
-// then 16 bytes topic of running counts, and in version 3 per window:
+// The next 16 bytes are the id of the topic of running counts. In version 3, these fields follow for each window:
 //
 //	varint   pane of the last final count in its topic
 //	uvarint  length of its video's id, 0 for none, and its bytes

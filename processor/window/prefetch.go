@@ -6,11 +6,10 @@ import (
 	"distributed-counter/likes"
 )
 
-// With many videos, the first access to an index slot or to a part of a tally is a cache
-// miss. The counting code would wait for these misses one at a time. So the loops in this
-// file load in advance what that code will need. Their loads are independent, and the CPU
-// can overlap many of them. The loops store the sum of what they load, since the compiler
-// would otherwise drop the loads.
+// With many videos, the first access to an index slot or to a part of a tally is a cache miss. The
+// counting code would wait for these misses one at a time. So the loops in this file load in advance what
+// that code will need. These loads do not depend on each other, so the CPU can overlap many of them. The
+// sum of the loaded values is saved in a field, since the compiler would otherwise remove the loads.
 
 // hashedDelta is a delta with the hash of its id.
 type hashedDelta struct {
@@ -43,8 +42,8 @@ func (s *tallies) expect(b *Batch) iter.Seq[*hashedDelta] {
 	}
 }
 
-// prefetchByHash loads the first slot of each hash, and those fields of the
-// slot's tally that a like changes.
+// prefetchByHash loads, for each hash, the index slot at which a search begins. From that slot's tally, it loads the
+// fields that change when a like is added.
 func (s *tallies) prefetchByHash(group []hashedDelta) {
 	slots := s.byID.slots
 	mask, sum := uint64(len(slots)-1), uint64(0)
@@ -68,7 +67,7 @@ func (s *tallies) prefetch(videos []*tally) {
 	s.loaded = sum
 }
 
-// prefetchSlots loads the given tallies, and their first slots in the index.
+// prefetchSlots loads the given tallies, and for each tally the index slot at which a search for it begins.
 func (s *tallies) prefetchSlots(videos []*tally) {
 	s.prefetch(videos)
 	slots := s.byID.slots

@@ -25,9 +25,8 @@ type IngestionProgress struct {
 	Origin Origin
 }
 
-// gone is the watermark of an ingestion partition that no longer exists: no like of it
-// is expected any more. The rest of its progress is kept, since the partition may come
-// back, and then continues its chain.
+// gone is the watermark of an ingestion partition that no longer exists: no more likes are expected from it. The rest
+// of its progress is kept, because a partition that comes back continues its chain.
 const gone = math.MaxInt64
 
 // Progress holds everything that COUNT's decisions depend on: the progress of all ingestion
@@ -53,8 +52,8 @@ func (p *Progress) Fold(b *Batch) error {
 	return nil
 }
 
-// follows returns an error unless the batch continues the chain of its ingestion
-// partition, or begins it at 0.
+// follows returns nil if the batch continues the chain of its ingestion partition, or begins that chain at 0. Otherwise
+// it returns an error.
 func (p *Progress) follows(b *Batch) error {
 	next := int64(0)
 	if b.IngestionPartition < len(p.Ingestion) {
@@ -92,11 +91,11 @@ func (p *Progress) merge(b *Batch) {
 	p.Frontier = max(p.Frontier, likes.PaneOf(low, b.Pane))
 }
 
-// leaveGone stops waiting for the ingestion partitions that no longer exist because the
-// ingestion topic was created again with fewer partitions. The missing partitions would hold back the frontier
-// forever. A batch with a lower number of partitions does not prove that they are gone:
-// while a topic grows, a task may not know of the new partitions yet. So leaveGone waits
-// until each partition of the new topic has sent a batch.
+// leaveGone stops waiting for the ingestion partitions that no longer exist. Partitions
+// vanish if the ingestion topic is created again with fewer partitions, and they would then
+// hold back the frontier forever. One batch that reports fewer partitions than before does
+// not prove that any are gone: while a topic grows, a task may not know of the new
+// partitions yet. So leaveGone waits until each partition of the new topic has sent a batch.
 func (p *Progress) leaveGone(b *Batch) {
 	n := b.IngestionPartitions
 	for i, m := range p.Ingestion {
@@ -111,7 +110,7 @@ func (p *Progress) leaveGone(b *Batch) {
 
 // expect makes the frontier wait again for ingestion partitions that
 // were gone, if the batch shows that its ingestion topic has these
-// partitions. None of their records in that topic has been read yet.
+// partitions. No record of these partitions has been read from that topic yet.
 func (p *Progress) expect(b *Batch) {
 	for i := range p.Ingestion[:b.IngestionPartitions] {
 		if m := &p.Ingestion[i]; m.Watermark == gone {

@@ -7,13 +7,13 @@ import (
 	"distributed-counter/likes"
 )
 
-// Chunk is what one transaction of a publication writes, all of it or nothing.
+// Chunk is what one transaction of a publication writes. It is written completely or not at all.
 // Panes that are due at the same time share one chunk if they fit. A large pane
 // takes several chunks. A chunk is a plan: the counter does not change until Apply.
-// After Apply, only the chunk's position may be used, since later chunks reuse its memory.
+// After Apply, only the chunk's position may be used, since later chunks reuse the chunk's memory.
 type Chunk struct {
 	// Panes has what is published of each pane, in ascending order. It is empty if
-	// the chunk is a position alone.
+	// the chunk contains only a position.
 	Panes []ChunkPane
 	// Running holds the running counts of the videos in Panes that have new
 	// likes to show. Each video appears at most once.
@@ -32,13 +32,12 @@ type Chunk struct {
 // ChunkPane is what a chunk publishes of one pane.
 type ChunkPane struct {
 	Pane likes.Pane
-	// Finals are the final counts of the windows that end with the pane, by video in
-	// byte order, and per video from the shortest window to the longest. Those that
-	// [Position.Written] covers are left out.
+	// Finals are the final counts of the windows that end with the pane. They are sorted by video in byte order, and
+	// then from the shortest window to the longest. A final count is left out if [Position.Written] covers it.
 	Finals []Final
-	// Values are the published states, for changelog and store, of the videos with
-	// likes in the pane, in byte order. Each state is as of the end of the
-	// pane. A later pane of the chunk may have a newer state of the same video.
+	// Values are the published states of the videos that have likes in the pane, sorted by video
+	// in byte order. They are written to the changelog and to the store. Each state is as of the
+	// end of the pane. A later pane of the chunk may have a newer state of the same video.
 	Values []Value
 
 	own  []*tally // the tallies of Values
@@ -66,10 +65,10 @@ func (p *Chunk) Records() int { return p.records + 1 }
 // Plan returns the next chunk to publish, or nil if no pane is due. The chunk has the
 // due panes in ascending order, and the videos of each pane in byte order. It ends
 // after about limit records, but has at least one video. If no due pane has anything to
-// publish, the chunk is a position alone. The table must have the state as of the
+// publish, the chunk contains only a position. The table must have the state as of the
 // counter's position.
 //
-// All records of a video and a pane are in the same chunk.
+// All records of one video in one pane are in the same chunk.
 func (c *Counter) Plan(published Table, limit int) (*Chunk, error) {
 	if !c.Due() {
 		return nil, nil
@@ -134,9 +133,9 @@ func (c *Counter) setPosition(chunk *Chunk, published likes.Pane, cursor string)
 	}
 }
 
-// firstDue returns the first pane with something to publish, between a given pane
-// and the frontier. Such a pane has likes of its own, or ends a longer window that has
-// likes. firstDue skips any number of empty panes in one step. All panes before the
+// firstDue returns the first pane with something to publish, between a given pane and the
+// frontier. Such a pane has likes of its own, or is the last pane of a longer window that
+// has likes. firstDue skips any number of empty panes in one step. All panes before the
 // given one must be published, or planned in the given chunk.
 func (c *Counter) firstDue(chunk *Chunk, published Table, from likes.Pane) (likes.Pane, bool, error) {
 	open := c.panes.byNumber[c.panes.search(from):]
@@ -171,7 +170,7 @@ func (c *Counter) firstDue(chunk *Chunk, published Table, from likes.Pane) (like
 }
 
 // windowFilled reports whether any window that ends with pane p has
-// likes. p itself must have no likes.
+// likes. The pane p itself must have no likes.
 func (c *Counter) windowFilled(chunk *Chunk, published Table, p likes.Pane) (bool, error) {
 	for q := longestEnding(p); q < p; q++ {
 		rows := c.rows(chunk, published, q, "")
@@ -197,9 +196,9 @@ func longestEnding(p likes.Pane) likes.Pane {
 	return first
 }
 
-// fill adds videos of a pane to the chunk until the chunk has about limit records.
-// If the argument end is not "", fill adds no video whose id is greater than end. It returns the last
-// video that it added, and whether there are more.
+// fill adds videos of a pane to the chunk until the chunk has about limit records. If the
+// argument end is not "", fill adds no video whose id is greater than end. It returns the
+// last video that it added, and whether more videos remain.
 func (c *Counter) fill(
 	chunk *Chunk, published Table, number likes.Pane, limit int, end string,
 ) (last string, more bool, err error) {
@@ -234,7 +233,7 @@ func (c *Counter) fill(
 	return last, false, nil
 }
 
-// publishOwn adds a video with likes in a pane to the chunk, and returns its total.
+// publishOwn adds to the chunk a video that has likes in the pane p, and returns the video's total.
 func (c *Counter) publishOwn(chunk *Chunk, p *ChunkPane, id string, t *tally) (int64, error) {
 	video, count, next := t.published, t.in(p.Pane), t.after(p.Pane)
 	first := t.panes[0].pane == p.Pane // the chunk has no earlier pane of the video

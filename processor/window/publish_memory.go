@@ -16,7 +16,7 @@ type chunkMemory struct {
 	ids     []byte
 }
 
-// newChunk returns an empty chunk, with the memory of the last one that was applied.
+// newChunk returns an empty chunk, which reuses the memory of the last applied chunk.
 func (c *Counter) newChunk() *Chunk {
 	m := c.spare
 	if c.spare = nil; m == nil {
@@ -52,8 +52,9 @@ func (c *Counter) recycle(p *Chunk) {
 	*p = Chunk{Position: p.Position}
 }
 
-// keep returns a copy of an id. The copy is valid until the chunk is applied. The original ids
-// are scattered over the heap, so each access would be a cache miss. The copies are adjacent.
+// keep returns a copy of an id. The copy is valid until the chunk is applied. The original
+// ids are scattered over the heap, so each access would be a cache miss. The copies lie next
+// to each other in memory, which avoids most misses.
 func (m *chunkMemory) keep(id string) string {
 	m.ids = append(m.ids, id...) // if append reallocates, earlier copies still point to the old array
 	return unsafe.String(&m.ids[len(m.ids)-len(id)], len(id))

@@ -5,8 +5,8 @@ import (
 	"math"
 )
 
-// reader decodes an encoding. The first error sticks, and everything read after
-// it is zero, so that a parser checks once, at its end.
+// reader decodes the fields of a record. It keeps the first error, and every later read returns zero. So a parser needs
+// to check for an error only once, at the end.
 type reader struct {
 	b   []byte
 	err error
@@ -90,8 +90,7 @@ func (r *reader) offset() int64 {
 	return int64(v)
 }
 
-// bytes reads a uvarint length of at most limit, and that many bytes. They alias
-// the encoding.
+// bytes reads a uvarint length of at most limit, and that many bytes. The returned slice shares memory with the input.
 func (r *reader) bytes(limit int) []byte {
 	n := r.uvarint()
 	if n > uint64(limit) {

@@ -12,9 +12,8 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// This version reads the bytes that each release has written. testdata has a
-// folder for each release with its golden bytes, which are never written
-// again.
+// This version reads the bytes that each release has written. For each release, testdata has a folder with that
+// release's golden files. These files are never updated.
 func TestBytesOfEveryRelease(t *testing.T) {
 	releases, err := filepath.Glob("testdata/v[0-9]*")
 	if err != nil || len(releases) == 0 {

@@ -21,7 +21,7 @@ type Unpublished struct {
 }
 
 // place is a video, the pane in which its likes happened, and the pane in which
-// they count. The panes differ if the likes were late.
+// they count. The two panes differ if the likes were late.
 type place struct {
 	counts, own likes.Pane
 	id          string
@@ -70,14 +70,14 @@ type Share struct {
 }
 
 // Resize divides the unpublished likes among a new number of repartition
-// partitions. Its arguments:
+// partitions. It takes these arguments:
 //
-//   - from: all old partitions, folded to their ends
+//   - from: all old partitions, each folded up to its end offset
 //   - ingestion: the last positions of PARTITION's tasks
-//   - partitions: the new number
+//   - partitions: the new number of repartition partitions
 //   - to: the identity of the new positions
 //   - running: the topic that has running counts of every video
-//   - maxBatch: the size at which a batch is split, in bytes; more than [MaxBatch]
+//   - maxBatch: the size at which a batch is split, in bytes; a value above [MaxBatch]
 //     means MaxBatch
 //
 // Every like stays in its pane, and is late only if it was late before. The chain
@@ -110,16 +110,15 @@ func Resize(from []*Unpublished, ingestion []IngestionPosition, partitions int, 
 	return all, nil
 }
 
-// resize is a call of Resize.
+// resize holds the state of one call of Resize.
 type resize struct {
 	to    Identity
 	limit int
 	begin Progress // the progress before the first like that is not published
 	end   Progress // the progress after the last record
 	open  []open   // by new partition
-	// carrier is the ingestion partition that is named in the batches with
-	// likes. The likes in a batch are bounded by the number of ingestion
-	// records that it covers, and this partition has the most records.
+	// carrier is the ingestion partition that is named in those new batches that contain likes. The more ingestion
+	// records a batch covers, the more likes it may hold, so the carrier is the partition with the most records.
 	carrier int
 }
 
@@ -188,9 +187,8 @@ func (r *resize) clock(p likes.Pane) string {
 	return p.Start(r.to.Pane).Format(time.RFC3339)
 }
 
-// follows checks that PARTITION's tasks continue where the chains end. Tasks
-// of partitions that no longer exist have a position in an earlier topic, and
-// are ignored.
+// follows checks that PARTITION's tasks continue where the chains end. If a partition no longer exists, its task has a
+// position in an earlier ingestion topic, and is ignored.
 func (r *resize) follows(ingestion []IngestionPosition) error {
 	exist := r.end.partitions()
 	for n := len(ingestion); n > exist && ingestion[n-1].From != ingestion[0].From; n-- {
@@ -257,14 +255,14 @@ func inOrder(a, b delta) int {
 	return cmp.Or(cmp.Compare(a.counts, b.counts), cmp.Compare(a.own, b.own), cmp.Compare(a.id, b.id))
 }
 
-// batches returns the records of a new partition. Their order makes a counter
-// put every like into the same pane as before:
+// batches returns the records of a new partition. They come in the following order, so that a counter puts every like
+// into the same pane as before the resize:
 //
 //   - first the likes that were in time, before the frontier moves
 //   - then, for each pane with late likes, watermarks that move the frontier to
-//     this pane, and its late likes
+//     this pane, followed by the pane's late likes
 //   - last, batches without likes that bring every chain and every watermark to
-//     where it was
+//     where it was before the resize
 func (r *resize) batches(open *open) [][]byte {
 	all := r.deltas(open.inTime)
 	for late := open.late; len(late) > 0; {
@@ -313,7 +311,7 @@ func (r *resize) mark(ingestion int, to *IngestionProgress) []byte {
 	return w.finish()[0]
 }
 
-// deltas returns batches with deltas, which move neither chain nor watermark.
+// deltas returns batches that contain the given deltas. These batches move neither a chain nor a watermark.
 func (r *resize) deltas(deltas []delta) [][]byte {
 	w := batchWriter{head: r.head(r.carrier, &r.end.Ingestion[r.carrier]), limit: r.limit}
 	most := w.head.most()

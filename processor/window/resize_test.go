@@ -14,9 +14,9 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// Two fleets get the same likes. One keeps a single repartition partition, the
-// other changes its number of partitions now and then. Their final counts,
-// including the late likes, and their totals must be the same.
+// Two fleets get the same likes. One keeps a single repartition partition, and the other changes its number of
+// partitions now and then. Both fleets must end with the same final counts, the same numbers of late likes and the same
+// totals.
 func TestResizeChangesNoCount(t *testing.T) {
 	race.SkipSlow(t)
 	var resized, unsettled, late int
@@ -272,12 +272,12 @@ func TestResizeWithIngestionPartitionsGone(t *testing.T) {
 		tasks[0].AdvanceWatermark(at + 1)
 		flush(0, 1)
 		checkKept(t, before, tasks[0].Position(), tasks[1].Position())
-		checkKept(t, before, tasks[0].Position()) // the other position has been lost since then
+		checkKept(t, before, tasks[0].Position()) // the position of task 1 has been lost in the meantime
 	}
 }
 
-// A resize keeps an unpublished like of the first batch ever, even if the ingestion
-// topic has been created again since and has no likes yet.
+// The very first batch has a like that is not published yet. Then the ingestion topic is created again, and the new
+// topic has no likes. A resize keeps the unpublished like.
 func TestResizeAfterNewIngestionTopic(t *testing.T) {
 	before := window.NewUnpublished(window.Position{Identity: modelIdentity, Published: never, At: window.Progress{Frontier: never}})
 	task := window.NewCombiner(window.CombinerConfig{RepartitionPartitions: 1}, window.IngestionPosition{Identity: modelIdentity, Epoch: window.NoEpoch})
@@ -295,8 +295,7 @@ func TestResizeAfterNewIngestionTopic(t *testing.T) {
 	checkKept(t, before, task.Position())
 }
 
-// checkKept resizes from one partition to one, and checks that its single unpublished
-// like is still there.
+// checkKept resizes from one partition to one, and checks that the only unpublished like is still there.
 func checkKept(t *testing.T, before *window.Unpublished, tasks ...window.IngestionPosition) {
 	t.Helper()
 	resized, err := window.Resize([]*window.Unpublished{before}, tasks, 1, modelIdentity, window.TopicID{}, window.MaxBatch)

@@ -9,31 +9,29 @@ import (
 // already has. With this knowledge, a PARTITION task can continue even if it has
 // no position that it can rely on.
 //
-// The repartition partition has an ingestion record if the record's offset is
-// before From and its leader epoch is not after Epoch. A record with a later epoch
-// took the offset of one that Kafka has lost.
+// The repartition partition has an ingestion record if the record's offset is before From
+// and its leader epoch is not after Epoch. A record with a later epoch is new: it has taken
+// the offset of an older record that Kafka has lost.
 type Resumption struct {
-	Next  int64 // place in the chain where its next batch has to begin
+	Next  int64 // place in the chain where the repartition partition's next batch has to begin
 	From  int64 // the ingestion offset at that place
 	Epoch int32 // leader epoch of the record before From; if it is NoEpoch (unknown), only offsets are compared
 
 	done bool // a batch that continues from Next was written
 }
 
-// Resume returns where a PARTITION task goes on if its position is lost, or
-// belongs to a repartition topic that no longer exists. have[q] is the progress of the ingestion
-// partition after the last batch in repartition partition q. If the batches there are gone, it
-// is the progress in the position of q's COUNT task. The argument id names the topics as
-// they are now, and start is the ingestion partition's first offset. Resume returns
-// false if no repartition partition knows the ingestion partition: the task starts
-// for the first time.
+// Resume returns where a PARTITION task goes on if its position is lost, or belongs to a
+// repartition topic that no longer exists. have[q] is the progress of the ingestion partition after
+// the last batch in repartition partition q. If the batches of q are gone, have[q] is the progress
+// in the position of q's COUNT task. The argument id names the topics as they are now, and the
+// argument start is the ingestion partition's first offset. Resume returns false if no repartition
+// partition knows the ingestion partition, which means that the task starts for the first time.
 //
-// Some repartition partitions may be behind others. Then the task reads from
-// the earliest place on, and a [Combiner] with the returned resumptions sends
-// each partition only what it lacks. If all partitions have the same progress, there are no
-// resumptions. The returned position also has the earliest of all leader epochs.
-// So a Kafka client that begins to read at this position notices if Kafka has
-// lost ingestion records that any repartition partition has already received.
+// Some repartition partitions may be behind others. Then the task reads from the earliest place on, and
+// a [Combiner] with the returned resumptions sends each partition only the likes that the partition
+// lacks. If all partitions have the same progress, there are no resumptions. The returned position also
+// has the earliest of all leader epochs. So a Kafka client that begins to read at this position notices
+// if Kafka has lost ingestion records that any repartition partition has already received.
 func Resume(
 	id Identity, have []IngestionProgress, start int64, grace time.Duration,
 ) (IngestionPosition, []Resumption, bool) {
@@ -82,12 +80,12 @@ func (c *Combiner) has(partition int32, offset int64) bool {
 func (c *Combiner) lacks(r *Resumption) {
 	if r.From > c.pos.Next {
 		r.From = c.pos.Next
-		c.pos.Base = max(c.pos.Base, r.Next-r.From) // so that its next batch does not end before it begins
+		c.pos.Base = max(c.pos.Base, r.Next-r.From) // so that the next batch does not end before it begins
 	}
 }
 
-// resumeAt changes the head of a commit's batches for a repartition partition
-// that has not continued the chain yet.
+// resumeAt adjusts the header fields of a commit's batches if their repartition partition has not continued the chain
+// yet.
 func (c *Combiner) resumeAt(partition int, head *Batch) {
 	r := &c.resume[partition]
 	if r.done {

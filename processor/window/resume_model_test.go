@@ -11,10 +11,10 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// After power cuts, an ingestion partition, its positions and the repartition
-// partitions have each lost some of their last records. COUNT asks for what it
-// lacks. In the end, each like that is still in the ingestion partition is in its repartition
-// partition exactly once. A like that the ingestion partition has lost is there at most once.
+// Power cuts destroy some of the last records of an ingestion partition, of the topic of positions and of the
+// repartition partitions. COUNT asks for the likes that it lacks. In the end, each like that is still in the ingestion
+// partition is in its repartition partition exactly once. A like that the ingestion partition has lost is in its
+// repartition partition at most once.
 func TestResume(t *testing.T) {
 	var seen happened
 	for seed := range uint64(2000) {
@@ -32,7 +32,7 @@ func TestResume(t *testing.T) {
 
 // happened counts events in all runs.
 type happened struct {
-	cut     int // the ingestion partition lost its end
+	cut     int // the ingestion partition lost its last records
 	resumed int // a task had to send likes again
 	again   int // a task began before an earlier one had sent all likes again
 	moved   int // while it sent likes again, a task noticed that Kafka had lost likes that were read
@@ -46,7 +46,7 @@ type resumed struct {
 	trace     string
 	records   []resumedRecord
 	epoch     int32 // of the partition's leader
-	produced  int   // records, ever
+	produced  int   // number of records produced so far, including lost ones
 	positions []window.IngestionPosition
 	parts     []repartition
 	task      *window.Combiner
@@ -166,8 +166,8 @@ func (r *resumed) start() {
 	}, pos)
 }
 
-// validate moves the task if its partition no longer has the records that it read.
-// Kafka's clients find that out as soon as a partition has another leader.
+// validate moves the task back if the ingestion partition has lost records that the task has read. Kafka's clients
+// notice such a loss as soon as a partition has a new leader.
 func (r *resumed) validate() {
 	pos := r.task.Position()
 	end, epoch := int64(0), window.NoEpoch
@@ -223,7 +223,7 @@ func (r *resumed) work() {
 	r.note("commit up to %d, epoch %d, place %d; %v", commit.Position.Next, commit.Position.Epoch, commit.Position.Chain(), r.parts)
 }
 
-// gap reports whether COUNT misses likes.
+// gap reports whether any COUNT task has found a gap in the chain.
 func (r *resumed) gap() bool {
 	return slices.ContainsFunc(r.parts, func(p repartition) bool { return p.gap })
 }

@@ -9,18 +9,17 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// Two repartition partitions have the likes of an ingestion partition up to
-// different offsets. Then the ingestion partition loses its last records, before or after
-// they are read again. Each repartition partition gets the likes that it lacks, in a
-// batch that continues its chain.
+// Two repartition partitions have received the likes of one ingestion partition, each up to a different offset. Then
+// the ingestion partition loses its last records, either before or after the task has read these records again. Each
+// repartition partition gets the likes that it lacks, in a batch that continues its chain.
 func TestResumeAfterLoss(t *testing.T) {
-	videos := make([][]byte, 2) // one of each partition
+	videos := make([][]byte, 2) // one video for each repartition partition
 	for i := 0; videos[0] == nil || videos[1] == nil; i++ {
 		id := fmt.Appendf(nil, "v%d", i)
 		videos[likes.Partition(id, 2)] = id
 	}
 	type read struct {
-		move  int64 // where to continue reading; 0: where the previous read ended
+		move  int64 // where to continue reading; 0 means where the previous read ended
 		to    int64 // the offset after the last record to read
 		epoch int32
 	}

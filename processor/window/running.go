@@ -8,25 +8,23 @@ import (
 	"distributed-counter/likes"
 )
 
-// RunningCounts holds the counts of a video in the windows that are still open,
-// and its total, as of what has been folded: an early result, in the terms of
-// Kafka Streams. They are absolute values; the newest replaces all earlier
-// ones.
+// RunningCounts holds the counts of a video in the windows that are still open, and its
+// total, as of the last folded record. Kafka Streams calls this an early result. The counts
+// are absolute values, so a video's newest RunningCounts replaces all earlier ones.
 type RunningCounts struct {
 	ID string
-	// Pane is the newest pane folded. The windows are those that contain it.
+	// Pane is the newest pane folded. The field Counts is for the windows that contain this pane.
 	Pane   likes.Pane
 	Total  int64                     // likes minus unlikes
-	Counts [len(likes.Windows)]Count // by row of likes.Windows
+	Counts [len(likes.Windows)]Count // indexed like likes.Windows
 }
 
-// TakeRunning returns the running counts of up to limit videos whose counts
-// have changed since they were last taken, in the order of their ids. If more
-// videos have changed, up to half of limit goes to those with the most new likes. Up to a
-// quarter goes to those that began to wait most recently, so that a burst of many videos does not
-// delay the likes after it. The rest goes to those that have waited longest, so that none
-// starves. The table must have the state as of the counter's position. The ids are valid
-// until the next call of Fold.
+// TakeRunning returns the running counts of waiting videos, in the order of their ids. A video waits if its counts have
+// changed since they were last taken. The argument limit is the greatest number of videos to return. If more videos
+// wait, up to half of the limit goes to the videos with the most new likes. Up to a quarter goes to the videos that
+// began to wait most recently, so that a burst of many videos does not delay later likes. The rest goes to the videos
+// that have waited longest, so that no video waits forever. The table must have the state as of the counter's position.
+// The returned ids are valid until the next call of Fold.
 //
 // The returned videos no longer wait. So if the transaction with their
 // counts is not known to have committed, the caller must drop the counter.
@@ -118,18 +116,17 @@ func (c *Counter) running(id string, v *Video, open []paneCount) RunningCounts {
 	return r
 }
 
-// ranks is the number of queues: rank r is for videos with at least 2^(r−1) new
-// likes and unlikes.
+// ranks is the number of queues, one for each rank. A video reaches rank r when it has at least 2^(r−1) new likes and
+// unlikes.
 const ranks = 24
 
 func rankOf(likes uint64) uint8 { return uint8(min(bits.Len64(likes), ranks)) }
 
-// runningQueues holds the videos that wait for their running counts to be
-// taken, in one queue per rank. A video is in the queue of rank 1 from its
-// first new like on, and is added to the queue of each rank that it rises to.
-// Videos that were taken or have risen stay in their old queues and are skipped
-// there, so that a like needs no search. A video is never in one queue twice,
-// so the queues are bounded by the videos with unpublished likes.
+// runningQueues holds the videos that wait for their running counts to be taken, in one queue per
+// rank. A video enters the queue of rank 1 with its first new like. Whenever its rank rises, it also
+// enters the queue of the new rank. A video that was taken or has risen stays in its old queues and
+// is skipped there. So adding a like never requires a search through a queue. A video is never in
+// one queue twice, so the number of videos with unpublished likes bounds the length of each queue.
 type runningQueues struct {
 	queues [ranks]queue
 	// latest has the videos that began to wait most recently, with the newest at the end. Some may no longer
@@ -181,7 +178,7 @@ const minCompact = 1024
 
 func (q *queue) push(t *tally, rank uint8) {
 	if t.queued&(1<<rank) != 0 {
-		return // it is still there from an earlier time
+		return // the video is still in this queue from an earlier push
 	}
 	if len(q.tallies) >= max(q.compactAt, minCompact) {
 		q.tallies = slices.DeleteFunc(q.tallies, func(t *tally) bool { return !t.stayOrLeave(rank) })
@@ -191,10 +188,9 @@ func (q *queue) push(t *tally, rank uint8) {
 	q.tallies = append(q.tallies, t)
 }
 
-// stayOrLeave reports whether a video still waits in the queue of a rank. The
-// queue of rank 1 keeps a video as long as it waits at all, any other queue
-// only while the video has the queue's rank. If the video no longer waits
-// there, stayOrLeave marks the video as removed from that queue.
+// stayOrLeave reports whether a video still waits in the queue of a rank. The queue of rank 1 keeps
+// every waiting video. Any other queue keeps a video only while the video has the queue's rank. If
+// the video no longer waits there, stayOrLeave marks the video as removed from that queue.
 func (t *tally) stayOrLeave(rank uint8) bool {
 	if t.rank == rank || rank == 1 && t.rank > 0 {
 		return true
@@ -232,7 +228,8 @@ func (a *runningQueues) pick(limit int) []*tally {
 	return picked
 }
 
-// pickLatest appends the videos that began to wait most recently, until the length of picked is upTo.
+// pickLatest appends to the slice picked the videos that began to wait most recently. It stops when the slice has upTo
+// elements.
 func (a *runningQueues) pickLatest(picked []*tally, upTo int) []*tally {
 	n := len(a.latest)
 	for ; n > 0 && len(picked) < upTo; n-- {

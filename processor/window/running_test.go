@@ -52,9 +52,8 @@ func TestAnnouncementsAreBoundedByVideos(t *testing.T) {
 	}
 }
 
-// Half of the running counts are of the videos with the most new likes, so that
-// viewers see at once that a video goes viral. At least a quarter are of the videos
-// that have waited longest, so that no count goes stale.
+// Half of the videos that TakeRunning picks are those with the most new likes, so that viewers see at once that a video
+// goes viral. At least a quarter of the picked videos are those that have waited longest, so that no count goes stale.
 func TestBusiestAndOldestAreAnnouncedFirst(t *testing.T) {
 	c := window.NewCounter(window.Position{Identity: modelIdentity, Published: never, At: window.Progress{Frontier: never}})
 	s := window.NewCombiner(window.CombinerConfig{RepartitionPartitions: 1}, window.IngestionPosition{Identity: modelIdentity})
@@ -99,7 +98,7 @@ func TestBusiestAndOldestAreAnnouncedFirst(t *testing.T) {
 }
 
 // A million videos wait for their running counts. A single like that comes after them
-// does not wait in that line, and the line still moves.
+// does not wait behind them. The videos that have waited longest also keep getting their running counts.
 func TestBurstDoesNotDelayLaterLikes(t *testing.T) {
 	race.SkipSlow(t)
 	c := window.NewCounter(window.Position{Identity: modelIdentity, Published: never, At: window.Progress{Frontier: never}})

@@ -15,30 +15,30 @@ var rewrite = flag.Bool("rewrite", false, "rewrite the outputs in testdata/*.txt
 
 // The files testdata/*.txt are stories. Each step has commands, then a line "----", then
 // the output of the commands, then an empty line. A line that begins with # is a comment.
-// Panes are a minute long, the grace is 5 s, times are hours, minutes and
-// seconds after the epoch. With -rewrite the outputs are written again.
+// Panes are a minute long, and the grace is 5 s. Times are hours, minutes and seconds after the Unix epoch. The flag
+// -rewrite replaces the outputs in the files with what the commands print now.
 //
-// These commands drive the combiner of ingestion partition S. A combiner begins with its
-// first command. The repartition topic has one partition:
+// These commands drive the combiner of ingestion partition S. A combiner is created when it gets its first command. The
+// repartition topic has one partition:
 //
 //	ingestion S like VIDEO@MM:SS[.mmm] [xN] …  add N likes or, if N is negative, one record that takes −N likes back;
 //	                                           key=K instead of xN: add one like with this idempotency key. There is
 //	                                           room for three keys, which are remembered for two minutes. \t in VIDEO
 //	                                           is a tab, which makes the id invalid
 //	ingestion S idle MM:SS                     the watermark advances to this instant
-//	ingestion S flush [of=N]                   commit to the repartition topic; of: how many ingestion partitions
+//	ingestion S flush [of=N]                   commit to the repartition topic; N is how many ingestion partitions
 //	                                           there are, by default the highest S so far, plus one
-//	ingestion S abort                          the same, but the transaction is aborted, and the combiner starts again
+//	ingestion S abort                          flush, but abort the transaction, and start the combiner again
 //
 // These commands drive member M, which is A (the default), B or C. Each member has a counter and a store:
 //
-//	[M] fold [N]              fold the repartition topic, N records or all
+//	[M] fold [N]              fold N records of the repartition topic, by default all
 //	[M] plan [limit=N]        plan a chunk, print it, and drop it
 //	[M] publish [limit=N]     plan, commit, apply
 //	[M] commit [limit=N]      plan and commit, without getting the outcome
 //	[M] running N             print the running counts of up to N videos
-//	[M] follow [N]            take over what others committed, N chunks or all
-//	[M] crash [lost]          start again with the store or, if it is lost, with one restored from the changelog
+//	[M] follow [N]            take over N chunks that other members committed, by default all
+//	[M] crash [lost]          start again; with the word "lost", first restore the store from the changelog
 //	[M] forget [N]            start again after the changelog has lost its last N chunks
 //	[M] show                  print the state of the counter
 //	[M] skip                  fold the record after the next one, as if the next one were missing
@@ -66,7 +66,7 @@ func TestScripts(t *testing.T) {
 	}
 }
 
-// runScript returns the script with what its commands print now.
+// runScript runs a script, and returns the script's text with the outputs replaced by what the commands print now.
 func runScript(t *testing.T, script []byte) []byte {
 	var out bytes.Buffer
 	s := newStory()
@@ -77,7 +77,7 @@ func runScript(t *testing.T, script []byte) []byte {
 		line := scan.Text()
 		switch {
 		case answering && line != "":
-			continue // printed at an earlier time
+			continue // skip the output of an earlier run
 		case line == "":
 			answering = false
 		case line == "----":

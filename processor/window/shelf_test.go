@@ -9,8 +9,8 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// shelf is the simplest store that a counter can read from: a map of videos,
-// from which the rows of a pane are computed when they are read.
+// shelf is the simplest store that a counter can read from: a map of videos. It computes the rows of a pane from that
+// map on each read.
 type shelf struct {
 	videos   map[string]window.Video
 	position *window.Position // nil before the first put
@@ -47,7 +47,7 @@ func (s *shelf) Pane(p likes.Pane, after string) window.Rows {
 	return r
 }
 
-// shelfRows overwrites the id of a row at the next call, as the contract of Rows allows.
+// shelfRows overwrites the id of a row at the next call of Next or Close, as the contract of Rows allows.
 type shelfRows struct {
 	row  window.Row
 	rest []window.Row

@@ -30,7 +30,7 @@ type storyCombiner struct {
 type storyMember struct {
 	counter  *window.Counter
 	store    *shelf
-	followed int // how many of the committed chunks it has
+	followed int // how many of the committed chunks the member has
 }
 
 func newStory() *story { return &story{members: map[string]*storyMember{}} }
@@ -64,7 +64,7 @@ func (s *story) member(name string) *storyMember {
 	return m
 }
 
-// position returns the position after this number of committed chunks.
+// position returns the position after the given number of committed chunks.
 func (s *story) position(chunks int) window.Position {
 	if chunks == 0 {
 		return window.Position{Identity: storyIdentity, Published: never, At: window.Progress{Frontier: never}}
@@ -125,14 +125,14 @@ func (s *story) restart(p *storyCombiner, n int) {
 	}
 }
 
-// addLikes parses words and adds their likes, as in cat@00:30 x2 dog@00:31
-// cat@00:32 x-1 dog@00:33 key=a.
+// addLikes adds the likes that the given words describe. An example of such words is "cat@00:30 x2 dog@00:31 cat@00:32
+// x-1 dog@00:33 key=a".
 func (p *storyCombiner) addLikes(words []string) (string, error) {
 	task, out := p.task, ""
 	for i, word := range words {
 		id, at, found := strings.Cut(word, "@")
 		if !found {
-			continue // xN or key=K of the word before
+			continue // this word is xN or key=K, and belongs to the previous word
 		}
 		ms, err := parseClock(at)
 		if err != nil {
@@ -282,7 +282,7 @@ func (s *story) publish(m *storyMember, how string, limit int) (string, error) {
 	return out, nil
 }
 
-// copyOf returns a copy of a chunk's panes and position, which outlives Apply.
+// copyOf returns a copy of a chunk's panes and position. The copy stays valid after Apply.
 func copyOf(chunk *window.Chunk) *window.Chunk {
 	c := &window.Chunk{Position: chunk.Position}
 	for _, p := range chunk.Panes {

@@ -2,9 +2,9 @@ package window
 
 import "distributed-counter/likes"
 
-// Table is the store as a counter sees it: what has been published of one
-// repartition partition. The goroutine that drives the counter calls it. The table
-// must not change between a call and the use of the call's result.
+// Table is the store as a counter sees it. It holds what has been published of one repartition partition. Its methods
+// are called by the goroutine that drives the counter. The table must not change between a call and the use of the
+// call's result.
 type Table interface {
 	// Videos sets videos[i] to what has been published of ids[i], or to the zero
 	// Video if nothing has been published of it. The ids are unique and
@@ -12,7 +12,7 @@ type Table interface {
 	Videos(ids []string, videos []Video) error
 	// Pane returns the published counts of pane p, in ascending order of the ids'
 	// bytes. It returns only the ids that are greater than the second argument, 'after'.
-	// The pane is one of the last ten published ones, or a later one. The caller
+	// The pane p must not be older than the last ten published panes. The caller
 	// closes the rows.
 	Pane(p likes.Pane, after string) Rows
 }
@@ -25,7 +25,7 @@ type Rows interface {
 	// Row returns the current row. Its ID is valid until the next call of Next
 	// or Close.
 	Row() Row
-	// Close releases what the rows use. If an error has ended the iteration, Close
+	// Close releases the resources of the iterator. If an error has ended the iteration, Close
 	// returns it.
 	Close() error
 }

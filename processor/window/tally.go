@@ -8,28 +8,28 @@ import (
 	"distributed-counter/likes"
 )
 
-// tally is what a counter holds of one video: its unpublished likes and, once
-// looked up, what has been published of it.
+// tally is what a counter holds of one video: the video's unpublished likes and, after a look-up in the store, the
+// video's published state.
 //
 // The fields that a like changes come first, on three cache lines. The
 // published state is read only when counts are published.
 type tally struct {
 	id    string      // its bytes are in the field short if they fit
-	panes []paneCount // with unpublished likes, ascending; empty if all is published
+	panes []paneCount // the panes with unpublished likes, ascending; empty if all likes are published
 
 	unsent uint64 // likes and unlikes that no running counts have included yet
-	queued uint32 // bit r: it is in the queue of rank r
-	rank   uint8  // the highest queue in which it waits, see runningQueues; 0: none
-	idle   bool   // it is in tallies.idle
+	queued uint32 // bit r is set if the tally is in the queue of rank r
+	rank   uint8  // the highest queue in which the video waits, see runningQueues; 0 if it does not wait
+	idle   bool   // the tally is in tallies.idle
 
 	short [shortID]byte
-	few   [2]paneCount // memory for panes: one pane, and the next while the first is being published
+	few   [2]paneCount // memory for the field panes: room for a pane that is being published, and for the next
 
-	known     uint64 // the counter's epoch when the field published was set; 0: never
+	known     uint64 // the counter's epoch when the field published was set; 0 if it was never set
 	published Video
 }
 
-// shortID is the length of an id that a tally has room for: that of a UUID.
+// shortID is the length of the longest id that fits into a tally. It is the length of a UUID.
 const shortID = 36
 
 type paneCount struct {
@@ -37,7 +37,7 @@ type paneCount struct {
 	Count
 }
 
-// add adds a count to a pane, and reports whether it is the first there.
+// add adds a count to a pane, and reports whether this is the video's first count in that pane.
 func (t *tally) add(p likes.Pane, c Count) (first bool) {
 	i := len(t.panes)
 	for i > 0 && t.panes[i-1].pane > p {
@@ -61,7 +61,7 @@ func (t *tally) before(p likes.Pane) int {
 	return sort.Search(len(t.panes), func(i int) bool { return t.panes[i].pane >= p })
 }
 
-// in returns the count in pane p, zero if there is none.
+// in returns the count in pane p, or zero if there is none.
 func (t *tally) in(p likes.Pane) Count {
 	if i := t.before(p); i < len(t.panes) && t.panes[i].pane == p {
 		return t.panes[i].Count
@@ -72,7 +72,7 @@ func (t *tally) in(p likes.Pane) Count {
 // after returns the counts in the panes after p.
 func (t *tally) after(p likes.Pane) []paneCount { return t.panes[t.before(p+1):] }
 
-// drop forgets pane p: its count is published.
+// drop forgets the count in pane p. It is called once that count is published.
 func (t *tally) drop(p likes.Pane) {
 	switch i := t.before(p); {
 	case i == len(t.panes) || t.panes[i].pane != p:
@@ -84,16 +84,15 @@ func (t *tally) drop(p likes.Pane) {
 }
 
 // If a tally has more than manyPanes panes, [tally.drop] removes the first pane without moving
-// the others. The panes are dropped one by one, so moving very many each time would take long.
+// the others. Panes are dropped one by one, and it would take long to move very many remaining panes at each drop.
 const manyPanes = 16
 
-// maxIdle bounds the number of videos that a counter keeps although all of
-// their likes are published. They are likely to be liked again soon, and then
-// need no look-up.
+// maxIdle bounds the number of videos that a counter keeps although all of their likes are published.
+// Such videos will probably get more likes soon, and keeping them saves a look-up in the store.
 const maxIdle = 1 << 15
 
-// tallies holds a counter's videos: all that have unpublished likes, and some
-// that recently had.
+// tallies holds a counter's videos: all videos that have unpublished likes, and some videos whose likes were published
+// recently.
 type tallies struct {
 	byID   index
 	idle   []*tally // oldest first; those that are not idle any more are skipped
@@ -101,12 +100,12 @@ type tallies struct {
 	long   int      // bytes of ids that do not fit into their tallies
 	slab   []tally
 	loaded uint64   // see prefetch.go
-	free   []*tally // forgotten tallies, kept for reuse; the field most bounds their number
+	free   []*tally // forgotten tallies, kept for reuse; their number is limited by the field 'most'
 }
 
 // slabTallies is the number of tallies that are allocated at once. They are
 // freed only together, so the number is small: otherwise one video that is
-// always liked would keep many idle ones in memory.
+// always liked would keep many unused tallies in memory.
 const slabTallies = 64
 
 // get returns the tally of a video, and creates it if there is none.

@@ -15,7 +15,7 @@ import (
 // holds of a video can be rebuilt from it. The zero Video has never been
 // published.
 type Video struct {
-	_              [0]func() // not comparable: == would compare the pointers in rare, not the counts
+	_              [0]func() // not comparable: == would compare the pointers in the field rare, not the counts
 	Likes, Unlikes uint64
 	Newest         likes.Pane                  // the newest pane with a count; meaningless in the zero Video
 	panes          [likes.LongestWindow]uint64 // likes by pane; see also the field rare
@@ -27,7 +27,7 @@ type Video struct {
 
 type rareCounts struct{ late, unlikes uint64 }
 
-// in returns the count in a slot of panes.
+// in returns the count in the given slot of the array v.panes.
 func (v *Video) in(slot int) Count {
 	c := Count{Likes: v.panes[slot]}
 	if v.rare != nil {
@@ -36,7 +36,7 @@ func (v *Video) in(slot int) Count {
 	return c
 }
 
-// set changes the count in a slot of panes.
+// set changes the count in the given slot of the array v.panes.
 func (v *Video) set(slot int, c Count) {
 	v.panes[slot] = c.Likes
 	rare := rareCounts{c.Late, c.Unlikes}
@@ -59,10 +59,9 @@ func (v *Video) Published() bool { return v.Likes|v.Unlikes != 0 }
 // Total returns the likes minus the unlikes.
 func (v *Video) Total() int64 { return int64(v.Likes) - int64(v.Unlikes) }
 
-// At returns the count in pane p. It is zero for panes after the newest, and
-// for those too old to be remembered.
+// At returns the count in pane p. The count is zero if p is after the newest pane, or is too old to be remembered.
 func (v *Video) At(p likes.Pane) Count {
-	if p > v.Newest || uint64(v.Newest)-uint64(p) >= likes.LongestWindow { // as a difference, which cannot overflow
+	if p > v.Newest || uint64(v.Newest)-uint64(p) >= likes.LongestWindow { // this subtraction cannot overflow
 		return Count{}
 	}
 	return v.in(slot(p))
@@ -97,7 +96,7 @@ func (v *Video) Add(p likes.Pane, c Count) {
 }
 
 // TotalAt returns the lifetime total as of the end of pane p. A Video remembers
-// only the ten panes up to the newest, so p must not be older than these.
+// only the ten panes that end with v.Newest, so p must not be older than those panes.
 func (v *Video) TotalAt(p likes.Pane) int64 {
 	total := v.Total()
 	for i := range likes.Pane(likes.LongestWindow) {

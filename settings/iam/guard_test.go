@@ -15,12 +15,12 @@ import (
 )
 
 // guard adds AWS_MSK_IAM to a broker that does not support it. On each connection
-// it answers the SASL requests itself, and passes all others on to the broker.
+// it answers the SASL requests itself, and passes all other requests on to the broker.
 // Until the function admit has accepted a token, the guard passes on only requests for the API
 // versions, and closes the connection at any other request.
 type guard struct {
 	admit   func(token []byte) (key string, err error)
-	session time.Duration // lifetime of a session, sent to the client; zero: unlimited
+	session time.Duration // lifetime of a session, sent to the client; zero means unlimited
 
 	mu       sync.Mutex // guards admitted
 	admitted [][]string // access keys by connection; connections are in the order of their first token
@@ -101,7 +101,7 @@ func (c *guardedConn) filter(broker io.Writer) error {
 	}
 }
 
-// serve answers a SASL request. The reader has read the request's key.
+// serve answers a SASL request. The request's API key has already been read from the given reader.
 func (c *guardedConn) serve(request kmsg.Request, reader kbin.Reader) error {
 	request.SetVersion(reader.Int16())
 	correlation := reader.Int32()

@@ -1,6 +1,5 @@
-// Package iam authenticates a process to the brokers of Amazon MSK with the role
-// that it has in AWS. Callers need not know where the credentials of that role come
-// from and when they expire. Only package settings uses this package.
+// Package iam authenticates a process to the brokers of Amazon MSK with the process's AWS role. Callers need not know
+// where the credentials of that role come from and when they expire. Only package settings uses this package.
 package iam
 
 import (
@@ -23,9 +22,8 @@ const (
 	// credentialsWait bounds the request for credentials, so that a connection
 	// fails with an error instead of hanging.
 	credentialsWait = 5 * time.Second
-	// credentialsMargin is the time between the renewal of credentials and their
-	// expiry. A token is valid for the same time, so it never outlives the
-	// credentials with which it was signed.
+	// credentialsMargin is a safety margin: credentials are renewed this long before they expire. So a token is not
+	// signed with credentials that are about to expire.
 	credentialsMargin = 5 * time.Minute
 )
 
@@ -34,10 +32,9 @@ const (
 // current credentials, and signs a new token before the broker ends its session. A
 // connection waits at most 5 s for credentials.
 //
-// Mechanism reads the variables that AWS sets, and returns an error if they
-// name a source of credentials that is not supported. franz-go takes the region
-// from the host names of the brokers. If these contain no region, it takes the region from AWS_REGION or
-// AWS_DEFAULT_REGION.
+// Mechanism reads the variables that AWS sets, and returns an error if they name a source of
+// credentials that is not supported. franz-go takes the region from the host names of the brokers. If
+// the host names contain no region, franz-go takes the region from AWS_REGION or AWS_DEFAULT_REGION.
 func Mechanism() (sasl.Mechanism, error) {
 	provider, err := awsCredentials()
 	if err != nil {
@@ -57,8 +54,8 @@ func Mechanism() (sasl.Mechanism, error) {
 }
 
 // awsCredentials returns the source of credentials that the environment names. It checks the
-// sources in the same order as the AWS SDKs. It supports only the sources that servers use: the
-// SDK's complete chain would make the Lambda a fifth larger.
+// sources in the same order as the AWS SDKs. It supports only the sources that servers use:
+// code for all of the SDK's sources would make the Lambda a fifth larger.
 func awsCredentials() (aws.CredentialsProvider, error) {
 	key, secret := os.Getenv("AWS_ACCESS_KEY_ID"), os.Getenv("AWS_SECRET_ACCESS_KEY")
 	path := os.Getenv("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI")

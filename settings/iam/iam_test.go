@@ -234,16 +234,16 @@ func TestMechanism(t *testing.T) {
 	}
 }
 
-// A session is renewed on the same connection before the broker closes it, with
-// the newest credentials. A session of one second is shorter than the safety margin that the
-// client keeps before a session ends, so the client renews the session before each request.
+// Before a session ends, the client renews it on the same connection, with the newest credentials. The client does so
+// some time before the end, as a safety margin. A session of one second is shorter than that margin, so the client
+// renews such a session before each request.
 func TestSessionIsRenewed(t *testing.T) {
 	for _, tc := range []struct {
 		name      string
 		lasts     time.Duration // lifetime of the container's credentials
 		session   time.Duration // lifetime of a session
 		keys      []string      // access keys of the first tokens
-		unchanged bool          // no tokens follow these
+		unchanged bool          // the client sends no tokens beyond those in the field keys
 	}{
 		{"credentials that expire soon", time.Minute, time.Second, []string{"CONTAINER1", "CONTAINER2", "CONTAINER3", "CONTAINER4"}, false},
 		{"credentials that last", time.Hour, time.Second, []string{"CONTAINER1", "CONTAINER1", "CONTAINER1", "CONTAINER1"}, false},
@@ -299,8 +299,8 @@ func TestEnvironmentThatDoesNotFit(t *testing.T) {
 func TestRemediesForIAM(t *testing.T) {
 	for _, tc := range []struct {
 		remedy    string
-		wrong     []string // settings; an empty value removes one
-		tokenFile string   // set by IAM roles for service accounts, and not by EKS Pod Identity
+		wrong     []string // settings; an empty value removes the setting
+		tokenFile string   // EKS sets this with "IAM roles for service accounts", but not with Pod Identity
 	}{
 		{"set COUNTER_KAFKA_TLS=on, too", []string{"COUNTER_KAFKA_TLS=", "COUNTER_KAFKA_TLS_CA="}, ""},
 		{"remove them", []string{"COUNTER_KAFKA_USER=x", "COUNTER_KAFKA_PASSWORD=x"}, ""},

@@ -89,8 +89,8 @@ func newRecord(offset, timestamp int64, key, value []byte) record {
 	return record{offset, timestamp, key, value == nil, kbin.AppendVarint(content, 0)}
 }
 
-// each calls f for each record. If the method returns an error, f may already have been
-// called for some records.
+// each calls f for every record of the batch. It returns an error if the batch is unreadable.
+// In that case, f may already have been called for some records.
 func (b *batch) each(f func(record)) error {
 	data, err := decompressor.Decompress(b.Records, kgo.CompressionCodecType(b.Attributes&codecBits))
 	if err != nil {
@@ -130,8 +130,8 @@ func (b *batch) add(r record) {
 	b.LastOffsetDelta, b.MaxTimestamp = max(b.LastOffsetDelta, offset), max(b.MaxTimestamp, r.timestamp)
 }
 
-// compress compresses the records into a buffer, unless they are compressed already or
-// would not shrink.
+// compress replaces the records of the batch with their compressed form, which it writes into the
+// given buffer. It does nothing if the records are compressed already or would not shrink.
 func (b *batch) compress(c kgo.Compressor, buffer *bytes.Buffer) {
 	if b.Attributes&codecBits != 0 || b.isMarker() {
 		return
@@ -150,7 +150,7 @@ func (b *batch) encode(dst []byte) []byte {
 	return dst
 }
 
-// decode reads a batch, and reports whether it is intact. The batch points into raw.
+// decode parses a batch, and reports whether it is intact. The batch shares memory with the argument.
 func (b *batch) decode(raw []byte) bool {
 	return b.ReadFrom(raw) == nil && recordbatch.Intact(raw)
 }

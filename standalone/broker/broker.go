@@ -21,16 +21,17 @@ import (
 type Config struct {
 	// Dir is the folder that holds the data. Only one broker at a time may use it.
 	Dir string
-	// Space returns an error while the disk is full. The broker refuses records during
-	// that time.
+	// Space returns an error while the disk is full. As long as Space returns an error, the
+	// broker refuses new records.
 	Space func() error
 	Log   *slog.Logger
 	// SegmentBytes is the size at which a partition begins a new segment file; 0 means 8
 	// MiB. A topic can override this size. A cleaning is due when the data has
 	// grown by at least eight times this size.
 	SegmentBytes int64
-	// MemoryBytes, if not 0, keeps all data in memory and none in Dir. Nothing is cleaned
-	// then: [Broker.Run] fails when the broker has taken that many bytes of records.
+	// MemoryBytes, if not 0, makes the broker keep all data in memory instead of in Dir. Such a
+	// broker never cleans its data. [Broker.Run] fails when the broker has accepted MemoryBytes
+	// bytes of records.
 	MemoryBytes int64
 }
 
@@ -47,13 +48,13 @@ type Broker struct {
 const (
 	defaultSegmentBytes = 8 << 20
 	// noCleaner turns off kfake's cleaner, by delaying it for longer than any process
-	// lives. That cleaner can lose data: it deletes a key's value even if the newer
-	// value is not committed yet, and it deletes old files before it writes new ones.
+	// lives. That cleaner can lose data in two ways. It deletes the old value of a key even if
+	// the newer value is not committed yet. It also deletes old files before it writes new ones.
 	noCleaner = 100 * 365 * 24 * time.Hour
 )
 
-// Open starts a broker on a listener. If Open fails, it closes the listener; otherwise
-// [Broker.Close] does.
+// Open starts a broker on a listener. If Open fails, it closes the listener. Otherwise
+// the listener stays open until [Broker.Close] is called.
 func Open(l net.Listener, cfg Config) (*Broker, error) {
 	cfg.SegmentBytes = cmp.Or(cfg.SegmentBytes, defaultSegmentBytes)
 	b := &Broker{cfg: cfg, listener: listen(l), cleaner: newCleaner(cfg.Dir, cfg.SegmentBytes)}
@@ -84,8 +85,8 @@ func (b *Broker) open() (err error) {
 // Addr returns the address at which clients reach the broker.
 func (b *Broker) Addr() string { return b.listener.addr.String() }
 
-// Close writes all data to disk. The next start aborts transactions that are still
-// open.
+// Close stops the broker and writes all data to disk. Transactions that are still open
+// are aborted at the next start.
 func (b *Broker) Close() {
 	b.listener.close()
 	if b.running != nil {
@@ -98,7 +99,7 @@ func (b *Broker) Close() {
 
 // Run keeps the size of the data bounded until ctx ends. Once per interval, it cleans
 // the data if a cleaning is due. It returns an error only if the broker has stopped
-// serving, or if its memory is full.
+// serving, or if the broker has reached the limit [Config.MemoryBytes].
 func (b *Broker) Run(ctx context.Context, interval time.Duration) error {
 	if b.memory != nil {
 		return b.memory.wait(ctx)
@@ -167,7 +168,8 @@ type instance struct {
 
 func (b *Broker) start() error {
 	if err := restartTimeouts(b.cfg.Dir); err != nil {
-		// The disk may be full. Recovery removes the session file and ends all open
+		// kfake's session file could not be rewritten, perhaps because the disk is full.
+		// Recover as after a crash: recoverData removes that file and ends all open
 		// transactions.
 		if failed := recoverData(b.cfg.Dir, b.decision); failed != nil {
 			return errors.Join(err, failed)
@@ -204,10 +206,11 @@ func (b *Broker) serve(opts ...kfake.Opt) (err error) {
 
 // stop stops kfake, and reports whether kfake saved its state.
 //
-// If kfake is closed while a request is in a control function, it may save its state
-// first and carry out the request afterward. So stop makes the control function refuse
-// all requests, and then sends a request itself. kfake handles one request at a time: once
-// this request is refused, all earlier ones have finished.
+// kfake passes each request to a control function, here [Broker.inspect]. If kfake is closed while
+// that function runs, kfake may save its state first and carry out the request afterward. The saved
+// state would then lack the request's effect. To prevent this, stop makes the control function refuse
+// all requests, and then sends a request of its own. kfake handles one request at a time, so all
+// earlier requests have finished once this request is refused.
 func (b *Broker) stop() (saved bool) {
 	in := b.running
 	b.running = nil

@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// testBroker is a broker with small segments, and its clients.
+// testBroker is a broker with small segments, together with an admin client.
 type testBroker struct {
 	*Broker
 	t     *testing.T
@@ -24,7 +24,7 @@ type testBroker struct {
 
 const testSegmentBytes = 2 << 10
 
-// patience bounds each wait for the broker.
+// patience is the longest time that a test waits for the broker.
 const patience = time.Minute
 
 func open(t *testing.T, dir string) *testBroker {
@@ -62,7 +62,7 @@ func (b *testBroker) client(opts ...kgo.Opt) *kgo.Client {
 	return cl
 }
 
-// create creates a topic, with settings as pairs of name and value.
+// create creates a topic. The settings of the topic are given as alternating names and values.
 func (b *testBroker) create(name string, partitions int32, settings ...string) {
 	b.t.Helper()
 	configs := make(map[string]*string)
@@ -78,8 +78,8 @@ func (b *testBroker) produce(cl *kgo.Client, records ...*kgo.Record) {
 	must(b.t, cl.ProduceSync(b.t.Context(), records...).FirstErr())
 }
 
-// killed returns a copy of the data, as kill -9 would leave it now. No request may be
-// under way.
+// killed copies the broker's data to a new folder, and returns that folder. The copy is what
+// kill -9 would leave behind at this moment. No request may be under way during the call.
 func (b *testBroker) killed() string {
 	b.t.Helper()
 	return copyOf(b.t, b.cfg.Dir)
@@ -141,7 +141,8 @@ func TestOffsetsGoOnAfterAllIsDeleted(t *testing.T) {
 	}
 }
 
-// A transaction whose timeout passes during a restart commits all of its records, or none.
+// If the timeout of a transaction expires while the broker restarts, either all of the
+// transaction's records are committed, or none is.
 func TestTimeoutDuringARestart(t *testing.T) {
 	t.Parallel()
 	b := open(t, t.TempDir())
@@ -166,7 +167,7 @@ func TestTimeoutDuringARestart(t *testing.T) {
 	}
 }
 
-// A reader of committed records gets no aborted ones, even if they fill its responses.
+// A read_committed consumer gets no aborted records, even if aborted records fill a whole fetch response.
 func TestAbortedRecordsInAFullResponse(t *testing.T) {
 	t.Parallel()
 	b := open(t, t.TempDir())

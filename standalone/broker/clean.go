@@ -12,10 +12,10 @@ import (
 )
 
 const (
-	// preparedDir holds new segments until they replace the old ones.
+	// preparedDir is the folder that holds new segments until they replace the old ones.
 	preparedDir = "prepared"
-	// dueSegments is the growth after which a cleaning is due, in segments. Each
-	// cleaning restarts kfake, so cleanings should be rare.
+	// dueSegments is the number of segments by which the data must grow before a cleaning is
+	// due. Each cleaning restarts kfake, so cleanings should be rare.
 	dueSegments = 8
 )
 
@@ -24,7 +24,7 @@ type cleaner struct {
 	dir          string
 	segmentBytes int64
 	sizes        map[string]int64 // each partition's size after the last cleaning, by folder
-	sealed       map[string]bool  // segments that were complete at the last cleaning, and need no more packing
+	sealed       map[string]bool  // segments that were complete at the last cleaning; [pack] has seen them
 	seen         []*partition     // the partitions as they were when the current cleaning began
 }
 
@@ -32,8 +32,10 @@ func newCleaner(dir string, segmentBytes int64) *cleaner {
 	return &cleaner{dir: dir, segmentBytes: segmentBytes}
 }
 
-// due reports whether the data has grown enough for a cleaning. Compaction rewrites all the data
-// that it keeps, so the growth must also be at least the size of that data.
+// due reports whether the data has grown enough since the last cleaning to justify another one.
+// The growth must be at least dueSegments segments. It must also be at least the size that the
+// compacted topics had after the last cleaning. Compaction rewrites everything that it keeps, so
+// without the second rule a small growth could cause a large rewrite.
 func (c *cleaner) due(parts []*partition) bool {
 	var grown, kept int64
 	for _, p := range parts {
@@ -50,18 +52,19 @@ type replacement struct {
 	partition *partition
 	path      string
 	old       []segment
-	// rest is the position in the last old segment from which batches must still be copied to the
-	// new segment. At least one batch follows that position. If nothing is left to copy, rest is -1.
+	// rest is a byte position in the last of the old segments. The batches from that position on are
+	// not in the new segment yet, and [replacement.install] copies them. There is at least one such
+	// batch. If nothing is left to copy, rest is -1.
 	rest int64
-	// abortedBelow is the offset below which aborted transactions were left out.
+	// abortedBelow is the offset below which the new segment has no records of aborted transactions.
 	abortedBelow int64
 }
 
 // deleter deletes the records of a partition below an offset.
 type deleter func(topic string, partition int32, below int64) error
 
-// prepare deletes what has expired, and writes new segments. kfake may run meanwhile,
-// since kfake only appends to its files or deletes them.
+// prepare deletes expired segments, and writes new segments. kfake may run meanwhile: it
+// only appends to its files or deletes them, so the bytes that prepare has read never change.
 func (c *cleaner) prepare(ctx context.Context, parts []*partition, now time.Time, del deleter) ([]*replacement, error) {
 	c.seen = parts
 	// Delete first, because deleting works even on a full disk.
@@ -105,8 +108,8 @@ func (c *cleaner) candidates(p *partition) (all [][]segment) {
 	if p.topic.compacted() && p.size() > c.sizes[p.dir] {
 		return [][]segment{p.segments}
 	}
-	// In a topic without retention, clients soon delete the records themselves, so
-	// packing would not pay.
+	// Pack only topics that have a retention time. If a topic has none, clients soon delete
+	// its records themselves, so packing them would be wasted work.
 	if _, bounded := p.topic.retention(); bounded {
 		for _, s := range p.segments[:len(p.segments)-1] {
 			if s.size >= c.segmentBytes && !c.sealed[p.topic.ID+s.path] {
@@ -118,8 +121,9 @@ func (c *cleaner) candidates(p *partition) (all [][]segment) {
 }
 
 // expire deletes the oldest segments of a partition once they have expired, but never
-// the last segment. A record with a timestamp in the future does not keep its segment
-// from expiring.
+// the last segment. The age of a segment is measured from its newest timestamp, or from
+// the last change of its file if that is earlier. A timestamp in the future therefore
+// cannot keep a segment from expiring.
 func expire(p *partition, now time.Time, del deleter) error {
 	retention, bounded := p.topic.retention()
 	expired := 0
@@ -140,13 +144,13 @@ func expire(p *partition, now time.Time, del deleter) error {
 		return nil
 	}
 	p.segments = p.segments[expired:]
-	// This fails only if a client has deleted the topic or these records meanwhile.
+	// The error is ignored: the call fails only if a client has already deleted the topic or these records.
 	_ = del(p.topic.Name, p.number, p.segments[0].base)
 	return nil
 }
 
-// replace replaces old segments with the new ones. kfake must have stopped. A
-// replacement is left out if a client has deleted its topic or its records meanwhile.
+// replace replaces old segments with the new ones. kfake must have stopped. A new
+// segment is skipped if a client has deleted the topic or the old segments since [cleaner.prepare] ran.
 func (c *cleaner) replace(ready []*replacement) error {
 	parts, err := readPartitions(c.dir)
 	if err != nil {
@@ -161,7 +165,7 @@ func (c *cleaner) replace(ready []*replacement) error {
 		}
 		present := parts[i].segments
 		if at := slices.IndexFunc(present, func(s segment) bool { return s.base == r.old[0].base }); at >= 0 {
-			r.old = present[at:min(at+len(r.old), len(present))] // the last one may have grown
+			r.old = present[at:min(at+len(r.old), len(present))] // the last old segment may have grown
 			if err := r.install(); err != nil {
 				return err
 			}
@@ -171,8 +175,8 @@ func (c *cleaner) replace(ready []*replacement) error {
 }
 
 // install replaces the old segments. Renaming the new segment is the commit point: if the
-// process is killed after that, [recoverData] rebuilds the index and removes the other old
-// segments.
+// process is killed after the rename, [recoverData] rebuilds the index and removes the
+// remaining old segments.
 func (r *replacement) install() error {
 	if r.rest >= 0 {
 		last := r.old[len(r.old)-1]
@@ -205,7 +209,7 @@ func (s segment) damaged(at int64) error {
 	return fmt.Errorf("%s is damaged at byte %d: the next start will truncate the file there", s.path, at)
 }
 
-// done records the partitions' sizes and complete segments after a cleaning.
+// done is called after a cleaning. It saves the size of each partition, and notes which segments are complete.
 func (c *cleaner) done() error {
 	parts, err := readPartitions(c.dir)
 	if err != nil {
@@ -225,5 +229,5 @@ func (c *cleaner) done() error {
 
 // discard removes new segments that were not used.
 func (c *cleaner) discard() {
-	_ = os.RemoveAll(filepath.Join(c.dir, preparedDir)) // the next cleaning tries again
+	_ = os.RemoveAll(filepath.Join(c.dir, preparedDir)) // if this fails, the next cleaning removes them
 }

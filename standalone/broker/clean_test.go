@@ -34,7 +34,7 @@ func (b *testBroker) partitions() []*partition {
 	return parts
 }
 
-// table returns what a reader of a compacted partition ends up with.
+// table returns the newest value and offset of each key, as a reader of a compacted partition would.
 func table(records []*kgo.Record) map[string]string {
 	all := make(map[string]string)
 	for _, r := range records {
@@ -46,8 +46,8 @@ func table(records []*kgo.Record) map[string]string {
 }
 
 // Two producers commit and abort, a third writes without transactions, and the broker
-// cleans at random times, even during transactions. Readers get what they would get
-// without cleaning, even after a kill.
+// cleans at random times, even during transactions. Cleaning must not change the newest
+// committed value of any key, even if the broker is killed afterwards.
 func TestCompactionKeepsTheNewestCommittedValues(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(4) {
@@ -86,7 +86,8 @@ func TestCompactionKeepsTheNewestCommittedValues(t *testing.T) {
 				for j := range records {
 					records[j] = &kgo.Record{Topic: "table", Key: fmt.Append(nil, random.IntN(keys))}
 					if random.IntN(8) > 0 {
-						records[j].Value = fmt.Append(nil, step, strings.Repeat("x", random.IntN(2)*100)) // long ones get compressed
+						// Half of the values are long, so that the client compresses some batches.
+						records[j].Value = fmt.Append(nil, step, strings.Repeat("x", random.IntN(2)*100))
 					}
 				}
 				if i == len(pending) {
@@ -151,13 +152,14 @@ func TestKillDuringCleaning(t *testing.T) {
 	}
 }
 
-// Producers write while the broker restarts again and again. Packing
-// keeps each record with its offset, time and headers, and duplicates none.
+// Producers write while the broker cleans and restarts again and again. [pack] must keep each
+// record with its offset, timestamp and headers, and must not duplicate any record.
 func TestPackingWhileClientsWrite(t *testing.T) {
 	t.Parallel()
 	b := open(t, t.TempDir())
 	b.create("facts", 1)
-	// Without a bound, each slow cleaning would leave more work for the next one.
+	// Limit the records that are written between two restarts. Without a limit, more records
+	// would arrive during a slow cleaning, and the next cleaning would be slower still.
 	const perRestart = 300
 	var allowed atomic.Int64
 	allowed.Store(perRestart)
@@ -231,7 +233,7 @@ func TestPackingWhileClientsWrite(t *testing.T) {
 	}
 }
 
-// Only whole segments expire, only from the start, and never the last one.
+// Records expire in whole segments, beginning with the first segment. The last segment never expires.
 func TestRetention(t *testing.T) {
 	t.Parallel()
 	b := open(t, t.TempDir())

@@ -7,13 +7,14 @@ import (
 	"time"
 )
 
-// compact writes the newest committed record of each key, as Kafka's cleaner does:
-// offsets do not change, and a transaction keeps its marker as long as any of its
+// compact writes a new segment with the newest committed record of each key. As in Kafka's
+// cleaner, offsets do not change, and a transaction keeps its marker as long as any of its
 // records is kept. compact reports whether there was anything to compact.
 //
-// Compaction stops at the second-to-last point at which no transaction was open. It must
-// not go on to the last such point, which can be the last stable offset: readers need the
-// record or marker just before that offset to see that they have reached the end.
+// Compaction stops at the second-to-last batch boundary at which no transaction was open.
+// It must not continue to the last such boundary, because that boundary can be the last stable
+// offset. Compaction could then remove the record or marker just before that offset, and
+// readers need this record or marker to see that they have reached the end.
 func compact(r *replacement, now time.Time) (worth bool, err error) {
 	tombstones := r.partition.topic.millis("delete.retention.ms", defaultTombstones)
 	s := survey{
@@ -32,7 +33,7 @@ func compact(r *replacement, now time.Time) (worth bool, err error) {
 		if err != nil {
 			return false, err
 		}
-		if end < segment.size && i < len(old)-1 { // kfake may be writing to the last one
+		if end < segment.size && i < len(old)-1 { // only the last segment may end in a half-written batch
 			return false, segment.damaged(end)
 		}
 	}
@@ -61,7 +62,7 @@ func compact(r *replacement, now time.Time) (worth bool, err error) {
 
 // survey finds the records that compaction keeps.
 type survey struct {
-	oldTombstones int64 // a tombstone before this time is dropped
+	oldTombstones int64 // tombstones with a timestamp before this time are dropped
 	newest        map[string]int64
 	unreadable    []int64 // offsets of unreadable batches, which are kept so that readers can report them
 	open          map[int64]*outcome
@@ -70,14 +71,14 @@ type survey struct {
 
 // outcome is how a transaction has ended.
 type outcome struct {
-	epoch   int16 // of its producer
+	epoch   int16 // the epoch of the transaction's producer
 	aborted bool
 }
 
 type candidate struct {
 	key        string
 	offset     int64
-	drop       bool // an old tombstone
+	drop       bool // whether the record is a tombstone that is old enough to be dropped
 	unreadable bool
 	outcome    *outcome // nil outside of transactions
 }
@@ -93,7 +94,9 @@ func (s *survey) add(b *batch) {
 	var o *outcome
 	if b.inTransaction() {
 		if o = s.open[b.ProducerID]; o != nil && o.epoch != b.ProducerEpoch {
-			o.aborted, o = true, nil // kfake aborted the earlier transaction at a start, without a marker
+			// The producer has a new epoch, but its earlier transaction has no marker. This means
+			// that kfake aborted that transaction at startup, without writing a marker.
+			o.aborted, o = true, nil
 		}
 		if o == nil {
 			o = &outcome{epoch: b.ProducerEpoch}
@@ -110,9 +113,9 @@ func (s *survey) add(b *batch) {
 	}
 }
 
-// settle lets the pending records replace older ones, and reports whether it did. It
-// does nothing while a transaction is open, because readers of committed records cannot
-// see all pending records yet.
+// settle makes each committed record in s.pending the newest record of its key, and returns true.
+// While a transaction is open, settle does nothing and returns false. In that case, read_committed
+// consumers cannot see all pending records yet, so these records must not replace older ones.
 func (s *survey) settle() bool {
 	if len(s.open) > 0 {
 		return false
@@ -135,7 +138,7 @@ func (s *survey) settle() bool {
 // filter writes the records that are kept, and the markers of their transactions.
 type filter struct {
 	kept     []int64        // offsets of the records that are still to be written, in order
-	unmarked map[int64]bool // producers whose records were written, but not yet their marker
+	unmarked map[int64]bool // producers whose records were written, and whose marker must still follow
 	write    func(*batch) error
 	begun    bool
 }
@@ -151,8 +154,9 @@ func (f *filter) add(b *batch) error {
 		delete(f.unmarked, b.ProducerID)
 		return f.write(b)
 	case n == 0 && first:
-		// After a kill, kfake assumes that the partition starts at its first batch. If
-		// the start moved, readers would believe that records were deleted.
+		// Write an empty batch in place of the first one. After a kill, kfake takes the offset
+		// of the first batch as the log start offset. If that offset moved forward, readers
+		// would believe that records were deleted.
 		empty := plainBatch(b.FirstOffset, b.PartitionLeaderEpoch)
 		return f.write(&empty)
 	case n == 0:

@@ -6,8 +6,9 @@ import (
 	"time"
 )
 
-// An earlier version aborted transactions at a start, and wrote no marker for them. The
-// producer's next commit must not make compaction keep their records.
+// An earlier version of the broker aborted open transactions at startup, and wrote no marker for
+// them. Compaction must drop the records of such a transaction, even if the same producer later
+// commits another transaction.
 func TestCompactionDropsATransactionWithoutAMarker(t *testing.T) {
 	s := survey{newest: make(map[string]int64), open: make(map[int64]*outcome)}
 	write := func(offset int64, p producer, key string) {

@@ -18,15 +18,15 @@ import (
 	"time"
 )
 
-// partition is the folder of a partition, as it was when it was listed.
+// partition describes the folder of a partition at the moment when the folder was listed.
 type partition struct {
 	topic    *topic
 	number   int32
 	dir      string
-	segments []segment // by offset
+	segments []segment // sorted by offset
 }
 
-// segment is a file of batches. Beside it is its index, with an entry for each batch.
+// segment is a file of batches. Each segment has an index file in the same folder, with one entry per batch.
 type segment struct {
 	path     string
 	base     int64 // no batch in the segment has a lower offset
@@ -66,7 +66,7 @@ func readPartitions(dir string) ([]*partition, error) {
 func (p *partition) list() error {
 	entries, err := os.ReadDir(p.dir)
 	if err != nil {
-		return unlessMissing(err) // kfake creates the folder with the first record
+		return unlessMissing(err) // the folder does not exist until kfake writes the first record
 	}
 	for _, e := range entries {
 		name, found := strings.CutSuffix(e.Name(), segmentSuffix)
@@ -140,9 +140,9 @@ func (s segment) scan(at int64, f func(b *batch, at int64) error) (int64, error)
 	return at, nil
 }
 
-// appendIndex appends the entry of a batch to an index: a version, a checksum, the
-// leader epoch, a timestamp that kfake recomputes, and whether the batch is part of a
-// transaction.
+// appendIndex appends the entry of a batch to an index. An entry holds a version, a checksum,
+// the leader epoch, a timestamp, and a flag that is set if the batch is part of a transaction.
+// The timestamp is left at zero, because kfake recomputes it.
 func appendIndex(index []byte, b *batch) []byte {
 	var entry [15]byte
 	entry[0] = formatVersion
@@ -156,8 +156,9 @@ func appendIndex(index []byte, b *batch) []byte {
 	return index
 }
 
-// appendSegment appends batches to a segment and its index. It calls fill with a function that
-// writes one batch. appendSegment creates the files if necessary, and syncs the segment to disk.
+// appendSegment appends batches to a segment and its index. The callback fill supplies the batches:
+// it is given a function, and calls that function once for each batch. appendSegment creates the
+// files if necessary, and syncs the segment to disk.
 func appendSegment(path string, fill func(write func(*batch) error) error) error {
 	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
 	if err != nil {

@@ -21,8 +21,9 @@ type listener struct {
 // may be out of file descriptors for a moment.
 const acceptPause = 100 * time.Millisecond
 
-// listen accepts connections until the listener is closed. The broker advertises the listener's
-// address to clients. So if the listener is bound to all interfaces, it reports the loopback address.
+// listen returns a listener that accepts connections until it is closed. The broker advertises that
+// listener's address to clients, so clients must be able to connect to the address. An address that
+// stands for all interfaces, such as 0.0.0.0, is therefore replaced with the loopback address.
 func listen(inner net.Listener) *listener {
 	l := &listener{inner: inner, addr: inner.Addr(), conns: make(chan net.Conn), closed: make(chan struct{})}
 	if a, ok := l.addr.(*net.TCPAddr); ok && a.IP.IsUnspecified() {

@@ -12,9 +12,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 )
 
-// brokerLog passes the embedded broker's messages on to a logger. The broker writes
-// a message for each record that it cannot store: on a broken disk, thousands a
-// second. So for each topic, brokerLog logs each kind of warning or error at most once per [repeatAfter].
+// brokerLog passes kfake's messages on to a logger. kfake writes a message for each record
+// that it cannot store, so a broken disk causes thousands of messages a second. brokerLog
+// therefore logs each kind of warning or error at most once per topic within [repeatAfter].
 type brokerLog struct {
 	log    *slog.Logger
 	errors atomic.Int64 // the number of errors, logged or not
@@ -31,14 +31,15 @@ type repeated struct {
 
 const (
 	repeatAfter = 30 * time.Second
-	// maxRepeated bounds the number of kinds, since clients can create topics.
+	// maxRepeated bounds the number of kinds of message that brokerLog remembers. A bound is
+	// needed because each topic adds its own kinds, and clients can create any number of topics.
 	maxRepeated = 1000
 )
 
 // Logf implements [kfake.Logger].
 func (b *brokerLog) Logf(level kfake.LogLevel, format string, args ...any) {
 	// The broker warns about every transaction that takes more than 5 ms. Such warnings
-	// are only debug messages here.
+	// are logged only at the debug level.
 	to := slog.LevelDebug
 	switch {
 	case level == kfake.LogLevelError:
@@ -64,9 +65,9 @@ func (b *brokerLog) Logf(level kfake.LogLevel, format string, args ...any) {
 	b.log.LogAttrs(ctx, to, fmt.Sprintf(format, args...), attrs...) //nolint:sloglint // the broker's own message
 }
 
-// due reports whether a message should be logged, and returns how many of its kind
-// were skipped before it. If the first argument of a message is a string, it names a
-// topic or a file, and counts as part of the kind.
+// due reports whether a message should be logged. If so, it also returns how many messages of
+// the same kind were skipped since the last one was logged. The kind of a message is its format,
+// plus its first argument if that argument is a string. Such a string names a topic or a file.
 func (b *brokerLog) due(format string, args []any) (skipped int, due bool) {
 	kind := format
 	if len(args) > 0 {

@@ -14,8 +14,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 )
 
-// If the broker fails for every record, there is one line per kind and topic, and
-// later another line with the number of skipped messages.
+// If the broker reports a failure for every record, the log gets only one line for each kind of
+// message and topic. The next such line comes 30 seconds later, with the number of skipped messages.
 func TestBrokerLogIsBounded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var out bytes.Buffer

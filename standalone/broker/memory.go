@@ -7,12 +7,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// memory bounds the data of a broker that has no files. Cleaning works on files, so this
-// broker can only stop taking records.
+// memory bounds the data of a broker that has no files. Such a broker cannot clean its data,
+// because cleaning works on files. Instead, it refuses further records once it reaches its limit.
 type memory struct {
-	left int64         // bytes of records that the broker still takes
-	full chan struct{} // closed when left is used up
-	err  error         // tells the user that the memory is full
+	left int64         // how many more bytes of records the broker accepts
+	full chan struct{} // closed when the limit is reached
+	err  error         // the error that reports the full memory to the user
 }
 
 func newMemory(bytes int64) *memory {

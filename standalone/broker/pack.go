@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// packedBytes is the size up to which batches are joined, before compression.
+// packedBytes limits the uncompressed size of a batch that is made by joining smaller batches.
 const packedBytes = 256 << 10
 
 var compressor = sync.OnceValues(func() (kgo.Compressor, error) {
@@ -16,10 +16,11 @@ var compressor = sync.OnceValues(func() (kgo.Compressor, error) {
 })
 
 // pack rewrites a segment as fewer, compressed batches. The records keep their offsets
-// and timestamps. pack reports whether that saves space.
+// and timestamps. pack reports whether the new segment is smaller than the old one.
 //
-// The API writes a batch for almost every like. kfake keeps 72 bytes in memory for each
-// batch, and reads all files at each start: a day of such batches would take gigabytes.
+// Packing is needed because the API writes a separate batch for almost every like. kfake keeps
+// 72 bytes in memory for each batch, and reads all files at each start. Without packing, the
+// batches of one day would take gigabytes.
 func pack(r *replacement) (worth bool, err error) {
 	zstd, err := compressor()
 	if err != nil {

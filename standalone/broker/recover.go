@@ -9,15 +9,16 @@ import (
 	"time"
 )
 
-// decisionFile holds the producer whose transaction is being committed.
+// decisionFile is the file that holds the id and epoch of the producer whose transaction is being committed.
 const decisionFile = "committing"
 
-// decision records which transaction is being committed. Writing it is the commit
-// point, like PREPARE_COMMIT in Kafka. kfake ends one transaction at a time, so one
-// entry is enough.
+// decision names the transaction that is being committed. The transaction counts as committed
+// once the decision is written to its file, as with PREPARE_COMMIT in Kafka. kfake ends one
+// transaction at a time, so the file needs only one entry.
 //
-// The decision is written before kfake checks the request. That does no harm: kfake
-// refuses a commit only if the producer has no open transaction with that epoch.
+// The decision is written before kfake checks the request, so kfake may still refuse the commit.
+// That does no harm. kfake refuses a commit only if the producer has no open transaction with
+// the request's epoch, and then the decision matches no transaction that recovery could commit.
 type decision struct {
 	file    *os.File
 	commits producer // noProducer if no commit is under way
@@ -54,8 +55,8 @@ func (d *decision) set(p producer) error {
 	return nil
 }
 
-// recoverData repairs what a kill may have left, and ends all open transactions: it
-// commits the one that the decision names, and aborts the others. kfake must not be
+// recoverData repairs the damage that a kill may have left in the files, and ends all open transactions.
+// It commits the transaction that the decision names, and aborts the others. kfake must not be
 // running. If the process is killed during recoverData, the next call does the rest.
 func recoverData(dir string, d *decision) error {
 	parts, err := readPartitions(dir)
@@ -88,14 +89,15 @@ func recoverPartition(dir string, p *partition, committed producer) error {
 		leaderEpoch int32
 	)
 	for _, s := range p.segments {
-		if s.base < end { // a cleaning replaced this segment, but was killed before removing it
+		if s.base < end { // a cleaning replaced this segment, but the process died before removing it
 			if err := s.remove(); err != nil {
 				return err
 			}
 			continue
 		}
-		// A batch and its entry in the index are two writes. Without the entry, kfake
-		// would treat the records of an open transaction as committed.
+		// Rebuild the index. kfake writes a batch and its index entry separately, so a kill can
+		// leave a batch without an entry. kfake would treat such a batch as committed, even if
+		// the batch belongs to an open transaction.
 		var index []byte
 		intact, err := s.scan(0, func(b *batch, _ int64) error {
 			index, end, leaderEpoch = appendIndex(index, b), b.end(), b.PartitionLeaderEpoch
@@ -120,8 +122,9 @@ func recoverPartition(dir string, p *partition, committed producer) error {
 			return err
 		}
 	}
-	// kfake would abort these transactions without a marker. Consumers would then drop later records
-	// of the same producers, and a producer's next commit would include the aborted records.
+	// Write a marker for each open transaction. Left to itself, kfake would abort these transactions
+	// without writing markers. Consumers would then treat later records of the same producers as
+	// aborted, too. In addition, a producer's next commit marker would cover the aborted records.
 	for _, owner := range open {
 		if err := fence(dir, owner, owner == committed); err != nil {
 			return err

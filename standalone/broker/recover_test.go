@@ -15,7 +15,7 @@ import (
 // width is the number of partitions to which each transaction of these tests writes.
 const width = 3
 
-// begin begins a transaction, and writes a value to some partitions.
+// begin begins a transaction, and writes a value to the given number of partitions.
 func (b *testBroker) begin(cl *kgo.Client, value string, partitions int32) {
 	b.t.Helper()
 	must(b.t, cl.BeginTransaction())
@@ -41,7 +41,8 @@ func (b *testBroker) mustHave(want ...string) {
 	}
 }
 
-// goesOn checks a broker after a kill, after one more commit, and after another kill.
+// goesOn starts a broker on the data that a kill has left in dir. It checks the committed values three
+// times: right after the start, after one more commit, and after another kill.
 func goesOn(t *testing.T, dir string, want ...string) {
 	t.Helper()
 	b := open(t, dir)
@@ -63,8 +64,8 @@ func sizeOf(t *testing.T, path string) int64 {
 }
 
 // A commit consists of a write of the decision, two writes per partition, and a write to
-// the producers file. Once the decision is written, the whole transaction survives a kill
-// between or during the other writes.
+// the producers file. Once the decision is written, the whole transaction must survive a kill,
+// whether the kill comes between two of the later writes or in the middle of one.
 func TestKillDuringCommit(t *testing.T) {
 	t.Parallel()
 	b := open(t, t.TempDir())
@@ -97,8 +98,9 @@ func TestKillDuringCommit(t *testing.T) {
 }
 
 // If the process is killed before the decision is written, the whole transaction is
-// aborted. This holds even if the index lacks the transaction's records, and even if a
-// client of an older Kafka version has committed with the same epoch before.
+// aborted. This holds even if the index has no entries for the transaction's batches. It also holds
+// for a client of an older Kafka version, which uses the same epoch as in its previous, committed
+// transaction.
 func TestKillBeforeCommit(t *testing.T) {
 	t.Parallel()
 	for name, versions := range map[string]*kversion.Versions{"new client": kversion.Stable(), "old client": kversion.V3_7_0()} {
@@ -121,8 +123,8 @@ func TestKillBeforeCommit(t *testing.T) {
 	}
 }
 
-// A producer in another process outlives the broker. The restart aborts the producer's
-// transaction, so its commit must fail.
+// A producer in another process keeps running while the broker is killed and restarted. The restart
+// aborts the producer's transaction, so the producer's attempt to commit must fail.
 func TestProducerIsFencedAfterKill(t *testing.T) {
 	t.Parallel()
 	b := open(t, t.TempDir())

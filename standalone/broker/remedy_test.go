@@ -11,8 +11,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// The disk fails for a moment while the broker restarts after a cleaning. The error advises
-// to start the program again. After that start, the broker has the newest record.
+// The disk fails for a moment while the broker restarts after a cleaning. The error message
+// advises the user to start the program again. The test follows this advice, and checks that the
+// broker still has the newest record.
 func TestRemedyForAFailedRestart(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -26,7 +27,7 @@ func TestRemedyForAFailedRestart(t *testing.T) {
 	cl.Close()
 	meta, saved := filepath.Join(dir, "meta.json"), filepath.Join(t.TempDir(), "meta.json")
 	must(t, os.Rename(meta, saved))
-	must(t, os.Mkdir(meta, 0o755)) // it can be neither read nor written
+	must(t, os.Mkdir(meta, 0o755)) // a folder in the file's place makes reads and writes fail
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	if err := b.Run(ctx, time.Millisecond); err == nil || !strings.Contains(err.Error(), "start the program again") {

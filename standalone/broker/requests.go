@@ -11,7 +11,7 @@ import (
 
 var errStopping = errors.New("the broker is stopping")
 
-// inspect sees each request before kfake does, one at a time. If inspect returns a response
+// inspect is called for one request at a time, before kfake handles the request. If inspect returns a response
 // or an error, kfake does not carry out the request. An error closes the connection.
 func (b *Broker) inspect(in *instance, req kmsg.Request) (kmsg.Response, error) {
 	if in.stopping.Load() {
@@ -29,9 +29,10 @@ func (b *Broker) inspect(in *instance, req kmsg.Request) (kmsg.Response, error) 
 		if full := b.cfg.Space(); full != nil && req.Acks != 0 {
 			return refusal(req, full), nil
 		}
-		// Clear the decision, because these records may begin a new transaction. Older
-		// clients keep their epoch after a commit, so the previous decision would otherwise
-		// apply to the new transaction, too.
+		// Clear the saved decision to commit, because these records may begin a new transaction.
+		// The decision names a transaction only by producer id and epoch, and older clients keep
+		// their epoch after a commit. If the decision stayed, recovery after a kill would wrongly
+		// commit the new transaction.
 		err = b.decision.set(noProducer)
 	case *kmsg.EndTxnRequest:
 		if req.Commit {
@@ -46,9 +47,10 @@ func (b *Broker) inspect(in *instance, req kmsg.Request) (kmsg.Response, error) 
 	return nil, err
 }
 
-// limitByPartition moves the size limit of a fetch of committed records to each of its
-// partitions. If a response reaches the limit of the whole request, kfake leaves out the
-// list of aborted transactions, and the client takes their records for committed ones.
+// limitByPartition removes the overall size limit from a read_committed fetch request, and applies
+// that limit to each partition instead. This avoids a bug in kfake: if a response reaches the overall
+// limit, kfake leaves out the list of aborted transactions. The client would then treat aborted
+// records as committed.
 func limitByPartition(req *kmsg.FetchRequest) {
 	if req.IsolationLevel == 0 {
 		return
@@ -61,8 +63,8 @@ func limitByPartition(req *kmsg.FetchRequest) {
 	req.MaxBytes = math.MaxInt32
 }
 
-// keepLast changes a request so that it spares the last record of each partition.
-// Without any record, the partition would begin at offset 0 after a restart.
+// keepLast changes a DeleteRecords request so that it does not delete the last record of a partition.
+// If a partition had no record left, its offsets would start again at 0 after a restart.
 func keepLast(cluster *kfake.Cluster, req *kmsg.DeleteRecordsRequest) {
 	for _, t := range req.Topics {
 		for i, p := range t.Partitions {
@@ -75,7 +77,7 @@ func keepLast(cluster *kfake.Cluster, req *kmsg.DeleteRecordsRequest) {
 }
 
 // refusal returns the answer to a produce request that is refused. Clients do not
-// retry after this error code, so the API answers 503 at once instead of waiting for
+// retry after its error code, POLICY_VIOLATION, so the API answers 503 at once instead of waiting for
 // its deadline.
 func refusal(req *kmsg.ProduceRequest, why error) kmsg.Response {
 	resp := req.ResponseKind().(*kmsg.ProduceResponse)

@@ -14,14 +14,14 @@ import (
 	"time"
 )
 
-// kfake's files, apart from the segments.
+// These constants describe the files that kfake keeps in addition to the segments.
 const (
 	formatVersion = 1 // of all files
 	topicsFile    = "topics.json"
 	producersFile = "pids.log"
 	groupsFile    = "groups.log"
 	sessionFile   = "session_state.json" // keeps group members and open transactions across a restart
-	snapshotFile  = "snapshot.json"      // a partition's state at a stop; ignored if the segments differ
+	snapshotFile  = "snapshot.json"      // a partition's state at shutdown; kfake ignores it if the segments changed
 )
 
 // topic is an entry of the topics file.
@@ -59,7 +59,7 @@ func readTopics(dir string) ([]*topic, error) {
 
 func (t *topic) compacted() bool { return strings.Contains(t.Configs["cleanup.policy"], "compact") }
 
-// retention returns how long the topic keeps a record, and whether there is such a bound.
+// retention returns how long the topic keeps a record, and reports whether its records expire at all.
 func (t *topic) retention() (ms int64, bounded bool) {
 	ms = t.millis("retention.ms", defaultRetention)
 	return ms, ms >= 0 && !t.compacted()
@@ -95,8 +95,8 @@ func cutTornEntry(path string) error {
 	return os.Truncate(path, int64(len(data)-len(rest)))
 }
 
-// fence notes in the producers file that a transaction has ended, and raises the epoch.
-// Otherwise a producer in another process could go on with that transaction.
+// fence notes in the producers file that a transaction has ended, and raises the producer's epoch.
+// Otherwise a producer that has outlived the broker could continue that transaction.
 func fence(dir string, p producer, committed bool) error {
 	body := binary.LittleEndian.AppendUint16(nil, formatVersion)
 	body = fmt.Appendf(body, `{"type":"endtx","pid":%d,"epoch":%d,"commit":%t}`, p.id, p.epoch+1, committed)
@@ -106,9 +106,12 @@ func fence(dir string, p producer, committed bool) error {
 }
 
 // updateSnapshot makes the snapshot of a partition describe its current segments, so that kfake accepts
-// the snapshot and open transactions continue. It also drops the aborted transactions below abortedBelow
-// from the snapshot, since compaction has removed them. If such a transaction were still listed,
-// a consumer would wait for its marker, and drop everything that the same producer wrote later.
+// the snapshot. If kfake ignored the snapshot, open transactions would not survive the restart.
+//
+// updateSnapshot also drops the aborted transactions below the offset abortedBelow from the snapshot,
+// since compaction has removed their records and markers. If such a transaction were still listed, a
+// consumer would never find its marker. The consumer would then treat all later records of that
+// transaction's producer as aborted.
 func updateSnapshot(dir string, abortedBelow int64) error {
 	type abortedTransaction struct {
 		Producer int64 `json:"producer_id"`
@@ -153,7 +156,8 @@ func updateSnapshot(dir string, abortedBelow int64) error {
 
 // restartTimeouts gives each open transaction its whole timeout again. If a timeout passes while
 // kfake is stopped, kfake aborts the transaction on starting up, but does not fence the producer. The
-// producer could then commit the rest of its records, without those that were aborted.
+// producer could then write the rest of the transaction's records and commit them, although the first
+// records were aborted.
 func restartTimeouts(dir string) error {
 	path := filepath.Join(dir, sessionFile)
 	data, err := os.ReadFile(path)

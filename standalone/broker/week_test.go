@@ -26,13 +26,13 @@ const (
 )
 
 // TestFastForward measures the broker after it has received 100 likes a second for several
-// days. That would take too long in real time, so the test writes kfake's files itself, and cleans them by a
-// simulated clock. At the end of each day, the test starts the broker on these files as if
-// it had been killed, and then restarts the broker the way a cleaning does.
+// days. That would take too long in real time, so the test writes kfake's files itself, and uses a
+// simulated clock to clean them. At the end of each day, the test starts the broker on these files as if
+// the broker had been killed, and then restarts the broker the way a cleaning does.
 //
 // The test writes every like and every final count. Sums, running counts and the
-// changelog are written only in the last hour of each day: older ones would be deleted
-// or compacted anyway.
+// changelog are written only in the last hour of each day, because earlier records of these
+// topics would have been deleted or compacted by the end of the day.
 func TestFastForward(t *testing.T) {
 	if *days == 0 {
 		t.Skip("takes minutes: go test ./standalone/broker -run FastForward -v -timeout 0 -days 9")
@@ -51,17 +51,18 @@ func TestFastForward(t *testing.T) {
 		t.Logf("day %d: at most %d MB on disk, %d MB in memory, start after a kill %v, pause of a cleaning %v",
 			day, most/1e6, memory/1e6, start.Round(10*time.Millisecond), pause.Round(10*time.Millisecond))
 		disk = append(disk, most)
-		for p := range int32(topicPartitions) { // as processors do after an hour
+		for p := range int32(topicPartitions) { // delete the sums, as processors do after an hour
 			must(t, f.delete(f.topics.Repartition, p, f.logs[f.dirOf(f.topics.Repartition, p)].end))
 		}
 	}
-	// Final counts are kept for a week, in whole segments.
+	// Final counts are kept for a week, so the data must stop growing after that. They are
+	// deleted only in whole segments, so the check allows for some growth.
 	if n := len(disk); n >= 9 && disk[n-1]-disk[n-2] > (disk[3]-disk[2])/2 {
 		t.Errorf("the data still grows after a week: %d bytes", disk)
 	}
 }
 
-// forward writes what the programs would write.
+// forward generates the records that the API and the processors would write.
 type forward struct {
 	t       *testing.T
 	dir     string
@@ -122,7 +123,7 @@ func (l *partitionLog) write(b *batch) {
 	l.raw, l.index, l.end = b.encode(l.raw), appendIndex(l.index, b), b.end()
 }
 
-// commit writes a transaction. Its records are pairs of key and value.
+// commit writes a committed transaction. Its records are given as alternating keys and values.
 func (f *forward) commit(l *partitionLog, records ...[]byte) {
 	if len(records) == 0 {
 		return
@@ -137,7 +138,8 @@ func (f *forward) commit(l *partitionLog, records ...[]byte) {
 	l.write(&b)
 }
 
-// minute writes the likes of a minute, each in a batch of its own, and their counts.
+// minute writes the likes of one minute, each in a batch of its own, and the final counts that become
+// due. If its argument is true, minute also writes sums, running counts and the changelog.
 func (f *forward) minute(everything bool) {
 	ingestion, sums, live := f.logsOf(f.topics.Ingestion), f.logsOf(f.topics.Repartition), f.logsOf(f.topics.Live)
 	var like record
@@ -234,8 +236,8 @@ func (f *forward) delete(topic string, number int32, below int64) error {
 	return nil
 }
 
-// start starts the broker as after a kill, restarts it, and checks that each partition
-// ends where it should, and that the likes of the last day are there.
+// start starts the broker as after a kill, and then restarts it. It checks that each partition
+// ends at the expected offset, and that the broker still has the likes of the last day.
 func (f *forward) start() (start, pause time.Duration, memory uint64) {
 	for dir := range f.logs {
 		must(f.t, os.Remove(filepath.Join(dir, snapshotFile)))

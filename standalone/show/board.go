@@ -7,7 +7,7 @@ import (
 	"distributed-counter/likes"
 )
 
-// board holds the running counts of the videos that were liked last, and draws
+// board holds the running counts of the most recently liked videos, and draws
 // them as a table. It does no I/O and reads no clock. It is not safe for
 // concurrent use.
 type board struct {
@@ -62,7 +62,8 @@ type video struct {
 }
 
 // count returns the count of a window at an instant: likes less unlikes, never
-// negative. It is 0 once the window has ended: no record is written to reset the count.
+// negative. Processors write no record to reset a count when its window ends, so count
+// checks the time itself and returns 0 for a window that has ended.
 func (v *video) count(window int, now time.Time) uint64 {
 	if w := v.Windows[window]; now.Before(w.End) {
 		return uint64(max(0, w.Net()))
@@ -70,7 +71,7 @@ func (v *video) count(window int, now time.Time) uint64 {
 	return 0
 }
 
-// speed measures likes per second from the totals of the last seconds.
+// speed computes a video's likes per second from its totals in the last few seconds.
 type speed struct {
 	totals [speedSeconds + 1]total // newest last
 }

@@ -124,8 +124,8 @@ func TestDrawEndsWindows(t *testing.T) {
 	}
 }
 
-// Likes per second are measured over five seconds. They include the first likes of
-// a new video, but not those that were counted before the board was started.
+// Likes per second are measured over five seconds. The rate includes the first likes of
+// a new video. It does not include likes that were counted before the board was started.
 func TestDrawSpeed(t *testing.T) {
 	b := show.NewBoard(nil)
 	b.Update(live("new", 10, noon, 10, 10, 10))
@@ -156,7 +156,7 @@ func TestDrawSpeed(t *testing.T) {
 	}
 }
 
-// No id can control the terminal, and wide letters take two columns.
+// Control characters in a video id do not reach the terminal, and wide letters take two columns.
 func TestDrawStrangeIDs(t *testing.T) {
 	b := show.NewBoard(nil)
 	b.Update(live("\u202eeman", 3, noon, 3, 3, 3))

@@ -1,6 +1,6 @@
 // Package show shows counts to people: as a table that is updated in place on a
 // terminal ([Table]), as a line per record ([Line]), or as a log line per window
-// ([Windows]). It reads them from the public topics.
+// ([Windows]). It reads the counts from the public topics.
 //
 // Callers need not care about Kafka, the width of terminals, or characters in
 // video ids that a terminal would interpret.

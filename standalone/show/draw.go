@@ -41,13 +41,13 @@ func (b *board) Draw(width, height int, now time.Time) []string {
 	return lines[:min(len(lines), max(0, height))]
 }
 
-// length returns the length of a window in minutes, as in 5'. If that is not a whole
-// number, as in a demo, it returns the duration, as in 2s.
+// length returns the length of a window in minutes, such as 5'. In a demo the length may
+// not be a whole number of minutes. Then it is formatted as a duration, such as 2s.
 func (b *board) length(window int) string {
 	length := time.Duration(likes.Windows[window].Panes) * time.Minute
 	for _, v := range b.videos {
 		length = v.Windows[window].End.Sub(v.Windows[window].Start)
-		break // it is the same for all
+		break // the length is the same for all videos
 	}
 	if length%time.Minute != 0 {
 		return length.String()
@@ -60,7 +60,7 @@ type column struct {
 	width int
 }
 
-// Bounds of the column with the names.
+// The smallest and the largest width of the column that shows the names of the videos.
 const (
 	minName = 10 // if the names would be narrower than this, a column of numbers is left out
 	maxName = 40
@@ -89,8 +89,8 @@ type row struct {
 	cells [len(likes.Windows) + 2]string // one for each column of numbers
 }
 
-// rows returns the rows of the table, the most liked videos first, up to the
-// given number.
+// rows returns the rows of the table, beginning with the most liked video. The argument
+// most limits the number of rows.
 func (b *board) rows(now time.Time, most int) []row {
 	all := make([]*video, 0, len(b.videos))
 	for _, v := range b.videos {

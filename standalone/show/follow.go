@@ -33,12 +33,12 @@ type Event struct {
 	Time  time.Time // when the record was written
 	Live  *likes.RunningCounts
 	Final *likes.Final
-	Err   error // why the record has no counts, with its offset
+	Err   error // why the record has no counts; the message includes the record's offset
 }
 
 // Follow calls handle for each committed record until ctx ends, and then returns
 // nil. It waits for brokers and topics that do not exist yet, but fails if the
-// client's user may not read a topic. All calls come from the calling goroutine.
+// client's user may not read a topic. Follow calls handle on the caller's goroutine.
 func Follow(ctx context.Context, from Source, topics likes.Topics, handle func(Event)) error {
 	cl, err := kgo.NewClient(append([]kgo.Opt{
 		kgo.SeedBrokers(from.Brokers...),
@@ -60,8 +60,8 @@ func Follow(ctx context.Context, from Source, topics likes.Topics, handle func(E
 		if ctx.Err() != nil {
 			return nil
 		}
-		// Other errors are ignored, since the client retries: a broker may be away, or a
-		// topic may be missing for a while.
+		// Only a missing permission ends Follow. The client retries after other errors, such
+		// as an unreachable broker or a topic that does not exist yet.
 		for _, f := range fetches.Errors() {
 			if errors.Is(f.Err, kerr.TopicAuthorizationFailed) {
 				return fmt.Errorf("read topic %s: %w: give this user the permissions Read and Describe", f.Topic, f.Err)

@@ -21,7 +21,7 @@ import (
 )
 
 // A reader that starts before its topic exists gets all committed records in order,
-// even those that cannot be parsed, and no aborted ones.
+// even those that cannot be parsed. It gets no aborted records.
 func TestFollow(t *testing.T) {
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
 	if err != nil {
@@ -149,7 +149,7 @@ func TestWindows(t *testing.T) {
 	}
 }
 
-// sink is a function as an io.Writer.
+// sink adapts a function to io.Writer.
 type sink func(string)
 
 func (s sink) Write(p []byte) (int, error) { s(string(p)); return len(p), nil }

@@ -41,7 +41,7 @@ func Line(e Event) string {
 	return fmt.Sprintf("%s  %-5s  %s", at, "?", terminal.Plain(e.Err.Error()))
 }
 
-// takenBack returns what follows a count if likes were taken back, as in 12-3.
+// takenBack returns the suffix of a count from which likes were taken back, such as the "-3" in "12-3".
 func takenBack(unlikes uint64) string {
 	if unlikes == 0 {
 		return ""
@@ -64,7 +64,7 @@ func windowName(kind string, start, end time.Time) string {
 func clockTime(t time.Time) string { return t.Local().Format("15:04:05.999") }
 
 // Windows logs one line for each window whose final counts are published, until ctx ends.
-// The line has the window's numbers of videos and likes. The field from.Topics is ignored.
+// The line shows how many videos and how many likes the window has. The field from.Topics is ignored.
 func Windows(ctx context.Context, from Source, topics likes.Topics, log *slog.Logger) error {
 	from.Topics = topics.Aggregations[:]
 	s := newSums()
@@ -89,7 +89,7 @@ func Windows(ctx context.Context, from Source, topics likes.Topics, log *slog.Lo
 			case <-tick.C:
 				logQuiet(time.Now().Add(-quiet))
 			case <-ticking.Done():
-				logQuiet(time.Now()) // all that are left
+				logQuiet(time.Now()) // logs all remaining windows
 				return
 			}
 		}
@@ -104,10 +104,10 @@ func Windows(ctx context.Context, from Source, topics likes.Topics, log *slog.Lo
 	})
 }
 
-// quiet is the time without a new final count after which a window counts as
+// quiet is how long Windows waits for another final count before it considers a window
 // complete. The wait is needed because partitions publish the same window at slightly
-// different times, and publish a large window in several chunks. Counts that come even
-// later are logged in a line of their own.
+// different times, and publish a large window in several chunks. Counts that arrive after
+// the wait are logged in a separate line.
 const quiet = 500 * time.Millisecond
 
 // sum adds up the final counts of a window.
@@ -119,7 +119,7 @@ type sum struct {
 	Likes  uint64
 }
 
-// sums adds up final counts by window. [newSums] returns one that is ready to use.
+// sums adds up final counts by window. Use [newSums] to create a value of this type.
 type sums struct{ open map[sumKey]*openSum }
 
 type sumKey struct {
@@ -147,8 +147,8 @@ func (s *sums) Add(f *likes.Final, now time.Time) {
 	w.last = now
 }
 
-// Quiet removes and returns the windows without a new count since an instant, the
-// earliest first.
+// Quiet removes and returns the windows to which no count was added after the given
+// time. The window that ends earliest comes first.
 func (s *sums) Quiet(since time.Time) []sum {
 	var done []sum
 	for key, w := range maps.All(s.open) {

@@ -18,15 +18,15 @@ import (
 //	16:04:31  WARN   likes are refused  topic=video_clicks_ingestion
 type logHandler struct {
 	to         io.Writer
-	attributes slog.Handler // writes the attributes to line
+	attributes slog.Handler // writes a record's attributes to the field line
 
-	// Handlers that are derived from this one share mu and line.
+	// This handler shares the fields mu and line with the handlers that are derived from it.
 	mu   *sync.Mutex // guards line
 	line *bytes.Buffer
 }
 
 // NewLogHandler returns a slog.Handler that writes lines for people to a writer. It
-// leaves out records below a level.
+// leaves out records whose level is below the given level.
 func NewLogHandler(to io.Writer, level slog.Leveler) slog.Handler {
 	line := new(bytes.Buffer)
 	attributes := slog.NewTextHandler(line, &slog.HandlerOptions{Level: level, ReplaceAttr: withoutBuiltin})

@@ -24,17 +24,17 @@ type Table struct {
 	// Head returns the lines above the table. It is called for each update.
 	Head func() []string
 	// Log, if not nil, collects log lines, which would otherwise disturb the
-	// table. The newest lines are shown below the table. When [Table.Run] ends, it writes
+	// table. The newest lines are shown below the table. Before [Table.Run] returns, it writes
 	// all lines that Log has kept.
 	Log *Tail
 }
 
 const (
 	drawsPerSecond = 4
-	recentRunning  = 5000 // running counts per partition that are read at the start
-	logLines       = 3    // the most log lines below the table
+	recentRunning  = 5000 // at the start, at most this many running counts are read from each partition
+	logLines       = 3    // at most this many log lines are shown below the table
 	logStays       = 20 * time.Second
-	lastLines      = 11 // the most lines of the table that stay on the terminal at the end
+	lastLines      = 11 // at most this many lines of the table stay on the terminal after Run returns
 )
 
 // Escape sequences.
@@ -49,7 +49,7 @@ const (
 )
 
 // Run shows the table until ctx ends. Then it restores the terminal and leaves the
-// last counts on it. It adapts to changes of the terminal's size.
+// last counts on the screen. The table adapts to changes of the terminal's size.
 func (t *Table) Run(ctx context.Context) error {
 	var mu sync.Mutex // guards board
 	board := newBoard(t.Titles)
@@ -80,8 +80,8 @@ func (t *Table) Run(ctx context.Context) error {
 		width, height, err := term.GetSize(int(t.Terminal.Fd()))
 		if err == nil {
 			mu.Lock()
-			// The last column stays free: after a character in it, the cursor does
-			// not move on, and clearLine would delete that character.
+			// The terminal's last column stays empty. If a character were written there, the
+			// cursor would stay on that character, and clearLine would delete it.
 			screen := t.screen(board, max(1, width-1), height)
 			last = board.Draw(max(1, width-1), lastLines, time.Now())
 			mu.Unlock()
@@ -112,7 +112,7 @@ func (t *Table) restore(last []string) {
 }
 
 // screen returns the bytes that redraw the terminal in place. The rest of each line
-// is cleared after its text, not before, so that nothing flickers.
+// is cleared after the new text is written. Clearing the line first would make it flicker.
 func (t *Table) screen(board *board, width, height int) []byte {
 	var head, foot []string
 	for _, line := range t.Head() {

@@ -67,8 +67,8 @@ func (term *terminal) resize(t *testing.T, width, height uint16) {
 	}
 }
 
-// await waits until the terminal has got all texts, and returns everything that was
-// written.
+// await waits until all the given texts have been written to the terminal, and returns
+// everything that was written.
 func (term *terminal) await(t *testing.T, want ...string) string {
 	t.Helper()
 	end := time.Now().Add(20 * time.Second)

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// Tail delays a log: it keeps the last lines until [Tail.End] writes them. It is
+// Tail holds back a log: it keeps the newest lines until [Tail.End] writes them. It is
 // safe for concurrent use.
 type Tail struct {
 	to io.Writer
@@ -17,7 +17,7 @@ type Tail struct {
 	mu      sync.Mutex // guards the rest
 	lines   []tailLine
 	dropped int  // lines that were not kept
-	ended   bool // after End, Write writes directly
+	ended   bool // whether End has been called; if so, Write passes lines on at once
 }
 
 type tailLine struct {
@@ -25,7 +25,7 @@ type tailLine struct {
 	text string
 }
 
-// maxTail is the maximum number of lines that a Tail keeps. It drops the oldest.
+// maxTail is the maximum number of lines that a Tail keeps. A full Tail drops its oldest lines.
 const maxTail = 200
 
 // NewTail returns a Tail that writes nothing to the given writer until [Tail.End] is called.
@@ -48,7 +48,7 @@ func (t *Tail) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// Last returns the last n lines, leaving out any that are not newer than the given time.
+// Last returns those of the last n lines that were added after the given time.
 func (t *Tail) Last(n int, after time.Time) []string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -61,7 +61,7 @@ func (t *Tail) Last(n int, after time.Time) []string {
 	return last
 }
 
-// End writes the lines that were kept. Later calls of Write write directly.
+// End writes the lines that were kept. From then on, [Tail.Write] passes lines on at once.
 func (t *Tail) End() {
 	t.mu.Lock()
 	defer t.mu.Unlock()

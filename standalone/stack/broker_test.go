@@ -23,7 +23,7 @@ type kept struct {
 	EpochGrows  bool // a new producer fences its predecessor
 }
 
-// The embedded broker has the same state after a restart. If it lost a part of this
+// The embedded broker keeps its state across a restart. If it lost a part of this
 // state, likes could be counted twice, or not at all.
 func TestBrokerKeepsItsStateAcrossRestarts(t *testing.T) {
 	t.Parallel()
@@ -96,8 +96,8 @@ func producerOf(t *testing.T, at stack.Place) *kgo.Client {
 	return cl
 }
 
-// transact writes a value in a transaction, and aborts it if the value begins with
-// a dash.
+// transact writes a value in a transaction. It aborts the transaction if the value
+// begins with a dash.
 func transact(t *testing.T, cl *kgo.Client, value string) {
 	t.Helper()
 	ctx := t.Context()

@@ -3,7 +3,7 @@
 // it; tests start it on free ports.
 //
 // Callers need not care about the embedded broker, or about the order in which the
-// parts start and stop. The parts are those of the other programs, configured in
-// the same way: nothing here counts anything, and the parts exchange data only
-// through Kafka's protocol, over a socket.
+// parts start and stop. The API, the processor and the gateway have the same code and
+// settings as when they run as separate programs. This package itself counts nothing,
+// and the parts exchange data only through Kafka's protocol, over a socket.
 package stack

@@ -18,7 +18,8 @@ func TestFullTmpfs(t *testing.T) {
 	surviveFullDisk(t, small(t, filepath.Join(dir, "data"), "COUNTER_DISK_RESERVE_MIB=8"), nil, setFull)
 }
 
-// The folder of a first start cannot be made on a full disk. The test follows both remedies.
+// On a full disk, a first start cannot create the data folder. The error names two remedies, and
+// the test follows both.
 func TestRemediesForAFullDiskAtTheStart(t *testing.T) {
 	race.SkipSlow(t)
 	t.Parallel()
@@ -31,7 +32,8 @@ func TestRemediesForAFullDiskAtTheStart(t *testing.T) {
 	a.counts(1)
 }
 
-// smallDisk mounts a small file system. It returns its folder, and a function that fills or frees it.
+// smallDisk mounts a small file system. It returns the mount point, and a function that fills the
+// file system or frees the space again.
 func smallDisk(t *testing.T) (dir string, setFull func(bool)) {
 	dir = t.TempDir()
 	if err := unix.Mount("tmpfs", dir, "tmpfs", 0, "size=48m"); errors.Is(err, unix.EPERM) {

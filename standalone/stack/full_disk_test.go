@@ -48,7 +48,7 @@ func try(t *testing.T, at stack.Place, id string) int {
 	return resp.StatusCode
 }
 
-// readyz waits until /readyz contains a text.
+// readyz waits until the answer of /readyz contains the wanted text.
 func readyz(t *testing.T, at stack.Place, want string) {
 	t.Helper()
 	var text []byte
@@ -70,7 +70,7 @@ func readyz(t *testing.T, at stack.Place, want string) {
 
 // surviveFullDisk runs a stack and fills and frees its disk, twice. While the disk
 // is full, the stack must log the cause in a few lines and refuse likes. Once there
-// is space, it must go on by itself, with every accepted like counted.
+// is space, the stack must resume by itself and count every like that it has accepted.
 func surviveFullDisk(t *testing.T, s settings.Settings, free func(string) (uint64, error), setFull func(bool)) {
 	log := new(lines)
 	handler := slog.NewTextHandler(io.MultiWriter(log, t.Output()), &slog.HandlerOptions{Level: slog.LevelWarn})
@@ -89,7 +89,7 @@ func surviveFullDisk(t *testing.T, s settings.Settings, free func(string) (uint6
 			case status == http.StatusServiceUnavailable:
 				refused++
 			case status == http.StatusOK && fills < 5:
-				// Closing the stores has freed some space: it is filled, too.
+				// Closing the stores has freed some space, so the test fills the disk again.
 				accepted++
 				fills++
 				setFull(true)

@@ -24,11 +24,11 @@ var (
 	victim = flag.String("victim", "", "the data `folder` of a stack that runs until TestKill kills it")
 )
 
-// With segments this small, the broker cleans about once a second.
+// With segments this small, the broker deletes and compacts old data ("cleans") about once a second.
 const smallSegments = 8 << 10
 
 // The process is killed again and again, while likes arrive and the broker cleans its
-// data. Clients repeat each like with its key until it is acknowledged. In the end, each
+// data. Clients repeat each like with its key until the like is acknowledged. In the end, each
 // like is in one window of each length.
 func TestKill(t *testing.T) {
 	if *victim != "" {
@@ -59,7 +59,8 @@ func TestKill(t *testing.T) {
 	}
 	t.Cleanup(sending.Wait)
 	for range *kills {
-		// Some kills come during the start, and the others after a cleaning.
+		// The process is killed after the broker has cleaned its data. If the flag -kills is
+		// above 3, the process is sometimes killed while it starts.
 		lines, kill := startVictim(t, dir)
 		if random := rand.N(time.Second); *kills > 3 && random < 100*time.Millisecond {
 			time.Sleep(random)
@@ -111,7 +112,7 @@ func likeWithKey(api, id string, key uint64) bool {
 	return resp.StatusCode == 200
 }
 
-// startVictim starts this test as a process that runs a stack. It returns the log lines
+// startVictim starts a child process in which TestKill only runs a stack. It returns the log lines
 // that [await] waits for, and passes the process's warnings to the test's log.
 func startVictim(t *testing.T, dir string) (_ <-chan []byte, kill func()) {
 	t.Helper()

@@ -15,7 +15,8 @@ import (
 	"distributed-counter/standalone/stack"
 )
 
-// As on Windows, the broker works without any file, and each start begins at zero.
+// The broker can work without any file, as it does on Windows. The counts then begin at zero
+// after each start.
 func TestBrokerInMemory(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

@@ -23,10 +23,10 @@ import (
 const deploy = "../../deploy"
 
 // TestMonitoring checks the alerts for Prometheus and the dashboards for Grafana
-// against a running stack that has counted a like. All metrics and labels that they use
-// must exist. Each panel must have data, except panels that define a text for missing data
-// or look back a week. The panels' queries are evaluated only if promtool is installed, or
-// the variable PROMTOOL holds its path.
+// against a running stack that has counted a like. Every metric and label in an alert or a
+// dashboard must exist. Each panel must have data, with two exceptions: panels that define a
+// text for missing data, and panels that look back a week. The panels' queries are evaluated
+// only if promtool is installed, or if the environment variable PROMTOOL holds its path.
 func TestMonitoring(t *testing.T) {
 	t.Parallel()
 	s := small(t, t.TempDir())
@@ -55,11 +55,11 @@ func TestMonitoring(t *testing.T) {
 // query is one of a panel's queries.
 type query struct {
 	Expr, LegendFormat string
-	empty              bool // the query should return no data, because all is well or it looks back a week
+	empty              bool // no data is expected: the query either reports only trouble, or looks back a week
 }
 
-// fixed replaces Grafana's variables by constants. It also removes an offset into the
-// future, because promtool has no data there.
+// fixed replaces Grafana's variables by constants. It also removes "offset -1h", which looks
+// into the future, because promtool has no data for that time.
 var fixed = strings.NewReplacer("$__rate_interval", "1m", "$__range", "4m", " offset -1h", "")
 
 func panels(t *testing.T) (all []query) {
@@ -152,7 +152,7 @@ func (m metrics) family(name string) string {
 	return name
 }
 
-// check reports the metrics and labels that a query uses and that do not exist.
+// check fails the test if a query uses a metric or a label that does not exist.
 func (m metrics) check(t *testing.T, expr string, shown [][]string) {
 	t.Helper()
 	known := []string{"instance", "job", "le"}
@@ -235,7 +235,7 @@ func evaluate(t *testing.T, m metrics, queries []query) {
 		if q.empty {
 			want = nil
 		}
-		// A comparison drops NaN, which Grafana does not show either.
+		// The comparison with -Inf drops NaN values, because Grafana does not show them.
 		tests = append(tests, object{"expr": "count((" + q.Expr + ") > -Inf) > bool 0", "eval_time": "5m", "exp_samples": want})
 	}
 	text, err := json.Marshal(object{"tests": []object{{"interval": "15s", "input_series": series, "promql_expr_test": tests}}})

@@ -15,7 +15,7 @@ var record = flag.String("record", "", "write the data that this version leaves 
 
 // Each release reads what every earlier release has left in Kafka and on disk, and
 // continues counting from there. For each release there is a file in testdata, which is
-// never written again. CONTRIBUTING.md describes how it is made.
+// written once and never changed. CONTRIBUTING.md describes how such a file is made.
 func TestDataOfEveryRelease(t *testing.T) {
 	if *record != "" {
 		recordData(t, filepath.Join("testdata", *record+".zip"))
@@ -53,8 +53,8 @@ func TestDataOfEveryRelease(t *testing.T) {
 	}
 }
 
-// recordData writes what a stack leaves after six likes: three are in final
-// counts, and the others in open windows.
+// recordData sends six likes to a stack, stops the stack, and writes its data folder to a zip
+// file. Three of the likes are in final counts, and the other three are in open windows.
 func recordData(t *testing.T, file string) {
 	dir := t.TempDir()
 	place, stop := start(t, small(t, dir))

@@ -18,12 +18,12 @@ import (
 	"distributed-counter/standalone/stack"
 )
 
-// attempt is the folder and the further settings of a start.
+// attempt holds the data folder and the additional settings with which a test starts a stack.
 type attempt struct {
 	*testing.T
 	dir      string
 	settings []string
-	kept     int64 // likes that only the stores have, and no final count
+	kept     int64 // the number of likes that are still in the stores, but whose final counts are lost
 }
 
 func (a *attempt) set(setting string) { a.settings = append(a.settings, setting) }
@@ -36,7 +36,8 @@ func (a *attempt) check(err error) {
 }
 
 // A start fails, and its error names a remedy. After that remedy, the stack starts and
-// counts. If it still has its folder, it also has the like from before.
+// counts likes. If the remedy keeps the data, the like that was sent before the failure is
+// still counted.
 func TestRemediesAtTheStart(t *testing.T) {
 	race.SkipSlow(t)
 	t.Parallel()
@@ -44,7 +45,7 @@ func TestRemediesAtTheStart(t *testing.T) {
 	elsewhere := func(a *attempt) func() { return func() { a.dir = a.TempDir() } }
 	for _, tc := range []struct {
 		remedy string
-		likes  uint64 // in final counts, with one like before and one after the remedy
+		likes  uint64 // the expected sum of the final counts; one like is sent before the remedy, one after
 		begin  func(*attempt) (follow func())
 	}{
 		{"end the program that listens there", 2, func(a *attempt) func() { l := a.takePort(); return func() { a.check(l.Close()) } }},
@@ -89,7 +90,7 @@ func TestRemediesAtTheStart(t *testing.T) {
 	all.Wait()
 }
 
-// counts starts a stack, sends a like, and checks that the final counts have n likes.
+// counts starts a stack, sends a like, and checks that the final counts add up to n.
 func (a *attempt) counts(n uint64) {
 	a.Helper()
 	place, stop := start(a.T, small(a.T, a.dir, a.settings...))
@@ -101,7 +102,7 @@ func (a *attempt) counts(n uint64) {
 	}
 }
 
-// refuses checks that a start fails with an error that has a remedy, and returns that error.
+// refuses checks that a start fails with an error that contains the given remedy, and returns the message.
 func (a *attempt) refuses(remedy string) string {
 	a.Helper()
 	ctx, cancel := context.WithTimeout(a.Context(), time.Minute)
@@ -122,7 +123,7 @@ func (a *attempt) takePort() net.Listener {
 	return l
 }
 
-// lock locks a folder as another process does, until end is called.
+// lock locks a folder as another process would. The returned function releases the lock.
 func (a *attempt) lock(folder string) (end func()) {
 	dir, err := state.OpenDir(folder, state.Config{Kind: state.InMemory})
 	a.check(err)
@@ -131,8 +132,8 @@ func (a *attempt) lock(folder string) (end func()) {
 	return end
 }
 
-// damageBroker damages the data of the embedded broker, and returns the folder that the error
-// of a start names.
+// damageBroker damages the data of the embedded broker, and tries to start the stack. It returns
+// the folder that is named in the resulting error.
 func (a *attempt) damageBroker() (folder string) {
 	a.check(os.WriteFile(filepath.Join(a.dir, "kafka", "meta.json"), []byte("{"), 0o644))
 	_, folder, _ = strings.Cut(a.refuses("start the embedded broker on "), " on ")
@@ -141,7 +142,7 @@ func (a *attempt) damageBroker() (folder string) {
 }
 
 // The disk fails for a moment while the broker restarts after a cleaning, and the stack ends.
-// After the next start, it has the likes from before.
+// After the next start, the stack still has the likes that it counted before the failure.
 func TestRemedyForAFailedRestart(t *testing.T) {
 	race.SkipSlow(t)
 	t.Parallel()
@@ -154,8 +155,9 @@ func TestRemedyForAFailedRestart(t *testing.T) {
 	s := small(t, a.dir)
 	go func() {
 		ended <- run(ctx, s, testLog(t), stack.Config{SegmentBytes: 1024, Show: func(context.Context, stack.Place) error {
-			// The broker has read the file, and cleans only when the stack is ready.
-			return errors.Join(os.Rename(meta, saved), os.Mkdir(meta, 0o755)) // it can be neither read nor written
+			// By now the broker has read meta.json. It does not clean before the stack is ready.
+			// A folder takes the place of the file, so that reading and writing the file fail.
+			return errors.Join(os.Rename(meta, saved), os.Mkdir(meta, 0o755))
 		}})
 	}()
 	if err := <-ended; err == nil || !strings.Contains(err.Error(), "start the program again") {

@@ -31,13 +31,14 @@ import (
 type Config struct {
 	Process *process.Process
 	// Show, if not nil, shows the counts, or does anything else that needs a
-	// running stack. It starts with the parts, before they are ready, and runs
+	// running stack. It is called when the parts start, before they are ready, and runs
 	// until its context ends. If it returns an error, the stack stops.
 	Show func(context.Context, Place) error
 	// Free returns the free bytes on the disk of the data directory. If Free is nil, the
 	// operating system is asked.
 	Free func(dir string) (uint64, error)
-	// SegmentBytes is passed to [broker.Config]. With a smaller value, the broker cleans more often.
+	// SegmentBytes is passed to [broker.Config]. The smaller it is, the more often the broker
+	// cleans, that is, deletes and compacts old data.
 	SegmentBytes int64
 	// MemoryBytes is passed to [broker.Config]. If it is not 0, each Run counts from zero.
 	MemoryBytes int64
@@ -49,7 +50,7 @@ type Place struct {
 	Page   string          // the address of the gateway, which serves the page
 	Kafka  []string        // the address of the embedded broker
 	Admin  string          // the address for health checks and metrics
-	Videos []api.Video     // the list that the API serves
+	Videos []api.Video     // the list of videos that the API serves
 	Ready  <-chan struct{} // closed once the stack counts likes
 }
 
@@ -61,7 +62,7 @@ func Run(ctx context.Context, cfg Config) (err error) {
 	p := cfg.Process
 	s := &p.Settings
 	if cfg.MemoryBytes > 0 {
-		s.Store = "memory" // a store on disk would outlive its topics
+		s.Store = "memory" // a store on disk would keep its counts after the broker has lost its topics
 	}
 	dir, err := state.OpenDir(s.DataDir, setup.Stores(*s))
 	if err != nil {
@@ -95,8 +96,8 @@ func Run(ctx context.Context, cfg Config) (err error) {
 	return cfg.run(ctx, on, kafka, dir, guard)
 }
 
-// useEmbedded makes all parts use the embedded broker: a single one, without TLS
-// and SASL.
+// useEmbedded makes all parts use the embedded broker, which is a single broker
+// without TLS or SASL.
 func useEmbedded(p *process.Process, b *broker.Broker) {
 	s := &p.Settings
 	if !s.BrokersAreEmbedded() {
@@ -109,7 +110,7 @@ func useEmbedded(p *process.Process, b *broker.Broker) {
 }
 
 // run runs the parts and returns when all have stopped. The broker is closed after
-// that, so that they can finish open transactions.
+// run returns, so that the parts can finish open transactions.
 func (c *Config) run(ctx context.Context, on *ports, kafka *broker.Broker, dir *state.Dir, guard *disk.Guard) error {
 	p := c.Process
 	apiConfig, err := apisetup.Config(p.Settings, p.Log)
@@ -122,7 +123,7 @@ func (c *Config) run(ctx context.Context, on *ports, kafka *broker.Broker, dir *
 		return err
 	}
 	counter := setup.Config(p, dir, guard)
-	counter.Hold = guard.Err // the broker's records are on the same disk
+	counter.Hold = guard.Err // the broker writes to the same disk as the stores
 	gateway := gatewaysetup.Config(p)
 	gateway.Listener, gateway.Page = on.gateway, web.Page()
 	if rest, found := strings.CutPrefix(gateway.APIURL, ":0/"); found { // port 0: fill in the port that the system chose
@@ -140,7 +141,7 @@ func (c *Config) run(ctx context.Context, on *ports, kafka *broker.Broker, dir *
 	parts.Go(func() error { guard.Run(ctx); return nil })
 	parts.Go(func() error {
 		// Cleaning waits until the stack is ready. A cleaning closes all connections,
-		// which would make the start fail. After a long downtime, it could also delete
+		// which would make the start fail. After a long downtime, a cleaning could also delete
 		// likes that the processor has not read yet.
 		select {
 		case <-ready:
@@ -190,8 +191,8 @@ func counting(r admin.Report) bool {
 	return r.Ready && slices.ContainsFunc(r.Checks, func(c admin.CheckReport) bool { return c.Name == "count" })
 }
 
-// ports holds the listeners. They are opened before anything else starts, so that
-// an address in use is reported in one line.
+// ports holds the listeners. They are opened before any part starts. So if an address
+// is in use, the start fails at once, with an error of one line.
 type ports struct{ kafka, api, gateway net.Listener }
 
 func listen(s *settings.Settings) (*ports, error) {
@@ -213,7 +214,7 @@ func listen(s *settings.Settings) (*ports, error) {
 	return p, nil
 }
 
-// close closes all listeners. A part may have closed its own already.
+// close closes all listeners. A part may already have closed its own listener.
 func (p *ports) close() {
 	for _, l := range []net.Listener{p.kafka, p.api, p.gateway} {
 		if l != nil {

@@ -42,7 +42,7 @@ func start(t *testing.T, s settings.Settings) (place stack.Place, stop func()) {
 	return startConfig(t, s, testLog(t), stack.Config{})
 }
 
-// run runs a stack as the main function does. If cfg has no process, it starts one.
+// run runs a stack as the main function does. If cfg.Process is nil, run starts a process.
 func run(ctx context.Context, s settings.Settings, log *slog.Logger, cfg stack.Config) (err error) {
 	if cfg.Process == nil {
 		if cfg.Process, err = process.Start(s, log); err != nil {
@@ -77,7 +77,7 @@ func startConfig(t *testing.T, s settings.Settings, log *slog.Logger, cfg stack.
 		case <-place.Ready:
 			return place, stop
 		case err := <-ended:
-			ended <- nil // stop waits for a value, too
+			ended <- nil // the cleanup calls stop, which also receives from this channel
 			t.Fatalf("the stack has ended: %v", err)
 		}
 	}
@@ -103,9 +103,9 @@ func like(t *testing.T, at stack.Place, id string) {
 // counts sums up the public topics.
 type counts struct {
 	live   map[likes.VideoID]int64 // the newest total among running counts
-	finals map[string]uint64       // by window and video
-	sums   map[string]uint64       // of the finals, by type and video
-	totals map[likes.VideoID]int64 // the greatest total in a final
+	finals map[string]uint64       // each final count, by window and video
+	sums   map[string]uint64       // sums of the final counts, by window type and video
+	totals map[likes.VideoID]int64 // the greatest total among final counts
 }
 
 // read reads the public topics from their beginning until the function enough returns true. A
@@ -145,8 +145,8 @@ func read(t *testing.T, at stack.Place, enough func(*counts) bool) *counts {
 	return c
 }
 
-// all returns a condition for read: the final counts of each type have at least n
-// likes of the video.
+// all returns a condition for [read]. The condition holds once the video's final counts
+// add up to at least n for each type of window.
 func all(id string, n uint64) func(*counts) bool {
 	return func(c *counts) bool {
 		for _, w := range likes.Windows {
@@ -190,7 +190,7 @@ func TestStopAndStartAgain(t *testing.T) {
 	}
 }
 
-// If the stores are lost, they are rebuilt from Kafka with the same counts.
+// If the stores are lost, they are rebuilt from Kafka, and no count changes.
 func TestStoresCanBeLost(t *testing.T) {
 	t.Parallel()
 	s := small(t, t.TempDir())

@@ -10,7 +10,8 @@ import (
 	"distributed-counter/internal/trace/tracetest"
 )
 
-// A like can be followed from the click to the event that shows it, in the trace of the client.
+// The trace that a client has begun shows the whole path of a like, from the click to the event
+// that carries the new count.
 func TestLikeIsFollowedInATrace(t *testing.T) {
 	t.Parallel()
 	collector := tracetest.New(t)
@@ -71,7 +72,7 @@ func watch(t *testing.T, url string) {
 	for lines.Scan() {
 		if lines.Text() == "event: live_counts" {
 			go func() {
-				for lines.Scan() { // a client that does not read is dropped
+				for lines.Scan() { // keep reading, or the gateway would drop this client
 				}
 			}()
 			return

@@ -8,7 +8,7 @@ type Axe = { run(part: string): Promise<{ violations: { id: string; nodes: { htm
 
 /** Returns the accessibility problems that the checker axe finds in a part of a page. */
 export async function axeFindings(page: Page, part = 'html'): Promise<string[]> {
-  await page.evaluate(axe) // not as a script element, which the page's policy forbids
+  await page.evaluate(axe) // the page's Content Security Policy forbids adding axe as a script element
   return page.evaluate(async (part) => {
     const { violations } = await (globalThis as unknown as { axe: Axe }).axe.run(part)
     return violations.map((v) => `${v.id}: ${v.nodes.map((n) => `${n.html} ${n.failureSummary}`).slice(0, 3).join('\n')}`)
@@ -17,7 +17,7 @@ export async function axeFindings(page: Page, part = 'html'): Promise<string[]> 
 
 type Shifts = { moved: [number, string][] }
 
-/** Records all layout shifts from the next page load on. */
+/** Records all layout shifts, beginning with the next page load. */
 export async function watchShifts(page: Page): Promise<void> {
   await page.addInitScript(() => {
     const seen = globalThis as unknown as Shifts

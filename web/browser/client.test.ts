@@ -6,13 +6,13 @@ import { eventually } from './sight'
 import { storiesWith } from './story'
 import type { Place } from './world'
 
-// The client on pages of another origin.
+// These tests use the client in pages that have a different origin than the gateway.
 
 const test = storiesWith(2)
 
 const example = readFileSync(new URL('../client/example.html', import.meta.url), 'utf8')
 
-/** Opens the example page, for this place's gateway and videos. */
+/** Opens the example page, after filling in the gateway and the videos of the given place. */
 async function visitExample(page: Page, here: Place): Promise<void> {
   let shown = 0
   const html = example.replaceAll('http://localhost:8000', here.origin).replace(/video="[^"]+"/g, () => `video="${here.ids[shown++]}"`)
@@ -31,7 +31,7 @@ test('the example page: its elements follow the likes, and the most liked video 
   await here.like(second, 2)
   await eventually(() => shown(page, second)).toBe('2 likes')
   await eventually(async () => {
-    await here.like(second, 1) // on every try, because each window starts a new ranking
+    await here.like(second, 1) // every try sends a like, because each window starts a new ranking
     return page.locator('#most').innerText()
   }).toContain(second)
 })
@@ -63,7 +63,7 @@ test('where streams are blocked, the likes come all the same', async ({ here }) 
   await eventually(() => shown(page, here.ids[0]!)).toBe('0 likes')
   await here.like(here.ids[0]!, 3)
   await eventually(() => shown(page, here.ids[0]!)).toBe('3 likes')
-  // A gateway that is gone is noticed.
+  // When the gateway stops, the elements mark their counts as stale.
   await here.gateway.stop()
   await eventually(() => page.locator('like-counter[stale]').count()).toBeGreaterThan(0)
 })

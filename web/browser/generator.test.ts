@@ -3,7 +3,7 @@ import { shifts, watchShifts } from './checks'
 import { eventually, plan, ready, send, sentAll, total } from './sight'
 import { storiesWith } from './story'
 
-// The like generator, /generate.
+// These tests cover the like generator, the page at /generate.
 
 const test = storiesWith(3)
 const inProduction = storiesWith(3, () => ({ api: {}, gateway: { MODE: 'prod' } }))
@@ -29,7 +29,8 @@ test('the list links to the generator, and shows its likes while they are sent',
 test('a generator whose script does not load explains that, and the rest of the page works', async ({ here }) => {
   const page = await here.visit()
   await ready(page)
-  await page.route('**/assets/generator*.js', (route) => route.abort()) // as after an upgrade of the gateway
+  // The script is missing, as it would be after an upgrade of the gateway.
+  await page.route('**/assets/generator*.js', (route) => route.abort())
   await page.getByRole('link', { name: 'Like generator' }).click()
   await eventually(() => page.getByText('The like generator has not loaded').count()).toBe(1)
   await page.getByRole('link', { name: 'All videos' }).click()

@@ -2,15 +2,15 @@ import { expect } from 'vitest'
 import { card, eventually, lamps, ready, total } from './sight'
 import { storiesWith } from './story'
 
-// The page under different host names of one machine, while COUNTER_API_ORIGINS is not set.
+// These tests open the page under different host names of one machine. COUNTER_API_ORIGINS is not set.
 
-// Programs that listen on all addresses, as they do by default.
+// In these tests, the programs listen on all addresses, as they do by default.
 const test = storiesWith(3, ({ api, gateway }) => ({
   api: { COUNTER_API_ORIGINS: undefined, COUNTER_API_ADDR: `:${api}` },
   gateway: { COUNTER_GATEWAY_ADDR: `:${gateway}` },
 }))
 
-// The API and the page have different host names.
+// In these tests, the API and the page have different host names.
 const elsewhere = storiesWith(3, ({ api }) => ({
   api: { COUNTER_API_ORIGINS: undefined },
   gateway: { COUNTER_PAGE_API: `http://api.example:${api}/dev` },
@@ -31,7 +31,7 @@ elsewhere('if the API does not allow the page, the page shows which setting woul
   const why = `API at ${api} answers, but does not allow pages from ${here.origin}: add ${here.origin} to COUNTER_API_ORIGINS where the API runs`
   expect(await page.locator('.trouble').innerText()).toContain(why)
   expect(await page.locator('.empty').innerText()).toContain(why)
-  // If the API is not running, the page shows that instead.
+  // If the API is not running, the page reports that the API does not answer, instead of naming the setting.
   await here.api.stop()
   await eventually(() => page.locator('.trouble').innerText()).toContain(`API at ${api} does not answer`)
 })

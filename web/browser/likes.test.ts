@@ -40,7 +40,7 @@ test('likes sent by the page arrive as counts, exactly; two browsers see the sam
   await eventually(() => ledger(sender, 'counted')).toBe(71)
   expect(await ledger(sender, 'planned')).toBe(71)
   expect(await sender.locator('.ledger').innerText()).toContain('Every like that was sent is counted, once.')
-  // The windows of each length add up to the same sums, and the total does not change afterward.
+  // For each window length, the counts add up to the 71 likes. The total does not change afterward.
   for (const name of ['2 s', '10 s', '20 s']) {
     await sender.locator('.ledger').getByRole('radio', { name }).check()
     expect(await settled(sender), name).toEqual([71, 71, 71])
@@ -107,7 +107,7 @@ test('the focus can move on from a cell that Escape has restored', async ({ here
   await ready(page)
   await cell(page, 0, 0).focus()
   await page.keyboard.type('99')
-  // Within one frame, as happens with fast hands or on slow machines.
+  // Escape is pressed and the focus moves within one frame. This happens to fast typists, and on slow machines.
   await page.evaluate(async () => {
     document.activeElement!.dispatchEvent(new KeyboardEvent('keydown', { key: 'Escape', bubbles: true }))
     document.querySelector<HTMLInputElement>('[data-cell="0.1"]')!.focus()

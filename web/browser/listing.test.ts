@@ -4,7 +4,7 @@ import { axeFindings } from './checks'
 import { eventually, ready, total } from './sight'
 import { storiesWith } from './story'
 
-// The list of many videos: search, order, table.
+// These tests search and sort a list of many videos, and show it as a table.
 
 const test = storiesWith(5000)
 

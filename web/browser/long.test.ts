@@ -2,7 +2,7 @@ import { expect } from 'vitest'
 import { cell, eventually, plan, ready, send, total } from './sight'
 import { storiesWith } from './story'
 
-// A list of more videos than the gateway lets one page watch.
+// In these tests, the list has more videos than the gateway lets one page watch.
 
 const rooms = 10
 const videos = 30
@@ -23,10 +23,10 @@ test('all of a long list can be seen, as many at a time as the gateway allows, a
     if (range !== '21–30') await pager.getByRole('button', { name: 'Next' }).click()
   }
   expect(seen).toEqual(here.ids)
-  // The counts of all shown videos arrive, including the last one's.
+  // Counts arrive even for the last video of the list.
   await here.like(here.ids[29]!, 2)
   await eventually(() => total(page, here.ids[29]!)).toBe(2)
-  // Showing fewer at a time keeps the same videos in view.
+  // When the user chooses to see fewer videos at a time, the page stays at this part of the list.
   await page.getByRole('button', { name: 'Show one video less' }).click()
   await eventually(() => pager.innerText()).toMatch(/2\d–\d+ of 30/)
 })

@@ -14,7 +14,7 @@ beforeAll(() => void mkdirSync(shots, { recursive: true }))
 const widths = [390, 1024, 1600]
 const schemes = ['light', 'dark'] as const
 
-/** Checks what a page shows, and takes a picture of it. */
+/** Checks that the page fits the given width and has no accessibility problems. Then takes a screenshot. */
 async function look(page: Page, width: number, name: string) {
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(width)
   expect(await axeFindings(page)).toEqual([])

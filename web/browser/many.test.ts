@@ -42,7 +42,8 @@ test.sequential('two hundred videos, all of them liked at once: each is counted,
     const { work } = globalThis as unknown as { work: Work }
     return { ...work, seconds: (performance.now() - work.since) / 1000 }
   })
-  // Draws per second: ten for the counts, five for the clock (with windows this short), and a few for the rest.
+  // In each second, the page draws ten times for the counts, five times for the clock (the test's windows are
+  // short), and a few times for everything else.
   expect(work.commits / work.seconds, 'draws a second').toBeLessThan(25)
   expect(work.most, 'videos drawn at a time').toBeLessThanOrEqual(near + 20)
   expect(work.most, 'and something was drawn').toBeGreaterThan(0)

@@ -3,7 +3,7 @@ import { expect } from 'vitest'
 import { asOf, eventually, finished, lamps, ready, total } from './sight'
 import { storiesWith } from './story'
 
-// Networks and proxies that let through only a part of what the page needs.
+// These tests imitate networks and proxies that block some of the connections that the page uses.
 
 const test = storiesWith(3)
 
@@ -13,7 +13,7 @@ async function refuseSocketIO(page: Page, refused = () => true): Promise<void> {
   await page.route(/socket\.io/, (route) => (refused() ? route.fulfill({ status: 403 }) : route.continue()))
 }
 
-/** Records each text that the lamps show from now on. The returned function gets the recorded texts. */
+/** Records each text that the status lamps show from now on. Call the returned function to read the texts. */
 async function watchLamps(page: Page): Promise<() => Promise<string[]>> {
   const seen = await page.locator('.connections').evaluateHandle((lamps) => {
     const texts = [lamps.textContent]
@@ -29,7 +29,7 @@ test('without Socket.IO, counts come as server-sent events; a gateway that hangs
   await refuseSocketIO(page)
   await page.goto(here.origin)
   await ready(page)
-  await page.route(/videos\/likes\?/, (route) => route.abort()) // so that only an event can bring the likes
+  await page.route(/videos\/likes\?/, (route) => route.abort()) // now counts can arrive only through the stream
   await here.like(first, 2)
   await eventually(() => total(page, first)).toBe(2)
   await page.unroute(/videos\/likes\?/)
@@ -65,7 +65,7 @@ test('a stream that dies without a sign is noticed, and replaced', async ({ here
   await eventually(() => total(page, first)).toBe(3)
   await ready(page)
   expect((await shown()).join()).toContain('Updated every 2 s')
-  await page.route(/videos\/likes\?/, (route) => route.abort()) // so that only an event can bring the like
+  await page.route(/videos\/likes\?/, (route) => route.abort()) // now counts can arrive only through the stream
   await here.like(first, 1)
   await eventually(() => total(page, first)).toBe(4)
 })
@@ -94,7 +94,7 @@ test('after sleep, the socket looks open but is dead: the page notices, and gets
   let dead = false
   await page.routeWebSocket(/socket\.io/, (socket) => {
     const server = socket.connectToServer()
-    // Pings pass, so that Socket.IO does not notice by itself.
+    // Pings ('2') still get through, so that Socket.IO itself does not notice that the socket is dead.
     server.onMessage((message) => (dead && message !== '2') || socket.send(message))
   })
   await page.goto(here.origin)
@@ -112,10 +112,11 @@ test('the page of a video that gets no likes stays live', async ({ here }) => {
   const page = await here.open()
   let answers = 0
   page.on('websocket', (socket) => socket.on('framereceived', ({ payload }) => (answers += Number(/^43\d+\[\{"stale"/.test(String(payload))))))
-  await page.route(/\/videos\/(likes|trending)/, (route) => route.abort()) // there is no fallback
+  await page.route(/\/videos\/(likes|trending)/, (route) => route.abort()) // the page cannot fall back on polling
   await page.goto(`${here.origin}/v/${here.ids[0]!}`)
   await eventually(() => total(page, here.ids[0]!)).toBe(0)
-  await eventually(() => answers).toBeGreaterThan(3) // four answers take longer than the page waits for a sign of life
+  // By the fourth answer, the page would have timed out if it did not take the answers as signs of life.
+  await eventually(() => answers).toBeGreaterThan(3)
   await eventually(() => lamps(page)).toMatch(/^Live\s/)
 })
 

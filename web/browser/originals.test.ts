@@ -3,13 +3,14 @@ import { asOf, card, cell, earlyInWindows, eventually, finished, generator, lamp
 import { storiesWith } from './story'
 import { pane } from './world'
 
-// Mistakes of the original page. The page that has replaced it must not repeat them.
+// Each test is named after a mistake of the project's original page, and checks that the present page avoids it.
 
 const test = storiesWith(8)
 const only = (row: number[]) => [row, ...Array.from({ length: 7 }, () => Array(10).fill(0))]
 
 describe('never again', () => {
-  // Runs first and alone, because without the API the page shows only the six most liked videos of all tests.
+  // This test runs first and alone. Without the API, the page shows only the six most liked videos, so the videos
+  // of other tests could push this test's video off the page.
   test.sequential('blank when the API is down', async ({ here }) => {
     const first = here.ids[0]!
     const page = await here.open()
@@ -19,7 +20,7 @@ describe('never again', () => {
     expect(await page.locator('main').innerText()).toContain('Likes, counted as they arrive')
     // Other people's likes are shown, although the titles are unknown.
     await eventually(async () => {
-      await here.like(first, 1) // a like may fall into a window that ends before the page requests it
+      await here.like(first, 1) // every try sends a like: a window may end before the page asks for its ranking
       return page.locator('.card').count()
     }).toBeGreaterThan(0)
     await eventually(() => total(page, first)).toBeGreaterThan(0)
@@ -55,7 +56,7 @@ describe('never again', () => {
   })
 
   test('addresses compiled in', async ({ here }) => {
-    // The page works under another name of this machine and on unusual ports, too.
+    // The page works on unusual ports, and under the name localhost as well as 127.0.0.1.
     const page = await here.open()
     const asked = new Set<string>()
     page.on('request', (request) => asked.add(new URL(request.url()).origin))
@@ -114,7 +115,7 @@ describe('never again', () => {
     await cell(sender, 0, 9).fill('7')
     await sender.keyboard.press('Enter')
     expect(await sender.locator('.plan-note').innerText()).toBe('The running plan now has 7 for window 10 of “\u2068Stream processing made simple\u2069”.')
-    await eventually(() => cell(sender, 0, 0).isEditable()).toBe(false) // its minute is over
+    await eventually(() => cell(sender, 0, 0).isEditable()).toBe(false) // the cell's window has ended
     await sentAll(sender, 25)
     await eventually(() => total(page, first)).toBe(before + 25)
   })
@@ -129,11 +130,11 @@ describe('never again', () => {
       expect(await cell(page, 0, 0).getAttribute('aria-invalid')).toBe('true')
       await page.keyboard.press('Tab')
       expect(await cell(page, 0, 0).inputValue(), typed).toBe(value)
-      // The message is at the cell itself.
+      // The message appears next to the cell.
       expect(await page.locator('.plan-minute:has([data-cell="0.0"]) .word').innerText()).toContain(`was not saved: this stays ${value}. ${word}`)
     }
     expect(await page.locator('.plan').innerText()).not.toContain('NaN')
-    // All of it is readable, even in a narrow window.
+    // The whole message is visible, even on a narrow screen.
     await page.setViewportSize({ width: 390, height: 844 })
     for (const minute of [0, 1, 2, 3, 4, 5, 9]) {
       await cell(page, 2, minute).fill('abc')
@@ -146,7 +147,7 @@ describe('never again', () => {
     await cell(page, 0, 0).fill('abc')
     await page.keyboard.press('Tab')
     expect(await page.locator('.word').count()).toBe(1)
-    // Any next edit removes the message.
+    // The next edit, in any cell, removes the message.
     await cell(page, 1, 3).fill('12')
     await page.keyboard.press('Tab')
     expect(await page.locator('.word').count()).toBe(0)
@@ -168,7 +169,8 @@ describe('never again', () => {
       await route.fulfill({ response })
     })
     await plan(page, only([40, 16, 0, 0, 0, 0, 0, 0, 0, 0]))
-    // The test advances the page's clock, an eighth of a pane at a time, so that no machine is too slow.
+    // The test itself advances the page's clock, an eighth of a pane at a time, so that the result does not
+    // depend on the speed of the machine.
     await page.clock.pauseAt(Date.now() + 10_000)
     await send(page).click()
     await page.clock.runFor(100) // the page first waits to see whether another tab starts at the same time
@@ -212,11 +214,11 @@ describe('never again', () => {
       all.map((e) => e.getBoundingClientRect()).filter((r) => r.height < 24 || r.width < 24).length,
     )
     expect(await small(), 'targets below 24 px').toBe(0)
-    // Tab reaches everything: the skip link first, then the rest, with a visible focus.
+    // The Tab key reaches the skip link first, and then the other controls.
     await page.keyboard.press('Tab')
     expect(await page.evaluate(() => document.activeElement?.textContent)).toBe('Skip to the videos')
     await page.keyboard.press('Enter')
-    await page.keyboard.press('Tab') // −
+    await page.keyboard.press('Tab') // moves the focus to the button "Show one video less"
     await page.keyboard.press('Enter')
     await eventually(() => page.locator('.card').count()).toBe(7)
     for (let i = 0; i < 6; i++) await page.getByRole('button', { name: 'Show one video less' }).press('Enter')
@@ -243,7 +245,8 @@ describe('never again', () => {
     expect(await page.locator('.now').innerText()).toContain('They tumble')
     const window = card(page, first).locator('[data-row="1"]')
     expect(await window.locator('h4').innerText()).toBe('10 s')
-    // A card shows the bounds of a window, to the second for such short windows; the time left is at the top.
+    // A card shows when a window begins and ends. The test's windows are short, so these times include seconds.
+    // The top of the page shows how much time is left in the window.
     expect(await page.locator('.lane[data-row="1"]').innerText()).toMatch(/\d+ s left/)
     expect(await window.innerText()).toMatch(/\d\d:\d\d:\d0–(\d\d:)?\d0/)
     expect(await page.locator('body').innerText()).not.toMatch(/last (1|5|10) min/i)

@@ -15,7 +15,7 @@ export async function freePorts(n: number): Promise<number[]> {
   return ports
 }
 
-/** One of our programs, as make builds it, on ports of its own. */
+/** Runs one of the programs that make has built in dist/. Each program gets its own ports. */
 export class Program {
   readonly #name: string
   readonly #env: Record<string, string | undefined>
@@ -70,7 +70,7 @@ export class Program {
     const child = this.#process
     if (!child || child.exitCode !== null || child.signalCode !== null) return
     child.kill(signal)
-    child.kill('SIGCONT') // a frozen program would not end
+    child.kill('SIGCONT') // a frozen program must be resumed before it can handle SIGTERM
     await once(child, 'exit')
   }
 }

@@ -5,11 +5,11 @@ import { card, eventually, ready, total } from './sight'
 import { storiesWith } from './story'
 import type { Place } from './world'
 
-// The page for different visitors: other devices, other writing directions, and long waits.
+// These tests show the page on various devices, with right-to-left titles, and over slow networks.
 
 const test = storiesWith(5)
 
-/** Makes the API answer with these titles, after this many milliseconds. */
+/** Puts the given titles into the API's list of videos, and delays the list by `after` milliseconds. */
 async function list(page: Page, here: Place, { titles = [] as string[], after = 0 }): Promise<void> {
   await page.route(`${here.apiUrl}/videos/metadata`, async (route) => {
     const response = await route.fetch()
@@ -52,13 +52,13 @@ test('a title from right to left is cut at its end; a title that overrides the t
   await ready(page)
   const ranked = page.locator('.trending-title', { hasText: long.slice(0, 20) })
   await eventually(async () => {
-    await here.like(here.ids[0]!, 5) // the window may end before the page requests it
+    await here.like(here.ids[0]!, 5) // every try sends likes: a window may end before the page asks for its ranking
     return ranked.count()
   }).toBe(1)
   expect(await card(page, here.ids[1]!).locator('h3').textContent()).toBe('photogpj.exe')
   const begins = async (title: Locator) => {
     expect(await title.evaluate((e) => getComputedStyle(e).direction)).toBe('rtl')
-    // The first character is inside the box, whatever is cut off.
+    // Even if the title is cut off, its first character is inside the box.
     const inside = await title.evaluate((e) => {
       const text = document.createTreeWalker(e, NodeFilter.SHOW_TEXT).nextNode()!
       const range = document.createRange()
@@ -88,7 +88,7 @@ test('a wide window: the top begins and ends where the content does', async ({ h
 test('a network without WebSockets: the counts are live all the same', async ({ here }) => {
   const page = await here.open()
   await page.addInitScript(() => {
-    // As behind a proxy that refuses the upgrade.
+    // Every WebSocket fails, as it would behind a proxy that refuses the HTTP upgrade.
     globalThis.WebSocket = class extends EventTarget {
       onerror?: (event: Event) => void
       constructor() {

@@ -3,7 +3,7 @@ import { expect } from 'vitest'
 import { card, cell, eventually, plan, ready, send, total } from './sight'
 import { storiesWith } from './story'
 
-// Each test causes a problem, does what the message demands, and checks the counts. See docs/remedies.md.
+// Each test causes a problem, follows the remedy in the error message, and checks the counts. See docs/remedies.md.
 
 const test = storiesWith(3)
 const elsewhere = storiesWith(3, ({ api }) => ({
@@ -57,7 +57,8 @@ test('the client from the npm package gets counts in a browser', async ({ here }
 test('after Try now, a like that has failed counts once', async ({ here }) => {
   const page = await here.visit()
   await ready(page)
-  // The API is out of reach until the button is pressed, so no earlier attempt of the page removes the button.
+  // The API stays unreachable until "Try now" is pressed. Otherwise an automatic retry could succeed first, and
+  // the button would disappear.
   await page.evaluate(() => addEventListener('click', (e) => (e.target as Element).closest('.trouble') && (window.name = 'pressed'), true))
   await page.route(`${here.apiUrl}/**`, async (route) =>
     (await page.evaluate(() => window.name)) === 'pressed' ? route.continue() : route.abort('connectionrefused'),

@@ -2,7 +2,7 @@ import type { Locator, Page } from 'playwright-core'
 import { expect } from 'vitest'
 import { pane, patience } from './world'
 
-// Reads the page and acts on it as a user does.
+// The helpers in this file read the page and act on it as a user does.
 
 const lookEvery = 50
 
@@ -10,8 +10,8 @@ type Matchers = Pick<ReturnType<typeof expect<unknown>>, 'toBe' | 'toEqual' | 't
 type Eventually = { [M in keyof Matchers]: (want: Parameters<Matchers[M]>[0]) => Promise<void> }
 
 /**
- * Waits until an expectation holds: eventually(() => count()).toBe(3). (Vitest's expect.poll works
- * only in one test at a time.)
+ * Waits until an expectation holds, as in `eventually(() => count()).toBe(3)`. It replaces Vitest's
+ * expect.poll, which works in only one test at a time.
  */
 export function eventually(look: () => unknown): Eventually {
   const asked = new Error()
@@ -48,7 +48,7 @@ export const running = async (page: Page, id: string, row: number) =>
 export const finished = async (page: Page, id: string, row: number) =>
   whole(await card(page, id).locator(`[data-row="${row}"] [data-finished]`).textContent())
 
-/** Returns one of the three sums: planned, sent, counted. */
+/** Returns a sum from the generator's ledger, which lists how many likes were planned, sent and counted. */
 export const ledger = async (page: Page, is: 'planned' | 'sent' | 'counted') =>
   whole(await page.locator(`[data-sum="${is}"]`).textContent())
 
@@ -57,10 +57,10 @@ export const cell = (page: Page, row: number, minute: number): Locator => page.l
 /** Returns the text that shows whether counts arrive and likes are accepted. */
 export const lamps = (page: Page) => page.locator('.connections').innerText()
 
-/** The lamps' text while known counts are stale. */
+/** Matches the text that `lamps` returns while the counts on the page are stale. */
 export const asOf = /Counts as of \d\d:\d\d:\d\d/
 
-/** Waits until both connections are up and the known counts, or the plan, are shown. */
+/** Waits until the page is connected to the gateway and to the API, and shows either counts or the generator's plan. */
 export const ready = async (page: Page) => {
   await eventually(() => lamps(page)).toMatch(/^Live\s+Accepting likes$/)
   await eventually(() => page.locator('.card [data-total], .plan-sums .plan-all').first().textContent()).toMatch(/\d/)
@@ -86,7 +86,7 @@ export function paste(page: Page, text: string): Promise<void> {
   return pasted
 }
 
-/** Fills in a plan, one line per video. */
+/** Fills in the generator's plan. Each line belongs to one video, and lists the likes to send in each window. */
 export async function plan(page: Page, lines: number[][]): Promise<void> {
   await cell(page, 0, 0).focus()
   await paste(page, lines.map((line) => line.join('\t')).join('\n'))
@@ -94,19 +94,20 @@ export async function plan(page: Page, lines: number[][]): Promise<void> {
 }
 
 /**
- * Waits for the longest window to begin, so that the next likes all fall into one window of ten panes and one of five.
+ * Waits for the longest window to begin. Likes that are sent right afterward then all fall into the same window of
+ * ten panes, and into the same window of five panes.
  */
 export const earlyInWindows = () => eventually(() => Date.now() % (10 * pane)).toBeLessThan(pane)
 
 export const send = (page: Page): Locator => page.getByRole('button', { name: /^(Send likes|Wait)$/ })
 
-/** Waits until a run has sent its plan. */
+/** Waits until the generator has sent all likes of its plan. */
 export async function sentAll(page: Page, likes: number): Promise<void> {
   await eventually(() => page.locator('.run-state').innerText()).toContain('Finished')
   await eventually(() => ledger(page, 'sent')).toBe(likes)
 }
 
-/** Waits until all windows of a run are final, and returns the ledger's sums: planned, sent, counted. */
+/** Waits until all windows in the generator's ledger are final, and returns the sums: planned, sent, counted. */
 export async function settled(page: Page): Promise<number[]> {
   const open = page.locator('.ledger td[data-settled="false"]')
   await eventually(() => open.count()).toBe(0)

@@ -2,7 +2,7 @@ import { expect } from 'vitest'
 import { cell, eventually, generator, ledger, plan, ready, send, sentAll, total } from './sight'
 import { storiesWith } from './story'
 
-// Two tabs of one browser, which share its storage.
+// These tests use two tabs of one browser. The tabs share the browser's storage.
 
 const test = storiesWith(3)
 const quiet = Array(10).fill(0)
@@ -22,7 +22,7 @@ test('a plan runs in one tab: the other waits, and sends once the first has gone
   await eventually(() => send(two).innerText()).toBe('Wait')
   expect(await send(two).isDisabled()).toBe(true)
   await eventually(() => two.locator('.run-state').innerText()).toMatch(/Another tab sends its plan · \d+ of 30 likes sent/)
-  // The tab crashes.
+  // The tab that is sending crashes.
   const crash = await one.context().newCDPSession(one)
   void crash.send('Page.crash').catch(() => undefined)
   await eventually(() => send(two).innerText()).toBe('Send likes')

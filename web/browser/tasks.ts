@@ -4,7 +4,7 @@ type Traced = { name: string; ph: string; pid: number; tid: number; tdur?: numbe
 
 /**
  * Returns the CPU time of each task of the page's main thread during an action, in milliseconds,
- * longest first. CPU time does not depend on the machine's other load.
+ * longest first. Unlike elapsed time, CPU time does not depend on what else the machine is doing.
  */
 export async function tasks(page: Page, during: () => Promise<unknown>): Promise<number[]> {
   const browser = await page.context().browser()!.newBrowserCDPSession()
@@ -25,13 +25,16 @@ export async function tasks(page: Page, during: () => Promise<unknown>): Promise
   return found.map((e) => (e.tdur ?? Number.NaN) / 1000).sort((a, b) => b - a)
 }
 
-/** `commits` counts the page's draws since the time `since`. `most` is the most videos changed in one draw. */
+/**
+ * How much the page has drawn. The field `since` is the time at which counting began, `commits` is the number of
+ * draws, and `most` is the largest number of videos that changed in one draw.
+ */
 export type Work = { commits: number; most: number; since: number }
 
 /** Counts the page's draws in globalThis.work. It must run in the page, before the page's own scripts. */
 export function countWork(): void {
   const work: Work = { commits: 0, most: 0, since: 0 }
-  // The hook through which React reports to its developer tools.
+  // React reports each draw to this hook, which is meant for its developer tools.
   const hook = { supportsFiber: true, inject: () => 1, checkDCE() {}, onCommitFiberUnmount() {}, onPostCommitFiberRoot() {} }
   Object.assign(globalThis, { work, __REACT_DEVTOOLS_GLOBAL_HOOK__: { ...hook, onCommitFiberRoot: () => work.commits++ } })
   const seen = new MutationObserver((changes) => {

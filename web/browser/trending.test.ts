@@ -1,7 +1,8 @@
 import { eventually, ready } from './sight'
 import { storiesWith } from './story'
 
-// The gateway ranks the likes of all tests that share a world. So this test needs a file, and a world, of its own.
+// The tests of one file share a World, and the gateway's ranking includes the videos of all these tests. This test
+// checks the ranking, so it has a file of its own.
 const test = storiesWith(3)
 
 test('the most liked videos fall back on a longer window, and then on all time', async ({ here }) => {
@@ -18,7 +19,7 @@ test('the most liked videos fall back on a longer window, and then on all time',
   await page.reload() // a new visitor has seen no window with likes
   await eventually(shown).toMatch(allTime)
   await eventually(async () => {
-    await here.like(here.ids[2]!, 1) // the window may end before the page requests it
+    await here.like(here.ids[2]!, 1) // every try sends a like: a window may end before the page asks for its ranking
     return shown()
   }).toMatch(/in the (last )?window.* How to create distributed counter \d+$/)
 })

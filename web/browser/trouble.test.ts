@@ -6,7 +6,8 @@ import { pane } from './world'
 const test = storiesWith(3)
 const quiet = Array(10).fill(0)
 
-// Runs first and alone: it expects an empty page, but without the API the page would list other tests' liked videos.
+// This test runs first and alone, because it expects an empty page. Without the API, the page lists the most liked
+// videos, and would therefore show the videos of other tests.
 test.sequential('the API away: the page is there, counts go on, failed likes are shown; back again, all is well', async ({ here }) => {
   const first = here.ids[0]!
   await here.api.stop()
@@ -45,7 +46,7 @@ test('the API away in mid-plan: the failures are shown, and the plan is complete
   await plan(sender, [Array(10).fill(10), quiet, quiet])
   await send(sender).click()
   await eventually(() => ledger(sender, 'sent')).toBeGreaterThan(5)
-  // This stops only new requests: a like that fails has certainly not arrived.
+  // The route blocks only new requests. So a like that fails has certainly not reached the API.
   await sender.route(`${here.apiUrl}/**`, (route) => route.abort('connectionrefused'))
   await eventually(() => sender.locator('.failures').innerText()).toMatch(/failed tr(y|ies)[^]*does not answer[^]*Try now/)
   const failed = async () => Number.parseInt(await sender.locator('.failures').innerText(), 10)
@@ -66,13 +67,13 @@ test('the gateway restarted: the page shows that, reconnects by itself, register
   await here.gateway.stop()
   await eventually(() => lamps(page)).toMatch(asOf)
   await here.like(first, 3)
-  await card(page, first).getByRole('button', { name: /^Like/ }).click() // works without counts
+  await card(page, first).getByRole('button', { name: /^Like/ }).click() // liking works even while no counts arrive
   await here.gateway.start()
   await ready(page)
   await eventually(() => total(page, first)).toBe(before + 4)
   await here.like(first, 2)
   await eventually(() => total(page, first)).toBe(before + 6)
-  // The same, when the gateway is killed.
+  // The page also recovers when the gateway is killed.
   await here.gateway.stop('SIGKILL')
   await eventually(() => lamps(page)).toMatch(asOf)
   await here.gateway.start()
@@ -107,7 +108,7 @@ test('a gateway that hangs: the page shows since when, stands still, and continu
   await eventually(() => lamps(page)).toMatch(asOf)
   // At first the page reports that the gateway does not answer, and later that it has no connection.
   expect(await page.locator('.trouble').innerText()).toMatch(/The gateway does not answer|No connection to the gateway/)
-  // An answer that was on its way may still correct the time a little.
+  // An answer that was already on its way may still change the time that the page shows, so wait for it.
   await page.waitForTimeout(pane)
   const top = page.locator('.now')
   const stands = await top.innerText()
@@ -148,7 +149,7 @@ test.for([
   expect(await page.locator('.trouble').count()).toBe(0)
 })
 
-// Runs alone, because all tests share this Kafka.
+// This test runs alone, because it stops the Kafka broker that all tests of this file share.
 test.sequential('Kafka restarted: the page shows how old its counts are, and they go on where they were', async ({ here, world }) => {
   const first = here.ids[0]!
   const page = await here.visit()
@@ -160,7 +161,7 @@ test.sequential('Kafka restarted: the page shows how old its counts are, and the
   expect(await page.locator('.trouble').first().innerText()).toContain('Kafka does not answer')
   expect(await page.locator('.now').innerText()).not.toContain('left')
   expect(await total(page, first)).toBe(1)
-  await page.reload() // a page that opens meanwhile shows the same
+  await page.reload() // a page that is loaded while Kafka is down also shows the stale counts
   await eventually(() => lamps(page)).toMatch(asOf)
   await eventually(() => total(page, first)).toBe(1)
   await world.kafka.start()

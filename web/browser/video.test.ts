@@ -3,7 +3,7 @@ import { axeFindings, shifts, watchShifts } from './checks'
 import { asOf, eventually, ready, running, total } from './sight'
 import { storiesWith } from './story'
 
-// The page of a video, /v/{id}.
+// These tests cover the page of a single video, at /v/{id}.
 
 const test = storiesWith(30)
 
@@ -37,13 +37,13 @@ test('every id has a page at /v/{id}, even if the list does not have it', async 
   await eventually(() => page.locator('[data-total]').textContent()).toBe('0')
   await page.getByRole('button', { name: /^Like/ }).click()
   await eventually(() => page.locator('[data-total]').textContent()).toBe('1')
-  // The code that the page offers to copy works on other pages.
+  // The HTML snippet that the page offers for copying works on another site.
   await page.getByRole('button', { name: 'Copy live count' }).click()
   const code = await page.evaluate(() => navigator.clipboard.readText())
   const other = await page.context().newPage()
   await other.goto(await here.site(`<!doctype html>${code}`))
   await eventually(() => other.locator('like-counter').evaluate((e) => e.shadowRoot?.textContent)).toBe('1 like')
-  // The way back works, too.
+  // The link back to the list works.
   await page.getByRole('link', { name: 'All videos' }).click()
   await ready(page)
 })
@@ -63,7 +63,7 @@ test('the chart shows the likes of past windows, and works with the keyboard', a
     await page.keyboard.press('End') // the window with the likes may still be the chart's last one
     return chart.getAttribute('aria-valuetext')
   }).toMatch(/^0 likes, .*, not final$/)
-  // The chart comes from the gateway: a page that opens later has the same past.
+  // The chart's data comes from the gateway, so the chart still shows the past likes after a reload.
   await page.reload()
   await page.getByRole('radio', { name: '2 min' }).check()
   await eventually(() => page.locator('.plot-read').innerText()).toMatch(/^4 likes/)

@@ -12,16 +12,16 @@ const titles = ['Stream processing made simple', 'Faust rocks', 'How to create d
 /** The length of the shortest window in milliseconds. A plan of the like generator lasts ten such windows. */
 export const pane = 2000
 
-/** How many milliseconds a test waits for what it expects: enough for a busy machine. */
+/** How many milliseconds a test waits for an expectation to hold. The time is long enough for a busy machine. */
 export const patience = 60_000
 
 /**
- * Returns additional settings of a place's programs, given their ports. An undefined setting
- * is left to its default.
+ * Returns additional settings for the API and the gateway of a Place, given their ports. If the value
+ * of a setting is undefined, the program uses its default.
  */
 export type MoreSettings = (port: { api: number; gateway: number }) => Record<'api' | 'gateway', Record<string, string | undefined>>
 
-/** What the places of one file share: Kafka and a processor in one process, and Chromium. */
+/** A World holds what the tests of one file share: Chromium, and one process that runs Kafka and a processor. */
 export class World {
   readonly kafka: Program
   readonly #dir: string
@@ -82,7 +82,7 @@ export class World {
 }
 
 /**
- * What one test has to itself: videos that no other test likes, an API and a gateway. The API and the gateway are
+ * A Place holds what belongs to one test alone: its videos, an API and a gateway. The API and the gateway are
  * separate processes, so that stopping them affects no other test.
  */
 export class Place {
@@ -108,7 +108,7 @@ export class Place {
     })
   }
 
-  /** Opens the page in a separate browser context, at the list or at another path. */
+  /** Opens the page in a separate browser context. The default path leads to the list of videos. */
   async visit(options: BrowserContextOptions = {}, path = ''): Promise<Page> {
     const page = await this.open(options)
     await page.goto(`${this.origin}/${path}`)
@@ -124,7 +124,7 @@ export class Place {
     return context.newPage()
   }
 
-  /** Serves a page of another origin, with a script at /app.js if there is one. Returns its address. */
+  /** Serves the given HTML from a new origin, and the given script at /app.js. Returns the address of the page. */
   async site(html: string, script = ''): Promise<string> {
     const site = createServer(({ url }, response) => {
       response.setHeader('content-type', url === '/app.js' ? 'text/javascript' : 'text/html; charset=utf-8')
@@ -135,7 +135,7 @@ export class Place {
     return `http://127.0.0.1:${(site.address() as AddressInfo).port}/`
   }
 
-  /** Serves the gateway below a path, through a proxy without WebSockets. Returns the address of that path. */
+  /** Starts a proxy that serves the gateway under the given path and refuses WebSockets. Returns that path's URL. */
   async proxy(path: string): Promise<string> {
     const proxy = createServer((asked, answer) => {
       if (!asked.url!.startsWith(`${path}/`) || asked.headers.upgrade) return void answer.writeHead(404).end()

@@ -8,7 +8,8 @@ const retryAfter = 2000
 const timeout = 5000
 
 /**
- * The defaults until the gateway has sent its configuration: windows of whole minutes, the usual event names, no API.
+ * These defaults apply until the gateway has sent its configuration. They have windows of 1, 5 and 10 minutes and
+ * the default event names, but no address of the API.
  */
 const defaults: Config = {
   api: '',
@@ -30,7 +31,7 @@ export class Address {
   readonly #base: string
   readonly #clock: Clock
 
-  /** `base` is the address of the page. */
+  /** The argument `base` is the address of the page. */
   constructor(base: string, clock: Clock) {
     this.#base = base
     this.#clock = clock

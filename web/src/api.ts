@@ -3,7 +3,7 @@ import { recall, remember } from './storage'
 import { readVideos, type Video } from './types'
 import { Store } from './store'
 
-/** Whether the API accepts likes. `why` is the reason to show, without a capital letter and a period. */
+/** Whether the API accepts likes. `why` is the reason to show. It has no initial capital and no final period. */
 export type Health =
   | { is: 'connecting' }
   | { is: 'ready' }
@@ -13,8 +13,9 @@ export type Health =
   | { is: 'refusing' | 'away' | 'blocked'; since: number; why: string }
 
 /**
- * The outcome of a request. `again` is the number of milliseconds after which the request should be repeated
- * with the same key, so that it counts once. It is undefined if the repeated request would be refused, too.
+ * The outcome of a request. The field `again` is the number of milliseconds to wait before the request is repeated.
+ * The repetition must have the same key, so that the like counts once. The field is undefined if a repetition would
+ * also be refused.
  */
 export type Outcome = { is: 'counted' } | { is: 'refused' | 'unanswered'; why: string; again: number | undefined }
 
@@ -24,7 +25,7 @@ const likeTimeout = 10_000
 const listTimeout = 10_000
 const probeTimeout = 3000
 const listEvery = 30_000
-const longestAdvice = 60_000 // milliseconds; a proxy may advise to wait for hours
+const longestAdvice = 60_000 // milliseconds; limits Retry-After, in which a proxy may ask for a wait of hours
 const listRetry = { first: 1000, last: 10_000 }
 
 /**
@@ -57,7 +58,7 @@ export class Api {
 
   /**
    * Sends one like, or takes one back. However often it is sent with the same key, it counts once.
-   * The option `keepalive` lets the request arrive even if the page is left.
+   * The option `keepalive` lets the request arrive even if the viewer leaves the page.
    */
   async like({ id, key, back = false }: { id: string; key: string; back?: boolean }): Promise<Outcome> {
     // A browser resolves these two ids as path segments, and would send the like to another address.
@@ -126,8 +127,8 @@ export class Api {
   }
 
   /**
-   * Finds out why a request failed: a browser does not reveal to a page whether there was no answer,
-   * or one that this page may not read. Requests that fail together share one diagnosis.
+   * Finds out why a request failed: a browser reports the same error when there is no answer and when
+   * the page may not read the answer. Requests that fail together share one diagnosis.
    */
   #whyNoAnswer(): Promise<Trouble> {
     this.#probe ??= this.#diagnose().finally(() => (this.#probe = undefined))
@@ -142,7 +143,7 @@ export class Api {
         (answer) => answer.body?.cancel().then(() => true) ?? true,
         () => false,
       )
-    // In parallel, so that an absent API costs one timeout, not two.
+    // Send both requests in parallel, so that an absent API costs one timeout, not two.
     const [readable, anything] = await Promise.all([answers('cors'), answers('no-cors')])
     if (readable) {
       return { is: 'refusing', why: 'the like had no answer that this page may read; a proxy may limit how many likes pass' }
@@ -170,7 +171,7 @@ export class Api {
     if (before.is === is && before.why === why) return
     const since = 'since' in before ? before.since : Date.now()
     this.health.set({ is, since, why })
-    // Request the list soon, so that the page notices without another like when the API is back.
+    // Request the list soon, so that the page notices the API's return even if the viewer sends no more likes.
     if (is !== 'refusing' && this.#fails === 0) {
       clearTimeout(this.#timer)
       this.#timer = setTimeout(() => void this.#list(), listRetry.first)

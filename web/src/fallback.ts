@@ -19,9 +19,9 @@ const pollEvery = 1500 // milliseconds, plus up to 50 %: two polls fit into the 
 const pushedIn = 1000 // milliseconds within which a working stream delivers the counts that a request returned
 
 /**
- * Gets counts if Socket.IO is blocked: by server-sent events or, if a proxy holds those back too, by requests. A dead
- * stream looks like a quiet one, so a Fallback always requests the counts as well, and compares them with those of
- * the stream. A Fallback that was stopped cannot be used again.
+ * Gets counts if Socket.IO is blocked. It uses a stream of server-sent events, or requests if a proxy holds the events
+ * back. A dead stream looks like a quiet one, so a Fallback always requests the counts as well, and compares the
+ * answers with the events. A Fallback that was stopped cannot be used again.
  */
 export class Fallback extends Gateway {
   /** How counts arrive. It is undefined before the gateway's first answer, and while the gateway does not answer. */
@@ -51,8 +51,9 @@ export class Fallback extends Gateway {
     this.#stream = new Stream({
       wanted: () => this.#ids !== undefined,
       begin: () => this.#begin(),
-      end: () => this.#ids && this.way.set(undefined), // a hidden page misses counts
-      // A stream of counts needs at least one video. Without any, use the stream of rankings: it also sends feed_state.
+      end: () => this.#ids && this.way.set(undefined), // a hidden page receives no counts
+      // A stream of counts needs at least one video. If no video is followed, use the stream of rankings,
+      // which also sends the event feed_state.
       url: () => (this.#streamed.length > 0 ? this.stream(this.#streamed) : this.trendingStream({ limit: 1 })),
       events,
       poll: () => void this.#poll(),
@@ -123,7 +124,7 @@ export class Fallback extends Gateway {
     for (const done of waiting) done(told)
   }
 
-  /** Leaves out the videos that have had an event since the request, because the counts in that event are newer. */
+  /** Leaves out the videos for which an event has come since the request was sent: the event has newer counts. */
   #notPushed(videos: readonly VideoCounts[], asked: number): VideoCounts[] {
     return videos.filter(({ id }) => (this.#pushedAt.get(id) ?? 0) < asked)
   }
@@ -141,7 +142,7 @@ export class Fallback extends Gateway {
     if (way) this.way.set({ ...way, by: 'requests' })
   }
 
-  /** Passes on the counts of an answer in the form of events. */
+  /** Passes on the counts from an answer as if they had come in events. */
   #pass({ id, total, windows }: VideoCounts): void {
     for (const type of windowNames) {
       const counts = windows[type].final

@@ -29,8 +29,8 @@ const tenths = new Intl.DateTimeFormat('en-GB', {
 })
 
 /**
- * 10:04–10:05. A window that does not last whole minutes has seconds too, and its end shows only
- * the fields that differ from its start: 10:04:06–08, 10:04:40–06:20, 10:59:40–11:01:20.
+ * 10:04–10:05. If a window does not last whole minutes, the seconds are shown as well. The end then omits
+ * the leading fields that it shares with the start: 10:04:06–08, 10:04:40–06:20, 10:59:40–11:01:20.
  */
 export function bounds({ start, end }: { start: number; end: number }): string {
   if ((end - start) % minute === 0) return `${minutes.format(start)}–${minutes.format(end)}`
@@ -58,7 +58,7 @@ export function left(until: number, now: number): string {
 // the direction, a title could reverse the text beside it.
 const unsafe = /[\u0000-\u001f\u007f-\u009f\u202a-\u202e\u2066-\u2069]/g
 
-/** Returns a title or an id from outside without characters that change how other text is shown. */
+/** Cleans an untrusted title or id: removes the characters that change how other text is shown. */
 export const plain = (text: string): string => text.replace(unsafe, '').trim()
 
 /** Returns a video's title. If the title is only the id, returns “Video” and the beginning of the id. */

@@ -4,27 +4,27 @@ import { Store } from './store'
 
 /**
  * This browser's like of one video. The first request likes the video, the second takes the like
- * back, and so on. `answered` is the number of requests that were acknowledged, or that were
- * given up because they had no answer for too long. If it is odd, the like is taken to be counted.
+ * back, and so on. The field `answered` is the number of requests that were acknowledged, or that were
+ * given up because they had no answer for too long. If this number is odd, the page assumes that the like is counted.
  */
 export type Heart = {
   liked: boolean // as of the last press
   answered: number
-  since: number | undefined // when the request without an answer was first sent, if there is one
+  since: number | undefined // when the unanswered request was first sent; undefined if no request is unanswered
 }
 
 export type HeartRequest = { id: string; key: string; back: boolean }
 
 const untouched: Heart = { liked: false, answered: 0, since: undefined }
 const pause = { first: 1000, last: 30_000 } // milliseconds between attempts
-// Processors remember a key for ten minutes by default. Sent again after that, a like could count twice.
+// Processors remember a key for ten minutes by default. A like that is repeated later could count twice.
 export const remembered = 9 * 60_000
-const othersTurn = 5000 // milliseconds after which a request of another tab is sent from here too
+const othersTurn = 5000 // milliseconds after which this tab also sends another tab's unanswered request
 
 /**
- * The hearts of this browser, in all its tabs and over reloads. Each request has a key and is sent
+ * The hearts of this browser. All tabs share the hearts, and they survive reloads. Each request has a key and is sent
  * until it is answered, but for nine minutes at most. The key consists of the browser's random name and the request's
- * number. So if several tabs send the same request, it counts once.
+ * number. All tabs therefore use the same key for a request, and the request counts once even if several tabs send it.
  */
 export class Hearts {
   readonly all = new Store<ReadonlyMap<string, Heart>>(recall('local', 'hearts', readHearts) ?? new Map())
@@ -33,14 +33,14 @@ export class Hearts {
   readonly #send: (request: HeartRequest) => Promise<Outcome>
   readonly #browser = recall('local', 'browser', readName) ?? newName()
   readonly #sending = new Set<string>()
-  readonly #pausing = new Map<string, () => void>() // ends the pause of a video
+  readonly #pausing = new Map<string, () => void>() // by video: a function that ends the pause between attempts
 
   constructor(send: (request: HeartRequest) => Promise<Outcome>) {
     this.#send = send
     remember('local', 'browser', this.#browser)
   }
 
-  /** Sends the requests again that had no answer when the page was left. */
+  /** Repeats the requests that were still unanswered when the viewer left the page. */
   start(): void {
     for (const id of this.all.get().keys()) void this.#settle(id)
     addEventListener('storage', (event) => {
@@ -53,7 +53,7 @@ export class Hearts {
         this.#trouble(id, undefined)
         this.#pausing.get(id)?.()
       }
-      // The tab that sends a request may be closed before the answer.
+      // The tab that sends a request may be closed before the answer comes. This tab then takes over the request.
       setTimeout(() => this.all.get().forEach((_, id) => void this.#settle(id)), othersTurn)
     })
   }
@@ -73,7 +73,7 @@ export class Hearts {
     return this.all.get().get(id) ?? untouched
   }
 
-  /** Changes one heart. Other tabs may have changed other hearts meanwhile, so it reads the storage first. */
+  /** Changes one heart. Other tabs may have changed other hearts meanwhile, so the storage is read first. */
   #change(id: string, change: (heart: Heart) => Heart): void {
     const all = new Map(recall('local', 'hearts', readHearts) ?? this.all.get())
     all.set(id, change(all.get(id) ?? untouched))

@@ -6,7 +6,7 @@ export const bars = 60
 type Observation = {
   total: number
   at: number // milliseconds, servers' time
-  lostAt: number | undefined // when the connection was lost, if it was
+  lostAt: number | undefined // when the connection was lost; undefined if there was no outage
   known: Counts
 }
 
@@ -15,12 +15,12 @@ export type Bar = { rate: number | undefined; observed: boolean }
 
 /**
  * The likes of a video over a span of time, in bars. From the first observation on, an increase of the total goes to
- * the bar in which it was received. After a lost connection, the increase is spread evenly over the outage. Likes taken
- * back have no bar. Likes before the first observation are inferred from the known windows.
+ * the bar in which it was received. After a lost connection, the increase is spread evenly over the outage. Unlikes are
+ * not shown. Likes before the first observation are inferred from the known windows.
  */
 export class History {
   readonly #bar: number // milliseconds
-  readonly #likes = new Map<number, number>() // by number of the bar, since the epoch
+  readonly #likes = new Map<number, number>() // keyed by the bar's number; bars are numbered from the epoch
   #total: number | undefined
   #first = Number.POSITIVE_INFINITY // the first bar that was observed
   #last = 0
@@ -50,7 +50,7 @@ export class History {
       const bar = now - bars + 1 + i
       const observed = bar >= this.#first
       const likes = this.#likes.get(bar) ?? (observed ? 0 : undefined)
-      // The current bar is not over yet.
+      // The current bar is not over yet, so divide its likes by the time that has passed (at least a quarter of a bar).
       const seconds = (bar === now ? Math.max(at - bar * this.#bar, this.#bar / 4) : this.#bar) / 1000
       return { rate: likes === undefined ? undefined : likes / seconds, observed }
     })

@@ -1,7 +1,7 @@
 import { useEffect, useState, useSyncExternalStore, type RefObject } from 'react'
 import type { Store } from './store'
 
-/** Returns a store's value, and redraws when it changes. */
+/** Returns a store's value, and redraws the component when the value changes. */
 export function useStore<T>(value: Store<T>): T {
   return useSyncExternalStore(value.subscribe, value.get)
 }
@@ -30,14 +30,14 @@ export function useOnScreen(element: RefObject<Element | null>): boolean {
 }
 
 /**
- * Returns a part of a value; only a change of the part redraws. For an unchanged value, `part` must
- * return the same result each time (by Object.is), not a new object.
+ * Returns a part of a store's value. The component is redrawn only when that part changes. For an unchanged value, the
+ * function `part` must return the same result each time (by Object.is), not a new object.
  */
 export function useSelected<T, P>(value: Store<T>, part: (whole: T) => P): P {
   return useSyncExternalStore(value.subscribe, () => part(value.get()))
 }
 
-/** Returns a number that grows to n, a step per frame, so that a long list is not drawn at once. */
+/** Returns a number that grows to n by one step per frame, so that a long list is not drawn all at once. */
 export function useGrowing(n: number, step: number): number {
   const [grown, grow] = useState(step)
   useEffect(() => {

@@ -12,7 +12,7 @@ export type View = (typeof views)[number]
 
 const renewEvery = 30_000 // milliseconds between two requests for the counts of all videos
 
-/** The listed videos that match a search, in an order. */
+/** The listed videos that match the search, sorted in the chosen order. */
 export class Listing {
   readonly videos = new Store<readonly Video[]>([])
   readonly search = new Store('')
@@ -28,7 +28,10 @@ export class Listing {
   #likes: ReadonlyMap<string, number> = new Map()
   #timer: ReturnType<typeof setTimeout> | undefined
 
-  /** `all` holds the whole list of videos. `gateway` returns the gateway whose counts decide the order. */
+  /**
+   * The argument `all` holds the whole list of videos. The function `gateway` returns the gateway whose counts decide
+   * the order.
+   */
   constructor(all: Store<readonly Video[] | undefined>, gateway: () => Gateway) {
     this.#all = all
     this.#gateway = gateway
@@ -46,11 +49,11 @@ export class Listing {
     void this.#renew()
   }
 
-  /** Requests the counts that the order needs, and arranges the videos again: now, and regularly. */
+  /** Requests the counts that the order needs, sorts the videos, and schedules its own next call. */
   async #renew(): Promise<void> {
     clearTimeout(this.#timer)
     const [order, all] = [this.order.get(), this.#all.get() ?? []]
-    this.#arrange() // at once, by what is known
+    this.#arrange() // sort at once, by the counts that are already known
     if (order === 'list' || order === 'title' || all.length === 0 || document.hidden) return this.note.set(undefined)
     this.#timer = setTimeout(() => void this.#renew(), renewEvery)
     if (order !== this.#ordered) this.note.set('Counting…')

@@ -8,8 +8,8 @@ import { Store } from './store'
 import { nothingKnown, runOn, type Counts } from './windows'
 
 /**
- * Whether counts arrive. If not, `asOf` is the time up to which the known counts are correct, and
- * `why` is the reason, a sentence for people. 'stale' means that the connection is open, but brings nothing newer.
+ * Whether counts arrive. If they do not arrive, `asOf` is the time up to which the known counts are correct, and `why`
+ * is a sentence that gives the reason. The state 'stale' means that the connection is open, but brings no new counts.
  * `hangs` is true if connecting again may help. `requested` is true if counts are not pushed, but requested regularly.
  */
 export type Connection =
@@ -17,7 +17,7 @@ export type Connection =
   | { is: 'live'; requested?: boolean }
   | { is: 'away' | 'stale'; asOf: number | undefined; why: string; hangs: boolean }
 
-/** Sentences on why the gateway's counts are stale, by the reason that it sends. */
+/** Sentences that explain why the gateway's counts are stale. The keys are the reasons that the gateway sends. */
 const reasons: Readonly<Record<string, string>> = {
   kafka: 'The gateway gets no counts, because Kafka does not answer. They go on once it does.',
   processors: 'Likes wait to be counted, because the processors are away or behind. They are shown once they are counted.',
@@ -36,8 +36,8 @@ type Watched = { counts: Store<Counts>; history: History; next: Counts; leftAt?:
 /** Receives every count as it arrives, not only the newest. */
 export type Listener = { running?: (live: Live) => void; final?: (final: Final) => void }
 
-const drawEvery = 100 // milliseconds; faster changes could not be read
-const unseenAtOnce = 20 // the number of off-screen videos updated at a time, besides all on screen
+const drawEvery = 100 // milliseconds; nobody could read numbers that change faster
+const unseenAtOnce = 20 // how many off-screen videos are updated at a time; on-screen videos have no limit
 const answerIn = 10_000 // milliseconds until a missing acknowledgement is an error
 const probeEvery = 2000 // milliseconds between two requests for a sign of life over the socket
 const fallBackAfter = 3000 // milliseconds without a socket until the fallback starts
@@ -52,13 +52,13 @@ const reconnect = { reconnectionDelay: 500, reconnectionDelayMax: 5000, timeout:
  */
 export class LiveCounts {
   readonly connection = new Store<Connection>({ is: 'connecting' })
-  /** The gateway's signs of life over the socket. HTTP answers do not count: they arrive even if the socket is dead. */
+  /** The gateway's signs of life over the socket. HTTP answers are ignored: they arrive even if the socket is dead. */
   readonly pulse = new Pulse()
   readonly #clock: Clock
   readonly #videos = new Map<string, Watched>()
   readonly #listeners = new Set<Listener>()
   readonly #looked = new Set<string>()
-  readonly #changed = new Set<string>() // since the last update, longest waiting first
+  readonly #changed = new Set<string>() // the videos with unpublished changes; the longest waiting video is first
   #config: Config
   #socket: Socket | undefined
   #root = ''
@@ -89,7 +89,7 @@ export class LiveCounts {
     socket.on('connect', () => this.#register())
     socket.on('disconnect', (why) => {
       this.#away()
-      // The library does not reconnect after the server has disconnected, as a restarting gateway does.
+      // A gateway that restarts disconnects its clients. In that case, the library does not reconnect by itself.
       if (why === 'io server disconnect') this.#again = setTimeout(() => socket.connect(), reconnect.reconnectionDelay)
     })
     socket.on('connect_error', () => {
@@ -109,7 +109,7 @@ export class LiveCounts {
     this.#reckon()
   }
 
-  /** Connects now rather than in some seconds; reconnects if the gateway does not answer. */
+  /** Connects now, without waiting for the next attempt. An open connection is replaced if the gateway is silent. */
   retry(): void {
     clearTimeout(this.#again)
     if (!this.#socket?.connected || this.pulse.silentSince.get() !== undefined) this.#socket?.disconnect().connect()
@@ -128,8 +128,8 @@ export class LiveCounts {
   }
 
   /**
-   * Watches exactly these videos, as many as the gateway allows. Returns true once the gateway has
-   * sent the current counts of each, false if it did not.
+   * Watches these videos and no others, up to the number that the gateway allows. Returns true once the gateway has
+   * sent the current counts of each video, or false if it failed to send them.
    */
   watch(ids: readonly string[]): Promise<boolean> {
     const list = ids.slice(0, this.#config.maxRooms)
@@ -154,7 +154,7 @@ export class LiveCounts {
     return () => this.#looked.delete(id)
   }
 
-  /** Publishes all counts again, since windows have rolled over. */
+  /** Publishes all counts again. Call it when a new window has begun. */
   repeat(): void {
     for (const id of this.#watched) {
       const v = this.#video(id)
@@ -198,7 +198,7 @@ export class LiveCounts {
         return true
       },
       () => {
-        // Connected, but the gateway does not answer: reconnect.
+        // If the socket is connected but the gateway does not answer, close the connection to force a reconnect.
         if (socket.connected) socket.io.engine?.close()
         return false
       },
@@ -236,7 +236,7 @@ export class LiveCounts {
     this.#reckon()
   }
 
-  /** Returns the time up to which the known counts are correct, undefined if that is now. */
+  /** Returns the time up to which the known counts are correct, or undefined if they are up to date. */
   #asOf(): number | undefined {
     const c = this.connection.get()
     return 'asOf' in c ? c.asOf : undefined
@@ -322,7 +322,7 @@ export class LiveCounts {
   #final(final: Final): void {
     const v = this.#video(final.id)
     const finals = v.next.finals.map((known, row) => (row === final.window ? final : known))
-    // Keep a known total: a total from running counts is newer than that of a window that has ended.
+    // Keep a known total: the total that comes with running counts is newer than the total in a final count.
     v.next = { ...v.next, total: v.next.total ?? final.total, finals }
     this.#change(final.id)
     for (const l of this.#listeners) l.final?.(final)

@@ -62,7 +62,8 @@ function List() {
       <WindowsNow>
         <Title />
       </WindowsNow>
-      {/* On a narrow page, the list would push the most liked videos down when it loads, so they are hidden until then. */}
+      {/* On a narrow page, the most liked videos stay hidden until the list has loaded. Otherwise, the list would
+          push them down when it appears. */}
       <div className="beside" data-waiting={!known && !failed}>
         <Videos />
         <Trending />
@@ -71,7 +72,7 @@ function List() {
   )
 }
 
-// Without the catch, React would remove the whole page.
+// Without the catch, React would remove the whole page if the script failed to load.
 const Generator = lazy(() => import('./generator').catch(() => ({ default: NoGenerator })))
 
 /**
@@ -87,7 +88,7 @@ function NoGenerator() {
   )
 }
 
-/** The page of the like generator. The generator's script is loaded only here, and only if the gateway offers it. */
+/** The page of the like generator. The generator's script is loaded only here, and only if it is enabled. */
 function GeneratorPage() {
   const services = useServices()
   const { generator } = useStore(services.address.config)
@@ -125,8 +126,8 @@ function Videos() {
 }
 
 /**
- * A list of at most this many videos needs no search and no sorting, and the browser lays out even its off-screen
- * cards.
+ * A list of at most this many videos needs no search and no sorting. In such a list, the browser lays out all cards,
+ * even those that are off the screen.
  */
 const few = 6
 

@@ -8,8 +8,9 @@ export type Slot = { start: number; end: number; likes: number | undefined; is: 
 type Known = { counts: Counts; row: number; now: number; ms: number; connected: boolean }
 
 /**
- * Returns the last n windows of a length, the current one included, oldest first. The past ones are from a
- * history. The current window is from the pushed counts. So is the previous window, until the history includes it.
+ * Returns the last n windows of a length, the current one included, oldest first. The counts of past windows come
+ * from the history, and the count of the current window comes from the pushed counts. The pushed counts are also used
+ * for the previous window, until the history includes that window.
  */
 export function slots(n: number, history: History | undefined, { counts, row, ...at }: Known): Slot[] {
   const current = running(counts, row, at)
@@ -27,8 +28,8 @@ export function slots(n: number, history: History | undefined, { counts, row, ..
 }
 
 /**
- * Returns the top of a chart's scale: a round number that is at least `most`. It is even, so that half of it is round
- * too.
+ * Returns the top of a chart's scale: a round number that is at least as large as the argument `most`. The result is
+ * even, so that the middle of the scale is a whole number.
  */
 export function ceiling(most: number): number {
   if (most <= 4) return 4

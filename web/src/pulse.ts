@@ -2,14 +2,17 @@ import { Store } from './store'
 
 const lookEvery = 500 // milliseconds
 const quietAfter = 4500 // milliseconds; a little more than two intervals between requests to the gateway
-const sleptAfter = 2000 // milliseconds without a check
+const sleptAfter = 2000 // milliseconds; a longer gap between two checks means that the computer slept
 
 /**
- * Watches for signs of life of a server that gets a request every two seconds. A hung server keeps
- * its connections, and a socket notices only a minute later.
+ * Watches for signs of life of a server that gets a request every two seconds. This is needed because a hung
+ * server keeps its connections open, and a socket notices the failure only a minute later.
  */
 export class Pulse {
-  /** While the server is silent for too long, the time of its last sign of life by our clock; otherwise undefined. */
+  /**
+   * The time of the server's last sign of life, by this computer's clock. It is set only while the server has been
+   * silent for too long.
+   */
   readonly silentSince = new Store<number | undefined>(undefined)
   #lastSignAt = Date.now()
   #lookedAt = Date.now()
@@ -31,7 +34,7 @@ export class Pulse {
 
   look(): void {
     const now = Date.now()
-    // No requests were made while the page was hidden or the computer slept.
+    // No requests were made while the page was hidden or the computer slept, so that time does not count as silence.
     const asleep = document.hidden || now - this.#lookedAt > sleptAfter || now < this.#lookedAt
     this.#lookedAt = now
     if (asleep && this.silentSince.get() === undefined) this.#lastSignAt = now

@@ -3,7 +3,7 @@ import { Store } from './store'
 /** What an address of the page shows: the list at {root}, a video at {root}v/{id}, the like generator at {root}generate. */
 export type View = 'list' | 'generator' | { video: string }
 
-/** Which view the page's address names. */
+/** Keeps track of the view that belongs to the page's current address. */
 export class Route {
   readonly view: Store<View>
   readonly #root: string

@@ -17,7 +17,7 @@ import { plain } from './format'
 const firstShown = 12
 const tableRows = 50
 
-/** With more videos than this, a list has a second pager below it, and the generator's plan has a scroll bar. */
+/** With more videos than this, a second pager appears below the list, and the generator's plan has a scroll bar. */
 export const many = 24
 
 /** Returns how many videos to show at a time, as last chosen in this tab or in another. */
@@ -36,8 +36,8 @@ export class Services {
   readonly api = new Api(this.address)
   readonly hearts = new Hearts((request) => this.api.like(request))
   /**
-   * The videos of the API's list. If the API has never answered, they are the videos that are being liked now, without
-   * titles. The value is undefined until either is known.
+   * The videos of the API's list. If the API has never answered, the value holds the videos that are being liked now,
+   * without titles. The value is undefined until one of these two lists is known.
    */
   readonly videos = new Store<readonly Video[] | undefined>(undefined)
   readonly trending = new Trending(this.videos, () => this.gateway())
@@ -47,7 +47,7 @@ export class Services {
   readonly wanted = new Store(recallShown())
   /** The index of the first shown video in the listing. */
   readonly first = new Store(0)
-  /** The latest announcement for screen readers: changes that are not numbers. */
+  /** The latest announcement for screen readers. Changes of state are announced, but changes of counts are not. */
   readonly said = new Store('')
   /** The videos that are watched besides the shown ones. */
   readonly followed = new Store<readonly string[]>([])
@@ -87,8 +87,8 @@ export class Services {
   }
 
   /**
-   * Returns which videos of the listing are shown: `from` is the index of the first one, and `n` their number.
-   * `most` is the largest number that can be shown at a time.
+   * Returns which videos of the listing are shown. The field `from` is the index of the first shown video, and `n` is
+   * the number of shown videos. The field `most` is the largest number of videos that can be shown at a time.
    */
   shown(): { from: number; n: number; most: number } {
     const all = this.listing.videos.get().length
@@ -99,8 +99,8 @@ export class Services {
   }
 
   /**
-   * Watches what is shown and what is followed, as far as the gateway allows. Returns true once the gateway has
-   * sent the current counts, false if it did not.
+   * Watches the shown videos and the followed videos, up to the number that the gateway allows. Returns true once the
+   * gateway has sent the current counts, or false if it failed to send them.
    */
   watch(): Promise<boolean> {
     return this.live.watch([...new Set([...this.#inView(), ...this.followed.get()])])
@@ -114,19 +114,19 @@ export class Services {
     return this.listing.videos.get().slice(from, from + n).map(({ id }) => id)
   }
 
-  /** Returns the gateway, for requests. */
+  /** Returns a client that sends HTTP requests to the gateway. */
   gateway(): Gateway {
     return new Gateway(this.address.of(''), this.address.config.get().maxRooms)
   }
 
-  /** Returns a video's title or, if the list has none, its id. */
+  /** Returns a video's title. If the video is not in the list, returns its id. */
   titleOf(id: string): string {
     return this.videos.get()?.find((video) => video.id === id)?.title ?? plain(id)
   }
 
   #listed(): void {
     const listed = this.api.videos.get()
-    // Until the API's first answer or failure, its list may still come.
+    // Until the API has answered or failed for the first time, wait for its list and do not use the ranking instead.
     if (listed === undefined && this.api.health.get().is === 'connecting') return
     const list = this.trending.list.get()
     const liked = list && 'window' in list ? list.videos.map(({ id }) => ({ id, title: id })) : undefined

@@ -3,7 +3,7 @@ import { newestRanking, readRankings, windowNames, type Ranked, type Trending as
 import { Store } from './store'
 
 const askEvery = 2000
-const totalsEvery = 60_000 // milliseconds; long, because no total can rise while no window has likes
+const totalsEvery = 60_000 // milliseconds; totals are ranked only while no window has likes, so they rarely change
 export const places = 6
 
 /** The videos with the highest totals. `among` is the number of videos that were compared. */
@@ -12,8 +12,9 @@ export type AllTime = { videos: Ranked[]; among: number }
 /** The most liked videos, requested regularly while the page is visible. */
 export class Trending {
   /**
-   * The first ranking that has likes, in this order: the current and the last window of the chosen length, the same
-   * for each longer length, and all time. `row` is the chosen length. The list is undefined before the first answer.
+   * The first ranking that has likes. The current and the previous window of the chosen length are tried first, then
+   * these two windows of each longer length, and finally the totals. The field `row` is the index of the chosen length.
+   * The list is undefined before the first answer.
    */
   readonly list = new Store<((Ranking | AllTime) & { row: number }) | undefined>(undefined)
   /** Whether the last request failed. */
@@ -21,7 +22,7 @@ export class Trending {
   readonly #listed: Store<readonly Video[] | undefined>
   readonly #gateway: () => Gateway
   #row = 0
-  #turn = 0 // only the answer to the newest request counts
+  #turn = 0 // the number of the newest request; answers to older requests are ignored
   #ranked: readonly Ranked[] = [] // the top videos of the last window that had likes; the API's list may lack them
   #allTime: { list: AllTime; at: number } | undefined
   #timer: ReturnType<typeof setTimeout> | undefined
@@ -35,7 +36,7 @@ export class Trending {
     })
   }
 
-  /** Requests the windows of this row from now on. */
+  /** From now on, requests the rankings for the window length that has the index `row`. */
   start(row: number): void {
     this.#row = row
     this.#next(0)
@@ -70,7 +71,7 @@ export class Trending {
     return this.#totals()
   }
 
-  /** Ranks the videos that the page knows by their totals. The gateway has no such ranking. */
+  /** Ranks the known videos by their totals. The page does this itself, because the gateway has no such ranking. */
   async #totals(): Promise<AllTime> {
     if (this.#allTime && Date.now() - this.#allTime.at < totalsEvery) return this.#allTime.list
     const listed = this.#listed.get()

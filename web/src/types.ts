@@ -1,4 +1,4 @@
-// The gateway's and the API's messages, member by member as their Go programs write them. Nothing from
+// This file reads the messages of the gateway and the API, with the members that the Go programs write. Nothing from
 // outside is trusted: each reader returns undefined if a value is malformed, and
 // ignores unknown members. The readers convert times to milliseconds since the epoch.
 
@@ -10,7 +10,7 @@ export type WindowName = (typeof windowNames)[number]
 /** A count of the half-open window [start, end), and how many likes were taken back in it. */
 export type Bounded = { start: number; end: number; count: number; unlikes?: number | undefined }
 
-/** Returns a window's likes less its unlikes, but at least 0: an unlike can take back a like of an earlier window. */
+/** Returns a window's likes minus its unlikes, but at least 0: an unlike can take back a like of an earlier window. */
 export const net = ({ count, unlikes = 0 }: Pick<Bounded, 'count' | 'unlikes'>): number => Math.max(0, count - unlikes)
 
 /** The running counts of a video: the value of a record in the running-counts topic. */
@@ -31,13 +31,13 @@ export type WindowConfig = { event: string; ms: number }
 
 /**
  * Whether the gateway's counts are up to date. asOf is the time up to which they are known to be
- * correct, undefined if there is none yet.
+ * correct. It is undefined if there is no such time yet.
  */
 export type FeedState = { stale: boolean; asOf: number | undefined; reason: string | undefined }
 
 /** The most liked videos of a window. */
 export type Trending = { window: number; start: number; end: number; videos: Ranked[] }
-/** The current window's ranking, and that of the window before. */
+/** The current window's ranking, and the previous window's ranking. */
 export type Rankings = { now: Trending; last: Trending }
 export type Ranked = { id: string; count: number; total: number }
 
@@ -109,7 +109,7 @@ export function newestRanking(rankings: Rankings | undefined): Trending | undefi
   return rankings && [rankings.now, rankings.last].find((r) => r.videos.length > 0)
 }
 
-/** Reads the answer with the rankings of both windows. */
+/** Reads an answer that contains the rankings of the current and the previous window. */
 export function readRankings(value: unknown): Rankings | undefined {
   const { window, now, last } = members(value)
   const read = { now: readTrending({ ...members(now), window }), last: readTrending({ ...members(last), window }) }

@@ -1,8 +1,8 @@
 import { net, type Bounded, type Final } from './types'
 
-/** The known likes of a video. Rows are window lengths, shortest first. */
+/** The known likes of a video. Each array has one entry (a row) per window length, the shortest length first. */
 export type Counts = {
-  /** Whether the gateway has sent its snapshot: counts that it left out are zero. */
+  /** Whether the gateway has sent its snapshot. If it has, any count that the snapshot left out is zero. */
   told: boolean
   total: number | undefined
   running: readonly (Bounded | undefined)[]
@@ -27,8 +27,8 @@ export function windowAt(now: number, ms: number): { start: number; end: number 
 
 /**
  * Returns the running count of the current window. No message announces that a window has ended:
- * once the last known window has ended, the current window is taken to have no likes. While disconnected,
- * the count is undefined rather than 0.
+ * once the last known window has ended, the current window is assumed to have no likes. If the page is disconnected,
+ * the count of such a window is undefined rather than 0.
  */
 export function running(c: Counts, row: number, at: { now: number; ms: number; connected: boolean }) {
   const last = c.running[row]
@@ -39,8 +39,8 @@ export function running(c: Counts, row: number, at: { now: number; ms: number; c
 
 /**
  * Returns the window before the current one. It is settled once its final count is known; until
- * then it has the last known count. A window without likes gets no final count: it is settled after closingTime, by
- * which a final count would have arrived.
+ * then it has the last known count. A window without likes gets no final count: it is settled once closingTime
+ * has passed, because any final count would have arrived by then.
  */
 export function finished(c: Counts, row: number, at: { now: number; ms: number; connected: boolean }) {
   const end = running(c, row, at).start
@@ -53,7 +53,7 @@ export function finished(c: Counts, row: number, at: { now: number; ms: number; 
   return { ...before, count: at.connected ? 0 : undefined, settled: settled && at.connected }
 }
 
-/** Applies new running counts: windows that they replace have ended. */
+/** Applies new running counts. If they belong to a newer window, the old window's count moves to the field `ended`. */
 export function runOn(c: Counts, running: readonly Bounded[]): Counts {
   const ended = c.ended.map((known, row) => {
     const last = c.running[row]

@@ -17,7 +17,7 @@ afterEach(() => {
 })
 
 test('a gateway that hangs during the first visit is asked again', async () => {
-  // Fake timers do not replace the real AbortSignal.timeout, so this does the same with setTimeout.
+  // Fake timers do not replace the real AbortSignal.timeout, so imitate that function with setTimeout.
   vi.spyOn(AbortSignal, 'timeout').mockImplementation((ms) => {
     const end = new AbortController()
     setTimeout(() => end.abort(), ms)

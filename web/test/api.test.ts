@@ -8,7 +8,7 @@ const api = 'http://counter.example:3000/dev'
 const origin = 'http://counter.example:8000'
 const address = { config: new Store({ api } as Config) } as Address
 
-/** Answers a request as an API would. 'fails' stands for no answer, or for an answer that the page may not read. */
+/** Answers a request as an API would. The result 'fails' means no answer, or one that the page may not read. */
 type Answers = (mode: RequestMode | undefined, url: string) => Response | 'fails'
 
 /** Imitates a browser's fetch. `asked` collects the requested URLs. */
@@ -28,7 +28,7 @@ const opaque = () => new Response(null) // an unreadable answer
 const like = (url: string) => url.endsWith('/likes')
 
 beforeEach(() => {
-  vi.useFakeTimers({ now: Date.UTC(2026, 10, 22, 10) }) // real ones would send requests during later tests
+  vi.useFakeTimers({ now: Date.UTC(2026, 10, 22, 10) }) // real timers would send requests during later tests
   vi.stubGlobal('location', { origin })
 })
 afterEach(() => {

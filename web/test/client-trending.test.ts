@@ -85,7 +85,7 @@ test('without a stream rankings are requested, and without an answer they are st
   const { newest, stop } = follow()
   gateway.count = 4
   await vi.advanceTimersByTimeAsync(100)
-  FakeStream.all[0]!.fail(FakeStream.CLOSED) // refused: a browser does not try again
+  FakeStream.all[0]!.fail(FakeStream.CLOSED) // the stream is refused, so a browser would not reconnect by itself
   await vi.advanceTimersByTimeAsync(1000)
   expect(newest()).toEqual({ count: 4, stale: false })
   expect(FakeStream.all, 'the client tries again').toHaveLength(2)

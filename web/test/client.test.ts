@@ -11,7 +11,7 @@ import { LikeCounter, type Likes } from '../client/src/index'
 const minute = 60_000
 const at = (ms: number) => new Date(ms).toISOString()
 
-/** The windows of an instant, with this many likes each. */
+/** Returns the three windows that contain an instant. Each window has the given count. */
 function windows(count: number, now = Date.now()) {
   const window = (n: number) => {
     const start = Math.floor(now / (n * minute)) * n * minute
@@ -116,7 +116,7 @@ test('a video that is followed again has its likes again, over the same stream',
 test('without a stream counts are requested, and without an answer they are stale', async () => {
   const { newest } = follow('cat')
   await vi.advanceTimersByTimeAsync(100)
-  FakeStream.all[0]!.fail(FakeStream.CLOSED) // refused: a browser does not try again
+  FakeStream.all[0]!.fail(FakeStream.CLOSED) // the stream is refused, so a browser would not reconnect by itself
   gateway.total = 5
   await vi.advanceTimersByTimeAsync(8000)
   expect(newest.get('cat')).toMatchObject({ total: 5, stale: false })
@@ -216,7 +216,7 @@ test('the package that npm would publish works in Node', { timeout: 30_000 }, as
     const counter = new published.LikeCounter(`http://127.0.0.1:${(server.address() as AddressInfo).port}`)
     expect((await counter.history('cat', { window: '10min' })).counts[0]!.count).toBe(12)
     await expect(counter.history('dog')).rejects.toThrow('like counter: no such window')
-    await import(/* @vite-ignore */ join(dir, 'package/dist/element.js')) // as on a server that draws pages
+    await import(/* @vite-ignore */ join(dir, 'package/dist/element.js')) // a server can import this without a DOM
   } finally {
     server.close()
     rmSync(dir, { recursive: true })

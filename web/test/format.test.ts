@@ -4,7 +4,7 @@ import { bounds, left, length, part, plain, quoted } from '../src/format'
 
 const second = 1000
 const minute = 60 * second
-/** Returns a time of day in this computer's time zone, which the page shows. */
+/** Returns a time of day in this computer's time zone, because the page shows local times. */
 const at = (h: number, m: number, s = 0, ms = 0) => new Date(2026, 10, 22, h, m, s, ms).getTime()
 const window = (start: number, ms: number) => bounds({ start, end: start + ms })
 

@@ -20,7 +20,7 @@ function keeps(): void {
   })
 }
 
-/** Counts as the processors do: each key once. */
+/** Imitates the processors: it counts each key only once. */
 class Counter {
   answers: (n: number) => Outcome = () => counted
   readonly requests: HeartRequest[] = []
@@ -30,7 +30,7 @@ class Counter {
   readonly send = async (request: HeartRequest): Promise<Outcome> => {
     const outcome = this.answers(this.requests.push(request))
     await new Promise((done) => setTimeout(done, 20))
-    // A request without an answer may have arrived: here it always has.
+    // A request without an answer may or may not have arrived. In these tests, it has always arrived.
     if (outcome.is !== 'refused' && !this.#keys.has(request.key)) this.total += request.back ? -1 : 1
     this.#keys.add(request.key)
     return outcome
@@ -111,11 +111,11 @@ test.each([
   const tab = new Hearts(counter.send)
   for (const each of [slow, tab]) each.start()
   slow.press('cat')
-  await vi.advanceTimersByTimeAsync(6000) // now the other tab sends it, too
+  await vi.advanceTimersByTimeAsync(6000) // by now, the other tab has sent the same request
   counter.answers = () => away
   tab.press('cat')
   await vi.advanceTimersByTimeAsync(100)
-  tab.press('cat') // while it is not known whether the like was taken back
+  tab.press('cat') // this press comes while the unlike is still unanswered
   await vi.advanceTimersByTimeAsync(10_000)
   counter.answers = () => counted
   await vi.advanceTimersByTimeAsync(120_000)

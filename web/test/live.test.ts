@@ -5,7 +5,7 @@ import { LiveCounts } from '../src/live'
 const minute = 60_000
 const windows = [1, 5, 10].map((n) => ({ event: `live_aggregations_${n}`, ms: n * minute }))
 
-/** A connected socket. `on` has the page's listeners by event, and `total` the number of likes of video `a`. */
+/** A connected socket. The field `on` holds the page's listeners by event. `total` is the total of video `a`. */
 const socket = vi.hoisted(() => ({ on: new Map<string, (payload?: unknown) => void>(), total: 0 }))
 vi.mock('socket.io-client', () => {
   const on = (event: string, call: () => void) => void socket.on.set(event, call)

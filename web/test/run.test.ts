@@ -64,7 +64,7 @@ test('minute i’s likes are sent in minute i, evenly, at most five at a time', 
   await vi.advanceTimersByTimeAsync(10 * minute + 1000)
   const perMinute = (id: string) =>
     [0, 1, 2].map((m) => w.sent.filter((s) => s.id === id && Math.floor((s.at - begun - 1) / minute) === m).length)
-  // A like that is due at the very end of a minute may be sent by the first call in the next.
+  // A like that is due at the very end of a minute may be sent by the first call of sendDue in the next minute.
   expect(perMinute('a')[0]).toBeGreaterThanOrEqual(58)
   expect(perMinute('a')[1]).toBeGreaterThanOrEqual(118)
   const second = (s: number) => w.sent.filter(({ at }) => Math.floor((at - begun) / 1000) === s).length
@@ -93,7 +93,7 @@ test('an edit takes effect at once, even in the current minute; sent likes stay 
   const w = world({ a: row(60, 60) })
   w.run.start()
   await vi.advanceTimersByTimeAsync(30_000)
-  w.plan.set({ id: 'a', minute: 0, values: [20, 90] }) // 30 have been sent
+  w.plan.set({ id: 'a', minute: 0, values: [20, 90] }) // 30 likes have already been sent
   await vi.advanceTimersByTimeAsync(30_500)
   expect(w.run.sent.get().get('a')).toBe(30)
   await vi.advanceTimersByTimeAsync(10 * minute)
@@ -213,7 +213,7 @@ test.each([
   for (const tell of tells) {
     if (tell === 'leaves') slow.leave()
     else cancels.forEach((cancel) => cancel())
-    await Promise.resolve() // lets pending awaits of answers continue
+    await Promise.resolve() // lets the code that awaits the answers continue
   }
   clearInterval(beats)
   first.end()

@@ -28,7 +28,7 @@ test('a finished window has its last known count until the final count comes, or
   expect(finished(runOn(heard, [0, 1, 2].map(() => window(8, 1))), 0, just)).toEqual({ ...window(7, 12), settled: false })
   const told = { ...heard, finals: [final(7, 13), undefined, undefined] }
   expect(finished(told, 0, just)).toEqual({ ...window(7, 13), settled: true })
-  // Two windows later, that final count no longer applies.
+  // In minute 9, the previous window is minute 8, so the final count of minute 7 no longer applies.
   expect(finished(told, 0, { ...just, now: minute(9) + 30_000 })).toEqual({ ...window(8, 0), settled: true })
   expect(finished(nothingKnown, 0, { ...just, connected: false }).count).toBeUndefined()
 })

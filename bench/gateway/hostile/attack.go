@@ -17,13 +17,13 @@ import (
 type Report struct {
 	Kind    string `json:"kind"`
 	Reason  string `json:"reason"`  // the label under which the gateway counts dropped clients
-	Clients int    `json:"clients"` // the most clients that are connected at a time
+	Clients int    `json:"clients"` // the maximum number of clients that are connected at once
 
 	Connected int         `json:"connected"`
 	Refused   map[int]int `json:"refused"` // by status
-	Failed    int         `json:"failed"`  // neither connected nor refused
-	Pieces    int         `json:"pieces"`  // pieces that the clients began to send after their first bytes
-	Dropped   int         `json:"dropped"` // by the gateway
+	Failed    int         `json:"failed"`  // attempts to connect that failed without a refusal
+	Pieces    int         `json:"pieces"`  // how many times a client began to send its kind's repeated message
+	Dropped   int         `json:"dropped"` // clients that the gateway disconnected
 	Left      int         `json:"left"`    // clients that left by themselves, or when the attack ended
 }
 
@@ -31,9 +31,10 @@ type Report struct {
 // kind has connected as many clients as its rate and the gateway's limits allow.
 const Gather = 7 * time.Second
 
-// Attack attacks the gateway at a loopback address until ctx ends. The function room
-// returns the id of video i; videos with likes come first. An error means that this
-// machine cannot attack; failures at the gateway are part of the reports.
+// Attack attacks the gateway at the given loopback address until ctx ends. The function room
+// must return the id of video i; the videos that get likes must have the lowest numbers.
+// Attack returns an error only if this machine cannot run the attack. Failed and refused
+// connections are not errors: the reports count them.
 func Attack(ctx context.Context, to string, room func(i int) string) ([]Report, error) {
 	all := kinds(room)
 	reports, failed := make([]Report, len(all)), make([]error, len(all))
@@ -50,7 +51,7 @@ func Attack(ctx context.Context, to string, room func(i int) string) ([]Report, 
 // tick is the time between two rounds over the sockets of a kind.
 const tick = 50 * time.Millisecond
 
-// crowd is the clients of one kind.
+// crowd holds the clients of one kind.
 type crowd struct {
 	*kind
 	to      string
@@ -112,7 +113,7 @@ func (c *crowd) connect(ctx context.Context) error {
 	return nil
 }
 
-// watch adds a connected socket.
+// watch adds a connected socket to the crowd and to its epoll instance.
 func (c *crowd) watch(s *socket) error {
 	c.sockets[int32(s.fd)] = s
 	// Do not subscribe to events for reading or writing. Then each event means
@@ -124,8 +125,8 @@ func (c *crowd) watch(s *socket) error {
 	return nil
 }
 
-// serve removes the sockets that the gateway has dropped, and reads and writes
-// on the others as their kind demands.
+// serve removes the sockets that the gateway has dropped. It then reads and writes
+// on the remaining sockets, as their kind demands.
 func (c *crowd) serve() error {
 	events := make([]unix.EpollEvent, 256)
 	for n := len(events); n == len(events); {
@@ -154,6 +155,6 @@ func (c *crowd) serve() error {
 
 func (c *crowd) end(fd int32, why *int) {
 	*why++
-	_ = unix.Close(int(fd)) // also removes it from the epoll instance
+	_ = unix.Close(int(fd)) // closing also removes the socket from the epoll instance
 	delete(c.sockets, fd)
 }

@@ -8,7 +8,7 @@ import (
 	"encoding/binary"
 )
 
-// Bits of a frame's first byte.
+// Bits of the first byte of a WebSocket frame.
 const (
 	last       = 0x80 // no fragment follows
 	compressed = 0x40
@@ -37,7 +37,7 @@ func header(first byte, size int) []byte {
 	return append(b, 0, 0, 0, 0)
 }
 
-// text returns a packet of Engine.IO as a whole frame.
+// text returns an unfragmented text frame that holds the given Engine.IO packet.
 func text(packet string) []byte { return frame(last|opText, []byte(packet)) }
 
 // announce returns the header of a frame whose payload never follows.
@@ -70,7 +70,7 @@ func badPackets() [][]byte {
 		append(text(`451-["x",{"_placeholder":true,"num":7}]`), frame(last|opBinary, []byte{1})...),
 		{last | opText, 1, '3'},              // without a mask
 		frame(last|0x03, []byte("3")),        // a reserved opcode
-		frame(last|opMore, []byte("3")),      // continues no message
+		frame(last|opMore, []byte("3")),      // continues a message that was never begun
 		frame(last|0x20|opText, []byte("3")), // a reserved bit
 	}
 }

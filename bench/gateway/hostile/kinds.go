@@ -11,10 +11,10 @@ import (
 // kind is one way to be hostile.
 type kind struct {
 	name   string
-	reason string // the label under which the gateway counts dropped clients; "" if it counts none
+	reason string // the label under which the gateway counts dropped clients; "" if no label applies
 	from   string // the address that the clients come from
-	// clients is the most clients that are connected at a time. Clients that were dropped
-	// or have left are replaced. The field connects limits the new connections per second.
+	// clients is the maximum number of clients that are connected at once. A client that was
+	// dropped or has left is replaced. The next field is the maximum of new connections per second.
 	clients  int
 	connects int
 	stays    time.Duration // the time until a client leaves silently; 0: it never leaves
@@ -24,7 +24,7 @@ type kind struct {
 	extension string // offered with the WebSocket handshake
 	// hello returns what client n sends first.
 	hello func(n int) []byte
-	// piece is sent repeatedly, as far as the gateway reads it.
+	// piece is a message that each client sends repeatedly, but no faster than the gateway reads.
 	piece  []byte
 	pieces int // how often piece is sent, per second
 	// drains means that the client reads and discards what it receives.
@@ -33,9 +33,10 @@ type kind struct {
 
 // The clients' addresses. By default, the gateway accepts 1,000 clients from one
 // address. The kind "never read" reaches this limit, and "connect storm" exceeds it.
-// A connection with an unfinished request does not count as a client. Another limit
-// applies to it: 2,000 connections from one address. The kind "half a request" stays
-// below that limit, since the gateway closes each of its connections after five seconds.
+// A connection with an unfinished request does not count as a client, but it counts toward
+// a second limit: 2,000 connections from one address. The kind "half a request" stays below
+// the second limit, since it opens 300 connections a second and the gateway closes each
+// connection after five seconds.
 const (
 	deafFrom  = "127.0.0.2"
 	halfFrom  = "127.0.0.3"
@@ -46,9 +47,9 @@ const (
 // Sizes.
 const (
 	smallest = 4 << 10 // bytes of the receive buffer of a client that never reads
-	known    = 100     // rooms that such a client registers first; the gateway answers with 40 KB of counts
-	// again is how often such a client registers those rooms: often enough to fill
-	// the kernel's buffers, but not so often that the gateway slows the client down.
+	known    = 100     // the number of rooms that such a client registers first; their counts take 40 KB
+	// again is the number of times that such a client registers those rooms. It is high enough for
+	// the answers to fill the kernel's buffers, but too low for the gateway to slow the client down.
 	again      = 5
 	follows    = 20      // rooms that such a client stays in: 40 changes a second at 200 likes/s on 100 videos
 	longList   = 10_000  // rooms in one list
@@ -58,7 +59,7 @@ const (
 	partsOnce  = 2_000   // fragments of one byte in a piece
 )
 
-// kinds returns all kinds that attack. The function room returns the id of video i; videos with likes come first.
+// kinds returns all kinds of hostile clients. The function room is described at [Attack].
 func kinds(room func(i int) string) []kind {
 	entered := text("40")
 	rooms := func(n int) []byte {
@@ -102,5 +103,5 @@ func kinds(room func(i int) string) []kind {
 }
 
 // NoRequest is the Reason of connections that end before any request. The
-// gateway counts them, but they are not sessions.
+// gateway counts such connections separately from the sessions that it drops.
 const NoRequest = "no request"

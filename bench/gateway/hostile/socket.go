@@ -14,8 +14,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// connectWithin bounds the time for connecting and, separately, the time for the
-// upgrade and the hello.
+// connectWithin bounds the time for connecting. A client then has the same amount of
+// time to upgrade to a WebSocket and to send its first bytes (see kind.hello).
 const connectWithin = 5 * time.Second
 
 // socket is a connection that the Go runtime does not watch.
@@ -32,7 +32,7 @@ type refusal int
 // Error implements error.
 func (r refusal) Error() string { return "refused with status " + strconv.Itoa(int(r)) }
 
-// connect connects and sends the hello.
+// connect connects client n to the gateway, and sends the bytes that k.hello returns.
 func (k *kind) connect(ctx context.Context, to string, n int) (*socket, error) {
 	d := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(k.from)}, Timeout: connectWithin, Control: k.control}
 	conn, err := d.DialContext(ctx, "tcp", to)
@@ -58,7 +58,8 @@ func (k *kind) connect(ctx context.Context, to string, n int) (*socket, error) {
 // control sets the options that a socket needs before it connects.
 func (k *kind) control(_, _ string, raw syscall.RawConn) (err error) {
 	outer := raw.Control(func(fd uintptr) {
-		// Choose the port per destination: otherwise sockets in TIME_WAIT use up all ports.
+		// Let the kernel choose the local port only when the destination is known.
+		// Otherwise sockets in TIME_WAIT use up all ports.
 		err = unix.SetsockoptInt(int(fd), unix.IPPROTO_IP, unix.IP_BIND_ADDRESS_NO_PORT, 1)
 		if err == nil && k.receive > 0 {
 			err = unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_RCVBUF, k.receive)
@@ -78,7 +79,8 @@ func (k *kind) upgrade(conn net.Conn) error {
 		"Sec-WebSocket-Key: MDEyMzQ1Njc4OWFiY2RlZg==\r\n%s\r\n", extensions); err != nil {
 		return err
 	}
-	const status = len("HTTP/1.1 ") // the status's offset; one read gets it, as the gateway writes the head at once
+	// One read is enough to get the status, because the gateway sends all headers in one write.
+	const status = len("HTTP/1.1 ") // the offset of the status in the answer
 	answer := make([]byte, 1024)
 	n, err := conn.Read(answer)
 	if err != nil {
@@ -105,9 +107,9 @@ func detach(conn *net.TCPConn) (fd int, err error) {
 	return fd, errors.Join(outer, err)
 }
 
-// push sends the unsent rest of the previous piece or, if nothing is left of it, begins the given piece. It
-// sends as much as the socket accepts at once, and reports whether it began the given
-// piece.
+// push sends as many bytes as the socket accepts without blocking. If the previous piece
+// was sent only in part, push continues with that piece. Otherwise it begins the given
+// piece. It reports whether it began the given piece.
 func (s *socket) push(piece []byte, due time.Time) (begun bool) {
 	if len(s.rest) == 0 {
 		s.rest, s.due, begun = piece, due, true

@@ -20,8 +20,8 @@ spec:
           resources: {requests: {cpu: 10m, memory: 32Mi}, limits: {memory: 2Gi}} # the limit is high because "counter audit" may be run in this pod
           securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
 ---
-# This job fails if a final count is not exact. The alert KubeJobFailed of kube-prometheus-stack reports that. To audit
-# at once:
+# This job fails if a final count is not exact. The alert KubeJobFailed of kube-prometheus-stack reports the failure.
+# To start an audit immediately, run:
 #   kubectl --namespace likes create job --from cronjob/audit audit-now
 apiVersion: batch/v1
 kind: CronJob
@@ -31,7 +31,7 @@ spec:
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:
-      backoffLimit: 0 # no retries: they would have the same result
+      backoffLimit: 0 # do not retry, because a second audit would fail in the same way
       template:
         metadata: {labels: {app.kubernetes.io/name: audit}}
         spec:

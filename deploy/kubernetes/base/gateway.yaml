@@ -29,7 +29,7 @@ spec:
           readinessProbe: {httpGet: {path: /readyz, port: admin}, timeoutSeconds: 5, periodSeconds: 5}
           securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
           volumeMounts: [{name: data, mountPath: /data}]
-      volumes: [{name: data, emptyDir: {}}] # only a copy: a new pod reads the counts from Kafka again
+      volumes: [{name: data, emptyDir: {}}] # the volume holds only a copy; a new pod reads the counts from Kafka again
 ---
 apiVersion: v1
 kind: Service
@@ -38,8 +38,8 @@ spec:
   selector: {app.kubernetes.io/name: gateway}
   ports: [{name: http, port: 8000}]
 ---
-# COUNTER_GATEWAY_PEERS names this Service, by which gateways find each other. They forward the requests of each client
-# to the gateway that has its session, so no balancer has to be sticky.
+# Gateways find each other through this Service, which COUNTER_GATEWAY_PEERS names. A gateway forwards each request to
+# the gateway that has the client's session, so the balancer does not need sticky sessions.
 apiVersion: v1
 kind: Service
 metadata: {name: gateways}

@@ -1,4 +1,5 @@
-# The programs, for a Kafka that has neither TLS nor users. Deploy ../dev or ../production, which include this folder.
+# This folder describes the programs, set up for a Kafka that has neither TLS nor users. Deploy either ../dev or
+# ../production; both include this folder.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [processor.yaml, api.yaml, gateway.yaml, counter.yaml]
@@ -6,5 +7,5 @@ labels:
   - pairs: {app.kubernetes.io/part-of: likes}
     includeTemplates: true
 configMapGenerator:
-  - name: settings # its name gets a hash, so that the programs start again when a setting changes
+  - name: settings # kustomize appends a hash of the settings to this name, so a change restarts the programs
     envs: [settings.env]

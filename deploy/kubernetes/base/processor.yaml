@@ -2,7 +2,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata: {name: processor}
 spec:
-  replicas: 3 # one may fail; more replicas than partitions do not help
+  replicas: 3 # one processor may fail; it does not help to run more replicas than there are partitions
   serviceName: processors
   podManagementPolicy: Parallel # no processor waits for another one
   persistentVolumeClaimRetentionPolicy:
@@ -28,7 +28,8 @@ spec:
             # From Kubernetes 1.35 on, a pod has a label with its node's zone. Without that label, the setting is empty.
             - {name: COUNTER_KAFKA_RACK, valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}}
           ports: [{name: admin, containerPort: 9100}, {name: peers, containerPort: 9200}]
-          # Without COUNTER_MEMORY_MIB, a processor divides up the memory limit. 512 MiB are enough for 12 partitions.
+          # Without COUNTER_MEMORY_MIB, a processor derives its memory budget from the limit below.
+          # 512 MiB are enough for 12 partitions.
           resources: {requests: {cpu: 250m, memory: 512Mi}, limits: {memory: 512Mi}}
           livenessProbe: {httpGet: {path: /livez, port: admin}, timeoutSeconds: 5}
           readinessProbe: {httpGet: {path: /readyz, port: admin}, timeoutSeconds: 5, periodSeconds: 5}
@@ -54,5 +55,5 @@ kind: PodDisruptionBudget
 metadata: {name: processor}
 spec:
   maxUnavailable: 1
-  unhealthyPodEvictionPolicy: AlwaysAllow # nodes can be drained even if no processor is ready because Kafka is away
+  unhealthyPodEvictionPolicy: AlwaysAllow # lets nodes be drained during a Kafka outage, when no processor is ready
   selector: {matchLabels: {app.kubernetes.io/name: processor}}

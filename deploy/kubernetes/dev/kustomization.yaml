@@ -1,4 +1,5 @@
-# For trying things out, on a cluster of one node: a single Kafka broker, without TLS and users. It needs Strimzi.
+# This overlay is for trying things out on a cluster of one node. It runs a single Kafka broker, without TLS or users,
+# and needs Strimzi.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: likes

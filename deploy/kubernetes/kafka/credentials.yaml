@@ -1,4 +1,4 @@
-# Strimzi makes a Secret for each KafkaUser, with its password. A pod starts when its Secret is there.
+# Strimzi makes a Secret for each KafkaUser, with the user's password. A pod does not start until its Secret exists.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata: {name: processor}

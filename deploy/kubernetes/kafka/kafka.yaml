@@ -26,7 +26,7 @@ spec:
   replicas: 3
   roles: [broker]
   jvmOptions: {"-Xms": 2g, "-Xmx": 2g}
-  resources: {requests: {cpu: "1", memory: 4Gi}, limits: {memory: 4Gi}} # half of the memory is for cached pages of files
+  resources: {requests: {cpu: "1", memory: 4Gi}, limits: {memory: 4Gi}} # half of the memory is left for the page cache
   storage:
     type: jbod
     volumes: [{id: 0, type: persistent-claim, size: 100Gi}]

@@ -1,5 +1,6 @@
-# Three Kafka brokers by Strimzi, with TLS, and a user for each program. Users may only do what docs/running.md lists
-# under "Permissions". Strimzi makes the passwords and certificates, and keeps them in Secrets.
+# This component makes Strimzi run three Kafka brokers with TLS, and create a user for each program. Users may only do
+# what docs/running.md lists under "Permissions".
+# Strimzi makes the passwords and certificates, and keeps them in Secrets.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources: [kafka.yaml, users.yaml]

@@ -1,8 +1,8 @@
-# Makes KEDA run as many processors as the likes need.
+# Makes KEDA adjust the number of processors to the load.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources: [scaling.yaml]
 patches:
   - target: {kind: StatefulSet, name: processor}
-    patch: | # otherwise each kubectl apply would set the number back
+    patch: | # otherwise each kubectl apply would reset the number of replicas that KEDA chose
       - {op: remove, path: /spec/replicas}

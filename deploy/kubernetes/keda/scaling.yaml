@@ -3,9 +3,9 @@ kind: ScaledObject
 metadata: {name: processor}
 spec:
   scaleTargetRef: {kind: StatefulSet, name: processor}
-  minReplicaCount: 3 # so that one may fail
+  minReplicaCount: 3 # so that one processor may fail
   maxReplicaCount: 12 # the number of partitions
-  triggers: # the one that asks for more processors decides
+  triggers: # KEDA follows the trigger that asks for the most processors
     - type: prometheus
       metadata:
         serverAddress: http://prometheus-operated.monitoring:9090

@@ -1,4 +1,4 @@
-# Needs the metrics server. ../keda sets the number of processors.
+# These autoscalers need the Kubernetes Metrics Server. Processors are scaled separately, by the component ../keda.
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler
 metadata: {name: api}

@@ -1,5 +1,5 @@
-# Any controller will do. WebSockets and event streams are never silent for longer than 25 seconds, and gateways pass
-# requests on to each other, so neither timeouts nor sticky sessions have to be set.
+# Any Ingress controller will do. You need not raise its timeouts, because WebSockets and event streams are never silent
+# for longer than 25 seconds. You do not need sticky sessions either, because gateways forward requests to each other.
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata: {name: likes}

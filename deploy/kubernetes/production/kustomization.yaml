@@ -1,10 +1,11 @@
-# Three brokers, and whatever production needs. docs/kubernetes.md explains what to change before the first start.
+# This overlay is for production, and runs three brokers. docs/kubernetes.md explains what to change before the first
+# start.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: likes
 resources: [../base, autoscaling.yaml, ingress.yaml, network.yaml]
 components:
-  - ../kafka # needs Strimzi. Leave it out if you have brokers
+  - ../kafka # needs Strimzi. Leave it out if you already have brokers
   - ../monitoring # needs the Prometheus Operator
   - ../keda # needs KEDA, and ../monitoring
 configMapGenerator:

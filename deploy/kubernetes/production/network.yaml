@@ -1,4 +1,4 @@
-# Who may connect to the programs, and where they may connect to. Probes are always let through.
+# These policies restrict the connections to and from the programs. The kubelet's probes are always let through.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {name: likes}

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Limits that are not settings.
+// These limits cannot be configured.
 const (
 	closeTimeout = time.Second            // for writing the last frames of a session
 	linger       = time.Second            // for a polling client to fetch the last packet of an ended session
@@ -21,8 +21,8 @@ const (
 // if the page comes from the same origin; programs that send no Origin header are always
 // served.
 type Config struct {
-	// Open is called with each new session before anything is read from it, and returns
-	// the receiver of its messages. It must not block.
+	// Open is called with each new session before anything is read from the client. It returns the receiver of
+	// the session's messages, and must not block.
 	Open func(*Session) Receiver
 
 	PingInterval   time.Duration // between a pong and the next ping; default 25 s
@@ -35,9 +35,9 @@ type Config struct {
 	MaxReadBytes  int64 // bytes of partly read messages of all clients together; default 64 MiB
 	MaxQueue      int   // messages queued for one client; default 4,096
 	MaxQueueBytes int   // bytes queued for one client; default 1 MiB
-	// MaxQueuedBytes bounds the bytes queued for all clients together; default 128 MiB.
-	// While this bound is exceeded, each client's queue is limited to MaxQueuedBytes/MaxSessions
-	// bytes, or to 4 KiB if that is more.
+	// MaxQueuedBytes bounds the bytes queued for all clients together; default 128 MiB. While
+	// this bound is exceeded, each client's queue is limited to the larger of
+	// MaxQueuedBytes/MaxSessions bytes and 4 KiB.
 	MaxQueuedBytes int64
 
 	MaxSessions   int // sessions at the same time; default 20,000
@@ -47,13 +47,13 @@ type Config struct {
 	PacketRate  int // packets per second from one client, on average; default 100
 	PacketBurst int // packets from one client at once; default 1,000
 
-	CompressFrom int // least size in bytes of a WebSocket message that is compressed; default 1,024
+	CompressFrom int // WebSocket messages of at least this many bytes are compressed; default 1,024
 
-	// Origins lists the origins whose pages are served besides the server's own; "*"
-	// stands for all. Requests without an Origin header are always served.
+	// Origins lists the origins, besides the server's own, whose pages may connect; "*" allows all origins.
+	// Requests without an Origin header are always served.
 	Origins []string
-	// Replica is the first part of every sid. If several servers share an address, set it
-	// to the name of this server, which may consist of letters, digits, "-" and "_".
+	// Replica is the first part of every session id (sid). If several servers share an address, set Replica to
+	// the name of this server. The name may consist of letters, digits, "-" and "_".
 	Replica string
 	// Foreign, if not nil, serves a request whose sid does not begin with Replica. It
 	// reports whether it has answered the request; if not, the sid is refused as unknown.

@@ -1,6 +1,5 @@
-// Package engineio is a server of the Engine.IO protocol, version 4: sessions that
-// carry text and binary messages both ways over WebSocket or HTTP long-polling. A
-// session may move from long-polling to WebSocket.
+// Package engineio is a server of the Engine.IO protocol, version 4. Its sessions carry text and binary messages
+// both ways over WebSocket or HTTP long-polling. A session may move from long-polling to WebSocket.
 //
 // Callers need not care about the transports: which one a session uses, how packets are
 // framed, joined and compressed, when pings are sent, and which goroutine writes to the
@@ -10,7 +9,7 @@
 //	         ServeHTTP
 //	GET, POST │      │ WebSocket, with or without sid
 //	          ▼      ▼
-//	     polling   probe ──► link      one at a time holds the session
+//	     polling   probe ──► link      only one of them holds the session at a time
 //	          │      │         │
 //	          └──────┴────┬────┘
 //	      Receiver ◄── Session ◄── Send
@@ -20,12 +19,12 @@
 // A client that only receives may also use server-sent events: ServeStream writes the messages of
 // its session to the response of a single request.
 //
-// A client takes one goroutine (the reader of its WebSocket, or the handler of its
+// A client costs one goroutine (the reader of its WebSocket, or the handler of its
 // pending GET) and at most two timers. A second goroutine exists only while there is
 // something to write. Send never waits for a client: it writes what the kernel accepts at
 // once, and puts the rest into a bounded queue. A client is dropped if its queue overflows,
 // or if a write to it takes longer than Config.WriteTimeout.
 //
-// All times come from package time, and all connections from the http.Server that calls
+// The server reads the time only through package time, and gets all connections from the http.Server that calls
 // ServeHTTP. So tests can run the server under testing/synctest, on a net.Pipe.
 package engineio

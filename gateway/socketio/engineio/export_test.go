@@ -32,7 +32,7 @@ func NewWire(conn net.Conn) *Wire {
 	return &Wire{wire{Conn: conn, fd: descriptor(conn), in: new(atomic.Uint64), out: new(atomic.Uint64), buffers: buffers}}
 }
 
-// Descriptor returns the descriptor that Try writes to, or a negative number.
+// Descriptor returns the file descriptor that Try writes to, or a negative number if there is none.
 func (w *Wire) Descriptor() int { return w.w.fd }
 
 // Try calls wire.try.

@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// "If the server accepts the connection, then it MUST respond with an open
+// The specification states: "If the server accepts the connection, then it MUST respond with an open
 // packet with the following JSON-encoded payload: sid, upgrades, pingInterval,
 // pingTimeout, maxPayload."
 func TestOpenPacket(t *testing.T) {
@@ -38,9 +38,9 @@ func TestOpenPacket(t *testing.T) {
 	})
 }
 
-// "If a mandatory query parameter is missing, then the server MUST respond with
-// an HTTP 400 error status", and "The server MUST return an HTTP 400 response if
-// the session ID (from the sid query parameter) is not known."
+// The specification states: "If a mandatory query parameter is missing, then the server MUST
+// respond with an HTTP 400 error status", and "The server MUST return an HTTP 400 response
+// if the session ID (from the sid query parameter) is not known."
 func TestRefusals(t *testing.T) {
 	cases := []struct {
 		name, method, query string
@@ -135,7 +135,7 @@ func TestOrigins(t *testing.T) {
 	}
 }
 
-// Above a limit, new sessions are refused until one has ended.
+// Once a limit on sessions is reached, new sessions are refused until an existing session has ended.
 func TestLimitsOnSessions(t *testing.T) {
 	waits := func(*engineio.Session) engineio.Receiver { return silent{} }
 	cases := []struct {

@@ -108,12 +108,12 @@ func TestUnfinishedMessages(t *testing.T) {
 				if err != nil {
 					return
 				}
-				writer.Write(bytes.Repeat([]byte("4"), 30_000)) // and never the rest
+				writer.Write(bytes.Repeat([]byte("4"), 30_000)) // the message is never finished
 			}()
 		}
 		synctest.Wait()
 		got := w.server.Stats()
-		// 30,000 bytes are held in a buffer of 32 KiB: three fit.
+		// Each client's 30,000 bytes take a buffer of 32 KiB, so three clients fit within MaxReadBytes.
 		if got.Closed[engineio.Overloaded] != clients-3 || got.Sessions != 3 {
 			w.Errorf("got %d dropped and %d live, want %d and 3", got.Closed[engineio.Overloaded], got.Sessions, clients-3)
 		}
@@ -154,14 +154,14 @@ func TestOneByteFrames(t *testing.T) {
 	})
 }
 
-// A client that sends a message of endless empty frames is dropped.
+// A client that sends an endless message of empty frames is dropped.
 func TestFramesOfNothing(t *testing.T) {
 	inWorld(t, engineio.Config{PingInterval: time.Hour, MaxPayload: 10_000}, func(w *world) {
 		client, _ := w.open()
 		code := make(chan int, 1)
 		go func() { code <- w.closed(client) }()
 		network := client.Conn.NetConn()
-		begin := []byte{0x01, 0x80, 0, 0, 0, 0} // the first frame of a text: more follow, masked, no bytes
+		begin := []byte{0x01, 0x80, 0, 0, 0, 0} // the first frame of a text message: not final, masked, empty
 		more := bytes.Repeat([]byte{0x00, 0x80, 0, 0, 0, 0}, 1000)
 		sent := 0
 		_, err := network.Write(begin)
@@ -201,7 +201,7 @@ func TestTricklingPost(t *testing.T) {
 	})
 }
 
-// A flood of connections is bounded by MaxSessions and does not affect existing clients.
+// In a flood of connections, MaxSessions bounds the number of sessions, and existing clients are not affected.
 func TestConnectStorm(t *testing.T) {
 	inWorld(t, engineio.Config{MaxSessions: 100}, func(w *world) {
 		healthy, _ := w.open()
@@ -224,8 +224,8 @@ func TestConnectStorm(t *testing.T) {
 	})
 }
 
-// FuzzHandshake checks that no request makes the server panic, and that each gets a response of
-// the protocol.
+// FuzzHandshake checks that no request makes the server panic, and that each request gets a status that the
+// protocol allows.
 func FuzzHandshake(f *testing.F) {
 	for _, query := range []string{polling, polling + "&sid=x", "EIO=4&transport=websocket", "EIO=3", "sid=%zz", ""} {
 		f.Add("GET", query, "http://server", "13", "4hello")

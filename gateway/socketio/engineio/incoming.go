@@ -15,11 +15,11 @@ func (s *Session) heartbeat() {
 	late := s.awaiting
 	switch {
 	case late:
-	case s.stream: // its client sends no pong; the ping keeps proxies from closing the connection
+	case s.stream: // a stream's client sends no pong; the ping keeps proxies from closing the connection
 		s.beat.Reset(s.server.cfg.PingInterval)
 	default:
 		// The timeout begins at the scheduled time of the ping, so that delays do not add
-		// up. But if this process was late, the client still gets half of the timeout.
+		// up. But even if this process sends the ping late, the client gets at least half of the timeout.
 		timeout := s.server.cfg.PingTimeout
 		s.awaiting = true
 		s.due = s.due.Add(timeout)
@@ -36,7 +36,7 @@ func (s *Session) heartbeat() {
 	s.Send(s.server.ping)
 }
 
-// overdue reports whether the pong is late. The timer may not have fired yet. The caller
+// overdue reports whether the pong is late, even if the timer has not fired yet. The caller
 // holds mu.
 func (s *Session) overdue() bool {
 	return s.awaiting && !time.Now().Before(s.due)
@@ -52,8 +52,8 @@ func (s *Session) pong() {
 	}
 }
 
-// handle handles a packet from the client. It returns the reason why the session must
-// end, or "".
+// handle handles a packet from the client. It returns the reason why the session must end, or "" if the session
+// goes on.
 func (s *Session) handle(p packet) Reason {
 	s.server.counters.packetsIn.Add(1)
 	if !s.allow() {

@@ -9,8 +9,8 @@ import (
 	"github.com/gorilla/websocket"
 )
 
-// errTooManyPackets ends the read from a client that exceeds Config.PacketRate with pings
-// or pongs of the WebSocket layer.
+// errTooManyPackets is the error with which a read fails if the client's WebSocket pings or pongs exceed
+// Config.PacketRate.
 var errTooManyPackets = errors.New("too many packets")
 
 // link is a WebSocket. One goroutine reads from it, and at most one at a time writes to it.
@@ -32,7 +32,7 @@ func (s *Server) upgrade(w http.ResponseWriter, r *http.Request) (*link, error) 
 		return nil, err
 	}
 	ws.SetReadLimit(int64(s.cfg.MaxPayload))
-	ws.SetCloseHandler(func(int, string) error { return nil }) // Session.write sends the answer
+	ws.SetCloseHandler(func(int, string) error { return nil }) // Session.write answers the close frame
 	l.ws = ws
 	return l, nil
 }
@@ -51,7 +51,7 @@ func (s *Server) openWebSocket(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	s.running.Add(1)
-	// Queued first, so that the open packet precedes what Config.Open sends.
+	// Queue the open packet first, so that it precedes anything that Config.Open sends.
 	session.queue(session.handshake())
 	session.start(l, s.cfg.Open)
 	session.kick()
@@ -117,8 +117,7 @@ func (s *Server) readPacket(l *link) (packet, Reason) {
 	return p, ""
 }
 
-// write writes queued messages until the queue is empty. If the session has ended, it then
-// closes l.
+// write writes queued messages until the queue is empty. If the session has ended, write then closes the link.
 func (s *Session) write(l *link) {
 	defer s.server.running.Done()
 	for {
@@ -152,7 +151,7 @@ func (s *Session) write(l *link) {
 
 // direct writes a message on the caller's goroutine and reports whether it did. It does so
 // only if nothing is queued, the message is one small frame, and the kernel accepts at
-// least some of its bytes without waiting. [Session.write] sends the rest. The caller holds mu.
+// least some of its bytes without waiting. [Session.write] sends any remaining bytes. The caller holds mu.
 func (s *Session) direct(m *Message) bool {
 	if s.link == nil || s.writing || !s.out.empty() || len(m.parts) != 1 {
 		return false
@@ -179,7 +178,7 @@ func (s *Server) writeBatch(l *link, batch []*Message, timeout time.Duration) er
 		for i := range m.parts {
 			p := &m.parts[i]
 			if p.kind == websocket.PongMessage {
-				_ = l.ws.WriteControl(p.kind, p.data, time.Time{}) // it writes to the wire, which cannot fail
+				_ = l.ws.WriteControl(p.kind, p.data, time.Time{}) // a write to the wire cannot fail
 				continue
 			}
 			if len(p.data) < s.cfg.CompressFrom {
@@ -193,8 +192,8 @@ func (s *Server) writeBatch(l *link, batch []*Message, timeout time.Duration) er
 	return l.wire.flush(timeout)
 }
 
-// end sets a deadline for all remaining writes or, if abort is true, cuts the connection at
-// once. It is called before [link.close].
+// end sets a deadline for all remaining writes or, if its argument is true, cuts the connection at once. It is
+// called before [link.close].
 func (l *link) end(abort bool) {
 	if abort {
 		l.wire.cut()
@@ -203,14 +202,14 @@ func (l *link) end(abort bool) {
 	l.wire.end(closeTimeout)
 }
 
-// close sends a close frame, if the client still reads, and ends the connection.
+// close sends a close frame, if the client is still reading, and ends the connection.
 func (l *link) close(reason Reason) {
 	how := reason.ending()
 	if !how.abort {
 		_ = l.ws.WriteControl(websocket.CloseMessage, websocket.FormatCloseMessage(how.code, string(reason)),
 			time.Time{})
 		if l.wire.flush(closeTimeout) == nil {
-			_ = l.wire.Close() // unlike cut, it lets the kernel deliver what was written
+			_ = l.wire.Close() // in contrast to cut, Close lets the kernel deliver what was written
 			return
 		}
 	}

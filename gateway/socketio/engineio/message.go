@@ -13,16 +13,16 @@ type Part struct {
 	Data   []byte
 }
 
-// Message consists of one or more parts, which are sent in order with nothing between
-// them. It is immutable and may be sent to any number of sessions. It is framed only
-// once and, if Prepare has made it, compressed only once.
+// Message consists of one or more parts, which are sent in order with nothing between them.
+// It is immutable and may be sent to any number of sessions. It is framed only once. A
+// message made by Prepare is also compressed only once.
 type Message struct {
 	key   string
 	parts []part
-	size  int // bytes, as they count against Config.MaxQueueBytes
+	size  int // the number of bytes that count against Config.MaxQueueBytes
 }
 
-// part is a Part as a packet. Text begins with the packet type.
+// part is a Part, encoded as a packet. The data of a text part begin with the packet type.
 type part struct {
 	kind       int         // a WebSocket message type
 	data       []byte      // the payload: the field frame without its header
@@ -95,7 +95,7 @@ func (m *Message) share() {
 	}
 }
 
-// control returns a packet of the protocol itself.
+// control returns a message that holds a control packet of Engine.IO, such as a ping.
 func control(t packetType, data string) *Message {
 	p := textPart(t, []byte(data))
 	return &Message{parts: []part{p}, size: len(p.data)}

@@ -14,9 +14,9 @@ import (
 	"github.com/gorilla/websocket"
 )
 
-// "To indicate success, the server MUST return an HTTP 200 response, with the
-// string ok in the response body", and "Once there are some packets to be sent,
-// the server SHOULD encode them and send them in the response body".
+// The specification states: "To indicate success, the server MUST return an HTTP 200
+// response, with the string ok in the response body", and "Once there are some packets to be
+// sent, the server SHOULD encode them and send them in the response body".
 func TestPollingMessages(t *testing.T) {
 	cases := []struct{ name, payload string }{
 		{"one text", "4hello"},
@@ -38,7 +38,7 @@ func TestPollingMessages(t *testing.T) {
 	})
 }
 
-// "Each Engine.IO packet is sent in its own WebSocket frame", and "Binary
+// The specification states: "Each Engine.IO packet is sent in its own WebSocket frame", and "Binary
 // payloads are sent as is, without modification."
 func TestWebSocketMessages(t *testing.T) {
 	inWorld(t, engineio.Config{}, func(w *world) {

@@ -9,7 +9,7 @@ import (
 	"github.com/gorilla/websocket"
 )
 
-// The headers with which a client offers options of its WebSocket.
+// In these headers, a client offers extensions and subprotocols for its WebSocket.
 const (
 	extensionsHeader  = "Sec-Websocket-Extensions"
 	subprotocolHeader = "Sec-Websocket-Protocol"
@@ -20,8 +20,9 @@ const deflate = "permessage-deflate"
 
 // negotiable returns the request without the extension offers that the WebSocket library would
 // answer wrongly. The library accepts any offer of permessage-deflate, ignores its parameters,
-// and always answers that neither side keeps its context. A client whose parameter is
-// ignored must fail the connection (RFC 7692, section 7.1), so such offers are removed.
+// and always answers that neither side keeps its context. For some parameters, a client must fail the connection
+// if the answer ignores them (RFC 7692, section 7.1). So negotiable removes the offers that have such a
+// parameter.
 func negotiable(r *http.Request) *http.Request {
 	offered := r.Header.Values(extensionsHeader)
 	if len(offered) == 0 {
@@ -57,11 +58,11 @@ func acceptable(offer string) bool {
 			if valued {
 				return false
 			}
-		case "client_max_window_bits": // the server may leave it out of its answer
+		case "client_max_window_bits": // the server may leave this parameter out of its answer
 			if valued && !windowBits(value) {
 				return false
 			}
-		default: // server_max_window_bits would have to be in the answer; others are not defined
+		default: // server_max_window_bits would have to be in the answer; no other parameter is defined
 			return false
 		}
 	}
@@ -99,7 +100,7 @@ func unquote(value string) string {
 }
 
 // subprotocol returns a header that accepts the first subprotocol that the client offers,
-// or nil if it offers none. The reference implementation does the same. Browsers fail a
+// or nil if the client offers none. The reference implementation also accepts the first offer. Browsers fail a
 // connection if the server accepts none of their offers.
 func subprotocol(r *http.Request) http.Header {
 	offered := websocket.Subprotocols(r)

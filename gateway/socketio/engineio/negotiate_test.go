@@ -33,10 +33,9 @@ func (w *world) upgradeWith(header http.Header) http.Header {
 	return resp.Header
 }
 
-// "A server MUST decline an extension negotiation offer for this extension if any of the
-// following conditions are met": an unknown parameter, a bad value, a repeated parameter, or
-// one that the server does not support (RFC 7692, section 7). Of several offers, the first
-// acceptable one is accepted.
+// The server must decline an offer of permessage-deflate if a parameter is unknown, has a bad value, is repeated,
+// or is not supported (RFC 7692, section 7). If there are several offers, the server accepts the first one that
+// it need not decline.
 func TestDeflateIsNegotiated(t *testing.T) {
 	const accepted = "permessage-deflate; server_no_context_takeover; client_no_context_takeover"
 	inWorld(t, engineio.Config{}, func(w *world) {
@@ -51,7 +50,7 @@ func TestDeflateIsNegotiated(t *testing.T) {
 			{[]string{"permessage-deflate;client_max_window_bits=9;server_no_context_takeover"}, accepted},
 			{[]string{`permessage-deflate; client_max_window_bits="10"`}, accepted},
 			{[]string{"permessage-deflate; client_no_context_takeover; server_no_context_takeover"}, accepted},
-			{[]string{"permessage-deflate; server_max_window_bits=15"}, ""}, // the answer would have to repeat it
+			{[]string{"permessage-deflate; server_max_window_bits=15"}, ""}, // the answer cannot confirm the parameter
 			{[]string{"permessage-deflate; server_max_window_bits=10"}, ""},
 			{[]string{"permessage-deflate; server_max_window_bits"}, ""},
 			{[]string{"permessage-deflate; foo=1"}, ""},

@@ -4,14 +4,13 @@ package engineio
 // index. The queue of a client that keeps reading stays below this length.
 const scanLimit = 32
 
-// outbox is the queue of messages for a client. Of several messages with the same key it
-// holds the newest, in the place of the oldest. The zero value is an empty queue without
-// allocated memory.
+// outbox is the queue of messages for a client. A new message replaces a queued message with the same
+// key, and takes its place in the queue. The zero value is an empty queue without allocated memory.
 type outbox struct {
 	items []*Message
 	size  int            // bytes in items
 	taken int            // number of items taken since index was made
-	index map[string]int // maps a key to o.taken plus its position in items; nil until items outgrows scanLimit
+	index map[string]int // for each key, its position in items plus o.taken; nil until items outgrows scanLimit
 }
 
 // bounds holds the limits of an outbox.
@@ -76,8 +75,9 @@ func (o *outbox) note(key string) {
 	}
 }
 
-// take removes messages from the front: at least one, and more while their sizes add up to
-// at most limit bytes. The caller owns the result.
+// take removes messages from the front of the queue and returns them. It always takes the first message, and
+// takes further messages as long as their total size in bytes stays within the given limit. The caller owns the
+// result.
 func (o *outbox) take(limit int) []*Message {
 	n, size := 0, 0
 	for n < len(o.items) && (n == 0 || size+o.items[n].size <= limit) {

@@ -25,17 +25,17 @@ const (
 // separator separates the packets of a payload.
 const separator = 0x1e
 
-// binaryMark precedes base64, in the place of a packet type.
+// binaryMark takes the place of the packet type in a packet whose data are encoded in base64.
 const binaryMark = 'b'
 
-// Errors of packets that cannot be decoded.
+// These errors report why a packet cannot be decoded.
 var (
 	errEmptyPacket = errors.New("empty packet")
 	errPacketType  = errors.New("unknown packet type")
 	errNotText     = errors.New("text that is not UTF-8")
 )
 
-// packet is one Engine.IO packet. Its form on the wire:
+// packet is one Engine.IO packet. On the wire, it has one of these forms:
 //
 //	text      ┌──────┬───────────────┐
 //	          │ type │ data, UTF-8   │   type: one ASCII digit, 0 to 6
@@ -52,7 +52,7 @@ type packet struct {
 	Data   []byte
 }
 
-// parsePacket parses a text packet. The result shares the memory of text.
+// parsePacket parses a text packet. The result shares memory with the argument.
 func parsePacket(text []byte) (packet, error) {
 	if len(text) == 0 {
 		return packet{}, errEmptyPacket
@@ -68,7 +68,7 @@ func parsePacket(text []byte) (packet, error) {
 }
 
 // parsePayload parses the body of a POST: text packets and base64 ones, separated by 0x1e.
-// It fails if one of them is malformed. Text packets share the memory of body.
+// It fails if one of them is malformed. The returned text packets share memory with the argument.
 func parsePayload(body []byte) ([]packet, error) {
 	packets := make([]packet, 0, bytes.Count(body, []byte{separator})+1)
 	for {

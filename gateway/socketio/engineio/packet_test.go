@@ -46,8 +46,8 @@ func TestParsePayload(t *testing.T) {
 	}
 }
 
-// FuzzPayload checks that packets that can be parsed are the same after writing and parsing them
-// again, and that text is written byte for byte.
+// FuzzPayload parses a payload, writes its packets, and parses the result. It checks that the packets are
+// unchanged, and that a payload of text packets is reproduced byte for byte.
 func FuzzPayload(f *testing.F) {
 	for _, seed := range []string{"4hello\x1e2\x1e4world", "4hello\x1ebAQIDBA==", "0{}", "bAA==", "\x1e", "4\xff", "b"} {
 		f.Add([]byte(seed))

@@ -50,8 +50,8 @@ func (s *Session) servePoll(w http.ResponseWriter, r *http.Request) {
 	s.await(w, r, early)
 }
 
-// overlap ends a session whose client has sent a second GET, or a second POST, before the
-// first was answered. The first GET is answered with a close packet.
+// overlap ends a session whose client has sent a second GET, or a second POST, before the first was answered. If
+// a GET is pending, it is answered with a close packet.
 func (s *Session) overlap(w http.ResponseWriter) {
 	s.Close(Overlap)
 	s.server.refuse(w, errBadRequest)
@@ -75,9 +75,9 @@ type polled struct {
 	wake    <-chan struct{}
 }
 
-// await waits until the pending GET has an outcome, and answers it. If the GET came
-// before an upgrade began (early is true), the upgrade ends it at once. A GET that comes
-// during the upgrade waits for noopDelay, so that the upgrade can complete.
+// await waits until the pending GET has an outcome, and answers it. The argument early
+// reports whether the GET came before any upgrade began. An upgrade ends such a GET at once.
+// A GET that comes during the upgrade waits for noopDelay, so that the upgrade can complete.
 func (s *Session) await(w http.ResponseWriter, r *http.Request, early bool) {
 	var noop <-chan time.Time
 	due := early
@@ -101,8 +101,8 @@ func (s *Session) await(w http.ResponseWriter, r *http.Request, early bool) {
 	}
 }
 
-// pollOnce returns the outcome of the pending GET. Unless that is pollWaits, the GET is no
-// longer pending, and the caller must answer it. An upgrade ends the GET only if due is set.
+// pollOnce returns the outcome of the pending GET. After any outcome other than pollWaits, the GET is no longer
+// pending, and the caller must answer it. An upgrade ends the GET only if the argument is true.
 func (s *Session) pollOnce(due bool) polled {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -151,7 +151,7 @@ func (s *Session) answer(w http.ResponseWriter, batch []*Message) {
 	}
 }
 
-// answerLast answers a GET of a session that has ended with the session's last packet. If there
+// answerLast answers a GET after the session has ended. The answer is the session's last packet. If there
 // is no such packet, or it has been sent already, answerLast refuses the GET.
 func (s *Session) answerLast(w http.ResponseWriter, last string) {
 	if last == "" {

@@ -43,14 +43,14 @@ func (s *Session) servePost(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// readPost handles the packets of the body. If one of them is malformed, it handles none.
-// It returns the reason why the session must end, or "".
+// readPost handles the packets of the body. If any packet is malformed, readPost handles none of them.
+// It returns the reason why the session must end, or "" if the session goes on.
 func (s *Session) readPost(w http.ResponseWriter, r *http.Request) Reason {
 	cfg := &s.server.cfg
 	if r.ContentLength > int64(cfg.MaxPayload) {
 		return PayloadTooBig
 	}
-	// A body that arrives too slowly must not keep the connection after the heartbeat has
+	// A body that arrives too slowly must not keep the connection open after the heartbeat has
 	// ended the session.
 	deadline := time.Now().Add(cfg.PingInterval + cfg.PingTimeout + closeTimeout)
 	http.NewResponseController(w).SetReadDeadline(deadline)

@@ -14,7 +14,7 @@ const probeWord = "probe"
 //	                │               │  ▲          │
 //	session  polling│        probing│  │3probe    │ link
 //	                ▼               ▼  │          ▼
-//	GETs            as ever         end with noop   400
+//	GETs            as usual        end with noop   400
 //
 // If the upgrade fails before the upgrade packet, the session goes on polling. A second
 // WebSocket for the same session is closed, as the protocol demands.
@@ -44,8 +44,8 @@ func (s *Server) upgradeSession(w http.ResponseWriter, r *http.Request, session 
 }
 
 // claim begins an upgrade and reports whether it did: a session can be upgraded only once,
-// and by one WebSocket at a time. Server.Close then waits until [Session.unclaim] is called,
-// or until the reader of the link has ended.
+// and by one WebSocket at a time. After a successful claim, Server.Close waits until
+// [Session.unclaim] is called, or until the reader of the link has ended.
 func (s *Session) claim() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

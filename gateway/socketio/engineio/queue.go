@@ -1,7 +1,7 @@
 package engineio
 
 // leastShare is the number of bytes that may always be queued for a client, however much is
-// queued for others. It is enough for a client that reads.
+// queued for others. A client that keeps reading does not need more.
 const leastShare = 4 << 10
 
 // queue puts m into the session's queue. The caller holds mu.
@@ -13,8 +13,9 @@ func (s *Session) queue(m *Message) (replaced, ok bool) {
 }
 
 // queueBounds returns the current bounds of a client's queue. While all queues together hold
-// more than Config.MaxQueuedBytes, each queue is bounded by an equal share of that limit. Then a
-// client with a long queue is dropped at its next message, and clients that read are not affected.
+// more than Config.MaxQueuedBytes, each queue is bounded by an equal share of that limit. A client whose queue
+// exceeds its share is then dropped when the next message is sent to it. Clients that keep reading are not
+// affected.
 func (s *Server) queueBounds() bounds {
 	b := bounds{s.cfg.MaxQueue, s.cfg.MaxQueueBytes}
 	if s.queued.Load() > s.cfg.MaxQueuedBytes {

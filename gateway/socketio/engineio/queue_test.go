@@ -12,8 +12,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// Of all queued messages with one key, a client gets the newest, in the place of the oldest. The
-// model is a list that is searched linearly.
+// A new message replaces a queued message with the same key, and takes its place in the queue. The test compares
+// the queue with a simple model, a list that is searched linearly.
 func TestQueueKeepsTheNewest(t *testing.T) {
 	type sent struct {
 		Key  string
@@ -72,7 +72,7 @@ func TestQueueAcrossAnswers(t *testing.T) {
 		if len(got) >= 40 || len(got) == 0 {
 			w.Fatalf("the first answer has %d of 40 messages, want a part", len(got))
 		}
-		for i := range 40 { // those already sent are queued again, after the others
+		for i := range 40 { // a message whose key was already sent goes to the end of the queue
 			send(i, "new")
 		}
 		first := len(got)
@@ -94,7 +94,7 @@ func TestQueueAcrossAnswers(t *testing.T) {
 	})
 }
 
-// A client whose queue overflows is dropped, with a reason.
+// A client whose queue overflows is dropped with the reason SlowClient.
 func TestQueueBounds(t *testing.T) {
 	cases := []struct {
 		name string
@@ -159,7 +159,7 @@ func TestQueuesTogether(t *testing.T) {
 	})
 }
 
-// A client on a WebSocket that does not read is dropped after WriteTimeout, although its queue
+// A WebSocket client that does not read is dropped after WriteTimeout, although its queue
 // holds only one message. Other clients get everything.
 func TestSlowReader(t *testing.T) {
 	cfg := engineio.Config{PingInterval: time.Hour, WriteTimeout: 3 * time.Second}

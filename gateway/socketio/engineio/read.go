@@ -7,14 +7,15 @@ import (
 	"os"
 )
 
-// Errors for one message that is too large, and for partly read messages that together take too much memory.
+// errTooBig reports that a message is too large. errBusy reports that the partly read messages of all clients
+// together take too much memory.
 var (
 	errTooBig = errors.New("more than the maximum payload")
 	errBusy   = errors.New("too many bytes of partly read messages")
 )
 
-// readBounded reads r to its end. It fails if there are more than Config.MaxPayload bytes,
-// after decompression, or if all such reads together hold more than Config.MaxReadBytes.
+// readBounded reads r to its end. It fails if r yields more than Config.MaxPayload bytes after decompression, or
+// if the buffers of all concurrent calls together exceed Config.MaxReadBytes.
 func (s *Server) readBounded(r io.Reader) ([]byte, error) {
 	held := 0 // bytes counted in s.reading
 	defer func() { s.reading.Add(int64(-held)) }()

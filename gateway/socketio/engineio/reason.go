@@ -2,8 +2,8 @@ package engineio
 
 import "github.com/gorilla/websocket"
 
-// Reason is the reason why a session ended. The first six texts are those of the reference
-// implementation, on which clients may rely.
+// Reason is the reason why a session ended. The first six constants below have the same texts as in the reference
+// implementation, and clients may rely on these texts.
 type Reason string
 
 // The reasons for the end of a session.
@@ -12,8 +12,8 @@ const (
 	TransportError Reason = "transport error"      // the connection broke
 	PingTimeout    Reason = "ping timeout"         // no pong within Config.PingTimeout
 	ParseError     Reason = "parse error"          // a packet of the client cannot be decoded
-	ForcedClose    Reason = "forced close"         // the application closed it
-	ServerShutdown Reason = "server shutting down" // Server.Close
+	ForcedClose    Reason = "forced close"         // the application closed the session
+	ServerShutdown Reason = "server shutting down" // Server.Close was called
 	ConnectTimeout Reason = "connect timeout"      // not established within Config.ConnectTimeout
 	SlowClient     Reason = "slow client"          // its queue overflowed, or a write took too long
 	PayloadTooBig  Reason = "payload too big"      // more than Config.MaxPayload at once
@@ -30,7 +30,7 @@ type ending struct {
 	last  string // the last packet for a polling client; if it is "", the client's next GET gets a 400
 }
 
-// endings holds the ending for each reason. Other reasons end like ForcedClose.
+// endings holds the ending for each reason. A reason that is not listed gets the ending of ForcedClose.
 var endings = map[Reason]ending{
 	TransportClose: {code: websocket.CloseNormalClosure, last: "6"},
 	TransportError: {code: websocket.CloseAbnormalClosure, abort: true},

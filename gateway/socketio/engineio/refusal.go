@@ -48,8 +48,8 @@ func (s *Server) refuse(w http.ResponseWriter, f refusal) {
 }
 
 // limitAnswer sets the deadline for writing a response to Config.WriteTimeout from now. The
-// deadline stays in force for what net/http writes after the handler has returned. Otherwise
-// a client that sends requests and reads no responses could keep its connection.
+// deadline stays in force for what net/http writes after the handler has returned. Without the
+// deadline, a client that sends requests and reads no responses could keep its connection forever.
 func (s *Server) limitAnswer(w http.ResponseWriter) {
 	http.NewResponseController(w).SetWriteDeadline(time.Now().Add(s.cfg.WriteTimeout))
 }
@@ -65,7 +65,7 @@ func (s *Server) allowOrigin(w http.ResponseWriter, r *http.Request) bool {
 	h.Add("Vary", "Origin")
 	if slices.Contains(s.cfg.Origins, "*") || slices.Contains(s.cfg.Origins, origin) {
 		h.Set("Access-Control-Allow-Origin", origin)
-		h.Set("Access-Control-Allow-Credentials", "true") // clients send the cookie of a balancer
+		h.Set("Access-Control-Allow-Credentials", "true") // lets browsers send a load balancer's cookie
 		return true
 	}
 	u, err := url.Parse(origin)

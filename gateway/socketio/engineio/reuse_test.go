@@ -74,7 +74,7 @@ func TestNoClientGetsAnothersMessages(t *testing.T) {
 			own := engineio.Prepare("own", engineio.Part{Data: []byte(s.ID())})
 			ended := make(ending)
 			sending.Go(func() {
-				for after := 0; after < 200; { // goes on for 200 messages after the end
+				for after := 0; after < 200; { // sends 200 more messages after the session has ended
 					s.Send(own)
 					time.Sleep(50 * time.Microsecond)
 					select {

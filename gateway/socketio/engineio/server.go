@@ -14,9 +14,9 @@ import (
 
 // Receiver receives the messages of one session. Its methods are called one at a time.
 type Receiver interface {
-	// Receive handles a message from the client, and may keep data. Text is valid UTF-8.
+	// Receive handles a message from the client, and may retain the slice data. A text message is valid UTF-8.
 	// Nothing more is read from the client until Receive returns. An error means that the
-	// message cannot be decoded; it ends the session with ParseError.
+	// message cannot be decoded; the server then ends the session with ParseError.
 	Receive(binary bool, data []byte) error
 	// Closed is called once, after all other calls, with the reason why the session ended.
 	Closed(Reason)
@@ -36,10 +36,10 @@ type Server struct {
 
 	mu        sync.Mutex // guards what follows; no other lock is taken while it is held
 	closing   bool
-	sessions  map[string]*Session // by sid; ended ones stay for a moment, see Session.last
-	addresses map[string]int      // sessions by client address
+	sessions  map[string]*Session // by sid; a session may stay for a moment after its end, see Session.last
+	addresses map[string]int      // the number of sessions of each client address
 	live      int
-	pending   int // live sessions not established
+	pending   int // the number of live sessions that are not established
 }
 
 // New returns a Server. It starts no goroutine before the first request. It panics if cfg.Open
@@ -61,7 +61,7 @@ func New(cfg Config) *Server {
 		ReadBufferSize:    readBuffer,
 		WriteBufferPool:   new(sync.Pool), // a client holds a buffer only while a frame is made
 		EnableCompression: true,
-		CheckOrigin:       func(*http.Request) bool { return true }, // allowOrigin has checked it
+		CheckOrigin:       func(*http.Request) bool { return true }, // allowOrigin has checked the origin
 		Error: func(w http.ResponseWriter, _ *http.Request, _ int, _ error) {
 			s.refuse(w, errBadRequest)
 		},
@@ -70,11 +70,11 @@ func New(cfg Config) *Server {
 }
 
 // ServeHTTP serves polling requests and WebSockets. For a WebSocket, it returns at once.
-// For a GET, it returns at the latest when the next ping is sent.
+// For a polling GET, it returns at the latest when the next ping is sent.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	s.limitAnswer(w) // covers error responses; Session.respond renews the deadline after a GET has waited
 	if sid := r.URL.Query().Get("sid"); s.foreign(sid) && s.cfg.Foreign(w, r, sid) {
-		return // checked before the origin, because the other server sets the CORS headers itself
+		return // allowOrigin is skipped, because the server that owns the session sets the CORS headers
 	}
 	if !s.allowOrigin(w, r) {
 		s.refuse(w, errForbidden)
@@ -157,7 +157,8 @@ func (s *Server) admit(r *http.Request) (*Session, *refusal) {
 	return session, nil
 }
 
-// register makes the sid known. It reports false if the server is closing.
+// register adds the session to s.sessions, so that requests can find it by its sid.
+// It reports false if the server is closing.
 func (s *Server) register(session *Session) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -168,7 +169,7 @@ func (s *Server) register(session *Session) bool {
 	return true
 }
 
-// release removes a session from the counts that [Server.admit] has raised. The argument pending
+// release decrements the numbers that [Server.admit] has incremented for a session. The argument pending
 // is true if the session was not established.
 func (s *Server) release(session *Session, pending bool) {
 	s.mu.Lock()
@@ -182,14 +183,14 @@ func (s *Server) release(session *Session, pending bool) {
 	}
 }
 
-// forget removes the sid.
+// forget removes the session from s.sessions.
 func (s *Server) forget(session *Session) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.sessions, session.id)
 }
 
-// countPending moves a session between pending and established.
+// countPending adjusts the number of pending sessions when a session becomes established (-1) or pending again (1).
 func (s *Server) countPending(change int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

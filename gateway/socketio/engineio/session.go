@@ -11,7 +11,7 @@ import (
 //
 // The fields that [Session.direct] needs come first, on one cache line. The comment on [wire] explains why.
 type Session struct {
-	mu      sync.Mutex // guards the fields link to out, and stream to bucket; nobody blocks while holding it
+	mu      sync.Mutex // guards s.link through s.out, and s.stream through s.bucket; never held while waiting
 	server  *Server
 	link    *link // the WebSocket; nil while polling
 	writing bool  // a goroutine writes to the link
@@ -35,21 +35,21 @@ type Session struct {
 	established bool
 	awaiting    bool        // a ping has not been answered
 	due         time.Time   // when the next ping, or the pong, is due
-	beat        *time.Timer // fires when due
-	connect     *time.Timer // ConnectTimeout; stopped once established
+	beat        *time.Timer // fires at the time s.due
+	connect     *time.Timer // fires after ConnectTimeout; is stopped once the session is established
 	bucket      bucket
 }
 
-// turn is a mutex made of a channel. It may be held while the application sleeps: under
-// testing/synctest, a goroutine that waits for a channel does not stop the fake clock, but one
-// that waits for a sync.Mutex does.
+// turn is a mutex made of a channel. A sync.Mutex would not work, because the lock may be held while
+// the application sleeps. Under testing/synctest, a goroutine that waits for a sync.Mutex stops the
+// fake clock, so the sleep would never end. Waiting for a channel does not stop the clock.
 type turn chan struct{}
 
 func newTurn() turn  { return make(turn, 1) }
 func (t turn) take() { t <- struct{}{} }
 func (t turn) give() { <-t }
 
-// start starts the session, on l or, if l is nil, without a WebSocket. The function open
+// start starts the session on the WebSocket l, or without a WebSocket if l is nil. The function open
 // returns the session's Receiver. Even if the session ends while open runs, Receiver.Closed is
 // called only after open has returned.
 func (s *Session) start(l *link, open func(*Session) Receiver) {
@@ -127,8 +127,8 @@ func (s *Session) Send(m *Message) {
 	}
 }
 
-// deliver starts a writer or wakes the pending GET, which then writes the queue or notices that
-// the session has ended. The caller holds mu.
+// deliver starts a writer or wakes the pending GET. The writer or the GET then writes the queued
+// messages, or notices that the session has ended. The caller holds mu.
 func (s *Session) deliver() {
 	switch {
 	case s.link != nil && !s.writing:
@@ -179,7 +179,7 @@ func (s *Session) Go(f func()) {
 	}()
 }
 
-// Close ends the session, unless it has ended. It does not wait: Receiver.Closed is called on
+// Close ends the session, unless it has already ended. It does not wait: Receiver.Closed is called on
 // another goroutine.
 func (s *Session) Close(reason Reason) {
 	how := reason.ending()

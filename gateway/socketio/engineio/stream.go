@@ -8,7 +8,7 @@ import (
 	"github.com/gorilla/websocket"
 )
 
-// RefusedError is the error of ServeStream if there are too many sessions.
+// RefusedError is the error that ServeStream returns if there are too many sessions.
 type RefusedError struct {
 	Status  int // the HTTP status code
 	Message string
@@ -19,12 +19,12 @@ func (e *RefusedError) Error() string { return e.Message }
 
 // ServeStream serves a session of a client that only receives. The messages are written to the
 // response as server-sent events, until the session ends or the client closes the connection. The
-// session is bounded and counted like any other one.
+// session has the same limits as any other session, and is included in the statistics.
 //
-// The function open takes the place of Config.Open. It must return a Receiver even if it fails; then only
-// Receiver.Closed is called. appendEvent appends the text of a message to dst in the form of server-sent events.
-// If open returns an error, or there are too many sessions, ServeStream returns the error and writes
-// nothing.
+// The function open takes the place of Config.Open. It must return a Receiver even if it returns
+// an error; in that case only the Receiver's method Closed is called. The function appendEvent
+// appends the text of a message to dst in the form of server-sent events. If open returns an
+// error, or there are too many sessions, ServeStream returns the error and writes nothing.
 func (s *Server) ServeStream(w http.ResponseWriter, r *http.Request, open func(*Session) (Receiver, error),
 	appendEvent func(dst, text []byte) []byte) error {
 	session, refused := s.admit(r)
@@ -54,7 +54,7 @@ func (s *Session) writeEvents(w http.ResponseWriter, r *http.Request, appendEven
 	h := w.Header()
 	h.Set("Content-Type", "text/event-stream")
 	h.Set("Cache-Control", "no-store, no-transform") // a proxy that compresses would hold events back
-	h.Set("X-Accel-Buffering", "no")                 // so would the buffer of nginx
+	h.Set("X-Accel-Buffering", "no")                 // the buffer of nginx would also hold events back
 	err := s.flushEvents(w, retry())
 	for err == nil {
 		s.mu.Lock()

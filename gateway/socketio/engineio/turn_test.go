@@ -48,7 +48,7 @@ func TestEndWaitsForTheApplication(t *testing.T) {
 		w.send(c, "4hello")
 		synctest.Wait()
 		began := time.Now()
-		if code := w.closed(c); code != 1008 { // no pong comes
+		if code := w.closed(c); code != 1008 { // the client answers no ping, so the session times out
 			t.Errorf("got close code %d, want 1008", code)
 		}
 		if got := <-app.closed; got != engineio.PingTimeout {

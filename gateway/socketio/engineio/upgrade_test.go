@@ -57,7 +57,7 @@ func TestPingTimeout(t *testing.T) {
 }
 
 // The close packet is "used to indicate that a transport can be closed". A GET that
-// is pending, or that comes at the same moment, ends with a noop.
+// is pending when this packet arrives, or that comes right after it, is answered with a noop.
 func TestCloseWhilePolling(t *testing.T) {
 	inWorld(t, engineio.Config{}, func(w *world) {
 		for _, pending := range []bool{true, false} {
@@ -134,14 +134,14 @@ func TestTwoWebSockets(t *testing.T) {
 	inWorld(t, engineio.Config{}, func(w *world) {
 		sid := w.poll()
 		c := w.socket(sid)
-		w.closed(w.socket(sid)) // while the first is probing
+		w.closed(w.socket(sid)) // a second WebSocket is closed while the first one is probing
 		w.send(c, "2probe")
 		w.read(c)
 		w.send(c, "5")
-		w.closed(w.socket(sid)) // and when it has upgraded
+		w.closed(w.socket(sid)) // and also after the upgrade is complete
 		w.send(c, "4hello")
 		if got := w.read(c); got != "4hello" {
-			w.Errorf("got %q, want 4hello on the first", got)
+			w.Errorf("got %q, want 4hello on the first WebSocket", got)
 		}
 		w.endedWith()
 	})
@@ -151,7 +151,7 @@ func TestTwoWebSockets(t *testing.T) {
 func TestFailedProbe(t *testing.T) {
 	cases := []struct {
 		name string
-		send []string // then the client waits
+		send []string // the packets that the client sends before it falls silent
 	}{
 		{"sends nothing", nil},
 		{"sends something else", []string{"4hello"}},

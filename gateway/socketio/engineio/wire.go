@@ -13,10 +13,10 @@ import (
 // keepBytes is the size up to which a write buffer is reused.
 const keepBytes = 2 * batchBytes
 
-// wire is the connection below a WebSocket. There are two ways to write. In one, [wire.Write]
+// wire is the connection below a WebSocket. It can write in two ways. In the first, [wire.Write]
 // collects frames, and [wire.flush] writes them with one system call. That way, the WebSocket library
-// never waits for the network, and a slow client holds no compressor. In the other, [wire.try] writes
-// a single frame, as far as the kernel accepts it at once.
+// never waits for the network, and a slow client holds no compressor. In the second, [wire.try] writes
+// as much of a single frame as the kernel accepts without waiting.
 //
 // The fields that [wire.try] needs come first, on one cache line, because cache misses limit how fast
 // a message is sent to 10,000 clients.
@@ -27,21 +27,21 @@ type wire struct {
 	in, out *atomic.Uint64
 
 	net.Conn
-	last    time.Time  // when the last write must have ended; zero: not set
+	last    time.Time  // the deadline for all remaining writes; zero until wire.end sets it
 	buffers *sync.Pool // of *[]byte
 	message int64      // bytes read since the last message; only the reader uses it
 	most    int64      // the upper limit of the field message
 }
 
-// none is the fd of a wire that is closed or has no descriptor.
+// none is the value of the field fd in a wire that is closed or has no descriptor.
 const none = -1
 
-// frameCost bounds the bytes on the network per byte of a message. A client that sends frames
+// frameCost is the maximum number of network bytes per byte of a message. A client that sends frames
 // of one byte needs seven bytes for each: six for the frame's header, and one for the data.
 const frameCost = 8
 
-// Read counts the bytes. It bounds the raw bytes of a message, so that endless empty frames
-// cannot keep a message open.
+// Read reads from the connection and counts the bytes. It fails if one message takes too many bytes on
+// the network, so that a client cannot keep a message open with endless empty frames.
 func (w *wire) Read(p []byte) (int, error) {
 	n, err := w.Conn.Read(p)
 	w.in.Add(uint64(n))
@@ -113,7 +113,7 @@ func descriptor(conn net.Conn) int {
 	return own
 }
 
-// end sets the time that all further writes together may take. It also applies to a flush that has begun.
+// end sets one deadline for all further writes. The deadline also applies to a flush that has already begun.
 func (w *wire) end(timeout time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -143,8 +143,8 @@ func (w *wire) flush(timeout time.Duration) error {
 }
 
 // cut resets the connection. The kernel drops the bytes that the client has not read. Without the reset,
-// the kernel would keep these bytes, and try to send them, for minutes after the session has ended, and
-// the client would not notice that it was dropped.
+// the kernel would keep trying to send these bytes for minutes after the session has ended. During that
+// time, the client would not notice that the server has disconnected it.
 func (w *wire) cut() {
 	if c, ok := w.Conn.(interface{ SetLinger(sec int) error }); ok {
 		_ = c.SetLinger(0)
@@ -166,7 +166,7 @@ func (h *hijacker) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 		return nil, nil, err
 	}
 	if c, ok := conn.(interface{ SetWriteBuffer(bytes int) error }); ok {
-		_ = c.SetWriteBuffer(sendBuffer) // bounds the kernel memory of a client that does not read
+		_ = c.SetWriteBuffer(sendBuffer) // limits the kernel memory used for a client that does not read
 	}
 	w, c := &h.link.wire, &h.server.counters
 	w.Conn, w.fd, w.buffers = conn, descriptor(conn), &h.server.writeBuffers

@@ -43,7 +43,7 @@ func TestOrderOverTCP(t *testing.T) {
 	if _, open, err := conn.ReadMessage(); err != nil || open[0] != '0' {
 		t.Fatalf("got %q and error %v, want the open packet", open, err)
 	}
-	time.Sleep(50 * time.Millisecond) // until the kernel takes no more
+	time.Sleep(50 * time.Millisecond) // lets the kernel's buffers fill up
 	for i := range messages {
 		kind, got, err := conn.ReadMessage()
 		want := numbered(i)
@@ -75,7 +75,8 @@ type quiet struct{}
 func (quiet) Receive(bool, []byte) error { return nil }
 func (quiet) Closed(engineio.Reason)     {}
 
-// numbered returns a text that begins with i. Most have up to 1,500 bytes, some 150,000.
+// numbered returns a text that begins with i. Most texts have up to about 1,500 bytes, but
+// every hundredth text has about 150,000.
 func numbered(i int) string {
 	size := i * 37 % 1500
 	if i%100 == 0 {

@@ -18,13 +18,13 @@ import (
 	"github.com/gorilla/websocket"
 )
 
-// The times of the protocol's test suite.
+// The protocol's official test suite uses these durations.
 const (
 	pingInterval = 300 * time.Millisecond
 	pingTimeout  = 200 * time.Millisecond
 )
 
-// world is a server on a network in memory, in a bubble of fake time.
+// world is a server on an in-memory network. It runs in a synctest bubble, so its time is fake.
 type world struct {
 	*testing.T
 	network *sockettest.Network
@@ -93,7 +93,7 @@ func (w *world) end() {
 	if got := w.server.Stats(); got.Sessions != 0 || got.Pending != 0 {
 		w.Errorf("after the end: got %d sessions, %d pending, want none", got.Sessions, got.Pending)
 	}
-	synctest.Wait() // for the handlers of GETs
+	synctest.Wait() // lets the handlers of pending GETs return
 	if got := w.server.Stats().Queued; got != 0 {
 		w.Errorf("after the end: got %d bytes queued, want none", got)
 	}
@@ -162,7 +162,7 @@ func (w *world) poll() string {
 	return w.parseOpen(w.request("GET", polling, "").body).SID
 }
 
-// socket opens a WebSocket; sid may be "".
+// socket opens a WebSocket for the session sid, or for a new session if sid is "".
 func (w *world) socket(sid string) *sockettest.Client {
 	w.Helper()
 	url := "ws://server/engine.io/?EIO=4&transport=websocket"

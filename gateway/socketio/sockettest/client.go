@@ -15,22 +15,22 @@ import (
 
 // Options configure a Client.
 type Options struct {
-	// URL of the server, "ws://host/socket.io/".
+	// URL is the server's URL, such as "ws://host/socket.io/".
 	URL string
 	// Dial opens the connection. By default it connects to the host of the URL.
 	Dial func(ctx context.Context, network, addr string) (net.Conn, error)
-	// Auth is the payload of the CONNECT; nil for none.
+	// Auth is the payload of the CONNECT. If Auth is nil, the CONNECT has no payload.
 	Auth any
-	// Compress offers permessage-deflate.
+	// Compress makes the client offer compression (permessage-deflate) to the server.
 	Compress bool
 	// ReadBuffer is the size of the read buffer in bytes; 4,096 by default. Tests with many
-	// idle clients need less.
+	// idle clients should set a smaller size to save memory.
 	ReadBuffer int
 }
 
 // Client is one WebSocket connection to the main namespace. It reads only when a method is called.
 // After the client has connected, only Next and NextWithin answer pings. At most
-// one goroutine at a time may read from it, and at most one may write to it.
+// one goroutine at a time may read from a Client, and at most one may write to it.
 type Client struct {
 	// Conn is the connection, for tests that violate the protocol.
 	Conn *websocket.Conn
@@ -161,7 +161,8 @@ func (c *Client) Next() (Event, error) {
 	}
 }
 
-// NextWithin is like Next, but fails after d. After such a timeout, the client cannot be used.
+// NextWithin is like Next, but fails if no event arrives within d.
+// After such a timeout, the client cannot be used.
 func (c *Client) NextWithin(d time.Duration) (Event, error) {
 	if err := c.Conn.SetReadDeadline(time.Now().Add(d)); err != nil {
 		return Event{}, err

@@ -1,6 +1,6 @@
 // Package sockettest helps to test and measure Socket.IO servers. It has a network in memory that
-// works under testing/synctest, and a simple client. Tests need not deal with pipes, handshakes
-// and heartbeats. It shares no code with the server.
+// works under testing/synctest, and a simple client. With these, tests need not deal with pipes,
+// handshakes and heartbeats. The package shares no code with the server.
 package sockettest
 
 import (
@@ -28,7 +28,7 @@ func (n *Network) DialContext(ctx context.Context, _, _ string) (net.Conn, error
 	return n.dial(ctx, nil)
 }
 
-// DialFrom is like DialContext, for a client with the given address, host:port.
+// DialFrom is like DialContext, but the server sees the given address (host:port) as the client's address.
 func (n *Network) DialFrom(ctx context.Context, address string) (net.Conn, error) {
 	return n.dial(ctx, addr(address))
 }
@@ -73,7 +73,7 @@ func (n *Network) Close() error {
 // Addr implements net.Listener.
 func (n *Network) Addr() net.Addr { return addr("pipe") }
 
-// conn is the server's end of a connection from a client with an address.
+// conn is the server's end of a connection made by DialFrom. It reports the client's address.
 type conn struct {
 	net.Conn
 	remote net.Addr

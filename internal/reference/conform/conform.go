@@ -1,5 +1,5 @@
-// Package conform checks in tests that what programs send and receive is what a reference document
-// describes. It uses a complete validator of JSON Schema 2020-12, the dialect of OpenAPI 3.1.
+// Package conform lets tests check that the data that programs send and receive matches a reference
+// document. It uses a complete validator of JSON Schema 2020-12, the dialect of OpenAPI 3.1.
 package conform
 
 import (
@@ -17,7 +17,8 @@ type Document struct {
 
 // New returns a Document for an OpenAPI or AsyncAPI document that encoding/json has decoded. It makes the
 // schemas strict: unless a schema sets additionalProperties, an object may have only the members that the schema
-// names. Clients must accept other members, since later versions may add some, but a test must notice them.
+// names. Clients must accept other members, since later versions may add some. A test, however, must
+// notice a member that the document does not describe.
 func New(document map[string]any) (*Document, error) {
 	closeObjects(document)
 	c := jsonschema.NewCompiler()
@@ -30,7 +31,7 @@ func New(document map[string]any) (*Document, error) {
 
 const location = "document.json"
 
-// closeObjects sets additionalProperties in all schemas with properties.
+// closeObjects sets additionalProperties to false in each schema that has "properties" but does not set it.
 func closeObjects(value any) {
 	switch v := value.(type) {
 	case map[string]any:
@@ -47,8 +48,8 @@ func closeObjects(value any) {
 	}
 }
 
-// Check returns an error unless the schema at a path accepts a value. The path is a list of the members
-// that lead to the schema. The value is JSON.
+// Check validates the JSON text value against a schema of the document. The argument path lists the names of
+// the members that lead from the document's root to that schema.
 func (d *Document) Check(value string, path ...string) error {
 	schema, err := d.schema(path)
 	if err != nil {

@@ -1,6 +1,6 @@
-// Package counttest checks that a processor counts with the given settings. Tests of
-// other packages call it after they have followed a remedy. They need not know how
-// a processor is started, or how its counts are read.
+// Package counttest checks that a processor with the given settings counts likes correctly. Tests of other packages use
+// it after they have followed a remedy. Those tests need not know how a processor is started, or how its counts are
+// read.
 package counttest
 
 import (
@@ -21,12 +21,13 @@ import (
 )
 
 const (
-	sent     = 3               // likes
+	sent     = 3               // the number of likes that Recount sends
 	patience = 2 * time.Minute // bounds a whole recount
 )
 
 // Recount starts a processor on brokers that have no likes yet, and sends some likes. It
-// fails the test unless the final counts have each like once. All clients log in as s demands.
+// fails the test unless the final counts include each like exactly once. All clients log in
+// with the credentials in the settings.
 func Recount(t *testing.T, s settings.Settings, brokers []string) {
 	t.Helper()
 	s.Brokers, s.Replication, s.Store, s.AdminAddr = brokers, 1, "memory", "127.0.0.1:0"
@@ -78,7 +79,7 @@ func like(ctx context.Context, p *process.Process) error {
 	return nil
 }
 
-// finals reads the final counts of the shortest window until they have all likes, or ctx ends.
+// finals reads the final counts of the shortest window until they include all likes, or ctx is done.
 func finals(ctx context.Context, p *process.Process) (sum uint64, total int64, err error) {
 	client, err := kgo.NewClient(slices.Concat(p.Kafka, []kgo.Opt{
 		kgo.SeedBrokers(p.Settings.Brokers...), kgo.MetadataMinAge(100 * time.Millisecond),

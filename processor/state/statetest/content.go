@@ -87,7 +87,7 @@ func testPublish(t *testing.T, d Disk) {
 	wantRows(t, s, 6, "", row{"a cat", window.Count{Likes: 1}, 1})
 }
 
-// wantFirst compares up to three rows.
+// wantFirst checks the first three rows of pane p after the given id, or fewer if fewer are wanted.
 func wantFirst(t fataler, s window.Table, p likes.Pane, after string, want []row) {
 	t.Helper()
 	rows := s.Pane(p, after)
@@ -145,7 +145,7 @@ func testFollowerPut(t *testing.T, d Disk) {
 	b.Put("cat", cat, 22)
 	b.SetHead(published(32, 0))
 	apply(t, s, &b)
-	wantRows(t, s, 1, "")  // the video no longer has this pane
+	wantRows(t, s, 1, "")  // the video no longer has a count for this old pane
 	wantRows(t, s, 21, "") // Put has left this pane out
 	wantRows(t, s, 25, "", row{"cat", window.Count{Likes: 2}, 103})
 	wantRows(t, s, 26, "")
@@ -233,7 +233,8 @@ func testNegativePanes(t *testing.T, d Disk) {
 	}
 }
 
-// testOldPanesGo steps through panes, with one jump over many of them.
+// testOldPanesGo publishes one pane after another, and checks that the rows of old panes
+// are deleted. At one point it skips many panes.
 func testOldPanesGo(t *testing.T, d Disk) {
 	s := open(t, d)
 	one := window.Count{Likes: 1}
@@ -255,7 +256,7 @@ func testOldPanesGo(t *testing.T, d Disk) {
 			}
 		}
 	}
-	// A row of a pane that is not kept is deleted by its own batch.
+	// If a batch adds a row to a pane that is too old to be kept, that batch also deletes the row.
 	var b state.WriteBatch
 	b.SetHead(published(530, 0))
 	b.Put("dog", video(count{510, 1}), likes.Never)
@@ -302,7 +303,7 @@ func testManyVideos(t *testing.T, d Disk) {
 		videos[i] = video(count{1, uint64(i + 1)}, count{30, 7})
 		b.Put(ids[i], videos[i], 30)
 	}
-	b.SetHead(published(31, 0)) // the rows of the first pane go
+	b.SetHead(published(31, 0)) // deletes the rows of the first pane
 	apply(t, s, &b)
 	wantMany(t, s, ids, videos)
 }
@@ -317,7 +318,7 @@ func wantMany(t *testing.T, s window.Table, ids []string, videos []*window.Video
 		some, want = append(some, "x", "y"), append(want, nil, nil)
 		wantVideos(t, s, some, want)
 	}
-	// Runs of adjacent ids with gaps between them.
+	// Look up runs of adjacent ids, with gaps between the runs.
 	var runs []string
 	var want []*window.Video
 	for i := 0; i < len(ids); i += 1 + i/10%2*(i%40) {

@@ -17,8 +17,8 @@ type Disk interface {
 	Destroy() error
 }
 
-// Run runs the suite. The function fresh returns an empty disk that lasts as long as its
-// test; it is called for each test of the suite.
+// Run runs the suite. It calls the argument fresh for each test of the suite. That function
+// must return an empty disk that lasts until the test ends.
 func Run(t *testing.T, fresh func(t testing.TB) Disk) {
 	tests := []struct {
 		name string

@@ -25,7 +25,7 @@ func open(t *testing.T, d Disk) state.Store {
 	if err != nil {
 		t.Fatalf("open: %v", err)
 	}
-	t.Cleanup(func() { _ = s.Close() }) // fails if the test has closed it
+	t.Cleanup(func() { _ = s.Close() }) // Close fails harmlessly if the test has already closed the store
 	return s
 }
 
@@ -36,7 +36,7 @@ func apply(t fataler, s state.Store, b *state.WriteBatch) {
 	}
 }
 
-// count is the likes of one pane, none of them late.
+// count is the number of likes in one pane. None of these likes is late.
 type count struct {
 	pane  likes.Pane
 	likes uint64
@@ -51,7 +51,7 @@ func video(counts ...count) *window.Video {
 	return v
 }
 
-// published returns a head whose position has published all panes before p.
+// published returns a head whose position shows all panes before p as published.
 func published(p likes.Pane, changelog int64) state.Head {
 	return state.Head{
 		HasPosition: true,
@@ -71,7 +71,7 @@ func published(p likes.Pane, changelog int64) state.Head {
 	}
 }
 
-// row is a copy of a window.Row, which stays valid after the next row is read.
+// row is a copy of a window.Row. The copy stays valid after the next row is read.
 type row struct {
 	ID    string
 	Count window.Count
@@ -105,8 +105,8 @@ func wantRows(t fataler, s window.Table, p likes.Pane, after string, want ...row
 	}
 }
 
-// wantVideos compares videos in the order of their ids. A nil video was never
-// published.
+// wantVideos checks that the store returns want[i] for ids[i]. A nil element
+// stands for a video that was never published.
 func wantVideos(t fataler, s window.Table, ids []string, want []*window.Video) {
 	t.Helper()
 	got := make([]window.Video, len(ids))

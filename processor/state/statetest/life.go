@@ -46,8 +46,8 @@ func testAtomic(t *testing.T, d Disk) {
 	wantNoHead(t, s) // the batch has no effect before it is applied
 	wantRows(t, s, 1, "")
 	apply(t, s, &b)
-	// A batch that is applied again, as after an error, changes nothing. If more
-	// changes are added to a batch, it keeps the earlier ones.
+	// Applying a batch a second time, as a caller might after an error, changes nothing. If more
+	// changes are then added to the batch, it still holds its earlier changes.
 	apply(t, s, &b)
 	b.Put("dog", video(count{1, 2}), 1)
 	apply(t, s, &b)
@@ -159,7 +159,7 @@ func testWipe(t *testing.T, d Disk) {
 		b.SetHead(published(2, int64(round)))
 		apply(t, s, &b)
 		wantHead(t, s, published(2, int64(round)))
-		if round == 1 { // wipe files too
+		if round == 1 { // in this round, reopen the store first, so that Wipe has files to delete
 			if err := s.Close(); err != nil {
 				t.Fatalf("close: %v", err)
 			}

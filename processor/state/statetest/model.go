@@ -12,7 +12,7 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// model holds the store under test, and maps with the content that the store must have.
+// model holds the store under test. It keeps the store's expected content in Go maps.
 type model struct {
 	disk   Disk
 	store  state.Store
@@ -81,8 +81,8 @@ var modelIDs = rapid.OneOf(
 	rapid.Map(rapid.SliceOfN(rapid.Byte(), 1, 3), func(b []byte) string { return string(b) }),
 )
 
-// apply is a step of an active task or a standby: some videos get likes in some
-// panes, and some panes pass.
+// apply simulates a step of an active task or a standby: some videos get likes in some
+// panes, and time may advance to a later pane.
 func (m *model) apply(t *rapid.T) {
 	m.batch.Reset()
 	since := likes.Never
@@ -162,7 +162,7 @@ func (m *model) like(t *rapid.T, id string) window.Video {
 	return v
 }
 
-// expect notes the expected rows of a video from a pane on.
+// expect notes the expected rows of a video in the given pane and in all later panes.
 func (m *model) expect(id string, v *window.Video, since likes.Pane) {
 	total := v.Total()
 	for p := v.Newest; p > v.Newest-likes.LongestWindow; p-- {
@@ -212,8 +212,8 @@ func (m *model) check(t *rapid.T) {
 	}
 }
 
-// compare compares two strings byte by byte. It spells the comparison out,
-// because this order is what the test checks in the store.
+// compare compares two strings byte by byte. It uses no library function, so that
+// the order that the test expects of the store is explicit.
 func compare(a, b string) int {
 	for i := 0; i < len(a) && i < len(b); i++ {
 		if a[i] != b[i] {

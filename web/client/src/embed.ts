@@ -1,4 +1,4 @@
-// What a gateway serves as /like-counter.js: all that a page of another origin needs.
+// A gateway serves this module as /like-counter.js. A page of another origin needs no other script.
 
 import { LikeCounterElement } from './like-counter-element.js'
 
@@ -6,7 +6,7 @@ import { LikeCounterElement } from './like-counter-element.js'
 const gatewayOf = (script: string): string => new URL('.', script).href
 
 // A page may have the scripts of several gateways, but can define an element only once. So the first script
-// defines it for all gateways, and each element uses the gateway of the nearest script before it.
+// defines <like-counter> for all gateways, and each element uses the gateway of the nearest preceding script.
 LikeCounterElement.gatewayOf = (element) => {
   const before = [...document.querySelectorAll<HTMLScriptElement>('script[src]')].filter(
     (script) =>

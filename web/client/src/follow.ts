@@ -5,7 +5,7 @@ import { Stream } from './stream.js'
 export type Likes = {
   id: string
   total: number
-  /** The likes of the current windows of each size. */
+  /** The likes in the current window of each length. */
   windows: Record<WindowName, WindowCount>
   /** Whether there may be newer counts: the gateway does not answer, or is behind. */
   stale: boolean
@@ -13,10 +13,10 @@ export type Likes = {
 
 export type Listener = (likes: Likes) => void
 
-/** What Following needs of a gateway. */
+/** The functions through which the class Following uses a gateway. */
 type Source = {
   counts: (ids: readonly string[]) => Promise<Freshness & { videos: VideoCounts[] }>
-  /** Returns the first ids, as many as fit into one stream. */
+  /** Returns as many ids from the start of the list as one stream can carry. */
   streamable: (ids: readonly string[]) => readonly string[]
   /** Returns the URL of the stream of these videos. */
   url: (ids: readonly string[]) => string
@@ -27,8 +27,8 @@ type Video = { likes: Likes | undefined; listeners: Set<Listener>; pushed: numbe
 type Pushed = { video_uid: string; total: number; windows: Likes['windows']; as_of: string }
 
 /**
- * Follows videos over one stream of server-sent events. If there is no stream, or if not all videos fit into it, the
- * counts of the missing videos are requested regularly.
+ * Follows videos over one stream of server-sent events. The counts of videos that do not fit into the stream are
+ * requested regularly. While the stream does not work, the counts of all videos are requested regularly.
  */
 export class Following {
   readonly #gateway: Source
@@ -39,7 +39,7 @@ export class Following {
     end: () => this.#end(),
     url: () => this.#gateway.url([...this.#streamed]),
     events: { feed_state: (state: Freshness) => this.#fresh(state), live_counts: (live: Pushed) => this.#pushed(live) },
-    // The stream sends nothing for a video without likes. So poll such a video, too, if its first request failed.
+    // The stream sends nothing for a video without likes. So a video is also polled while its counts are unknown.
     poll: () => void this.#poll((id, { likes }) => !this.#stream.works || !this.#streamed.has(id) || !likes),
   })
   #known: ReadonlySet<string> = new Set() // the videos that were followed when the stream was opened
@@ -53,7 +53,7 @@ export class Following {
   }
 
   follow(ids: readonly string[], listener: Listener): () => void {
-    const called: Listener = (likes) => listener(likes) // the same function may follow twice
+    const called: Listener = (likes) => listener(likes) // the wrapper lets one function subscribe twice
     for (const id of ids) {
       const video = this.#videos.get(id) ?? { likes: undefined, listeners: new Set(), pushed: 0 }
       this.#videos.set(id, video)
@@ -104,7 +104,7 @@ export class Following {
       this.#fresh(state)
       for (const { id, total, windows: w } of videos) {
         const video = this.#videos.get(id)
-        if (!video || video.pushed >= asked) continue // what was pushed meanwhile is newer
+        if (!video || video.pushed >= asked) continue // counts that were pushed during the request are newer
         const windows = { '1min': w['1min'].running, '5min': w['5min'].running, '10min': w['10min'].running }
         this.#change(video, { id, total, windows, stale: state.stale })
       }
@@ -120,7 +120,7 @@ export class Following {
     for (const video of this.#videos.values()) if (video.likes) this.#change(video, { ...video.likes, stale })
   }
 
-  /** Learns the gateway's time, which is at least the instant in its newest message. */
+  /** Updates the estimate of the gateway's clock. That clock has at least reached `asOf`, the time in a message. */
   #learn(asOf: string): void {
     this.#ahead = Math.max(this.#ahead, Date.parse(asOf) - Date.now())
   }
@@ -135,8 +135,8 @@ export class Following {
   }
 
   /**
-   * Returns the given window or, if it has ended, the current window with a count of zero. The gateway sends no message
-   * when a window ends.
+   * Returns the given window or, if it has ended, the current window with a count of zero. The client has to reset the
+   * count itself, because the gateway sends no running counts when a window ends.
    */
   #current(window: WindowCount): WindowCount {
     const [start, end, now] = [Date.parse(window.start), Date.parse(window.end), Date.now() + this.#ahead]
@@ -145,7 +145,7 @@ export class Following {
     return { count: 0, start: new Date(begin).toISOString(), end: new Date(begin + end - start).toISOString() }
   }
 
-  /** Returns a timer for the end of the shortest window, which is the same for all videos. */
+  /** Starts a timer that updates all videos when the shortest window ends. All videos have the same windows. */
   #roll({ windows }: Likes): ReturnType<typeof setTimeout> | undefined {
     const left = Math.min(...Object.values(windows).map(({ end }) => Date.parse(end))) - Date.now() - this.#ahead
     if (!Number.isFinite(left)) return undefined

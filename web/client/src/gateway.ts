@@ -1,4 +1,5 @@
-// The requests to a gateway. The answers have the same fields as the gateway's JSON; its page /docs explains them.
+// This module sends requests to a gateway. The types of the answers mirror the gateway's JSON. The gateway's page
+// /docs explains the fields.
 
 export type WindowName = '1min' | '5min' | '10min'
 
@@ -9,12 +10,15 @@ export type WindowName = '1min' | '5min' | '10min'
 export type WindowCount = { count: number; unlikes?: number; start: string; end: string }
 
 /**
- * The count of a window that has closed. `late` is the number of its likes that came after their own
- * minute had closed.
+ * The count of a window that has closed. `late` is the number of likes in this count that arrived after
+ * their own minute had closed.
  */
 export type FinalCount = WindowCount & { late: number; total: number }
 
-/** Counts are complete up to as_of. They are stale while Kafka or the processors are away or behind. */
+/**
+ * Counts are complete up to the time in `as_of`. `stale` is true while Kafka or the processors are unavailable or
+ * lag behind.
+ */
 export type Freshness = { as_of: string | null; stale: boolean }
 
 export type VideoCounts = {
@@ -23,7 +27,7 @@ export type VideoCounts = {
   windows: Record<WindowName, { running: WindowCount; final: FinalCount | null }>
 }
 
-/** Windows without likes are left out. Counts before complete_since may be missing. */
+/** A video's past windows. Windows without likes are left out. Counts from before `complete_since` may be missing. */
 export type History = Freshness & {
   id: string
   window: WindowName
@@ -37,7 +41,7 @@ export type Ranking = { start: string; end: string; videos: { id: string; count:
 
 type Query = Record<string, string | number | undefined>
 
-/** The most characters of the ids in one request: proxies refuse URLs of 8 KiB. */
+/** The ids in one request may take at most this many characters, because proxies refuse URLs of 8 KiB. */
 const longest = 7000
 
 /** Requests counts from a gateway. */
@@ -89,12 +93,12 @@ export class Gateway {
     return `${this.#url}/${path}${given.length > 0 ? `?${new URLSearchParams(given)}` : ''}`
   }
 
-  /** Returns the URL of the stream of these videos, which must fit into one request. */
+  /** Returns the URL of the stream of these videos. The ids must fit into one request. */
   protected stream(ids: readonly string[]): string {
     return this.#at(`videos/likes/stream?ids=${listed(ids)}`)
   }
 
-  /** Returns the URL of the stream that pushes the same rankings as `trending` returns. */
+  /** Returns the URL of the stream that pushes the rankings that the method `trending` returns. */
   protected trendingStream({ window, limit }: { window?: WindowName; limit?: number }): string {
     return this.#at('videos/trending/stream', { window, limit, of: 'both' })
   }

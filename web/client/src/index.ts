@@ -1,4 +1,4 @@
-// The client of a like counter's gateway. It needs nothing but a browser, or Node.js 20 or newer.
+// This module is a client for the gateway of a like counter. It runs in a browser, or in Node.js 20 or newer.
 
 import { Following, type Likes, type Listener } from './follow.js'
 import { Gateway } from './gateway.js'
@@ -18,7 +18,7 @@ export class LikeCounter extends Gateway {
 
   /**
    * Calls the listener with the likes of each video, at once if they are known, and after each change. Returns a
-   * function that unsubscribes. Counts are pushed or, where that is impossible, requested every few seconds.
+   * function that unsubscribes. The gateway pushes the counts. If it cannot, they are requested every few seconds.
    * All videos that one LikeCounter follows share one connection.
    */
   follow(ids: readonly string[], changed: Listener): () => void {

@@ -18,7 +18,7 @@ export function counterOf(gateway: string): LikeCounter {
   return counter
 }
 
-// Without a browser, as when a server draws the page, there are no elements to extend.
+// HTMLElement does not exist outside a browser, for example in server-side rendering. There the class extends Object.
 const Element = (globalThis.HTMLElement ?? Object) as typeof HTMLElement
 
 /**
@@ -33,7 +33,7 @@ export class LikeCounterElement extends Element {
 
   connectedCallback(): void {
     if (!this.shadowRoot) {
-      const style = new CSSStyleSheet() // a Content-Security-Policy may forbid a style element, but not this
+      const style = new CSSStyleSheet() // unlike a style element, this passes any Content-Security-Policy
       style.replaceSync(look)
       const root = this.attachShadow({ mode: 'open' })
       root.adoptedStyleSheets = [style]

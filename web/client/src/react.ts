@@ -11,7 +11,7 @@ export const LikeCounterContext = createContext(new LikeCounter())
 export function useLikes(ids: readonly string[]): readonly (Likes | undefined)[] {
   const counter = useContext(LikeCounterContext)
   const [known, setKnown] = useState<ReadonlyMap<string, Likes>>(new Map())
-  const list = JSON.stringify(ids) // the same for another array with the same ids
+  const list = JSON.stringify(ids) // unlike the array, this string changes only when the ids change
   useEffect(
     () => counter.follow(JSON.parse(list) as string[], (likes) => setKnown((all) => new Map(all).set(likes.id, likes))),
     [counter, list],
@@ -20,13 +20,13 @@ export function useLikes(ids: readonly string[]): readonly (Likes | undefined)[]
 }
 
 /**
- * Returns the most liked videos, and redraws when they change. They are undefined until they are known:
- * const trending = useTrending({ window: '10min', limit: 5 })
+ * Returns the most liked videos, and redraws when they change. The result is undefined until they are known.
+ * Example: const trending = useTrending({ window: '10min', limit: 5 })
  */
 export function useTrending({ window, limit }: TrendingQuery = {}): Trending | undefined {
   const counter = useContext(LikeCounterContext)
   const [known, setKnown] = useState<{ of: string; trending: Trending }>()
-  const of = JSON.stringify({ window, limit }) // the same for another object with the same members
+  const of = JSON.stringify({ window, limit }) // unlike an object, this string changes only when the query changes
   useEffect(
     () => counter.followTrending(JSON.parse(of) as TrendingQuery, (trending) => setKnown({ of, trending })),
     [counter, of],

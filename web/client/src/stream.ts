@@ -1,8 +1,11 @@
 /** The callbacks that a Stream needs from its user. */
 export type Reader = {
-  /** Reports whether anything is followed. */
+  /** Reports whether the reader has any listeners, and therefore wants a stream. */
   wanted: () => boolean
-  /** Is called after Stream.update and when the page becomes visible, if `wanted` is true and the page is visible. */
+  /**
+   * Is called after Stream.update, and whenever the page becomes visible. In both cases, it is called only if `wanted`
+   * returns true and the page is visible.
+   */
   begin: () => void
   /** Is called instead of `begin` if `wanted` is false or the page is hidden. The stream is closed by then. */
   end?: () => void
@@ -33,7 +36,10 @@ export class Stream {
   #begins: ReturnType<typeof setTimeout> | undefined
   #polls: ReturnType<typeof setTimeout> | undefined
 
-  /** Polls are 1 to 1.5 times pollEvery milliseconds apart, at random, so that clients do not all ask together. */
+  /**
+   * The time between two polls is chosen at random, from `pollEvery` milliseconds up to 1.5 times that value, so that
+   * clients do not all poll at the same moment.
+   */
   constructor(reader: Reader, pollEvery = 5000) {
     this.#reader = reader
     this.#pollEvery = pollEvery
@@ -44,7 +50,7 @@ export class Stream {
     return this.#polls !== undefined
   }
 
-  /** Schedules a call of the reader's `begin` or `end`. Call it whenever what the reader follows changes. */
+  /** Schedules a call of the reader's `begin` or `end`. Call it whenever the reader gains or loses a listener. */
   update(): void {
     this.#begins ??= setTimeout(this.#begin, gather)
   }
@@ -76,7 +82,8 @@ export class Stream {
     clearTimeout(this.#polls)
     this.#polls = setTimeout(() => {
       this.pollLater()
-      // A browser connects again by itself, but not after a refusal. After sleep, a dead connection looks open.
+      // Open a new stream in the two cases in which the browser does not reconnect by itself: the server has refused
+      // the stream, or the computer has slept. After sleep, a dead connection still looks open.
       if (this.#source?.readyState === closed || Date.now() > due + sleptAfter) this.open()
       this.#reader.poll()
     }, wait)

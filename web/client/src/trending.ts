@@ -1,7 +1,7 @@
 import type { Freshness, Ranking, WindowName } from './gateway.js'
 import { Stream } from './stream.js'
 
-/** Which rankings to follow: by default those of one minute, with ten videos each. */
+/** Selects the rankings to follow. By default, the window is one minute long, and a ranking has ten videos. */
 export type TrendingQuery = { window?: WindowName; limit?: number }
 
 /** The most liked videos of the current window and of the last closed one. `now` is empty when a window begins. */
@@ -14,14 +14,14 @@ export type Trending = {
 
 export type TrendingListener = (trending: Trending) => void
 
-/** What FollowingTrending needs of a gateway. */
+/** What the class FollowingTrending needs from a gateway: a way to request rankings, and the URL of their stream. */
 type Source = { request: () => Promise<Freshness & { now: Ranking; last: Ranking }>; url: string }
 
-const streamIn = 1000 // milliseconds until the rankings are requested if the stream has not brought any
+const streamIn = 1000 // if a new stream delivers no rankings within this many milliseconds, they are requested
 
 /**
- * Follows the rankings of one query over a stream of server-sent events. If there is no stream, they are requested
- * regularly.
+ * Follows the rankings of one query over a stream of server-sent events. If there is no stream, the rankings are
+ * requested regularly.
  */
 export class FollowingTrending {
   readonly #gateway: Source
@@ -44,7 +44,7 @@ export class FollowingTrending {
   }
 
   follow(listener: TrendingListener): () => void {
-    const called: TrendingListener = (trending) => listener(trending) // the same function may follow twice
+    const called: TrendingListener = (trending) => listener(trending) // the wrapper lets one function subscribe twice
     if (this.#newest) called(this.#newest)
     this.#listeners.add(called)
     this.#stream.update()
@@ -68,7 +68,7 @@ export class FollowingTrending {
     const before = this.#newest
     try {
       const trending = await this.#gateway.request()
-      // What the stream has brought meanwhile is newer.
+      // If the stream has delivered rankings during the request, they are newer, so the answer is dropped.
       if (this.#stream.opened && (!this.#stream.works || this.#newest === before)) this.#change(trending)
     } catch {
       if (!this.#stream.works) this.#fresh(true)

@@ -18,9 +18,9 @@ export class Generator {
   readonly run: Run
   /** Lets one tab at a time send a plan. */
   readonly lock = new RunLock()
-  /** The effect of the plan's last edit, if it is not obvious. */
+  /** A message that explains the effect of the plan's last edit. It is empty if the effect is obvious. */
   readonly note = new Store('')
-  /** The refused edit, until the next edit. */
+  /** The last edit, if it was refused. The next edit clears this value. */
   readonly refusal = new Store<Refusal | undefined>(undefined)
   readonly #page: Services
   #starting = false
@@ -55,7 +55,7 @@ export class Generator {
     this.#follow()
     callOften(() => this.run.sendDue())
     this.lock.start((held) => {
-      // This tab is a duplicate of the one that sends this run.
+      // If another tab holds the lock for this tab's run, then this tab is a duplicate of that tab.
       if (held.run === this.run.id) this.run.forget()
     })
     addEventListener('storage', (event) => {
@@ -76,7 +76,7 @@ export class Generator {
     })
   }
 
-  /** Continues a stopped plan, unless another tab sends one. */
+  /** Continues a stopped plan, unless another tab is sending a plan. */
   resume(): Promise<void> {
     return this.#begin(async () => this.run.resume())
   }
@@ -101,7 +101,7 @@ export class Generator {
     this.#announce('Stopped, because another tab sends its plan.')
   }
 
-  /** Lets the page watch the plan's videos from the start of a run on: the ledger needs their counts. */
+  /** Makes the page watch the plan's videos as soon as a run starts, because the ledger needs their counts. */
   #follow(starts = false): void {
     const ids = starts || this.run.progress.get().phase !== 'idle' ? [...this.plan.rows.get().keys()] : []
     const before = this.#page.followed.get()
@@ -134,7 +134,10 @@ export class Generator {
     if (progress.phase === 'running' && changed.length > 0) this.#announce(`The running plan now has ${this.#edited(changed)}.`)
   }
 
-  /** Writes rows of numbers into the plan, from a minute on: for this video and for those shown below it. */
+  /**
+   * Writes rows of numbers into the plan, beginning at the given minute. The first row is for the given video, and the
+   * other rows are for the videos that are shown below it.
+   */
   paste(id: string, minute: number, rows: readonly (readonly number[])[]): void {
     const plan = this.plan.rows.get()
     const ids = (this.#page.videos.get() ?? []).map((v) => v.id).filter((id) => plan.has(id))
@@ -150,7 +153,7 @@ export class Generator {
     return `${values.map((n) => number(n)).join(', ')} for ${minutes} of ${quoted(this.#page.titleOf(id))}`
   }
 
-  /** Shows at a cell why its edit was refused; without a reason, removes the message. */
+  /** Shows at a cell why its edit was refused. If the argument `why` is undefined, removes the message instead. */
   refuse(id: string, minute: number, why: string | undefined): void {
     this.refusal.set(why === undefined ? undefined : { id, minute, why })
     if (why !== undefined) this.#page.said.set(why)

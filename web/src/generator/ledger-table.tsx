@@ -67,7 +67,7 @@ function Sum({ name, value, is }: { name: string; value: number | undefined; is:
   )
 }
 
-/** A line, redrawn only when it has changed: a long run has many. */
+/** Shows the line of one window. A long run has many lines, so each is redrawn only when it has changed. */
 const WindowLine = memo(function WindowLine({ line }: { line: Line }) {
   return (
     <tr>

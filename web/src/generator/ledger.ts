@@ -4,8 +4,8 @@ import { closingTime, windowAt } from '../windows'
 
 /**
  * A run's likes in one window. `counted` is undefined while the count is not known. `least` means that `counted` is a
- * lower bound: the window has closed, but the page has no final count. That count is delayed, or was sent while the
- * page was disconnected.
+ * lower bound: the window has closed, but the page has no final count. The final count is either delayed, or was sent
+ * while the page was disconnected.
  */
 export type Line = {
   start: number
@@ -33,9 +33,9 @@ const drawEvery = 200 // milliseconds
 const lookEvery = 1000 // milliseconds, while a window is open
 
 /**
- * Three records side by side: the likes that the plan required, that the API confirmed, and that
- * the counter counted. A video's counted likes include those from other clients. They begin when the plan's first like
- * of that video is due.
+ * Keeps three numbers side by side: how many likes the plan required, how many the API confirmed, and how many the
+ * counter counted. A video's counted likes include the likes from other clients. The ledger begins to record a video's
+ * counted likes when the plan's first like of that video is due.
  */
 export class Ledger {
   readonly book = new Store<Book>(empty)
@@ -43,7 +43,7 @@ export class Ledger {
   readonly #lengths: () => number[]
   readonly #now: () => number
   readonly #tooMany: () => boolean
-  #completeSince = Number.MAX_SAFE_INTEGER // servers' time; no count was missed since then
+  #completeSince = Number.MAX_SAFE_INTEGER // by the servers' clock; no count was missed since this instant
   #pages: Map<number, Page>[] = [new Map(), new Map(), new Map()]
   #sums = noSums
   // What each video had before its first like: its total, and its running windows.
@@ -52,9 +52,9 @@ export class Ledger {
   #later: ReturnType<typeof setTimeout> | undefined
 
   /**
-   * The function lengths returns the lengths of the windows, in milliseconds. The function now
-   * returns the servers' time. The function tooMany reports whether a plan has more videos than can
-   * be watched: then it is not known what was counted.
+   * The function `lengths` returns the lengths of the windows, in milliseconds. The function `now`
+   * returns the servers' time. The function `tooMany` reports whether a plan has more videos than can
+   * be watched. In that case, the ledger cannot know what was counted.
    */
   constructor(live: LiveCounts, lengths: () => number[], now: () => number, tooMany = () => false) {
     this.#live = live
@@ -107,7 +107,7 @@ export class Ledger {
     this.#change()
   }
 
-  /** Returns the ledger in a form to store. */
+  /** Returns the ledger in a form that can be stored. */
   kept(): unknown {
     const pages = this.#pages.map((row) =>
       [...row].map(([start, p]) => [start, { ...p, counted: [...p.counted], settled: [...p.settled] }]),
@@ -154,7 +154,7 @@ export class Ledger {
     const before = this.#before.get(id)
     if (!before || this.#tooMany()) return
     const since = w.count - (before.windows.get(`${row} ${w.start}`) ?? 0)
-    // A window gets a line if likes were sent in it or shortly before.
+    // A window gets a line if likes were sent in it, or shortly before it began.
     const ours = since > 0 && w.end > this.#sums.from && w.start <= this.#sums.to + lag
     const page = this.#pages[row]!.get(w.start) ?? (ours ? this.#page(row, w.start) : undefined)
     if (page && (final || !page.settled.has(id))) {
@@ -192,7 +192,7 @@ export class Ledger {
     for (const likes of counted.values()) sum += likes
     const end = start + this.#lengths()[row]!
     const closed = this.#now() > end + closingTime
-    // No final count has come, and none was missed: there was no like.
+    // If no count has come for a closed window, and the page has missed no count, then the window had no likes.
     const live = this.#live.connection.get().is === 'live'
     const none = counted.size === 0 && live && !this.#tooMany() && this.#completeSince <= start && closed
     const final = counted.size > 0 && counted.size === settled.size

@@ -13,13 +13,14 @@ type Props = {
   save: (value: number) => void
   refuse: (why: string | undefined) => void
   paste: (rows: number[][]) => void
-  /** Moves that many cells down and right; returns false if there is no such cell. */
+  /** Moves the focus down and to the right by the given numbers of cells. Returns false if there is no cell there. */
   move: (event: KeyboardEvent, down: number, right: number) => boolean
 }
 
 /**
  * An editable number. Pressing Enter, Tab or an arrow key saves it, and so does leaving the cell. Escape restores the
- * old number. Anything but a number from 0 to 100,000 is never saved, and the cell shows why until the next edit.
+ * old number. Only a number from 0 to 100,000 is saved. The cell refuses any other input, and shows the reason until
+ * the next edit.
  */
 export const PlanCell = memo(function PlanCell(p: Props) {
   const [typed, setTyped] = useState<string>()
@@ -38,7 +39,10 @@ export const PlanCell = memo(function PlanCell(p: Props) {
     setTyped(undefined)
     p.drafts(undefined)
   }
-  /** Draws and selects at once: a frame later the focus may be elsewhere, and selecting would move it back. */
+  /**
+   * Draws a change immediately, and then selects the cell's text. One frame later, the focus may have left the cell,
+   * and selecting the text would move the focus back.
+   */
   const selectAfter = (what: () => void) => {
     flushSync(what)
     input.current?.select()

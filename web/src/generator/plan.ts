@@ -3,7 +3,7 @@ import { Store } from '../store'
 
 /** The number of minutes in a plan; each has a number of likes. */
 export const minutes = 10
-export const most = 100_000 // likes a minute, of one video
+export const most = 100_000 // the most likes that one video can get in one minute
 export const mostRows = 200 // videos; nobody edits thousands of rows
 
 export type Row = readonly number[]
@@ -53,8 +53,8 @@ export const sum = (row: Row): number => row.reduce((a, b) => a + b, 0)
 
 /**
  * Returns how many of a row's likes are due once this many minutes of the plan have passed. Each
- * minute's likes are spread evenly over that minute. `phase`, from 0 to below 1, shifts the row in time, so that rows
- * do not send at the same moments.
+ * minute's likes are spread evenly over that minute. The argument `phase` is at least 0 and less than 1. It shifts the
+ * row in time, so that the likes of different rows are not due at the same moments.
  */
 export function due(row: Row, passed: number, phase: number): number {
   const whole = Math.min(Math.floor(passed), minutes)
@@ -63,13 +63,13 @@ export function due(row: Row, passed: number, phase: number): number {
   return whole === minutes ? likes : likes + Math.floor((row[whole] ?? 0) * (passed - whole) + phase)
 }
 
-/** A number being typed: already included in the sums, not yet in the plan. */
+/** A number that the user is typing. The sums already include it, but the plan does not. */
 export type Draft = { id: string; minute: number; value: number }
 
 /** Why a number was refused, and in which cell. */
 export type Refusal = { id: string; minute: number; why: string }
 
-/** New numbers for a video, from a minute on. */
+/** New numbers for a video's row, beginning at the given minute. */
 export type Edit = { id: string; minute: number; values: readonly number[] }
 
 export type Rows = ReadonlyMap<string, Row>
@@ -110,7 +110,7 @@ export class Plan {
   }
 }
 
-/** Returns a row with the number being typed into it. */
+/** Returns the row. If the user is typing a number into this row, the result includes that number. */
 export function withDraft(row: Row, id: string, draft: Draft | undefined): Row {
   return draft?.id === id ? row.map((n, m) => (m === draft.minute ? draft.value : n)) : row
 }

@@ -9,9 +9,9 @@ export type Progress = {
   passed: number // how many minutes of the plan have passed
   due: number
   sent: number
-  failed: number // attempts
+  failed: number // how many attempts have failed
   rate: number // recent likes per second
-  trouble: string | undefined // why the last attempt failed, until one succeeds
+  trouble: string | undefined // why the last attempt failed, until an attempt succeeds
   again: number | undefined // time of the next attempt, by this computer's clock
 }
 

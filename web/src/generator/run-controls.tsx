@@ -93,7 +93,7 @@ function sentence(p: Progress, all: number, name: 'minute' | 'window'): string {
   }
 }
 
-/** Shows failed attempts. They are repeated automatically, and a button repeats them at once. */
+/** Shows failed attempts. They are repeated automatically, and a button skips the wait for the repetition. */
 function Failures({ progress: p }: { progress: Progress }) {
   const { clock } = useServices()
   const { run } = useGenerator()

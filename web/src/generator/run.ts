@@ -7,12 +7,13 @@ import { recall, remember } from '../storage'
 import { Store } from '../store'
 
 /**
- * The most likes under way at a time. A browser opens six connections to a host; one stays free for clicks on hearts.
+ * The largest number of likes that may be under way at a time. A browser opens up to six connections to a host, and
+ * this limit keeps one connection free for clicks on hearts.
  */
 const atOnce = 5
 const publishEvery = 200 // milliseconds
 const keepEvery = 1000 // milliseconds; if the browser crashes, the likes since the last save are sent again
-const pause = { first: 500, last: 10_000 } // after failures
+const pause = { first: 500, last: 10_000 } // milliseconds to wait after failures
 const rateOver = 5000 // milliseconds
 const longestBeat = 2000 // milliseconds
 // A browser that leaves a page may cancel requests before it fires pagehide. So a like without an answer counts as
@@ -30,7 +31,7 @@ export type RunConfig = {
 /**
  * Sends each like in the minute for which it is planned. The due likes are computed from the current plan and from the
  * time that has passed, so an edit takes effect at once, and likes that
- * could not be sent stay due. sendDue must be called often.
+ * could not be sent stay due. The method sendDue must be called often.
  */
 export class Run {
   readonly progress = new Store<Progress>(idle)
@@ -41,7 +42,7 @@ export class Run {
   #id = newName()
   #sent = new Map<string, number>()
   #flying = new Set<Pending>() // likes under way
-  #waiting: Pending[] = [] // likes without a confirmation: they are sent again first
+  #waiting: Pending[] = [] // likes without a confirmation: they are sent again before any new likes
   #refused = new Set<string>()
   #beatAt = 0
   #publishedAt = 0
@@ -56,7 +57,7 @@ export class Run {
     const kept = recall('session', 'run', readKept)
     if (!kept) return
     if (kept.id === recall('local', 'finished', String)) {
-      this.#keep() // This tab is a copy of one that has sent the rest: forget the run.
+      this.#keep() // This tab is a duplicate of a tab that has finished the run, so remove the run from the storage.
       return
     }
     this.#p = { ...idle, ...kept.progress, phase: 'stopped', rate: 0, trouble: undefined, again: undefined }
@@ -86,7 +87,7 @@ export class Run {
 
   /**
    * Starts the plan from its first minute, unless it is running. The counts of all
-   * videos should be known by now, as far as possible: the ledger starts from them.
+   * videos should be known before the call, if possible, because the ledger uses them as its starting values.
    */
   start(): void {
     if (this.#p.phase === 'running') return
@@ -126,10 +127,11 @@ export class Run {
     if (this.#p.phase === 'stopped') this.#resend() // the likes that were on their way when the page was left
     if (this.#p.phase !== 'running') return
     const now = Date.now()
-    // A clock that was set back does not reset the plan, and a computer that slept does not catch
-    // up in one burst.
+    // Limit the elapsed time, so that the plan does not go backward if the clock is set back, and so that a computer
+    // that has slept does not catch up in one burst.
     const passed = Math.min(Math.max(0, now - this.#beatAt), longestBeat)
-    // In whole milliseconds: a sum of many fractions could end just before a like is due.
+    // Round to whole milliseconds. Otherwise, rounding errors would add up, and the sum could fall just short of the
+    // time at which a like is due.
     const minute = this.#c.minute()
     this.#p.passed = Math.min(minutes, Math.round(this.#p.passed * minute + passed) / minute)
     this.#beatAt = now
@@ -140,8 +142,8 @@ export class Run {
   }
 
   /**
-   * Stops, and stores the progress for the last time. Likes under way may arrive, but their
-   * answers do not: the next page sends them again, with their keys.
+   * Stops, and stores the progress for the last time. Likes that are under way may reach the API, but this page will
+   * not get the answers. After the next page load, these likes are therefore sent again, with the same keys.
    */
   leave(): void {
     if (this.#p.phase === 'running') this.#enter('stopped')
@@ -185,13 +187,13 @@ export class Run {
     this.#c.ledger.planned(all - before, this.#c.now())
   }
 
-  /** Sends likes again that are not confirmed. Returns false if nothing can be sent now. */
+  /** Repeats the likes that the API has not confirmed. Returns false if nothing can be sent now. */
   #resend(): boolean {
     if (this.#left || (this.#p.again !== undefined && Date.now() < this.#p.again)) return false
     while (this.#flying.size < atOnce && this.#waiting.length > 0) {
       const like = this.#waiting.shift()!
-      // The processors may have forgotten its key by now. Most likely the like arrived, and only
-      // the answer was lost.
+      // Do not repeat an old like: the processors may have forgotten its key, and would count it twice. Treat it as
+      // confirmed, because it probably arrived and only the answer was lost.
       if (Date.now() - like.at > remembered) this.#confirmed(like.id)
       else void this.#send(like)
     }
@@ -253,7 +255,7 @@ export class Run {
     this.#p.failed++
     this.#p.trouble = outcome.why
     if (outcome.again === undefined) {
-      this.#refused.add(like.id) // for good
+      this.#refused.add(like.id) // the run sends no more likes for this video
       return
     }
     this.#waiting.push(like)

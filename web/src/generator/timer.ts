@@ -1,9 +1,9 @@
-/** Milliseconds between two calls if there are no workers. */
+/** Milliseconds between two calls if no worker can be started. */
 const every = 50
 
 /**
- * Calls back often, and never stops. It uses a worker, because browsers let the timers of a page in the background fire
- * only once a second, or once a minute.
+ * Calls the given function often, and never stops. It uses a worker, because the timers of a page that is in the
+ * background fire only once a second, or even once a minute.
  */
 export function callOften(call: () => void): void {
   try {

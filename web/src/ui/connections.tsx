@@ -5,10 +5,10 @@ import type { Connection } from '../live'
 import { useServices } from '../services'
 import { time } from '../format'
 
-/** `word` is the lamp's text, and `why` a sentence about what is wrong. */
+/** The state of a lamp (a status indicator). `word` is its text, and `why` is a sentence about what is wrong. */
 type State = { tone: 'good' | 'waiting' | 'bad'; word: string; why?: string; retry?: boolean }
 
-/** Shows at all times whether counts arrive and whether likes are accepted. If not, it shows the reason. */
+/** Shows at all times whether counts arrive and whether likes are accepted. If either fails, it shows the reason. */
 export function Connections() {
   const { api, live, said } = useServices()
   const counts = countsState(useStore(live.connection))
@@ -32,8 +32,8 @@ export function Connections() {
 }
 
 /**
- * If the counts are not live, shows how old they are, and why. It stands in for the lamps, which full-screen mode
- * hides.
+ * If the counts are not live, shows how old they are, and why. This message replaces the lamps in full-screen
+ * mode, where they are hidden.
  */
 export function CountsTrouble() {
   const { tone, word, why } = countsState(useStore(useServices().live.connection))

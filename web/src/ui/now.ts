@@ -3,9 +3,9 @@ import { useServices } from '../services'
 import { Store } from '../store'
 
 /**
- * Returns the instant to which the counts on the page belong. While they are live, it follows the
- * clock in steps; while they are stale, it stands still. For an element off screen it does not
- * change.
+ * Returns the instant to which the counts on the page belong. While the counts are live, the instant follows the
+ * clock in steps; while the counts are stale, the instant stands still. If the argument `seen` is false, the element is
+ * off the screen, and the clock does not cause redraws.
  */
 export function useCountsTime(seen: boolean): { at: number; frozen: boolean } {
   const { clock, live } = useServices()

@@ -2,7 +2,10 @@ import { useStore } from '../hooks'
 import { useServices } from '../services'
 import { number } from '../format'
 
-/** Pages through the videos if not all of them are shown. The name distinguishes the two pagers around a long list. */
+/**
+ * Shows buttons for the previous and the next page of videos, unless all videos fit on one page. A long list has one
+ * pager above it and one below it, and the property `name` distinguishes them.
+ */
 export function Pager({ name }: { name: string }) {
   const services = useServices()
   const videos = useStore(services.listing.videos)

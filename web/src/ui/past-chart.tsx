@@ -44,8 +44,8 @@ export function PastChart({ id }: { id: string }) {
 }
 
 /**
- * Requests the last n windows of a video, and requests them again when another window has got its final count,
- * and when the gateway is back. `newest` is the start of the last window with a final count.
+ * Requests the last n windows of a video. The request is repeated whenever a new final count arrives, and when the
+ * gateway is back. The argument `newest` is the start of the last window with a final count.
  */
 function useHistory(id: string, row: number, n: number, newest: number | undefined) {
   const services = useServices()
@@ -66,7 +66,7 @@ function useHistory(id: string, row: number, n: number, newest: number | undefin
   return state.history && state.history.window !== window ? {} : state
 }
 
-/** Explains a failed request. It shows the gateway's reasons, but not the browser's, such as "Failed to fetch". */
+/** Explains a failed request. It shows the gateway's reasons, but hides browser errors such as "Failed to fetch". */
 function unknown({ message }: Error): { trouble: string } {
   const why = /^like counter: (.*)/.exec(message)?.[1] ?? 'the gateway does not answer'
   return { trouble: `The past is not known: ${why}.` }
@@ -78,8 +78,8 @@ function since(history: History | undefined, shown: readonly Slot[]): string | u
 }
 
 /**
- * The bars. A pointer or the arrow keys choose a bar, whose count is then shown; otherwise the highest bar is
- * chosen.
+ * Draws the bars, and shows the count of the chosen bar. The user chooses a bar with a pointer or with the arrow keys.
+ * By default, the highest bar is chosen.
  */
 function Plot({ shown }: { shown: readonly Slot[] }) {
   const [chosen, choose] = useState<number>()
@@ -141,7 +141,7 @@ function Plot({ shown }: { shown: readonly Slot[] }) {
   )
 }
 
-/** Returns the path of a bar. Even a single like can be seen. */
+/** Returns the path of a bar. A bar has a minimum height, so that even a single like can be seen. */
 function bar(i: number, { likes }: Slot, top: number): string {
   return likes ? `M${i * 4 + 0.5} 100V${(100 - Math.max(1.5, (likes / top) * 100)).toFixed(2)}h3V100z` : ''
 }

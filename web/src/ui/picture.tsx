@@ -70,7 +70,7 @@ function quarters(ink: Ink, random: Random) {
     const [turn, ground, disc] = [Math.floor(random() * 4) * 90, Math.floor(random() * 3), 1 + Math.floor(random() * 4)]
     return { x, y, turn, ground: ink[ground], disc: ink[disc === ground ? 4 : disc] }
   })
-  // All backgrounds first, each slightly too large, so that no seams are visible.
+  // Draw all backgrounds first, and make each slightly too large, so that no seams are visible.
   return (
     <>
       {tiles.map(({ x, y, ground }, i) => (
@@ -88,7 +88,7 @@ function quarters(ink: Ink, random: Random) {
   )
 }
 
-/** A row of moons through their phases. */
+/** A row of moons in successive phases. */
 function moons(ink: Ink, random: Random) {
   const from = random() * Math.PI
   return Array.from({ length: 7 }, (_, i) => {
@@ -105,7 +105,7 @@ function moons(ink: Ink, random: Random) {
   })
 }
 
-/** Returns a generator of numbers from 0 to below 1, seeded by a text: FNV-1a, then mulberry32. */
+/** Returns a generator of random numbers in [0, 1). It uses mulberry32, with the text's FNV-1a hash as the seed. */
 function seeded(text: string): Random {
   let h = 0x811c9dc5
   for (const c of text) h = Math.imul(h ^ c.codePointAt(0)!, 0x01000193)

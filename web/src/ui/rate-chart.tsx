@@ -7,7 +7,7 @@ import { useCountsTime } from './now'
 
 const height = 36
 const step = 4 // drawing units of a bar and its gap
-const least = 1 // the scale's lowest top, in likes per second, so that a single like does not look like a peak
+const least = 1 // likes per second; the scale always reaches this rate, so that a single like does not look like a peak
 
 /** Draws the likes per second over the last ten minutes, the newest at the right. */
 export const RateChart = memo(function RateChart({ history }: { history: History }) {

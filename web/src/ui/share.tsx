@@ -5,7 +5,7 @@ import { LikeCounterContext, useLikes } from '../../client/src/react'
 import { number } from '../format'
 import { useServices } from '../services'
 
-/** Links to a video's page, and ways to show its likes elsewhere. Each way comes with a live example. */
+/** Offers a link to a video's page, and ways to show the video's likes elsewhere. Each way has a live example. */
 export function Share({ id }: { id: string }) {
   const { route, address } = useServices()
   // In Markdown, a parenthesis would end the address.
@@ -53,7 +53,7 @@ function Copyable({ name, text, children }: { name: string; text: string; childr
     field.current!.select()
     // navigator.clipboard exists only on HTTPS pages; the older execCommand works on all pages.
     const done = await (navigator.clipboard?.writeText(text) ?? Promise.reject()).then(() => true, () => document.execCommand('copy'))
-    if (!done) return // the text is selected: the user can copy it
+    if (!done) return // copying failed, but the text is selected, so the user can copy it by hand
     said.set(`${name} copied.`)
     setCopied(true)
     setTimeout(() => setCopied(false), 2000)

@@ -1,7 +1,7 @@
 import type { ReactNode } from 'react'
 
 // The fixed part of the page. The HTML files have the same text, so that a browser shows it
-// before the script has loaded; a test compares them.
+// before the script has loaded; a test compares the HTML files with these components.
 
 /** The line at the top. `root` is the address of the list. */
 export function Top({ root = './', children }: { root?: string; children?: ReactNode }) {
@@ -16,7 +16,7 @@ export function Top({ root = './', children }: { root?: string; children?: React
   )
 }
 
-/** The title of the like generator's page, which generate.html has too. */
+/** The title of the like generator's page. The file generate.html contains the same title. */
 export function GeneratorTitle() {
   return (
     <h1 id="generator-title" tabIndex={-1}>
@@ -25,7 +25,7 @@ export function GeneratorTitle() {
   )
 }
 
-/** The title, and the subject of the page. */
+/** The page's title, and a short introduction. */
 export function Title() {
   return (
     <>

@@ -4,8 +4,8 @@ import { useServices } from '../services'
 import { ViewLink } from './view-link'
 
 /**
- * Chooses how many videos are shown at a time, from one to all or as many as the gateway allows. The like generator's
- * link is beside it.
+ * Lets the user choose how many videos are shown at a time, up to the number that the gateway allows. It also shows the
+ * link to the like generator.
  */
 export function Shown() {
   const services = useServices()

@@ -10,8 +10,8 @@ import { useCountsTime } from './now'
 import { VideoLink } from './view-link'
 
 /**
- * The most liked videos of the current window. If that window has no likes, the list falls back on the last window,
- * then on longer windows, and then on all time.
+ * The most liked videos of the current window. If that window has no likes, the list falls back on the previous window,
+ * then on longer windows, and then on the totals.
  */
 export function Trending() {
   const services = useServices()
@@ -74,7 +74,7 @@ function pushed({ running }: Counts, row: number, now: number): number {
   return w && w.end > now ? net(w) : 0
 }
 
-/** A place in the list. Its count changes with that of the video's card. */
+/** A place in the list. Its count is updated at the same time as the count on the video's card. */
 function Rank({ ranked, row, now, most, title }: RankProps) {
   const { live } = useServices()
   const count = Math.max(ranked.count, pushed(useStore(live.of(ranked.id)), row, now))

@@ -12,7 +12,7 @@ import { Picture } from './picture'
 import { RateChart } from './rate-chart'
 import { VideoLink } from './view-link'
 
-/** The videos as a dense table. Its headings change the order. */
+/** The videos as a dense table. A click on a column's heading changes the order. */
 export function VideoTable({ videos }: { videos: readonly Video[] }) {
   const { address } = useServices()
   const { windows } = useStore(address.config)

@@ -6,7 +6,7 @@ import { useServices } from '../services'
 export function ViewLink({ to, className, children }: { to: View; className?: string; children: ReactNode }) {
   const { route } = useServices()
   const open = (event: MouseEvent) => {
-    if (event.metaKey || event.ctrlKey || event.shiftKey || event.altKey) return // a new tab or window
+    if (event.metaKey || event.ctrlKey || event.shiftKey || event.altKey) return // the user wants a new tab or window
     event.preventDefault()
     route.go(to)
   }

@@ -8,8 +8,9 @@ import { useCountsTime } from './now'
 type Props = { row: number; counts: Counts; connected: boolean; seen: boolean; heading?: 'h2' | 'h4' }
 
 /**
- * Shows the count of the current window of one length, and the count of the window before it. Off screen, it is redrawn
- * only when its counts are published, which also happens whenever a window ends.
+ * Shows the count of the current window of one length, and the count of the window before it. While the component is
+ * off the screen, it is redrawn only when LiveCounts publishes the video's counts. LiveCounts publishes them when they
+ * change, and whenever a window ends.
  */
 export function WindowNumber({ row, counts, connected, seen, heading: Heading = 'h4' }: Props) {
   const { address } = useServices()
@@ -53,8 +54,8 @@ function useFlash(text: string, now: number): number {
   return flash.n + 1
 }
 
-/** The most characters of a number that leave room for a word beside it. */
+/** A number of at most this many characters leaves room for the word “final” or “closing” beside it. */
 const roomFor = 5
 
-/** Milliseconds between two flashes, so that a number that changes all the time stays calm. */
+/** The shortest time between two flashes, in milliseconds. It keeps a rapidly changing number from flickering. */
 const restFor = 2000

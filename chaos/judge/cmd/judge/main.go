@@ -1,9 +1,8 @@
-// Command judge reads everything that a running counter writes to Kafka, from the
-// first record on, and reports whether every like was counted exactly once: one line
-// per invariant (see package judge). Start it before the load.
-// Once the load is over, close the command's standard input. The command then waits
-// for the last window to close, prints its verdict, and exits with status 0 if all
-// invariants hold, 1 if one is violated, and 2 if it could not decide.
+// Command judge reads everything that a running counter writes to Kafka, from the first record on,
+// and reports whether every like was counted exactly once. It prints one line per invariant (see
+// package judge). Start the command before the load. Once the load is over, close the command's
+// standard input. The command then waits for the last window to close, prints its verdict, and
+// exits with status 0 if all invariants hold, 1 if one is violated, and 2 if it could not decide.
 //
 // A line "calm" on its standard input means that from now on all processors run
 // undisturbed: windows that end later must become final in time.
@@ -63,9 +62,9 @@ type arrival struct {
 	at     time.Time
 }
 
-// maxArrivals bounds the records that wait to be added to the ledger. It is large,
-// because reading stops at this bound, and processors delete old records of the
-// repartition topic: a record that is read too late may be gone.
+// maxArrivals is the largest number of records that may wait to be added to the ledger.
+// At this limit the judge pauses reading. Processors delete old records of the repartition
+// topic, so a judge that pauses may miss records. That is why the limit is high.
 const maxArrivals = 500_000
 
 func run(ctx context.Context, o options, in io.Reader, out io.Writer) (hold bool, err error) {
@@ -132,7 +131,7 @@ func settle(ledger *judge.Ledger, o options, arrivals <-chan arrival, followed <
 	return nil
 }
 
-// read reads the input to its end. At a line "calm", it sends the time.
+// read reads the input to its end. When it reads the line "calm", it sends the current time to the channel calms.
 func read(in io.Reader, calms chan<- time.Time, ended chan<- struct{}) {
 	defer close(ended)
 	lines := bufio.NewScanner(in)
