@@ -15,11 +15,11 @@ import (
 // of a real processor, since a world has far fewer likes than a real installation.
 const (
 	fetchMemory = 1 << 20
-	// videoMemory is enough for all videos of a world. tightMemory is enough for about eighty videos.
-	videoMemory, tightMemory = 1 << 20, 32 << 10
+	// videoMemory is enough for all videos of a world. tightMemory is enough for about 130 videos.
+	videoMemory, tightMemory = 1 << 20, 12 << 10
 	// tightSums limits the number of sums in a batch while memory is tight, because a
 	// task checks its memory only after a whole batch.
-	tightSums = 16
+	tightSums = 8
 )
 
 // memory returns the memory limits for a processor that starts now. The plan's tight limit applies only

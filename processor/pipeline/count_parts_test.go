@@ -21,7 +21,7 @@ func TestMoreVideosThanMemory(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
 		cfg, network := broker(t)
-		cfg.Memory.Videos = 3 * 60_000
+		cfg.Memory.Videos = 3 * 15_000
 		health := new(parts)
 		cfg.Health = health
 		stop := start(t, cfg)
@@ -85,7 +85,7 @@ func TestMoreVideosThanMemory(t *testing.T) {
 func TestPartWaitsForItsPane(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cfg, network := broker(t)
-		cfg.Pane, cfg.Memory.Videos = 4*time.Minute, 3*10_000
+		cfg.Pane, cfg.Memory.Videos = 4*time.Minute, 3*2_500
 		stop := start(t, cfg)
 		time.Sleep(10 * time.Second)
 		cl, err := kgo.NewClient(kgo.SeedBrokers(cfg.Brokers...), kgo.Dialer(network.DialContext))

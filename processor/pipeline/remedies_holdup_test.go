@@ -240,7 +240,7 @@ func (r *repair) tooManyKeys() {
 // returned function calls follow, and checks that the processor then has enough memory.
 func (r *repair) tooManyVideos(follow func()) func() {
 	const videos = 300
-	r.cfg.Memory.Videos = 3 * 20_000
+	r.cfg.Memory.Videos = 3 * 5_000
 	r.restart()
 	go func() {
 		for i := 0; r.t.Context().Err() == nil; time.Sleep(time.Second) {

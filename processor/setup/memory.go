@@ -40,11 +40,11 @@ const (
 // The rest is the memory of Go's runtime (GOMEMLIMIT), which contains:
 //
 //	1/8   idempotency keys, divided among the ingestion partitions
-//	1/8   records that were read, and wait for their tasks
+//	1/16  records that were read, and wait for their tasks
 //	1/16  sums between two transactions, divided among the ingestion partitions
 //	1/16  transactions that are being written, divided among the repartition partitions
 //	1/16  recent publications that RocksDB does not have yet, divided among the repartition partitions
-//	1/6   videos with unpublished likes
+//	15/64 videos with unpublished likes; at 512 MiB, that is enough for a million videos
 //
 // What remains is for the program itself, and for Go's garbage collector. The
 // parts are seldom full at the same time.
@@ -74,11 +74,11 @@ func divide(s settings.Settings) memory {
 		writeBack:   min(total/16/2/max(repartition, 3), mostWriteBack), // a write to RocksDB needs extra memory
 		keys:        max(total/8/ingestion, 64<<10),
 		pipeline: pipeline.Memory{
-			Fetches:     int64(total / 8),
+			Fetches:     int64(total / 16),
 			Fetch:       int32(between(leastFetch, total/32/(ingestion+repartition), mostFetch)),
 			KeyFetch:    int32(between(leastFetch, total/32/ingestion, mostKeyFetch)),
 			Transaction: between(leastTransaction, total/16/transactionOverhead/repartition, mostTransaction),
-			Videos:      total / 6,
+			Videos:      total / 64 * 15,
 			Sums:        between(leastSums, total/16/sumBytes/ingestion, mostSums),
 		},
 	}

@@ -47,15 +47,13 @@ type Counter struct {
 	videos   tallies
 	queues   runningQueues
 	part     part // the range of videos that the counter holds
-	counts   int  // number of unpublished counts, one per video and pane
-	most     int  // limit on the memory for videos and counts, in bytes; 0 means no limit
 
 	// epoch grows with each call of Follow, which means that another task may have changed the store.
 	// A video that was looked up in the store during an earlier epoch must be looked up again.
 	epoch   uint64
-	asked   []*tally // lookUp's buffers, for reuse
-	ids     []string
+	ids     []string // this field and the next two are the buffers of lookUp
 	answers []Video
+	states  []*Video
 	spare   *chunkMemory // memory of the last applied chunk; nil while a new chunk uses it
 }
 
@@ -67,7 +65,7 @@ func NewCounter(pos Position) *Counter {
 		progress: pos.At.clone(),
 		next:     pos.Replay,
 		newest:   likes.Never,
-		videos:   tallies{byID: newIndex(), most: maxIdle},
+		videos:   tallies{byID: newIndex(), mostIdle: maxIdle},
 		epoch:    1,
 	}
 }
@@ -153,12 +151,12 @@ func (c *Counter) Fold(offset int64, value []byte) (FoldResult, error) {
 		folded.Late += d.Late
 		folded.Unlikes += d.Unlikes
 		t := c.videos.get(d.hash, d.ID)
-		if t.add(p, d.Count) {
+		if c.videos.add(t, p, d.Count) {
 			current.add(t)
-			c.counts++
 		}
 		c.queues.add(t, d.Likes+d.Unlikes)
 	}
+	c.videos.shed()
 	c.folded += b.sum
 	c.progress.merge(&b)
 	c.next = offset + 1
@@ -197,8 +195,11 @@ func (c *Counter) Apply(chunk *Chunk) {
 			if j%lookup == 0 {
 				c.videos.prefetch(p.own[j:min(j+lookup, len(p.own))])
 			}
-			t.published = p.Values[j].Video
-			t.known = c.epoch
+			// If a video had only one like in the pane, it will probably get none in the next pane. A copy of
+			// its state would then be wasted.
+			if v := &p.Values[j].Video; t.details != nil || v.At(p.Pane).Likes > 1 {
+				c.videos.remember(t, v, c.epoch)
+			}
 			t.sent(p.sent[j])
 		}
 	}
@@ -235,17 +236,12 @@ func (c *Counter) publish(pos Position) {
 }
 
 func (c *Counter) drop(number likes.Pane, published []*tally) {
-	c.counts -= len(published)
 	defer c.videos.forget()
 	for i, t := range published {
 		if i%lookup == 0 {
 			c.videos.prefetch(published[i:min(i+lookup, len(published))])
 		}
-		t.drop(number)
-		if len(t.panes) == 0 {
-			t.sent(t.unsent) // its running counts were sent with the publication
-			c.videos.retire(t)
-		}
+		c.videos.drop(t, number)
 	}
 }
 

@@ -28,7 +28,7 @@ func (c *Counter) String() string {
 	for _, p := range c.panes.byNumber {
 		fmt.Fprintf(&b, "pane %d:", p.number)
 		for _, t := range p.ordered() {
-			fmt.Fprintf(&b, " %s=%v", t.id, t.in(p.number))
+			fmt.Fprintf(&b, " %s=%v", t.id(), t.in(p.number))
 		}
 		b.WriteByte('\n')
 	}

@@ -8,7 +8,7 @@ type Index struct{ x index }
 func NewIndex() *Index { return &Index{newIndex()} }
 
 // Insert inserts an id that is not in the index.
-func (x *Index) Insert(hash uint64, id string) { x.x.insert(hash, &tally{id: id}) }
+func (x *Index) Insert(hash uint64, id string) { x.x.insert(hash, &tally{details: &details{id: id}}) }
 
 // Find reports whether an id is in the index.
 func (x *Index) Find(hash uint64, id string) bool { return x.x.find(hash, []byte(id)) != nil }
@@ -38,5 +38,21 @@ func Deltas(all []*Unpublished) map[string]Count {
 	return sum
 }
 
-// VideoBytes is the memory that a counter assumes for each video that it holds.
-const VideoBytes = videoBytes
+// VideoBytes is the memory that a counter assumes for a video that has details.
+const VideoBytes = videoBytes + detailsBytes
+
+// RecountedMemory is like Memory, but adds up the memory of all videos anew.
+func (c *Counter) RecountedMemory() int {
+	sum := c.videos.byID.grownBy()
+	for _, s := range c.videos.byID.slots {
+		if s.t == nil {
+			continue
+		}
+		counts := len(s.t.panes(new([2]paneCount)))
+		sum += videoBytes + counts*countBytes
+		if d := s.t.details; d != nil {
+			sum += detailsBytes + len(d.id) + len(d.panes)*wideBytes
+		}
+	}
+	return sum
+}

@@ -1,6 +1,9 @@
 package window
 
-import "hash/maphash"
+import (
+	"hash/maphash"
+	"unsafe"
+)
 
 // index finds the tallies of a counter by the ids of their videos. It is a hash
 // table with linear probing. With many videos, the look-up dominates the cost
@@ -9,7 +12,7 @@ import "hash/maphash"
 // table needs two, since it keeps the hash next to the pointer and a tally
 // holds the bytes of its id.
 //
-// An index takes 32 to 128 bytes per video, and shrinks when videos are removed.
+// An index takes 21 to 128 bytes per video, and shrinks when videos are removed.
 // Growing or shrinking moves all entries, but happens so rarely that the average
 // cost of a change does not depend on the size.
 type index struct {
@@ -28,6 +31,13 @@ type indexSlot struct {
 // shrinks.
 const leastSlots = 1 << 10
 
+// An index with fewer than denseSlots slots grows when it is half full, which keeps searches short. A larger index
+// grows only when it is three quarters full, because its memory matters more.
+const denseSlots = 1 << 17
+
+// grownBy returns how many more bytes the index takes than an empty index.
+func (x *index) grownBy() int { return (len(x.slots) - leastSlots) * int(unsafe.Sizeof(indexSlot{})) }
+
 func newIndex() index {
 	return index{seed: maphash.MakeSeed(), slots: make([]indexSlot, leastSlots)}
 }
@@ -35,14 +45,14 @@ func newIndex() index {
 func (x *index) hash(id []byte) uint64 { return maphash.Bytes(x.seed, id) }
 
 // hashOf returns the hash of a tally's id.
-func (x *index) hashOf(t *tally) uint64 { return maphash.String(x.seed, t.id) }
+func (x *index) hashOf(t *tally) uint64 { return maphash.String(x.seed, t.id()) }
 
 // find returns the tally of an id, or nil. The argument hash must be the hash of that id.
 func (x *index) find(hash uint64, id []byte) *tally {
 	mask := uint64(len(x.slots) - 1)
 	for i := hash & mask; ; i = (i + 1) & mask {
 		s := &x.slots[i]
-		if s.t == nil || s.hash == hash && s.t.id == string(id) {
+		if s.t == nil || s.hash == hash && s.t.id() == string(id) {
 			return s.t
 		}
 	}
@@ -50,8 +60,8 @@ func (x *index) find(hash uint64, id []byte) *tally {
 
 // insert adds a tally that is not in the index.
 func (x *index) insert(hash uint64, t *tally) {
-	if x.used >= len(x.slots)/2 {
-		x.resize(2 * len(x.slots))
+	if n := len(x.slots); x.used >= n/2 && (n < denseSlots || x.used >= n/4*3) {
+		x.resize(2 * n)
 	}
 	x.used++
 	x.place(indexSlot{hash, t})

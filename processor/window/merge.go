@@ -25,7 +25,7 @@ type merge struct {
 	counts [likes.LongestWindow]Count
 
 	videos []*tally // the videos of the pane being published that have not been visited yet
-	looked int      // how many of these videos have been looked up
+	states []*Video // the published states of the first of these videos
 	failed error
 }
 
@@ -80,10 +80,10 @@ func (m *merge) next() bool {
 	m.own = nil
 	if len(m.videos) > 0 {
 		switch t := m.videos[0]; {
-		case len(m.hits) == 0 || t.id < string(least):
+		case len(m.hits) == 0 || t.id() < string(least):
 			m.hits = m.hits[:0]
 			m.own = t
-		case t.id == string(least):
+		case t.id() == string(least):
 			m.own = t
 		}
 	}
@@ -105,13 +105,13 @@ func (m *merge) load(id []byte) bool {
 		m.id = m.chunk.memory.keep(unsafe.String(&id[0], len(id)))
 		return true
 	}
-	if m.looked == 0 {
-		m.looked = min(lookup, len(m.videos))
-		if m.failed = m.c.lookUp(m.published, m.videos[:m.looked]); m.failed != nil {
+	if len(m.states) == 0 {
+		m.states, m.failed = m.c.lookUp(m.published, m.videos[:min(lookup, len(m.videos))])
+		if m.failed != nil {
 			return false
 		}
 	}
-	m.id = m.chunk.memory.keep(m.own.id)
+	m.id = m.chunk.memory.keep(m.own.id())
 	m.counts[slot(m.pane)] = m.own.in(m.pane)
 	return true
 }
@@ -119,8 +119,7 @@ func (m *merge) load(id []byte) bool {
 // step moves past the current video.
 func (m *merge) step() {
 	if m.own != nil {
-		m.videos = m.videos[1:]
-		m.looked--
+		m.videos, m.states = m.videos[1:], m.states[1:]
 	}
 	for _, i := range m.hits {
 		r := &m.ranges[i]

@@ -131,6 +131,9 @@ func (w *world) produce(p *ingestion) {
 			at -= int64(w.rng.IntN(12)) * pane
 		}
 		id := fmt.Sprintf("v%d", w.rng.IntN(modelVideo))
+		if id == "v3" {
+			id += " has an id that is longer than a UUID"
+		}
 		if w.oneIn(15) {
 			id = "bad\n"
 		}

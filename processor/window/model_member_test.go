@@ -36,6 +36,9 @@ const (
 
 // stepMember lets a member take one of its possible steps. It reports whether any step was possible.
 func (w *world) stepMember(m *member) bool {
+	if c := m.counter; c != nil && m.role == leads && c.Memory() != c.RecountedMemory() {
+		w.fault("I10: member %d reports %d bytes of memory, but takes %d", m.name, c.Memory(), c.RecountedMemory())
+	}
 	if m.role == fenced && m.passed {
 		m.role, m.caught = leads, len(w.log)
 		m.counter.Limit(w.room)

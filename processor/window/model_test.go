@@ -85,9 +85,9 @@ func TestModelCatches(t *testing.T) {
 		{"replay with the newest watermarks", mutation{newestMarks: true}},
 		{"replay offset after the pane that is being published", mutation{skipBegun: true}},
 		{"no fence between two chunks", mutation{noFence: true}},
-		{"panes of a video without the number of the newest", mutation{noNumber: true}},
+		{"a count is stored in the pane after the video's newest pane, whatever its real pane is", mutation{noNumber: true}},
 		{"ingestion keeps the watermark of an aborted transaction", mutation{keepWatermark: true}},
-		{"running counts of an aborted transaction taken for sent", mutation{forgetAnnounced: true}},
+		{"running counts are treated as sent although their transaction was aborted", mutation{forgetAnnounced: true}},
 		{"an ingestion offset without its epoch", mutation{forgetEpochs: true}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -149,8 +149,8 @@ func (a *tally) all() []namedInt {
 		{"lost stores", &a.LostStores}, {"compactions", &a.Compactions}, {"truncations", &a.Truncations},
 		{"restarts at a later replay offset", &a.Restarts}, {"running counts", &a.Announced},
 		{"folds during a transaction", &a.FoldedInPart}, {"positions ahead of the follower", &a.FollowedAhead},
-		{"added partitions", &a.Grown}, {"partitions that lost their end", &a.Cut}, {"recreated ingestion topics", &a.Recreated},
-		{"counters of a part of the videos", &a.Parts}, {"chunks of several panes", &a.Together},
+		{"added partitions", &a.Grown}, {"ingestion partitions that lost their last records", &a.Cut}, {"recreated ingestion topics", &a.Recreated},
+		{"partial counters", &a.Parts}, {"chunks of several panes", &a.Together},
 		{"partitions that are gone", &a.Shrunk}, {"unlikes", &a.Unlikes},
 	}
 }
@@ -215,7 +215,7 @@ func runWorld(seed int64, m mutation) (w *world) {
 		w.limit *= 10 // many panes in a chunk
 	}
 	if rng.IntN(3) == 0 {
-		w.room = window.VideoBytes * (1 + rng.IntN(modelVideo))
+		w.room = window.VideoBytes * (1 + rng.IntN(2*modelVideo))
 	}
 	w.begin(1+rng.IntN(3), 2+rng.IntN(2))
 	for range w.counts * 30 {

@@ -102,13 +102,13 @@ func (p *pane) ordered() []*tally {
 	}
 	keys := make([]key, len(p.videos))
 	for i, t := range p.videos {
-		keys[i] = key{head(t.id), t}
+		keys[i] = key{head(t.id()), t}
 	}
 	slices.SortFunc(keys, func(a, b key) int {
 		if a.head != b.head {
 			return cmp.Compare(a.head, b.head)
 		}
-		return cmp.Compare(a.t.id, b.t.id)
+		return cmp.Compare(a.t.id(), b.t.id())
 	})
 	for i, k := range keys {
 		p.videos[i] = k.t
@@ -127,7 +127,7 @@ func head(id string) uint64 {
 // returns them.
 func (p *pane) upTo(last string) []*tally {
 	videos := p.ordered()
-	n := sort.Search(len(videos), func(i int) bool { return videos[i].id > last })
+	n := sort.Search(len(videos), func(i int) bool { return videos[i].id() > last })
 	p.videos = videos[n:]
 	return videos[:n]
 }

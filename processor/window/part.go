@@ -3,7 +3,6 @@ package window
 import (
 	"slices"
 	"strings"
-	"unsafe"
 )
 
 // The open panes may have more videos than there is memory for. Then the videos are counted in parts, each
@@ -38,32 +37,14 @@ func newPart(pos Position, last string) *Counter {
 func (c *Counter) Partial() bool { return c.part.limited }
 
 // Limit sets the memory, in bytes, at which the counter is full. The value 0 means no limit.
-func (c *Counter) Limit(bytes int) {
-	c.most = bytes
-	c.videos.most = maxIdle
-	if bytes > 0 {
-		c.videos.most = min(maxIdle, bytes/8/videoBytes)
-	}
-	c.videos.forget()
-}
-
-// videoBytes is the size of a video, including its entries in the index and in the queues. countBytes is the size of a
-// video's count in one pane.
-const (
-	videoBytes = int(unsafe.Sizeof(tally{})) + 4*int(unsafe.Sizeof(indexSlot{})) + 16
-	countBytes = int(unsafe.Sizeof(paneCount{})) + 16
-)
+func (c *Counter) Limit(bytes int) { c.videos.setLimit(bytes) }
 
 // Full reports whether the counter has reached its limit, or has published its
 // part. Then its [Counter.Successor] should take over.
-func (c *Counter) Full() bool {
-	return c.part.done || c.most > 0 && c.Memory() > c.most
-}
+func (c *Counter) Full() bool { return c.part.done || c.videos.full() }
 
 // Memory returns how many bytes the counter's videos and their counts take.
-func (c *Counter) Memory() int {
-	return c.videos.byID.used*videoBytes + c.videos.long + c.counts*countBytes
-}
+func (c *Counter) Memory() int { return c.videos.memory() }
 
 // Successor returns a new counter that continues at the position of c. The counter c must be full. The new counter
 // starts to fold at [Position.Replay] again. If the videos of c cannot be divided, Successor returns nil, and c goes on
@@ -81,7 +62,7 @@ func (c *Counter) Successor() *Counter {
 		c.Limit(0)
 		return nil
 	}
-	next.Limit(c.most)
+	next.Limit(c.videos.limit)
 	return next
 }
 
@@ -92,8 +73,8 @@ func (c *Counter) Successor() *Counter {
 func (c *Counter) split() (last string, ok bool) {
 	var ids []string
 	for _, s := range c.videos.byID.slots {
-		if s.t != nil && len(s.t.panes) > 0 && s.t.id > c.pos.Cursor {
-			ids = append(ids, s.t.id)
+		if s.t != nil && s.t.hasCounts() && s.t.id() > c.pos.Cursor {
+			ids = append(ids, s.t.id())
 		}
 	}
 	if len(ids) < 2 {

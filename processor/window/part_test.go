@@ -68,7 +68,7 @@ func TestLimitForgetsIdleVideos(t *testing.T) {
 	published := first
 	published.Published, published.Replay = 1, 1
 	c.Follow(published)
-	c.Limit(videos / 2 * window.VideoBytes)
+	c.Limit(videos / 8 * window.VideoBytes)
 	if c.Full() {
 		t.Error("the counter is full, but no video has unpublished likes")
 	}

@@ -62,7 +62,12 @@ func (s *tallies) prefetchByHash(group []hashedDelta) {
 func (s *tallies) prefetch(videos []*tally) {
 	sum := uint64(0)
 	for _, t := range videos {
-		sum += t.loadOpen() + t.known + t.published.panes[3] + t.published.panes[likes.LongestWindow-1]
+		sum += t.loadOpen()
+	}
+	for _, t := range videos {
+		if d := t.details; d != nil {
+			sum += d.known + d.published.panes[3] + d.published.panes[likes.LongestWindow-1]
+		}
 	}
 	s.loaded = sum
 }
@@ -80,9 +85,9 @@ func (s *tallies) prefetchSlots(videos []*tally) {
 
 // loadOpen loads the part of a tally that has the id and the unpublished likes.
 func (t *tally) loadOpen() uint64 {
-	sum := t.unsent + uint64(t.short[shortID-1]) + t.few[1].Likes
-	if len(t.panes) > 0 {
-		sum += t.panes[0].Likes
+	sum := uint64(t.short[0])
+	if t.details != nil && t.wide {
+		sum += t.details.panes[0].Likes
 	}
 	return sum
 }

@@ -41,7 +41,7 @@ type ChunkPane struct {
 	Values []Value
 
 	own  []*tally // the tallies of Values
-	sent []uint64 // for each of Values, how many new likes Chunk.Running includes
+	sent []uint32 // for each of Values, how many new likes Chunk.Running includes
 }
 
 // Final is the final count of one video in the window likes.Windows[Window]
@@ -216,7 +216,7 @@ func (c *Counter) fill(
 		last = m.id
 		total := m.total
 		if m.own != nil {
-			if total, err = c.publishOwn(chunk, p, m.id, m.own); err != nil {
+			if total, err = c.publishOwn(chunk, p, m); err != nil {
 				return "", false, err
 			}
 		}
@@ -233,27 +233,32 @@ func (c *Counter) fill(
 	return last, false, nil
 }
 
-// publishOwn adds to the chunk a video that has likes in the pane p, and returns the video's total.
-func (c *Counter) publishOwn(chunk *Chunk, p *ChunkPane, id string, t *tally) (int64, error) {
-	video, count, next := t.published, t.in(p.Pane), t.after(p.Pane)
-	first := t.panes[0].pane == p.Pane // the chunk has no earlier pane of the video
+// publishOwn adds the merge's current video to the chunk, and returns the video's total. The video must have likes
+// in the pane p.
+func (c *Counter) publishOwn(chunk *Chunk, p *ChunkPane, m *merge) (int64, error) {
+	var buffer [2]paneCount
+	id, t := m.id, m.own
+	open := t.panes(&buffer)
+	at, _ := open.search(p.Pane)
+	video, count, next := *m.states[0], open[at].Count, open[at+1:]
+	first := at == 0 // the chunk has no earlier pane of the video
 	if !first {
 		video = *chunk.last[t]
 	}
 	if !video.fits(count) {
 		return 0, fmt.Errorf("video %q has %d likes and %d unlikes: %d and %d more are more than can be counted",
-			t.id, video.Likes, video.Unlikes, count.Likes, count.Unlikes)
+			id, video.Likes, video.Unlikes, count.Likes, count.Unlikes)
 	}
 	video.Add(p.Pane, count)
-	told := uint64(0)
+	sent := uint32(0)
 	if t.rank > 0 && first {
-		told = t.unsent
+		sent = min(t.unsent, maxUnsent-1)
 		chunk.Running = append(chunk.Running, c.running(id, &video, next))
 		chunk.records++
 	}
 	p.Values = append(p.Values, Value{id, video})
 	p.own = append(p.own, t)
-	p.sent = append(p.sent, told)
+	p.sent = append(p.sent, sent)
 	chunk.records++
 	if len(next) > 0 && next[0].pane < c.progress.Frontier {
 		chunk.last[t] = &p.Values[len(p.Values)-1].Video

@@ -2,6 +2,7 @@ package window
 
 import (
 	"cmp"
+	"math"
 	"math/bits"
 	"slices"
 
@@ -33,13 +34,16 @@ func (c *Counter) TakeRunning(published Table, limit int) ([]RunningCounts, erro
 	if len(picked) == 0 {
 		return nil, nil
 	}
-	slices.SortFunc(picked, func(a, b *tally) int { return cmp.Compare(a.id, b.id) })
-	if err := c.lookUp(published, picked); err != nil {
+	slices.SortFunc(picked, func(a, b *tally) int { return cmp.Compare(a.id(), b.id()) })
+	states, err := c.lookUp(published, picked)
+	if err != nil {
 		return nil, err
 	}
 	running := make([]RunningCounts, len(picked))
+	var buffer [2]paneCount
 	for i, t := range picked {
-		running[i] = c.running(t.id, &t.published, t.panes)
+		running[i] = c.running(t.id(), states[i], t.panes(&buffer))
+		c.videos.remember(t, states[i], c.epoch)
 	}
 	return running, nil
 }
@@ -48,11 +52,12 @@ func (c *Counter) TakeRunning(published Table, limit int) ([]RunningCounts, erro
 // or not. The argument holds the videos' published states as of the counter's position.
 func (c *Counter) Announce(published []Value) []RunningCounts {
 	running := make([]RunningCounts, len(published))
+	var buffer [2]paneCount
 	for i := range published {
 		v := &published[i]
-		var open []paneCount
+		var open paneCounts
 		if t := c.videos.byID.find(c.videos.byID.hash([]byte(v.ID)), []byte(v.ID)); t != nil {
-			open = t.panes
+			open = t.panes(&buffer)
 		}
 		running[i] = c.running(v.ID, &v.Video, open)
 	}
@@ -66,33 +71,30 @@ func (c *Counter) AllAnnounced(topic TopicID) { c.pos.Running = topic }
 // HasRunning reports whether TakeRunning may return anything.
 func (c *Counter) HasRunning() bool { return c.queues.any() }
 
-// lookUp reads each video's published state from the table, if the state in the
-// video's tally is out of date. The videos must be in the order of their ids.
-func (c *Counter) lookUp(published Table, videos []*tally) error {
+// lookUp returns the published state of each of the given videos. It reads the table only for videos that have no
+// valid copy of their state. The videos must be in the order of their ids. The result is valid until the next call
+// of lookUp, Fold, Apply, Follow or Limit.
+func (c *Counter) lookUp(published Table, videos []*tally) ([]*Video, error) {
 	c.videos.prefetch(videos)
-	c.asked, c.ids = c.asked[:0], c.ids[:0]
+	c.answers = slices.Grow(c.answers[:0], len(videos))[:len(videos)]
+	c.ids, c.states = c.ids[:0], c.states[:0]
 	for _, t := range videos {
-		if t.known != c.epoch {
-			c.asked = append(c.asked, t)
-			c.ids = append(c.ids, t.id)
+		if d := t.details; d != nil && d.known == c.epoch {
+			c.states = append(c.states, &d.published)
+			continue
 		}
+		c.states = append(c.states, &c.answers[len(c.ids)])
+		c.ids = append(c.ids, t.id())
 	}
-	if len(c.asked) == 0 {
-		return nil
+	if len(c.ids) == 0 {
+		return c.states, nil
 	}
-	c.answers = slices.Grow(c.answers[:0], len(c.asked))[:len(c.asked)]
-	if err := published.Videos(c.ids, c.answers); err != nil {
-		return err
-	}
-	for i, t := range c.asked {
-		t.published, t.known = c.answers[i], c.epoch
-	}
-	return nil
+	return c.states, published.Videos(c.ids, c.answers[:len(c.ids)])
 }
 
 // running returns the running counts of a video, given its published state and
 // its counts in unpublished panes.
-func (c *Counter) running(id string, v *Video, open []paneCount) RunningCounts {
+func (c *Counter) running(id string, v *Video, open paneCounts) RunningCounts {
 	r := RunningCounts{ID: id, Pane: c.newest, Total: v.Total()}
 	if v.Published() {
 		r.Pane = max(r.Pane, v.Newest) // perhaps nothing has been folded yet
@@ -120,7 +122,7 @@ func (c *Counter) running(id string, v *Video, open []paneCount) RunningCounts {
 // unlikes.
 const ranks = 24
 
-func rankOf(likes uint64) uint8 { return uint8(min(bits.Len64(likes), ranks)) }
+func rankOf(likes uint32) uint8 { return uint8(min(bits.Len32(likes), ranks)) }
 
 // runningQueues holds the videos that wait for their running counts to be taken, in one queue per
 // rank. A video enters the queue of rank 1 with its first new like. Whenever its rank rises, it also
@@ -146,7 +148,7 @@ func (a *runningQueues) any() bool { return len(a.queues[0].tallies) > 0 }
 
 // add notes new likes and unlikes of a video.
 func (a *runningQueues) add(t *tally, n uint64) {
-	t.unsent += n
+	t.unsent = uint32(min(uint64(t.unsent)+n, maxUnsent))
 	rank := rankOf(t.unsent)
 	if rank <= t.rank {
 		return
@@ -165,12 +167,20 @@ func (a *runningQueues) add(t *tally, n uint64) {
 }
 
 // sent notes that running counts include the first n of a video's new likes.
-func (t *tally) sent(n uint64) {
+func (t *tally) sent(n uint32) {
 	t.unsent -= min(n, t.unsent)
 	if t.unsent == 0 {
 		t.rank = 0
 	}
 }
+
+// allSent notes that running counts include all likes of a video.
+func (t *tally) allSent() { t.unsent, t.rank = 0, 0 }
+
+// maxUnsent is the value at which tally.unsent stops growing. Further likes do not show there, so a chunk notes at
+// most maxUnsent-1 likes as sent. The video then still waits after Apply, and no like is left out of its running
+// counts.
+const maxUnsent = math.MaxUint32
 
 // minCompact is the length below which compacting a queue is not worth the
 // work.
@@ -211,7 +221,7 @@ func (a *runningQueues) pick(limit int) []*tally {
 				continue
 			}
 			t.queued &^= 1 << rank
-			t.sent(t.unsent)
+			t.allSent()
 			picked = append(picked, t)
 		}
 		clear(q.tallies[:n]) // so that they can be freed
@@ -234,7 +244,7 @@ func (a *runningQueues) pickLatest(picked []*tally, upTo int) []*tally {
 	n := len(a.latest)
 	for ; n > 0 && len(picked) < upTo; n-- {
 		if t := a.latest[n-1]; t.rank > 0 {
-			t.sent(t.unsent)
+			t.allSent()
 			picked = append(picked, t)
 		}
 	}

@@ -1,172 +1,160 @@
 package window
 
 import (
-	"bytes"
+	"math"
 	"sort"
 	"unsafe"
 
 	"distributed-counter/likes"
 )
 
-// tally is what a counter holds of one video: the video's unpublished likes and, after a look-up in the store, the
-// video's published state.
-//
-// The fields that a like changes come first, on three cache lines. The
-// published state is read only when counts are published.
+// tally holds the unpublished likes of one video. A counter may have a million tallies, so a tally has room only
+// for the usual case: an id no longer than a UUID, and plain likes in at most two panes. Everything else is in
+// the tally's [details].
 type tally struct {
-	id    string      // its bytes are in the field short if they fit
-	panes []paneCount // the panes with unpublished likes, ascending; empty if all likes are published
+	short  [shortID]byte // the id, if it fits
+	length uint8         // length of the id in the field short; 0 if the id is in the details
+	wide   bool          // the counts are in the details, and the field small is unused
+	idle   bool          // the tally is in tallies.idle
+	rank   uint8         // the highest queue in which the video waits, see runningQueues; 0 if it does not wait
+	queued uint32        // bit r is set if the tally is in the queue of rank r
+	unsent uint32        // likes and unlikes that no running count has included yet, up to maxUnsent
 
-	unsent uint64 // likes and unlikes that no running counts have included yet
-	queued uint32 // bit r is set if the tally is in the queue of rank r
-	rank   uint8  // the highest queue in which the video waits, see runningQueues; 0 if it does not wait
-	idle   bool   // the tally is in tallies.idle
-
-	short [shortID]byte
-	few   [2]paneCount // memory for the field panes: room for a pane that is being published, and for the next
-
-	known     uint64 // the counter's epoch when the field published was set; 0 if it was never set
-	published Video
+	small   [2]smallCount // in ascending order of panes; unused elements come last, and have no likes
+	details *details      // nil for most videos
 }
 
 // shortID is the length of the longest id that fits into a tally. It is the length of a UUID.
 const shortID = 36
+
+// smallCount is a video's count in one pane. It cannot hold late likes, unlikes, or numbers beyond 32 bits.
+type smallCount struct{ pane, likes uint32 }
+
+// details holds the parts of a video that do not fit into its tally.
+type details struct {
+	id    string     // set only if the id is longer than shortID
+	panes paneCounts // used only while the tally is wide
+
+	// published is a copy of the video's state in the store. The copy saves a look-up. It is valid only if the
+	// field known equals the counter's epoch.
+	known     uint64
+	published Video
+}
+
+// id returns the video's id. The string is valid until the tally is forgotten.
+func (t *tally) id() string {
+	if t.length == 0 {
+		return t.details.id
+	}
+	return unsafe.String(&t.short[0], t.length)
+}
+
+// hasCounts reports whether the video has unpublished likes or unlikes.
+func (t *tally) hasCounts() bool { return t.wide || t.small[0].likes > 0 }
+
+// panes returns the video's unpublished counts. The result may point into the buffer.
+func (t *tally) panes(buffer *[2]paneCount) paneCounts {
+	if t.wide {
+		return t.details.panes
+	}
+	for i, s := range t.small {
+		if s.likes == 0 {
+			return buffer[:i]
+		}
+		buffer[i] = paneCount{likes.Pane(s.pane), Count{Likes: uint64(s.likes)}}
+	}
+	return buffer[:]
+}
+
+// in returns the count in pane p, or zero if there is none.
+func (t *tally) in(p likes.Pane) Count {
+	var buffer [2]paneCount
+	all := t.panes(&buffer)
+	if i, found := all.search(p); found {
+		return all[i].Count
+	}
+	return Count{}
+}
+
+// addSmall adds a count to the field small, and reports whether the count fits there. If it does not fit, the
+// tally is unchanged. The result first is true if the video had no count in pane p before.
+func (t *tally) addSmall(p likes.Pane, c Count) (first, fits bool) {
+	if t.wide || c.Late|c.Unlikes != 0 || uint64(p) > math.MaxUint32 {
+		return false, false
+	}
+	pane, s := uint32(p), &t.small[0]
+	if s.likes > 0 && s.pane != pane {
+		s = &t.small[1]
+	}
+	first = s.likes == 0
+	if !first && s.pane != pane || c.Likes > uint64(math.MaxUint32-s.likes) {
+		return false, false
+	}
+	*s = smallCount{pane, s.likes + uint32(c.Likes)}
+	if pane < t.small[0].pane {
+		t.small[0], t.small[1] = t.small[1], t.small[0]
+	}
+	return first, true
+}
+
+// dropSmall removes the count in pane p from the field small.
+func (t *tally) dropSmall(p likes.Pane) {
+	switch p {
+	case likes.Pane(t.small[0].pane):
+		t.small = [2]smallCount{t.small[1]}
+	case likes.Pane(t.small[1].pane):
+		t.small[1] = smallCount{}
+	}
+}
+
+// paneCounts holds a video's counts, in ascending order of their panes.
+type paneCounts []paneCount
 
 type paneCount struct {
 	pane likes.Pane
 	Count
 }
 
-// add adds a count to a pane, and reports whether this is the video's first count in that pane.
-func (t *tally) add(p likes.Pane, c Count) (first bool) {
-	i := len(t.panes)
-	for i > 0 && t.panes[i-1].pane > p {
+// search returns the number of counts before pane p, and reports whether p itself has a count.
+func (all paneCounts) search(p likes.Pane) (i int, found bool) {
+	if len(all) > 0 && all[0].pane < p { // rarely true, since the oldest pane is published first
+		i = sort.Search(len(all), func(i int) bool { return all[i].pane >= p })
+	}
+	return i, i < len(all) && all[i].pane == p
+}
+
+// add adds a count to a pane, and reports whether the pane had no count before.
+func (all *paneCounts) add(p likes.Pane, c Count) (first bool) {
+	s := *all
+	i := len(s)
+	for i > 0 && s[i-1].pane > p {
 		i--
 	}
-	if i > 0 && t.panes[i-1].pane == p {
-		t.panes[i-1].add(c)
+	if i > 0 && s[i-1].pane == p {
+		s[i-1].add(c)
 		return false
 	}
-	t.panes = append(t.panes, paneCount{})
-	copy(t.panes[i+1:], t.panes[i:])
-	t.panes[i] = paneCount{p, c}
+	s = append(s, paneCount{})
+	copy(s[i+1:], s[i:])
+	s[i] = paneCount{p, c}
+	*all = s
 	return true
 }
 
-// before returns the number of panes before p.
-func (t *tally) before(p likes.Pane) int {
-	if len(t.panes) == 0 || t.panes[0].pane >= p {
-		return 0 // nearly always
-	}
-	return sort.Search(len(t.panes), func(i int) bool { return t.panes[i].pane >= p })
-}
-
-// in returns the count in pane p, or zero if there is none.
-func (t *tally) in(p likes.Pane) Count {
-	if i := t.before(p); i < len(t.panes) && t.panes[i].pane == p {
-		return t.panes[i].Count
-	}
-	return Count{}
-}
-
-// after returns the counts in the panes after p.
-func (t *tally) after(p likes.Pane) []paneCount { return t.panes[t.before(p+1):] }
-
-// drop forgets the count in pane p. It is called once that count is published.
-func (t *tally) drop(p likes.Pane) {
-	switch i := t.before(p); {
-	case i == len(t.panes) || t.panes[i].pane != p:
-	case i == 0 && len(t.panes) > manyPanes:
-		t.panes = t.panes[1:]
+// drop removes the count in pane p, and reports whether there was one.
+func (all *paneCounts) drop(p likes.Pane) bool {
+	s := *all
+	i, found := s.search(p)
+	switch {
+	case !found:
+	case i == 0 && len(s) > manyPanes:
+		*all = s[1:]
 	default:
-		t.panes = append(t.panes[:i], t.panes[i+1:]...) // in place, so that the array t.few stays in use
+		*all = append(s[:i], s[i+1:]...) // in place, so that the array can be used again
 	}
+	return found
 }
 
-// If a tally has more than manyPanes panes, [tally.drop] removes the first pane without moving
-// the others. Panes are dropped one by one, and it would take long to move very many remaining panes at each drop.
+// If a video has more than manyPanes counts, [paneCounts.drop] removes the first count without moving the rest.
+// Counts are dropped one by one, and it would take long to move very many remaining counts at each drop.
 const manyPanes = 16
-
-// maxIdle bounds the number of videos that a counter keeps although all of their likes are published.
-// Such videos will probably get more likes soon, and keeping them saves a look-up in the store.
-const maxIdle = 1 << 15
-
-// tallies holds a counter's videos: all videos that have unpublished likes, and some videos whose likes were published
-// recently.
-type tallies struct {
-	byID   index
-	idle   []*tally // oldest first; those that are not idle any more are skipped
-	most   int      // upper bound of len(idle)
-	long   int      // bytes of ids that do not fit into their tallies
-	slab   []tally
-	loaded uint64   // see prefetch.go
-	free   []*tally // forgotten tallies, kept for reuse; their number is limited by the field 'most'
-}
-
-// slabTallies is the number of tallies that are allocated at once. They are
-// freed only together, so the number is small: otherwise one video that is
-// always liked would keep many unused tallies in memory.
-const slabTallies = 64
-
-// get returns the tally of a video, and creates it if there is none.
-func (s *tallies) get(hash uint64, id []byte) *tally {
-	if t := s.byID.find(hash, id); t != nil {
-		return t
-	}
-	t := s.newTally()
-	own := t.short[:copy(t.short[:], id)]
-	if len(own) < len(id) {
-		own = bytes.Clone(id)
-		s.long += len(id)
-	}
-	t.id = unsafe.String(&own[0], len(own)) // these bytes do not change until the tally is forgotten
-	t.panes = t.few[:0]
-	s.byID.insert(hash, t)
-	return t
-}
-
-// newTally returns a tally without likes and without an id.
-func (s *tallies) newTally() *tally {
-	if n := len(s.free); n > 0 {
-		t := s.free[n-1]
-		s.free[n-1], s.free = nil, s.free[:n-1]
-		t.known = 0 // t.queued stays, since the tally may still be in the queues
-		return t
-	}
-	if len(s.slab) == 0 {
-		s.slab = make([]tally, slabTallies)
-	}
-	t := &s.slab[0]
-	s.slab = s.slab[1:]
-	return t
-}
-
-// retire marks a video without unpublished likes as idle. The caller calls [tallies.forget] afterwards.
-func (s *tallies) retire(t *tally) {
-	if t.idle {
-		return
-	}
-	t.idle = true
-	s.idle = append(s.idle, t)
-}
-
-// forget bounds the number of idle videos by forgetting those that have been idle longest.
-func (s *tallies) forget() {
-	for i := 0; len(s.idle) > s.most; i++ {
-		if i%lookup == 0 {
-			s.prefetchSlots(s.idle[:min(lookup, len(s.idle)-s.most)])
-		}
-		oldest := s.idle[0]
-		s.idle = s.idle[1:]
-		oldest.idle = false
-		if len(oldest.panes) == 0 {
-			if len(oldest.id) > shortID {
-				s.long -= len(oldest.id)
-			}
-			s.byID.remove(s.byID.hashOf(oldest), oldest)
-			if len(s.free) < s.most {
-				s.free = append(s.free, oldest)
-			}
-		}
-	}
-}

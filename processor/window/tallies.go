@@ -1,0 +1,131 @@
+package window
+
+import "distributed-counter/likes"
+
+// maxIdle bounds the number of videos that a counter keeps although all of their likes are published. Such videos
+// will probably get more likes soon, and keeping them saves a look-up in the store.
+const maxIdle = 1 << 15
+
+// tallies holds a counter's videos: all videos that have unpublished likes, and some videos whose likes were
+// published recently.
+type tallies struct {
+	byID     index
+	idle     []*tally // oldest first; a tally that has got new likes since is skipped
+	mostIdle int      // upper bound of the lengths of the fields idle, free and freeDetails
+
+	limit  int  // memory in bytes; 0 means no limit
+	extra  int  // bytes taken by counts, details and long ids
+	cached bool // some details may hold nothing but a published state: see [tallies.shed]
+
+	slab        []tally
+	free        []*tally   // forgotten tallies, kept for reuse
+	freeDetails []*details // details that no tally uses, kept for reuse
+	loaded      uint64     // see prefetch.go
+}
+
+// slabTallies is the number of tallies that are allocated at once; they fill 4 KiB. They are freed only together,
+// so the number is small: otherwise one video that is always liked would keep many unused tallies in memory.
+const slabTallies = 56
+
+// get returns the tally of a video, and creates it if there is none.
+func (s *tallies) get(hash uint64, id []byte) *tally {
+	if t := s.byID.find(hash, id); t != nil {
+		return t
+	}
+	t := s.newTally()
+	if len(id) <= shortID {
+		t.length = uint8(copy(t.short[:], id))
+	} else {
+		t.length, s.detailsOf(t).id = 0, string(id)
+		s.extra += len(id)
+	}
+	s.byID.insert(hash, t)
+	return t
+}
+
+// newTally returns a tally without counts and details.
+func (s *tallies) newTally() *tally {
+	if n := len(s.free); n > 0 {
+		t := s.free[n-1]
+		s.free[n-1], s.free = nil, s.free[:n-1]
+		return t // t.queued stays, since the tally may still be in the queues
+	}
+	if len(s.slab) == 0 {
+		s.slab = make([]tally, slabTallies)
+	}
+	t := &s.slab[0]
+	s.slab = s.slab[1:]
+	return t
+}
+
+// add adds a count to a video, and reports whether this is the video's first count in pane p.
+func (s *tallies) add(t *tally, p likes.Pane, c Count) bool {
+	first, fits := t.addSmall(p, c)
+	if !fits {
+		s.widen(t)
+		if first = t.details.panes.add(p, c); first {
+			s.extra += wideBytes
+		}
+	}
+	if first {
+		s.extra += countBytes
+	}
+	return first
+}
+
+// widen moves the counts of a tally to its details, unless they are there already.
+func (s *tallies) widen(t *tally) {
+	if t.wide {
+		return
+	}
+	var buffer [2]paneCount
+	d := s.detailsOf(t)
+	if cap(d.panes) == 0 {
+		d.panes = make(paneCounts, 0, 2*len(buffer))
+	}
+	d.panes = append(d.panes, t.panes(&buffer)...)
+	s.extra += len(d.panes) * wideBytes
+	t.wide, t.small = true, [2]smallCount{}
+}
+
+// drop removes a video's count in pane p, once that count is published. If the video has no other count, it becomes
+// idle. The caller calls [tallies.forget] afterwards.
+func (s *tallies) drop(t *tally, p likes.Pane) {
+	s.extra -= countBytes
+	if !t.wide {
+		t.dropSmall(p)
+	} else if t.details.panes.drop(p) {
+		s.extra -= wideBytes
+		if t.wide = len(t.details.panes) > 0; !t.wide {
+			s.keepIfRoomy(t)
+		}
+	}
+	if t.hasCounts() {
+		return
+	}
+	t.allSent() // its running counts were sent with the publication
+	if !t.idle {
+		t.idle = true
+		s.idle = append(s.idle, t)
+	}
+}
+
+// forget bounds the number of idle videos by forgetting those that have been idle longest.
+func (s *tallies) forget() {
+	for i := 0; len(s.idle) > s.mostIdle; i++ {
+		if i%lookup == 0 {
+			s.prefetchSlots(s.idle[:min(lookup, len(s.idle)-s.mostIdle)])
+		}
+		oldest := s.idle[0]
+		s.idle = s.idle[1:]
+		oldest.idle = false
+		if oldest.hasCounts() {
+			continue
+		}
+		s.byID.remove(s.byID.hashOf(oldest), oldest)
+		s.releaseDetails(oldest)
+		if len(s.free) < s.mostIdle {
+			s.free = append(s.free, oldest)
+		}
+	}
+}

@@ -1,0 +1,105 @@
+package window_test
+
+import (
+	"encoding/binary"
+	"math"
+	"runtime"
+	"slices"
+	"testing"
+	"time"
+
+	"distributed-counter/internal/race"
+	"distributed-counter/likes"
+	"distributed-counter/processor/window"
+)
+
+// A processor with 512 MiB and three partitions gives each counter 40 MiB. That is enough for a third of a million
+// videos, even if running counts have been taken meanwhile and have left copies of published states behind.
+func TestThirdOfAMillionVideosFits(t *testing.T) {
+	race.SkipSlow(t)
+	const videos, limit = 345_000, 40 << 20
+	log, table := benchLog(uuids(videos), 9), newShelf()
+	before := heap()
+	c := benchCounter()
+	c.Limit(limit)
+	for i, value := range log {
+		if _, err := c.Fold(int64(i), value); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := c.TakeRunning(table, 5000); err != nil {
+			t.Fatal(err)
+		}
+		if c.Full() {
+			t.Fatalf("the counter is full after %d of %d batches", i+1, len(log))
+		}
+	}
+	if took := heap() - before; took > limit*11/10 {
+		t.Errorf("the counter takes %d KiB of the heap, but its limit is %d KiB", took>>10, limit>>10)
+	}
+	runtime.KeepAlive(c)
+	runtime.KeepAlive(log)
+}
+
+// A tally keeps a pane and its likes in 32 bits each. Other numbers must be counted exactly, too.
+func TestNumbersBeyond32Bits(t *testing.T) {
+	const most = math.MaxUint32
+	for name, tt := range map[string]struct {
+		pane  likes.Pane
+		likes []uint64
+	}{
+		"the likes just fit":   {9, []uint64{most - 1, 1}},
+		"a sum is too large":   {9, []uint64{most, 1}},
+		"a delta is too large": {9, []uint64{most + 2}},
+		"the pane is negative": {-5, []uint64{1, 2}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := window.NewCounter(window.Position{
+				Identity: window.Identity{Pane: time.Minute}, Published: never, At: window.Progress{Frontier: never},
+			})
+			sum := uint64(0)
+			for _, n := range tt.likes {
+				foldLikes(t, c, tt.pane, n, tt.pane)
+				sum += n
+			}
+			got, err := c.TakeRunning(newShelf(), 1)
+			if err != nil || len(got) != 1 || got[0].Pane != tt.pane || got[0].Counts[0].Likes != sum {
+				t.Errorf("running counts %+v, error %v; want %d likes in pane %d", got, err, sum, tt.pane)
+			}
+		})
+	}
+}
+
+// A like that comes during a publication gets its running count, however many likes the publication has.
+func TestLikeAfterBillionsGetsItsRunningCount(t *testing.T) {
+	const billions = 1 << 33
+	c, table := benchCounter(), newShelf()
+	foldLikes(t, c, 9, billions, 10)
+	chunk, err := c.Plan(table, 100)
+	if err != nil {
+		t.Fatal(err)
+	}
+	foldLikes(t, c, 10, 1, 10)
+	table.videos["cat"] = chunk.Panes[0].Values[0].Video
+	c.Apply(chunk)
+	got, err := c.TakeRunning(table, 1)
+	if err != nil || !slices.ContainsFunc(got, func(r window.RunningCounts) bool { return r.Total == billions+1 }) {
+		t.Errorf("running counts %+v, error %v; want a total of %d", got, err, billions+1)
+	}
+}
+
+// foldLikes folds a batch with n likes of the video "cat" in a pane. The batch's watermark is the start of the pane
+// given as frontier.
+func foldLikes(t *testing.T, c *window.Counter, pane likes.Pane, n uint64, frontier likes.Pane) {
+	t.Helper()
+	const places = 1 << 40 // in the chain; enough for any n
+	b := append([]byte{2, 1}, make([]byte, len(window.TopicID{}))...)
+	b = append(binary.AppendUvarint(b, uint64(time.Minute.Milliseconds())), 0, 1)
+	b = binary.AppendUvarint(b, uint64(c.Next())*places)
+	b = binary.AppendUvarint(b, uint64(c.Next()+1)*places)
+	b = binary.AppendVarint(b, frontier.Start(time.Minute).UnixMilli())
+	b = append(b, "0123456789abcdef\x00\x01"...) // the origin
+	b = append(binary.AppendVarint(b, int64(pane)), "\x03cat"...)
+	if _, err := c.Fold(c.Next(), append(window.Count{Likes: n}.Append(b), 0)); err != nil {
+		t.Fatal(err)
+	}
+}
