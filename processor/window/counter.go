@@ -225,23 +225,24 @@ func (c *Counter) publish(pos Position) {
 	}
 	c.pos = pos
 	for _, p := range c.panes.removeBefore(pos.Published) {
-		c.drop(p.number, p.videos)
+		c.drop(p.videos)
 	}
 	if pos.Cursor == "" {
 		return
 	}
 	if p := c.panes.find(pos.Published); p != nil {
-		c.drop(p.number, p.upTo(pos.Cursor))
+		c.drop(p.upTo(pos.Cursor))
 	}
 }
 
-func (c *Counter) drop(number likes.Pane, published []*tally) {
+// drop removes the counts of one pane from the given videos. All earlier panes must have been dropped.
+func (c *Counter) drop(published []*tally) {
 	defer c.videos.forget()
 	for i, t := range published {
 		if i%lookup == 0 {
 			c.videos.prefetch(published[i:min(i+lookup, len(published))])
 		}
-		c.videos.drop(t, number)
+		c.videos.dropOldest(t)
 	}
 }
 

@@ -35,8 +35,15 @@ const leastSlots = 1 << 10
 // grows only when it is three quarters full, because its memory matters more.
 const denseSlots = 1 << 17
 
-// grownBy returns how many more bytes the index takes than an empty index.
-func (x *index) grownBy() int { return (len(x.slots) - leastSlots) * int(unsafe.Sizeof(indexSlot{})) }
+// grownBy returns how many more bytes the index takes than an empty index. If a large index is about to grow,
+// grownBy returns its future size. So a counter is full before a doubled index exceeds the counter's limit.
+func (x *index) grownBy() int {
+	n := len(x.slots)
+	if n >= denseSlots && x.used > n/16*11 {
+		n *= 2
+	}
+	return (n - leastSlots) * int(unsafe.Sizeof(indexSlot{}))
+}
 
 func newIndex() index {
 	return index{seed: maphash.MakeSeed(), slots: make([]indexSlot, leastSlots)}

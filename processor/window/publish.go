@@ -41,7 +41,7 @@ type ChunkPane struct {
 	Values []Value
 
 	own  []*tally // the tallies of Values
-	sent []uint32 // for each of Values, how many new likes Chunk.Running includes
+	sent []uint16 // for each of Values, how many new likes Chunk.Running includes
 }
 
 // Final is the final count of one video in the window likes.Windows[Window]
@@ -250,7 +250,7 @@ func (c *Counter) publishOwn(chunk *Chunk, p *ChunkPane, m *merge) (int64, error
 			id, video.Likes, video.Unlikes, count.Likes, count.Unlikes)
 	}
 	video.Add(p.Pane, count)
-	sent := uint32(0)
+	sent := uint16(0)
 	if t.rank > 0 && first {
 		sent = min(t.unsent, maxUnsent-1)
 		chunk.Running = append(chunk.Running, c.running(id, &video, next))

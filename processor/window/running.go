@@ -120,9 +120,9 @@ func (c *Counter) running(id string, v *Video, open paneCounts) RunningCounts {
 
 // ranks is the number of queues, one for each rank. A video reaches rank r when it has at least 2^(r−1) new likes and
 // unlikes.
-const ranks = 24
+const ranks = 15
 
-func rankOf(likes uint32) uint8 { return uint8(min(bits.Len32(likes), ranks)) }
+func rankOf(likes uint16) uint8 { return uint8(min(bits.Len16(likes), ranks)) }
 
 // runningQueues holds the videos that wait for their running counts to be taken, in one queue per
 // rank. A video enters the queue of rank 1 with its first new like. Whenever its rank rises, it also
@@ -148,7 +148,7 @@ func (a *runningQueues) any() bool { return len(a.queues[0].tallies) > 0 }
 
 // add notes new likes and unlikes of a video.
 func (a *runningQueues) add(t *tally, n uint64) {
-	t.unsent = uint32(min(uint64(t.unsent)+n, maxUnsent))
+	t.unsent = uint16(min(uint64(t.unsent)+n, maxUnsent))
 	rank := rankOf(t.unsent)
 	if rank <= t.rank {
 		return
@@ -167,7 +167,7 @@ func (a *runningQueues) add(t *tally, n uint64) {
 }
 
 // sent notes that running counts include the first n of a video's new likes.
-func (t *tally) sent(n uint32) {
+func (t *tally) sent(n uint16) {
 	t.unsent -= min(n, t.unsent)
 	if t.unsent == 0 {
 		t.rank = 0
@@ -180,7 +180,7 @@ func (t *tally) allSent() { t.unsent, t.rank = 0, 0 }
 // maxUnsent is the value at which tally.unsent stops growing. Further likes do not show there, so a chunk notes at
 // most maxUnsent-1 likes as sent. The video then still waits after Apply, and no like is left out of its running
 // counts.
-const maxUnsent = math.MaxUint32
+const maxUnsent = math.MaxUint16
 
 // minCompact is the length below which compacting a queue is not worth the
 // work.

@@ -17,15 +17,10 @@ type tallies struct {
 	extra  int  // bytes taken by counts, details and long ids
 	cached bool // some details may hold nothing but a published state: see [tallies.shed]
 
-	slab        []tally
 	free        []*tally   // forgotten tallies, kept for reuse
 	freeDetails []*details // details that no tally uses, kept for reuse
 	loaded      uint64     // see prefetch.go
 }
-
-// slabTallies is the number of tallies that are allocated at once; they fill 4 KiB. They are freed only together,
-// so the number is small: otherwise one video that is always liked would keep many unused tallies in memory.
-const slabTallies = 56
 
 // get returns the tally of a video, and creates it if there is none.
 func (s *tallies) get(hash uint64, id []byte) *tally {
@@ -50,17 +45,17 @@ func (s *tallies) newTally() *tally {
 		s.free[n-1], s.free = nil, s.free[:n-1]
 		return t // t.queued stays, since the tally may still be in the queues
 	}
-	if len(s.slab) == 0 {
-		s.slab = make([]tally, slabTallies)
-	}
-	t := &s.slab[0]
-	s.slab = s.slab[1:]
-	return t
+	// Allocating many tallies at once would be faster. But tallies are forgotten in another order than they were
+	// created, so a few survivors would keep nearly all of that memory in use.
+	return new(tally)
 }
 
 // add adds a count to a video, and reports whether this is the video's first count in pane p.
-func (s *tallies) add(t *tally, p likes.Pane, c Count) bool {
-	first, fits := t.addSmall(p, c)
+func (s *tallies) add(t *tally, p likes.Pane, c Count) (first bool) {
+	fits := false
+	if !t.wide {
+		first, fits = t.small.add(p, c)
+	}
 	if !fits {
 		s.widen(t)
 		if first = t.details.panes.add(p, c); first {
@@ -85,16 +80,17 @@ func (s *tallies) widen(t *tally) {
 	}
 	d.panes = append(d.panes, t.panes(&buffer)...)
 	s.extra += len(d.panes) * wideBytes
-	t.wide, t.small = true, [2]smallCount{}
+	t.wide, t.small = true, smallCounts{}
 }
 
-// drop removes a video's count in pane p, once that count is published. If the video has no other count, it becomes
-// idle. The caller calls [tallies.forget] afterwards.
-func (s *tallies) drop(t *tally, p likes.Pane) {
+// dropOldest removes a video's count in its oldest pane, once that count is published. If the video has no
+// other count, it becomes idle. The caller calls [tallies.forget] afterwards.
+func (s *tallies) dropOldest(t *tally) {
 	s.extra -= countBytes
 	if !t.wide {
-		t.dropSmall(p)
-	} else if t.details.panes.drop(p) {
+		t.small.dropOldest()
+	} else {
+		t.details.panes.dropOldest()
 		s.extra -= wideBytes
 		if t.wide = len(t.details.panes) > 0; !t.wide {
 			s.keepIfRoomy(t)

@@ -9,9 +9,9 @@ import "unsafe"
 // These sizes are in bytes. They allow for the unused capacity of growing slices.
 const (
 	pointerBytes = 10
-	videoBytes   = int(unsafe.Sizeof(tally{})) + 1 + pointerBytes // a tally, and its entry in a queue
-	countBytes   = pointerBytes                                   // a video's entry in the list of one pane
-	wideBytes    = int(unsafe.Sizeof(paneCount{})) * 3 / 2        // one count in a video's details
+	videoBytes   = int(unsafe.Sizeof(tally{})) + pointerBytes // a tally, and its entry in a queue
+	countBytes   = pointerBytes                               // a video's entry in the list of one pane
+	wideBytes    = int(unsafe.Sizeof(paneCount{})) * 3 / 2    // one count in a video's details
 	detailsBytes = int(unsafe.Sizeof(details{}))
 )
 

@@ -40,9 +40,45 @@ func TestThirdOfAMillionVideosFits(t *testing.T) {
 	runtime.KeepAlive(log)
 }
 
-// A tally keeps a pane and its likes in 32 bits each. Other numbers must be counted exactly, too.
-func TestNumbersBeyond32Bits(t *testing.T) {
-	const most = math.MaxUint32
+// Each pane brings new videos, nearly as many as fit. Videos that the counter has forgotten must not stay in the heap.
+func TestForgottenVideosAreFreed(t *testing.T) {
+	race.SkipSlow(t)
+	const videos, panes, limit = 80_000, 4, 10 << 20
+	ids, table := uuids(videos*panes), newShelf()
+	var log [][]byte
+	s := window.NewCombiner(window.CombinerConfig{RepartitionPartitions: 1},
+		window.IngestionPosition{Identity: window.Identity{Pane: time.Minute}})
+	for i, id := range ids {
+		_ = s.Add(s.Next(), int64(9+i/videos)*60_000, id)
+		if i%1000 == 999 {
+			log = append(log, s.Flush(1).Batches[0]...)
+		}
+	}
+	before := heap()
+	c := benchCounter()
+	c.Limit(limit)
+	for i, value := range log {
+		if _, err := c.Fold(int64(i), value); err != nil {
+			t.Fatal(err)
+		}
+		for c.Due() {
+			chunk, err := c.Plan(table, 500)
+			if err != nil {
+				t.Fatal(err)
+			}
+			c.Apply(chunk)
+		}
+	}
+	if took := heap() - before; took > limit*11/10 || c.Position().Published != 9+panes-1 {
+		t.Errorf("the counter takes %d KiB of the heap at pane %d; want at most %d KiB at pane %d",
+			took>>10, c.Position().Published, limit*11/10>>10, 9+panes-1)
+	}
+	runtime.KeepAlive([]any{c, ids, log, s})
+}
+
+// A tally keeps a pane in 32 bits, and the likes in 16. Other numbers must be counted exactly, too.
+func TestNumbersThatATallyCannotHold(t *testing.T) {
+	const most = math.MaxUint16
 	for name, tt := range map[string]struct {
 		pane  likes.Pane
 		likes []uint64

@@ -10,25 +10,29 @@ import (
 
 // tally holds the unpublished likes of one video. A counter may have a million tallies, so a tally has room only
 // for the usual case: an id no longer than a UUID, and plain likes in at most two panes. Everything else is in
-// the tally's [details].
+// the tally's [details]. A tally takes 64 bytes, which is one cache line.
 type tally struct {
 	short  [shortID]byte // the id, if it fits
 	length uint8         // length of the id in the field short; 0 if the id is in the details
 	wide   bool          // the counts are in the details, and the field small is unused
 	idle   bool          // the tally is in tallies.idle
 	rank   uint8         // the highest queue in which the video waits, see runningQueues; 0 if it does not wait
-	queued uint32        // bit r is set if the tally is in the queue of rank r
-	unsent uint32        // likes and unlikes that no running count has included yet, up to maxUnsent
+	queued uint16        // bit r is set if the tally is in the queue of rank r
+	unsent uint16        // likes and unlikes that no running count has included yet, up to maxUnsent
 
-	small   [2]smallCount // in ascending order of panes; unused elements come last, and have no likes
-	details *details      // nil for most videos
+	small   smallCounts
+	details *details // nil for most videos
 }
 
 // shortID is the length of the longest id that fits into a tally. It is the length of a UUID.
 const shortID = 36
 
-// smallCount is a video's count in one pane. It cannot hold late likes, unlikes, or numbers beyond 32 bits.
-type smallCount struct{ pane, likes uint32 }
+// smallCounts holds a video's likes in up to two panes, in ascending order of the panes. An element
+// is unused if its likes are 0, and unused elements come last.
+type smallCounts struct {
+	panes [2]uint32
+	likes [2]uint16
+}
 
 // details holds the parts of a video that do not fit into its tally.
 type details struct {
@@ -50,18 +54,18 @@ func (t *tally) id() string {
 }
 
 // hasCounts reports whether the video has unpublished likes or unlikes.
-func (t *tally) hasCounts() bool { return t.wide || t.small[0].likes > 0 }
+func (t *tally) hasCounts() bool { return t.wide || t.small.likes[0] > 0 }
 
 // panes returns the video's unpublished counts. The result may point into the buffer.
 func (t *tally) panes(buffer *[2]paneCount) paneCounts {
 	if t.wide {
 		return t.details.panes
 	}
-	for i, s := range t.small {
-		if s.likes == 0 {
+	for i, n := range t.small.likes {
+		if n == 0 {
 			return buffer[:i]
 		}
-		buffer[i] = paneCount{likes.Pane(s.pane), Count{Likes: uint64(s.likes)}}
+		buffer[i] = paneCount{likes.Pane(t.small.panes[i]), Count{Likes: uint64(n)}}
 	}
 	return buffer[:]
 }
@@ -76,35 +80,32 @@ func (t *tally) in(p likes.Pane) Count {
 	return Count{}
 }
 
-// addSmall adds a count to the field small, and reports whether the count fits there. If it does not fit, the
-// tally is unchanged. The result first is true if the video had no count in pane p before.
-func (t *tally) addSmall(p likes.Pane, c Count) (first, fits bool) {
-	if t.wide || c.Late|c.Unlikes != 0 || uint64(p) > math.MaxUint32 {
+// add adds a count to pane p, and reports whether the count fits. If it does not fit, nothing
+// changes. The result named first is true if pane p had no count before.
+func (s *smallCounts) add(p likes.Pane, c Count) (first, fits bool) {
+	if c.Late|c.Unlikes != 0 || uint64(p) > math.MaxUint32 {
 		return false, false
 	}
-	pane, s := uint32(p), &t.small[0]
-	if s.likes > 0 && s.pane != pane {
-		s = &t.small[1]
+	pane, i := uint32(p), 0
+	if s.likes[0] > 0 && s.panes[0] != pane {
+		i = 1
 	}
-	first = s.likes == 0
-	if !first && s.pane != pane || c.Likes > uint64(math.MaxUint32-s.likes) {
+	first = s.likes[i] == 0
+	if !first && s.panes[i] != pane || c.Likes > uint64(math.MaxUint16-s.likes[i]) {
 		return false, false
 	}
-	*s = smallCount{pane, s.likes + uint32(c.Likes)}
-	if pane < t.small[0].pane {
-		t.small[0], t.small[1] = t.small[1], t.small[0]
+	s.panes[i] = pane
+	s.likes[i] += uint16(c.Likes)
+	if pane < s.panes[0] {
+		s.panes[0], s.panes[1] = s.panes[1], s.panes[0]
+		s.likes[0], s.likes[1] = s.likes[1], s.likes[0]
 	}
 	return first, true
 }
 
-// dropSmall removes the count in pane p from the field small.
-func (t *tally) dropSmall(p likes.Pane) {
-	switch p {
-	case likes.Pane(t.small[0].pane):
-		t.small = [2]smallCount{t.small[1]}
-	case likes.Pane(t.small[1].pane):
-		t.small[1] = smallCount{}
-	}
+// dropOldest removes the count of the oldest pane.
+func (s *smallCounts) dropOldest() {
+	*s = smallCounts{[2]uint32{s.panes[1]}, [2]uint16{s.likes[1]}}
 }
 
 // paneCounts holds a video's counts, in ascending order of their panes.
@@ -141,20 +142,15 @@ func (all *paneCounts) add(p likes.Pane, c Count) (first bool) {
 	return true
 }
 
-// drop removes the count in pane p, and reports whether there was one.
-func (all *paneCounts) drop(p likes.Pane) bool {
-	s := *all
-	i, found := s.search(p)
-	switch {
-	case !found:
-	case i == 0 && len(s) > manyPanes:
+// dropOldest removes the count of the oldest pane.
+func (all *paneCounts) dropOldest() {
+	if s := *all; len(s) > manyPanes {
 		*all = s[1:]
-	default:
-		*all = append(s[:i], s[i+1:]...) // in place, so that the array can be used again
+	} else {
+		*all = append(s[:0], s[1:]...) // in place, so that the array can be used again
 	}
-	return found
 }
 
-// If a video has more than manyPanes counts, [paneCounts.drop] removes the first count without moving the rest.
+// If a video has more than manyPanes counts, [paneCounts.dropOldest] removes the first count without moving the rest.
 // Counts are dropped one by one, and it would take long to move very many remaining counts at each drop.
 const manyPanes = 16
