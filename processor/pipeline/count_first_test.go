@@ -57,16 +57,28 @@ func TestTotalsWaitForTheProcessorWithTheStore(t *testing.T) {
 	}
 }
 
-// The topics of COUNT are deleted, and the first processor to start has an old store. The likes that
+// The topics of COUNT lose records, and the first processor to start has an old store. The likes that
 // are newer than this store have expired. The processor must exit with an error that names two
 // remedies. The test tries both.
 func TestOutdatedStoreCompletesNoChangelog(t *testing.T) {
 	race.SkipSlow(t)
-	cut := func(s *storage) { s.truncate(s.cfg.Topics.Changelog, s.partitionOf("cat"), 4) }
+	deleteBoth := func(s *storage) {
+		s.deleteTopic(s.cfg.Topics.Changelog)
+		s.deleteTopic(s.cfg.Topics.Repartition)
+	}
+	cut := func(s *storage) {
+		s.truncate(s.cfg.Topics.Changelog, s.partitionOf("cat"), 4)
+		s.deleteTopic(s.cfg.Topics.Repartition)
+	}
+	cutSums := func(s *storage) {
+		s.truncate(s.cfg.Topics.Repartition, s.partitionOf("cat"), 0)
+		s.deleteTopic(s.cfg.Topics.Changelog)
+	}
 	for name, tt := range map[string]outdatedStore{
-		"the changelog is deleted":                                     {func(s *storage) { s.deleteTopic(s.cfg.Topics.Changelog) }, true},
+		"both topics are deleted":                                      {deleteBoth, true},
 		"the changelog has lost its end":                               {cut, true},
 		"the store is restored from a changelog that has lost its end": {cut, false},
+		"the repartition topic has lost its records":                   {cutSums, true},
 	} {
 		t.Run(name+", and the last leader starts", func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { tt.run(t, false) })
@@ -79,7 +91,7 @@ func TestOutdatedStoreCompletesNoChangelog(t *testing.T) {
 
 // outdatedStore is a case of [TestOutdatedStoreCompletesNoChangelog].
 type outdatedStore struct {
-	lose     func(*storage) // loses records of the changelog
+	lose     func(*storage) // loses records of the changelog and of the repartition topic
 	hasStore bool           // the first processor to start still has its old store
 }
 
@@ -95,7 +107,6 @@ func (tt outdatedStore) run(t *testing.T, folderLost bool) {
 	}
 	tt.lose(s)
 	s.expireLikes()
-	s.deleteTopic(topics.Repartition)
 	kept := uint64(2) // the likes that the outdated store has
 	if !tt.hasStore {
 		older, kept = new(disks), 0

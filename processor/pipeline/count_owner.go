@@ -71,12 +71,13 @@ func (t *countTask) checkOwner(pos *window.Position, faults storeFaults) error {
 // these likes, and a newer store that has them would be wiped.
 func (t *countTask) checkReplay(ctx context.Context, pos *window.Position) error {
 	topics := t.w.cfg.Topics
-	starts, err := t.w.startOffsets(ctx, topics.Repartition, topics.Ingestion)
-	if err != nil {
+	first, end, err := t.w.bounds(ctx, topics.Repartition, t.partition)
+	if err != nil || pos.From == t.w.ids[topics.Repartition] && first <= pos.Replay && pos.Replay <= end {
 		return err
 	}
-	if pos.From == t.w.ids[topics.Repartition] && starts[topics.Repartition][t.partition].Offset <= pos.Replay {
-		return nil
+	starts, err := t.w.startOffsets(ctx, topics.Ingestion)
+	if err != nil {
+		return err
 	}
 	for p, start := range starts[topics.Ingestion] {
 		next, same := int64(0), true
