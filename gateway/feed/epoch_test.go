@@ -18,13 +18,13 @@ import (
 // While a gateway is stopped, Kafka loses the end of a partition, and gives the lost
 // offsets to new records. When the gateway starts again, it reads the new records.
 func TestLostWhileAway(t *testing.T) {
-	t.Run("after a count", func(t *testing.T) { testLostWhileAway(t, func(*world) {}) })
-	t.Run("after a batch that cannot be read", func(t *testing.T) {
-		testLostWhileAway(t, func(w *world) { w.unreadable(w.topics.Live) })
-	})
+	nothing, unreadable := func(*world) {}, func(w *world) { w.unreadable(w.topics.Live) }
+	t.Run("all batches can be read", func(t *testing.T) { testLostWhileAway(t, nothing, nothing) })
+	t.Run("the last lost batch cannot be read", func(t *testing.T) { testLostWhileAway(t, unreadable, nothing) })
+	t.Run("the first new batch cannot be read", func(t *testing.T) { testLostWhileAway(t, nothing, unreadable) })
 }
 
-func testLostWhileAway(t *testing.T, writeLast func(*world)) {
+func testLostWhileAway(t *testing.T, beforeLoss, afterLoss func(*world)) {
 	dir := t.TempDir()
 	inWorld(t, func(w *world) {
 		w.restartKafka(kfake.DataDir(dir), func() {})
@@ -37,8 +37,8 @@ func testLostWhileAway(t *testing.T, writeLast func(*world)) {
 				w.produce(r)
 			}
 		}
-		publish("cat", "lost")
-		writeLast(w)
+		publish("cat", "lost", "lost", "lost", "lost")
+		beforeLoss(w)
 		_, stop := w.feed()
 		time.Sleep(5 * time.Second)
 		stop()
@@ -47,9 +47,10 @@ func testLostWhileAway(t *testing.T, writeLast func(*world)) {
 		if err := w.cluster.MoveTopicPartition(w.topics.Live, 0, 0); err != nil { // begins a new leader epoch
 			w.Fatal(err)
 		}
-		publish("new", "newer", "dog", "dog", "dog") // the partition grows beyond its old end
+		afterLoss(w)
+		publish("new", "newer", "dog", "dog", "dog", "dog", "dog", "dog") // the partition grows beyond its old end
 		f, stop := w.feed()
-		time.Sleep(time.Second)
+		time.Sleep(5 * time.Second)
 		stop()
 		for _, id := range []likes.VideoID{"cat", "new", "newer"} {
 			if v := video(f, id); v.Total() != 1 {

@@ -86,6 +86,7 @@ func (f *Feed) poll(ctx context.Context, client *kgo.Client, until map[partition
 		if ctx.Err() != nil {
 			return nil
 		}
+		fetches.EachError(f.rewindAfterLoss)
 		var failed error
 		fetches.EachPartition(func(p kgo.FetchTopicPartition) {
 			for _, r := range p.Records {
@@ -110,9 +111,8 @@ func (f *Feed) poll(ctx context.Context, client *kgo.Client, until map[partition
 			return err
 		}
 		fetches.EachError(func(topic string, n int32, err error) {
-			if lost := (*kgo.ErrDataLoss)(nil); errors.As(err, &lost) { // the client has already reset the offset
-				f.cfg.Log.Warn("Kafka has lost counts: reading the records that have replaced them", "err", err)
-			} else if !f.passOver(ctx, client, partition{topic, n}) {
+			lost := (*kgo.ErrDataLoss)(nil)
+			if !errors.As(err, &lost) && !f.passOver(ctx, client, partition{topic, n}) {
 				failed = fmt.Errorf("read %s/%d: %w", topic, n, err)
 			}
 		})
@@ -120,6 +120,21 @@ func (f *Feed) poll(ctx context.Context, client *kgo.Client, until map[partition
 			return failed
 		}
 	}
+}
+
+// rewindAfterLoss handles the error with which the client reports that a partition has lost its end. The
+// client has already gone back to the first lost offset, and the feed does the same. Other errors are ignored.
+func (f *Feed) rewindAfterLoss(topic string, n int32, err error) {
+	lost, ok := errors.AsType[*kgo.ErrDataLoss](err)
+	if !ok {
+		return
+	}
+	f.cfg.Log.Warn("Kafka has lost counts: reading the records that have replaced them", "err", err)
+	at := partition{topic, n}
+	f.mu.Lock()
+	f.next[at] = lost.ResetTo
+	f.mu.Unlock()
+	f.epochs[at] = lost.ResetToEpoch
 }
 
 // pollOnce waits for records. If the feed has a store, pollOnce returns after pollEvery at the latest.

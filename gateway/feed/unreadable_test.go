@@ -35,14 +35,15 @@ func TestUnreadableBatchOfAnotherEpoch(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()
 		w.store = feed.NewDisk()
-		_, stop := w.feed()
-		time.Sleep(time.Second)
 		topic := w.topics.Aggregations[0]
 		w.final(0, "cat", 1, 1)
 		if err := w.cluster.MoveTopicPartition(topic, 0, 0); err != nil { // begins a new leader epoch
 			t.Fatal(err)
 		}
 		w.unreadable(topic)
+		// The gateway starts only now. While a new epoch has no batch, kfake does not know where the
+		// previous epoch ends, and the client would report a loss.
+		_, stop := w.feed()
 		time.Sleep(5 * time.Second)
 		stop()
 
