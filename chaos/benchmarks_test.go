@@ -1,0 +1,87 @@
+//go:build linux
+
+package chaos_test
+
+import (
+	"fmt"
+	"strings"
+	"syscall"
+	"testing"
+)
+
+// TestRemediesOfBenchmarks follows the remedies of the benchmarks, with the smallest loads.
+func TestRemediesOfBenchmarks(t *testing.T) {
+	needTools(t)
+	dir := useClone(t).dir
+	for _, tc := range []struct {
+		name string
+		run  func(*checkout)
+	}{
+		{"compare", remediesOfCompare},
+		{"gateway", remedyOfBenchGateway},
+		{"pane", remedyOfBenchPane},
+		{"takeover", remediesOfBenchTakeover},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			c := useCheckout(t, dir)
+			// The ports are for three controllers, followed by three brokers.
+			c.env["BENCH_KAFKA_PORT"] = fmt.Sprint(freePorts(t, 6) + 3)
+			delete(c.env, "COUNTER_IDLE_AFTER")
+			delete(c.env, "COUNTER_PANE") // a benchmark passes it on, but expects windows of the usual length
+			tc.run(c)
+		})
+	}
+}
+
+func remediesOfCompare(c *checkout) {
+	c.prints("make bench-compare", "name the commit to compare with, as in make bench-compare OLD=HEAD~1")
+	const compare = `make bench-compare OLD=HEAD~1 ROUNDS=1 BENCH="-work zipf -likes 3000 -videos 10 -span 1m -warm 0"`
+	p := start(c.T, program{
+		name: "compare", dir: c.TempDir(), path: "bash", env: c.environ(),
+		args: []string{"-c", `cd "$0" && ` + compare + " && echo compared", c.dir},
+	})
+	eventually(c.T, 3*patience, "the benchmark's Kafka listens", func() bool {
+		if !p.running() {
+			c.Fatalf("the benchmark has ended:\n%s", p.tail(20))
+		}
+		return listens("127.0.0.1:" + c.env["BENCH_KAFKA_PORT"])
+	})
+	_ = syscall.Kill(-p.cmd.Process.Pid, syscall.SIGSTOP) // so that the measurement cannot end yet
+	out, _ := c.shell("make clean-data")
+	_ = syscall.Kill(-p.cmd.Process.Pid, syscall.SIGCONT)
+	if !strings.Contains(out, "or wait until the measurement ends") {
+		c.Errorf("make clean-data printed:\n%s\nwant the advice to wait", out)
+	}
+	<-p.exited
+	if out := p.tail(100); !strings.Contains(out, "vs base") || !strings.Contains(out, "compared") {
+		c.Fatalf("the benchmark has not compared the commits:\n%s", out)
+	}
+	c.works("make clean-data")
+	c.env["COUNTER_PANE"], c.env["COUNTER_IDLE_AFTER"] = "1s", "500ms"
+	c.makeRun()
+	c.recount()
+}
+
+func remedyOfBenchGateway(c *checkout) {
+	const limited = "ulimit -n 1024 && "
+	c.prints(limited+"deploy/go.sh go run ./bench/gateway -videos 1000", "lower -videos")
+	c.reports(limited+`make bench-gateway BENCH="-videos 10 -who ours -rate 100 -for 2s"`, "BenchmarkGateway/who=ours")
+}
+
+func remedyOfBenchPane(c *checkout) {
+	c.write(c.dir+"/dist/slow", "#!/bin/sh\nsleep 8\nexec dist/processor\n")
+	const bench = `chmod +x dist/slow && make bench-pane BENCH="-pane 100 -processor dist/slow -warm %s"`
+	c.prints(fmt.Sprintf(bench, "1s"), "raise -warm")
+	c.reports(fmt.Sprintf(bench, "60s"), "BenchmarkPane")
+}
+
+func remediesOfBenchTakeover(c *checkout) {
+	const (
+		refused = "deploy/go.sh go run ./bench/takeover " // it checks its flags before it needs Kafka
+		bench   = `make bench-takeover BENCH="-processors 2 -rate 100 -trials 1 -settle 1s -watch 1s %s"`
+	)
+	c.prints(refused+"-cost 1s -hosts", "leave out -hosts")
+	c.reports(fmt.Sprintf(bench, "-cost 1s"), "BenchmarkCost")
+	c.prints(refused+"-events broker", "set BROKERS=3")
+	c.reports("BROKERS=3 "+fmt.Sprintf(bench, "-events broker"), "BenchmarkTakeover/event=broker")
+}
