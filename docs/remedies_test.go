@@ -126,7 +126,7 @@ func quoted(all []message, quote string) (texts []string) {
 func checkTests(t *testing.T, page, dir, cell string) {
 	tests := regexp.MustCompile(`(?:([a-z/]+)\.)?(Test\w+)`).FindAllStringSubmatch(cell, -1)
 	links := regexp.MustCompile(`\[([^]]+)]\(([^)]+)\)`).FindAllStringSubmatch(cell, -1)
-	excused := strings.HasPrefix(cell, "No test can: ") || strings.HasPrefix(cell, "No test yet: ")
+	excused := strings.HasPrefix(cell, "No test can: ")
 	if len(tests)+len(links) == 0 && !excused {
 		t.Errorf("docs/%s names neither a test nor a reason in %q", page, cell)
 	}
