@@ -123,14 +123,14 @@ logs: ## follow the logs of all running programs, until Ctrl-C
 ##@ The API as a Lambda, in the foreground
 
 .PHONY: start-serverless
-start-serverless: ## the Lambda by serverless offline, http://localhost:3000/dev; needs Node.js
+start-serverless: ## run the Lambda with "serverless offline", at http://localhost:3000/dev; needs Node.js
 	@deploy/deps.sh go
 	@PORT=$(PORT) deploy/serverless.sh check
 	@deploy/lambda.sh own dist/offline/videos
 	@PORT=$(PORT) $(ENV) deploy/serverless.sh
 
 .PHONY: start-sam
-start-sam: ## the Lambda by AWS SAM, http://localhost:3001; needs Docker and sam
+start-sam: ## run the Lambda with AWS SAM, at http://localhost:3001; needs Docker and sam
 	@deploy/deps.sh go
 	@PORT=$(PORT) deploy/sam.sh check
 	@deploy/lambda.sh $$(uname -m) dist/sam-local/videos
@@ -210,7 +210,7 @@ bench-latency: build ## the time from a like to its acknowledgement, and to its 
 	@deploy/bench.sh bench-latency $(BENCH)
 
 .PHONY: bench-restore
-bench-restore: build ## 1,000,000 videos: restarts with an empty disk, and with the store
+bench-restore: build ## 1,000,000 videos: how long a processor takes to restart, with and without its store on disk
 	@$(GO) build -o dist/bench-restore ./bench/restore
 	@deploy/bench.sh bench-restore $(BENCH)
 
@@ -225,7 +225,7 @@ bench-takeover: build ## how long running counts stand still when a processor is
 	@PEERS=$(PEERS) deploy/bench.sh bench-takeover $(BENCH)
 
 .PHONY: bench-pane
-bench-pane: build ## a pane with 1,000,000 videos: how long it takes to publish, and what it delays
+bench-pane: build ## how long it takes to publish a pane with 1,000,000 videos, and how much that delays running counts
 	@$(GO) build -o dist/bench-latency ./bench/latency
 	@deploy/bench.sh bench-latency -pane 1000000 -warm 60s $(BENCH)
 

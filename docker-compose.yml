@@ -45,7 +45,7 @@ x-gateway: &gateway
   <<: *program
   image: distributed-counter/gateway
   build: {<<: *build, target: gateway}
-  mem_limit: 1g # near its limit, a gateway or an API collects garbage more often
+  mem_limit: 1g # a gateway, like the API, collects garbage more often when it comes near its memory limit
   environment:
     <<: *environment
     COUNTER_GATEWAY_ADDR: ":8000"
@@ -70,7 +70,7 @@ services:
     networks: {main-net: {aliases: [kafka.broker.1.local]}}
     ports: ["127.0.0.1:${KAFKA_PORT:-9094}:9094"]
     volumes: ["kafka:/var/lib/kafka/data"]
-    tmpfs: [/etc/kafka/secrets, /mnt/shared/config] # empty; otherwise each would become an anonymous volume
+    tmpfs: [/etc/kafka/secrets, /mnt/shared/config] # without tmpfs, these empty folders would become anonymous volumes
     stop_grace_period: 60s
     # As soon as one setting is given, the image ignores all its defaults, so this list has to be complete. The
     # settings match those in deploy/kafka/nodes.sh.

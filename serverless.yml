@@ -10,7 +10,7 @@ service: distributed-counter
 params:
   default:
     architecture: arm64 # x86_64 with make build-lambda ARCH=x86_64
-    runtime: provided.al2 # AWS creates new functions on it until January 31, 2027; the same bootstrap runs on provided.al2023
+    runtime: provided.al2 # AWS allows new functions on this runtime until January 31, 2027; the binary also runs on provided.al2023
     memorySize: 256 # MB; more memory also gives the function more CPU
     timeout: 10 # seconds; a like is answered after COUNTER_API_DEADLINE (4s) at the latest
     # How many instances of the function may run at the same time. This bound protects the brokers. The instances are
@@ -28,8 +28,8 @@ params:
     burst: 100
     origins: "*" # the websites whose pages may use the API from a browser
 
-    # host:port of some brokers, separated by commas. There is no default, since any default would be wrong. Serverless
-    # offline uses the brokers in this machine's settings.
+    # host:port of some brokers, separated by commas. There is no default, since any default would be wrong. The plugin
+    # serverless-offline uses the brokers in this machine's settings instead.
     kafkaBrokers: ""
     kafkaTls: "off"
     kafkaTlsCa: "" # a PEM file, such as /opt/ca.pem from the layer, if the system does not trust the brokers' certificates
@@ -103,11 +103,11 @@ resources: ${file(./deploy/resources.js)} # throttling, and resources that depen
 
 plugins:
   - ./deploy/preflight.js # refuses to package a function that could not work
-  - ./functions/offline # runs the function, since serverless-offline cannot; must be listed before that plugin
+  - ./functions/offline # runs the function, which serverless-offline cannot do; must be listed before serverless-offline
   - serverless-offline
 
 custom:
-  bootstraps: dist/offline # the binaries that ./functions/offline runs; those from "make build-lambda" stay untouched
+  bootstraps: dist/offline # the folder of the binaries that ./functions/offline runs; "make build-lambda" puts its binaries elsewhere
   serverless-offline:
     httpPort: 3000
     noPrependStageInUrl: false

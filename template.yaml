@@ -26,7 +26,7 @@ Parameters:
     Type: String
     Default: arm64
     AllowedValues: [arm64, x86_64]
-    Description: The architecture for which "make build-lambda ARCH=…" built the function. dist/videos.yaml allows only that.
+    Description: The architecture for which "make build-lambda ARCH=…" built the function. The generated template dist/videos.yaml allows no other value.
   KafkaBrokers:
     Type: String
     AllowedPattern: '[^:,\s]+:\d+(,[^:,\s]+:\d+)*'
@@ -40,8 +40,8 @@ Parameters:
     Type: String
     Default: ""
     Description: >-
-      The PEM file of the authority that signed the brokers' certificates. Only an authority that the system does not
-      trust needs this file, so Amazon MSK does not. Save the file as dist/videos/ca.pem, and enter ca.pem.
+      The PEM file of the authority that signed the brokers' certificates. The file is needed only if the system does
+      not trust that authority; Amazon MSK needs no file. Save the file as dist/videos/ca.pem, and enter ca.pem.
   KafkaSasl:
     Type: String
     Default: none
@@ -56,7 +56,7 @@ Parameters:
   KafkaSecretKey:
     Type: String
     Default: ""
-    Description: The ARN of the KMS key that encrypts the secret. Empty means the default key. Amazon MSK does not accept that key.
+    Description: The ARN of the KMS key that encrypts the secret. An empty value means the default key of Secrets Manager. Amazon MSK does not accept secrets that use the default key.
   MskCluster:
     Type: String
     Default: arn:aws:kafka:::cluster/none/none
@@ -93,8 +93,8 @@ Parameters:
     Default: 100
     MinValue: 0
     Description: >-
-      How many instances of the function may run at the same time. They are reserved from the account's limit. If that
-      limit is 10, as in a new account, enter 0, which reserves none. Bounding the instances protects the brokers. Each
+      How many instances of the function may run at the same time. They are reserved from the account's concurrency
+      limit. If that limit is 10, as in a new account, enter 0, which reserves none. Bounding the instances protects the brokers. Each
       instance has its own Kafka client, with up to three connections to each broker: one to write, one for other
       requests, and one to find the brokers at the start and after an outage. So 100 instances have at most 300
       connections per broker. With IAM, a broker of Amazon MSK accepts 3000 connections, and 100 new ones a second. If a
@@ -405,7 +405,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Condition: HasAlarms
     Properties:
-      AlarmDescription: Likes are answered 5xx. The function's log names the cause; counter status shows what is wrong with Kafka.
+      AlarmDescription: The API answers likes with status 5xx. The function's log names the cause; the command "counter status" shows what is wrong with Kafka.
       Namespace: AWS/ApiGateway
       MetricName: 5XXError
       Dimensions: [{Name: ApiName, Value: !Ref AWS::StackName}, {Name: Stage, Value: !Ref Stage}]
@@ -473,5 +473,5 @@ Resources:
 
 Outputs:
   Url:
-    Description: The address of the API. To send a like, POST to Url/videos/ID/likes.
+    Description: The address of the API. To send a like, POST to the path /videos/ID/likes under this address.
     Value: !Sub https://${Api}.execute-api.${AWS::Region}.${AWS::URLSuffix}/${Stage}

@@ -107,7 +107,7 @@ func TestMetricsAndOtherPaths(t *testing.T) {
 		}
 	}
 	if code, _ := get(t, h, "/debug/pprof/"); code != 404 {
-		t.Errorf("/debug/pprof/ of Handler alone: %d, want 404", code)
+		t.Errorf("/debug/pprof/ from Handler, without Serve: %d, want 404", code)
 	}
 	if code, _ := get(t, h, "/"); code != 404 {
 		t.Errorf("/: %d, want 404", code)
@@ -175,6 +175,6 @@ func TestServeReportsABrokenListener(t *testing.T) {
 	listener.Close()
 	err = admin.Serve(t.Context(), admin.Config{Listener: listener, Health: &admin.Health{}, Gatherer: admin.NewRegistry()})
 	if err == nil || !strings.Contains(err.Error(), "serve health and metrics") {
-		t.Errorf("Serve on a closed listener: %v, want an error that names the attempt", err)
+		t.Errorf("Serve on a closed listener: %v, want an error that names the failed operation", err)
 	}
 }

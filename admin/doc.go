@@ -5,7 +5,7 @@
 //	GET /metrics        Prometheus metrics
 //	GET /debug/pprof/…  profiles for go tool pprof; Serve has them, Handler does not
 //
-// A part is any component of the process. It need not care how the states of
+// A part is any component of the process. A part need not care how the states of
 // all parts are combined into one answer. No part is polled: each part has a [Check],
 // which the part updates whenever its state changes. The package
 // does not depend on likes or Kafka.

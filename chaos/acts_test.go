@@ -10,8 +10,8 @@ import (
 	"testing"
 )
 
-// act is something that an administrator, an operator or another program does to Kafka. Its
-// function also checks how the processors react. While the processors cannot count, they
+// act is something that an administrator, an operator or another program does to Kafka. The act's
+// function does it, and checks how the processors react. While the processors cannot count, they
 // must report that they are held up. In the end, every like that Kafka has kept must be
 // counted once. After an act, new likes must still be counted.
 type act struct {
@@ -25,8 +25,8 @@ var destructive = []string{"ingestion-made-anew", "final-counts-deleted", "count
 func acts() []act { return slices.Concat(administratorsActs, strangersActs, operatorsActs) }
 
 // TestAccidents shows that a counter survives every act, and that it survives
-// losses of data on its broker's disk. Each case has a counter of its own; all
-// cases share one broker.
+// losses of data on its broker's disk. A counter here is one installation
+// (see tenant). Each case has a counter of its own; all cases share one broker.
 func TestAccidents(t *testing.T) {
 	random := rand.New(rand.NewPCG(needKafka(t), 0))
 	bin := build(t, nil, "./processor", "./counter")
@@ -78,7 +78,7 @@ func testActs(t *testing.T, b *broker, bin string) {
 func runActs(t *tenant, order ...act) {
 	t.begin()
 	for _, a := range order {
-		t.Logf("now %s", a.name)
+		t.Logf("running the act %s", a.name)
 		t.incomplete = t.incomplete || slices.Contains(destructive, a.name)
 		a.do(t)
 		t.awaitReady()

@@ -34,7 +34,7 @@ func deadLettersMadeAnew(t *tenant) {
 	t.awaitDead(1)
 }
 
-// ingestionMadeAnew replaces the ingestion topic, while the positions still have offsets
+// ingestionMadeAnew replaces the ingestion topic, while the committed positions still hold offsets
 // of the old topic. At first the new topic has fewer records than the old one had. Later
 // it has more.
 func ingestionMadeAnew(t *tenant) {
@@ -99,7 +99,8 @@ func finiteRetention(t *tenant) {
 	t.alter(t.topics.Repartition, "retention.ms", "40000")
 	t.awaitLine(began, t.topics.Repartition, "retention.ms")
 	if status, out, errOut := t.counter("settings", "--check"); status != finding || !strings.Contains(out, "retention.ms") {
-		t.Errorf("counter settings --check: status %d, want %d, and the topic's setting\n%s%s", status, finding, out, errOut)
+		t.Errorf("counter settings --check: status %d, want %d and a mention of retention.ms\n%s%s",
+			status, finding, out, errOut)
 	}
 	t.stop()
 	t.processor.start()
@@ -185,6 +186,7 @@ func partitionsAdded(t *tenant) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	eventually(t.T, patience, "the partitions are there", func() bool { return len(t.partitionsOf(t.topics.Ingestion)) == t.partitions })
+	eventually(t.T, patience, "the ingestion topic has the new partition",
+		func() bool { return len(t.partitionsOf(t.topics.Ingestion)) == t.partitions })
 	t.count(10)
 }

@@ -30,8 +30,8 @@ func lastRecord(log []byte) (last int) {
 }
 
 // cutBatches chooses where to cut off a log, and returns the number of bytes before the cut.
-// These bytes are at most the given fraction of the log, and no transaction is open at their end.
-// The results from and to are the first offset that the cut loses, and the end offset of the whole log.
+// The cut keeps at most the given fraction of the log, and leaves no transaction open.
+// The second result is the first offset that the cut loses; the third is the end offset of the whole log.
 func cutBatches(log []byte, keep float64) (kept int, from, to int64) {
 	open := make(map[uint64]bool) // by producer id
 	for at := 0; at+header <= len(log); {
@@ -88,7 +88,8 @@ func TestCutBatches(t *testing.T) {
 		}
 		kept, from, to := cutBatches(log, keep)
 		if kept != want*header || from != int64(want) || to != int64(len(ends)) {
-			t.Errorf("of %d batches: kept %d bytes, offsets %d to %d are lost; want %d batches kept", batches, kept, from, to, want)
+			t.Errorf("at most %d batches may stay: kept %d bytes, lost offsets %d to %d; want to keep %d batches",
+				batches, kept, from, to, want)
 		}
 	}
 }

@@ -47,7 +47,7 @@ func (w *world) sendBombs(topic string, size, n int) {
 }
 
 // sendBatch sends a record batch to partition 0 of a topic, n times. It reports whether the broker
-// has given the last batch its own timestamp (LogAppendTime).
+// has stamped the last batch with the broker's time (LogAppendTime).
 func (w *world) sendBatch(topic string, batch []byte, n int) (appendTime bool) {
 	w.Helper()
 	// Limit the version, since later versions of a produce request identify topics by id, not by name.
@@ -102,7 +102,7 @@ func bombFrame(size int) []byte {
 	head := binary.AppendVarint([]byte{0, 0, 0, 1}, int64(size))
 	const noHeaders = 1
 	head = append(binary.AppendVarint(nil, int64(len(head)+size+noHeaders)), head...)
-	const oneMiB = 10 << 3 // the size of the window, as the frame encodes it
+	const oneMiB = 10 << 3 // zstd's window size, encoded as in a frame header
 	frame := block([]byte{0x28, 0xb5, 0x2f, 0xfd, 0, oneMiB}, raw, len(head), 0, head...)
 	for left := size; left > 0; left -= largest {
 		frame = block(frame, repeated, min(left, largest), 0, 0)

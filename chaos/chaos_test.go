@@ -25,7 +25,7 @@ var (
 func needKafka(t *testing.T) uint64 {
 	t.Helper()
 	if !*withKafka {
-		t.Skip("starts a real Kafka: make test-kafka")
+		t.Skip("this test starts a real Kafka; run it with make test-kafka")
 	}
 	return testSeed(t)
 }
@@ -35,7 +35,7 @@ func needLong(t *testing.T) uint64 {
 	t.Helper()
 	s := needKafka(t)
 	if !*long {
-		t.Skip("takes long: make test-kafka-long")
+		t.Skip("this test takes a long time; run it with make test-kafka-long")
 	}
 	return s
 }
@@ -51,7 +51,7 @@ func testSeed(t *testing.T) uint64 {
 }
 
 // programs builds the programs under test and the judge, and returns the folder that
-// holds them. The build replaces the source files that are listed in the argument replace.
+// holds them. The argument replace maps source files to the files that are compiled in their place.
 func programs(t *testing.T, replace map[string]string) string {
 	t.Helper()
 	return build(t, replace, "./processor", "./functions", "./counter", "./chaos/judge/cmd/judge")
@@ -72,7 +72,7 @@ func TestKafka(t *testing.T) {
 	}
 }
 
-// testPlain runs without any fault, to show mistakes that chaos would hide.
+// testPlain runs the system without any fault, to reveal mistakes that the faults of testChaos would hide.
 func testPlain(t *testing.T, s setup) {
 	w := newWorld(t, s)
 	w.addProcessors(3)

@@ -72,7 +72,7 @@ func (c *checkout) shell(command string) (out string, err error) {
 	return string(printed), err
 }
 
-// works runs a command that must succeed.
+// works runs a command, and fails the test unless the command succeeds.
 func (c *checkout) works(command string) (out string) {
 	c.Helper()
 	out, err := c.shell(command)
@@ -97,7 +97,7 @@ func (c *checkout) terminal(command, addr string) (stop func()) {
 	p := start(c.T, program{
 		name: "terminal", dir: c.TempDir(), path: "bash", args: []string{"-c", `cd "$0" && ` + command, c.dir}, env: c.environ(),
 	})
-	eventually(c.T, patience, command+" listens", func() bool {
+	eventually(c.T, patience, command+" listens at "+addr, func() bool {
 		if !p.running() {
 			c.Fatalf("%s has ended:\n%s", command, p.tail(10))
 		}
@@ -142,7 +142,7 @@ func (c *checkout) occupy(addr string) {
 func (c *checkout) awaitAnswer(path, want string) {
 	c.Helper()
 	client := http.Client{Timeout: 10 * time.Second}
-	eventually(c.T, time.Minute, fmt.Sprintf("%s has %s", path, want), func() bool {
+	eventually(c.T, time.Minute, fmt.Sprintf("the gateway's answer for %s contains %s", path, want), func() bool {
 		resp, err := client.Get("http://" + c.env["COUNTER_GATEWAY_ADDR"] + path)
 		if err != nil {
 			return false

@@ -18,8 +18,8 @@ import (
 // holds about 25,000 records at most.
 const manyVideos = 250_000
 
-// testChunks kills a leader between two chunks of a publication. At the same moment
-// it kills the broker, while another leader is also in the middle of a publication.
+// testChunks waits until two processors are each between two chunks of a publication. Then
+// it kills one of these processors and, at the same moment, the broker.
 func testChunks(t *testing.T, s setup) {
 	s.pane = 4 * time.Second // a burst fits into one or two panes
 	w := newWorld(t, s)
@@ -31,13 +31,13 @@ func testChunks(t *testing.T, s setup) {
 	w.burst(manyVideos)
 	victim := w.leader(0)
 	if w.leader(1) == victim {
-		t.Fatalf("%v leads COUNT 0 and COUNT 1, but this test needs two leaders", victim)
+		t.Fatalf("%v leads COUNT 0 and COUNT 1, but this test needs a different leader for each", victim)
 	}
 	for p, f := range second {
 		w.awaitFault(f)
 		eventually(t, 10*time.Second, "a chunk is committed", func() bool { return w.watch.Chunks(p) > 0 })
 	}
-	t.Logf("kill -9 of %v, and of the broker, in the second chunks of two publications", victim)
+	t.Logf("two publications are in their second chunk; kill -9 of the broker and of %v", victim)
 	victim.process.kill()
 	w.broker.kill()
 	w.broker.start()
@@ -46,7 +46,7 @@ func testChunks(t *testing.T, s setup) {
 	w.stopLoad()
 	w.mustHold()
 	for p := range partitions {
-		t.Logf("repartition partition %d: %d chunks that were not the last", p, w.watch.Chunks(p))
+		t.Logf("repartition partition %d: %d chunks did not complete their publication", p, w.watch.Chunks(p))
 	}
 }
 

@@ -144,7 +144,7 @@ func (w *world) zombie() {
 		return
 	}
 	time.Sleep(200 * time.Millisecond) // meanwhile the processor's other tasks go on working
-	w.Logf("SIGSTOP to %v, while it commits a publication as %s", p, f.Hit())
+	w.Logf("SIGSTOP to %v; it is committing a publication with the transactional id %s", p, f.Hit())
 	w.interrupt("SIGSTOP", p)
 	p.signal(syscall.SIGSTOP)
 	eventually(w.T, 40*time.Second, "other processors own all partitions of the one that hangs", func() bool {
@@ -161,9 +161,10 @@ func (w *world) zombie() {
 	p.signal(syscall.SIGCONT)
 	w.pause(2*time.Second, 3*time.Second)
 	after := w.broker.network.Late()
-	w.Logf("the zombie sent %d late writes; the broker accepted %d", after.Sent-before.Sent, len(after.Accepted))
+	w.Logf("the zombie sent %d writes after it was fenced; the broker accepted %d",
+		after.Sent-before.Sent, len(after.Accepted))
 	if !w.mutant && after.Sent == before.Sent {
-		w.Error("the zombie sent no late write: this run proves nothing")
+		w.Error("the zombie sent no write after it was fenced, so this run proves nothing")
 	}
 }
 
@@ -180,7 +181,7 @@ func (w *world) suspect() {
 	if len(members) != 2 {
 		w.Errorf("the processor is a member of %v, want one member in each of 2 groups", members)
 	}
-	w.Logf("%v is taken for dead", p)
+	w.Logf("wrongly declaring this processor dead: %v", p)
 	w.interrupt("removal", p)
 	for _, m := range members {
 		member := kmsg.NewLeaveGroupRequestMember()
@@ -202,7 +203,8 @@ func (w *world) awaitFault(f *proxy.Fault) bool {
 		return true
 	case <-time.After(30 * time.Second):
 		if !w.mutant {
-			w.Fatalf("no transaction matched the fault within 30 s: transactional id with %q, client id with %q", f.ID, f.Client)
+			w.Fatalf("within 30 s, no transaction had %q in its transactional id and %q in its client id",
+				f.ID, f.Client)
 		}
 		return false
 	}
@@ -263,7 +265,7 @@ func (w *world) interrupt(what string, p *processor) {
 	w.standstills = append(w.standstills, standstill{what, time.Now(), p.leads(countID)})
 }
 
-// reportStandstill logs, for each interruption, how long the counts of the lost
+// reportStandstill logs, for each interruption, how long the counts of the interrupted processor's
 // partitions stood still. It logs two durations: until the next final or running count
 // was written, and until a reader saw that count.
 func (w *world) reportStandstill() {
@@ -273,7 +275,7 @@ func (w *world) reportStandstill() {
 		for _, partition := range s.lost {
 			next, there := w.watch.After(partition, s.from)
 			if !there {
-				lines = append(lines, fmt.Sprintf("%-8s COUNT %d: no count after it", s.what, partition))
+				lines = append(lines, fmt.Sprintf("%-8s COUNT %d: no count was written afterwards", s.what, partition))
 				continue
 			}
 			lines = append(lines, fmt.Sprintf("%-8s COUNT %d: next count written after %6d ms, seen after %6d ms", s.what, partition,

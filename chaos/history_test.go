@@ -17,9 +17,9 @@ import (
 type kind int
 
 const (
-	unjudged   kind = iota // grows by design, or belongs to Kafka
+	unjudged   kind = iota // a resource that grows by design, or that belongs to Kafka
 	memory                 // MB
-	goroutines             // number
+	goroutines             // number of goroutines
 	files                  // number of open files
 	disk                   // MB
 	served                 // goroutines or open files of the API, which serves the load's connections
@@ -188,15 +188,16 @@ func TestFlat(t *testing.T) {
 	}{
 		{"level", memory, func(int) float64 { return 100 }, true},
 		{"noise", memory, func(i int) float64 { return 100 + 40*noise(i) }, true},
-		{"growth before all had settled", memory, func(i int) float64 { return float64(min(i, 60)) }, true},
-		{"teeth of a saw", disk, func(i int) float64 { return 30 + float64(i%36) }, true},
+		{"growth only before the system has settled", memory, func(i int) float64 { return float64(min(i, 60)) }, true},
+		{"a sawtooth pattern", disk, func(i int) float64 { return 30 + float64(i%36) }, true},
 		{"falling", memory, func(i int) float64 { return 500 - float64(i) }, true},
 		{"a leak under noise", memory, func(i int) float64 { return 100 + float64(i)/12 + 40*noise(i) }, false},
 		{"a leak that begins late", memory, func(i int) float64 { return 100 + max(0, float64(i-200)) }, false},
-		{"a goroutine a minute", goroutines, func(i int) float64 { return 50 + float64(i/6) }, false},
-		{"connections that a busy machine causes", served, func(i int) float64 { return 60 + float64(i/12) }, true},
-		{"a goroutine in three thousand requests", served, func(i int) float64 { return 60 + float64(i*10)/3 }, false},
-		{"a file a minute", files, func(i int) float64 { return 40 + float64(i/6) }, false},
+		{"a leak of one goroutine per minute", goroutines, func(i int) float64 { return 50 + float64(i/6) }, false},
+		{"more connections on a busy machine", served, func(i int) float64 { return 60 + float64(i/12) }, true},
+		{"a leak of one goroutine per 3,000 requests", served,
+			func(i int) float64 { return 60 + float64(i*10)/3 }, false},
+		{"a leak of one open file per minute", files, func(i int) float64 { return 40 + float64(i/6) }, false},
 		{"a disk that fills", disk, func(i int) float64 { return float64(i) }, false},
 		{"growth by design", unjudged, func(i int) float64 { return float64(i) }, true},
 	} {

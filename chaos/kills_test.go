@@ -13,10 +13,10 @@ import (
 // reportEvery is the number of kills between two lines of progress.
 const reportEvery = 10
 
-// TestKills ends random processors one after the other while likes arrive. The flag
-// -kills sets how many. Most are killed; for the rest, the test simulates the failure of the whole machine. The
-// system settles after each loss, so that each standstill of the counts has a single
-// cause.
+// TestKills makes random processors fail, one after the other, while likes arrive. The flag -kills
+// sets the number of failures. In most cases the test kills the processor; in the other cases it simulates
+// the failure of the processor's whole machine. The test lets the system settle after each failure, so that
+// each standstill of the counts has a single cause.
 func TestKills(t *testing.T) {
 	s := shortSetup(needKafka(t))
 	if *kills == 0 {
@@ -83,7 +83,7 @@ func (w *world) standstillTimes() (text string) {
 		all := times[kind]
 		slices.Sort(all)
 		at := func(part float64) int64 { return all[int(part*float64(len(all)-1))].Milliseconds() }
-		text += fmt.Sprintf("standstill after %-8s %4d partitions, p50 %5d ms, p90 %5d ms, p99 %5d ms, most %5d ms\n",
+		text += fmt.Sprintf("standstill after %-8s %4d partitions, p50 %5d ms, p90 %5d ms, p99 %5d ms, max %5d ms\n",
 			kind+":", len(all), at(0.5), at(0.9), at(0.99), at(1))
 	}
 	return text

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// TestMovedLeaders is the short form of TestLeaders, for every run of CI. It moves the leaders of
+// TestMovedLeaders is a short form of TestLeaders that CI runs every time. It moves the Kafka leaders of
 // a counter's topics once, while likes are counted. The seed chooses the order of the topics, and the new leader.
 func TestMovedLeaders(t *testing.T) {
 	random := rand.New(rand.NewPCG(needKafka(t), 0))
@@ -36,7 +36,7 @@ func (t *tenant) shuffled(random *rand.Rand) (ids []int32, topics []string) {
 }
 
 // TestLeaders moves the leaders of a counter's topics among three brokers, and elects leaders
-// that lack the newest records. The seed chooses the order, the topics and the brokers.
+// that lack the newest records. The seed chooses the order of these events, the topics and the brokers.
 func TestLeaders(t *testing.T) {
 	random := rand.New(rand.NewPCG(needLong(t), 0))
 	brokers := startBrokers(t, workDir(t), false)
@@ -79,7 +79,7 @@ func electUnclean(t *tenant, brokers []*broker, ids []int32, topics []string) {
 	t.count(100)
 	ahead.kill()
 	behind.launch()
-	eventually(t.T, kafkaWithin, "the broker that is behind leads", func() bool {
+	eventually(t.T, kafkaWithin, "the broker that lacks the newest records is the leader", func() bool {
 		return !slices.ContainsFunc(topics, func(topic string) bool { return !t.leads(ids[1], topic) })
 	})
 	t.excuseLosses()

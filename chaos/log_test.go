@@ -49,7 +49,7 @@ func (t *tenant) awaitRefusal(words ...string) string {
 	}
 	line := t.processor.tail(1)
 	if lacks(line, words) {
-		t.Errorf("the processor ended with this message, want one with the words %q: %s", words, line)
+		t.Errorf("the processor's last message must contain the words %q, but it is: %s", words, line)
 	}
 	return line
 }
@@ -79,9 +79,9 @@ func (t *tenant) run(command string) {
 	t.Logf("%s: %s", command, bytes.TrimSpace(out))
 }
 
-// startAgain starts the processor after the cause of a refusal was mended. On a busy
-// broker, the remedy may take effect only a moment later. Until then, the processor
-// refuses again, and startAgain starts it again, as an orchestrator would.
+// startAgain starts a processor that has refused to run, after the test has removed the cause. On a busy
+// broker, the remedy may take effect only a moment later. Until then, the processor keeps
+// exiting, and startAgain restarts it each time, as an orchestrator would.
 func (t *tenant) startAgain() {
 	t.Helper()
 	t.processor.start()

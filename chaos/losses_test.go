@@ -25,7 +25,7 @@ func testLosses(t *testing.T, b *broker, bin string, random *rand.Rand, losses [
 	for _, c := range losses {
 		all.Go(func() {
 			ready := sync.OnceFunc(cut.ready.Done)
-			defer ready() // even if the case fails, or -run leaves it out
+			defer ready() // the power cut must not wait for a case that fails, or that -run leaves out
 			t.Run(c.name, func(t *testing.T) {
 				tenant := newTenant(t, b, bin)
 				tenant.begin()
@@ -41,7 +41,8 @@ func testLosses(t *testing.T, b *broker, bin string, random *rand.Rand, losses [
 				<-cut.over
 				if slices.Contains(needEpoch, c.name) && strings.HasPrefix(os.Getenv("KAFKA_VERSION"), "3.") &&
 					tenant.leaderEpoch(lost[0]) == epoch {
-					t.Skip("Kafka 3 has kept its leader epoch through the crash (KAFKA-18106)")
+					t.Skip("Kafka 3 has kept its leader epoch through the crash (KAFKA-18106), " +
+						"so the processor cannot notice the loss")
 				}
 				tenant.excuseLosses()
 				c.after(tenant)
@@ -135,8 +136,8 @@ func TestLossesTogether(t *testing.T) {
 	testLosses(t, startBroker(t, workDir(t), true), bin, random, together)
 }
 
-// afterLostLikes lets the ingestion topic grow past its old end before a processor
-// reads it. Then the offsets alone do not show that likes were lost.
+// afterLostLikes sends likes until the ingestion topic is longer than it was before the power cut, and
+// only then starts the processor. So the processor cannot see from the offsets alone that likes were lost.
 func (t *tenant) afterLostLikes() {
 	t.like(300)
 	t.processor.start()
@@ -204,7 +205,7 @@ func (b *broker) truncate(topic string, keep float64) {
 				}
 			}
 		}
-		b.t.Logf("%s lost its offsets from %d to %d", filepath.Base(dir), from, to-1)
+		b.t.Logf("%s lost the records at offsets %d to %d", filepath.Base(dir), from, to-1)
 	}
 }
 

@@ -18,7 +18,7 @@ type mutation struct {
 	file string // the path, relative to the root of the module
 	from string // the text to replace; it must occur exactly once in the file
 	to   string
-	// chaos causes the faults that must reveal the mistake.
+	// chaos is the function that injects the faults that must reveal the mistake.
 	chaos func(w *world)
 }
 
@@ -58,12 +58,12 @@ func mutations() []mutation {
 	}
 }
 
-// maxTries is the most times that a mutant is run. One run may not be enough, because
+// maxTries is the maximum number of runs of a mutant. One run may not be enough, because
 // the mistake shows only if a fault happens at the right moment.
 const maxTries = 2
 
-// TestMutants builds programs with a mistake in them, and expects the chaos and the
-// judge of TestKafka to find the mistake. The seed chooses one mistake; with -long,
+// TestMutants builds programs with a mistake in them, runs them under some of the faults of TestKafka,
+// and expects the judge to find the mistake. The seed chooses one mistake; with -long,
 // all mistakes are tested.
 func TestMutants(t *testing.T) {
 	s := needKafka(t)
@@ -94,7 +94,7 @@ func (m *mutation) apply(t *testing.T) map[string]string {
 		t.Fatal(err)
 	}
 	if n := strings.Count(string(source), m.from); n != 1 {
-		t.Fatalf("%s contains this %d times, want once: adapt the mutation\n%s", m.file, n, m.from)
+		t.Fatalf("%s contains the following text %d times, want once: adapt the mutation\n%s", m.file, n, m.from)
 	}
 	changed := filepath.Join(t.TempDir(), filepath.Base(path))
 	if err := os.WriteFile(changed, []byte(strings.Replace(string(source), m.from, m.to, 1)), 0o644); err != nil {
@@ -103,7 +103,7 @@ func (m *mutation) apply(t *testing.T) map[string]string {
 	return map[string]string{path: changed}
 }
 
-// convicted runs chaos against the mutant, and reports whether the judge found a
+// convicted runs the mutant under the faults of m.chaos, and reports whether the judge found a
 // violation.
 func (m *mutation) convicted(t *testing.T, bin string, seed uint64) (convicted bool) {
 	t.Helper()

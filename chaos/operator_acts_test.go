@@ -85,7 +85,8 @@ func erase(t *tenant) {
 	for range later {
 		t.count(1)
 	}
-	if total := t.inspect(steady); total > later+1 { // the like before the erasure may be late, and so count in a later pane
+	// One more like is allowed: the last like before the erasure may be late, and then counts in a later pane.
+	if total := t.inspect(steady); total > later+1 {
 		t.Errorf("the erased video has %d likes, want at most %d", total, later+1)
 	}
 	for _, l := range erased {

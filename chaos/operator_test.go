@@ -32,8 +32,8 @@ func (w *world) counter(args ...string) (status int, out, errOut string) {
 	return cmd.ProcessState.ExitCode(), o.String(), e.String()
 }
 
-// audit makes the command for operators recount the topics, as a second judge.
-// Unlike package judge, the command need not follow the topics from their start,
+// audit runs "counter audit", which recounts the topics and so serves as a second judge.
+// In contrast to package judge, the command need not follow the topics from their start,
 // and works on any fleet. audit returns the findings, and how many likes were seen.
 func (w *world) audit() (findings []string, likes int) {
 	w.Helper()

@@ -11,7 +11,7 @@ import (
 )
 
 // stableWithin is the longest time that readers of the repartition topic may stay
-// blocked after a fencing.
+// blocked after the producer of the open transaction has been fenced.
 const stableWithin = time.Second
 
 // orphan kills a processor while one of its transactions is open in the
@@ -34,12 +34,12 @@ func (w *world) orphan() {
 	stuck := w.stable()
 	time.Sleep(time.Second)
 	if now := w.stable(); !maps.Equal(now, stuck) || w.broker.network.Fence(f.Hit()).Count > fences {
-		w.Errorf("this run proves nothing: the transaction was fenced early, or readers passed it, from %v to %v",
-			stuck, now)
+		w.Errorf("this run proves nothing: the transaction was fenced before the kill, or it did not block readers "+
+			"(the last stable offsets were %v, and are now %v)", stuck, now)
 	}
-	w.Logf("kill -9 of %v, with a transaction of %s open", p, f.Hit())
+	w.Logf("kill -9 of %v; its transaction with the id %s is still open", p, f.Hit())
 	w.interrupt("kill -9", p)
-	p.process.kill() // the others take over at once
+	p.process.kill() // the other processors take over at once
 	eventually(w.T, 40*time.Second, "the dead processor's task is fenced", func() bool {
 		return w.broker.network.Fence(f.Hit()).Count > fences
 	})

@@ -56,7 +56,7 @@ type process struct {
 	log          string // the file that receives its output
 	exited       chan struct{}
 	err          error // valid once exited is closed
-	exitExpected bool  // the test has ended it
+	exitExpected bool  // the test itself has ended the process
 }
 
 // program describes a program to start.

@@ -63,8 +63,8 @@ func (p *processor) member() string {
 // membership is a member of a group.
 type membership struct{ group, id string }
 
-// memberships returns the members that the processor has in all groups. For some
-// seconds after a kill, the old member may still be there in addition to the new one.
+// memberships returns the processor's memberships in all consumer groups. For some seconds after a
+// kill, a group may still list the killed process in addition to the restarted one.
 func (p *processor) memberships() (all []membership) {
 	p.w.Helper()
 	groups, err := p.w.admin.DescribeGroups(p.w.Context())

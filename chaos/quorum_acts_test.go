@@ -55,8 +55,8 @@ func cutOneWay(brokers []*broker, d proxy.Direction) func(t *tenant) {
 	}
 }
 
-// leadersMoved twice changes the leader of every partition that holds the counter's state,
-// while likes are counted.
+// leadersMoved changes the leader of every partition that holds the counter's state.
+// It does so twice, while likes are counted.
 func leadersMoved(t *tenant) {
 	for _, brokers := range [][]int32{{2, 3, 1}, {3, 1, 2}} {
 		for _, topic := range []string{t.topics.Ingestion, t.topics.Positions, t.topics.Repartition, t.topics.Changelog} {

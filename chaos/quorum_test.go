@@ -117,9 +117,9 @@ func TestUncleanElection(t *testing.T) {
 	w.count(10)
 }
 
-// TestHaltedBroker halts each of three brokers in turn. The first halt is too short
-// for Kafka to notice, and the later halts are longer. Counting must resume no later
-// than when Kafka notices the halt.
+// TestHaltedBroker halts each of three brokers in turn with SIGSTOP. The first halt is too short
+// for Kafka to notice, and the later halts are longer. Counting must resume when the broker runs
+// again or when Kafka notices the halt, whichever comes first.
 func TestHaltedBroker(t *testing.T) {
 	needLong(t)
 	brokers := startBrokers(t, workDir(t), false)
@@ -149,7 +149,8 @@ func TestDamagedReplica(t *testing.T) {
 	w.pane = 10 * time.Second // long enough to damage the sums before they are published
 	w.begin()
 	w.assign(w.topics.Repartition, 1, 2, 3) // the processor reads from the first broker, which is in its zone
-	// A processor does not read sums again once it has published them. So the likes come early in a pane.
+	// The sums must still be unpublished at the kill, because a restarted processor does not read
+	// published sums. So the test sends the likes early in a pane.
 	time.Sleep(time.Until(time.Now().Truncate(w.pane).Add(w.pane)))
 	w.like(20)
 	w.awaitAllRunning()

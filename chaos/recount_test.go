@@ -33,7 +33,8 @@ func (t *tenant) recount() (missing, wrong []string) {
 			t.Fatal(err)
 		}
 		if w := (window{f.Video, f.Start}); seen[w] {
-			wrong = append(wrong, fmt.Sprintf("%s from %s: two final records", f.Video, f.Start.Format(time.TimeOnly)))
+			wrong = append(wrong, fmt.Sprintf("%s has two final records for the window from %s",
+				f.Video, f.Start.Format(time.TimeOnly)))
 		} else {
 			seen[w] = true
 		}
@@ -45,7 +46,8 @@ func (t *tenant) recount() (missing, wrong []string) {
 			wrong = append(wrong, fmt.Sprintf("%s: one like, counted %d times", video, n))
 		}
 		if totals[video] < n || totals[video] > n && !t.countsLost {
-			wrong = append(wrong, fmt.Sprintf("%s: the windows add up to %d, the total is %d", video, n, totals[video]))
+			wrong = append(wrong, fmt.Sprintf("%s: the windows add up to %d, but the total is %d",
+				video, n, totals[video]))
 		}
 	}
 	for _, l := range t.likes {
@@ -63,11 +65,11 @@ func (t *tenant) read(topic string) (records []*kgo.Record) {
 	defer cancel()
 	ends, err := t.admin.ListCommittedOffsets(ctx, topic)
 	if err != nil {
-		t.Fatalf("list the ends of %s: %v", topic, err)
+		t.Fatalf("list the last stable offsets of %s: %v", topic, err)
 	}
 	starts, err := t.admin.ListStartOffsets(ctx, topic)
 	if err != nil {
-		t.Fatalf("list the starts of %s: %v", topic, err)
+		t.Fatalf("list the start offsets of %s: %v", topic, err)
 	}
 	from := make(map[int32]kgo.Offset)
 	for p, end := range ends[topic] {
@@ -123,5 +125,6 @@ func (t *tenant) excuseLosses() {
 			likes++
 		}
 	}
-	t.Logf("of %d likes, Kafka has lost %d before they were counted, and the final counts of %d others", len(t.likes), likes, counts)
+	t.Logf("of %d likes, Kafka has lost %d before they were counted; for %d more, it has lost the final count",
+		len(t.likes), likes, counts)
 }

@@ -12,9 +12,9 @@ import (
 	"time"
 )
 
-// TestRemediesOnThreeBrokers follows the remedies that need real replicas or Kafka's own
-// commands. It starts with two problems: the topics have only one copy each, and the brokers use
-// the transaction protocol of Kafka 3.
+// TestRemediesOnThreeBrokers carries out remedies that the programs print. It covers the remedies that need
+// real replicas or Kafka's own commands. The test starts with two problems: the topics have only one
+// copy each, and the brokers use the transaction protocol of Kafka 3.
 func TestRemediesOnThreeBrokers(t *testing.T) {
 	needLong(t)
 	brokers := startBrokers(t, workDir(t), false)

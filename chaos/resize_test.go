@@ -22,7 +22,9 @@ func resize(t *tenant) {
 			name: "resize", path: filepath.Join(t.bin, "counter"), dir: t.dir, env: t.settings(),
 			args: []string{"resize", "--partitions", fmt.Sprint(n), "--yes"},
 		})
-		eventually(t.T, patience, "the command has begun or ended", func() bool { return !command.running() || t.exists(interrupted) })
+		eventually(t.T, patience, "counter resize has created its temporary topic, or has ended", func() bool {
+			return !command.running() || t.exists(interrupted)
+		})
 		time.Sleep(time.Duration(t.random.IntN(500)) * time.Millisecond)
 		command.kill()
 		t.settle(command.tail(1))
@@ -81,7 +83,7 @@ func TestResizeOfADamagedReplica(t *testing.T) {
 	w.count(10)
 	w.stop()
 	resize := []string{"resize", "--partitions", fmt.Sprint(tenantPartitions + 1), "--yes"}
-	for { // without --yes, the command only checks that it could begin
+	for { // without --yes, the command changes nothing, and only checks whether a resize is possible
 		if _, _, errOut := w.counter(resize[:3]...); !w.settle(errOut) {
 			break
 		}

@@ -22,7 +22,7 @@ const sampleEvery = 10 * time.Second
 type reading struct {
 	name  string
 	kind  kind
-	value float64 // in the kind's unit
+	value float64 // in the unit of the field kind, such as MB
 }
 
 // sample measures processes and topics.

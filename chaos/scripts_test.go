@@ -41,7 +41,7 @@ func remediesOfMakeRun(c *checkout) {
 	stop = c.makeRun()
 	c.recount()
 
-	c.prints("make clean-data", "perhaps make run on this data: stop it first")
+	c.prints("make clean-data", "perhaps the command make run is using this data: stop it first")
 	stop()
 	c.works("make clean-data")
 	c.sent = 0
@@ -56,7 +56,7 @@ func remediesOfMakeRun(c *checkout) {
 func remediesOfStartAndStop(c *checkout) {
 	c.prints("make logs", "make start-kafka start-api start-processor")
 	c.prints("make like", "or make start-api, first")
-	c.prints("make start-api", "likes are answered with 503 until one does (make start-kafka)")
+	c.prints("make start-api", "likes are answered with 503 until a broker is reachable (make start-kafka)")
 	c.works("make start-kafka start-api start-processor")
 	c.prints("FOLLOW=0 make logs", "processor-1.log")
 	c.startAndRecount()
@@ -97,7 +97,7 @@ func remediesOfKafka(c *checkout) {
 
 	c.occupy(c.env["KAFKA_BROKERS"])
 	c.prints("make start-kafka RUNNER=host", "choose another port with KAFKA_PORT=PORT, and set KAFKA_BROKERS=localhost:PORT")
-	port := freePorts(c.T, 2) + 1 // the controller uses port-1
+	port := freePorts(c.T, 2) + 1 // Kafka's controller uses the port just below this one
 	c.env["KAFKA_PORT"], c.env["KAFKA_BROKERS"] = fmt.Sprint(port), fmt.Sprint("localhost:", port)
 	c.env["COUNTER_KAFKA_ADDR"] = c.env["KAFKA_BROKERS"]
 	c.works("make start-kafka RUNNER=host")
@@ -105,7 +105,7 @@ func remediesOfKafka(c *checkout) {
 
 	for _, follow := range []func(){
 		func() { c.works("make clean-data"); c.sent = 0 },
-		func() { c.env["KAFKA_DATA"] = c.dir + "/data/other" }, // c.sent stays: the stores still have the total
+		func() { c.env["KAFKA_DATA"] = c.dir + "/data/other" }, // keep c.sent: the stores still have the total
 	} {
 		c.works(stopAll + " && mkdir -p data/kafka-2/topics") // as if three brokers had run
 		c.prints("make start-kafka BROKERS=1", "delete it with make clean-data, or name another folder with KAFKA_DATA=")

@@ -8,8 +8,8 @@ import (
 )
 
 // TestRottenChangelog damages the changelog on the disk of the only broker, while the only
-// processor runs. The scrub finds the damage. After the test has followed the logged remedy, a restore finds
-// all totals.
+// processor runs. The scrub must find the damage and log a remedy. The test carries out that remedy, and
+// then checks that a restore from the changelog yields all totals.
 func TestRottenChangelog(t *testing.T) {
 	needLong(t)
 	b := startBroker(t, workDir(t), true)

@@ -21,14 +21,14 @@ const (
 	soakZipf   = 1.1
 )
 
-// settling is the fraction of a soak, at its start, during which growth is ignored. In a soak of an
-// hour, that is ten minutes.
+// settling is the initial fraction of a soak test's duration in which growth is ignored. If the
+// test runs for an hour, that is the first ten minutes.
 const settling = 1.0 / 6
 
-// soakSegment is the segment size that a soak sets for topics that Kafka cleans (see
-// [world.shortenSegments]). Kafka does not clean the newest segment.
-// With segments of 64 or 100 MiB, a soak of an hour would end before the first segment
-// was cleaned, and would show nothing about the disk.
+// soakSegment is the segment size that the soak test sets for the topics that Kafka cleans
+// (see [world.shortenSegments]). Kafka does not clean the newest segment. With segments of
+// 64 or 100 MiB, a soak of an hour would end before the first segment was cleaned, and would
+// show nothing about the disk.
 const soakSegment = 4 << 20
 
 // soakStores gives RocksDB little memory, so that its memory use levels off early in a
@@ -41,7 +41,7 @@ var soakStores = []string{"COUNTER_STORE_CACHE_MIB=4", "COUNTER_STORE_WRITE_BUFF
 // what counts as growth. The judge checks the counts, as it does in TestKafka.
 func TestSoak(t *testing.T) {
 	if *soakFor == 0 {
-		t.Skip("runs for as long as -soak demands: make soak DURATION=1h")
+		t.Skip("this test needs a duration in the flag -soak; run it with make soak DURATION=1h")
 	}
 	s := shortSetup(testSeed(t))
 	// Use the default settings, except for the pane and those in soakStores. The slack is

@@ -99,7 +99,7 @@ func openTransactionsInFinals(t *tenant) {
 	t.awaitCounts()
 }
 
-// openTransactionInDeadLetters shows that an open transaction in the topic of dead letters delays no count.
+// openTransactionInDeadLetters shows that an open transaction in the dead-letter topic does not delay counting.
 func openTransactionInDeadLetters(t *tenant) {
 	x := t.transaction(t.topics.Dead)
 	t.produce(t.topics.Ingestion, &kgo.Record{Value: []byte("not\na like")})

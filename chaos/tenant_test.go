@@ -25,11 +25,11 @@ type tenant struct {
 	*world
 	group      string
 	topics     judge.Topics
-	partitions int // of the ingestion topic
+	partitions int // the number of ingestion partitions
 	processor  *processor
 	likes      []*like
-	dead       int  // dead letters that are expected
-	countsLost bool // Kafka has lost final counts: they add up to less than the totals
+	dead       int  // the expected number of dead letters
+	countsLost bool // Kafka has lost some final counts, so the remaining ones add up to less than the totals
 	incomplete bool // the test has destroyed data in Kafka that an audit needs
 }
 
@@ -41,7 +41,7 @@ type like struct {
 }
 
 const (
-	tenantPartitions = 2 // of the ingestion topic and of the repartition topic
+	tenantPartitions = 2 // the number of partitions in both the ingestion and the repartition topic
 	tenantPane       = time.Second
 	steady           = "steady" // a video that gets one like at each call of tenant.like
 

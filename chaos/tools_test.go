@@ -9,7 +9,7 @@ import (
 )
 
 // needTools is like needLong, but for tests of tools that do not depend on the version of Kafka. It skips
-// the test if KAFKA_VERSION is set, so that "make test-kafka-long" runs the test only once.
+// the test if KAFKA_VERSION is set, so that the test is not repeated for each version of Kafka.
 func needTools(t *testing.T) {
 	t.Helper()
 	needLong(t)
@@ -34,7 +34,8 @@ func (c *checkout) reports(command, result string) {
 	}
 }
 
-// TestRemediesOfBuildTools follows the remedies of the programs that write dashboards and bills of materials.
+// TestRemediesOfBuildTools provokes errors in the programs that generate dashboards and software bills of
+// materials. It then carries out the remedies that these programs print.
 func TestRemediesOfBuildTools(t *testing.T) {
 	needTools(t)
 	c := useClone(t)

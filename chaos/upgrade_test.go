@@ -50,8 +50,9 @@ func buildRelease(t *testing.T, release string, programs ...string) string {
 }
 
 // TestUpgrade begins with a fleet of the last release. Under load, it upgrades the
-// processes to this version one by one, and then downgrades them again. Each version
-// must use the other's stores, and restore a lost store from the other's changelog.
+// processes to this version one by one, and then downgrades them again. Each version must be able to
+// use the stores and the changelog that the other version has written. To test the changelog, one
+// processor loses its store in the upgrade and again in the downgrade, and must restore it.
 // The counts are checked by the judge, and by "counter audit" of each version.
 func TestUpgrade(t *testing.T) {
 	s := shortSetup(needLong(t))
@@ -97,7 +98,7 @@ func (w *world) replaceAPI() {
 
 // TestBrokerUpgrade upgrades three brokers one after the other, from the oldest working
 // Kafka version to the newest. Then it raises the cluster's feature levels, which changes
-// the transaction protocol. Two processors count meanwhile, and are not restarted.
+// the transaction protocol. Meanwhile, two processors keep counting without a restart.
 func TestBrokerUpgrade(t *testing.T) {
 	needLong(t)
 	brokers := startBrokers(t, workDir(t), false, "KAFKA_VERSION="+oldestKafka)
@@ -123,7 +124,7 @@ func TestBrokerUpgrade(t *testing.T) {
 		b.launch()
 		likeUntil("all replicas are in sync", w.inSync)
 	}
-	likeUntil("the features are raised", w.raiseFeatures)
+	likeUntil("the feature levels are raised", w.raiseFeatures)
 	w.count(100)
 	likeUntil("the second processor is ready", second.ready)
 	w.awaitReady()

@@ -21,19 +21,19 @@ import (
 // How the counter is configured, and what is sent.
 const (
 	idleAfter  = 2 * time.Second
-	partitions = 3               // of the ingestion topic and of the repartition topic
+	partitions = 3               // the number of partitions in both the ingestion and the repartition topic
 	badEvery   = 3 * time.Second // the time between bad records
 )
 
 // setup holds the parameters of a [world] that differ from test to test.
 type setup struct {
 	bin  string // folder with the programs
-	seed uint64 // of all random choices
+	seed uint64 // the seed of all random choices
 	pane time.Duration
 
 	grace    time.Duration
-	deadline time.Duration // of the API
-	slack    time.Duration // the extra delay that a final count is allowed, since the machine may be busy
+	deadline time.Duration // the API's deadline for a request
+	slack    time.Duration // the extra time by which a final count may be late on a busy machine
 
 	videos int
 	rate   int     // likes per second
@@ -42,7 +42,7 @@ type setup struct {
 	// judgeWithin is the longest time that the judge may take for its verdict, after
 	// all counts have arrived.
 	judgeWithin time.Duration
-	// host makes the broker run from its jars, as a process whose memory can be
+	// host means that the broker runs from its jars, as a process whose memory can be
 	// measured.
 	host bool
 	// unobserved means that the test's own process does not read the topics. Reading them
@@ -137,7 +137,7 @@ func (w *world) startAPI() {
 func (w *world) answers() string { return filepath.Join(w.dir, "answers.log") }
 
 // observe keeps reading the topics in the test's own process, because some tests need the
-// counts while the world runs. It does not check the counts: the judge's process does.
+// counts while the world runs. It does not check the counts; that is left to the judge's process.
 func (w *world) observe() {
 	ledger := judge.New(judge.Config{
 		Topics: judge.DefaultTopics(), Pane: w.pane, Grace: w.grace, Idle: idleAfter, IngestionPartitions: partitions, RepartitionPartitions: partitions,

@@ -51,7 +51,8 @@ The command asks for a confirmation first, unless --yes is given.`,
 			}
 			text := fmt.Sprintf("These topics are copies. Processors will go on from %s, and read %s likes again.", from, thousands(plan.Likes))
 			if plan.Restamped {
-				text += "\nThe likes have the times at which they were copied. So likes close to that starting point may be counted twice, or not at all."
+				text += "\nThe copied likes are stamped with the time of copying, not with their original time. " +
+					"So likes close to the point at which processors resume may be counted twice, or not at all."
 			}
 			if err := c.confirm(cmd.Context(), text, yes); err != nil {
 				return err

@@ -19,10 +19,11 @@ func auditCommand(c *console) *cobra.Command {
 		Use:   "audit",
 		Short: "Prove that every like is counted once",
 		Long: `Recounts the likes that Kafka still holds, and compares them with the final
-counts, per video and window: acknowledged = counted + open. A like that was sent
-again with its idempotency key must count once. Each record that is not a like must
-have a dead letter, and totals must be the sums of the counts. If producers set the
-times of likes, likes are compared per video only, not per window.
+counts, per video and window. Each acknowledged like must be either in a final count
+or still open, that is, not published yet. A like that was sent again with its
+idempotency key must count once. Each record that is not a like must have a dead
+letter, and totals must be the sums of the counts. If the likes get their timestamps
+from producers and not from Kafka, they are compared per video only, not per window.
 
 The audit may run while likes come in. It first reads the processors' progress, and
 then checks the final counts that must have been published up to that point. It
@@ -56,7 +57,7 @@ The exit status is 1 if anything is not exact, such as a lost like or a wrong to
 	return cmd
 }
 
-// auditable sets the fields of cfg that the settings determine.
+// auditable fills in those fields of cfg whose values come from the settings.
 func (c *console) auditable(cfg *audit.Config) {
 	t := c.settings.Topics
 	cfg.Brokers, cfg.Kafka, cfg.Keys = c.settings.Brokers, c.kafka, c.settings.DedupeWindow
@@ -87,7 +88,7 @@ func parseTime(text string, now time.Time) (time.Time, error) {
 				now.Location()), nil
 		}
 	}
-	return time.Time{}, fmt.Errorf("%q is not a time: expected one like 2026-12-17T03:00:00Z, 03:00 or 2h", text)
+	return time.Time{}, fmt.Errorf("%q is not a time: expected, for example, 2026-12-17T03:00:00Z, 03:00 or 2h", text)
 }
 
 func (c *console) audit(ctx context.Context, cfg audit.Config) error {
@@ -139,7 +140,8 @@ func auditLines(r *audit.Report, s terminal.Screen) []string {
 		{r.Unlikes, "likes taken back"},
 		{r.Waiting, "records that no processor has read yet"},
 		{r.Repeated, "records that were sent again with their key"},
-		{r.Unchecked, "records with keys whose videos were not audited: they count as likes here, even if they repeat a like"},
+		{r.Unchecked, "records with unchecked keys, since their videos were not audited: " +
+			"they count as likes here, even if they are repeats"},
 		{r.Dead, "records that are not likes"},
 		{r.PassedOver, "records in batches that cannot be read: see the dead-letter topic"},
 		{int64(r.Erased), "videos that an operator has erased: they were not compared"},

@@ -45,7 +45,7 @@ func TestAudit(t *testing.T) {
 		{name: "a total that is off", tamper: &tamper{change: replace("total", 1)}, want: audit.TotalOff},
 		{name: "a lost record", tamper: &tamper{change: func(r *kgo.Record) bool {
 			lost := string(r.Key) == "cat"
-			if lost { // the record now belongs to another video
+			if lost { // simulate the loss by giving the record to another video
 				r.Value = bytes.Replace(r.Value, []byte(`"cat"`), []byte(`"dog"`), 1)
 			}
 			return lost
@@ -99,10 +99,11 @@ func TestAudit(t *testing.T) {
 			})
 			if tc.want == "" {
 				if report.Counted != 17 || report.Dead != 1 || report.Repeated != 1 || report.PassedOver != 6 || report.Videos != 2 || report.Waiting != 0 {
-					t.Errorf("%+v, want 17 likes counted, one sent again, a dead letter, and two batches of three records", report)
+					t.Errorf("%+v, want 17 counted likes, 1 repeated like, 1 dead letter, "+
+						"and 6 skipped records in unreadable batches", report)
 				}
 				if _, out, _ := execute(t, s.environ, "audit"); !strings.HasPrefix(out, "EXACT  from the first like to ") {
-					t.Errorf("printed %s, want EXACT, from the first like on", out)
+					t.Errorf("printed %s, want the verdict EXACT for a period that begins at the first like", out)
 				}
 				if status, _, errOut := execute(t, s.environ, "audit", "--since", "0s"); status != exitUnknown || !strings.Contains(errOut, "begin earlier") {
 					t.Errorf("audit of windows that have not begun: status %d, %s", status, errOut)
@@ -114,7 +115,7 @@ func TestAudit(t *testing.T) {
 					return
 				}
 			}
-			t.Errorf("findings %v, want %s of cat", report.List, tc.want)
+			t.Errorf("findings %v, want the finding %q for the video cat", report.List, tc.want)
 		})
 	}
 }

@@ -24,7 +24,7 @@ const (
 	exitUnknown = 2 // the command has no result, or was used wrongly
 )
 
-// errFinding is returned by a command that has printed what is wrong.
+// errFinding is returned by a command that has found a problem and has already printed it.
 var errFinding = errors.New("something is wrong")
 
 // console holds the input, the outputs and the environment of a command.

@@ -34,7 +34,7 @@ func TestErase(t *testing.T) {
 	s.like("dog", 3)
 	s.eventually("the likes are counted", func() bool { return s.total("cat") == 5 && s.total("dog") == 3 })
 	if status, _, errOut := execute(t, s.environ, "erase", "cat"); status != exitUnknown || !strings.Contains(errOut, "nothing was changed") {
-		t.Errorf("without a yes: status %d, %s", status, errOut)
+		t.Errorf("erase without a confirmation: status %d, %s", status, errOut)
 	}
 	if status, _, errOut := execute(t, s.environ, "erase", "--yes", "cat"); status != exitGood || !strings.Contains(errOut, "videos erased") {
 		t.Fatalf("status %d, %s", status, errOut)
@@ -45,7 +45,9 @@ func TestErase(t *testing.T) {
 	}
 	s.like("cat", 2)
 	s.like("dog", 1)
-	s.eventually("later likes count from zero", func() bool { return s.total("cat") == 2 && s.total("dog") == 4 })
+	s.eventually("the erased video's total starts again from zero", func() bool {
+		return s.total("cat") == 2 && s.total("dog") == 4
+	})
 	var report audit.Report
 	s.eventually("all likes are final", func() bool {
 		status, out, errOut := execute(t, s.environ, "audit", "--output", "json")

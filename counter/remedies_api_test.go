@@ -90,7 +90,8 @@ func (a server) accepts(r *http.Request, likes int64) {
 	a.sent += likes
 }
 
-// The API refuses a wrong request, and accepts it once it is corrected as the answer demands.
+// The API refuses a wrong request, and its answer names a remedy. Once the client has applied the remedy,
+// the API accepts the request.
 func TestRemediesForWrongRequests(t *testing.T) {
 	inSite(t, func(s *site) {
 		a := s.serve(4)
@@ -126,7 +127,7 @@ func TestRemediesForWrongRequests(t *testing.T) {
 				}
 			}
 		}
-		// The remedy of the first case also names the next two requests.
+		// The answer in the table's first case also suggests the following two requests, so they must work.
 		a.accepts(httptest.NewRequest("DELETE", likeCat, nil), -1)
 		a.accepts(httptest.NewRequest("GET", "/videos/metadata", nil), 0)
 		a.refuses(post("/likes", batchOfCats(5)), "(COUNTER_API_IN_FLIGHT): send several batches")
@@ -178,7 +179,7 @@ func TestRemediesForUnstoredLikes(t *testing.T) {
 			time.Sleep(20 * time.Second)
 			a.prints("audit", "1 records that were sent again")
 		},
-		"a part of a batch": func(a server) {
+		"only a part of a batch is stored": func(a server) {
 			end := a.fault(kmsg.Produce, kfake.Fault{Topic: a.topics.Ingestion, Partitions: []int32{a.partitionOf("k0")}, Err: kerr.InvalidRecord})
 			like := func(i int) string { return fmt.Sprintf(`{"video":"cat","key":"k%d"}`, i) }
 			var got struct{ Unconfirmed []int }
@@ -200,7 +201,7 @@ func TestRemediesForUnstoredLikes(t *testing.T) {
 			first.Wait()
 			a.accepts(post(likeCat, ""), 1)
 		},
-		"too many likes after their deadline": func(a server) {
+		"too many likes still wait for Kafka after their deadline": func(a server) {
 			a.accepts(post(likeCat, ""), 1)
 			a.delayAnswers(9 * time.Second)
 			for range 2 {
@@ -211,7 +212,7 @@ func TestRemediesForUnstoredLikes(t *testing.T) {
 			a.accepts(post(likeCat, ""), 1)
 		},
 		"too many batches": func(a server) {
-			const slow, size = 256, 200 << 10 // together, their buffers take all the memory for batches
+			const slow, size = 256, 200 << 10 // these slow requests use up the API's memory for batches
 			var all sync.WaitGroup
 			for range slow {
 				r := post("/likes", "")

@@ -115,7 +115,7 @@ func TestRemediesOfTheGateway(t *testing.T) {
 			v.gets(history, 200, `"total":7`)
 			return v
 		},
-		"too early": func(s *site) *viewer {
+		"a request before the gateway has read all counts": func(s *site) *viewer {
 			s.stop()
 			s.away.Store(true)
 			v := s.view(nil)
@@ -150,11 +150,11 @@ func TestRemediesOfTheGateway(t *testing.T) {
 			s.prints("status", "start processors")
 			return v
 		},
-		"another group": func(s *site) *viewer {
+		"the gateway is configured with the wrong group": func(s *site) *viewer {
 			v := s.view(func(c *gateway.Config) { c.Group = "other" })
 			return unseen(s, func() *viewer { v.end(); return s.view(nil) })
 		},
-		"no offsets": func(s *site) *viewer {
+		"the processors' group has no offsets": func(s *site) *viewer {
 			s.stop()
 			_, err := kadm.NewClient(s.cl).DeleteGroups(s.Context(), s.processor().Group)
 			s.check(err)

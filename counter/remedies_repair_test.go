@@ -78,7 +78,7 @@ func TestRemediesForAnInterruptedResize(t *testing.T) {
 				s.prints(resizeTo5, "run this again to finish, or with --partitions 3 to go back")
 				end()
 				s.like(2)
-				s.prints("status", "run it again to finish, or with the old number of partitions to go back")
+				s.prints("status", "run it again to finish, or run it with the old number of partitions to go back")
 				s.refuses(`start this processor when "counter resize --partitions N" has finished; to undo the move, run that command with the previous N`)
 				s.prints("erase dog", "finish counter resize first")
 				s.resize(command)
@@ -90,8 +90,8 @@ func TestRemediesForAnInterruptedResize(t *testing.T) {
 	}
 }
 
-// A resize runs during an audit. The test repeats this, and starts the resize later in each round. The audit
-// must not report false findings; it asks the operator to try again.
+// In each round, a resize runs during an audit, and begins later in the audit than in the previous round.
+// The audit must not report false findings; it asks the operator to try again.
 func TestRemedyForAResizeDuringAnAudit(t *testing.T) {
 	inSite(t, func(s *site) {
 		s.stop()
@@ -145,8 +145,8 @@ func TestRemediesOfEraseAndAdopt(t *testing.T) {
 	})
 }
 
-// After an adoption, the repartition topic lacks the earlier likes. So if the changelog is
-// deleted, a processor without a store must not begin the totals at 0.
+// The repartition topic has no likes from before an adoption, so the totals cannot be rebuilt from it.
+// If the changelog is deleted, a processor without a store must refuse to start, not begin the totals at 0.
 func TestAdoptedTotalsNeedAStore(t *testing.T) {
 	inSite(t, func(s *site) {
 		s.copyTopics()
@@ -185,13 +185,14 @@ func (s *site) refusedFor(topic string, change func()) {
 	s.stop()
 }
 
-// meanwhile is an empty input that calls a function while a command waits for an answer.
+// meanwhile is an empty io.Reader whose Read method calls the function. As a command's input, it lets
+// a test act while the command waits for a confirmation.
 type meanwhile func()
 
 func (m meanwhile) Read([]byte) (int, error) { m(); return 0, io.EOF }
 
 // writeDuringResize lets another program write into the topic of running counts. The write happens as soon as
-// the next command produces a record that the given function accepts.
+// the next command produces a record for which the given function returns true.
 func (s *site) writeDuringResize(when func(*kgo.Record) bool) {
 	write := sync.OnceFunc(func() {
 		s.cl.PurgeTopicsFromClient(s.topics.Live) // the resize may have created the topic again

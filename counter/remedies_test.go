@@ -21,7 +21,7 @@ import (
 	"distributed-counter/admin"
 )
 
-// remedy is a case in which a command prints what to do.
+// remedy is a test case in which a command reports a problem and prints its remedy.
 type remedy struct {
 	command, text string
 	begin         func(*site) (follow func()) // causes the problem, and returns a function that applies the remedy
@@ -37,7 +37,7 @@ func followAll(t *testing.T, cases []remedy) {
 				s.prints(tc.command, tc.text)
 				follow()
 				if printed := s.works(tc.command); strings.Contains(printed, tc.text) {
-					s.Errorf("after the remedy, the command still prints it: %s", printed)
+					s.Errorf("the command still prints the remedy after it was applied: %s", printed)
 				}
 				s.recount()
 			})
@@ -64,7 +64,7 @@ func TestRemediesOfStatus(t *testing.T) {
 			s.launch(cfg)
 			s.like(2)
 			time.Sleep(5 * time.Second)
-			s.away.Store(true) // so the processor cannot leave its group
+			s.away.Store(true) // make Kafka unreachable, so that the processor stops without leaving its group
 			s.stop()
 			s.away.Store(false)
 			return s.start
@@ -157,7 +157,7 @@ func (h partitionHealth) Set(part string, err error) {
 }
 
 func TestRemediesForSettings(t *testing.T) {
-	// The function "wrong" gives a setting a wrong value. Its remedy restores the right value.
+	// The function "wrong" builds a case that gives a setting a wrong value, and later restores the right value.
 	wrong := func(setting, right string) func(*site) func() {
 		return func(s *site) func() { s.set(setting); return func() { s.set(right) } }
 	}
@@ -240,8 +240,8 @@ func (s *site) leaveOpen(topic string) {
 	s.check(stranger.ProduceSync(s.Context(), &kgo.Record{Topic: topic, Value: []byte("cat")}).FirstErr())
 }
 
-// overload sends likes twice as fast as the connection of a processor can carry them. The
-// remedy adds two processors, and waits until they have caught up while likes still come.
+// overload sends likes twice as fast as the connection of a processor can carry them. The returned
+// function adds two processors and, while likes keep coming, waits until the fleet has caught up.
 func overload(s *site) (follow func()) {
 	const bytesPerSecond, bytesPerLike = 20_000, 2000
 	startSlow := func() {

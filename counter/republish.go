@@ -11,8 +11,8 @@ func republishCommand(c *console) *cobra.Command {
 		Short: "Write the running counts of all videos again",
 		Long: `Makes the processors write the running counts and the total of every video again.
 Use it if gateways or other readers have lost some running counts. All counts keep
-their values. With many videos, republishing takes a while: videos with new likes
-come first, and each partition uses at most half of COUNTER_LIVE_BUDGET for it.
+their values. With many videos, republishing takes a while, because it may use only
+half of each partition's COUNTER_LIVE_BUDGET, and videos with new likes come first.
 
 If no processor is running, the counts are written when the next processor starts.
 You do not need this command after the topic of running counts was deleted and

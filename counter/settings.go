@@ -20,8 +20,8 @@ use, and the variable that sets it. docs/settings.md explains each setting. The 
 status is 1 if a process would refuse to start.
 
 With --check it compares the settings with the topics instead, and prints each
-difference and what to do about it. The two can differ because processors never
-reconfigure an existing topic. The exit status is then 1 if there is a difference.`,
+difference and what to do about it. The exit status is 1 if there is a difference.
+Differences can arise because processors never reconfigure an existing topic.`,
 		Args: cobra.NoArgs,
 		// Invalid settings do not stop this command, because its purpose is to show them.
 		PersistentPreRunE: func(*cobra.Command, []string) error { return nil },
@@ -97,7 +97,7 @@ func (c *console) showSettings() error {
 		report.Notes = append(report.Notes, n.Name+" "+n.Text)
 	}
 	if err == nil {
-		err = c.load() // also reads the file of COUNTER_KAFKA_TLS_CA
+		err = c.load() // unlike settings.Load, this reads the file that COUNTER_KAFKA_TLS_CA names
 	}
 	if err != nil {
 		report.Refused = err.Error()

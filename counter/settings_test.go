@@ -12,7 +12,7 @@ import (
 func TestCheckSettings(t *testing.T) {
 	s := startStack(t)
 	s.like("cat", 1)
-	s.eventually("everything fits", func() bool {
+	s.eventually("the topics match the settings", func() bool {
 		status, out, errOut := execute(t, s.environ, "settings", "--check")
 		if status != exitGood {
 			t.Logf("status %d: %s%s", status, out, errOut)

@@ -140,9 +140,9 @@ func (s *site) dial(ctx context.Context, network, addr string) (net.Conn, error)
 	return &siteConn{conn, s}, nil
 }
 
-// siteConn is a connection that breaks while the broker is away. Each read takes a
-// millisecond. Without that delay fake time would stand still, because Kafka's client repeats
-// some requests without a pause.
+// siteConn is a connection that breaks while [site.away] is true. Each read takes a millisecond.
+// Fake time advances only while all goroutines wait, and Kafka's client repeats some requests
+// without a pause. So without that delay, fake time would stand still.
 type siteConn struct {
 	net.Conn
 	s *site
@@ -176,7 +176,7 @@ func (s *site) processor() pipeline.Config {
 		Brokers: []string{"localhost:9092"}, Client: s.kafka(), Group: v.Group, Topics: v.Topics, Replication: 1,
 		IngestionPartitions: v.Partitions.Ingestion, LogPartitions: v.Partitions.Log, OutputPartitions: v.Partitions.Aggregations,
 		IngestionRetention: v.IngestionRetention, Pane: v.Pane, Grace: v.Grace, IdleAfter: v.IdleAfter,
-		CommitInterval: time.Second, LiveInterval: time.Second, LiveBudget: v.LiveBudget, // 1s speeds up the test
+		CommitInterval: time.Second, LiveInterval: time.Second, LiveBudget: v.LiveBudget, // rare commits save CPU
 		Keys:   window.KeyConfig{Window: v.DedupeWindow, Most: 1 << 10},
 		Stores: stores, Health: stores, Metrics: prometheus.NewRegistry(), Log: s.log.logger(),
 	}
@@ -266,7 +266,7 @@ func (s *site) execute(command string) (status int, printed string) {
 	return status, strings.Join(strings.Fields(out.String()), " ")
 }
 
-// await repeats a command for up to five minutes, until the function done returns true.
+// await repeats a command for up to five minutes, until the given function returns true.
 // The result is what the command printed last.
 func (s *site) await(command, want string, done func(status int, printed string) bool) string {
 	s.Helper()
@@ -323,7 +323,7 @@ func (d *siteStores) Partitions() ([]int, error)      { return nil, nil }
 func (d *siteStores) Set(string, error)               {}
 func (d *siteStores) Note(string, string)             {}
 
-// siteLog is a text that several goroutines write.
+// siteLog is a text buffer that is safe for concurrent use.
 type siteLog struct {
 	mu   sync.Mutex // guards text
 	text bytes.Buffer

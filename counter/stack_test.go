@@ -65,7 +65,7 @@ func startStackWith(t *testing.T, kafka []kgo.Opt) *running {
 		if cancel(); !stopped {
 			stopped = true
 			if err := <-ended; err != nil {
-				t.Errorf("end of the stack: %v", err)
+				t.Errorf("the system stopped with an error: %v", err)
 			}
 		}
 	}
@@ -78,7 +78,7 @@ func startStackWith(t *testing.T, kafka []kgo.Opt) *running {
 			r.environ = append(times, "KAFKA_BROKERS="+strings.Join(r.at.Kafka, ","))
 			return r
 		case err := <-ended:
-			t.Fatalf("the stack has ended: %v", err)
+			t.Fatalf("the system stopped before it was ready: %v", err)
 		}
 	}
 }
@@ -109,7 +109,7 @@ func (r *running) eventually(what string, is func() bool) {
 	r.t.Helper()
 	for end := time.Now().Add(time.Minute); !is(); time.Sleep(50 * time.Millisecond) {
 		if time.Now().After(end) {
-			r.t.Fatalf("not within a minute: %s", what)
+			r.t.Fatalf("this condition was not met within a minute: %s", what)
 		}
 	}
 }

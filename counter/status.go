@@ -18,8 +18,9 @@ func statusCommand(c *console) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status",
 		Short: "Show what is wrong, what to do, and how far counting has come",
-		Long: `Shows what is wrong and what to do about it, the time up to which counts are final,
-which processor works on what, and what still waits to be counted. It changes nothing.
+		Long: `Shows what is wrong and what to do about it. It also shows the time up to which
+counts are final, which processor works on which partitions, and how many records
+still wait to be counted. It changes nothing.
 
 It asks Kafka, and requests /readyz from each processor that it can reach.
 The exit status is 0 if all is well, 1 if something is wrong, and 2 if Kafka

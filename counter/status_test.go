@@ -27,10 +27,11 @@ func TestStatusOfAStack(t *testing.T) {
 		return status == exitGood && !slices.ContainsFunc(st.Tasks, unknown) && st.Processors[0].Ready == fleet.IsReady
 	})
 	if len(st.Processors) != 1 || len(st.Processors[0].Partition) != 3 || len(st.Processors[0].Count) != 3 {
-		t.Errorf("processors %+v, want one that works on everything", st.Processors)
+		t.Errorf("processors %+v, want one processor that leads all tasks", st.Processors)
 	}
 	if len(st.Tasks) != 6 || st.Tasks[0].Stage != fleet.StagePartition || st.FinalUntil.IsZero() {
-		t.Errorf("tasks %+v, want six; final until %v", st.Tasks, st.FinalUntil)
+		t.Errorf("got tasks %+v and FinalUntil %v; want six tasks, PARTITION first, and a nonzero time",
+			st.Tasks, st.FinalUntil)
 	}
 	if _, out, _ := execute(t, s.environ, "status"); !strings.HasPrefix(out, "OK ") {
 		t.Errorf("printed %s", out)

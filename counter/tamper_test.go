@@ -39,7 +39,7 @@ func (c tampered) Write(request []byte) (int, error) {
 	if key != kmsg.Produce.Int16() || !bytes.Contains(request, ofAMinute) {
 		return c.Conn.Write(request)
 	}
-	r.Int8() // no tags
+	r.Int8() // skip the header's number of tagged fields, which is 0
 	produce := kmsg.ProduceRequest{Version: version}
 	if err := produce.ReadFrom(r.Src); err != nil {
 		return 0, err
@@ -55,7 +55,8 @@ func (c tampered) Write(request []byte) (int, error) {
 	return len(request), err
 }
 
-// batch returns the encoded batch, after changing the first record that m.change accepts.
+// batch decodes a batch, passes its records to m.change, and returns the batch encoded again.
+// Only the first change that m.change ever makes is kept.
 func (m *tamper) batch(raw []byte) []byte {
 	var b kmsg.RecordBatch
 	if b.ReadFrom(raw) != nil || !bytes.Contains(b.Records, ofAMinute) {

@@ -55,7 +55,7 @@ Without --abort, the exit status is 1 if a transaction has been open for too lon
 	return cmd
 }
 
-// listTransactions prints transactions. The argument named is true if the user has
+// listTransactions prints transactions. The last argument is true if the user has
 // chosen the transactions by their ids.
 func (c *console) listTransactions(f *fleet.Fleet, all []fleet.Transaction, named bool) error {
 	err := c.print(all, func(s terminal.Screen) []string {

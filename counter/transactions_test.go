@@ -43,7 +43,7 @@ func TestAbortTransaction(t *testing.T) {
 		t.Error("the transaction could still be committed")
 	}
 	s.like("cat", 1)
-	s.eventually("likes behind it are counted", func() bool {
+	s.eventually("counting goes on after the abort", func() bool {
 		status, out, _ := execute(t, s.environ, "status")
 		return status == exitGood && !strings.Contains(out, "no count is final yet")
 	})

@@ -24,10 +24,10 @@ test_each_binding_builds_from_its_own_go_mod() {
   while read -r row; do
     tag=$(cut -d ' ' -f 2 <<<"$row")
     rocksdb_modfile "$row" "$tmp/$tag"
-    want "lines of go.mod without $tag" "$(diff <(grep -v grocksdb go.mod) <(grep -v grocksdb "$tmp/$tag/go.mod"))" ""
-    want "lines of go.sum without $tag" "$(diff <(grep -v grocksdb go.sum) <(grep -v grocksdb "$tmp/$tag/go.sum"))" ""
+    want "changes in go.mod other than the binding $tag" "$(diff <(grep -v grocksdb go.mod) <(grep -v grocksdb "$tmp/$tag/go.mod"))" ""
+    want "changes in go.sum other than the binding $tag" "$(diff <(grep -v grocksdb go.sum) <(grep -v grocksdb "$tmp/$tag/go.sum"))" ""
     [ "$tag" != "$(rocksdb_in_go_mod)" ] || want "go.sum of $tag" "$(diff go.sum "$tmp/$tag/go.sum")" ""
-    want "packages with $tag" "$(go list -mod=readonly -modfile="$tmp/$tag/go.mod" -deps \
+    want "binding used by the go.mod for $tag" "$(go list -mod=readonly -modfile="$tmp/$tag/go.mod" -deps \
       -f '{{with .Module}}{{if eq .Path "github.com/linxGnu/grocksdb"}}{{.Version}}{{end}}{{end}}' ./processor/state 2>&1 | grep -v '^go: downloading' | sort -u | tr -d '\n')" "$tag"
   done < <(grep '^[0-9]' $rocksdb_table)
 }
@@ -50,9 +50,9 @@ decide() {
 test_without_a_compiler_state_is_in_memory() {
   machine bare
   want "no compiler" "$(decide STORE=auto)" "building without RocksDB: *compiler is missing*store=memory"
-  want "no compiler, again" "$(decide STORE=auto)" "store=memory"
-  want "memory, asked for" "$(decide STORE=memory)" "no RocksDB, since STORE=memory is set: *store=memory"
-  want "RocksDB, asked for" "$(decide STORE=rocksdb)" "STORE=rocksdb: *compiler is missing: install *"
+  want "no compiler: a second run prints nothing" "$(decide STORE=auto)" "store=memory"
+  want "STORE=memory without a compiler" "$(decide STORE=memory)" "no RocksDB, since STORE=memory is set: *store=memory"
+  want "STORE=rocksdb without a compiler" "$(decide STORE=rocksdb)" "STORE=rocksdb: *compiler is missing: install *"
   want "an unknown store" "$(decide STORE=disk)" "STORE=disk: expected auto, rocksdb or memory *"
 }
 
@@ -60,7 +60,7 @@ test_a_rocksdb_without_binding_is_not_used() {
   machine old
   compilers 6.11.4
   want "RocksDB 6.11" "$(decide STORE=auto)" "building without RocksDB: RocksDB is 6.11.4, but there are Go bindings only for 7.8+*store=memory"
-  want "RocksDB 6.11, asked for" "$(decide STORE=rocksdb)" "STORE=rocksdb: RocksDB is 6.11.4*"
+  want "STORE=rocksdb with RocksDB 6.11" "$(decide STORE=rocksdb)" "STORE=rocksdb: RocksDB is 6.11.4*"
   want "no cgo" "$(decide STORE=auto CGO_ENABLED=0)" "building without RocksDB: CGO_ENABLED is 0*store=memory"
 }
 
@@ -74,7 +74,7 @@ test_in_german_apt_is_understood() {
   # shellcheck disable=SC2016 # the generated script expands the variables
   printf '#!/bin/sh\n[ "$LC_ALL" = C ] && echo "  Candidate: 6.11.4-3" || echo "  Installationskandidat: 6.11.4-3"\n' >"$dir/bin/apt-cache"
   chmod +x "$dir/bin/id" "$dir/bin/apt-cache"
-  want "RocksDB 6.11, offered in German" "$(decide STORE=auto LC_ALL=)" "*: this release has RocksDB 6.11.4, but there are Go bindings only for 7.8+*"
+  want "a German apt-cache offers 6.11" "$(decide STORE=auto LC_ALL=)" "*: this Linux release has RocksDB 6.11.4, but there are Go bindings only for 7.8+*"
 }
 
 # A newer RocksDB may lack functions that the binding calls. When the installed RocksDB changes, deps.sh checks again.
@@ -84,7 +84,7 @@ test_a_binding_that_does_not_link_is_not_used() {
   compilers 9.10.0
   want "RocksDB 9.10" "$(decide STORE=auto)" "*no such thing*grocksdb v1.9.8, does not link with RocksDB 9.10.0*store=memory"
   want "go.mod of 9.10" "$(grep grocksdb "$dir/dist/go.mod")" "*grocksdb v1.9.8"
-  want "RocksDB 9.10, again" "$(decide STORE=auto)" "store=memory"
+  want "RocksDB 9.10: a second run prints nothing" "$(decide STORE=auto)" "store=memory"
 }
 
 # go.sh runs the go command with the store and the binding that deps.sh chose, from any folder.
@@ -93,7 +93,7 @@ test_go_runs_as_decided() {
   printf 'asked=auto\nstore=rocksdb\nmodfile=dist/go.mod\n' >"$dir/dist/.store"
   rocksdb_modfile "$(rocksdb_row 9.10)" "$dir/dist"
   mkdir "$dir/sub"
-  want "the binding, from a folder below" "$(cd "$dir/sub" && ../deploy/go.sh go list -m -f '{{.Version}}' github.com/linxGnu/grocksdb 2>&1)" v1.9.8
+  want "the binding, seen in a subfolder" "$(cd "$dir/sub" && ../deploy/go.sh go list -m -f '{{.Version}}' github.com/linxGnu/grocksdb 2>&1)" v1.9.8
   want "cgo for RocksDB" "$("$dir/deploy/go.sh" go env CGO_ENABLED)" 1
   printf 'asked=memory\nstore=memory\n' >"$dir/dist/.store"
   want "no cgo for memory" "$("$dir/deploy/go.sh" go env CGO_ENABLED)" 0
@@ -103,7 +103,7 @@ test_progress_keeps_errors_and_the_status() {
   local out status=0
   out=$(deploy/progress.sh building bash -c 'echo internal/cpu; echo "# a/b" >&2; echo "x.go:1: wrong" >&2; exit 3' 2>&1) || status=$?
   want "status" $status 3
-  want "what is printed of it" "$out" $'# a/b\nx.go:1: wrong'
+  want "output of a failed build" "$out" $'# a/b\nx.go:1: wrong'
   want "a long build" "$(deploy/progress.sh building seq -f 'package%g' 30 2>&1)" $'building\n*30 packages compiled in * s'
 }
 
@@ -118,14 +118,14 @@ test_help_lists_each_target_once() {
   done
   want "targets without .PHONY" "$(grep -o '^[a-z-]*:' Makefile | tr -d : | sort |
     comm -23 - <(sed -n 's/^\.PHONY: //p' Makefile | tr ' ' '\n' | sort) | tr '\n' ' ')" ""
-  want "the first three" "$(sed -n 's/^  make \([a-z]*\) .*/\1/p' <<<"$listed" | sed -n 2,4p | tr '\n' ' ')" "run demo watch "
-  want "a target that has a recipe by another name" "$(make -n start-producer RUNNER=host)" "*start.sh api*"
+  want "the first three targets in make help" "$(sed -n 's/^  make \([a-z]*\) .*/\1/p' <<<"$listed" | sed -n 2,4p | tr '\n' ' ')" "run demo watch "
+  want "start-producer is an alias of start-api" "$(make -n start-producer RUNNER=host)" "*start.sh api*"
 }
 
 test_a_mistyped_target_gets_a_hint() {
   want "strat-kafka" "$(make strat-kafka 2>&1)" "there is no target strat-kafka: did you mean make start-kafka?*"
   want "rnu" "$(make rnu 2>&1)" "*did you mean make run?*"
-  want "xyzzy" "$(make xyzzy 2>&1)" "there is no target xyzzy (make alone lists them)*"
+  want "xyzzy" "$(make xyzzy 2>&1)" "there is no target xyzzy (make without arguments lists the targets)*"
 }
 
 run_tests

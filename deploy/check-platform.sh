@@ -40,4 +40,4 @@ for step in "$@"; do
   esac
 done
 [ ${#failed[@]} = 0 ] || die "deploy/check-platform.sh: failed: ${failed[*]}"
-say "nothing found in $*"
+say "these steps found no problems: $*"

@@ -10,4 +10,4 @@ skip-check:
   - CKV_AWS_116 # a dead-letter queue is for asynchronous events: here, a client waits for each answer
   - CKV_AWS_120 # likes cannot be cached
   - CKV_AWS_158 # the log has no secrets, so encryption with AWS's own key is enough
-  - CKV_AWS_173 # the function's variables have no secrets either: the function reads its password while it runs
+  - CKV_AWS_173 # the Lambda's environment variables hold no secrets: it fetches its password at run time

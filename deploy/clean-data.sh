@@ -20,7 +20,7 @@ for project in "${fleets[@]}"; do
     die "containers of $project are running: stop them with make stop-gateway stop-processor stop-api stop-kafka, or docker compose -p $project stop"
 done
 kafka=${COUNTER_KAFKA_ADDR:-localhost:9094}
-! tcp_answers 127.0.0.1 "${kafka##*:}" || die "something serves Kafka at $kafka, perhaps make run on this data: stop it first"
+! tcp_answers 127.0.0.1 "${kafka##*:}" || die "something serves Kafka at $kafka; perhaps the command make run is using this data: stop it first"
 
 gone=()
 # remove KIND FLAG… removes the containers, volumes or networks of $project, by running "docker KIND rm FLAG…".

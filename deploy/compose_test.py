@@ -63,7 +63,7 @@ class Compose(unittest.TestCase):
 
     def test_comes_back_after_a_reboot(self):
         for where, name, service in self.services():
-            # The command for operators runs when somebody calls it, and starts nothing else.
+            # The service "counter" runs only on demand, so it is not restarted and does not start other services.
             self.assertEqual(service["restart"], "no" if name == "counter" else "unless-stopped", where)
             self.assertEqual(service.get("profiles"), PROFILES.get(name), where)
             self.assertEqual(bool(service.get("depends_on")), name not in PROFILES and not name.startswith("kafka"), where)
@@ -75,7 +75,7 @@ class Compose(unittest.TestCase):
                 self.assertLessEqual(size(service["logging"]["options"]["max-size"]), 64 << 20)
                 self.assertLessEqual(int(service["logging"]["options"]["max-file"]), 5)
                 variables = environment(service)
-                if name.startswith(("processor", "api", "gateway")):  # they derive Go's memory limit from mem_limit
+                if name.startswith(("processor", "api", "gateway")):  # these programs derive Go's memory limit from mem_limit
                     self.assertTrue(size(service["mem_limit"]) and "GOMEMLIMIT" not in variables)
                     continue
                 heap = variables.get("GOMEMLIMIT") or variables["KAFKA_HEAP_OPTS"].split("-Xmx")[1]

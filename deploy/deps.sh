@@ -5,7 +5,7 @@
 #
 #   deploy/deps.sh go       only Go: the API and the gateway need no more
 #   deploy/deps.sh          all that a build needs; writes what it found to dist/.store (the stamp), for deploy/go.sh
-#   deploy/deps.sh anew     the same, even if dist/.store is up to date
+#   deploy/deps.sh anew     like the previous line, but checks everything again even if dist/.store is up to date
 #   deploy/deps.sh clients  Node.js and Python, for third-party Socket.IO clients
 #
 #   STORE  auto (default): RocksDB, or memory if it is unavailable
@@ -53,9 +53,9 @@ find_rocksdb() {
     # Check which version apt offers before installing: a RocksDB without a binding would be of no use.
     apt_update || { why="apt-get update failed (see above)"; return 1; }
     offered=$(LC_ALL=C apt-cache policy librocksdb-dev | sed -n 's/.*Candidate: \([0-9][0-9.]*\).*/\1/p')
-    [ -n "$offered" ] || { why="this release has no librocksdb-dev"; return 1; }
+    [ -n "$offered" ] || { why="this Linux release has no librocksdb-dev"; return 1; }
     rocksdb_row "$offered" >/dev/null || {
-      why="this release has RocksDB $offered, but there are Go bindings only for $(rocksdb_versions)"
+      why="this Linux release has RocksDB $offered, but there are Go bindings only for $(rocksdb_versions)"
       remedy="install one of those from source, and name it with CGO_CFLAGS and CGO_LDFLAGS"
       return 1
     }
@@ -76,7 +76,7 @@ find_rocksdb() {
 use_rocksdb() {
   local tag modfile=""
   [ -z "$no_cgo" ] || { why="CGO_ENABLED is 0" remedy="unset it"; return 1; }
-  [ "$(uname -s)" = Linux ] || [ "$store" = rocksdb ] || { why="RocksDB is tried on Linux only" remedy="STORE=rocksdb tries it here"; return 1; }
+  [ "$(uname -s)" = Linux ] || [ "$store" = rocksdb ] || { why="by default, the build looks for RocksDB only on Linux" remedy="set STORE=rocksdb to look for it here, too"; return 1; }
   find_rocksdb || return 1
   tag=$(cut -d ' ' -f 2 <<<"$row")
   if [ "$tag" != "$(rocksdb_in_go_mod)" ]; then
@@ -103,8 +103,8 @@ write_stamp() {
   mv $stamp.new $stamp
 }
 
-# up_to_date reports whether the stamp is still valid: no setting or file that it depends on has changed,
-# and neither has the installed RocksDB. With STORE=memory, the installed RocksDB is ignored.
+# up_to_date reports whether the stamp is still valid. It is valid if the settings, the files that it depends on
+# and the installed RocksDB are all unchanged. With STORE=memory, the installed RocksDB is ignored.
 up_to_date() {
   local file
   [ "$(sed -n 1p $stamp 2>/dev/null)" = "$(asked)" ] || return 1

@@ -85,7 +85,7 @@ class Schemas(unittest.TestCase):
             for each in built(overlay):
                 with self.subTest(f"{overlay}: {each['kind']} {each['metadata']['name']}"):
                     found = validators.get((each["apiVersion"], each["kind"]), [])
-                    self.assertTrue(found or "strimzi.io" in each["apiVersion"], "there is no such kind")
+                    self.assertTrue(found or "strimzi.io" in each["apiVersion"], "no schema defines this kind of resource")
                     for validator in found:
                         validator.validate(each)
 

@@ -120,7 +120,7 @@ class Overlays(unittest.TestCase):
         output = subprocess.run([self.counter, "settings", "--output", "json"], env=variables, stdout=subprocess.PIPE).stdout
         report = json.loads(output)
         self.assertIsNone(report.get("refused"))
-        self.assertEqual(set(variables) - {each.get("set_by") for each in report["settings"]}, set(), "no such settings")
+        self.assertEqual(set(variables) - {each.get("set_by") for each in report["settings"]}, set(), "these variables are not settings")
         if limit not in (None, "1"):
             self.assertLess(size(limit), size(container(template)["resources"]["limits"]["memory"]))
 
@@ -239,7 +239,7 @@ class Overlays(unittest.TestCase):
         self.assertIn(f'gauge("{metric}"', (ROOT / "processor/pipeline/metrics_task.go").read_text())
 
     def test_alerts_are_those_of_prometheus(self):
-        self.assertEqual((FOLDER / "monitoring/rules.yaml").read_text(), rules(), "deploy/sam.sh python deploy/kubernetes_test.py --rewrite")
+        self.assertEqual((FOLDER / "monitoring/rules.yaml").read_text(), rules(), "rules.yaml is out of date: run deploy/sam.sh python deploy/kubernetes_test.py --rewrite")
 
     def test_grafana_gets_all_dashboards(self):
         dashboards = {file.name for file in (ROOT / "deploy/grafana/dashboards").glob("*.json")}
@@ -260,7 +260,7 @@ class Overlays(unittest.TestCase):
 
     def test_passwords_are_those_of_the_users(self):
         resources = built("production")
-        self.assertEqual(of_kind(resources, "Secret"), [], "Strimzi makes them")
+        self.assertEqual(of_kind(resources, "Secret"), [], "the overlay must contain no Secrets, because Strimzi creates them")
         users = {each["metadata"]["name"] for each in of_kind(resources, "KafkaUser")}
         for template in pods(resources).values():
             variables = {each["name"]: each for each in container(template)["env"]}

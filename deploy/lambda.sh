@@ -8,10 +8,10 @@
 # The script creates FOLDER/bootstrap, FOLDER.zip and FOLDER.yaml. The default FOLDER is dist/videos. FOLDER.yaml is a
 # copy of template.yaml that allows only the bootstrap's architecture. "sam local" and "sam deploy" use this copy (see
 # samconfig.toml).
-# With VERSIONS=on, each build is deployed as a version of its own, even if only parameters have changed. By default the
-# template's parts between "[versions" and "versions]" are left out. Otherwise a change of parameters would take effect
-# only when new code is deployed.
-# bootstrap --version prints VERSION and COMMIT.
+# With VERSIONS=on, each build is deployed as a version of its own, even if only parameters have changed. By default,
+# the script leaves out the parts of the template between "[versions" and "versions]". If it kept those parts unchanged,
+# a change of parameters would take effect only when new code is deployed.
+# The command "bootstrap --version" prints the values that VERSION and COMMIT had during the build.
 # The same sources and the same Go yield the same bytes, in any folder.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."

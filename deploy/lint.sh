@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs golangci-lint, whose rules are in .golangci.yml:  deploy/go.sh deploy/lint.sh [PACKAGE…]
-# Its version is pinned here, and not in go.mod: the programs need none of its 200 modules. It is built
-# once, with this machine's go, into dist/tools/.
+# The linter's version is pinned here, and not in go.mod, because the programs need none of its 200 modules.
+# The linter is built once, with this machine's go, into dist/tools/.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . deploy/process.sh
@@ -14,7 +14,7 @@ if [ "$(built_with)" != "$(go env GOVERSION)" ]; then
   mkdir -p dist/tools
   # Replace GOFLAGS: it may contain -modfile, and "go install PACKAGE@VERSION" refuses that flag.
   GOFLAGS=-buildvcs=false CGO_ENABLED=0 GOBIN=$PWD/dist/tools deploy/progress.sh \
-    "building golangci-lint $version: some five minutes, once" \
+    "building golangci-lint $version; this takes about five minutes, and is needed only once" \
     go install -v "github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$version"
   mv dist/tools/golangci-lint "$linter"
 fi

@@ -28,7 +28,7 @@ need_node() {
   new_enough "$node" || die "dist/node: Node.js $node_release does not run here: install 20.19 or newer, https://nodejs.org"
 }
 
-# need_packages WHAT installs packages. Call need_node first.
+# need_packages WHAT installs the current folder's packages; WHAT names them in a message. Call need_node first.
 need_packages() {
   cmp -s package-lock.json node_modules/.from && return
   say "installing $1, once"

@@ -9,8 +9,8 @@ shift
 terminal=""
 [ ! -t 1 ] || terminal=1
 
-# show COUNT WHAT prints the progress. On a terminal, it keeps rewriting one line. Otherwise it prints a new line
-# every ten seconds.
+# The function show COUNT WHAT prints the progress. On a terminal, it keeps rewriting one line. Otherwise it prints a
+# new line every ten seconds.
 show() {
   if [ -n "$terminal" ]; then
     printf '\r\033[K  %s: %.60s' "$1" "$2"

@@ -37,7 +37,7 @@ mkdir "$work/source"
 git archive "$commit" | tar -x -C "$work/source"
 cd "$work/source"
 
-# compile SYSTEM/ARCHITECTURE FOLDER
+# compile SYSTEM/ARCHITECTURE FOLDER builds all programs for that platform into FOLDER.
 compile() {
   say "compiling for $1"
   STORE=memory deploy/compile.sh "$1" "$2" "${programs[@]:0:3}"
@@ -47,7 +47,7 @@ compile() {
   esac
 }
 
-# licenses prints the licenses of everything in the programs. It fails if a module has none.
+# The function licenses prints the licenses of everything in the programs. It fails if a module has no license.
 licenses() {
   local module folder file found
   {
@@ -82,7 +82,7 @@ pack() {
 image_files() {
   local root=$work/image/$1 built=$work/distributed-counter-$version-linux-$1 stage program parts
   mkdir -p "$root"/source/{empty/data,etc/ssl/certs} "$root/licenses"
-  # Do not use this machine's certificate bundle: its owner may have added authorities.
+  # Do not use this machine's certificate bundle: its owner may have added certificate authorities.
   (LC_ALL=C && cat "$authorities"/*.crt) >"$root/source/etc/ssl/certs/ca-certificates.crt"
   for stage in plain counting everything; do ln -s built "$root/$stage"; done
   for program in "${programs[@]#./}"; do
@@ -97,7 +97,7 @@ image_files() {
   cat "$work/licenses" <(printf '== ca-certificates\n\n') /usr/share/doc/ca-certificates/copyright >"$root/licenses/LICENSES-OF-OTHERS.txt"
 }
 
-# notes SECTION prints a section of CHANGELOG.md, such as 1.2.3 or Unreleased.
+# The function notes SECTION prints a section of CHANGELOG.md, such as 1.2.3 or Unreleased.
 notes() {
   awk -v version="$1" '/^## / { on = $2 == version; next } on' CHANGELOG.md | sed '/./,$!d'
 }
@@ -130,13 +130,13 @@ parts=("$work/distributed-counter-$version"-*/{functions,gateway,counter,process
 go run ./deploy/sbom -version "$version" -page web -installed ca-certificates "${parts[@]}" >"$out/sbom.cdx.json"
 
 changes=$(notes "${version#v}")
-[ -n "$changes" ] || { say "CHANGELOG.md has no section ${version#v}: the notes have the section Unreleased"; changes=$(notes Unreleased); }
+[ -n "$changes" ] || { say "CHANGELOG.md has no section ${version#v}, so the release notes are taken from the section Unreleased"; changes=$(notes Unreleased); }
 {
   printf '%s\n\n' "$changes"
   if [ "$store" = rocksdb ]; then
     rocksdb=$(dpkg-deb --field dist/static/amd64/librocksdb-dev_*.deb Version)
-    printf 'The programs for Linux keep state in RocksDB %s, which they contain. ' "${rocksdb%%-*}"
-    printf 'Those for macOS and Windows keep it in memory, and read it from Kafka again at each start.\n'
+    printf 'The programs for Linux keep state in RocksDB %s, which is linked into them. ' "${rocksdb%%-*}"
+    printf 'The programs for macOS and Windows keep state in memory, and read it from Kafka again at each start.\n'
   else
     printf 'These programs keep state in memory, and read it from Kafka again at each start.\n'
   fi

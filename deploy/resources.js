@@ -19,7 +19,7 @@ module.exports = async ({ resolveVariable }) => {
   const secret = await param('kafkaSecret');
   const subnets = list(await param('subnets'));
 
-  // Lambda itself logs three lines for each request, which would cost more than the request. WARN omits these lines.
+  // By default, Lambda logs three lines per request, and these lines cost more than the request. WARN omits them.
   const properties = { LoggingConfig: { LogFormat: 'JSON', SystemLogLevel: 'WARN' } };
   const Resources = { Refused: readable('DEFAULT_4XX', origin), Failed: readable('DEFAULT_5XX', origin) };
   if (concurrency > 0) properties.ReservedConcurrentExecutions = concurrency; // 0 would block all requests

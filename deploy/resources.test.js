@@ -57,7 +57,7 @@ const ofType = (resources, type) => Object.values(resources).filter((each) => ea
 test('without optional parameters', () => {
   const resources = packaged();
   const { Properties: lambda } = resources.VideosLambdaFunction;
-  // The plugin for serverless offline changes nothing here: the bootstrap is deployed.
+  // The plugin for serverless offline must not replace the handler in a deployment.
   assert.equal(lambda.Handler, 'bootstrap');
   assert.equal(lambda.Runtime, 'provided.al2');
   assert.deepEqual(lambda.Architectures, ['arm64']);
@@ -118,7 +118,7 @@ test('with a password', () => {
   );
 });
 
-test('errors of the gateway are readable for pages', () => {
+test('web pages can read the error responses of API Gateway', () => {
   const answers = ofType(packaged('origins=https://page.example'), 'AWS::ApiGateway::GatewayResponse');
   assert.deepEqual(answers.map(({ Properties }) => [Properties.ResponseType, Properties.ResponseParameters]), [
     ['DEFAULT_4XX', { 'gatewayresponse.header.Access-Control-Allow-Origin': "'https://page.example'" }],
@@ -131,7 +131,7 @@ test('no reserved concurrency', () => {
   assert.ok(!('ReservedConcurrentExecutions' in lambda), JSON.stringify(lambda));
 });
 
-test('pages may use the methods that exist', () => {
+test('CORS allows exactly the HTTP methods that each path has', () => {
   const methods = ofType(packaged(), 'AWS::ApiGateway::Method').map(({ Properties }) => Properties);
   for (const { ResourceId: path, Integration } of methods.filter(({ HttpMethod }) => HttpMethod === 'OPTIONS')) {
     const [{ ResponseParameters: headers }] = Integration.IntegrationResponses;

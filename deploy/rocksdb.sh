@@ -40,7 +40,7 @@ rocksdb_versions() {
 # name the version of grocksdb given in ROW. Go verifies the checksum of that version as it does for any module.
 rocksdb_modfile() {
   local version tag sum modsum module=github.com/linxGnu/grocksdb
-  # shellcheck disable=SC2034 # read has to put the version somewhere
+  # shellcheck disable=SC2034 # version is unused, but read needs a variable for that field
   read -r version tag sum modsum <<<"$1"
   mkdir -p "$2"
   sed "s|^\(.*$module\) v[^ ]*|\1 $tag|" go.mod >"$2/go.mod.new"
@@ -59,7 +59,7 @@ rocksdb_in_go_mod() { sed -n 's|.*github.com/linxGnu/grocksdb \(v[^ ]*\).*|\1|p'
 # binding calls every function of the RocksDB that it was made for, and a newer RocksDB may lack
 # some of them. The compiled binding stays in Go's cache, so the later build does not compile it again.
 rocksdb_fits() {
-  mkdir -p dist/.binding # the dot keeps it out of ./...
+  mkdir -p dist/.binding # the leading dot keeps the pattern ./... from matching this folder
   printf 'package main\n\nimport _ "github.com/linxGnu/grocksdb"\n\nfunc main() {}\n' >dist/.binding/main.go
   deploy/progress.sh "compiling RocksDB's binding: about a minute the first time" \
     deploy/go.sh go build -v -buildvcs=false -o dist/.binding/ ./dist/.binding/main.go

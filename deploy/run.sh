@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs everything in one process, until Ctrl-C:
 #   deploy/run.sh        with the current settings
-#   deploy/run.sh demo   fast enough to watch: a "minute" is two seconds, so a "10min" window closes every
+#   deploy/run.sh demo   with short windows: a "minute" lasts two seconds, so a "10min" window closes every
 #                        20 seconds. The demo generates likes. Each start deletes the state of the previous demo
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."

@@ -15,7 +15,7 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . deploy/process.sh
 
-release=1.170.0 # the version of sam that is fetched: other versions check templates by other rules
+release=1.170.0 # the version of sam to fetch; it is pinned because the rules for checking templates vary by version
 
 # need_sam sets $sam to the installed sam if it has the version $release. Otherwise it uses a copy in dist/sam.
 need_sam() {
@@ -55,7 +55,7 @@ esac
 
 network=${NETWORK:-main-net}
 port=${PORT:-3001}
-docker info >/dev/null 2>&1 || die "sam local needs Docker, and no engine answers: start it, or try make start-serverless"
+docker info >/dev/null 2>&1 || die "sam local needs Docker, but Docker does not answer: start it, or try make start-serverless"
 docker network inspect "$network" >/dev/null 2>&1 ||
   die "there is no network $network: make start-kafka RUNNER=docker, or docker compose up, first"
 [[ " $* " == *" --port "* ]] || ! tcp_answers 127.0.0.1 "$port" || die "port $port is in use: choose another, make start-sam PORT=3005"

@@ -34,7 +34,7 @@ default() { [[ " ${flags[*]} " == *" $1"[\ =]* ]] || flags+=("$1" "$2"); }
 
 if [ -z "${PORT:-}" ] && [[ " $* " != *" --httpPort"* ]] && tcp_answers 127.0.0.1 $port; then
   port=$(free_port 3003) # make start-sam uses port 3001
-  say "port 3000 is in use, perhaps by the API of docker compose up: http://localhost:$port/dev"
+  say "port 3000 is in use, perhaps by the API of docker compose up; the Lambda will answer at http://localhost:$port/dev"
 fi
 default --httpPort "$port"
 default --lambdaPort "$(free_port $((port + 2)))" # where serverless offline accepts direct invocations; 3002 by default

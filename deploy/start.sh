@@ -67,7 +67,7 @@ start() {
   while tcp_answers 127.0.0.1 $port; do port=$((port + 1)); done
   local fixed=${COUNTER_ADMIN_ADDR:-}
   local admin=${fixed:-localhost:$port} host=${fixed%:*}
-  # If another program listened at this address, the function await would take its answer to mean that ours is ready.
+  # If another program listened at this address, the function await would mistake it for the new program.
   [ -z "$fixed" ] || ! tcp_answers "${host:-localhost}" "${fixed##*:}" ||
     die "$name is not started: COUNTER_ADMIN_ADDR=$fixed is in use: unset it, and each program gets an address of its own"
   local program=(env "COUNTER_DATA_DIR=$2" "COUNTER_ADMIN_ADDR=$admin" "$3")
@@ -87,14 +87,14 @@ await() {
     fi
     if ((SECONDS - begin >= wait)); then
       tail -10 "$RUN/$1.log" >&2
-      die "$1 is not ready after $wait s and keeps trying; log: $RUN/$1.log"
+      die "$1 is not ready after $wait s, but is still running and may become ready later; log: $RUN/$1.log"
     fi
     sleep 0.1
   done
   say "$1 is ready; log: $RUN/$1.log; metrics: http://${host:-localhost}:${2##*:}/metrics"
 }
 
-# brokers prints the configured brokers, HOST:PORT with a space after each.
+# The function brokers prints each configured broker as HOST:PORT, followed by a space.
 brokers() {
   local list=${KAFKA_BROKERS:-${KAFKA_BROKER_URL:-localhost:$port}}
   list=${list//kafka:\/\//}
@@ -149,7 +149,7 @@ case $1 in
   api)
     api=${COUNTER_API_ADDR:-:3000}
     say "likes: make like, or curl -X POST http://localhost:${api##*:}/dev/videos/93f98662-8907-4f43-bb4c-280501481046/likes"
-    [ "$runner" = docker ] || note_kafka "likes are answered with 503 until one does"
+    [ "$runner" = docker ] || note_kafka "likes are answered with 503 until a broker is reachable"
     ;;
   gateway)
     gateway=${COUNTER_GATEWAY_ADDR:-:8000}

@@ -1,19 +1,19 @@
 #!/usr/bin/env bash
 # Tests the scripts that start, stop and clean up, with processes that only sleep:  deploy/start_test.sh
-unset MAKEFLAGS MFLAGS MAKELEVEL # under make check, make would print its folder
+unset MAKEFLAGS MFLAGS MAKELEVEL # otherwise, under make check, a nested make would print its working folder
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . deploy/process.sh
 . deploy/testing.sh
 
-# running NAME starts a process under that name, as deploy/start.sh would.
+# The function "running" starts a process under the name $1, as deploy/start.sh would.
 running() {
   local RUN=$dir/data/run
   mkdir -p "$RUN"
   process_start "$1" sleep 60
 }
 
-# ended NAME… stops the named processes, which the function "running" has started.
+# The function "ended" stops the named processes, which the function "running" has started.
 ended() {
   local name RUN=$dir/data/run
   for name in "$@"; do process_stop "$name" 5 >/dev/null; done
@@ -28,9 +28,9 @@ script() {
 test_processors_beyond_n_are_named() {
   machine surplus
   for name in processor-1 processor-2 processor-3; do running $name; done
-  want "N=2 of 3" "$(script deploy/start.sh processor 2)" "processor-1 is already running*processor-2 is already running*still running as well: processor-3; N=2 *"
+  want "N=2 while three processors run" "$(script deploy/start.sh processor 2)" "processor-1 is already running*processor-2 is already running*still running as well: processor-3; N=2 *"
   ended processor-3
-  want "N=2 of 2" "$(script deploy/start.sh processor 2)" "processor-1 is already running (pid *), log: * processor-2 is already running (pid *), log: data/run/processor-2.log "
+  want "N=2 while two processors run" "$(script deploy/start.sh processor 2)" "processor-1 is already running (pid *), log: * processor-2 is already running (pid *), log: data/run/processor-2.log "
   ended processor-1 processor-2
 }
 
@@ -41,7 +41,7 @@ test_without_kafka_the_api_says_so() {
   want "the API's old name" "$(make -n stop-producer)" "deploy/stop.sh api"
   want "stop-api" "$(script deploy/stop.sh api)" "api stopped "
   running producer
-  want "stop-api, of one that was started under the old name" "$(script deploy/stop.sh api)" "producer stopped "
+  want "stop-api when the API was started under its old name" "$(script deploy/stop.sh api)" "producer stopped "
   want "stop-api, once more" "$(script deploy/stop.sh api)" "no api runs "
 }
 
@@ -56,10 +56,10 @@ test_the_gateway_names_the_page() {
 
 test_clean_data_names_what_was_there() {
   machine clean
-  want "nothing" "$(script deploy/clean-data.sh)" "*there was no state to remove "
+  want "clean-data without any data" "$(script deploy/clean-data.sh)" "*there was no state to remove "
   mkdir -p "$dir/data/processor-1"
-  want "data" "$(script deploy/clean-data.sh)" "*removed data/ "
-  want "what is left" "$(find "$dir/data" 2>/dev/null)" ""
+  want "clean-data with data" "$(script deploy/clean-data.sh)" "*removed data/ "
+  want "files left after clean-data" "$(find "$dir/data" 2>/dev/null)" ""
 }
 
 test_a_second_run_asks_for_the_first() {

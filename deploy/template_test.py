@@ -114,7 +114,7 @@ class Template(unittest.TestCase):
             [{"HttpMethod": "*", "ResourcePath": "/*", "ThrottlingRateLimit": 700, "ThrottlingBurstLimit": 30}],
         )
         for deployment in stack.of_type("AWS::ApiGateway::Deployment"):
-            self.assertNotIn("StageName", deployment, "a deployment that names a stage makes one, which nothing throttles")
+            self.assertNotIn("StageName", deployment, "a deployment with a StageName would create a second stage, without throttling")
 
     def test_concurrency_can_be_off(self):
         self.assertEqual(Stack().function()["ReservedConcurrentExecutions"], 100)
@@ -212,7 +212,7 @@ class Template(unittest.TestCase):
                 code = yaml_parse(built.read_text())["Resources"]["VideosFunction"]["Properties"]["CodeUri"]
                 self.assertTrue((pathlib.Path(folder) / code / "bootstrap").is_file())
                 if versions == "off":
-                    # Behind an alias, the function would keep its old settings.
+                    # There must be no alias: an alias points to a published version, which keeps its old settings.
                     self.assertEqual(Stack(built).of_type("AWS::Lambda::Alias"), [])
                     self.assertNotIn("GradualDeployment", parameters)
                 else:

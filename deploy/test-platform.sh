@@ -61,7 +61,7 @@ cleanup() {
     compose unpause kafka 2>/dev/null || true
   fi
   remove_emulated
-  compose --profile monitoring down --volumes --timeout 30 >/dev/null 2>&1 || say "left behind: docker compose -p $FLEET down --volumes"
+  compose --profile monitoring down --volumes --timeout 30 >/dev/null 2>&1 || say "the test's fleet was left behind; this command removes it: docker compose -p $FLEET down --volumes"
   rm -rf "$dir"
 }
 trap cleanup EXIT
@@ -102,25 +102,25 @@ send() {
   done
 }
 
-# total GATEWAY-PORT VIDEO
+# The function total prints the total that the gateway on port $1 shows for the video $2.
 total() { curl -sf "http://localhost:$1/videos/${encoded[$2]:-$2}/likes" | sed -n 's/.*"total":\([0-9]*\).*/\1/p'; }
 
-# shows GATEWAY-PORT VIDEO TOTAL reports whether a gateway shows that total.
+# The function "shows" reports whether the gateway on port $1 shows the total $3 for the video $2.
 shows() { [ "$(total "$1" "$2")" = "$3" ]; }
 
-# beside COMMAND [FLAG…] runs a shell command as root, in the process namespace of the Docker host. Our images have
-# no shell, so the command runs in Kafka's image. Each FLAG is passed to docker run.
+# The call "beside COMMAND [FLAG…]" runs COMMAND in a shell as root, in the process namespace of the Docker host.
+# Our images have no shell, so the command runs in Kafka's image. Each FLAG is passed to docker run.
 beside() {
   local broker
   broker=$(fleet_containers "$FLEET" kafka | sed -n 1p)
   docker run --rm --pid host --user 0 --entrypoint bash "${@:2}" "$(docker inspect --format '{{.Config.Image}}' "$broker")" -c "$1"
 }
 
-# volumes prints the names of all Docker volumes.
+# The function volumes prints the names of all Docker volumes.
 volumes() { docker volume ls --quiet | sort; }
 
 volumes >"$dir/volumes"
-deploy/check-platform.sh # also fetches sam; a later download could make the wait for sam's entry point time out
+deploy/check-platform.sh # also fetches sam; if sam were fetched only when it starts, the wait for it could time out
 # These tests cover the Lambda's metrics, log, secret and ids. They also cover alerts, dashboards, traces, and reading
 # from a broker in the reader's own zone.
 CGO_ENABLED=0 go test ./functions ./settings ./docs ./deploy/grafana ./standalone/stack \
@@ -168,7 +168,7 @@ replica=$(docker inspect --format '{{slice .Name 1}}' "$victim")
 pid=$(docker inspect --format '{{.State.Pid}}' "$victim")
 # Do not use "docker kill": Docker would not restart the container after that.
 beside "kill -9 $pid"
-say "$replica (pid $pid) was killed with -9 in the middle"
+say "$replica (pid $pid) was killed with -9 while likes were being sent"
 wait "${senders[@]}"
 begin=$SECONDS
 until [ "$(docker inspect --format '{{.State.Health.Status}} {{.State.Pid}}' "$victim")" != "healthy $pid" ] &&
@@ -201,11 +201,11 @@ for video in "${videos[@]}"; do
   most=$((want + $(grep -c " unknown $video\$" "$dir/answers" || true)))
   one=$(total "$GATEWAY_1_PORT" "$video") two=$(total "$GATEWAY_2_PORT" "$video")
   if [ "$one" != "$two" ] || ((one < want || one > most)); then
-    die "$video: acknowledged $want to $most, the gateways show $one and $two"
+    die "$video: the gateways show the totals $one and $two, want equal totals between $want and $most"
   fi
 done
 for port in "$GATEWAY_1_PORT" "$GATEWAY_2_PORT"; do curl -sf "http://localhost:$port/" | grep -qi '<!doctype html>' || die "no page at $port"; done
-say "both gateways show the same totals, as acknowledged, and the page"
+say "both gateways serve the page, and their totals match the acknowledged likes"
 
 outage "http://localhost:$API_PORT/dev" "http://localhost:$sam_port"
 for name in sam offline; do process_stop $name 20 >/dev/null; done
@@ -217,12 +217,12 @@ say "$replica stopped with status 0, $((SECONDS - begin)) s after SIGTERM"
 
 compose up --detach --wait --scale processor=3 || die "the fleet does not scale to three processors"
 mapfile -t replicas < <(fleet_containers "$FLEET" processor)
-[ ${#replicas[@]} = 3 ] || die "--scale processor=3: ${#replicas[@]} run"
+[ ${#replicas[@]} = 3 ] || die "${#replicas[@]} processors are running after --scale processor=3, want 3"
 # The lock file in each processor's folder contains the id of the container that uses the folder.
 beside 'cat /data/*/lock' --volumes-from "${replicas[0]}" | cut -d ' ' -f 2 | sort >"$dir/folders"
 held=$(printf '%s\n' "${replicas[@]}" | sort | comm -12 - "$dir/folders" | wc -l)
 [ "$held" = 3 ] || die "three processors have $held folders: $(paste -sd' ' "$dir/folders")"
-say "three processors by --scale, each with a folder of its own"
+say "after --scale, three processors are running, each with a folder of its own"
 
 count_emulated
 

@@ -23,7 +23,7 @@ fi
 RUN=$(mktemp -d)
 trap 'process_stop standalone 0 >/dev/null; rm -rf "$RUN"' EXIT
 patience=120 # seconds
-since=$(date -u +%FT%TZ) # without the parameter 'from', a history has only the last 60 windows
+since=$(date -u +%FT%TZ) # for the query parameter 'from'; by default, the gateway returns only the last 60 windows
 
 # eventually WHAT COMMAND… waits until a command succeeds.
 eventually() {
@@ -53,7 +53,7 @@ has_finals() { # reports whether the final counts add up to $1
     END { exit sum != want }'
 }
 
-# prints_version PROGRAM
+# prints_version PROGRAM ends the test if the program does not print the release's version.
 prints_version() {
   [[ $("${emulator[@]}" "$1" --version) == *"$version"* ]] || die "$1 --version does not print $version"
 }
@@ -100,7 +100,7 @@ for pair in amd64:x86_64 arm64:aarch64; do
   for program in functions gateway counter processor standalone; do
     prints_version "$folder/$program"
     check_image $program
-    if [ "$(id -u)" = 0 ]; then start_image $program; else say "not tried: starting the image of $program, which takes root"; fi
+    if [ "$(id -u)" = 0 ]; then start_image $program; else say "not tried: starting the image of $program, because that needs root privileges"; fi
   done
   unzip -q "$release/lambda-$version-${architecture/amd64/x86_64}.zip" -d "$folder"
   prints_version "$folder/bootstrap"

@@ -10,7 +10,7 @@ race=-race detector="race detector on"
 [ "$(go env CGO_ENABLED)" = 1 ] || race="" detector="no race detector, which needs cgo"
 packages=$(go list "$@" | wc -l)
 long="" again=""
-[ "$*" != ./... ] || long="; some twenty minutes the first time"
+[ "$*" != ./... ] || long="; the first run takes about twenty minutes"
 # The packages whose tests call race.SkipSlow run once more, without the detector. If all packages are tested,
 # the package simulation is left out of this second run, because "make simulate" covers it.
 while [ -n "$race" ] && read -r path folder; do

@@ -18,7 +18,8 @@ self=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)/${BASH_SOURCE[0]##*/}
 
 ms() { printf '%s\n' $((${EPOCHREALTIME/[.,]/} / 1000)); }
 
-# timed NAME COMMAND… adds a line to the file of results: the name, and the time taken or FAILED.
+# The call "timed NAME COMMAND…" runs the command, and adds a line to the file of results. The line contains NAME, and
+# either the time taken or the word FAILED.
 timed() {
   local name=$1 begin took status=0
   shift
@@ -34,7 +35,7 @@ timed() {
 # This part runs on the fresh machine: deploy/try-fresh.sh inside WHERE BUNDLE FOLDER RESULTS API GATEWAY ADMIN KAFKA
 # (the last four arguments are ports).
 
-# begin starts make run, and waits until it is ready.
+# The function begin starts "make run", and waits until the program is ready.
 begin() {
   set -m # gives make its own process group, so that end_run can interrupt the whole group
   make run >"$folder/run.log" 2>&1 </dev/null &
@@ -55,7 +56,7 @@ end_run() {
   running=""
 }
 
-# total prints the total that the gateway shows for the video "fresh".
+# The function total prints the total that the gateway shows for the video "fresh".
 total() {
   {
     exec 3<>"/dev/tcp/127.0.0.1/$gateway"
@@ -126,12 +127,12 @@ ports() {
 apart=(--mount --pid --fork --kill-child)
 certificates=${SSL_CERT_FILE:-/etc/ssl/certs/ca-certificates.crt}
 
-# fresh_debian RELEASE
+# fresh_debian RELEASE installs that release of Debian in a temporary folder, and runs the test there.
 fresh_debian() {
   local root=$tmp/$1 mirror
   [ "$(id -u)" = 0 ] || die "a fresh Debian needs root: use sudo, or try deploy/try-fresh.sh pure"
   command -v debootstrap >/dev/null || die "debootstrap is missing: apt-get install debootstrap"
-  # shellcheck disable=SC2016 # for apt to expand
+  # shellcheck disable=SC2016 # apt expands the variables
   mirror=$(apt-get indextargets --format '$(ORIGIN) $(COMPONENT) $(REPO_URI)' 'Identifier: Packages' 2>/dev/null | sed -n 's/^Debian main //p' | head -1)
   timed debootstrap unshare "${apart[@]}" debootstrap --variant=minbase --include=git,make,curl,ca-certificates "$1" "$root" "${mirror:-http://deb.debian.org/debian}" >"$tmp/$1.log" 2>&1 ||
     { tail -20 "$tmp/$1.log"; return 1; }
@@ -143,7 +144,7 @@ fresh_debian() {
   mkdir -p "$root/usr/local/go" "$root/try"
   cp "$bundle" "$self" "$root/try"
   ports
-  # shellcheck disable=SC2016 # for the shell in the namespace to expand
+  # shellcheck disable=SC2016 # the shell in the namespace expands the variables
   unshare "${apart[@]}" bash -euc '
     root=$1 goroot=$2
     shift 2

@@ -23,7 +23,7 @@ check() {
     say "$what: no known vulnerabilities"
   elif [ -z "$found" ]; then
     say "$out"
-    say "$what: could not be checked, see above: is the database within reach?"
+    say "$what: could not be checked, see above: can this machine reach the database of vulnerabilities?"
     failed=1
   elif [ -n "$open" ]; then
     say "$out"

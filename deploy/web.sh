@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds, compares and tests the page. The script installs Node.js if it is missing or too old.
+# Builds, checks and tests the web page. The script installs Node.js if it is missing or too old.
 # It installs the page's packages if the lock file has changed.
 #
 #   deploy/web.sh start    starts the development server, which expects a gateway at http://localhost:8000

@@ -98,7 +98,7 @@ func TestFilesAndTypes(t *testing.T) {
 	}
 }
 
-// TestImports checks the packages against the table of rules.
+// TestImports checks that the imports of each package obey the rules that the variable rules lists.
 func TestImports(t *testing.T) {
 	all := packages(t)
 	for _, r := range rules {
@@ -114,7 +114,8 @@ func TestRulesBite(t *testing.T) {
 	for _, r := range rules {
 		bad := pkg{Dir: r.example.dir, Name: "x", Imports: []string{r.example.imports}}
 		if got := r.breaches([]pkg{bad}); len(got) != 1 {
-			t.Errorf("%s importing %s: got %q, want one breach of: %s", bad.Dir, r.example.imports, got, r.text)
+			t.Errorf("if %s imports %s, the breaches are %q, want exactly one breach of this rule: %s",
+				bad.Dir, r.example.imports, got, r.text)
 		}
 	}
 }
@@ -197,7 +198,7 @@ func TestComments(t *testing.T) {
 
 const saysRoot = "The root folder holds only what a newcomer looks for. Builds write to `dist/`, and running programs write to `data/`."
 
-// TestRoot keeps plans, reports and left-overs out of the root.
+// TestRoot checks that the root folder has no stray files, such as plans or reports.
 func TestRoot(t *testing.T) {
 	allowed := strings.Fields(`
 		README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md LICENSE Makefile go.mod go.sum

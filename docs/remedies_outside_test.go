@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// otherImperative is like imperative, for messages outside Go. Such messages may be whole sentences,
+// otherImperative is like the pattern imperative, but for messages outside Go. Such messages may be whole sentences,
 // and their remedies often name only a command or a variable.
 var otherImperative = regexp.MustCompile(`(^|[:;.?] |, (?:or |and |then )?|; then | or |["'>(` + "`" + `])` +
 	`((?i:` + verbs + `|bring|choose|commit|compile|follow|keep|load|name|press|type|unset|update)(?: |$)|` +

@@ -28,12 +28,13 @@ var imperative = regexp.MustCompile(`(^|[:;.?] |, (?:or |and |then )?)` +
 var notRemedies = []string{
 	"send …", "let an aborted record", "open the page", "open transaction", "open for ",
 	"make check: ", "make check-security: ", "make test-platform: ", "make test-platform needs", "make run printed",
-	"make start-kafka? ", "make alone lists", "make bench-compare OLD=<commit>", "restart policy", "open packet",
+	"make start-kafka? ", "make without arguments", "make bench-compare OLD=<commit>", "restart policy", "open packet",
 	"use strict", "start - ", "Send likes'", "send likes: ", "wait for events:", "run %d: ", "wait for %d rows",
 	"request %d by", "send bad record", "request counts: ", "write %s: %v", "open `/readyz`",
 }
 
-// attempt matches the beginning of an error that states what was attempted, and wraps the cause.
+// attempt matches the beginning of an error message such as "write the journal: %w", which names a failed
+// action and then its cause. Such a beginning is not a remedy.
 var attempt = regexp.MustCompile(`^[^:]*: %w`)
 
 // notMessages lists path prefixes. The strings in the matching files are documentation, not messages.
@@ -42,7 +43,8 @@ var notMessages = []string{"settings/table", "gateway/server/reference", "gatewa
 // message is a text that a program may show to a user.
 type message struct{ place, text string }
 
-// remedies returns the indexes in a text at which remedies begin.
+// remedies returns the indexes in a text at which remedies begin. A remedy is a clause of a message
+// that asks the reader to do something about a problem.
 func remedies(imperative *regexp.Regexp, text string) (all []int) {
 	for _, m := range imperative.FindAllStringSubmatchIndex(text, -1) {
 		begins := func(prefix string) bool { return strings.HasPrefix(text[m[4]:], prefix) }
@@ -63,7 +65,7 @@ func TestRemedies(t *testing.T) {
 	checkPage(t, "remedies.md", all, imperative)
 }
 
-// checkPage checks a page of remedies against the messages in the map all, whose keys are section titles.
+// checkPage checks a page of remedies against the given messages, which are keyed by section title.
 func checkPage(t *testing.T, page string, all map[string][]message, imperative *regexp.Regexp) {
 	text, err := os.ReadFile(page)
 	if err != nil {
@@ -73,7 +75,7 @@ func checkPage(t *testing.T, page string, all map[string][]message, imperative *
 	for _, section := range strings.Split(string(text), "\n## ")[1:] {
 		title, table, _ := strings.Cut(section, "\n")
 		if _, known := all[title]; !known {
-			t.Errorf("docs/%s has a section %s, which is not a package or file that it covers", page, title)
+			t.Errorf("docs/%s has a section %s, but the page covers no package or file of that name", page, title)
 		}
 		for _, row := range regexp.MustCompile("(?m)^\\| `(.+)` \\| (.+) \\|$").FindAllStringSubmatch(table, -1) {
 			rows[title] = append(rows[title], row[1])
@@ -100,14 +102,15 @@ func checkRows(t *testing.T, page, section string, rows []string, all []message,
 		for _, at := range remedies(imperative, m.text) {
 			covers := func(quote string) bool { i := strings.Index(m.text, quote); return i <= at && at < i+len(quote) }
 			if !slices.ContainsFunc(quotes[m.text], covers) {
-				t.Errorf("%s: write a test that follows %q, and add a row to docs/%s", m.place, m.text[at:], page)
+				t.Errorf("%s: write a test that carries out the remedy %q, and add a row to docs/%s",
+					m.place, m.text[at:], page)
 			}
 		}
 	}
 }
 
-// quoted returns the different texts that a quote may stand for. A quote of a whole text
-// stands for that text only.
+// quoted returns the distinct texts of the messages that contain the quote. If the quote equals the whole
+// text of a message, quoted returns only that text.
 func quoted(all []message, quote string) (texts []string) {
 	for _, m := range all {
 		if m.text == quote {
@@ -132,7 +135,7 @@ func checkTests(t *testing.T, page, dir, cell string) {
 	}
 	for _, link := range links {
 		if code, err := os.ReadFile(link[2]); err != nil || !strings.Contains(string(code), "('"+link[1]) {
-			t.Errorf("docs/%s names the test %q, which %s does not have", page, link[1], link[2])
+			t.Errorf("docs/%s names the test %q, but %s has no such test", page, link[1], link[2])
 		}
 	}
 	for _, test := range tests {
@@ -146,7 +149,7 @@ func checkTests(t *testing.T, page, dir, cell string) {
 			return err == nil && strings.Contains(string(code), "\nfunc "+test[2]+"(")
 		}
 		if !slices.ContainsFunc(files, declares) {
-			t.Errorf("docs/%s names %s, which %s does not have", page, test[2], in)
+			t.Errorf("docs/%s names %s, but the folder %s has no such test", page, test[2], in)
 		}
 	}
 }

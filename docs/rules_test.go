@@ -14,7 +14,7 @@ type rule struct {
 	but   []string // packages to which the rule does not apply
 	alone string   // a single package that is exempt; the rule still applies to the packages below it
 	never []string // what must not be imported
-	may   []string // exceptions: what may be imported although the field never includes it
+	may   []string // exceptions: what may be imported although it is listed in rule.never
 	mains bool     // whether main packages are exempt
 	tests bool     // whether the rule also applies to tests
 
@@ -27,7 +27,7 @@ type example struct{ dir, imports string }
 // Each of these constants stands for a group of imports.
 const (
 	ours       = module
-	thirdParty = "…" // every import path that begins with a domain: its first element has a dot
+	thirdParty = "…" // every import path whose first element has a dot, and is therefore a domain
 )
 
 var rules = []rule{

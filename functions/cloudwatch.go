@@ -13,7 +13,7 @@ import (
 
 const (
 	mostValues = 100              // the most values of one metric that CloudWatch reads from a line
-	writeEvery = 10 * time.Second // time between two lines, unless mostValues values are collected sooner
+	writeEvery = 10 * time.Second // time between two lines; a line is written sooner if it has mostValues values
 )
 
 // cloudWatch writes metrics to the log in the embedded metric format, so that AWS can

@@ -91,7 +91,7 @@ func TestLambdaMetricsWithoutKafka(t *testing.T) {
 	lambda := newRuntime(t)
 	p := start(t, lambda.environ("KAFKA_BROKERS=127.0.0.1:1", "AWS_LAMBDA_INITIALIZATION_TYPE=provisioned-concurrency",
 		"COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s")...)
-	for range 4 { // the last one is refused at once
+	for range 4 { // the last request is refused without being sent to Kafka
 		lambda.invoke("refused", event(t, "rest-api.json", batchEvent("/likes", `{"likes":[{"video":"a"},{"video":"b"}]}`)), time.Second)
 	}
 	p.exit(syscall.SIGTERM)

@@ -54,11 +54,12 @@ func TestLoadBalancer(t *testing.T) {
 	}{{"one value per header", list, false}, {"lists of values", withLists(list), true}} {
 		a := lambda.invoke(tc.name, event(t, "load-balancer.json", tc.change), time.Minute)
 		if a.StatusCode != http.StatusOK || a.StatusDescription != "200 OK" || a.header("Access-Control-Allow-Origin") == "" {
-			t.Errorf("%s: %d %q, headers %v %v, error %q; want 200 OK that the page may read",
+			t.Errorf("%s: %d %q, headers %v %v, error %q; want 200 OK with a CORS header",
 				tc.name, a.StatusCode, a.StatusDescription, a.Headers, a.MultiValueHeaders, a.failed)
 		}
 		if (len(a.MultiValueHeaders) > 0) != tc.lists || (len(a.Headers) > 0) == tc.lists {
-			t.Errorf("%s: headers %v and %v, want them only in the form that the event has", tc.name, a.Headers, a.MultiValueHeaders)
+			t.Errorf("%s: Headers is %v and MultiValueHeaders is %v; want only the field that the event uses",
+				tc.name, a.Headers, a.MultiValueHeaders)
 		}
 	}
 }

@@ -54,8 +54,8 @@ func batchEvent(path, body string) func(map[string]any) {
 	}
 }
 
-// withKeys returns a change that adds Idempotency-Key headers, as each kind of gateway
-// does.
+// withKeys returns a change that adds Idempotency-Key headers to an event, in the form
+// that the event's kind of API Gateway uses.
 func withKeys(keys ...string) func(map[string]any) {
 	return func(e map[string]any) {
 		headers := e["headers"].(map[string]any)
@@ -81,7 +81,7 @@ func TestLambdaKeysAndCounts(t *testing.T) {
 			record string // the value and the headers of the expected record
 		}{
 			{"a key", withKeys(`"k1"`), 200, cat + " idempotency-key=k1"},
-			{"taken back with a key", func(e map[string]any) {
+			{"an unlike with a key", func(e map[string]any) {
 				withMethod("DELETE", "/videos/a/likes")(e)
 				withKeys("k2")(e)
 			}, 200, "a idempotency-key=k2 count=-1"},
@@ -117,7 +117,7 @@ func (a answer) header(name string) string {
 	return a.Headers[name]
 }
 
-// When Lambda runs the program, it answers events of both kinds of gateway, with and
+// As a Lambda, the program answers events of both kinds of API Gateway, with and
 // without the stage in the path.
 func TestLambda(t *testing.T) {
 	kafka, lambda := broker(t), newRuntime(t)
@@ -138,14 +138,17 @@ func TestLambda(t *testing.T) {
 		{"HTTP with the stage", "http-api.json", nil, 200, `{"new video":"` + cat + `"}`, cat},
 		{"HTTP with a stage that no setting names", "http-api.json", withPath("/blue/videos/a/likes", "blue"), 200, `"a"`, "a"},
 		{"HTTP with the default stage", "http-api.json", withPath("/videos/a/likes", "$default"), 200, `"a"`, "a"},
-		{"HTTP with the path in its other place", "http-api.json", func(e map[string]any) { delete(e, "rawPath") }, 200, cat, cat},
+		{"HTTP with the path only in requestContext", "http-api.json",
+			func(e map[string]any) { delete(e, "rawPath") }, 200, cat, cat},
 		{"a stage that is not the gateway's", "http-api.json", functionURL("/green/videos/a/likes", "blue"), 404, "stage", ""},
 
 		// Ids.
-		{"encoded, REST", "rest-api.json", withPath("/videos/a%2Fb%20c/likes", ""), 200, `"a/b c"`, "a/b c"},
-		{"encoded, function URL", "http-api.json", functionURL("/dev/videos/a%2Fb%20c/likes", "$default"), 200, `"a/b c"`, "a/b c"},
-		{"decoded by the gateway, REST", "rest-api.json", withPath("/videos/100% cats? #1/likes", ""), 200, `"100% cats? #1"`, "100% cats? #1"},
-		{"decoded by the gateway, HTTP", "http-api.json", withPath("/dev/videos/猫 ?/likes", ""), 200, `"猫 ?"`, "猫 ?"},
+		{"an encoded id, REST", "rest-api.json", withPath("/videos/a%2Fb%20c/likes", ""), 200, `"a/b c"`, "a/b c"},
+		{"an encoded id, function URL", "http-api.json", functionURL("/dev/videos/a%2Fb%20c/likes", "$default"),
+			200, `"a/b c"`, "a/b c"},
+		{"a decoded id, REST", "rest-api.json", withPath("/videos/100% cats? #1/likes", ""),
+			200, `"100% cats? #1"`, "100% cats? #1"},
+		{"a decoded id, HTTP", "http-api.json", withPath("/dev/videos/猫 ?/likes", ""), 200, `"猫 ?"`, "猫 ?"},
 		{"a line feed, decoded", "rest-api.json", withPath("/videos/a\nb/likes", ""), 400, "control character", ""},
 		{"3000 characters", "http-api.json", withPath("/dev/videos/"+strings.Repeat("a", 3000)+"/likes", ""), 400, "3000", ""},
 

@@ -24,7 +24,7 @@ func lambdaLogger(s settings.Settings) *slog.Logger {
 }
 
 // withRequest adds the ids of the invocation and of its trace to each log record, so
-// that a line can be matched with those of Lambda and X-Ray.
+// that a line can be matched with Lambda's own log lines and with X-Ray's traces.
 type withRequest struct{ slog.Handler }
 
 func (h withRequest) Handle(ctx context.Context, r slog.Record) error {

@@ -27,10 +27,10 @@ func TestLambdaThatPanics(t *testing.T) {
 		t.Errorf("before: %d %s, error %q; want 200", a.StatusCode, a.Body, a.failed)
 	}
 	if a := lambda.invoke("panic", bad, time.Minute); !strings.Contains(a.failed, "as asked for") || a.StatusCode != 0 {
-		t.Errorf("the panic: %d %s, error %q; want the error alone", a.StatusCode, a.Body, a.failed)
+		t.Errorf("the panic: %d %s, error %q; want an error and no status", a.StatusCode, a.Body, a.failed)
 	}
 	if code := p.exit(0); code == 0 {
-		t.Errorf("exit code %d after a panic, want another", code)
+		t.Errorf("exit code %d after a panic, want a nonzero code", code)
 	}
 	startAs(t, []string{bootstrap}, environ...)
 	if a := lambda.invoke("after", good, time.Minute); a.StatusCode != 200 {

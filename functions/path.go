@@ -8,8 +8,8 @@ import (
 // place holds the members of an event that describe the requested path. AWS's gateways
 // differ in two ways. First, the path may begin with the stage (HTTP APIs) or with
 // the base path of a custom domain (HTTP and REST APIs), and no member marks where
-// this prefix ends. Second, REST APIs, function URLs and load balancers pass the
-// path on percent-encoded, as the client sent it, but HTTP APIs decode it. The
+// this prefix ends. Second, REST APIs, function URLs and load balancers leave the
+// path percent-encoded, as the client sent it, but HTTP APIs decode it. The
 // command "sam local start-api" decodes the path for every kind of API.
 type place struct {
 	path    string

@@ -39,9 +39,9 @@ func balanced(path string) func(map[string]any) {
 	return func(e map[string]any) { e["path"] = path }
 }
 
-// withLists returns a change that applies another change to an event of a load
-// balancer, and then gives the event the form that it has if the target group sets
-// lambda.multi_value_headers.enabled.
+// withLists returns a change for an event of a load balancer. The returned function first calls
+// change(e), and then turns the value of each header into a list. A load balancer
+// sends such lists if the target group sets lambda.multi_value_headers.enabled.
 func withLists(change func(map[string]any)) func(map[string]any) {
 	return func(e map[string]any) {
 		change(e)
@@ -80,7 +80,7 @@ func TestLambdaCountsTheIDThatWasSent(t *testing.T) {
 			change func(map[string]any)
 		}{
 			{"REST", aws, "rest-api.json", routed("/videos/"+encoded+"/likes", "dev", route, encoded)},
-			{"REST, the plus encoded", aws, "rest-api.json", routed("/videos/"+plus+"/likes", "dev", route, plus)},
+			{"REST, encoded plus sign", aws, "rest-api.json", routed("/videos/"+plus+"/likes", "dev", route, plus)},
 			{"REST, a parameter that was decoded", aws, "rest-api.json", routed("/videos/"+encoded+"/likes", "dev", route, id)},
 			{"REST, custom domain", aws, "rest-api.json", routed("/v1/videos/"+encoded+"/likes", "dev", route, encoded)},
 			{"REST, custom domain, longer base path", aws, "rest-api.json", routed("/my/api.v1/videos/"+encoded+"/likes", "dev", route, encoded)},

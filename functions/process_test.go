@@ -49,8 +49,8 @@ func testMain(m *testing.M) int {
 	return m.Run()
 }
 
-// build runs the script that builds what is deployed: folder/bootstrap and
-// folder.zip.
+// build runs the script that builds the files for deployment: <folder>/bootstrap and
+// <folder>.zip.
 func build(script, architecture, folder string) error {
 	if out, err := exec.Command(script, architecture, folder).CombinedOutput(); err != nil {
 		return fmt.Errorf("build for %s: %w\n%s", architecture, err, out)

@@ -10,7 +10,7 @@ import (
 )
 
 // The trace of a like is sent before the request is answered, since a Lambda may be frozen right after
-// its answer. A collector that fails does not fail the request.
+// its answer. The request succeeds even if the collector fails.
 func TestTracesAreSentBeforeTheAnswer(t *testing.T) {
 	collector := tracetest.New(t)
 	tracer, err := trace.New(trace.Config{URL: collector.URL + "/v1/traces", Service: "likes", Sampler: trace.Sampler{Share: 1}})

@@ -52,7 +52,8 @@ func openStore(p *process.Process, cfg *server.Config) (closeStore func()) {
 	cfg.Store = s
 	return func() {
 		if err := s.Close(); err != nil {
-			p.Log.Warn("cannot close the counts on disk: the next start reads the last ones from Kafka again", "err", err)
+			p.Log.Warn("cannot close the counts on disk: the next start reads the unsaved counts from Kafka again",
+				"err", err)
 		}
 	}
 }

@@ -80,7 +80,7 @@ func (d *Decoder) RunningCounts(value []byte) (RunningCounts, error) {
 }
 
 // scanner reads a record from its beginning. As soon as the record differs from what an Encoder
-// writes, the field other is set. From then on, the results of all methods mean nothing.
+// writes, s.other becomes true. From then on, the results of all methods mean nothing.
 type scanner struct {
 	rest  []byte
 	other bool
@@ -127,7 +127,7 @@ func (s *scanner) text() []byte {
 
 func (s *scanner) video() VideoID {
 	id := string(s.text())
-	if plain(id) < len(id) { // ids with escapes or invalid UTF-8 are left to encoding/json, which replaces both
+	if plain(id) < len(id) { // leave it to encoding/json to decode escapes and to replace invalid UTF-8
 		escaped := func(r rune) bool { return r < ' ' || r == '\\' }
 		s.other = s.other || !utf8.ValidString(id) || strings.ContainsFunc(id, escaped)
 	}

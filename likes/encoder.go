@@ -126,8 +126,8 @@ func appendString(dst []byte, s string) []byte {
 	return append(dst, '"')
 }
 
-// plain returns how many bytes of s come before the first one that is not ASCII, or
-// that needs escaping in a JSON string.
+// plain returns the length of the longest prefix of s that has only ASCII characters
+// and needs no escaping in a JSON string.
 func plain(s string) int {
 	const ones = 0x0101010101010101
 	n := 0

@@ -81,7 +81,7 @@ func (h *Headers) Likes() int64 {
 }
 
 // CheckKey returns nil if text is a valid idempotency key. Otherwise it returns
-// [ErrKey], wrapped with the wrong length or with the first invalid byte.
+// an error that wraps [ErrKey] and names the text's length or its first invalid byte.
 func CheckKey(text []byte) error {
 	if len(text) == 0 || len(text) > MaxKey {
 		return fmt.Errorf("%w: it has %d bytes", ErrKey, len(text))
@@ -94,7 +94,7 @@ func CheckKey(text []byte) error {
 }
 
 // CheckCount returns nil if a record can stand for n likes. Otherwise it returns
-// [ErrCount], wrapped with n.
+// an error that wraps [ErrCount] and names n.
 func CheckCount(n int64) error {
 	if n == 0 || n < -MaxCount || n > MaxCount {
 		return fmt.Errorf("%w: %d", ErrCount, n)

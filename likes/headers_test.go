@@ -19,8 +19,9 @@ func TestHeaders(t *testing.T) {
 		likes   int64
 		err     error
 	}{
-		{"none", nil, "", 1, nil},
-		{"only others", []header{{"Count", "x"}, {"traceparent", "\xff"}, {"", ""}, {"Idempotency-Key", ""}}, "", 1, nil},
+		{"no headers", nil, "", 1, nil},
+		{"only headers with other names",
+			[]header{{"Count", "x"}, {"traceparent", "\xff"}, {"", ""}, {"Idempotency-Key", ""}}, "", 1, nil},
 		{"key", []header{{key, "k1"}}, "k1", 1, nil},
 		{"key of one space", []header{{key, " "}}, " ", 1, nil},
 		{"first and last printable character", []header{{key, " ~"}}, " ~", 1, nil},
@@ -52,7 +53,7 @@ func TestHeaders(t *testing.T) {
 		{"count after a space", []header{{count, " 1"}}, "", 0, likes.ErrCount},
 		{"count with a fraction", []header{{count, "1.0"}}, "", 0, likes.ErrCount},
 		{"count with more digits than an int64 holds", []header{{count, strings.Repeat("9", 30)}}, "", 0, likes.ErrCount},
-		{"count of a megabyte", []header{{count, strings.Repeat("1", 1<<20)}}, "", 0, likes.ErrCount},
+		{"count that is a megabyte long", []header{{count, strings.Repeat("1", 1<<20)}}, "", 0, likes.ErrCount},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			var h likes.Headers
@@ -67,7 +68,8 @@ func TestHeaders(t *testing.T) {
 			}
 			if err != nil {
 				if len(err.Error()) > 200 {
-					t.Errorf("the error has %d bytes, want at most 200: it repeats what was sent", len(err.Error()))
+					t.Errorf("the error has %d bytes, want at most 200: it must not quote a long value",
+						len(err.Error()))
 				}
 				return
 			}

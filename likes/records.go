@@ -53,8 +53,8 @@ func ParseFinal(value []byte) (Final, error) {
 
 // ErasedUntil is the name of a header. When an operator erases a video, this header is set on the
 // video's tombstones (records without a value) in the topics of counts. The header holds the instant
-// up to which the likes are erased, in milliseconds since the epoch. Later likes
-// count from zero.
+// up to which the likes are erased, in milliseconds since the epoch. For likes after
+// that instant, the video's counts start again at zero.
 const ErasedUntil = "erased-until"
 
 // RunningCounts is the value of a record in the running-counts topic: the
@@ -69,8 +69,8 @@ const ErasedUntil = "erased-until"
 type RunningCounts struct {
 	Video VideoID
 	Total int64 // as in a Final
-	// Windows are the windows that contain the newest pane, in the order of the
-	// table [Windows]. Once a window's End has passed, readers must take its
+	// Windows holds the windows that contain the newest pane, in the order of the
+	// package's variable [Windows]. Once a window's End has passed, readers must take its
 	// count as 0: no record is written to reset it.
 	Windows [len(Windows)]WindowCount
 	// AsOf is when the record was written, by the processor's clock.

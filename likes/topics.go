@@ -11,7 +11,7 @@ type Topics struct {
 	Ingestion    string               // public: likes; one record can stand for several likes
 	Repartition  string               // internal: sums of likes, by video
 	Positions    string               // internal: how far each ingestion partition has been read
-	Aggregations [len(Windows)]string // public: final counts, one topic per row of Windows
+	Aggregations [len(Windows)]string // public: final counts, one topic per window length
 	Live         string               // public: running counts, compacted
 	Changelog    string               // internal: published state per video, compacted
 	Dead         string               // public: what cannot be counted, with the reason

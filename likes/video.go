@@ -63,7 +63,7 @@ func CheckVideoID(text []byte) error {
 // eight bytes at a time.
 func printable(text []byte) bool {
 	const ones = 0x0101010101010101
-	bad := uint64(0) // has the high bit of a byte set if text has a byte below ' ' or above '~'
+	bad := uint64(0) // if text has a byte below ' ' or above '~', some byte of this value gets its high bit set
 	for ; len(text) >= 8; text = text[8:] {
 		b := binary.LittleEndian.Uint64(text)
 		bad |= b | (b - ' '*ones) | (b + ones)

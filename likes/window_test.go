@@ -23,10 +23,10 @@ func TestPaneOf(t *testing.T) {
 		{"two minutes before 1970", -120_000, time.Minute, -2},
 		{"a short pane", 4_999, 500 * time.Millisecond, 9},
 		{"a short pane before 1970", -500, 500 * time.Millisecond, -1},
-		{"an hour", 3_600_000, time.Hour, 1},
-		{"the shortest length", -7, time.Millisecond, -7},
-		{"the last millisecond", 1<<63 - 1, time.Minute, (1<<63 - 1) / 60_000},
-		{"the first millisecond", -1 << 63, time.Minute, -(1<<63-1)/60_000 - 1},
+		{"a pane of one hour", 3_600_000, time.Hour, 1},
+		{"a pane of one millisecond", -7, time.Millisecond, -7},
+		{"the greatest int64 as milliseconds", 1<<63 - 1, time.Minute, (1<<63 - 1) / 60_000},
+		{"the least int64 as milliseconds", -1 << 63, time.Minute, -(1<<63-1)/60_000 - 1},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			if got := likes.PaneOf(tt.ms, tt.length); got != tt.want {
@@ -78,14 +78,14 @@ func TestWindows(t *testing.T) {
 		ends  [3]bool       // for each window, whether it ends with the pane
 	}{
 		{"the epoch", 0, [3]likes.Pane{0, 0, 0}, [3]bool{true, false, false}},
-		{"the end of five", 4, [3]likes.Pane{4, 0, 0}, [3]bool{true, true, false}},
-		{"the second five", 5, [3]likes.Pane{5, 5, 0}, [3]bool{true, false, false}},
-		{"the end of ten", 9, [3]likes.Pane{9, 5, 0}, [3]bool{true, true, true}},
-		{"the next ten", 10, [3]likes.Pane{10, 10, 10}, [3]bool{true, false, false}},
-		{"before 1970", -1, [3]likes.Pane{-1, -5, -10}, [3]bool{true, true, true}},
-		{"the five before", -6, [3]likes.Pane{-6, -10, -10}, [3]bool{true, true, false}},
-		{"the ten before", -10, [3]likes.Pane{-10, -10, -10}, [3]bool{true, false, false}},
-		{"the pane before those ten", -11, [3]likes.Pane{-11, -15, -20}, [3]bool{true, true, true}},
+		{"last pane of the first 5min window", 4, [3]likes.Pane{4, 0, 0}, [3]bool{true, true, false}},
+		{"first pane of the second 5min window", 5, [3]likes.Pane{5, 5, 0}, [3]bool{true, false, false}},
+		{"last pane of the first 10min window", 9, [3]likes.Pane{9, 5, 0}, [3]bool{true, true, true}},
+		{"first pane of the second 10min window", 10, [3]likes.Pane{10, 10, 10}, [3]bool{true, false, false}},
+		{"last pane before 1970", -1, [3]likes.Pane{-1, -5, -10}, [3]bool{true, true, true}},
+		{"last pane of a 5min window before 1970", -6, [3]likes.Pane{-6, -10, -10}, [3]bool{true, true, false}},
+		{"first pane of a 10min window before 1970", -10, [3]likes.Pane{-10, -10, -10}, [3]bool{true, false, false}},
+		{"last pane of a 10min window before 1970", -11, [3]likes.Pane{-11, -15, -20}, [3]bool{true, true, true}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			var first [3]likes.Pane

@@ -14,10 +14,10 @@ import (
 // healthTimeout bounds how long a health check waits for the answer.
 const healthTimeout = 5 * time.Second
 
-// healthcheck asks a running program whether it is ready, and prints the answer. It finds
-// the program at the admin address that the settings in environ give. It fails if the
-// program is not ready. A container's health check starts the program with the argument
-// "healthcheck", so that an image needs no other program.
+// healthcheck asks a running program whether it is ready, and prints the answer. It takes
+// the program's address from COUNTER_ADMIN_ADDR in environ. It fails if the
+// program is not ready. A container's health check starts a second copy of the program with the
+// argument "healthcheck", so that the image needs no tool such as curl.
 func healthcheck(ctx context.Context, environ []string, stdout io.Writer) error {
 	s, _, err := settings.Load(environ)
 	if err != nil {

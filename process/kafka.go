@@ -15,7 +15,7 @@ import (
 
 // clientOptions returns the options that every Kafka client of a process gets:
 // metrics and, if the log level is debug, a log. The metrics are registered once, with the prefix
-// "kafka_". Above the debug level the clients log nothing, but only return their failures as
+// "kafka_". At any other log level the clients log nothing, and only return their failures as
 // errors. Such an error is logged once, by the code that decides whether to give up or to wait.
 func clientOptions(log *slog.Logger, metrics prometheus.Registerer) []kgo.Opt {
 	opts := []kgo.Opt{kgo.WithHooks(&clientMetrics{
@@ -29,7 +29,7 @@ func clientOptions(log *slog.Logger, metrics prometheus.Registerer) []kgo.Opt {
 	return opts
 }
 
-// debugLog drops the clients' lines about single requests.
+// debugLog is the clients' logger. It limits them to the level info, so that they do not log each request.
 type debugLog struct{ *kslog.Logger }
 
 func (debugLog) Level() kgo.LogLevel { return kgo.LogLevelInfo }

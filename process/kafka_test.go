@@ -12,9 +12,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// written is a hook that reports when the metrics include a produced batch. A client calls
-// this hook after the hook that updates the metrics, and perhaps only after ProduceSync has
-// returned.
+// written is a hook that signals once a produced batch has been added to the metrics. A client calls
+// this hook after the hook that updates the metrics. The test must wait for the signal, because
+// ProduceSync may return before the metrics are updated.
 type written chan struct{}
 
 func (w written) OnProduceBatchWritten(kgo.BrokerMetadata, string, int32, kgo.ProduceBatchMetrics) {
@@ -67,6 +67,6 @@ func TestKafkaMetricsOutliveClients(t *testing.T) {
 		t.Errorf("records produced by two clients: %v, want 2", produced)
 	}
 	if log.Len() > 0 {
-		t.Errorf("clients log above the debug level: %s", log.String())
+		t.Errorf("the clients logged although the log level is not debug: %s", log.String())
 	}
 }

@@ -19,7 +19,7 @@ type Program struct {
 	// Run does the program's work until ctx ends, and then stops cleanly.
 	Run func(ctx context.Context, p *Process) error
 	// Logger returns the program's logger. If Logger is nil, the program logs to standard
-	// error, with the format and the level that the settings give.
+	// error, with the configured format and level.
 	Logger func(s *settings.Settings) *slog.Logger
 	// Finish, if not nil, is called when everything else has ended. After that,
 	// nothing is printed except the program's error, if there is one.

@@ -23,8 +23,11 @@ func TestContainerMemory(t *testing.T) {
 			"sys/fs/cgroup/system.slice/memory.max":                 "1073741824\n",
 			"sys/fs/cgroup/system.slice/counter.service/memory.max": "max\n",
 		}, 1 << 30},
-		{"version 1", map[string]string{"proc/self/cgroup": v1, "sys/fs/cgroup/memory/memory.limit_in_bytes": "268435456\n"}, 256 << 20},
-		{"version 1 without a limit", map[string]string{"proc/self/cgroup": v1, "sys/fs/cgroup/memory/memory.limit_in_bytes": "9223372036854771712\n"}, 0},
+		{"control groups of version 1",
+			map[string]string{"proc/self/cgroup": v1, "sys/fs/cgroup/memory/memory.limit_in_bytes": "268435456\n"},
+			256 << 20},
+		{"control groups of version 1, without a limit", map[string]string{"proc/self/cgroup": v1,
+			"sys/fs/cgroup/memory/memory.limit_in_bytes": "9223372036854771712\n"}, 0},
 	} {
 		root := rootWith(t, tt.files)
 		got, limited := ContainerMemory(root)

@@ -74,7 +74,7 @@ func (p *Process) AdminAddr() string {
 
 // Opened logs the address at which health and metrics are served. From then on, the process is ready
 // whenever all its parts are ready. A [Program]'s Run calls Opened once it has added the parts' checks and
-// opened everything that can fail. That way, a failed start prints only its error.
+// opened everything that can fail. That way, a failed start prints only its error, and not this address.
 func (p *Process) Opened() {
 	p.starting.Remove()
 	p.Log.Info("health and metrics", "url", "http://"+p.AdminAddr()+"/metrics")

@@ -40,7 +40,7 @@ func get(t *testing.T, url string) (int, string) {
 	t.Helper()
 	resp, err := http.Get(url)
 	if err != nil {
-		t.Fatalf("the admin server does not answer, although a part still runs: %v", err)
+		t.Fatalf("the admin server does not answer, although the work has not stopped yet: %v", err)
 	}
 	defer resp.Body.Close()
 	body, err := io.ReadAll(resp.Body)
@@ -77,16 +77,16 @@ func TestStopInOrder(t *testing.T) {
 	stopped := time.Now()
 	stop()
 	if body := eventually(t, url, http.StatusServiceUnavailable); !strings.Contains(body, "shutting down") {
-		t.Errorf("/readyz: %s, want the reason", body)
+		t.Errorf("/readyz answers %s, want the reason \"shutting down\"", body)
 	}
 	if at := <-stopping; at.Sub(stopped) < drain {
 		t.Errorf("the work was stopped after %v, want at least the drain time of %v", at.Sub(stopped), drain)
 	}
 	if status, _ := get(t, url+"/livez"); status != http.StatusOK {
-		t.Errorf("/livez %d while the last part ends, want 200", status)
+		t.Errorf("/livez answers %d while the work is stopping, want 200", status)
 	}
 	if status, body := get(t, url+"/metrics"); status != http.StatusOK || !strings.Contains(body, "likes_build_info{") {
-		t.Errorf("/metrics %d while the last part ends, want 200 and likes_build_info:\n%s", status, body)
+		t.Errorf("/metrics answers %d while the work is stopping, want 200 and likes_build_info:\n%s", status, body)
 	}
 	close(finish)
 	if err := <-ended; err != nil {
@@ -159,20 +159,20 @@ func TestHealthcheck(t *testing.T) {
 	port := url[strings.LastIndex(url, ":"):]
 	for _, host := range []string{"127.0.0.1", "", "0.0.0.0", "localhost"} {
 		if out, err := check(host + port); err != nil {
-			t.Errorf("ready at %s, but the check fails: %v %s", url, err, out)
+			t.Errorf("the program at %s is ready, but the check fails: %v %s", url, err, out)
 		}
 	}
 	stop()
 	eventually(t, url, http.StatusServiceUnavailable)
 	if out, err := check(port); err == nil || !strings.Contains(out, "shutting down") {
-		t.Errorf("not ready, but the check returns %v and prints %q, want the reason", err, out)
+		t.Errorf("the program is not ready: the check returns %v and prints %q, want an error and the reason", err, out)
 	}
 	close(finish)
 	if err := <-ended; err != nil {
 		t.Errorf("Run: %v, want nil", err)
 	}
 	if _, err := check(port); err == nil {
-		t.Error("nothing runs, but the check succeeds")
+		t.Error("the program has ended, but the check succeeds")
 	}
 	if _, err := check("localhost:0"); err == nil || !strings.Contains(err.Error(), "COUNTER_ADMIN_ADDR") {
 		t.Errorf("unknown port: %v, want an error that names the setting", err)

@@ -48,7 +48,7 @@ func buildInfo() prometheus.Collector {
 	v, c := build()
 	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name:        "likes_build_info",
-		Help:        "1, with the version, the commit and Go's version as labels.",
+		Help:        "Always 1. The labels hold the program's version, its commit and Go's version.",
 		ConstLabels: prometheus.Labels{"version": v, "commit": c, "go_version": runtime.Version()},
 	}, func() float64 { return 1 })
 }

@@ -95,7 +95,8 @@ func TestBacklogStaysWithinTheMemory(t *testing.T) {
 			counted := time.Since(began)
 			await("likes_final_counts_total", backlog.videos)
 			most := highWater(t, p.Process.Pid)
-			t.Logf("%d likes counted after %v, final after %v, likes_parts_total %d, at most %d MiB taken", backlog.likes,
+			t.Logf("%d likes were counted after %v, and their counts were final after %v; "+
+				"likes_parts_total is %d; the peak memory use was %d MiB", backlog.likes,
 				counted.Round(time.Millisecond), time.Since(began).Round(time.Millisecond), value(t, admin, "likes_parts_total"), most)
 			if most > memory {
 				t.Errorf("the processor took %d MiB, want at most %d", most, memory)

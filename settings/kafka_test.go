@@ -24,7 +24,7 @@ const user, password = "counter", "correct horse"
 // and the file of the authority that a client must trust.
 func certificate(t *testing.T) (server *tls.Config, ca string) {
 	t.Helper()
-	s := httptest.NewTLSServer(nil) // for its certificate
+	s := httptest.NewTLSServer(nil) // started only to get its certificate
 	defer s.Close()
 	ca = filepath.Join(t.TempDir(), "ca.pem")
 	block := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: s.Certificate().Raw})
@@ -59,8 +59,8 @@ func TestKafkaOptions(t *testing.T) {
 		{"TLS and PLAIN", append(sasl("PLAIN"), withTLS...), append(named, "COUNTER_KAFKA_SASL=plain", "COUNTER_KAFKA_TLS=on", "COUNTER_KAFKA_TLS_CA="+ca), false},
 		{"TLS and SCRAM-SHA-256", append(sasl("SCRAM-SHA-256"), withTLS...), append(named, "COUNTER_KAFKA_SASL=scram-sha-256", "COUNTER_KAFKA_TLS=on", "COUNTER_KAFKA_TLS_CA="+ca), false},
 		{"TLS and SCRAM-SHA-512", append(sasl("SCRAM-SHA-512"), withTLS...), append(named, "COUNTER_KAFKA_SASL=scram-sha-512", "COUNTER_KAFKA_TLS=on", "COUNTER_KAFKA_TLS_CA="+ca), false},
-		{"another mechanism", sasl("SCRAM-SHA-512"), append(named, "COUNTER_KAFKA_SASL=scram-sha-256"), true},
-		{"another password", sasl("PLAIN"), []string{"COUNTER_KAFKA_SASL=plain", "COUNTER_KAFKA_USER=" + user, "COUNTER_KAFKA_PASSWORD=x"}, true},
+		{"the wrong mechanism", sasl("SCRAM-SHA-512"), append(named, "COUNTER_KAFKA_SASL=scram-sha-256"), true},
+		{"a wrong password", sasl("PLAIN"), []string{"COUNTER_KAFKA_SASL=plain", "COUNTER_KAFKA_USER=" + user, "COUNTER_KAFKA_PASSWORD=x"}, true},
 		{"no user", sasl("PLAIN"), nil, true},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
@@ -85,7 +85,7 @@ func TestKafkaOptions(t *testing.T) {
 			defer client.Close()
 			timeout := 30 * time.Second
 			if tc.refused {
-				timeout = time.Second // a broker waits forever for the handshake of a client without TLS
+				timeout = time.Second // if only one side uses TLS, the ping may hang until this timeout
 			}
 			ctx, cancel := context.WithTimeout(t.Context(), timeout)
 			defer cancel()

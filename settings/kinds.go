@@ -33,10 +33,10 @@ func row(name, value, users, meaning string, k kind) setting {
 
 func (s setting) also(names ...string) setting { s.Aliases = names; return s }
 
-// hidden keeps the value out of errors and logs.
+// hidden returns s marked as a secret, so that its value never appears in errors and logs.
 func (s setting) hidden() setting { s.secret = true; return s }
 
-// follows makes the default depend on other settings. The argument 'derived'
+// follows returns s with a default that depends on other settings. The argument 'derived'
 // computes the default, and the argument 'words' describes it for the documentation.
 func (s setting) follows(words string, derived func(*Settings) string) setting {
 	s.Default, s.derived = words, derived

@@ -6,7 +6,7 @@ import (
 	"net"
 )
 
-// Listen listens on addr. The argument name is the name of the setting that addr comes from.
+// Listen listens on addr. The first argument is the name of the setting from which addr comes.
 // If Listen fails, its error is one line that asks the user to change this setting. The
 // caller closes the listener.
 func Listen(name, addr string) (net.Listener, error) {

@@ -110,9 +110,9 @@ func (l *loader) unknown() {
 	}
 }
 
-// ofService reports whether Kubernetes has set a variable. For a Service such as
-// counter-gateway, Kubernetes sets COUNTER_GATEWAY_SERVICE_HOST, COUNTER_GATEWAY_PORT and others
-// in every container.
+// ofService reports whether the named variable is one that Kubernetes sets for a Service. For the Service
+// counter-gateway, for example, Kubernetes sets COUNTER_GATEWAY_SERVICE_HOST, COUNTER_GATEWAY_PORT and
+// similar variables in every container.
 func (l *loader) ofService(name string) bool {
 	for host := range l.env {
 		service, found := strings.CutSuffix(host, "_SERVICE_HOST")
@@ -149,7 +149,7 @@ func (l *loader) nearest(name string) string {
 	return "expected " + best + "?"
 }
 
-// shared returns the length of the common beginning of two names.
+// shared returns the length of the common prefix of two names.
 func shared(a, b string) (n int) {
 	for n < min(len(a), len(b)) && a[n] == b[n] {
 		n++
@@ -205,7 +205,7 @@ func check(s *Settings) []error {
 	for _, n := range []struct{ name, topic string }{
 		{"VIDEO_EVENTS_INGESTION_TOPIC_NAME", t.Ingestion}, {"the topic of positions", t.Positions},
 		{"VIDEO_EVENTS_REPARTITIONED_TOPIC_NAME", t.Repartition}, {"the changelog", t.Changelog},
-		{"the copy that counter resize makes", t.Resize},
+		{"the temporary topic of `counter resize`", t.Resize},
 		{"LIKES_1_MIN_AGGREGATION_TOPIC_NAME", t.Aggregations[0]},
 		{"LIKES_5_MIN_AGGREGATION_TOPIC_NAME", t.Aggregations[1]},
 		{"LIKES_10_MIN_AGGREGATION_TOPIC_NAME", t.Aggregations[2]},

@@ -26,14 +26,14 @@ const (
 	// dialTimeout bounds an attempt to connect to a broker. Some clients set a shorter timeout of their own.
 	dialTimeout = 3 * time.Second
 	// failedDialPause is the pause after a failed attempt. A client that has no
-	// producer id yet dials again at once, so without the pause a broker that
-	// refuses connections would keep a core busy.
+	// producer id yet dials again at once. Without the pause, such a client would
+	// keep a CPU core busy for as long as the broker refuses connections.
 	failedDialPause = 20 * time.Millisecond
 )
 
 // LoopbackDialer returns an option with which a Kafka client reaches a broker
 // at localhost even if that name does not resolve. It is for connections
-// without TLS. The argument timeout bounds an attempt to connect.
+// without TLS. Each attempt to connect takes at most the given timeout.
 // [kgo.DialTimeout] has no effect if this option is used.
 func LoopbackDialer(timeout time.Duration) kgo.Opt {
 	dialer := &net.Dialer{Timeout: timeout}

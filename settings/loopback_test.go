@@ -31,13 +31,13 @@ func TestLocalhostWithoutItsName(t *testing.T) {
 			return addr, nil
 		})
 		if !slices.Equal(tried, c.want) {
-			t.Errorf("onLoopback(%q), where the first try gives %v, tried %q, want %q", c.addr, c.err, tried, c.want)
+			t.Errorf("onLoopback(%q) with first error %v: tried %q, want %q", c.addr, c.err, tried, c.want)
 		}
 		if last := c.want[len(c.want)-1]; err == nil && got != last {
 			t.Errorf("onLoopback(%q) = %q, want %q", c.addr, got, last)
 		}
 		if (err != nil) != (c.err != nil && len(c.want) == 1) {
-			t.Errorf("onLoopback(%q), where the first try gives %v: %v", c.addr, c.err, err)
+			t.Errorf("onLoopback(%q) with first error %v: unexpectedly returned the error %v", c.addr, c.err, err)
 		}
 	}
 }

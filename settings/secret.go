@@ -39,7 +39,7 @@ type credentials struct{ Username, Password string }
 // readSecret returns the JSON fields "username" and "password" of a secret in AWS Secrets
 // Manager. It asks the AWS Parameters and Secrets extension, which runs beside a Lambda
 // and caches the secret. The Kafka client calls readSecret for each new connection, so that a new
-// password needs no restart.
+// password takes effect without a restart.
 func readSecret(ctx context.Context, id string) (credentials, error) {
 	ctx, cancel := context.WithTimeout(ctx, secretPatience)
 	defer cancel()
@@ -73,7 +73,7 @@ func requestSecret(ctx context.Context, id string) (c credentials, err error) {
 	request.Header.Set("X-Aws-Parameters-Secrets-Token", os.Getenv("AWS_SESSION_TOKEN"))
 	response, err := localClient.Do(request)
 	if err != nil {
-		return c, fmt.Errorf("%w: does the function have its layer? %w", errNotStarted, err)
+		return c, fmt.Errorf("%w: does the Lambda function have the extension's layer? %w", errNotStarted, err)
 	}
 	defer response.Body.Close()
 	text, err := io.ReadAll(io.LimitReader(response.Body, maxSecret))

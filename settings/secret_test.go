@@ -109,7 +109,7 @@ func TestKafkaSecretErrors(t *testing.T) {
 		defer client.Close()
 		err = client.Ping(t.Context())
 		if err == nil || !strings.Contains(err.Error(), tc.id) || !strings.Contains(err.Error(), tc.want) || strings.Contains(err.Error(), "hush") {
-			t.Errorf("%s: %v, want the name and %q", tc.secret, err, tc.want)
+			t.Errorf("%s: %v, want an error with the secret's name and %q, but not its content", tc.secret, err, tc.want)
 		}
 	}
 }

@@ -10,7 +10,7 @@ import (
 // Settings holds the checked values of all settings. [Load] returns it. Bounds and
 // defaults are in docs/settings.md.
 type Settings struct {
-	Dev       bool       // MODE=dev: for trying things out
+	Dev       bool       // true with MODE=dev, the mode for development
 	LogLevel  slog.Level // the lowest level that is logged
 	LogFormat string     // "auto" (text on a terminal, JSON elsewhere), "text" or "json"
 
@@ -21,7 +21,7 @@ type Settings struct {
 	KafkaSASL     string // "none", "plain", "scram-sha-256", "scram-sha-512" or "aws-msk-iam"
 	KafkaUser     string // for SASL, with KafkaPassword
 	KafkaPassword string
-	KafkaSecret   string // a secret in AWS Secrets Manager, used instead of KafkaUser and KafkaPassword
+	KafkaSecret   string // the id of a secret in AWS Secrets Manager, used instead of KafkaUser and KafkaPassword
 	KafkaRack     string // the zone of this process, as in the brokers' broker.rack; empty: not known
 
 	Replication int    // replicas of each topic that a processor creates; with 3 or more, min.insync.replicas is 2
@@ -54,9 +54,9 @@ type Settings struct {
 	IdleAfter          time.Duration // how far the watermark of an idle partition stays behind the clock
 	CommitInterval     time.Duration // time between two transactions of the stage PARTITION
 	LiveInterval       time.Duration // time between two running counts of one video
-	LiveBudget         int           // running counts per second and partition
-	EventTime          string        // "append" or "create": the timestamps of the ingestion topic
-	IngestionRetention time.Duration // of the ingestion topic
+	LiveBudget         int           // the most running counts per second for one partition
+	EventTime          string        // the ingestion topic's timestamp type: "append" or "create"
+	IngestionRetention time.Duration // how long the ingestion topic keeps its records
 	DedupeWindow       time.Duration // how long an idempotency key is remembered
 	DedupeMiB          int           // memory for the keys of one ingestion partition; 0: a share of MemoryMiB
 	DevInterval        time.Duration // time between two likes that are generated with MODE=dev
@@ -69,10 +69,10 @@ type Settings struct {
 	APIPerAddress  int           // the most open connections from one address; 0 sets no bound
 	VideosFile     string        // a JSON list of videos; empty: the built-in list
 
-	EventNames [len(likes.Windows)]string // the gateway's Socket.IO events for final counts, by row of likes.Windows
+	EventNames [len(likes.Windows)]string // the gateway's Socket.IO events for final counts, indexed like likes.Windows
 
 	GatewayOrigins       []string // origins whose pages may read counts; "*": all; empty: only the gateway's own
-	GatewayRooms         int      // videos that one client may watch
+	GatewayRooms         int      // how many videos one client may watch
 	GatewayClients       int      // the most clients of one gateway
 	GatewayPerAddress    int      // the most clients from one address; 0 sets no bound
 	GatewayMaxPayload    int      // the most bytes in one message from a client

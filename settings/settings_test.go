@@ -105,7 +105,7 @@ func TestBrokers(t *testing.T) {
 		env  []string
 		want []string
 	}{
-		{"as the originals write it", []string{"KAFKA_BROKER_URL=kafka://kafka.broker.1.local:9092"}, []string{"kafka.broker.1.local:9092"}},
+		{"the format of the original programs", []string{"KAFKA_BROKER_URL=kafka://kafka.broker.1.local:9092"}, []string{"kafka.broker.1.local:9092"}},
 		{"without a scheme", []string{"KAFKA_BROKER_URL=localhost:9094"}, []string{"localhost:9094"}},
 		{"a list", []string{"KAFKA_BROKERS=kafka://one:1, two:2;kafka://three"}, []string{"one:1", "two:2", "three:9092"}},
 		{"an IPv6 address", []string{"KAFKA_BROKERS=[::1]:9094,[::1]"}, []string{"[::1]:9094", "[::1]:9092"}},
@@ -247,7 +247,7 @@ func TestNotes(t *testing.T) {
 	})
 	want := []settings.Note{
 		{Name: "KAFKA_BROKER_URL", Text: "is ignored: KAFKA_BROKERS is set too, and takes precedence"},
-		{Name: "AGGREGATION_TABLE_NAME_5_MIN", Text: "has no use here and is ignored: a table of the original counter"},
+		{Name: "AGGREGATION_TABLE_NAME_5_MIN", Text: "has no use here and is ignored: it named a table in the original counter"},
 	}
 	if diff := cmp.Diff(want, got); err != nil || diff != "" {
 		t.Errorf("error %v, notes (-want +got):\n%s", err, diff)
@@ -303,7 +303,7 @@ func TestPageFollowsTheAPI(t *testing.T) {
 	} {
 		got, _, err := settings.Load(tc.env)
 		if err != nil || got.PageAPI != tc.want {
-			t.Errorf("Load(%q): API of the page %q, error %v; want %q", tc.env, got.PageAPI, err, tc.want)
+			t.Errorf("Load(%q): PageAPI = %q, error %v; want %q", tc.env, got.PageAPI, err, tc.want)
 		}
 	}
 }
@@ -316,7 +316,7 @@ func TestOriginsFollowTheMode(t *testing.T) {
 	}
 	got, _, err = settings.Load([]string{"MODE=dev", "COUNTER_API_ORIGINS=none"})
 	if err != nil || len(got.APIOrigins) != 0 {
-		t.Errorf("origins none: %v, error %v; want none", got.APIOrigins, err)
+		t.Errorf("origins with COUNTER_API_ORIGINS=none: %v, error %v; want none", got.APIOrigins, err)
 	}
 }
 

@@ -16,7 +16,7 @@ type setting struct {
 
 	secret  bool                          // the value must not be logged
 	set     func(*Settings, string) error // nil if the setting is accepted but ignored
-	derived func(*Settings) string        // computes a default that depends on rows above
+	derived func(*Settings) string        // computes a default that depends on earlier rows of the table
 }
 
 // Programs that read a setting.
@@ -49,7 +49,7 @@ func later(*Settings) string { return "" }
 
 func processRows() []setting {
 	return []setting{
-		row("MODE", "prod", servers, "dev is for trying things out: a processor generates likes, the page has a like generator, and the API accepts requests from any origin",
+		row("MODE", "prod", servers, "dev is for trying things out: a processor generates likes, the page has a control that generates likes, and the API accepts requests from any origin",
 			oneOf(func(s *Settings, v string) { s.Dev = v == "dev" }, "prod", "dev")),
 		row("LOG_LEVEL", "info", all, "the lowest level that is logged",
 			level(func(s *Settings) *slog.Level { return &s.LogLevel })),
@@ -98,13 +98,13 @@ func processRows() []setting {
 
 func topicRows() []setting {
 	const (
-		suffixed = 249 - len("-changelog") // an internal topic is named after this topic, plus a suffix
+		suffixed = 249 - len("-changelog") // limit for a topic whose name is extended to name an internal topic
 		longest  = 249
 	)
 	return []setting{
-		row("VIDEO_EVENTS_INGESTION_TOPIC_NAME", "video_clicks_ingestion", kafkaClients, "the ingestion topic; each record stands for one like, or for several likes of the same video; how far it has been read is kept in <name>-positions",
+		row("VIDEO_EVENTS_INGESTION_TOPIC_NAME", "video_clicks_ingestion", kafkaClients, "the ingestion topic; each record stands for one like, or for several likes of the same video; the topic <name>-positions stores how far the processors have read",
 			topic(func(s *Settings) *string { return &s.Topics.Ingestion }, suffixed)),
-		row("VIDEO_EVENTS_INGESTION_TOPIC_PARTITIONS", "3", processor, "the number of partitions of the ingestion topic; to have more later, add them to the topic first, with kafka-topics.sh --alter",
+		row("VIDEO_EVENTS_INGESTION_TOPIC_PARTITIONS", "3", processor, "the number of partitions of the ingestion topic; before you raise this number for an existing topic, add the partitions with kafka-topics.sh --alter",
 			integer(func(s *Settings) *int { return &s.Partitions.Ingestion }, 1, 1000)),
 		row("VIDEO_EVENTS_REPARTITIONED_TOPIC_NAME", "video_clicks_partitioned", processor, "the repartition topic, with sums of likes by video; the published state is kept in <name>-changelog",
 			topic(func(s *Settings) *string { return &s.Topics.Repartition }, suffixed)),
@@ -124,7 +124,7 @@ func topicRows() []setting {
 			integer(func(s *Settings) *int { return &s.Partitions.Aggregations[2] }, 1, 1000)),
 		row("VIDEO_LIKES_LIVE_TOPIC_NAME", "video_likes_live", "processor, gateway", "the topic of running counts; it has as many partitions as the repartition topic",
 			topic(func(s *Settings) *string { return &s.Topics.Live }, longest)),
-		row("VIDEO_CLICKS_DEAD_TOPIC_NAME", "video_clicks_dead", processor, "the dead-letter topic, with records of the ingestion topic that are not likes, and with whatever could be fetched of unreadable batches",
+		row("VIDEO_CLICKS_DEAD_TOPIC_NAME", "video_clicks_dead", processor, "the dead-letter topic, with records of the ingestion topic that are not likes, and with unreadable batches, as far as they could be fetched",
 			topic(func(s *Settings) *string { return &s.Topics.Dead }, longest)),
 		row("ONE_MINUTE_AGGREGATIONS_EVENT_NAME", "live_aggregations_1", gateway, "the Socket.IO event with final counts of windows of one pane",
 			text(func(s *Settings) *string { return &s.EventNames[0] }, 100)),

@@ -19,7 +19,7 @@ func timeRows() []setting {
 			integer(func(s *Settings) *int { return &s.LiveBudget }, 1, 1_000_000)),
 		row("COUNTER_EVENT_TIME", "append", processor, "the kind of timestamp that likes get, if a processor creates the ingestion topic. With 'append', the broker sets the time when it stores a like. With 'create', the producer sets the time, which may be up to half of COUNTER_INGESTION_RETENTION in the past; this is for backfills by trusted producers",
 			oneOf(func(s *Settings, v string) { s.EventTime = v }, "append", "create")),
-		row("COUNTER_INGESTION_RETENTION", "24h", processor, "how long the ingestion topic keeps likes: if all processors are down for longer, likes are lost",
+		row("COUNTER_INGESTION_RETENTION", "24h", processor, "how long the ingestion topic keeps likes: if all processors are down for longer than this, likes are lost",
 			duration(func(s *Settings) *time.Duration { return &s.IngestionRetention }, time.Minute, 366*24*time.Hour)),
 		row("COUNTER_SESSION_TIMEOUT", "", processor, "how long a processor may be silent before others take its partitions over; brokers allow no less than their group.min.session.timeout.ms",
 			duration(func(s *Settings) *time.Duration { return &s.SessionTimeout }, 100*time.Millisecond,
@@ -29,12 +29,12 @@ func timeRows() []setting {
 			duration(func(s *Settings) *time.Duration { return &s.TransactionTimeout }, 100*time.Millisecond,
 				15*time.Minute)).
 			follows("10s, or less if the brokers require it", later),
-		row("COUNTER_DEDUPE_WINDOW", "10m", processor, "how long the idempotency key of a like is remembered: a like that is sent again within this time counts once; at most COUNTER_INGESTION_RETENTION, since each processor reads the keys again from the ingestion topic when it starts",
+		row("COUNTER_DEDUPE_WINDOW", "10m", processor, "how long the idempotency key of a like is remembered: a like that is sent again within this time counts once. The value must not exceed COUNTER_INGESTION_RETENTION, since each processor reads the keys again from the ingestion topic when it starts",
 			duration(func(s *Settings) *time.Duration { return &s.DedupeWindow }, 100*time.Millisecond, 24*time.Hour)),
 		row("COUNTER_DEDUPE_MIB", "", processor, "the most memory for the keys of one ingestion partition, at 32 bytes per key; when this memory is full, that partition is not counted until the setting is raised, because forgetting a key could count a like twice",
 			integer(func(s *Settings) *int { return &s.DedupeMiB }, 1, 1<<16)).
 			follows("an eighth of COUNTER_MEMORY_MIB for all partitions", later),
-		row("COUNTER_DEV_INTERVAL", "20s", processor, "the time between two likes that are made up with MODE=dev",
+		row("COUNTER_DEV_INTERVAL", "20s", processor, "the time between two likes that a processor generates with MODE=dev",
 			duration(func(s *Settings) *time.Duration { return &s.DevInterval }, 10*time.Millisecond, 24*time.Hour)),
 	}
 }
@@ -43,7 +43,7 @@ func apiRows() []setting {
 	return []setting{
 		row("COUNTER_API_DEADLINE", "4s", api, "a like that Kafka has not confirmed within this time is answered 503; must be shorter than COUNTER_GRACE",
 			duration(func(s *Settings) *time.Duration { return &s.APIDeadline }, 10*time.Millisecond, 29*time.Second)),
-		row("COUNTER_API_ORIGINS", "", api, "the origins whose pages may use the API from a browser (CORS), besides those on the same host as the API, on any port; the API reads no cookies",
+		row("COUNTER_API_ORIGINS", "", api, "the origins whose pages may use the API from a browser (CORS). Pages on the API's own host are always allowed, whatever their port. The API reads no cookies",
 			origins(func(s *Settings) *[]string { return &s.APIOrigins })).
 			follows("* with MODE=dev, otherwise the page at the gateway's default address", func(s *Settings) string {
 				if s.Dev {
@@ -53,11 +53,11 @@ func apiRows() []setting {
 			}),
 		row("COUNTER_API_STAGES", "dev,prod", api, "optional path prefixes: /dev/videos/… is the same as /videos/…",
 			stages(func(s *Settings) *[]string { return &s.APIStages })),
-		row("COUNTER_API_IN_FLIGHT", "4096", api, "the most likes of one process that may wait for Kafka; more are answered 429",
+		row("COUNTER_API_IN_FLIGHT", "4096", api, "how many likes may wait for Kafka in one process; further likes get status 429",
 			integer(func(s *Settings) *int { return &s.APIInFlight }, 1, 100_000)),
-		row("COUNTER_API_CONNECTIONS", "20000", api, "the most open connections of one API; more are closed at once",
+		row("COUNTER_API_CONNECTIONS", "20000", api, "how many connections one API process keeps open at most; further connections are closed at once",
 			integer(func(s *Settings) *int { return &s.APIConnections }, 1, 1_000_000)),
-		row("COUNTER_API_CONNECTIONS_PER_ADDRESS", "2000", api, "the most open connections of one address; more are closed at once; an IPv6 network of 64 bits counts as one address; 0 sets no bound; an API behind a balancer or proxy may need the value 0, since all its clients then have the same address",
+		row("COUNTER_API_CONNECTIONS_PER_ADDRESS", "2000", api, "how many connections may be open from one client address; further connections are closed at once; an IPv6 network of 64 bits counts as one address; 0 sets no bound; an API behind a balancer or proxy may need the value 0, since all its clients then have the same address",
 			integer(func(s *Settings) *int { return &s.APIPerAddress }, 0, 1_000_000)),
 		row("COUNTER_VIDEOS_FILE", "", api, `the list of videos, a JSON file such as [{"unique_identifier":"…","title":"…"}]; without it, the list has three examples`,
 			text(func(s *Settings) *string { return &s.VideosFile }, 4096)),
@@ -69,9 +69,9 @@ func apiRows() []setting {
 func originalRows() []setting {
 	return []setting{
 		ignored("KAFKA_GROUP_ID_FOR_CONSUMER", "the consumer group of the original gateway; every gateway here reads all counts, without a group"),
-		ignored("AGGREGATION_TABLE_NAME_1_MIN", "a table of the original counter"),
-		ignored("AGGREGATION_TABLE_NAME_5_MIN", "a table of the original counter"),
-		ignored("AGGREGATION_TABLE_NAME_10_MIN", "a table of the original counter"),
+		ignored("AGGREGATION_TABLE_NAME_1_MIN", "it named a table in the original counter"),
+		ignored("AGGREGATION_TABLE_NAME_5_MIN", "it named a table in the original counter"),
+		ignored("AGGREGATION_TABLE_NAME_10_MIN", "it named a table in the original counter"),
 	}
 }
 

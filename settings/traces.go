@@ -15,15 +15,15 @@ import (
 // Traces holds the settings for tracing. Their environment variables have OpenTelemetry's standard names.
 type Traces struct {
 	Endpoint string            // of the collector; empty: no traces are recorded
-	Headers  map[string]string // for the collector
-	Service  string            // empty: the name of the function in AWS, or of the program's file
+	Headers  map[string]string // HTTP headers that are sent to the collector
+	Service  string            // the service name; if empty, the name of the Lambda or the executable is used
 	Sampler  string
 	Share    float64 // the share of traces to record, if the sampler's name ends in traceidratio
 	Disabled bool
 }
 
 // Tracer returns the tracer of a process, or nil if the settings name no collector or disable traces.
-// The caller closes the tracer. The argument metrics may be nil.
+// The caller closes the tracer. The Prometheus registerer may be nil.
 func (s *Settings) Tracer(log *slog.Logger, metrics prometheus.Registerer) (*trace.Tracer, error) {
 	t := s.Traces
 	if t.Endpoint == "" || t.Disabled {

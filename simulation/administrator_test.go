@@ -50,20 +50,20 @@ func interferenceNames() []string {
 }
 
 const (
-	// mended is how long the processors may take to notice that a topic is gone,
+	// mended is the time that the processors are given to notice that a topic is gone,
 	// to create it, and to rebuild what was in it. It includes the time to join the
 	// group twice, and the time until every processor has noticed the deletion.
 	mended = 45 * time.Second
 )
 
-// interfere lets an administrator do something, and checks that all processors are
+// interfere carries out the interference with the given name, and checks that all processors are
 // ready again in time.
 func (w *world) interfere(name string) {
 	i := slices.IndexFunc(interferences, func(a interference) bool { return a.name == name })
 	if i < 0 {
 		panic("simulation: no such interference: " + name)
 	}
-	w.note("an administrator: %s", name)
+	w.note("an interference begins: %s", name)
 	w.counters.add("interferences of an administrator")
 	w.rebuilt = w.rebuilt || interferences[i].rebuilds
 	interferences[i].do(w, w.rand("administrator", i))
@@ -71,7 +71,7 @@ func (w *world) interfere(name string) {
 		w.revive()
 	}
 	// A processor requests missing likes again after 10, 20 and 40 seconds. On a slow
-	// network, perhaps only the last request succeeds.
+	// network, perhaps only the last request succeeds, so the limit grows with the network's delay.
 	w.waitUntilReady(resumed+10*w.plan.slack(), name)
 }
 
@@ -108,7 +108,7 @@ func (w *world) observeAll(topic string) {
 	}
 }
 
-// whileStopped stops all processors, calls the function do, and starts the
+// whileStopped stops all processors, calls the given function, and starts the
 // processors again.
 func (w *world) whileStopped(do func()) {
 	running := w.running()
@@ -135,11 +135,11 @@ func (w *world) deleteRecords(rng random) {
 	if err := w.cluster.DeleteRecords(topic, 0, to); err != nil {
 		w.addViolation("delete records of %s: %v", topic, err)
 	}
-	w.note("likes from %d to %d are deleted", from, to)
+	w.note("the likes from offset %d to offset %d are deleted", from, to)
 	w.observer.lose(topicPartition{topic, 0}, from, to)
 }
 
-// deleteGroups deletes the groups of both stages, with their offsets.
+// deleteGroups deletes the consumer groups of both stages, with their offsets.
 func (w *world) deleteGroups() {
 	cl := w.client()
 	defer cl.Close()

@@ -68,7 +68,7 @@ func (w *world) intrude(rng random) {
 // brokerAway cuts the processors and the crowd off from the broker for some seconds.
 func (w *world) brokerAway(rng random) {
 	d := rng.around(4 * time.Second)
-	w.note("the broker is away for %v", d)
+	w.note("the broker is unreachable for %v", d)
 	w.counters.add("times that the broker was away")
 	wires := []*wire{w.crowd.wires[0], w.crowd.wires[1]}
 	lives := w.running()
@@ -140,7 +140,7 @@ func (w *world) joinOrLeave(random) {
 	w.background.Go(h.stop)
 }
 
-// lie makes a group assign all partitions to one of its members, while the other members keep
+// lie makes a consumer group assign all partitions to one of its members, while the other members keep
 // their assignments. So the partitions of the other members have two owners, and the fence
 // decides which of the two may write.
 func (w *world) lie(rng random) {
@@ -244,11 +244,11 @@ func (w *world) behind(since time.Time) error {
 	for group, topic := range map[string]string{w.cfg.Group: w.topics.Ingestion, w.cfg.Group + "-count": w.topics.Repartition} {
 		info := w.cluster.GroupInfo(group)
 		if info == nil {
-			return errors.New("no group")
+			return errors.New("a consumer group of the processors does not exist")
 		}
 		for _, p := range w.cluster.PartitionInfos(topic) {
 			at, ok := info.Commits[topic][p.Partition]
-			// Likes still arrive, so the end of the partition moves.
+			// Likes still arrive, so the committed offset may lag a little behind the end of the partition.
 			if !ok || !at.At.After(since) || at.Offset < p.HighWatermark-int64(100*max(1, w.plan.burst)) {
 				return fmt.Errorf("%s/%d: committed offset %d of %d, %v ago", topic, p.Partition, at.Offset, p.HighWatermark, time.Since(at.At))
 			}

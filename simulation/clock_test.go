@@ -10,8 +10,8 @@ import (
 )
 
 // skewed simulates a broker whose clock is wrong. All goroutines share one fake
-// time, so the broker cannot write a different time into records. Instead, the difference
-// is added when a client reads a record.
+// time, so the broker cannot write a different time into records. Instead, the clock's error
+// is added to a record's timestamp when a client reads the record.
 type skewed struct{ ahead time.Duration }
 
 // appendTime is the timestamp type of a record whose time the broker has set.

@@ -42,7 +42,7 @@ func TestColdStartCountsInTheRightMinute(t *testing.T) {
 // The original lost its open windows when it restarted.
 func TestOpenWindowsSurviveRestart(t *testing.T) {
 	t.Parallel()
-	for name, how := range map[string]storeFault{"same store": keepStores, "emptied": emptyStores} {
+	for name, how := range map[string]storeFault{"store is kept": keepStores, "store is emptied": emptyStores} {
 		t.Run(name, func(t *testing.T) {
 			story{
 				plan: quiet(),
@@ -180,7 +180,7 @@ func TestTenMinuteCountComesInSeconds(t *testing.T) {
 			w.crowd.post("cat")
 			w.until(10*time.Minute + 5*time.Second + 2*time.Second + 2*time.Second)
 			if n := len(w.observer.snapshot().topic(w.topics.Aggregations[2])); n != 1 {
-				w.addViolation("%d 10-minute counts nine seconds after the window's end, want 1", n)
+				w.addViolation("nine seconds after the window's end: got %d final 10-minute counts, want 1", n)
 			}
 		},
 		check: func(t *testing.T, w *world) {
@@ -257,16 +257,16 @@ func TestNoFakeLikes(t *testing.T) {
 					w.start(1)
 					w.until(3 * time.Minute)
 					w.hosts[0].stop()
-					w.cfg.Dev = false // windows must close before the verdict
+					w.cfg.Dev = false // generate no more likes, so that all windows close before the verdict
 					w.hosts[0].start()
 				},
 				check: func(t *testing.T, w *world) {
 					n := len(w.observer.snapshot().topic(w.topics.Ingestion))
 					if !dev && n != 0 {
-						t.Errorf("%d likes without a request, want none", n)
+						t.Errorf("%d likes appeared although no client sent any, want none", n)
 					}
 					if dev && n < 8 {
-						t.Errorf("%d likes of development traffic in three minutes, want at least 8", n)
+						t.Errorf("MODE=dev generated %d likes in three minutes, want at least 8", n)
 					}
 				},
 			}.run(t)
@@ -288,15 +288,15 @@ func TestNoLogLinePerLike(t *testing.T) {
 		},
 		check: func(t *testing.T, w *world) {
 			if n := w.counters.n["log lines"]; n > 20 {
-				t.Errorf("%d log lines for 2000 likes, want at most 20, for starts and stops", n)
+				t.Errorf("%d log lines for 2000 likes, want at most 20 (enough for the start and the stop)", n)
 			}
 		},
 	}.run(t)
 }
 
-// A leader is killed during a publication. Between the chunks of that publication, it wrote running counts
-// that include likes of the next pane. Its successor reads the repartition topic one batch at a
-// time, and must not write lower running counts before it has read these likes.
+// An active COUNT task is killed during a publication. Between the chunks of that publication, it
+// wrote running counts that include likes of the next pane. Its successor reads the repartition
+// topic one batch at a time, and must not write lower running counts before it has read these likes.
 func TestRunningCountsDoNotGoBack(t *testing.T) {
 	t.Parallel()
 	p := quiet()

@@ -8,13 +8,13 @@ import (
 )
 
 // nearLatency is the highest latency at which a wire delays only one frame at a time, so that
-// the delays of a connection's frames add up. With a higher latency, this method would limit a connection
-// to about one frame a second. So a wire with a higher latency has many frames under way at the same
+// the delays of a connection's frames add up. With a higher latency, the connection would then carry only
+// about one frame a second. So a wire with a higher latency has many frames under way at the same
 // time, as a long cable does.
 const nearLatency = 200 * time.Millisecond
 
 // distance raises the latency in some worlds whose network is already slow, so that messages take up to a second.
-// Faults then strike less often, so that tasks have time to restart. Worlds with an administrator are left
+// It also makes faults rarer there, so that tasks have time to restart. Worlds with an administrator are left
 // as they are, since the administrator's commands would time out.
 func (p *plan) distance(r random) {
 	if p.latency >= 50*time.Millisecond && len(p.interferences) == 0 && r.oneIn(2) {

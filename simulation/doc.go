@@ -68,8 +68,8 @@
 //     200, and sometimes the 200 is lost on its way to the client
 //   - strangers write into the topics of the processors, in transactions that stay
 //     open for a while and are then committed or aborted
-//   - strangers write hostile batches: these are too large once decompressed, are not
-//     compressed as their header states, have an unknown codec, or are damaged
+//   - strangers write hostile batches. Such a record batch is too large once decompressed, is not
+//     compressed in the way that its header states, has an unknown codec, or is damaged
 //   - the clocks of the broker and of the processors are wrong by up to a minute
 //   - each message to or from the broker takes up to a second
 //   - memory is too small for the videos of a window, bandwidth is low, disks are slow
@@ -78,7 +78,7 @@
 // After the faults, at most one of these things happens in a random world:
 //
 //   - an administrator changes the settings of topics, resizes the counter, moves the counter
-//     to copies of its topics, erases videos, or deletes a topic, some records or the groups
+//     to copies of its topics, erases videos, or deletes a topic, some records or the consumer groups
 //   - several topics lose their newest records: in a power cut while the processors are
 //     stopped, or in an unclean leader election while the processors run
 //   - something holds up counting
@@ -103,20 +103,20 @@
 //	    byte, with the reason. Every hostile batch of the ingestion topic is there too
 //	I7  a viewer gets only counts of the videos that it watches. These counts equal
 //	    committed records, and come in the order of those records. The viewer has
-//	    each count, or a newer one, at most two seconds after the count becomes
+//	    received each count, or a newer one, at most two seconds after the count becomes
 //	    visible to readers of committed records. If the gateway had a fault, the limit
 //	    is seven seconds after the end of the fault. A connected viewer misses no
 //	    window of the last ten panes
 //	I8  is not used
 //	I9  when something holds up counting, a processor reports within 30 seconds
 //	    that it is not ready, and why, and keeps reporting this until the hold-up ends.
-//	    A metric shows the hold-up. A warning names it, but at most once a minute.
+//	    A metric shows the hold-up. A warning about it is logged, at most once a minute.
 //	    Counting resumes within 10 seconds after the hold-up, and all processors are
 //	    ready within 15 seconds; a slow network extends both limits. In calm times, no processor
 //	    stays unready for more than 5 seconds. No task restarts twice within 2 seconds.
 //	    No process exits by itself
-//	I10 the videos and the fetched records that a processor holds take at most twice
-//	    their memory limits, according to its metric likes_memory_bytes
+//	I10 a processor uses at most twice the allowed memory for videos, and at most twice the
+//	    allowed memory for fetched records, according to its metric likes_memory_bytes
 //	I11 in calm times, a like appears in a running count within a second. Two things extend
 //	    this limit: the delays of the network, and the time that it takes to write
 //	    one running count per video at the rate that the processors' budget allows.
@@ -129,15 +129,15 @@
 // A running count never exceeds the number of likes sent, and decreases only if likes are taken
 // back or the video is erased. The last running count of each video is right.
 //
-// # What it cannot do
+// # What the simulation cannot do
 //
 // All goroutines of a world have the same fake time. A clock that is wrong is
 // always wrong by the same amount. kfake cannot shorten a partition while it runs,
-// so an unclean election restarts all brokers. A partition never loses only a part
-// of a transaction's records.
+// so an unclean election restarts all brokers. A partition loses either all of a
+// transaction's records or none of them.
 //
-// No batch has fewer records than its header states. The Kafka client would request such a batch again
-// and again without a pause, so fake time would stand still. Only the ingestion topic gets damaged
+// Strangers never write a batch with fewer records than its header states. A Kafka client would fetch such a
+// batch again and again without a pause, so fake time would stand still. Only the ingestion topic gets damaged
 // batches. The tests in processor/pipeline and in chaos cover the cases that are left out here.
 //
 // All processes share one heap, so a world cannot measure the resident memory of a

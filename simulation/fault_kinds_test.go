@@ -41,7 +41,7 @@ func TestFaultsOfAKilledProcessor(t *testing.T) {
 	}.run(t)
 }
 
-// After a clean stop, a processor is not restarted for a while, so that another one takes over.
+// After a clean stop, the simulation waits before it restarts the processor, so that another processor takes over.
 func TestCleanStopLasts(t *testing.T) {
 	t.Parallel()
 	p := quiet()
@@ -55,7 +55,7 @@ func TestCleanStopLasts(t *testing.T) {
 				time.Sleep(10 * time.Millisecond)
 			}
 			if w.revive(); len(w.running()) == 2 {
-				w.addViolation("the processor that was stopped is back at once")
+				w.addViolation("the processor that was stopped was restarted at once, want a delay")
 			}
 			time.Sleep(5 * time.Second)
 			if w.revive(); len(w.running()) != 2 {

@@ -24,7 +24,7 @@ func (w *world) injectFaults(d time.Duration) {
 }
 
 // revive starts the processors that are down and due to start. If there are three hosts
-// or more, it leaves out the last one, which the fault join-or-leave starts and stops.
+// or more, it leaves out the last host, because the fault "join-or-leave" controls that host.
 func (w *world) revive() {
 	for i, h := range w.hosts {
 		running, due := h.up()
@@ -152,7 +152,7 @@ func (w *world) killAtRequest(rng random) {
 	if l == nil {
 		return
 	}
-	w.note("%s will be killed at %s, after %d others (after the broker has handled it: %v)", l.h.name, kind.name, n, after)
+	w.note("%s will be killed at %s, once %d such requests have passed (the broker handles the request first: %v)", l.h.name, kind.name, n, after)
 	l.wire.add(&trigger{match: kind.nth(n), after: after, fire: func() { l.h.kill(how) }})
 }
 
@@ -163,7 +163,7 @@ func (w *world) killAtStore(rng random) {
 	if l == nil {
 		return
 	}
-	w.note("%s will be killed when it applies a batch to its store", l.h.name)
+	w.note("%s will be killed when it applies a write batch to its store", l.h.name)
 	l.killAtApply(n, func() {
 		w.counters.add("kills between commit and store")
 		l.h.kill(how)
@@ -185,7 +185,7 @@ func (w *world) loseAnswer(rng random) {
 	if l == nil {
 		return
 	}
-	w.note("%s will lose its connection at %s, after %d others (after the broker has handled it: %v)", l.h.name, kind.name, n, after)
+	w.note("%s will lose its connection at %s, once %d such requests have passed (the broker handles the request first: %v)", l.h.name, kind.name, n, after)
 	l.wire.add(&trigger{match: kind.nth(n), after: after, fire: func() { w.counters.add("lost responses") }})
 }
 

@@ -73,12 +73,12 @@ func TestStaleWithinFiveSeconds(t *testing.T) {
 				got, n := v.state(t)
 				read := g.likes(t, video)
 				if got.Stale != want.Stale || got.Reason != want.Reason || read.Stale != want.Stale {
-					t.Errorf("%s: feed_state %+v and an answer with stale %v, want %+v", what, got, read.Stale, want)
+					t.Errorf("%s: feed_state is %+v and the read API returns stale=%v, want %+v", what, got, read.Stale, want)
 				}
 				if read.AsOf == nil || read.AsOf.After(time.Now()) {
-					t.Errorf("%s: as of %v, want an instant before now", what, read.AsOf)
+					t.Errorf("%s: as_of is %v, want an instant before now", what, read.AsOf)
 				}
-				if n-events > 2 { // another reason may come before the expected one
+				if n-events > 2 { // an event with another reason may precede the expected event
 					t.Errorf("%s: %d events, want at most 2", what, n-events)
 				}
 				events = n
@@ -87,7 +87,7 @@ func TestStaleWithinFiveSeconds(t *testing.T) {
 				t.Helper()
 				time.Sleep(d)
 				if got, n := v.state(t); got.Stale || n != events {
-					t.Errorf("%s: %d events, the last %+v, want none", what, n-events, got)
+					t.Errorf("%s: got %d new feed_state events, want none; the last state is %+v", what, n-events, got)
 				}
 			}
 			expect("a system at rest", "")
@@ -99,7 +99,7 @@ func TestStaleWithinFiveSeconds(t *testing.T) {
 			quietly("half a minute of likes", 0)
 
 			w.crowd.post(video)
-			time.Sleep(5 * time.Second) // in the middle of a pane
+			time.Sleep(5 * time.Second) // wait until the middle of a pane
 			before := g.likes(t, video)
 			gone := time.Now()
 			h.stop()
@@ -112,7 +112,7 @@ func TestStaleWithinFiveSeconds(t *testing.T) {
 				t.Errorf("a minute later the running count is %+v, want %+v as before", got, want)
 			}
 			if after.AsOf.After(gone.Add(time.Second)) {
-				t.Errorf("as of %v, want no later than the stop of the processor at %v", after.AsOf, gone)
+				t.Errorf("as_of is %v, want at most a second after the processor stopped at %v", after.AsOf, gone)
 			}
 			h.start()
 			time.Sleep(10 * time.Second)
@@ -127,7 +127,7 @@ func TestStaleWithinFiveSeconds(t *testing.T) {
 			expect("the killed processor runs again", "")
 
 			cutGateway(g, 5*time.Second/2) // cutGateway doubles the duration, to 5 s
-			expect("Kafka is away", "kafka")
+			expect("Kafka is unreachable", "kafka")
 			time.Sleep(10 * time.Second)
 			expect("Kafka is back", "")
 

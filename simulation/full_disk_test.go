@@ -24,7 +24,7 @@ func TestFullDiskOnlyDelays(t *testing.T) {
 			if l := w.hosts[0].life(); l == nil {
 				w.addViolation("the processor has ended")
 			} else if l.leads() {
-				w.addViolation("a task leads although nothing can be written")
+				w.addViolation("a task is active although the disk is full")
 			}
 			w.hosts[0].full.Store(false)
 			w.until(210 * time.Second)

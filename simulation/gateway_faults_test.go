@@ -82,7 +82,7 @@ func (w *world) refuseGatewayFetches(_ *gatewayHost, d time.Duration) {
 	if d > 3*time.Second {
 		topic = w.topics.Aggregations[0]
 	}
-	w.note("the broker refuses to read %s for %v", topic, d)
+	w.note("the broker refuses fetches of %s for %v", topic, d)
 	w.counters.add("faults of gateways")
 	for _, g := range w.gateways {
 		if l := g.life(); l != nil {

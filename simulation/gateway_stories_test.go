@@ -121,7 +121,7 @@ func TestViewersGetUnlikes(t *testing.T) {
 	takenBack().run(t)
 }
 
-// A viewer whose gateway was behind gets the final count of every window, not only of the last window.
+// After a gateway has fallen behind, its viewer gets the final count of every window, not only of the last window.
 func TestViewersMissNoWindow(t *testing.T) {
 	t.Parallel()
 	s := behind()
@@ -182,44 +182,44 @@ func TestMutationsOfGateways(t *testing.T) {
 		damage func(w *world)
 		sign   string // text that one of the violations must contain
 	}{
-		{"drops the last update", watched(), changesEvents(func(running []string, event string) []string {
+		{"the gateway drops the last running count", watched(), changesEvents(func(running []string, event string) []string {
 			if strings.Contains(event, `"total":5,`) { // the last running count of video-01
 				return nil
 			}
 			return []string{event}
 		}), "did not get live_counts"},
-		{"sends old counts", watched(), changesEvents(func(running []string, event string) []string {
+		{"the gateway sends an old count after a newer one", watched(), changesEvents(func(running []string, event string) []string {
 			if len(running) == 4 {
 				return []string{event, running[0]}
 			}
 			return []string{event}
-		}), "after something newer"},
-		{"sends wrong counts", watched(), changesEvents(func(running []string, event string) []string {
+		}), "after a newer value"},
+		{"the gateway sends wrong counts", watched(), changesEvents(func(running []string, event string) []string {
 			return []string{strings.Replace(event, `"total":3,`, `"total":4,`, 1)}
-		}), "what no committed record holds"},
-		{"sends other videos", watched(), changesEvents(func(running []string, event string) []string {
+		}), "matches no committed record"},
+		{"the gateway sends counts of a video that the viewer does not watch", watched(), changesEvents(func(running []string, event string) []string {
 			return []string{event, strings.ReplaceAll(event, "video-00", "video-77")}
 		}), "does not watch"},
-		{"drops final counts", watched(), changesEvents(func(running []string, event string) []string {
+		{"the gateway drops final counts", watched(), changesEvents(func(running []string, event string) []string {
 			if strings.HasPrefix(event, `["live_aggregations_5"`) {
 				return nil
 			}
 			return []string{event}
 		}), "did not get live_aggregations_5"},
-		{"leaves out unlikes", takenBack(), changesEvents(func(_ []string, event string) []string {
+		{"the gateway leaves out unlikes", takenBack(), changesEvents(func(_ []string, event string) []string {
 			if strings.HasPrefix(event, `["live_aggregations_`) {
 				event = strings.Replace(event, `,"unlikes":1`, "", 1)
 			}
 			return []string{event}
-		}), "what no committed record holds"},
-		{"sends only the newest window", behind(), changesEvents(func(_ []string, event string) []string {
+		}), "matches no committed record"},
+		{"a lagging gateway sends only the newest window", behind(), changesEvents(func(_ []string, event string) []string {
 			// Drop a count that the gateway sends together with the next window's count.
 			if strings.Contains(event, `_1",`) && strings.Contains(event, `:20Z","window_end"`) {
 				return nil
 			}
 			return []string{event}
 		}), "never got live_aggregations_1"},
-		{"reads uncommitted records", watched(), func(w *world) {
+		{"the gateway reads uncommitted records", watched(), func(w *world) {
 			w.mutateGateway = func(f *frame) {
 				if f.key != kmsg.Fetch.Int16() {
 					return
@@ -228,7 +228,7 @@ func TestMutationsOfGateways(t *testing.T) {
 				req.IsolationLevel = 0
 				f.replace(req)
 			}
-		}, "what no committed record holds"},
+		}, "matches no committed record"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -248,8 +248,8 @@ func TestMutationsOfGateways(t *testing.T) {
 }
 
 // changesEvents returns a mutation that replaces each event of the first viewer by the
-// result of the function change. That function also gets all events with running counts of
-// video-01 that were sent to this viewer so far, up to and including the current event.
+// result of the given function. That function's first argument lists the events with running counts of
+// video-01 that this viewer has been sent so far, up to and including the current event.
 func changesEvents(change func(running []string, event string) []string) func(*world) {
 	return func(w *world) {
 		var running []string

@@ -41,7 +41,7 @@ type gatewayLife struct {
 // gateway's viewers need not be up to date.
 type trouble struct{ from, to time.Time }
 
-// recovery is how long a gateway may take to continue once its network works
+// recovery is how long a gateway may take to catch up once its network works
 // again. Its Kafka client waits up to two seconds between two attempts, and may have to
 // look up the partitions' leaders.
 const recovery = 5 * time.Second

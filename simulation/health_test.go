@@ -163,8 +163,8 @@ func (w *world) leaderless(topic string) func() {
 	}
 }
 
-// allWires calls begin for the network of each running processor, and returns a
-// function that calls end for the same networks.
+// allWires applies its first argument to the wire of each running processor. It returns a
+// function that applies the second argument to the same wires.
 func (w *world) allWires(begin, end func(*wire)) func() {
 	var wires []*wire
 	for _, l := range w.running() {
@@ -183,7 +183,8 @@ func (w *world) allWires(begin, end func(*wire)) func() {
 const (
 	// noticed is how long a hold-up may go unreported (I9).
 	noticed = 30 * time.Second
-	// observed is how long the hold-up continues after the limit above. During this time, the reports are checked.
+	// observed is how long a hold-up continues after its first 30 seconds. During this time, the test checks
+	// that the processors report the hold-up.
 	observed = 10 * time.Second
 	// resumed is how long processors may take to be ready again after a hold-up.
 	resumed = 15 * time.Second
@@ -229,8 +230,8 @@ func (w *world) holdUp(name string) {
 }
 
 // waitUntilReady waits until all processors are ready, and adds a violation if that takes
-// longer than the limit. The text of the violation includes the argument event, which
-// describes what happened just before the wait.
+// longer than the limit. The last argument describes what happened just before the wait,
+// and is included in the text of the violation.
 func (w *world) waitUntilReady(limit time.Duration, event string) {
 	end := time.Now().Add(limit)
 	why := w.troubles()
@@ -238,6 +239,6 @@ func (w *world) waitUntilReady(limit time.Duration, event string) {
 		time.Sleep(100 * time.Millisecond)
 	}
 	if len(why) > 0 {
-		w.addViolation("I9: %v after %s not all processors are ready: %q", limit, event, why)
+		w.addViolation("I9: %v after %s, some processors are still not ready: %q", limit, event, why)
 	}
 }

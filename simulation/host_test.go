@@ -20,7 +20,7 @@ type host struct {
 	w          *world
 	name       string
 	full       atomic.Bool         // whether its disk is full
-	clockWrong time.Duration       // how far its clock is ahead of the world's
+	clockWrong time.Duration       // how far its clock is ahead of the world's clock
 	disks      map[int]*state.Disk // by repartition partition; disks are added only while no processor runs
 
 	mu  sync.Mutex // guards the rest
@@ -59,7 +59,7 @@ type life struct {
 	stop    bool           // the processor has received the signal to stop
 	open    map[int]*store // stores that the processor has open
 	applies int
-	atApply func(n int) // called before and after each Apply of a store: with 0 and 1, then with 2 and 3, and so on
+	atApply func(n int) // called with 2k before a store's Apply and with 2k+1 after it; k counts earlier Applies
 }
 
 // start starts a processor, unless one is already running on this host.
@@ -181,7 +181,7 @@ func (h *host) kill(how restart) {
 	l.wire.cut()
 	l.wire.resume()
 	l.cancel()
-	h.w.note("%s is killed, leading %d partitions", h.name, leads)
+	h.w.note("%s is killed while it has %d stores open", h.name, leads)
 	h.w.counters.add("kills")
 	if leads > 0 && h.w.liked(h.w.plan.pane) {
 		h.w.counters.add("kills of a leader with open windows")

@@ -16,13 +16,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// hostileBatch is a kind of batch that processors cannot read.
+// hostileBatch is a kind of Kafka record batch that processors cannot read.
 type hostileBatch struct {
 	name    string
 	codec   kgo.CompressionCodecType
-	offsets int    // how many records its header states
+	offsets int    // the number of records according to the batch's header
 	records []byte // the bytes after the header, exactly as they are sent
-	reason  string // text that must appear in the reason in the batch's dead letter
+	reason  string // text that the header dead.reason of the batch's dead letter must contain
 	// spoil, if set, changes the batch on its way to a processor. The change cannot be made
 	// earlier, because kfake would refuse to store the changed batch.
 	spoil func(batch []byte)
@@ -94,8 +94,8 @@ func (d knowsHostile) Decompress(src []byte, codec kgo.CompressionCodecType) ([]
 	return d.Decompressor.Decompress(src, codec)
 }
 
-// spoilBatches changes hostile batches in a response. It handles the kinds that kfake would refuse to store in
-// their hostile form.
+// spoilBatches finds the batches in a response that kfake would have refused to store in their hostile form.
+// It makes them hostile now, by calling their function spoil.
 func spoilBatches(response []byte) {
 	for _, b := range hostileBatches() {
 		for from := 0; b.spoil != nil; {

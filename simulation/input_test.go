@@ -20,7 +20,7 @@ func (j *judge) ingestion(finals map[span]count) {
 		partition  int32
 		video, key string
 	}
-	seen := make(map[keyed]bool) // a world ends before any key is forgotten
+	seen := make(map[keyed]bool) // never pruned, since a world ends before processors forget any key
 	for _, r := range j.snapshot.topic(j.w.topics.Ingestion) {
 		if invalidReason(r) != "" {
 			continue
@@ -77,8 +77,8 @@ func (j *judge) onTime(win span) bool {
 	return t != nil && t.own[win.first] == t.counted[win.first]-t.late[win.first]
 }
 
-// invalidReason returns "" if a record is a like. Otherwise it returns text that must
-// appear in the reason in the record's dead letter. The crowd sends only one kind of
+// invalidReason returns "" if a record is a like. Otherwise it returns text that the
+// header dead.reason of the record's dead letter must contain. The crowd sends only one kind of
 // malformed header: a count of 0.
 func invalidReason(r *seen) string {
 	value := r.Value
@@ -143,12 +143,12 @@ func (j *judge) dead() {
 			j.addViolation("I6: the dead letter of %s is %.40q with key %q, but the record was %.40q with key %q", at, d.Value, d.Key, r.Value, r.Key)
 		case !strings.Contains(header(d.Headers, "dead.reason"), reason) || header(d.Headers, "from") != header(r.Headers, "from") ||
 			header(d.Headers, "dead.timestamp") != strconv.FormatInt(r.Timestamp.UnixMilli(), 10):
-			j.addViolation(`I6: the dead letter of %s has the headers %q, want the reason %q, and the record's time and "from"`,
+			j.addViolation(`I6: the dead letter of %s has the headers %q, want the reason %q, the record's timestamp and its header "from"`,
 				at, d.Headers, reason)
 		}
 	}
 	for at := range letters {
-		j.addViolation("I6: a dead letter for %s, which is a like or does not exist", at)
+		j.addViolation("I6: there is a dead letter for %s, but that record is a like or does not exist", at)
 	}
 	if sent < j.w.crowd.bad {
 		j.addViolation("I6: %d bad records were acknowledged, but the ingestion topic has %d", j.w.crowd.bad, sent)
@@ -196,7 +196,7 @@ func (j *judge) running() {
 		for name, win := range live.Windows {
 			likes, unlikes := t.windowCount(paneOf(win.Start.UnixMilli(), j.w.plan.pane), panesOf[name])
 			if win.Count > likes || win.Unlikes > unlikes {
-				j.addViolation("the running %s count of %q from %v is %+v, more than the %d likes and %d unlikes of that window", name, live.Video, win.Start, win, likes, unlikes)
+				j.addViolation("the running %s count of %q in the window that starts at %v is %+v, but that window has only %d likes and %d unlikes", name, live.Video, win.Start, win, likes, unlikes)
 			}
 		}
 	}

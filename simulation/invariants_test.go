@@ -102,7 +102,7 @@ func (j *judge) finals() map[span]count {
 			prefix := fmt.Sprintf(`{"type":"%s","video_uid":`, f.Type)
 			if f.Type != name || string(r.Key) != f.Video || f.End.Sub(f.Start) != length || modulo(win.first, win.panes) != 0 ||
 				f.Start.UnixMilli() != win.first*p.pane.Milliseconds() || f.Count+f.Unlikes == 0 || !bytes.HasPrefix(r.Value, []byte(prefix)) {
-				j.addViolation("final record %s with key %q in %s does not match the contract", r.Value, r.Key, topic)
+				j.addViolation("final record %s with key %q in %s does not have the public format of final counts", r.Value, r.Key, topic)
 			}
 			if before, twice := out[win]; twice {
 				j.addViolation("I3: two final records of %v: first %+v, then %s", win, before, r.Value)
@@ -181,12 +181,12 @@ func (j *judge) sums(finals map[span]count) {
 			fives.add(finals[span{win.video, 5, tens.first + 5*i}])
 		}
 		if until := j.erased[win.video]; tens.first < until && until < tens.first+10 {
-			continue // the longer windows have only the likes since the video was erased
+			continue // the sums differ, since 5- and 10-minute windows leave out likes from before the erasure
 		}
 		ten := finals[tens]
 		ten.total = 0
 		if ones != ten || fives != ten {
-			j.addViolation("I2: %v: ten 1-minute counts are %+v, two 5-minute counts %+v, the 10-minute count %+v", tens, ones, fives, ten)
+			j.addViolation("I2: %v: ten 1-minute counts are %+v, two 5-minute counts are %+v, and the 10-minute count is %+v; want equal sums", tens, ones, fives, ten)
 		}
 	}
 }
@@ -212,7 +212,7 @@ func (j *judge) recount(finals map[span]count) {
 	for v, t := range j.oracle.videos {
 		for p := range t.panes() {
 			if _, ok := want[span{v, 10, p - modulo(p, 10)}]; !ok {
-				j.addViolation("I1: likes of %q in pane %d are in no final count at the end: the frontier is %d", v, p, j.oracle.frontier[j.oracle.home[v]])
+				j.addViolation("I1: at the end of the run, no final count includes the likes of %q in pane %d; the frontier is %d", v, p, j.oracle.frontier[j.oracle.home[v]])
 			}
 		}
 	}

@@ -10,9 +10,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// mischief adds hostile batches to every second plan, and moving leaders to every third plan.
-// A plan in which the broker's clock is wrong gets no hostile batches. Processors fetch the records near a
-// hostile batch with direct requests, and the hook [skewed] would not shift the timestamps of those records.
+// mischief adds hostile batches to every second plan, and changes of partition leaders to every third plan.
+// A plan in which the broker's clock is wrong gets no hostile batches. The reason is that processors fetch the
+// records near a hostile batch with raw Fetch requests. These requests bypass the hook [skewed], so the records'
+// timestamps would not be shifted.
 func (p *plan) mischief(r random) {
 	if p.seed%2 == 0 && p.skew == 0 {
 		p.hostileEvery = pick(r, []time.Duration{3 * time.Second, 10 * time.Second})
@@ -32,7 +33,7 @@ func (p *plan) brokers() int {
 	return 1
 }
 
-// whileFaultsStrike calls the function do at random times until the faults end. The given duration is the
+// whileFaultsStrike calls its last argument at random times until the faults end. The given duration is the
 // average pause between two calls.
 func (w *world) whileFaultsStrike(rng random, every time.Duration, do func()) {
 	for end := time.Now().Add(w.plan.chaos); ; do() {
@@ -123,7 +124,7 @@ type epochStart struct {
 	offset int64
 }
 
-// begin adds an epoch, and forgets the earlier epochs that have no record.
+// begin adds an epoch, and forgets the earlier epochs that contain no record.
 func (e *epochs) begin(id partitionID, start epochStart) {
 	e.mu.Lock()
 	defer e.mu.Unlock()

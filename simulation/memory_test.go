@@ -66,7 +66,7 @@ func (l *life) watchMemory(metrics memoryMetric, most pipeline.Memory) {
 		}
 		for part, held := range metrics.held() {
 			if held < 0 || held > 2*limits[part] {
-				w.addViolation("I10: %s holds %d bytes of %s, and its limit is %d", l.h.name, held, part, limits[part])
+				w.addViolation("I10: %s holds %d bytes of %s, want from 0 to twice its limit of %d", l.h.name, held, part, limits[part])
 				return
 			}
 			if held > 0 {

@@ -51,7 +51,7 @@ func TestTasksBeginAgainSlowly(t *testing.T) {
 	}
 	s.check = func(t *testing.T, w *world) {
 		if n := w.counters.n["tasks that began again"]; n < 10 {
-			t.Errorf("tasks began again %d times, want at least 10: the story proves nothing", n)
+			t.Errorf("tasks restarted %d times, want at least 10: the story proves nothing", n)
 		}
 	}
 	s.run(t)

@@ -7,8 +7,8 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// In this mutant, after the ingestion topic was deleted and created again, a
-// position still names an offset of the old topic.
+// The ingestion topic is deleted and created again. In this mutant, the position of the
+// PARTITION task then still includes the offset that the task had reached in the old topic.
 func TestMutationOffsetOfTheOldTopic(t *testing.T) {
 	t.Parallel()
 	p := quiet()

@@ -176,7 +176,7 @@ func TestMutationReplayWithNewestWatermarks(t *testing.T) {
 			newest := w.newest()
 			p.At.Frontier = newest.Frontier
 			for i := range p.At.Ingestion {
-				// Keep the offsets, or the processor would notice a gap at once.
+				// Change only the watermark. With a changed offset, the processor would notice a gap at once.
 				p.At.Ingestion[i].Watermark = newest.Ingestion[i].Watermark
 			}
 		}),
@@ -197,7 +197,7 @@ func TestMutationReplayBehindThePane(t *testing.T) {
 	}.run(t)
 }
 
-// In this mutant, a leader hangs between two chunks of a publication, and its successor does
+// In this mutant, an active task hangs between two chunks of a publication, and its successor does
 // not fence it. Each process has a transactional id of its own, so no transaction is refused.
 func TestMutationNoFence(t *testing.T) {
 	t.Parallel()

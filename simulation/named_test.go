@@ -18,7 +18,10 @@ import (
 // come. Each of the like's three final records is still written exactly once.
 func TestOneLikeThenKillThenSilence(t *testing.T) {
 	t.Parallel()
-	for name, how := range map[string]storeFault{"same store": keepStores, "older store": loseWrites, "emptied": emptyStores, "damaged": damageStores} {
+	for name, how := range map[string]storeFault{
+		"store is kept": keepStores, "store loses its newest writes": loseWrites,
+		"store is emptied": emptyStores, "store is damaged": damageStores,
+	} {
 		t.Run(name, func(t *testing.T) {
 			story{
 				plan: quiet(),
@@ -44,7 +47,7 @@ func TestOneLikeThenKillThenSilence(t *testing.T) {
 }
 
 // pane finds the window that contains pane number n of the run, and returns that window's first pane.
-// The run begins with pane number 0. The argument panes is the length of the window.
+// The run begins with pane number 0. The second argument is the length of the window: 1, 5 or 10 panes.
 func (w *world) pane(n, panes int64) int64 {
 	p := paneOf(w.began.UnixMilli(), w.plan.pane) + n
 	return p - modulo(p, panes)
@@ -55,19 +58,19 @@ func (w *world) pane(n, panes int64) int64 {
 func TestLikeInTheRecordThatMakesItsPaneDue(t *testing.T) {
 	t.Parallel()
 	for name, arm := range map[string]func(w *world, h *host, die func()){
-		"before it is written": func(w *world, h *host, die func()) { h.life().wire.add(&trigger{match: w.publishes, fire: die}) },
+		"before the publication is written": func(w *world, h *host, die func()) { h.life().wire.add(&trigger{match: w.publishes, fire: die}) },
 		"before the commit": func(w *world, h *host, die func()) {
 			h.life().wire.add(&trigger{match: w.endsPublication(), fire: die})
 		},
 		"after the commit": func(w *world, h *host, die func()) {
 			h.life().wire.add(&trigger{match: w.endsPublication(), after: true, fire: die})
 		},
-		"before the store applies it": func(w *world, h *host, die func()) { h.life().killAtApply(0, die) },
-		"after the store applies it":  func(w *world, h *host, die func()) { h.life().killAtApply(1, die) },
+		"before the store applies the publication": func(w *world, h *host, die func()) { h.life().killAtApply(0, die) },
+		"after the store applies the publication":  func(w *world, h *host, die func()) { h.life().killAtApply(1, die) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := quiet()
-			p.idle = 2 * time.Second // so that the clock has not closed the pane yet
+			p.idle = 2 * time.Second // long enough that a like, not the clock, closes the pane
 			story{
 				plan: p,
 				script: func(w *world) {
@@ -93,7 +96,7 @@ func TestLikeInTheRecordThatMakesItsPaneDue(t *testing.T) {
 	}
 }
 
-// killAtApply calls die at the n-th step from now on, counted from 0. Each call of the store's
+// killAtApply calls the given function at the n-th step from now on, counted from 0. Each call of the store's
 // Apply counts as two steps: an even step just before the call, and an odd step just after it.
 func (l *life) killAtApply(n int, die func()) {
 	l.mu.Lock()
@@ -124,7 +127,7 @@ func zombie() story {
 			leader.wire.add(&trigger{match: second, stays: true, fire: func() { w.hang(leader, 9*time.Second) }})
 			w.until(20500 * time.Millisecond) // half a second before the hang ends
 			if n := w.leaders(); n != 2 || !leader.isRunning() {
-				w.addViolation("%d processors lead, want the one that hangs and its successor", n)
+				w.addViolation("%d processors have active tasks, want 2: the hanging processor and its successor", n)
 			}
 			w.until(40 * time.Second)
 		},
@@ -143,8 +146,8 @@ func TestZombieBetweenTwoChunks(t *testing.T) {
 	zombie().run(t)
 }
 
-// The records that a zombie has to read next were deleted from the repartition
-// topic, because its successor has published them. No like is lost, and the process
+// A zombie's successor publishes counts, and then deletes old records from the repartition topic. These
+// include the records that the zombie would read next. No like is lost, and the process
 // of the zombie does not end.
 func TestZombieWhoseRecordsAreDeleted(t *testing.T) {
 	t.Parallel()
@@ -236,10 +239,10 @@ func TestBacklogOfAnHour(t *testing.T) {
 		time.Sleep(10 * time.Second)
 	})
 	if !maps.Equal(slow, fast) || len(slow) < 7*60 {
-		t.Errorf("%d final counts in the slow run, %d in the fast one; want the same, and at least 420", len(slow), len(fast))
+		t.Errorf("%d final counts in real time, %d from the backlog; want identical counts, and at least 420 of them", len(slow), len(fast))
 		for s, c := range slow {
 			if fast[s] != c {
-				t.Errorf("%+v: slow %+v, fast %+v", s, c, fast[s])
+				t.Errorf("%+v: %+v in real time, but %+v from the backlog", s, c, fast[s])
 			}
 		}
 	}
@@ -383,7 +386,7 @@ func TestMembersThatAreForgotten(t *testing.T) {
 					least = min(least, members)
 				}
 				if least != 1 || members != 2 {
-					w.addViolation("group %s had %d members, and then %d, want 1 and then 2", group, least, members)
+					w.addViolation("group %s had %d members at its smallest and %d at the end, want 1 and 2", group, least, members)
 				}
 			}
 		},

@@ -72,7 +72,7 @@ func observe(opts []kgo.Opt, brokers, topics []string) *observer {
 		kgo.MetadataMaxAge(2*time.Second), kgo.MetadataMinAge(100*time.Millisecond),
 		kgo.FetchMaxBytes(64<<20), kgo.FetchMaxPartitionBytes(16<<20),
 		// The judge assumes that a record became visible when the observer got it. So the observer
-		// must retry soon after an error, and its fetches must be short.
+		// must retry soon after an error, and its fetches must not wait long.
 		kgo.RetryBackoffFn(func(int) time.Duration { return 500 * time.Millisecond }),
 		kgo.FetchMaxWait(500*time.Millisecond),
 	)...)
@@ -193,7 +193,7 @@ func (o *observer) renewed(topic string) bool {
 	return false
 }
 
-// lose marks the records in the given range of offsets as deleted before they were counted.
+// lose marks the records in the given range of offsets as lost: they were deleted before they were counted.
 func (o *observer) lose(at topicPartition, from, to int64) {
 	o.mu.Lock()
 	defer o.mu.Unlock()

@@ -55,7 +55,7 @@ func (w *world) adopt(rng random) {
 		select {
 		case <-w.hosts[0].start().done: // the processor has created the deleted topics, and refuses to count
 		case <-time.After(mended):
-			w.addViolation("a processor counts in copies that are not adopted")
+			w.addViolation("a processor keeps running on copied topics, although nobody has run counter adopt")
 			w.hosts[0].stop()
 		}
 		w.copied = false
@@ -152,7 +152,7 @@ func (o *observer) originals(topic string) map[int32][]*seen {
 	return all
 }
 
-// replace puts the copies of records into the places of the originals: each copy is treated
+// replace updates the observer after a topic was copied: each copied record is treated
 // as if it had been observed at the same time as its original. Originals that were not copied are
 // marked as lost.
 func (o *observer) replace(topic string, id [16]byte, originals map[int32][]*seen, copied map[int32]int) {

@@ -31,7 +31,7 @@ func (w *world) operate(rng random, name string, command func(ctx context.Contex
 		defer stop()
 		wire := w.newWire()
 		if rng.oneIn(2) {
-			killed := rng.oneIn(2) // a command that is not killed is interrupted, and can still clean up
+			killed := rng.oneIn(2) // if false, the command is only interrupted, so it can still clean up
 			wire.add(&trigger{match: anyRequest.nth(rng.IntN(150)), after: rng.oneIn(2), fire: func() {
 				if killed {
 					wire.cut()
@@ -51,12 +51,12 @@ func (w *world) operate(rng random, name string, command func(ctx context.Contex
 		return command(ctx, f, dial)
 	}
 	for range maxTries {
-		w.note("an operator: %s", name)
+		w.note("an operator starts the command: %s", name)
 		err := try()
 		if err == nil {
 			return nil
 		}
-		w.note("%s has ended: %v", name, err)
+		w.note("the command %s has failed: %v", name, err)
 		if strings.Contains(err.Error(), errProcessorsFirst.Error()) {
 			return errProcessorsFirst
 		}

@@ -219,12 +219,12 @@ type delta struct {
 	likes, unlikes uint64
 }
 
-var errShort = errors.New("ends early")
+var errShort = errors.New("the record is truncated")
 
 // decode parses a record of the repartition topic. Its layout is: version, a flag that marks
 // the last batch of a commit, id of the repartition topic, pane length, ingestion partition,
-// number of ingestion partitions, and the places 'from' and 'to' in the chain. Only the last
-// batch then has the watermark, id of the ingestion topic, base and leader epoch. At the end
+// number of ingestion partitions, and the places 'from' and 'to' in the chain. In the last batch of
+// a commit, the watermark, the ingestion topic's id, the base and the leader epoch follow. At the end
 // come the panes, each with a list of videos that ends with an empty id. Each video's id is
 // followed by a number: four times its likes, plus 2 if a number of unlikes comes next.
 func decode(b []byte) (e entry, err error) {

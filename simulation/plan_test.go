@@ -48,13 +48,13 @@ func (p *plan) fields() []planField {
 		{"hosts", &p.hosts, "machines p1, p2, … that each run a processor; the last one joins and leaves"},
 		{"ingestion-partitions", &p.ingestionPartitions, "partitions of the ingestion topic, at the beginning"},
 		{"repartition-partitions", &p.repartitionPartitions, "partitions of the repartition topic"},
-		{"standbys", &p.standbys, "processors that follow each repartition partition"},
+		{"standbys", &p.standbys, "standby tasks for each repartition partition"},
 		{"videos", &p.videos, "videos that are liked"},
 		{"pane", &p.pane, "length of a pane, the shortest window"},
-		{"grace", &p.grace, "how long after a pane's end its likes may come"},
+		{"grace", &p.grace, "how long a pane stays open after its end"},
 		{"idle", &p.idle, "how far the watermark of an idle partition trails the clock"},
-		{"chunk-records", &p.chunkRecords, "records in a transaction of a publication, at most; 0 is the processor's own limit"},
-		{"live-budget", &p.liveBudget, "running counts per second and partition, at most; 0 is 500"},
+		{"chunk-records", &p.chunkRecords, "most records in one chunk; 0 means the processor's default limit"},
+		{"live-budget", &p.liveBudget, "running counts per second and partition, at most; 0 means 500"},
 		{"chaos", &p.chaos, "how long faults strike"},
 		{"fault-every", &p.faultEvery, "time between two strikes, on average"},
 		{"like-every", &p.likeEvery, "time between two bursts of likes, on average"},
@@ -68,7 +68,7 @@ func (p *plan) fields() []planField {
 		{"flood", &p.flood, "records that a stranger writes at once into the ingestion topic"},
 		{"gateways", &p.gateways, "gateways g1, g2, …, which have faults of their own"},
 		{"viewers", &p.viewers, "viewers that watch through the gateways"},
-		{"move-every", &p.moveEvery, "time between two moves of leaders among three brokers, on average; with 0s, no leader moves"},
+		{"move-every", &p.moveEvery, "average time between moves of partition leaders; 0s means no moves"},
 		{"hostile-every", &p.hostileEvery, "time between two batches that cannot be read, on average; with 0s, there are none"},
 		{"interferences", &p.interferences, "what an administrator does after the faults, one by one: " + strings.Join(interferenceNames(), " ")},
 		{"hold-ups", &p.holdUps, "what holds up counting after the faults, one by one: " + strings.Join(holdUpNames(), " ")},
@@ -183,8 +183,8 @@ func randomPlan(seed uint64) plan {
 		// that each seed still picks the interference that it picked before alterTopics existed.
 		p.interferences = []string{pick(r, interferenceNames()[:len(interferences)-1])}
 		if p.interferences[0] == "erase" {
-			// erase asks Kafka for the time of the newest like. kfake, the simulated broker, does
-			// not add the skew to its answer, so the answer would be wrong.
+			// The interference "erase" asks Kafka for the time of the newest like. kfake, the simulated
+			// broker, does not add the skew to its answer, so the answer would be wrong.
 			p.skew = 0
 		}
 		// Clients ask for a missing topic again and again without a pause. Without latency,

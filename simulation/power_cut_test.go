@@ -82,7 +82,7 @@ func (w *world) loseEnds(rng random) {
 	time.Sleep(time.Second) // let the requests in flight arrive
 	w.cluster.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.EndTxn, kmsg.InitProducerID}, Err: kerr.CoordinatorNotAvailable, Count: -1})
 	ends := make(map[topicPartition]int64)
-	share := pick(rng, []int64{1, 10}) // if little is lost, new likes soon have offsets beyond the old end
+	share := pick(rng, []int64{1, 10}) // a partition loses up to all its records, or up to a tenth of them
 	for _, topic := range topics {
 		if topic != w.topics.Positions {
 			w.observeAll(topic)
@@ -102,7 +102,7 @@ func (w *world) loseEnds(rng random) {
 	w.restoreEpochs(before)
 	for at := range ends {
 		end := w.cluster.PartitionInfo(at.topic, at.partition).HighWatermark
-		w.note("%s/%d has lost its end from offset %d", at.topic, at.partition, end)
+		w.note("%s/%d has lost its records from offset %d on", at.topic, at.partition, end)
 		ends[at] = end
 		w.elect(at, w.rand(at.topic, int(at.partition)))
 	}

@@ -48,14 +48,15 @@ func (j *judge) prompt() {
 		times := written[string(r.Value)]
 		i, _ := slices.BinarySearchFunc(times, r.settled, time.Time.Compare)
 		if i == len(times) || times[i].Sub(r.settled) > within {
-			j.addViolation("I11: a like of %q was in no running count within %v, in calm times; it came %v after the beginning", r.Value, within, r.settled.Sub(j.w.began))
+			j.addViolation("I11: no faults struck, but no running count included a like of %q within %v; "+
+				"the like came %v after the world began", r.Value, within, r.settled.Sub(j.w.began))
 			return
 		}
 		j.w.counters.add("likes in a running count in time")
 	}
 }
 
-// Running counts come within half a second of the like.
+// Within half a second of each like, a running count is published that includes the like.
 func TestRunningCountsComeAtOnce(t *testing.T) {
 	t.Parallel()
 	story{
@@ -72,7 +73,8 @@ func TestRunningCountsComeAtOnce(t *testing.T) {
 				}
 				got, err := likes.ParseRunningCounts(live[len(live)-1].Value)
 				if err != nil || got.Total != int64(i+1) {
-					w.addViolation("half a second after like number %d, want that number as the total, got %s", i+1, live[len(live)-1].Value)
+					w.addViolation("half a second after a like, want the total %d, got the running counts %s",
+						i+1, live[len(live)-1].Value)
 				}
 			}
 		},

@@ -26,8 +26,8 @@ func (j *judge) readUpTo() func(id [16]byte, partition int32) int64 {
 
 // lost returns, by video, the likes that Kafka lost before they were summed. If Kafka has lost the
 // repartition topic, the result also includes the late likes, because README.md allows an unpublished
-// late like to be lost in that case. lost marks the record of each returned like as deleted or
-// uncertain, and [judge.rebuilt] reads these marks.
+// late like to be lost in that case. The method also marks the record of each returned like as deleted
+// or uncertain, and [judge.rebuilt] reads these marks.
 func (j *judge) lost() map[string]likesSent {
 	lost, upTo := make(map[string]likesSent), j.readUpTo()
 	for _, r := range j.snapshot.topic(j.w.topics.Ingestion) {
@@ -53,7 +53,7 @@ func (j *judge) mayCountAgain(r *seen) bool {
 	return r.copied && !r.deleted && invalidReason(r) == "" && paneOf(r.Timestamp.UnixMilli(), pane) > paneOf(r.at.UnixMilli(), pane)
 }
 
-// again returns the likes that may count twice.
+// again returns, by video, the likes for which [judge.mayCountAgain] is true.
 func (j *judge) again() map[string]likesSent {
 	again := make(map[string]likesSent)
 	for _, r := range j.snapshot.topic(j.w.topics.Ingestion) {
@@ -113,7 +113,8 @@ func (j *judge) rebuilt(finals map[span]count) {
 	for v, most := range may {
 		n, least := counted[v], must[v]
 		if n.likes < least.likes || n.unlikes < least.unlikes || n.likes > most.likes || n.unlikes > most.unlikes {
-			j.addViolation("I5: the likes of %q are %+v to %+v in the ingestion topic, but %+v in the final 1-minute counts", v, least, most, n)
+			j.addViolation("I5: according to the ingestion topic, the count of %q must be between %+v and %+v, "+
+				"but its final 1-minute counts add up to %+v", v, least, most, n)
 		}
 		// If Kafka has lost the last like, the video's running count may still include it
 		// until another like comes.

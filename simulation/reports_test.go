@@ -23,7 +23,7 @@ const (
 // task has a logger of its own, so l.again is the time of this task's previous restart.
 func (l *logs) beginsAgain(line string) {
 	if since := time.Since(l.again); since < againInterval {
-		l.w.addViolation("I9: a task begins again twice within %v: %s", since, line)
+		l.w.addViolation("I9: a task restarted only %v after its previous restart: %s", since, line)
 	}
 	l.again = time.Now()
 }
@@ -31,7 +31,7 @@ func (l *logs) beginsAgain(line string) {
 // warning is a line of a processor's log, at the level Warn or above.
 type warning struct {
 	at     time.Time
-	source string // the process and the message; also the task and the cause, if the line has them
+	source string // identifies the warning: its process, its message and, if present, its task and cause
 	line   string
 }
 
@@ -82,7 +82,7 @@ func (w *world) heldUpTasks() (sum float64) {
 // checkCountingResumes is called when a hold-up ends. It sends likes of new videos to each
 // ingestion partition, and checks that each of these videos gets a running count in time.
 func (w *world) checkCountingResumes(h holdUp) {
-	const each = 3 // videos for an ingestion partition
+	const each = 3 // the number of new videos per ingestion partition
 	limit := countsResume + w.plan.slack() + w.plan.farRestore() + w.plan.runningRound()
 	end := time.Now().Add(limit)
 	var videos []string

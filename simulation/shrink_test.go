@@ -16,11 +16,11 @@ import (
 // shrinker looks for the smallest plan that still fails.
 type shrinker struct {
 	best plan
-	// fails runs a plan and reports whether it fails.
+	// The function fails runs a plan and reports whether the run fails.
 	fails func(plan) bool
-	// strikes returns how many strikes the last failing run had.
+	// The function strikes returns how many strikes the last failing run had.
 	strikes func() int
-	// more reports whether the budget allows another run.
+	// The function more reports whether the budget allows another run.
 	more func() bool
 }
 
@@ -171,8 +171,9 @@ func shrinkSeed(t *testing.T, p plan, verdict []string, more func(runs int) bool
 }
 
 // legend explains the words in the lines of a story.
-const legend = `legend: a line has the seconds since the world began, then what happened. p1, p2, … are processors, g1, g2, … gateways.
-  "strike 7: hang" is one fault of the kind hang, counted from strike 0; its details follow. PARTITION writes sums to the
+const legend = `legend: each line shows the seconds since the world began, and then what happened.
+  p1, p2, … are processors, and g1, g2, … are gateways. Strikes are numbered from 0.
+  "strike 7: hang" is one fault of the kind "hang"; its details follow. PARTITION writes sums to the
   repartition topic, COUNT publishes counts. "p1: …" is a line that this processor logged. "calm" is when the faults have ended.
   "VIOLATION: …" is an error that was found while the world ran. The other words and the invariants, such as I1, are in doc.go.`
 
@@ -208,7 +209,8 @@ func TestPlanText(t *testing.T) {
 	}
 }
 
-// A plan shrinks to what its failure needs. Here the failure needs two hosts, chunks of four records,
+// Shrinking keeps only the parts of a plan that are needed to make it fail.
+// Here the failure needs two hosts, chunks of four records,
 // at least 20 seconds of faults, one kind of fault and one strike.
 func TestShrinkLeavesWhatIsNeeded(t *testing.T) {
 	start := randomPlan(7)

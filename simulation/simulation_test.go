@@ -16,9 +16,9 @@ import (
 )
 
 var (
-	seeds    = flag.Int("seeds", 0, "how many random worlds to run; 0 runs 16, or one with -race or -short")
+	seeds    = flag.Int("seeds", 0, "how many random worlds to run (default 16, or 1 with -race or -short)")
 	onlySeed = flag.Uint64("seed", 0, "run only the random world of this seed; with -v, also print its story")
-	planFile = flag.String("plan", "testdata/small.plan", "the file whose world TestPlan runs")
+	planFile = flag.String("plan", "testdata/small.plan", "the plan file that TestPlan runs")
 	// The default of two minutes is enough to run about fifty smaller worlds.
 	shrinkFor = flag.Duration("shrink", 2*time.Minute, "how long to look for a smaller plan when a seed fails")
 )
@@ -240,7 +240,7 @@ func wantAllFaults(t *testing.T, sum *counters) {
 		"likes right after a hold-up", "worlds with a far broker",
 	} {
 		if sum.n[what] == 0 {
-			t.Errorf("no %s in any world: the worlds no longer test this", what)
+			t.Errorf("the event %q occurred in no world, so the simulation no longer tests that case", what)
 		}
 	}
 }

@@ -78,17 +78,19 @@ func (w *world) compareStore(p int, kept, fresh *state.Disk, o *oracle) {
 	}
 	for i, v := range ids {
 		if !reflect.DeepEqual(was[i], is[i]) || is[i].Total() != o.videos[v].total() {
-			w.addViolation("I5: %q in the kept store: %+v, restored from nothing: %+v; want both the same, with the total %d",
+			w.addViolation("I5: video %q is %+v in the kept store, and %+v in the store restored from the changelog; "+
+				"want equal values with the total %d",
 				v, was[i], is[i], o.videos[v].total())
 		}
 	}
 	head, _, _ := b.Head()
 	for q := head.Position.Published - likes.LongestWindow; q < head.Position.Published; q++ {
 		if x, y := rows(a.Pane(q, "")), rows(b.Pane(q, "")); !maps.Equal(x, y) {
-			w.addViolation("I5: pane %d in the kept store of partition %d: %v, restored from nothing: %v", q, p, x, y)
+			w.addViolation("I5: pane %d of partition %d is %v in the kept store, "+
+				"but %v in the store restored from the changelog", q, p, x, y)
 		}
 	}
-	w.counters.add("stores compared with one restored from nothing")
+	w.counters.add("kept stores compared with a newly restored store")
 }
 
 // row is a row of a pane, without the id of the video.

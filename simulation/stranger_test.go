@@ -54,7 +54,7 @@ func (w *world) strangerWrites(rng random) {
 	t := w.topics
 	topic, commit, d := pick(rng, []string{t.Ingestion, t.Positions, t.Repartition, t.Changelog}), rng.oneIn(2), rng.around(4*time.Second)
 	key := pick(rng, []string{"", "key", "\x00p", w.crowd.videos()[0]})
-	w.note("a stranger writes into %s with key %q for %v, commits: %v", topic, key, d, commit)
+	w.note("a stranger writes into %s with key %q in a transaction that lasts %v (commit=%v)", topic, key, d, commit)
 	w.counters.add("strangers")
 	w.background.Go(func() {
 		s := w.newStranger("stranger", time.Minute)

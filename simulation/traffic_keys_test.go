@@ -51,7 +51,7 @@ func (c *crowd) insist(video string, n int64, lost int) {
 			}
 		case http.StatusServiceUnavailable, http.StatusTooManyRequests:
 		default:
-			c.w.addViolation("a like of %q with a key was answered %d: %s", video, answer.Code, answer.Body)
+			c.w.addViolation("a like of %q with a key got the status %d: %s", video, answer.Code, answer.Body)
 			return
 		}
 		time.Sleep(wait)

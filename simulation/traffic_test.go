@@ -29,7 +29,7 @@ type crowd struct {
 	acked   map[string]likesSent
 	unknown map[string]likesSent
 	keyed   []*keyedLike
-	grown   []time.Time // when the ingestion topic got another partition, or lost records with keys
+	grown   []time.Time // the times at which the ingestion topic gained a partition or lost records with keys
 	bad     int         // acknowledged records that are not likes
 	anyone  bool        // whether likes also come from other senders; the crowd does not track such likes
 	last    time.Time   // when the last attempt to send a like ended
@@ -80,7 +80,7 @@ func (c *crowd) post(video string) int {
 		c.account(video, 1, false)
 	case http.StatusTooManyRequests:
 	default:
-		c.w.addViolation("a like of %q was answered %d: %s", video, answer.Code, answer.Body)
+		c.w.addViolation("a like of %q got the status %d: %s", video, answer.Code, answer.Body)
 	}
 	return answer.Code
 }
@@ -138,7 +138,7 @@ func (c *crowd) account(video string, n int64, acked bool) {
 	c.last = time.Now()
 }
 
-// liked reports whether the crowd's last attempt to send a like ended less than the duration d ago.
+// liked reports whether the time since the end of the crowd's last attempt to send a like is less than d.
 func (w *world) liked(d time.Duration) bool {
 	w.crowd.mu.Lock()
 	defer w.crowd.mu.Unlock()

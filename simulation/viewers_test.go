@@ -110,7 +110,7 @@ func (v *viewer) behave(ctx context.Context, one *visit) {
 	for v.wander && sleep(ctx, v.rng.around(8*time.Second)) {
 		switch v.rng.IntN(6) {
 		case 0:
-			one.client.Close() // without notice
+			one.client.Close() // disconnect without notifying the gateway first
 		case 1:
 			v.pause(one, v.rng.N(3*time.Second))
 		default:

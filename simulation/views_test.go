@@ -10,7 +10,7 @@ import (
 // upToDate bounds how far a viewer may lag behind a reader of committed records (I7).
 const upToDate = 2 * time.Second
 
-// finalsRecalled is how far into the past a starting gateway reads final counts.
+// finalsRecalled is the age of the oldest final counts that a gateway reads when it starts.
 // finalsEach is how long after a window's end a gateway must still deliver its final count,
 // even if newer windows have closed. Both are numbers of panes.
 const (
@@ -97,7 +97,7 @@ func (j *judge) views() {
 	for _, v := range j.w.viewers {
 		v.mu.Lock()
 		for i, one := range v.visits {
-			visit := fmt.Sprintf("%s, visit %d, to %s", v.name, i+1, one.life.g.name)
+			visit := fmt.Sprintf("%s (visit %d, to %s)", v.name, i+1, one.life.g.name)
 			r := visitJudge{j: j, visit: visit, one: one, allSeries: allSeries, last: make(map[seriesName][]arrival), bad: one.troubles()}
 			r.checkOrder()
 			r.checkComplete()
@@ -137,13 +137,13 @@ func (r *visitJudge) checkOrder() {
 			last = before[len(before)-1].index
 		}
 		if l == nil || len(l.offsets[what]) == 0 {
-			r.j.addViolation("I7: %s got what no committed record holds: %s", r.visit, h.text)
+			r.j.addViolation("I7: %s got an event that matches no committed record: %s", r.visit, h.text)
 			continue
 		}
 		indexes := l.offsets[what]
 		i := slices.IndexFunc(indexes, func(p int) bool { return p >= last })
 		if i < 0 {
-			r.j.addViolation("I7: %s got an older value again, after something newer: %s", r.visit, h.text)
+			r.j.addViolation("I7: %s got this value after a newer value of the same series: %s", r.visit, h.text)
 			continue
 		}
 		r.last[name] = append(r.last[name], arrival{h.at, indexes[i]})
@@ -217,16 +217,18 @@ func (r *visitJudge) checkRoom(s stay, name seriesName, l *series, ready time.Ti
 			received = received[1:]
 		}
 		if len(received) == 0 || received[0].at.After(due) {
-			r.j.addViolation("I7: %s did not get %s of %q until %v after the start, %v after it could be read: %s",
+			r.j.addViolation("I7: %s did not get %s of %q by the deadline "+
+				"(%v after the world began, and %v after the value became readable): %s",
 				r.visit, name.event, name.video, due.Sub(r.j.w.began), due.Sub(value.visible), value.what)
 			return
 		}
 		r.j.w.counters.add("values that viewers got in time")
 		if !value.visible.After(there) || due.After(value.end.Add(finalsEach*r.j.w.plan.pane)) {
-			continue // a newer value is enough; running counts always get here, because their end is zero
+			continue // a newer value is enough; this is true of every running count, because its value.end is zero
 		}
 		if received[0].index != i {
-			r.j.addViolation("I7: %s never got %s of %q, but a newer one: %s", r.visit, name.event, name.video, value.what)
+			r.j.addViolation("I7: %s never got %s of %q for this window, although it got a newer count: %s",
+				r.visit, name.event, name.video, value.what)
 			return
 		}
 		r.j.w.counters.add("windows that viewers did not miss")

@@ -26,7 +26,7 @@ type wire struct {
 	spoil     func(response []byte)        // changes responses in flight; may be nil
 	transfer  func(f *frame) time.Duration // returns how long it takes to send a frame of f's size
 	distance  func() time.Duration         // returns the travel time of bytes (see nearLatency); may be nil
-	throttled atomic.Bool                  // the broker asks producers to pause
+	throttled atomic.Bool                  // whether responses ask producers to pause
 
 	mu       sync.Mutex    // guards the rest
 	down     error         // the error that dial returns; nil while new connections are possible
@@ -74,11 +74,11 @@ func (f *frame) replace(req kmsg.Request) {
 func (f *frame) from(part string) bool { return strings.HasSuffix(f.client, "-"+part) }
 
 // trigger waits for a matching request, and then fires once. By default, the request's connection
-// is cut afterwards. If trigger.stays is true, the connection stays open and the request is still
+// is cut afterwards. If the field trigger.stays is true, the connection stays open and the request is still
 // delivered. If the wire hangs, that delivery waits until the wire resumes.
 type trigger struct {
 	match func(f *frame) bool // called for each request, in order
-	after bool                // fire at the response, after the broker has handled the request
+	after bool                // whether the trigger fires when the response passes, instead of the request
 	stays bool
 	fire  func()
 }
@@ -86,7 +86,7 @@ type trigger struct {
 // link is one connection.
 type link struct {
 	w         *wire
-	near, far net.Conn // near leads to the process, and far leads to the broker
+	near, far net.Conn // the connection to the process, and the connection to the broker
 	once      sync.Once
 	produces  sync.Map // versions of the Produce requests that wait for a response, by correlation id
 

@@ -57,7 +57,7 @@ type world struct {
 
 	gateways      []*gatewayHost
 	viewers       []*viewer
-	stopViewers   context.CancelFunc // ends the viewers
+	stopViewers   context.CancelFunc // stops all viewers
 	viewersDone   sync.WaitGroup
 	mutateGateway func(*frame)                           // changes requests of gateways; for mutation tests
 	mutateEvent   func(v *viewer, event string) []string // replaces an event of a viewer; for mutation tests
@@ -83,7 +83,8 @@ func newWorld(p plan) *world {
 		PartRecords: p.chunkRecords, Standbys: p.standbys,
 	}
 	if !w.losesChangelog() {
-		// Sums are deleted early, so that a task often finds no record before the offset at which it begins.
+		// Processors keep sums for only one pane. This tests tasks that start at an offset before which
+		// all records of the repartition topic have been deleted.
 		w.cfg.KeepSums = p.pane
 	}
 	if p.skew != 0 || p.hostSkew != 0 {
@@ -230,7 +231,7 @@ type logs struct {
 	w     *world
 	name  string
 	attrs []slog.Attr
-	again time.Time // when the logger's task last began again; only that task uses this field
+	again time.Time // when the logger's task last restarted; only that task uses this field
 }
 
 func (l *logs) Enabled(context.Context, slog.Level) bool { return true }

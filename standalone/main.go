@@ -2,9 +2,9 @@
 // gateway with its web page, and an embedded Kafka broker. It needs no other software.
 // `make run` starts it.
 //
-// It prints the address of the page and a command that sends a like. It shows the
-// counts as a table if its output is a terminal, and as log lines otherwise. Package
-// stack starts and stops the parts of the system.
+// The program prints the URL of the page, and a curl command with which the user can send a
+// like. It shows the counts as a table if its output is a terminal, and as log lines
+// otherwise. Package stack starts and stops the parts of the system.
 //
 // On Windows, the broker keeps its data in memory, so each start counts from zero.
 package main
@@ -39,9 +39,9 @@ func main() {
 func run(ctx context.Context, p *process.Process) error {
 	s := p.Settings
 	cfg := stack.Config{Process: p, Show: func(ctx context.Context, at stack.Place) error {
-		// Show all counts that are written from now on, not only those written after at.Ready.
+		// Show all counts that are written from now on, even before the stack is ready.
 		// If a window was already due when the program started, its counts may be published
-		// before at.Ready, and they must be shown, too.
+		// that early, and they must not be missed.
 		from := show.Source{Brokers: at.Kafka, From: show.Since(time.Now())}
 		p.Log.Info("starting", "kafka", at.Kafka, "api", at.API, "data", s.DataDir)
 		select {

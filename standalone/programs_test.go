@@ -114,7 +114,7 @@ func await(t *testing.T, url, want string) []byte {
 	var text []byte
 	for end := time.Now().Add(20 * time.Second); !bytes.Contains(text, []byte(want)); time.Sleep(20 * time.Millisecond) {
 		if time.Now().After(end) {
-			t.Fatalf("%s has no %s after 20 s: %.300q", url, want, text)
+			t.Fatalf("after 20 s, the answer from %s does not contain %q: %.300q", url, want, text)
 		}
 		answer, err := http.Get(url)
 		if err != nil {
@@ -137,7 +137,7 @@ func TestStartOnFullDisk(t *testing.T) {
 	if free, err := disk.Free(t.TempDir()); err != nil {
 		t.Skip("the disk of temporary files cannot be measured:", err)
 	} else if free >= reserve<<20 {
-		t.Skip("the disk of temporary files is too large to be full")
+		t.Skip("the disk of temporary files has more free space than the reserve, so it cannot count as full")
 	}
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
 	if err != nil {
@@ -151,7 +151,7 @@ func TestStartOnFullDisk(t *testing.T) {
 		await(t, ready, `partition 0 waits: open store: the disk of data is full`)
 		await(t, ready, `{"name":"disk","state":"not ready","reason":"the disk of data is full`)
 		if left, err := os.ReadDir(filepath.Join(cmd.Dir, "data")); err != nil || len(left) != 2 {
-			t.Errorf("the data folder has %v, %v, want the lock and the member's name", left, err)
+			t.Errorf("the data folder has %v, %v, want only the lock file and the file \"member\"", left, err)
 		}
 		_ = cmd.Process.Kill() // so that the next processor gets its partitions
 	}

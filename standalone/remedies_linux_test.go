@@ -8,13 +8,14 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// A program without privileges cannot listen on a low port. On the port that the error names, it takes likes.
+// A program without privileges cannot listen on a port below 1024, and its error advises a port of
+// 1024 or higher. On port 1024, the program starts and accepts likes.
 func TestRemedyForALowPort(t *testing.T) {
 	t.Parallel()
 	runtime.LockOSThread() // the thread ends with the test, so changes to the thread affect no other test
 	// The thread gets a new network namespace. There, no port is in use, and ports below 1024 need a privilege.
 	if err := unix.Unshare(unix.CLONE_NEWNET); errors.Is(err, unix.EPERM) {
-		t.Skip("only root may create a network")
+		t.Skip("only root may create a network namespace")
 	} else if err != nil {
 		t.Fatal(err)
 	}
@@ -38,7 +39,7 @@ func TestRemedyForALowPort(t *testing.T) {
 	f.recount(1)
 }
 
-// enableLoopback brings up the loopback interface, which is down in a new network.
+// enableLoopback brings up the loopback interface, which is down in a new network namespace.
 func enableLoopback() error {
 	socket, err := unix.Socket(unix.AF_INET, unix.SOCK_DGRAM|unix.SOCK_CLOEXEC, 0)
 	if err != nil {

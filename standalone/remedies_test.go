@@ -18,7 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 )
 
-// fleet holds the settings of programs that count together.
+// fleet holds the settings that the programs of one test share.
 type fleet struct {
 	*testing.T
 	api, gateway string // addresses
@@ -170,7 +170,7 @@ func TestRemedyForAHealthcheck(t *testing.T) {
 	f.recount(1)
 }
 
-// A later version has written the changelog in a format that this version cannot read. After a
+// A later version of the processor has written the changelog in a format that this version cannot read. After a
 // downgrade, new likes wait in Kafka. When the later version is started again, it counts them.
 func TestRemedyForALaterVersion(t *testing.T) {
 	t.Parallel()

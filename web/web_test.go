@@ -20,7 +20,7 @@ func read(t *testing.T, name string) string {
 	return string(text)
 }
 
-// The list and the page of a video refer only to files that are part of the built page.
+// The HTML files of the video list and of a single video refer only to files in dist/.
 // They load nothing from another host.
 func TestPageIsWhole(t *testing.T) {
 	for page, root := range map[string]string{"index.html": "./", "v/index.html": "../"} {
@@ -32,7 +32,7 @@ func TestPageIsWhole(t *testing.T) {
 		for _, link := range links {
 			name, relative := strings.CutPrefix(link[1], root)
 			if !relative {
-				t.Errorf("%s names %s, want an address relative to its own", page, link[1])
+				t.Errorf("%s links to %s, want a relative address", page, link[1])
 				continue
 			}
 			read(t, name)
@@ -47,7 +47,7 @@ func TestScriptIsSmall(t *testing.T) {
 	z := gzip.NewWriter(&sent)
 	scripts, err := fs.Glob(web.Page(), "assets/*.js")
 	if err != nil || len(scripts) == 0 {
-		t.Fatalf("scripts %v, error %v, want one at least", scripts, err)
+		t.Fatalf("found the scripts %v (error %v), want at least one script", scripts, err)
 	}
 	for _, name := range scripts {
 		_, _ = z.Write([]byte(read(t, name)))

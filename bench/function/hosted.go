@@ -52,7 +52,7 @@ func answered(body io.Reader) error {
 		return fmt.Errorf("read answer: %w", err)
 	}
 	if a.StatusCode != http.StatusOK {
-		return fmt.Errorf("a like was answered %d %s%s", a.StatusCode, a.Body, a.Message)
+		return fmt.Errorf("a like was answered with status %d: %s%s", a.StatusCode, a.Body, a.Message)
 	}
 	return nil
 }
@@ -134,7 +134,7 @@ func (h *hosted) like(ctx context.Context) error {
 	case <-h.gone:
 		return h.why()
 	case <-ctx.Done():
-		return fmt.Errorf("the bootstrap asks for no event: %w", ctx.Err())
+		return fmt.Errorf("the bootstrap did not request an event: %w", ctx.Err())
 	}
 	select {
 	case err := <-h.answers:
@@ -189,6 +189,6 @@ func (p *process) end() {
 	case <-p.gone:
 	case <-time.After(5 * time.Second):
 	}
-	_ = syscall.Kill(-p.cmd.Process.Pid, syscall.SIGKILL) // the rest of its group
+	_ = syscall.Kill(-p.cmd.Process.Pid, syscall.SIGKILL) // kills whatever is left of the process group
 	<-p.gone
 }

@@ -38,10 +38,13 @@ func main() {
 	flag.StringVar(&cfg.dir, "dir", ".", "working folder of the measured programs")
 	flag.StringVar(&cfg.bootstrap, "bootstrap", "dist/videos/bootstrap",
 		"the Lambda's executable, built for this machine")
-	flag.StringVar(&cfg.emulator, "emulator", "", "SAM's emulator of Lambda, aws-lambda-rie; empty: not measured")
-	flag.StringVar(&cfg.url, "url", "", "a running API, such as http://localhost:3000 of sam local start-api; empty: not measured")
+	flag.StringVar(&cfg.emulator, "emulator", "",
+		"SAM's emulator of Lambda, aws-lambda-rie; if empty, the emulator is not measured")
+	flag.StringVar(&cfg.url, "url", "",
+		"the URL of a running API to measure as well, such as http://localhost:3000 for \"sam local start-api\"")
 	flag.IntVar(&cfg.starts, "starts", 21, "how many times each contestant is started, at least 1")
-	flag.IntVar(&cfg.likes, "likes", 2000, "how many likes a warm contestant gets, one after the other; at least 1")
+	flag.IntVar(&cfg.likes, "likes", 2000,
+		"how many likes each contestant gets after its first like, one after the other; at least 1")
 	flag.DurationVar(&cfg.rest, "rest", 10*time.Second, "idle time before a contestant's memory is read")
 	program.Main("bench function", func(ctx context.Context) error { return run(ctx, cfg) })
 }

@@ -110,7 +110,7 @@ func beginRemote(_ context.Context, cfg config) (contestant, error) {
 func (r remote) like(ctx context.Context) error {
 	return post(ctx, r.url, []byte("{}"), func(r *http.Response) error {
 		if r.StatusCode != http.StatusOK {
-			return fmt.Errorf("a like was answered %s", r.Status)
+			return fmt.Errorf("a like was answered with status %s", r.Status)
 		}
 		return nil
 	})

@@ -62,7 +62,7 @@ func attack(ctx context.Context, o options) error {
 	defer stop()
 	go func() {
 		defer stop()
-		_, _ = io.Copy(io.Discard, os.Stdin) // any end of the input ends the attack
+		_, _ = io.Copy(io.Discard, os.Stdin) // the attack stops at EOF or at a read error
 	}()
 	reports, err := hostile.Attack(ctx, o.attack, func(i int) string { return string(videoID(i)) })
 	if err != nil {

@@ -65,7 +65,7 @@ func start(ctx context.Context, o options, who string, k *counter) (*contestant,
 
 // startOurs starts the gateway, which reads what the processor writes. With
 // -hostile, the gateway has its default limits, with one exception: all viewers
-// share an address, so the limit per address is raised if there are more viewers than it allows.
+// share an address, so the limit of clients per address is raised to the number of viewers if necessary.
 func (c *contestant) startOurs(ctx context.Context, o options, k *counter) error {
 	const share = 1000 // the gateway's default limit of clients per address
 	perAddress, clients := 0, o.viewers+100

@@ -48,7 +48,7 @@ func measureHostile(ctx context.Context, o options) (err error) {
 	if _, err := s.ledger.send(ctx, settle); err != nil { // to warm up
 		return err
 	}
-	fmt.Printf("%d viewers, %d videos, %d likes/s; three times %v\n", o.viewers, o.videos, o.rate, o.span)
+	fmt.Printf("%d viewers, %d videos, %d likes/s; three phases of %v each\n", o.viewers, o.videos, o.rate, o.span)
 	return s.measure(ctx)
 }
 
@@ -107,7 +107,7 @@ func judge(before, during, after *phase) (err error) {
 				p.name, p.dropped, len(p.latencies), p.likes))
 		}
 		if more := p.latencies.At(.99) - before.latencies.At(.99); more > maxAddedLatency {
-			err = errors.Join(err, fmt.Errorf("%s the attack: the 99th percentile is %v more than before",
+			err = errors.Join(err, fmt.Errorf("%s the attack: p99 latency is %v higher than before the attack",
 				p.name, more))
 		}
 	}
@@ -118,7 +118,7 @@ func judge(before, during, after *phase) (err error) {
 type phase struct {
 	name string
 	tally
-	likes    int // the number of likes sent, multiplied by the number of viewers of each video
+	likes    int // how many likes the viewers should see in all: likes sent times viewers per video
 	dropped  int // viewers that were disconnected
 	took     time.Duration
 	cpu      time.Duration // CPU time of the gateway

@@ -26,7 +26,7 @@ type ledger struct {
 
 	sent  []int            // by video
 	first []int            // by video: the first like that is measured
-	acked [][]atomic.Int64 // by video and like: nanoseconds since began; 0 until acknowledged
+	acked [][]atomic.Int64 // by video and like: nanoseconds from l.began to the acknowledgement; 0 if none yet
 	fail  atomic.Pointer[error]
 }
 
@@ -35,7 +35,7 @@ func newLedger(o options, k *counter, room time.Duration) *ledger {
 	l := &ledger{o: o, k: k, random: rand.New(rand.NewPCG(1, 1)), began: time.Now()}
 	l.sent, l.first, l.acked = make([]int, o.videos), make([]int, o.videos), make([][]atomic.Int64, o.videos)
 	// Videos are chosen at random, so some get more likes than others. Twice the average plus
-	// a thousand is enough in practice.
+	// a thousand is in practice enough room for the likes of any video.
 	most := 2*int(float64(o.rate)*room.Seconds())/o.videos + 1000
 	for i := range l.acked {
 		l.acked[i] = make([]atomic.Int64, most)

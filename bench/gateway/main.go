@@ -37,8 +37,8 @@ func main() {
 	flag.StringVar(&o.gateway, "gateway", "dist/gateway", "the program to measure")
 	flag.StringVar(&o.processor, "processor", "dist/processor", "the program that counts the likes")
 	flag.StringVar(&o.reference, "reference", "dist/reference",
-		"folder of the installed reference, with its server.mjs")
-	flag.StringVar(&o.who, "who", "ours,reference", "contestants")
+		"the folder in which the reference server (server.mjs) is installed")
+	flag.StringVar(&o.who, "who", "ours,reference", "the servers to measure, separated by commas")
 	flag.IntVar(&o.viewers, "viewers", 10_000, "WebSocket clients")
 	flag.IntVar(&o.videos, "videos", 100, "number of videos; viewer i watches video i modulo this number")
 	flag.IntVar(&o.rate, "rate", 1000,
@@ -89,7 +89,7 @@ func run(ctx context.Context, o options) error {
 		return err
 	}
 	if o.viewers < o.videos {
-		return fmt.Errorf("the limit on open files leaves %d viewers for %d videos: "+
+		return fmt.Errorf("the limit on open files allows only %d viewers, fewer than the %d videos: "+
 			"lower -videos, or raise the limit with ulimit -n, as root", o.viewers, o.videos)
 	}
 	if o.hostile {
@@ -136,7 +136,7 @@ func limitViewers(wanted int) (int, error) {
 	}
 	most := int(min(limit.Max, 1<<30)) - others
 	if wanted > most {
-		fmt.Printf("the limit on open files is %d: %d viewers instead of %d\n", limit.Max, most, wanted)
+		fmt.Printf("the limit on open files is %d, so only %d viewers connect instead of %d\n", limit.Max, most, wanted)
 	}
 	return min(wanted, most), nil
 }

@@ -20,12 +20,12 @@ type result struct {
 	took      time.Duration
 	tally
 	due     int // events that would arrive if each running count reached each of its viewers
-	likes   int // the number of likes sent, multiplied by the number of viewers of each video
+	likes   int // how many likes the viewers should see in all: likes sent times viewers per video
 	dropped int // viewers that were disconnected
 }
 
 // settle is a pause after the viewers have connected, in which the server can collect its garbage.
-// The warm-up lasts equally long.
+// The warm-up that follows is as long as this pause.
 const settle = 3 * time.Second
 
 const header = "contestant  KiB/viewer  peak MB   CPU cores  events/s  of those due  CPU µs/event   " +

@@ -25,7 +25,7 @@ func since(before, now map[string]float64) map[string]int {
 // printReports prints two tables: what the hostile clients did, and what the gateway
 // counted.
 func printReports(reports []hostile.Report, counted map[string]int) {
-	fmt.Println("\nhostile clients     at a time  connected  refused   failed   pieces  dropped     left  dropped as")
+	fmt.Println("\nhostile clients     at a time  connected  refused   failed   pieces  dropped     left  drop reason")
 	for _, d := range reports {
 		refused := 0
 		for _, n := range d.Refused {
@@ -34,13 +34,13 @@ func printReports(reports []hostile.Report, counted map[string]int) {
 		fmt.Printf("%-18s %10d %10d %8d %8d %8d %8d %8d  %s\n",
 			d.Kind, d.Clients, d.Connected, refused, d.Failed, d.Pieces, d.Dropped, d.Left, d.Reason)
 	}
-	fmt.Println("\nthe gateway counted                                          the hostile clients")
+	fmt.Println("\nthe gateway counted                                          the hostile clients counted")
 	line := func(what string, counted int, theirs string) { fmt.Printf("%-50s %8d  %s\n", what, counted, theirs) }
 	for _, name := range slices.Sorted(maps.Keys(counted)) {
 		if reason, is := label(name, "likes_gateway_clients_closed_total", "reason"); is {
 			theirs := droppedAs(reports, reason)
 			if strings.HasPrefix(reason, "transport ") {
-				theirs = "among those that left by themselves"
+				theirs = "included in the column \"left\" above"
 			}
 			line("closed: "+reason, counted[name], theirs)
 		}
@@ -50,7 +50,8 @@ func printReports(reports []hostile.Report, counted map[string]int) {
 	}
 	unserved := counted["likes_gateway_connections_unserved_total"]
 	refused := counted["likes_gateway_connections_refused_total"]
-	line(fmt.Sprintf("connections without a request, %d refused at once", refused), unserved+refused, droppedAs(reports, hostile.NoRequest))
+	line(fmt.Sprintf("connections without a request (%d were refused)", refused), unserved+refused,
+		droppedAs(reports, hostile.NoRequest))
 	line("events refused because of their payload", counted["likes_gateway_malformed_total"], "")
 	line("sessions opened", counted["likes_gateway_clients_opened_total"], "")
 }

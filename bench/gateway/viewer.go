@@ -57,7 +57,7 @@ func frame(b []byte) (payload, rest []byte, whole bool) {
 	if size == medium && len(b) >= 4 {
 		size, head = int(binary.BigEndian.Uint16(b[2:])), 4
 	} else if size > short {
-		return nil, b, false // the size has not arrived yet, or is 64 KiB or more, which no event needs
+		return nil, b, false // the size has not arrived yet, or it is at least 64 KiB; no event is that large
 	}
 	if len(b) < head+size {
 		return nil, b, false

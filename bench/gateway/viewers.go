@@ -48,7 +48,7 @@ func (t *tally) at(q float64) float64 {
 	return float64(t.latencies.At(q).Microseconds()) / 1000
 }
 
-// pollEvery is the pause between polls. If the thread waited for events instead, each
+// pollEvery is the reading thread's pause between polls. If the thread waited for events instead, each
 // event would wake it, and the contestant that sends the event would spend CPU time on that
 // wake-up. Viewers on other machines do not take CPU time from a server in this way.
 const pollEvery = 5 * time.Millisecond

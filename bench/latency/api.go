@@ -141,7 +141,8 @@ func acknowledgements(ctx context.Context, o options, url string, pid int) error
 			return api.post(ctx, "/likes", batch)
 		}},
 	}
-	fmt.Printf("\nfrom sending a request to its answer, %d rounds of %v in turn\n", o.rounds, o.round)
+	fmt.Printf("\ntime from sending a request to its answer; the contestants take turns for %d rounds of %v\n",
+		o.rounds, o.round)
 	fmt.Printf("%-8s %-14s %9s %12s%s\n", "clients", "", "likes/s", "CPU µs/like", program.Columns)
 	for load := range 2 {
 		if err := compare(ctx, o, contestants, load); err != nil {

@@ -9,11 +9,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// finals holds the topics of final counts.
+// finals lists the topics that hold final counts.
 var finals = []string{"video_aggregations_1", "video_aggregations_5", "video_aggregations_10"}
 
-// crowd holds the many different videos that are liked if the flag -pane is
-// set, and statistics of their records in the output topics.
+// crowd holds the many videos that each get one like in a run with the flag -pane.
+// It also holds statistics about these videos' records in the output topics.
 type crowd struct {
 	ids map[string]struct{} // never changes
 

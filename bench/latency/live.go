@@ -47,8 +47,8 @@ func runningCounts(ctx context.Context, o options, url string) error {
 	fmt.Printf("%.0f likes/s over HTTP on %d videos for %v, %d probes\n",
 		float64(len(l.took.after(begin)))/o.span.Seconds(), o.videos, o.span, len(counted))
 	fmt.Printf("%-32s%s\n", "", program.Columns)
-	fmt.Printf("%-32s%s\n", "from sending to acknowledged", l.took.after(begin).Row())
-	fmt.Printf("%-32s%s\n", "from acknowledged to the count", counted.Row())
+	fmt.Printf("%-32s%s\n", "from sending to acknowledgement", l.took.after(begin).Row())
+	fmt.Printf("%-32s%s\n", "from acknowledgement to count", counted.Row())
 	program.PrintLine(os.Stdout, "Latency/to=acknowledged", l.took.after(begin).Values()...)
 	program.PrintLine(os.Stdout, "Latency/to=count", counted.Values()...)
 	return nil

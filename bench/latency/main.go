@@ -41,7 +41,8 @@ func main() {
 	flag.DurationVar(&o.span, "for", 2*time.Minute, "how long to measure; in two minutes, two panes are published")
 	flag.IntVar(&o.rounds, "rounds", 3, "how many times the API and a plain producer are measured, in turn")
 	flag.DurationVar(&o.round, "round", 5*time.Second, "length of a round")
-	flag.IntVar(&o.many, "pane", 0, "publish a pane with this many videos, and measure how long that takes and what it delays")
+	flag.IntVar(&o.many, "pane", 0,
+		"publish a pane with this many videos, and measure how long that takes and how much it delays running counts")
 	flag.BoolVar(&o.constant, "constant", false, "serve a constant response (used by the benchmark itself)")
 	flag.IntVar(&o.memory, "memory", 4096, "with -pane, the processor's COUNTER_MEMORY_MIB")
 	program.Main("bench latency", func(ctx context.Context) error { return run(ctx, o) })

@@ -15,6 +15,7 @@ const grace = 5 * time.Second
 // choosePane returns a pane length of about ten seconds, and the start of a pane that is the ninth in its
 // window of ten panes. It chooses the length so that this pane starts at most a second after the given instant.
 // With a fixed length, a run would have to wait up to ten panes for a ninth pane to start.
+// See [publication] for why the pane must be the ninth.
 func choosePane(earliest time.Time) (pane time.Duration, start time.Time) {
 	at := earliest.UnixMilli()
 	for ms := int64(10_000); ; ms++ {
@@ -30,7 +31,7 @@ const startWithin = 5 * time.Second
 // The background load, which is sent in addition to the likes of the crowd's videos.
 const (
 	othersRate = 1000 // likes per second
-	probeRate  = 50   // probes per second, of each kind
+	probeRate  = 50   // ordinary probes per second, and also busy probes per second
 	// A busy probe sends this many likes at once, and an ordinary probe sends one like. When many running counts
 	// wait to be written, the processor gives priority to the videos with the most new likes. Comparing the two
 	// kinds of probes shows the effect of that priority.
@@ -81,7 +82,7 @@ func publication(ctx context.Context, o options) error {
 
 	began := time.Now()
 	if time.Until(o.paneStart) <= o.warm/2 {
-		return errors.New("the processor was ready too late for the warm-up: raise -warm")
+		return errors.New("the processor started so slowly that too little time is left for the warm-up: raise -warm")
 	}
 	if err := sleep(ctx, time.Until(o.paneStart)); err != nil {
 		return err

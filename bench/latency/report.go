@@ -19,7 +19,7 @@ type report struct {
 
 func (r report) print(o options) error {
 	one, five, ten, announced := r.c.of(finals[0]), r.c.of(finals[1]), r.c.of(finals[2]), r.c.of(live)
-	fmt.Printf("%d likes of as many videos in a pane of %v, sent in %.1f s, in addition to %d likes/s on %d other videos\n",
+	fmt.Printf("one like for each of %d videos in a pane of %v, sent in %.1f s, in addition to %d likes/s on %d other videos\n",
 		o.many, o.pane, r.sent.Seconds(), othersRate, o.videos)
 	for _, x := range []struct {
 		name string
@@ -31,8 +31,10 @@ func (r report) print(o options) error {
 		program.PrintLine(os.Stdout, "Pane/final="+x.name, program.Value{N: first, Unit: "first-s"},
 			program.Value{N: last, Unit: "last-s"})
 	}
-	fmt.Printf("running counts of all: %13d, the last %.1f s after the first like was sent\n", announced.n, announced.last.Sub(r.burst).Seconds())
-	fmt.Printf("\nfrom an acknowledged like to its running count\n%-54s%s   longest silence ms\n", "", program.Columns)
+	fmt.Printf("videos with a running count: %7d, the last %.1f s after the first like was sent\n",
+		announced.n, announced.last.Sub(r.burst).Seconds())
+	fmt.Printf("\ntime from the acknowledgement of a like to its running count\n%-54s%s   longest silence ms\n",
+		"", program.Columns)
 	later := func(a, b time.Time) time.Time {
 		if a.After(b) {
 			return a

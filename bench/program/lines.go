@@ -18,7 +18,7 @@ type Value struct {
 //
 //	BenchmarkThroughput/work=zipf/who=ours 1 825000 likes/s 1.13 cpu-s/M-likes
 //
-// The argument name is printed after "Benchmark", with "-" in place of spaces and
+// The given name is printed after "Benchmark", with "-" in place of spaces and
 // commas. Each line holds the result of one run; benchstat compares several runs.
 func PrintLine(w io.Writer, name string, values ...Value) {
 	var b strings.Builder

@@ -33,8 +33,9 @@ func CPU(pid int) time.Duration {
 func Resident(pid int) int64 { return status(pid, "VmRSS") }
 
 // Peak returns the most resident memory in bytes that a process has had, or 0
-// if that number cannot be read. Peak must be called before the process ends. The peak that
-// the system reports for an ended process includes the memory that its parent had at the fork.
+// if that number cannot be read. Peak must be called before the process ends. The system
+// also reports a peak for an ended process, but that peak is of no use here: it includes the memory
+// that the parent process had at the fork.
 func Peak(pid int) int64 { return status(pid, "VmHWM") }
 
 // status reads the named field of /proc/PID/status, and converts it from kilobytes to bytes.

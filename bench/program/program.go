@@ -36,7 +36,7 @@ type Program struct {
 	err   error         // how it ended
 }
 
-// How long the package waits for a program, and how often it asks whether the program is ready.
+// These constants set how long the package waits for a program, and how often it asks whether the program is ready.
 const (
 	readyWithin = 5 * time.Minute // long enough to restore all stores
 	stopWithin  = 30 * time.Second

@@ -27,8 +27,8 @@ const (
 	likesAgo  = time.Hour
 )
 
-// windowsPerLike is the number of final counts that one like of a video leads
-// to.
+// windowsPerLike is the number of final counts that result from a video's only like:
+// one for each window length.
 const windowsPerLike = 3
 
 // countedWithin bounds the time until everything is published.
@@ -46,7 +46,7 @@ func (c *counter) fill(ctx context.Context) error {
 		return err
 	}
 	filling := *c
-	filling.env = []string{"COUNTER_MEMORY_MIB=4096"} // with less memory, so many videos would be counted in parts
+	filling.env = []string{"COUNTER_MEMORY_MIB=4096"} // enough to count all videos in one pass, not in parts
 	return filling.whileRunning(ctx, func(p *program.Program) error {
 		return await(ctx, p, "likes_final_counts_total", windowsPerLike*c.videos)
 	})
@@ -92,7 +92,7 @@ func await(ctx context.Context, p *program.Program, metric string, want int) err
 		if err != nil {
 			return err
 		}
-		if int(m[metric]) >= want { // the metric can exceed want if likes were read again
+		if int(m[metric]) >= want { // the metric can be higher than expected if likes were read twice
 			return nil
 		}
 		time.Sleep(100 * time.Millisecond)

@@ -72,7 +72,7 @@ func (c *counter) restartWithKeys(ctx context.Context) error {
 		program.PrintLine(os.Stdout, "RestoreKeys", program.Value{N: perSecond, Unit: "records/s"})
 	}
 	if found != c.parts {
-		return fmt.Errorf("the log has %d reads of idempotency keys, expected one for each of %d partitions:\n%s",
+		return fmt.Errorf("the log has %d lines about reading idempotency keys, expected %d, one per partition:\n%s",
 			found, c.parts, log)
 	}
 	return nil

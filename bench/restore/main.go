@@ -26,10 +26,11 @@ func main() {
 	flag.StringVar(&o.broker, "broker", "localhost:9094", "the broker, which must be empty")
 	flag.StringVar(&o.processor, "processor", "dist/processor", "the program to measure")
 	flag.StringVar(&o.dir, "dir", os.TempDir(), "folder for stores and logs during a run")
-	flag.IntVar(&o.videos, "videos", 1_000_000, "videos with totals")
+	flag.IntVar(&o.videos, "videos", 1_000_000, "number of videos whose totals are in the stores")
 	flag.IntVar(&o.keys, "keys", 0, "if not 0, measure only how fast the idempotency keys of this many likes are read again")
 	flag.IntVar(&o.parts, "partitions", 3, "partitions of the ingestion topic and of the repartition topic")
-	flag.IntVar(&o.runs, "runs", 3, "number of restarts of each kind; the kinds alternate")
+	flag.IntVar(&o.runs, "runs", 3,
+		"number of runs; in each, the processor restarts without its stores, then with them")
 	program.Main("bench restore", func(ctx context.Context) error { return run(ctx, o) })
 }
 
@@ -45,8 +46,8 @@ type options struct {
 }
 
 func run(ctx context.Context, o options) error {
-	// The least number of videos per partition, on average. Each partition needs more
-	// than 10,000, since the processor does not log smaller restores.
+	// The least number of videos per partition, on average. The benchmark reads the restores from the
+	// log, and the processor logs a partition's restore only if it has more than 10,000 records.
 	const fewest = 20_000
 	if flag.NArg() > 0 || o.parts < 1 || o.videos < fewest*o.parts || o.runs < 1 {
 		return fmt.Errorf("usage: restore [flags], with -partitions and -runs at least 1, and -videos at least %d per partition; see -h", fewest)
@@ -144,7 +145,7 @@ type result struct {
 	ready       time.Duration // from the start of the process until it is ready
 	first, last time.Duration // from the start of the process until the first and the last partition begin to count
 	records     int           // changelog records applied
-	perSecond   float64       // records per second of the slowest partition, from the start of the process
+	perSecond   float64       // restored records per second in the slowest partition, timed from process start
 	usage       program.Usage
 }
 

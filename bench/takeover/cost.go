@@ -15,8 +15,8 @@ import (
 // measureCost prints the CPU that active tasks, their standbys and a spare processor use.
 //
 // A processor runs both active and standby tasks, so the cost of standbys is the difference between
-// a fleet with standbys and a fleet without standbys. A third fleet has more processors than there are
-// partitions, so its least busy processor has no partition.
+// a fleet with standbys and a fleet without standbys. A spare processor is one without a partition.
+// To measure one, a third fleet has more processors than partitions; its least busy processor is spare.
 func measureCost(ctx context.Context, o options, dir string) error {
 	without, err := coresOfFleet(ctx, o, dir, o.processors, 0)
 	if err != nil {

@@ -141,7 +141,7 @@ func (f *fleet) stop() (err error) {
 	return err
 }
 
-// killCoordinator kills the broker that coordinates the group of PARTITION. The
+// killCoordinator kills the broker that coordinates the PARTITION stage's consumer group. The
 // returned function starts the broker again.
 func (f *fleet) killCoordinator(ctx context.Context) (undo func() error, err error) {
 	node, err := coordinator(ctx, f.brokers())

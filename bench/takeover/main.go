@@ -45,7 +45,7 @@ func main() {
 	flag.DurationVar(&o.cost, "cost", 0,
 		"instead of events, measure the CPU of active tasks, of standbys and of a spare processor, each for this long")
 	flag.StringVar(&o.peers, "peers", "", "folder with probes.sh, which measures Kafka Streams after kill -9")
-	flag.IntVar(&o.peerTrials, "peer-trials", 1, "how often probes.sh runs")
+	flag.IntVar(&o.peerTrials, "peer-trials", 1, "how many times probes.sh runs")
 	program.Main("bench takeover", func(ctx context.Context) error { return run(ctx, o) })
 }
 
@@ -71,13 +71,13 @@ func (o *options) check(events []string) error {
 	switch {
 	case flag.NArg() > 0 || unknown || o.processors < 2 || o.rate < 100 || o.trials < 1:
 		return fmt.Errorf("usage: takeover [flags], with -processors at least 2, -rate at least 100, -trials at least 1, "+
-			"and -events of %s; see -h", strings.Join(allEvents, ", "))
+			"and -events chosen from %s; see -h", strings.Join(allEvents, ", "))
 	case slices.Contains(events, cut) && !o.hosts:
 		return errors.New("to cut off a processor, run it on a machine of its own: add -hosts")
 	case o.hosts && o.cost > 0:
 		return errors.New("-cost starts more processors than there are hosts: leave out -hosts")
 	case o.hosts && o.processors > 3:
-		return errors.New("there are three hosts: set -processors to 2 or 3")
+		return errors.New("-hosts simulates only three machines: set -processors to 2 or 3")
 	case slices.Contains(events, broker) && len(o.brokers()) < 3:
 		return errors.New("to measure the loss of a broker, run three of them: set BROKERS=3")
 	}
@@ -152,18 +152,18 @@ func measure(ctx context.Context, f *fleet, events []string) error {
 			silent := longest
 			longest, windows = s.longest()
 			back[event], late[event] = append(back[event], longest), late[event]+windows
-			fmt.Fprintf(os.Stderr, "trial %d of %d, %s: %v, its return: %v\n", trial+1, f.trials, event,
-				silent.Round(time.Millisecond), longest.Round(time.Millisecond))
+			fmt.Fprintf(os.Stderr, "trial %d of %d, %s: longest silence %v; after undoing the event: %v\n",
+				trial+1, f.trials, event, silent.Round(time.Millisecond), longest.Round(time.Millisecond))
 		}
 	}
-	fmt.Printf("%d processors, %d likes/s, %d trials of each\n", f.processors, f.rate, f.trials)
+	fmt.Printf("%d processors, %d likes/s, %d trials of each event\n", f.processors, f.rate, f.trials)
 	fmt.Printf("%-28s%s  late windows\n", "longest silence", program.Columns)
 	for _, event := range events {
 		fmt.Printf("%-28s%s %13d\n", event, ended[event].Row(), late[event])
 		windows := program.Value{N: float64(late[event]), Unit: "late-windows"}
 		program.PrintLine(os.Stdout, "Takeover/event="+event, append(ended[event].Values(), windows)...)
 		if event != restart && event != none {
-			fmt.Printf("%-28s%s\n", "  its return", back[event].Row())
+			fmt.Printf("%-28s%s\n", "  after undoing the event", back[event].Row())
 			program.PrintLine(os.Stdout, "Return/event="+event, back[event].Values()...)
 		}
 	}

@@ -48,7 +48,7 @@ func measurePeers(ctx context.Context, o options) error {
 			all[t.Name] = append(all[t.Name], time.Duration(t.Standstill*float64(time.Second)))
 		}
 	}
-	fmt.Printf("Kafka Streams, kill, %d trials of each\n", o.peerTrials)
+	fmt.Printf("Kafka Streams after kill -9, %d trials of each group protocol\n", o.peerTrials)
 	for _, name := range names {
 		fmt.Printf("%-28s%s\n", name, all[name].Row())
 		program.PrintLine(os.Stdout, "Takeover/event=kill/who="+name, all[name].Values()...)

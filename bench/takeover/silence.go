@@ -25,7 +25,7 @@ const lateAfter = 10 * time.Second
 // silence finds out for how long a video had no running count, and which final counts
 // were late.
 type silence struct {
-	videos [][]string // one video for each pair, indexed by ingestion partition and repartition partition
+	videos [][]string // videos[i][j] is liked through ingestion partition i and counted in repartition partition j
 
 	mu   sync.Mutex // guards the rest
 	last map[string]time.Time
@@ -140,7 +140,7 @@ func sendLikes(ctx context.Context, brokers []string, videos [][]string, rate in
 	}
 }
 
-// coordinator returns the broker that coordinates the group of PARTITION.
+// coordinator returns the broker that coordinates the PARTITION stage's consumer group.
 func coordinator(ctx context.Context, brokers []string) (int32, error) {
 	cl, err := kgo.NewClient(kgo.SeedBrokers(brokers...))
 	if err != nil {

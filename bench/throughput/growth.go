@@ -20,11 +20,11 @@ func sizes(o options) []size {
 	}
 }
 
-const growthHeader = "   videos   liked   partitions   rows per like   likes/s   CPU s per million   broker's   CPU µs per row   peak MB"
+const growthHeader = "   videos   liked   partitions   rows per like   likes/s   CPU s per million   broker CPU   CPU µs per row   peak MB"
 
 // measureGrowth measures our processor with the zipf workload at each size, and
 // prints a line for each. The lines show whether the cost of a like depends only on the
-// number of output rows per like, or also on the number of videos or partitions.
+// number of final counts (rows) per like, or also on the number of videos or partitions.
 func measureGrowth(ctx context.Context, o options) error {
 	fmt.Printf("zipf (s = 1.1), %d likes over %v, the median of %d runs\n%s\n", o.likes, o.span, o.runs, growthHeader)
 	for _, s := range sizes(o) {
@@ -47,7 +47,7 @@ func measureGrowth(ctx context.Context, o options) error {
 		}
 		m := median(runs)
 		million, rows := float64(m.likes)/1e6, float64(w.expected().rows)
-		fmt.Printf("%9d %7d %12d %15.2f %9.0f %19.2f %10.2f %16.2f %9d\n", s.videos, w.liked(), s.parts,
+		fmt.Printf("%9d %7d %12d %15.2f %9.0f %19.2f %12.2f %16.2f %9d\n", s.videos, w.liked(), s.parts,
 			rows/float64(m.likes), float64(m.likes)/m.took.Seconds(), m.cpu.Seconds()/million,
 			m.brokerCPU.Seconds()/million, m.cpu.Seconds()*1e6/rows, m.rss>>20)
 	}

@@ -27,7 +27,7 @@ func main() {
 	flag.StringVar(&o.broker, "broker", "localhost:9094", "the broker")
 	flag.IntVar(&o.brokerPID, "broker-pid", 0, "the broker's process id, to measure its CPU time")
 	flag.StringVar(&o.processor, "processor", "dist/processor", "the program to measure")
-	flag.StringVar(&o.before, "before", "", "an older processor to compare with, for the contestant \"before\" in -who")
+	flag.StringVar(&o.before, "before", "", "path of an older processor; it is measured if -who includes \"before\"")
 	flag.IntVar(&o.likes, "likes", 2_000_000, "likes per run")
 	flag.IntVar(&o.videos, "videos", 0, "number of distinct videos; 0 selects the workload's default")
 	flag.DurationVar(&o.span, "span", 30*time.Minute, "event time over which the likes of a run are spread")
@@ -36,9 +36,12 @@ func main() {
 	flag.IntVar(&o.parts, "partitions", 3, "partitions of the ingestion topic and of the repartition topic")
 	flag.IntVar(&o.memory, "memory", 4096, "COUNTER_MEMORY_MIB of our processor; the default is large enough not to slow it down")
 	flag.StringVar(&o.work, "work", "zipf,viral,flat,keyed", "workloads")
-	flag.StringVar(&o.who, "who", "ceiling,ours", "contestants")
+	flag.StringVar(&o.who, "who", "ceiling,ours",
+		"contestants, separated by commas; \"ours\" is our processor, "+
+			"and \"ceiling\" only reads likes and counts them in maps")
 	flag.StringVar(&o.dir, "dir", os.TempDir(), "folder for stores during a run")
-	flag.StringVar(&o.peers, "peers", "", "folder with bench.sh, which runs all other contestants")
+	flag.StringVar(&o.peers, "peers", "",
+		"folder with bench.sh, which runs contestants other than ceiling, ours and before")
 	flag.StringVar(&o.profile, "cpuprofile", "", "file for a CPU profile of the processor; each run replaces it")
 	flag.DurationVar(&o.profiled, "cputime", 10*time.Second, "length of the profile, which starts when the processor is ready")
 	flag.StringVar(&o.audit, "audit", "", "path of the command for operators, such as dist/counter; if set, it audits each run of our processor")
@@ -99,7 +102,7 @@ func warmUp(ctx context.Context, o options) error {
 		if err != nil {
 			return fmt.Errorf("warm up: %w", err)
 		}
-		fmt.Printf("warm-up, not counted: %.0f likes/s\n", float64(r.likes)/r.took.Seconds())
+		fmt.Printf("warm-up, left out of the results: %.0f likes/s\n", float64(r.likes)/r.took.Seconds())
 	}
 	return nil
 }

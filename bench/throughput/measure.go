@@ -20,8 +20,8 @@ type result struct {
 	likes     int
 	ready     time.Duration // from start to ready
 	took      time.Duration // from ready to the last row
-	cpu       time.Duration // the contestant's CPU time from ready to the last row; for "ceiling", its total
-	brokerCPU time.Duration // the broker's CPU time over the same period as cpu
+	cpu       time.Duration // the contestant's CPU time from ready to the last row; for "ceiling", from its start
+	brokerCPU time.Duration // the broker's CPU time over the period that the field cpu covers
 	rss       int64         // peak resident memory, bytes
 	spread    string
 }
@@ -37,11 +37,11 @@ func (r result) values() []program.Value {
 	}
 }
 
-const header = "contestant                 likes/s   CPU s per million   broker's   peak MB   seconds (and to start)"
+const header = "contestant                 likes/s   CPU s per million   broker CPU   peak MB   seconds to count (to start)"
 
 func (r result) String() string {
 	million := float64(r.likes) / 1e6
-	return fmt.Sprintf("%-23s %10.0f   %17.2f   %8.2f   %7d   %.2f (%.2f) %s",
+	return fmt.Sprintf("%-23s %10.0f   %17.2f   %10.2f   %7d   %.2f (%.2f) %s",
 		r.who, float64(r.likes)/r.took.Seconds(), r.cpu.Seconds()/million, r.brokerCPU.Seconds()/million, r.rss>>20,
 		r.took.Seconds(), r.ready.Seconds(), r.spread)
 }
@@ -155,7 +155,7 @@ type readiness struct {
 }
 
 // whenReady waits until a program is ready, and returns that instant. If a profile
-// is wanted, the profile begins at that instant, and whenReady returns only when it is complete.
+// is wanted, the profile begins at that instant, and whenReady returns only when the profile is done.
 func whenReady(ctx context.Context, o options, p *program.Program) readiness {
 	_, err := p.Ready(ctx)
 	at := now(o, p.PID())

@@ -45,7 +45,7 @@ func measurePeer(ctx context.Context, o options, w *workload, who string) (resul
 		return result{}, fmt.Errorf("%s: %w in %q", cmd, err, out)
 	}
 	if !p.Exact || p.Err != "" {
-		return result{}, fmt.Errorf("%s: not exact: %s", cmd, out)
+		return result{}, fmt.Errorf("%s: the counts are not exact: %s", cmd, out)
 	}
 	seconds := func(s float64) time.Duration { return time.Duration(s * float64(time.Second)) }
 	million := float64(w.likes) / 1e6
@@ -53,6 +53,7 @@ func measurePeer(ctx context.Context, o options, w *workload, who string) (resul
 		who: who, likes: w.likes, rss: p.RSS << 20,
 		ready: seconds(p.Ready), took: seconds(p.Count + p.Close),
 		cpu: seconds(p.CPU * million), brokerCPU: seconds(p.BrokerCPU * million),
-		spread: fmt.Sprintf("second half, before the close: %.0f likes/s, %.1f CPU s per million", p.Warm, p.WarmCPU),
+		spread: fmt.Sprintf("over the second half of the likes: %.0f likes/s, %.1f CPU s per million",
+			p.Warm, p.WarmCPU),
 	}, nil
 }

@@ -15,7 +15,7 @@ type rows struct {
 }
 
 // add adds a row. The row must be JSON without spaces between its tokens, and its id must need no escaping.
-// The ids of a workload need none. If a field is missing, add returns an error. A wrong value is
+// Every workload has such ids. If a field is missing, add returns an error. A wrong value is
 // detected later, when r.answer is compared with the expected answer.
 func (r *rows) add(value []byte) error {
 	length, ok := field(value, `"type":"`, '"')

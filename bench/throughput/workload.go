@@ -80,9 +80,9 @@ func orElse(n, or int) int {
 func (w *workload) String() string {
 	return map[string]string{
 		"zipf":  fmt.Sprintf("zipf (s = 1.1, %d videos)", len(w.videos)),
-		"viral": fmt.Sprintf("viral (%d videos, one of which gets nine of ten likes)", len(w.videos)),
+		"viral": fmt.Sprintf("viral (%d videos, one of which gets 90%% of the likes)", len(w.videos)),
 		"flat":  fmt.Sprintf("flat (%d videos, uniform)", len(w.videos)),
-		"keyed": fmt.Sprintf("keyed (zipf, each like with a key, one of %d sent again)", retryEvery),
+		"keyed": fmt.Sprintf("keyed (zipf, each like with a key, one like in %d is sent again)", retryEvery),
 	}[w.name]
 }
 
@@ -118,7 +118,7 @@ func (w *workload) each(f func(i int, l like) error) error {
 var windows = [...]int{1, 5, 10}
 
 // answer summarizes a set of output rows, whatever their order. If two answers
-// are equal, their sets are equal too, except for a collision of the 64-bit hash.
+// are equal, their sets are equal too, unless the 64-bit hashes collide.
 type answer struct {
 	rows, sum, hash uint64
 }

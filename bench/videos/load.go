@@ -21,7 +21,7 @@ import (
 const (
 	hot        = 1_000   // the number of hot videos; they get half of the requests
 	requests   = 2_000   // per second
-	changes    = 1_000   // running counts that are published per second during the requests
+	changes    = 1_000   // how many running counts are published per second while requests are sent
 	clients    = 16      // connections
 	partitions = 3       // of each topic
 	buffered   = 100_000 // the most records that wait to be sent
@@ -121,10 +121,10 @@ func (p *publisher) change(ctx context.Context, videos int) error {
 
 // answers holds the response times, by kind of request.
 type answers struct {
-	cold  program.Times // requests for the counts of any video
+	cold  program.Times // requests for the counts of a video chosen from all videos
 	warm  program.Times // requests for the counts of a hot video
 	plain program.Times // requests for the page's settings; they need no counts, and serve as a baseline
-	event program.Times // the time from writing a count until its event arrives in a stream
+	event program.Times // the times from writing a count until its server-sent event arrives
 }
 
 // request sends requests until the duration o.span has passed. Half of the requests are for hot videos.

@@ -1,6 +1,6 @@
 // Command videos measures a gateway with very many videos. It measures how long the gateway takes to start, both
 // with an empty disk and with the counts of an earlier run on the disk. It also measures the gateway's memory, and how
-// fast the gateway answers while counts change. The last run adds many open streams of server-sent events.
+// fast the gateway answers while counts change. In the last run, many streams of server-sent events are also open.
 // `make bench-videos` starts a broker and runs this command.
 //
 // No processor runs: the command itself writes the running counts of the videos. A busy machine distorts the response
@@ -39,11 +39,12 @@ func main() {
 	flag.StringVar(&o.broker, "broker", "localhost:9094", "the broker")
 	flag.StringVar(&o.gateway, "gateway", "dist/gateway", "the program to measure")
 	flag.StringVar(&o.dir, "dir", os.TempDir(), "folder for the gateway's counts and log during a run")
-	flag.IntVar(&o.videos, "videos", 10_000_000, "videos with counts")
-	flag.IntVar(&o.streams, "streams", 1000, "streams of server-sent events to open in the last run; each has ten videos")
+	flag.IntVar(&o.videos, "videos", 10_000_000, "number of videos that have counts")
+	flag.IntVar(&o.streams, "streams", 1000,
+		"streams of server-sent events to open in the last run; each follows ten videos")
 	flag.BoolVar(&o.memory, "memory", false, "keep all counts in memory, without COUNTER_GATEWAY_DIR")
 	flag.DurationVar(&o.span, "span", 15*time.Second, "how long requests are sent after each start")
-	flag.StringVar(&o.profile, "cpuprofile", "", "file for a CPU profile of the gateway, taken during the last requests")
+	flag.StringVar(&o.profile, "cpuprofile", "", "file for a CPU profile of the gateway, taken during the last run")
 	program.Main("bench videos", func(ctx context.Context) error { return run(ctx, o) })
 }
 
@@ -68,14 +69,14 @@ func run(ctx context.Context, o options) (err error) {
 		program.Columns)
 	for _, kind := range []string{"empty", "warm", "killed", "streams"} {
 		if err := measure(ctx, o, p, dir, kind); err != nil {
-			return fmt.Errorf("start of kind %s: %w", kind, err)
+			return fmt.Errorf("run %q: %w", kind, err)
 		}
 	}
 	return nil
 }
 
-// measure starts a gateway, sends requests to it, and stops it. If kind is
-// "warm", it kills the gateway instead, so that the next start follows a crash.
+// measure starts a gateway, sends requests to it, and stops it. The argument kind names the run.
+// In the run "warm", measure kills the gateway at the end, so that the next run, "killed", starts after a crash.
 func measure(ctx context.Context, o options, p *publisher, dir, kind string) (err error) {
 	addr, err := program.FreeAddr()
 	if err != nil {
@@ -116,7 +117,7 @@ func measure(ctx context.Context, o options, p *publisher, dir, kind string) (er
 	took := ready.Sub(g.Began).Seconds()
 	fmt.Printf("%-8s %8.1f %7.1f %11.0f %8.0f %11.0f   %s  any video\n",
 		kind, took, starting.Seconds(), resident, peak, each, a.cold.Row())
-	fmt.Printf("%-58s   %s  one of %d videos\n", "", a.warm.Row(), hot)
+	fmt.Printf("%-58s   %s  one of the %d hot videos\n", "", a.warm.Row(), hot)
 	fmt.Printf("%-58s   %s  no counts\n", "", a.plain.Row())
 	if o.streams > 0 {
 		fmt.Printf("%-58s   %s  %d events\n", "", a.event.Row(), len(a.event))

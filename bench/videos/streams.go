@@ -111,7 +111,8 @@ func (s *streams) await(right func(video int, total int64) bool) error {
 }
 
 // end waits until each stream has delivered the last totals that were published, closes the streams, and returns the
-// delays of their events. In the argument last, a total of 0 stands for a video that has not changed.
+// delays of their events. The given array holds the last published total of each hot video, or 0 if that
+// video's total has not changed.
 func (s *streams) end(last *[hot]int64) (program.Times, error) {
 	err := s.await(func(video int, total int64) bool { return last[video] == 0 || total == last[video] })
 	s.close()

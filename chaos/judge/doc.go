@@ -8,7 +8,8 @@
 //
 //	I1  the final counts equal the acknowledged likes, however often each was sent;
 //	    a like that was never acknowledged counts at most once
-//	I2  ten one-minute counts = two five-minute counts = the ten-minute count
+//	I2  a ten-minute count equals both the sum of its ten one-minute counts and
+//	    the sum of its two five-minute counts
 //	I3  at most one final record per video and window
 //	I4  no final record comes before its window and the grace have ended; while all
 //	    tasks run, each final record comes within a fixed time after the end of the grace

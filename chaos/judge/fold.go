@@ -50,16 +50,16 @@ func newPartitionFold(partition int, cfg Config) *partitionFold {
 	return f
 }
 
-// add folds a record into the recount, and returns the number of new cells. The records
-// of each ingestion partition form a chain: a record that does not continue its
-// chain shows a gap or a duplicate.
+// add folds the batch in r into the recount, and returns the number of new cells (pairs of a video
+// and a pane). The batches from each ingestion partition form a chain. A batch that does not
+// continue its chain reveals a gap or a duplicate, and add returns an error for it.
 func (f *partitionFold) add(r *kgo.Record) (fresh int, err error) {
 	b, err := record.ParseBatch(r.Value)
 	switch {
 	case err != nil:
 		return 0, err
 	case b.PaneMS != f.cfg.ms() || b.IngestionPartitions != f.cfg.IngestionPartitions:
-		return 0, fmt.Errorf("panes of %d ms and %d ingestion partitions, want %d and %d",
+		return 0, fmt.Errorf("the batch was made for panes of %d ms and %d ingestion partitions, want %d and %d",
 			b.PaneMS, b.IngestionPartitions, f.cfg.ms(), f.cfg.IngestionPartitions)
 	case b.From != max(0, f.next[b.IngestionPartition]):
 		err = fmt.Errorf("ingestion partition %d continues at place %d of its chain, want %d",
@@ -87,7 +87,7 @@ func (f *partitionFold) add(r *kgo.Record) (fresh int, err error) {
 		sum += d.Count.Likes + d.Count.Unlikes
 	}
 	if sum > 1_000_000*uint64(b.To-b.From) {
-		err = errors.Join(err, fmt.Errorf("%d likes from %d offsets, want at most a million from each", sum,
+		err = errors.Join(err, fmt.Errorf("%d likes from %d offsets, want at most a million per offset", sum,
 			b.To-b.From))
 	}
 	if b.Last {

@@ -18,8 +18,8 @@ import (
 // was seen. Follow returns nil when ctx is done. But if the topics still do not exist
 // at that time, it returns an error. It also fails if Kafka deletes a record before Follow has
 // read that record. Deletions in the positions topic are no error, since processors keep only
-// the newest position and may delete earlier ones at any time. At a batch of likes
-// that cannot be read, Follow waits for the batch's dead letter, and continues
+// the newest position and may delete earlier ones at any time. If a Kafka record batch in the
+// ingestion topic cannot be read, Follow waits for the batch's dead letter, and continues
 // after the batch.
 func Follow(ctx context.Context, brokers []string, topics Topics, add func(*kgo.Record, time.Time)) error {
 	cl, err := kgo.NewClient(
@@ -84,7 +84,8 @@ func Follow(ctx context.Context, brokers []string, topics Topics, add func(*kgo.
 const maxBatch = 16 << 20
 
 // unreadable keeps track of the batches of likes that cannot be read, and of the offset after each.
-// It learns of them from their dead letters, because at some of these batches the client stops without an error.
+// It learns of these batches from their dead letters. Fetch errors would not reveal all of them, because
+// the Kafka client stops at some unreadable batches without reporting an error.
 type unreadable struct {
 	topic string
 	next  map[int32]int64           // by partition: the offset to read next

@@ -14,8 +14,8 @@ type Answers struct {
 	Bad                   int // bad records that were acknowledged
 }
 
-// Quiet reports whether everything that a recount requires has arrived. If the
-// counter is wrong, that may never happen.
+// Quiet reports whether all records that the judge needs for its verdict have arrived. If the
+// counter under test makes a mistake, some of these records may never arrive.
 func (l *Ledger) Quiet() bool {
 	want := 0
 	for _, f := range l.folds {
@@ -56,7 +56,7 @@ func (l *Ledger) Judge(out io.Writer, answers Answers, calm time.Time) bool {
 		summary := c.check()
 		if n := l.faults.count[c.line]; n > 0 {
 			hold = false
-			fmt.Fprintf(out, "%s VIOLATED, %d times; apart from that: %s\n", c.name, n, summary)
+			fmt.Fprintf(out, "%s VIOLATED, %d times; summary if these violations are ignored: %s\n", c.name, n, summary)
 			for _, d := range l.faults.details[c.line] {
 				fmt.Fprintf(out, "    %s\n", d)
 			}
@@ -116,7 +116,7 @@ func (l *Ledger) sums() string {
 				t.video, l.cfg.start(t.first).Format("15:04:05"), s[0], s[1], s[2])
 		}
 	}
-	return fmt.Sprintf("%d sums of a video over ten panes", len(sums))
+	return fmt.Sprintf("the three window lengths agree for %d pairs of a video and a ten-pane window", len(sums))
 }
 
 // times checks I4. In these tests, event time never runs ahead of the clock, so no window
@@ -128,7 +128,8 @@ func (l *Ledger) times(calm time.Time) string {
 	bound := l.cfg.Grace + l.cfg.Idle + l.cfg.Slack
 	for k, f := range l.finals {
 		if f.at.Before(f.End.Add(l.cfg.Grace)) {
-			l.faults.add(4, "%s: written %v after its end, before the grace was over", l.name(k), f.at.Sub(f.End))
+			l.faults.add(4, "%s: written %v after the window's end, before the grace was over",
+				l.name(k), f.at.Sub(f.End))
 		}
 		due, passed := l.folds[l.cfg.owner(k.video)].due(k.first + windows[k.window].panes - 1)
 		switch {
@@ -141,18 +142,19 @@ func (l *Ledger) times(calm time.Time) string {
 			after := f.seen.Sub(f.End)
 			inTime, slowest = inTime+1, max(slowest, after)
 			if after > bound {
-				l.faults.add(4, "%s: final %v after its end, want at most %v", l.name(k), after, bound)
+				l.faults.add(4, "%s: the final count came %v after the window's end, want at most %v",
+					l.name(k), after, bound)
 			}
 		}
 	}
 	if calm.IsZero() {
-		return "none early; lateness is not judged: it is unknown when all tasks ran undisturbed"
+		return "no final count came early; lateness is not judged: it is unknown when all tasks ran undisturbed"
 	}
 	if inTime == 0 {
 		l.faults.add(4, "no window ended after %v, the time from which all tasks ran undisturbed", calm)
 	}
-	return fmt.Sprintf("none early; %d windows while all tasks ran, the slowest final %v after its end",
-		inTime, slowest.Round(time.Millisecond))
+	return fmt.Sprintf("no final count came early; of the %d windows that ended while all tasks ran, "+
+		"the slowest became final %v after its end", inTime, slowest.Round(time.Millisecond))
 }
 
 // deadLetters checks I6.
@@ -162,18 +164,18 @@ func (l *Ledger) deadLetters(a Answers) string {
 		case len(got) != 1:
 			l.faults.add(6, "the bad record at %d/%d has %d dead letters", from.partition, from.offset, len(got))
 		case got[0] != want:
-			l.faults.add(6, "the dead letter of %d/%d has other bytes", from.partition, from.offset)
+			l.faults.add(6, "the dead letter of %d/%d differs from the bad record", from.partition, from.offset)
 		}
 	}
 	for from := range l.dead {
 		if _, bad := l.bad[from]; !bad {
-			l.faults.add(6, "a dead letter of %d/%d, which was not a bad record", from.partition, from.offset)
+			l.faults.add(6, "the record at %d/%d is not bad, but has a dead letter", from.partition, from.offset)
 		}
 	}
 	if len(l.bad) < a.Bad {
-		l.faults.add(6, "%d bad records were acknowledged, the ingestion topic has %d", a.Bad, len(l.bad))
+		l.faults.add(6, "%d bad records were acknowledged, but the ingestion topic has only %d", a.Bad, len(l.bad))
 	}
-	summary := fmt.Sprintf("%d bad records, as many dead letters, byte for byte", len(l.bad))
+	summary := fmt.Sprintf("each of %d bad records has one dead letter with the same bytes", len(l.bad))
 	if n := len(l.passed); n > 0 {
 		summary += fmt.Sprintf("; %d batches that nobody can read", n)
 	}

@@ -192,8 +192,8 @@ func (l *Ledger) addChangelog(r *kgo.Record) {
 		if p, err = record.ParsePublished(r.Value); err == nil {
 			if before, known := l.published[video]; known && (p.Newest <= before.Newest ||
 				p.Ever.Likes+p.Ever.Unlikes <= before.Ever.Likes+before.Ever.Unlikes) {
-				err = fmt.Errorf("%s went from %+v, pane %d to %+v, pane %d", video, before.Ever, before.Newest, p.Ever,
-					p.Newest)
+				err = fmt.Errorf("%s went from %+v (newest pane %d) to %+v (newest pane %d), want both to grow",
+					video, before.Ever, before.Newest, p.Ever, p.Newest)
 			}
 			l.published[video] = p
 		}
@@ -211,7 +211,7 @@ func (l *Ledger) addLive(r *kgo.Record, seen time.Time) {
 	switch {
 	case err != nil:
 	case live.Video != string(r.Key) || l.cfg.owner(live.Video) != int(r.Partition):
-		err = fmt.Errorf("running counts of %q, which belongs to partition %d, with key %q",
+		err = fmt.Errorf("the key or the partition is wrong: video %q belongs to partition %d, and the key is %q",
 			live.Video, l.cfg.owner(live.Video), r.Key)
 	case live.Total < l.totals[live.Video] && !l.unliked[live.Video]:
 		err = fmt.Errorf("the running total of %s fell from %d to %d", live.Video, l.totals[live.Video], live.Total)
@@ -240,7 +240,8 @@ func (l *Ledger) addFinal(r *kgo.Record, w int, seen time.Time) {
 	}
 	k := key{f.Video, w, first}
 	if before, twice := l.finals[k]; twice {
-		l.faults.add(3, "%s: a second record, count %d after %d", l.name(k), f.Count, before.Count)
+		l.faults.add(3, "%s: a second final record has count %d; the first had count %d",
+			l.name(k), f.Count, before.Count)
 		return
 	}
 	l.finals[k] = final{f, r.Timestamp, seen}
@@ -272,8 +273,8 @@ func (l *Ledger) addDead(r *kgo.Record) {
 	l.passOver(from.partition)
 }
 
-// passOver moves the read offset of an ingestion partition past any record batches at
-// that offset that processors could not read. The judge cannot read these batches either.
+// passOver advances the read offset of an ingestion partition for as long as the offset points at a
+// record batch that processors could not read. The judge cannot read such a batch either.
 func (l *Ledger) passOver(partition int32) {
 	for {
 		next, passed := l.passed[origin{partition, l.read[partition]}]

@@ -19,7 +19,8 @@ func (l *Ledger) recounts() string {
 	}
 	l.recountLikes()
 	l.recountChangelog()
-	return fmt.Sprintf("the outputs equal recounts of the repartition topic (%d counts of a video in a pane) and of the likes (%d)", l.cells(), len(l.likes))
+	return fmt.Sprintf("the published counts equal both recounts; the repartition topic has %d pairs of "+
+		"a video and a pane, and the ingestion topic has %d", l.cells(), len(l.likes))
 }
 
 func (l *Ledger) cells() (n int) {
@@ -45,7 +46,8 @@ func (l *Ledger) recountRepartition(f *partitionFold) {
 	}
 	for k, got := range l.finals {
 		if _, called := want[k]; !called && l.cfg.owner(k.video) == f.partition {
-			l.faults.add(5, "%s: a final record with count %d that the repartition topic does not yield", l.name(k), got.Count)
+			l.faults.add(5, "%s: there is a final record with count %d, but the repartition topic yields none",
+				l.name(k), got.Count)
 		}
 	}
 	if !f.finished() {
@@ -85,7 +87,7 @@ func (l *Ledger) recountLikes() {
 			late += ownLate[cell{k.video, p}]
 		}
 		if f.Count-f.Late != likes-late {
-			l.faults.add(5, "%s: %d likes in time, want %d (%d likes less %d late ones)",
+			l.faults.add(5, "%s: %d likes were counted as not late, want %d (%d likes minus %d late ones)",
 				l.name(k), f.Count-f.Late, likes-late, likes, late)
 		}
 	}

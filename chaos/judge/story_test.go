@@ -157,7 +157,7 @@ func (s *story) judge(t *testing.T) (violated, verdict string) {
 		}
 	}
 	if hold != (violated == "") {
-		t.Errorf("Judge: got %v, with %q violated", hold, violated)
+		t.Errorf("Judge returned %v, but the violated invariants in its verdict are %q", hold, violated)
 	}
 	return strings.TrimSpace(violated), out.String()
 }

@@ -29,8 +29,10 @@ func TestJudge(t *testing.T) {
 		want string // the names of the invariants that must be reported as violated
 	}{
 		{"all is well", func(s *story) {}, ""},
-		{"an unknown like that counts", func(s *story) { s.answers = strings.Replace(s.answers, "acknowledged", "unknown", 1) }, ""},
-		{"an unknown like that does not count", func(s *story) { s.answers += "1 unknown cat\n" }, ""},
+		{"a like with an unknown outcome is counted", func(s *story) {
+			s.answers = strings.Replace(s.answers, "acknowledged", "unknown", 1)
+		}, ""},
+		{"a like with an unknown outcome is not counted", func(s *story) { s.answers += "1 unknown cat\n" }, ""},
 		{"a refused like", func(s *story) { s.answers += "1 refused cat\n" }, ""},
 
 		{"an acknowledged like that is lost", func(s *story) { s.answers += "1 acknowledged cat\n" }, "I1"},
@@ -43,10 +45,18 @@ func TestJudge(t *testing.T) {
 		{"a second final record", func(s *story) { s.final(0, 1250, 0, 2, 0, 2) }, "I3"},
 		{"a second final record with another count", func(s *story) { s.final(2, 10_400, 0, 3, 0, 3) }, "I3"},
 
-		{"final before the grace is over", func(s *story) { s.find(names.Finals[0], 0).Timestamp = time.UnixMilli(1050) }, "I4"},
-		{"final before it was due", func(s *story) { s.find(names.Finals[0], 0).Timestamp = time.UnixMilli(1150) }, "I4"},
-		{"final too late", func(s *story) { s.seen[s.find(names.Finals[0], 1)] = time.UnixMilli(4200) }, "I4"},
-		{"too late, but before all was calm", func(s *story) { s.seen[s.find(names.Finals[0], 0)] = time.UnixMilli(4200) }, ""},
+		{"a final record is written before the grace is over", func(s *story) {
+			s.find(names.Finals[0], 0).Timestamp = time.UnixMilli(1050)
+		}, "I4"},
+		{"a final record is written before its window is due", func(s *story) {
+			s.find(names.Finals[0], 0).Timestamp = time.UnixMilli(1150)
+		}, "I4"},
+		{"a final record comes too late", func(s *story) {
+			s.seen[s.find(names.Finals[0], 1)] = time.UnixMilli(4200)
+		}, "I4"},
+		{"a final record may be late if its window ended before all tasks ran undisturbed", func(s *story) {
+			s.seen[s.find(names.Finals[0], 0)] = time.UnixMilli(4200)
+		}, ""},
 
 		{"a gap in the repartition topic", func(s *story) { s.drop(s.find(names.Repartition, 1)) }, "I4 I5"},
 		{"a repartition record twice", func(s *story) { s.add(names.Repartition, 10_250, "", batch(4, 5, 2100, 1, 1)) }, "I5"},
@@ -72,13 +82,13 @@ func TestJudge(t *testing.T) {
 		{"a running count that falls", func(s *story) {
 			s.add(names.Live, 10_400, "cat", strings.Replace(string(s.find(names.Live, 0).Value), "4", "3", 1))
 		}, "I5"},
-		{"a window without likes", func(s *story) { s.final(0, 9000, 7, 1, 0, 4) }, "I1 I2 I4 I5"},
+		{"a final record for an empty window", func(s *story) { s.final(0, 9000, 7, 1, 0, 4) }, "I1 I2 I4 I5"},
 
 		{"a missing dead letter", func(s *story) { s.drop(s.find(names.Dead, 0)) }, "I6"},
 		{"a dead letter twice", func(s *story) { s.add(names.Dead, 1360, "", "a\nb").Headers = s.find(names.Dead, 0).Headers }, "I6"},
 		{"a dead letter with other bytes", func(s *story) { replace(s, names.Dead, 0, "a\nb", "a b") }, "I6"},
 		{"a dead letter without a reason", func(s *story) { r := s.find(names.Dead, 0); r.Headers = r.Headers[1:] }, "I6"},
-		{"a like as a dead letter", func(s *story) { s.find(names.Dead, 0).Headers[3].Value = []byte("2") }, "I6"},
+		{"a like has a dead letter", func(s *story) { s.find(names.Dead, 0).Headers[3].Value = []byte("2") }, "I6"},
 		{"a batch that nobody can read", func(s *story) { s.unreadable("no batch") }, ""},
 		{"a dead letter of a batch that can be read", func(s *story) { s.unreadable(readable()) }, "I6"},
 		{"a bad record that is lost", func(s *story) { s.answers += "1 bad 01\n" }, "I6"},
@@ -111,8 +121,8 @@ func TestLatenessIsNotJudged(t *testing.T) {
 	s.calm = time.Time{}
 	s.seen[s.find(judge.DefaultTopics().Finals[0], 1)] = time.UnixMilli(4200) // too late
 	violated, verdict := s.judge(t)
-	if violated != "" || !strings.Contains(verdict, "I4 holds: none early; lateness is not judged") {
-		t.Errorf("violated: %q; want none, and a verdict that leaves lateness out:\n%s", violated, verdict)
+	if violated != "" || !strings.Contains(verdict, "I4 holds: no final count came early; lateness is not judged") {
+		t.Errorf("violated invariants: %q; want none, and a note that lateness is not judged:\n%s", violated, verdict)
 	}
 }
 
@@ -121,7 +131,7 @@ func keyed(r *kgo.Record) {
 	r.Headers = []kgo.RecordHeader{{Key: "idempotency-key", Value: []byte("k1")}}
 }
 
-// unreadable replaces the bad record by a batch that processors did not read.
+// unreadable replaces the bad record by a record batch that processors have skipped as unreadable.
 func (s *story) unreadable(batch string) {
 	names := judge.DefaultTopics()
 	s.drop(s.find(names.Ingestion, 3))

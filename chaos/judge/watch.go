@@ -10,7 +10,7 @@ import (
 
 // Watch is a view of a growing [Ledger] that is safe for concurrent use.
 type Watch struct {
-	mu     sync.Mutex // guards the rest
+	mu     sync.Mutex // guards the fields below
 	seen   [][]Sighting
 	open   []int
 	chunks []int

@@ -35,8 +35,9 @@ func badValues(random *rand.Rand) [][]byte {
 const largest = 1<<20 - 200
 
 // SendBad sends bad records straight to the ingestion topic, bypassing the API,
-// until ctx is done. In each interval it sends one record of each kind, and now and
-// then also a record of a megabyte. It logs the records that Kafka acknowledges.
+// until ctx is done. It sends them in rounds; the argument every is the pause between two rounds.
+// A round has one bad record of each kind, and now and then also a record of a megabyte.
+// SendBad logs the records that Kafka acknowledges.
 func (l *Load) SendBad(ctx context.Context, brokers []string, topic string, every time.Duration) error {
 	cl, err := kgo.NewClient(
 		kgo.SeedBrokers(brokers...),

@@ -34,7 +34,7 @@ func TestSendBadGivesUp(t *testing.T) {
 	select {
 	case err := <-done:
 		if !errors.Is(err, context.DeadlineExceeded) {
-			t.Errorf("SendBad: got %v, want an error after the deadline", err)
+			t.Errorf("SendBad: got %v, want context.DeadlineExceeded", err)
 		}
 	case <-time.After(20 * time.Second):
 		t.Fatal("SendBad still waits for an answer")

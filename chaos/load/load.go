@@ -41,8 +41,8 @@ const maxInFlight = 512
 // MaxConnections bounds the connections to the API.
 const MaxConnections = 64
 
-// maxBehind is the longest delay that Run makes up for when a busy machine puts it behind
-// schedule. If the delay is longer, Run sends fewer likes than the rate calls for.
+// maxBehind limits catching up. On a busy machine, Run may fall behind schedule. It makes up
+// for a delay of at most maxBehind; after a longer delay, it sends fewer likes than the rate calls for.
 const maxBehind = 100 * time.Millisecond
 
 // requestTimeout exceeds the deadlines of the API in all tests.
@@ -63,7 +63,7 @@ const (
 type Load struct {
 	cfg    Config
 	client *http.Client
-	giveUp time.Duration // giveUpAfter, but shorter in a test
+	giveUp time.Duration // normally giveUpAfter; a test sets a shorter time
 
 	mu  sync.Mutex // guards log
 	log *bufio.Writer
@@ -220,7 +220,7 @@ func (l *Load) LastAcknowledged() time.Time { return time.UnixMilli(l.lastAck.Lo
 // Unanswered returns the number of likes that were given up.
 func (l *Load) Unanswered() int64 { return l.counts[unknown].Load() }
 
-// String returns the number of each answer so far, the number of retries, and the longest
+// String reports how many answers of each kind have come so far, the number of retries, and the longest
 // time without an acknowledgement.
 func (l *Load) String() string {
 	var s []string
@@ -228,7 +228,8 @@ func (l *Load) String() string {
 		s = append(s, fmt.Sprint(l.counts[i].Load(), " ", answers[i]))
 	}
 	silence := time.Duration(l.silence.Load()) * time.Millisecond
-	s = append(s, fmt.Sprint(l.retries.Load(), " retries"), fmt.Sprint("none acknowledged for up to ", silence))
+	s = append(s, fmt.Sprint(l.retries.Load(), " retries"),
+		fmt.Sprint("at most ", silence, " between acknowledgements"))
 	return strings.Join(s, ", ")
 }
 

@@ -12,7 +12,7 @@ import (
 
 // What a fault does to the end of a transaction.
 const (
-	// LoseRequest drops the commit, and each further attempt, until the
+	// LoseRequest drops the commit request, and every retry of it, until the
 	// transactional id is fenced. The transaction is never committed, and its
 	// owner cannot find that out.
 	LoseRequest = iota
@@ -35,15 +35,15 @@ type Fault struct {
 	struck   chan struct{}
 	released chan struct{}
 	ended    chan struct{}
-	id       string // the transactional id of the transaction that it struck
+	id       string // the transactional id of the transaction that the fault struck
 }
 
 // Struck returns a channel that is closed when the fault strikes a transaction.
 func (f *Fault) Struck() <-chan struct{} { return f.struck }
 
-// Ended returns a channel that is closed once the transactional id has been
-// fenced after the fault struck. For a Hold, it is closed once the request is
-// answered.
+// Ended returns a channel that is closed when the fault ends. A fault of the kind Hold ends
+// when the broker answers the held request. A fault of any other kind ends when the
+// transactional id that it has struck is fenced.
 func (f *Fault) Ended() <-chan struct{} { return f.ended }
 
 // Hit waits until the fault has struck, and returns the transactional id.
@@ -52,7 +52,7 @@ func (f *Fault) Hit() string {
 	return f.id
 }
 
-// Release lets a held request go. Call it once.
+// Release lets the proxy forward the held request to the broker. Call Release only once.
 func (f *Fault) Release() { close(f.released) }
 
 // Inflict makes the fault strike the next transaction that matches. [Proxy.Remove] cancels the fault.

@@ -28,8 +28,8 @@ type Proxy struct {
 // Late holds the requests that were forwarded to the broker after their writers
 // were fenced.
 type Late struct {
-	Sent     int      // their number
-	Accepted []string // describes those that the broker accepted; there must be none
+	Sent     int      // the number of these requests
+	Accepted []string // a description of each such request that the broker accepted; there must be none
 }
 
 // Start starts a proxy that listens at one address and forwards to the broker at

@@ -106,7 +106,7 @@ func TestPassesThrough(t *testing.T) {
 		t.Errorf("read: got %v, want 1", got)
 	}
 	if f := p.Fence(id); f.Client != "a" || f.Count != 1 {
-		t.Errorf("fence: got %+v, want one by a", f)
+		t.Errorf("Fence: got %+v, want exactly one fencing, by the client \"a\"", f)
 	}
 }
 
@@ -118,8 +118,8 @@ func TestLose(t *testing.T) {
 		kind int
 		want []string
 	}{
-		{"the request", proxy.LoseRequest, []string{"after"}},
-		{"the answer", proxy.LoseAnswer, []string{"doubtful", "after"}},
+		{"the commit request is lost", proxy.LoseRequest, []string{"after"}},
+		{"the answer to the commit is lost", proxy.LoseAnswer, []string{"doubtful", "after"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			p, addr := network(t)
@@ -164,7 +164,7 @@ func TestHold(t *testing.T) {
 	}
 	<-f.Ended()
 	if late := p.Late(); late.Sent < 1 || len(late.Accepted) > 0 {
-		t.Errorf("late: got %+v, want at least one sent and none accepted", late)
+		t.Errorf("requests of the fenced owner: got %+v, want at least one sent and none accepted", late)
 	}
 	select {
 	case <-other.Struck():

@@ -77,7 +77,7 @@ func (r *request) take(msg kmsg.Request) {
 		r.id = *m.TransactionID
 		for _, t := range m.Topics {
 			for _, p := range t.Partitions {
-				const id, epoch = 43, 51 // their offsets in a record batch
+				const id, epoch = 43, 51 // the byte offsets of the producer id and epoch in a record batch
 				if len(p.Records) >= epoch+2 {
 					r.writer.id = int64(binary.BigEndian.Uint64(p.Records[id:]))
 					r.writer.epoch = int16(binary.BigEndian.Uint16(p.Records[epoch:]))

@@ -6,7 +6,7 @@ import "encoding/binary"
 type Delta struct {
 	Pane  int64
 	Video string
-	Count Count // its Late is 0
+	Count Count // Count.Late is always 0
 }
 
 // TopicID is the identity that Kafka gives a topic when it is created.
@@ -18,19 +18,22 @@ type Batch struct {
 	IngestionPartition  int
 	IngestionPartitions int   // the number of ingestion partitions
 	From, To            int64 // places in the chain of the ingestion partition, To exclusive
-	Last                bool  // marks a commit's last batch; only that batch sets the next three fields
+	Last                bool  // true in a commit's last batch; the next three fields are set only in that batch
 	Watermark           int64 // ms since the epoch; the grace is already subtracted
 	IngestionTopic      TopicID
 	Base                int64 // To − Base is the ingestion offset after the commit
 	Deltas              []Delta
 }
 
-// ParseBatch parses the value of a repartition record:
+// ParseBatch parses the value of a repartition record. The value has these fields, in order:
 //
-//	version 2 · last (0, 1) · 16 bytes repartition topic · pane length ms · ingestion partition ·
-//	ingestion partitions · from · to · only if last is 1: watermark, 16 bytes
-//	ingestion topic, base, leader epoch · per pane: number, then (length of the
-//	id, id, count) for each video, then a length of 0
+//   - the version, 2
+//   - Last, as 0 or 1
+//   - the id of the repartition topic (16 bytes)
+//   - PaneMS, IngestionPartition, IngestionPartitions, From and To
+//   - only if Last is 1: Watermark, IngestionTopic (16 bytes), Base and the leader epoch
+//   - for each pane: the pane number, then the pane's videos, and then a 0. Each video is
+//     written as the length of its id, the id, and a count.
 //
 // The watermark, the base, the leader epoch and the pane number are signed varints
 // (zigzag). All other numbers are unsigned.
@@ -80,15 +83,18 @@ func (c Count) Net() int64 { return int64(c.Likes) - int64(c.Unlikes) }
 
 // Published is the value of a video's record in the changelog.
 type Published struct {
-	Ever   Count     // the sum over all panes; its Late is 0
+	Ever   Count     // the sum over all panes; Ever.Late is always 0
 	Newest int64     // the number of the video's newest published pane
 	Counts [10]Count // the counts of the panes Newest, Newest−1, …
 }
 
-// ParsePublished parses a Published:
+// ParsePublished parses a Published. The value has these fields, in order:
 //
-//	version 2 · count of all panes ever · newest pane (signed) · mask, two
-//	bytes, little endian: bit i is pane newest−i · per set bit, lowest first: count
+//   - the version, 2
+//   - Ever
+//   - Newest (signed)
+//   - a mask of two bytes, little endian; bit i is set if the pane Newest−i has a count
+//   - one count for each bit that is set, beginning with the lowest bit
 func ParsePublished(value []byte) (p Published, err error) {
 	err = parse("changelog record", value, func(f *fields) {
 		f.must(f.byte() == 2)
@@ -134,14 +140,17 @@ type IngestionProgress struct {
 	Base      int64 // Next − Base is the ingestion offset of that place
 }
 
-// ParsePosition parses the value of a position record of the changelog:
+// ParsePosition parses the value of a position record of the changelog. The value has these fields, in order:
 //
-//	version 2 or 3 · group · pane length ms · 16 and 16 bytes of topic identities ·
-//	published pane (signed) · cursor · replay offset · frontier (signed) ·
-//	ingestion partitions · for each: 0, or 1 · watermark (signed) · next · 16
-//	bytes ingestion topic · base (signed) · leader epoch (signed) · 16 bytes
-//	topic of running counts · only in version 3, for each of three windows: pane
-//	(signed) and video of the last final count that Kafka has
+//   - the version, 2 or 3
+//   - the name of the group, PaneMS, and two topic ids of 16 bytes each
+//   - Published (signed), Cursor, Replay and Frontier (signed)
+//   - the number of ingestion partitions
+//   - for each ingestion partition: Known, as 0 or 1. A 1 is followed by Watermark (signed),
+//     Next, Topic (16 bytes), Base (signed) and the leader epoch (signed).
+//   - the id of the topic of running counts (16 bytes)
+//   - only in version 3, for each of the three window lengths: the pane (signed) and the
+//     video of the last final count that Kafka has
 func ParsePosition(value []byte) (p Position, err error) {
 	err = parse("position", value, func(f *fields) {
 		version := f.byte()

@@ -6,8 +6,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// Keys finds the records of an ingestion partition that repeat an earlier record, and so
-// are not counted. A record is a repeat if an earlier record has the same video and the
+// Keys finds the repeats among the records of an ingestion partition. Repeats are
+// not counted. A record is a repeat if an earlier record has the same video and the
 // same idempotency key, and that key has not expired. A key expires when the time between
 // its last record and the partition's newest record exceeds the duration in the field Window.
 type Keys struct {
@@ -18,7 +18,7 @@ type Keys struct {
 	swept  int64               // the value of the field "newest" when old keys were last forgotten
 }
 
-// Repeats reports whether the next record of the partition repeats an earlier one.
+// Repeats reports whether r repeats an earlier record. Call it for each record of the partition, in order.
 func (k *Keys) Repeats(r *kgo.Record) bool {
 	at, first := r.Timestamp.UnixMilli(), k.newest-k.Window.Milliseconds()
 	repeats := false

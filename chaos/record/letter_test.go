@@ -34,11 +34,11 @@ func TestReadableLetter(t *testing.T) {
 		want  bool
 	}{
 		{"whole", batchOf(0, 2, cat+dog), true},
-		{"cut", batchOf(0, 3, cat+dog), false},
+		{"fewer records than the header states", batchOf(0, 3, cat+dog), false},
 		{"damaged", damaged, false},
 		{"reserved attributes", batchOf(0x100, 2, cat+dog), false},
-		{"not compressed as it states", batchOf(gzip, 2, cat+dog), false},
-		{"two gigabytes", batchOf(snappy, 2, "\x80\x80\x80\x80\x08\x00"), false},
+		{"marked as gzip, but not compressed", batchOf(gzip, 2, cat+dog), false},
+		{"claims to decompress to two gigabytes", batchOf(snappy, 2, "\x80\x80\x80\x80\x08\x00"), false},
 	} {
 		headers := func(batch string) []kgo.RecordHeader {
 			return []kgo.RecordHeader{

@@ -43,7 +43,7 @@ func ParseFinal(value []byte) (Final, error) {
 	d := json.NewDecoder(bytes.NewReader(value))
 	for _, want := range []any{json.Delim('{'), "type", f.Type, "video_uid", f.Video, "count"} {
 		if got, err := d.Token(); err != nil || got != want {
-			return f, fmt.Errorf("final count: %w: %v where the contract has %v", ErrMalformed, got, want)
+			return f, fmt.Errorf("final count: %w: JSON token %v, want %v", ErrMalformed, got, want)
 		}
 	}
 	return f, nil

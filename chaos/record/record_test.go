@@ -56,7 +56,8 @@ func TestParsePublished(t *testing.T) {
 func TestParsePosition(t *testing.T) {
 	value := "\x02\x01g\xd0\x0f" + "0123456789abcdef" + "0123456789abcdef" + // group g, 2000 ms, two topics
 		"\x08\x03cat\x05\x0a" + // published pane 4, cursor, replay offset 5, frontier 5
-		"\x02\x00" + "\x01\xa0\x1f\x07" + "0123456789abcdef" + "\x04\x00" + // unknown; watermark 2000, next 7, base 2
+		// Two ingestion partitions: the first is not known; the second has watermark 2000, next 7 and base 2.
+		"\x02\x00" + "\x01\xa0\x1f\x07" + "0123456789abcdef" + "\x04\x00" +
 		"0123456789abcdef" // topic of running counts
 	got, err := record.ParsePosition([]byte(value))
 	want := record.Position{
@@ -67,7 +68,7 @@ func TestParsePosition(t *testing.T) {
 		t.Errorf("error %v (-want +got):\n%s", err, diff)
 	}
 	if _, err := record.ParsePosition([]byte(value[:len(value)-1])); !errors.Is(err, record.ErrMalformed) {
-		t.Errorf("without its end: error %v, want %v", err, record.ErrMalformed)
+		t.Errorf("a position without its last byte: error %v, want %v", err, record.ErrMalformed)
 	}
 }
 

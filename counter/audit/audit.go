@@ -51,14 +51,14 @@ type Report struct {
 	// video were compared over the whole time, not window by window.
 	ByVideo  bool          `json:"by_video"`
 	Findings int           `json:"findings"`
-	List     []Finding     `json:"list"` // the first thousand
+	List     []Finding     `json:"list"` // the first thousand findings
 	Took     time.Duration `json:"took_ns"`
 }
 
 // Sums holds numbers that are added up over all videos. If there are no findings and no
 // Unchecked records, Likes = Counted + Open.
 type Sums struct {
-	Likes   int64 `json:"likes"`   // acknowledged, in the time that was audited
+	Likes   int64 `json:"likes"`   // likes that were acknowledged in the audited period
 	Counted int64 `json:"counted"` // those of the acknowledged likes that are in final counts
 	Open    int64 `json:"open"`    // likes that are summed, and wait for the end of their windows
 	Unlikes int64 `json:"unlikes"` // likes taken back
@@ -73,10 +73,10 @@ type Sums struct {
 	// not audited. The field Likes includes them, even if they repeat another record.
 	Unchecked int64 `json:"unchecked"`
 	Late      int64 `json:"late"` // counted likes that are in a later window than their own
-	// Earlier is the number of likes that final counts report as late and that
-	// came before the audited time. The audit cannot check them.
+	// Earlier is the number of late likes that arrived before the audited period, but were
+	// counted in a window within that period. The audit cannot check these likes.
 	Earlier int64 `json:"earlier"`
-	Finals  int64 `json:"finals"`  // final counts in the time that was audited
+	Finals  int64 `json:"finals"`  // the number of final counts in the audited period
 	Foreign int64 `json:"foreign"` // records in the topics of final counts that are not final counts
 	Videos  int   `json:"videos"`  // videos that were audited; erased ones may be among them
 	Erased  int   `json:"erased"`  // videos that an operator has erased; they are not audited
@@ -142,8 +142,8 @@ func (a *auditor) run(ctx context.Context) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	// The end offsets of the topics are read after the cut, so that all records
-	// that the cut covers lie before those offsets.
+	// The cut c is a snapshot of the processors' progress. The method plan lists the end offsets of the
+	// topics only now, so that all records that the snapshot covers lie before those offsets.
 	p, err := a.plan(ctx, c)
 	if err != nil {
 		return nil, err

@@ -70,7 +70,7 @@ func (c *cut) bounds(ingestion int32) (low, high int64) {
 	return low, high
 }
 
-// cutAttempts bounds how often the cut of a partition is tried. An attempt fails if the
+// cutAttempts is the maximum number of calls of cutPartition for one partition. An attempt fails if the
 // fleet deletes records that the attempt still needs. The fleet deletes records once per pane.
 const cutAttempts = 10
 
@@ -239,8 +239,8 @@ func (a *auditor) offsets(ctx context.Context, topic string) ([]reader.Range, er
 	return all, nil
 }
 
-// used is like [auditor.offsets], but leaves out partitions that processors do not use. If somebody has
-// added partitions to the repartition topic or to the changelog, the new partitions stay empty.
+// used is like [auditor.offsets], but leaves out partitions that processors do not use. Such partitions
+// exist if somebody has added partitions to the repartition topic or to the changelog. They stay empty.
 func (a *auditor) used(ctx context.Context, topic string) ([]reader.Range, error) {
 	t := a.cfg.Topics
 	ranges, err := a.offsets(ctx, topic)

@@ -1,5 +1,6 @@
 // Package audit recounts what Kafka still holds, and proves that every like is
-// counted once: likes = counted + open, per video and window. A like that was sent
+// counted once. For each video and window, each like must be either in a final
+// count or still open, that is, not published yet. A like that was sent
 // again with its idempotency key must not count again. Each record that is not a
 // like must have a dead letter.
 //
@@ -23,9 +24,9 @@
 //
 // # Balances
 //
-// The audit keeps a number, the balance, for each video and pane. A like adds one to
-// its balance, and a final count subtracts those of its likes that were not late. The
-// likes that remain must have been counted in a later pane. So their number must equal
+// The audit keeps a number, the balance, for each video and pane. For each like, it adds
+// one to the balance. For each final count, it subtracts the likes that were not late. The likes
+// that remain in a balance must have been counted in a later pane. So their number must equal
 // the number of late likes that the final counts report. A video is called balanced if
 // the audit keeps balances for it.
 //
@@ -33,7 +34,7 @@
 // Such a like is counted in the pane that is current for the processors, which may be
 // earlier than the like's own pane. So each video then has one balance for all panes.
 // If a like's time is just after the beginning or the end of the audited time, the like
-// may have been counted on either side of that boundary. The audit accepts both.
+// may have been counted on either side of that boundary. The audit accepts both outcomes.
 //
 // Likes and final counts are read side by side, in the order of their times. So most
 // balances soon reach zero, and are then forgotten. The audit also keeps an idempotency

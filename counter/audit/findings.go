@@ -27,16 +27,16 @@ type Kind string
 
 // Kinds of findings. Each kind's comment describes what the field By counts for that kind.
 const (
-	Lost           Kind = "lost"             // acknowledged, and in no final count
-	TooMany        Kind = "too many"         // in a final count, and never sent
-	LateTooMany    Kind = "late too many"    // late according to final counts, and never sent
-	NoRecord       Kind = "no record"        // in a window without a final count of its own
-	WindowOff      Kind = "window off"       // the sum of the window's minutes, minus the window's own count
+	Lost           Kind = "lost"             // likes that were acknowledged, but are in no final count
+	TooMany        Kind = "too many"         // likes that are in a final count, but were never sent
+	LateTooMany    Kind = "late too many"    // likes that final counts report as late, but that were never sent
+	NoRecord       Kind = "no record"        // likes and unlikes in a window that has no final count of its own
+	WindowOff      Kind = "window off"       // the sum of the counts of the window's panes, minus the window's count
 	TotalOff       Kind = "total off"        // the total, minus the sum of the final counts
-	UnlikesLost    Kind = "unlikes lost"     // taken back, and in no final count
-	UnlikesTooMany Kind = "unlikes too many" // subtracted in final counts, and never taken back
+	UnlikesLost    Kind = "unlikes lost"     // unlikes that were sent, but are in no final count
+	UnlikesTooMany Kind = "unlikes too many" // unlikes that are in a final count, but were never sent
 	DeadOff        Kind = "dead letters off" // records that are not likes, minus their dead letters
-	Readable       Kind = "readable"         // passed over as unreadable, but can be read
+	Readable       Kind = "readable"         // records that were skipped as unreadable, but can be read
 )
 
 // String describes the finding in a sentence.
@@ -47,10 +47,10 @@ func (f Finding) String() string {
 	}
 	text := map[Kind]string{
 		Lost:           "%d likes were acknowledged and never counted",
-		TooMany:        "%d likes were counted but never sent: a wrong count, or a second record",
+		TooMany:        "%d likes were counted but never sent: a final count is wrong, or was written twice",
 		LateTooMany:    "%d likes are reported as late but were never sent",
-		NoRecord:       "the window has no final count, but its minutes have %d likes and unlikes",
-		WindowOff:      "the window's own record and its minutes differ by %+d likes",
+		NoRecord:       "the window has no final count, but its panes have %d likes and unlikes",
+		WindowOff:      "the window's final count and the sum of its panes' counts differ by %+d likes",
 		TotalOff:       "the total is off by %+d",
 		UnlikesLost:    "%d likes were taken back and never subtracted",
 		UnlikesTooMany: "%d likes were subtracted but never taken back",
@@ -60,7 +60,7 @@ func (f Finding) String() string {
 	return where + ": " + fmt.Sprintf(text, f.By)
 }
 
-// maxFindings is the most findings that are kept. Further findings are only counted.
+// maxFindings is the maximum number of findings that are kept. Further findings are only counted.
 const maxFindings = 1000
 
 type findings struct {

@@ -59,8 +59,8 @@ func Inspect(ctx context.Context, cfg Config, video string) (*Inspection, error)
 	}
 }
 
-// inspect reads the stages from the last to the first. So the counts that it reads from a
-// stage are never newer than those that it reads from the stages that feed it.
+// inspect reads the stages from the last to the first. So the counts that it gets from a
+// later stage are never newer than the counts that it gets from an earlier stage.
 func (a *auditor) inspect(ctx context.Context, video string) (*Inspection, error) {
 	i := &Inspection{Video: video, Finals: []record.Final{}, Disagreements: []string{}}
 	running, err := newest(ctx, a, a.cfg.Topics.Live, video, record.ParseRunning)
@@ -140,7 +140,8 @@ func (i *Inspection) compare() {
 	}
 	for _, f := range i.Finals {
 		if f.End.Equal(i.Until) && f.Total != i.Published {
-			differ("the last %s count has the total %d, the changelog has %d", f.Type, f.Total, i.Published)
+			differ("the total is %d in the newest %s final count, but %d in the changelog",
+				f.Total, f.Type, i.Published)
 		}
 	}
 }

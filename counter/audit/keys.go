@@ -23,7 +23,7 @@ const (
 	// The maximum number of keys in memory is keysPerVideo times the maximum number of
 	// videos. A key takes some 40 bytes.
 	keysPerVideo = 2
-	// sweeps is how many times expired keys are removed during the lifetime of a key.
+	// sweeps sets how often expired keys are removed: this many times per COUNTER_DEDUPE_WINDOW.
 	sweeps = 4
 )
 

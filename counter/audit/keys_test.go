@@ -44,7 +44,7 @@ func TestRepeatedLikes(t *testing.T) {
 		}
 		want := judges[like.Partition].Repeats(like)
 		if got := r.repeats(like, record.Likes(like)); got != want {
-			t.Fatalf("record %d: the audit takes it for a repeated like: %v, the judge: %v", i, got, want)
+			t.Fatalf("is record %d a repeated like? The audit reports %v, but the judge reports %v", i, got, want)
 		}
 		if want {
 			repeated++
@@ -72,20 +72,22 @@ func TestOldKeysAreForgotten(t *testing.T) {
 // If there are too many keys within keyWindow, fewer videos are balanced, and repeated
 // likes of the remaining videos are still found.
 func TestBoundedKeys(t *testing.T) {
-	const limit = 100 // of videos
+	const limit = 100 // the maximum number of videos
 	r := keyedRecount(limit)
 	for i := range 50_000 {
 		like := keyed(int32(i%2), time.Duration(i)*time.Millisecond, fmt.Sprint("v", i%500), fmt.Sprint(i))
 		first, again := r.repeats(like, 1), r.repeats(like, 1)
 		balanced := maphash.Bytes(r.ledger.seed, like.Value)&r.ledger.mask == 0
 		if first || again != balanced {
-			t.Fatalf("like %d: repeats %v, sent again: %v, its video is balanced: %v", i, first, again, balanced)
+			t.Fatalf("like %d: repeats returned %v the first time and %v the second time, want false and %v",
+				i, first, again, balanced)
 		}
 		if in := len(r.keys[0].seen) + len(r.keys[1].seen); in > keysPerVideo*limit || in != r.keyCount {
-			t.Fatalf("%d keys in memory, counted %d, want at most %d", in, r.keyCount, keysPerVideo*limit)
+			t.Fatalf("%d keys are in memory, and keyCount is %d; want equal numbers of at most %d",
+				in, r.keyCount, keysPerVideo*limit)
 		}
 	}
 	if r.ledger.sums.Unchecked == 0 {
-		t.Error("all keys were in memory: too few for this test")
+		t.Error("all keys fitted into memory, so the test did not reach the limit: it needs more keys")
 	}
 }

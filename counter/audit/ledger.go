@@ -19,9 +19,9 @@ type span struct{ from, to int64 }
 
 func (s span) has(pane int64) bool { return s.from <= pane && pane < s.to }
 
-// ledger balances likes against final counts. It accepts both in any order, with one
-// exception: a video's final counts from one topic must arrive in the order in which
-// they were written.
+// ledger balances likes against final counts, within the span of panes that is audited.
+// It accepts likes and final counts in any order, with one exception: a video's final
+// counts from one topic must arrive in the order in which they were written.
 type ledger struct {
 	panes span
 	// earlier is true if there are, or once were, likes before the span. If such a like
@@ -37,7 +37,7 @@ type ledger struct {
 	loose bool
 
 	seed  maphash.Seed
-	mask  uint64 // videos whose hash has one of these bits are not balanced
+	mask  uint64 // a video is not balanced if its hash has any of these bits set
 	limit int    // the maximum number of videos; the limit for balances is twice this number
 	index map[string]uint32
 	names []string
@@ -52,8 +52,8 @@ type ledger struct {
 
 // video holds the counts of a video over the whole span.
 type video struct {
-	total   int64 // as of the last final count
-	counted bool  // there was a final count
+	total   int64 // the total in the last final count
+	counted bool  // true once the ledger has seen a one-pane final count within the span
 	late    int64 // late likes according to the final counts of the span
 	unlikes int64 // the unlikes in the ingestion topic, minus the unlikes in final counts
 	// outside is the number of likes of the span that may be in final counts outside the span.
@@ -80,7 +80,7 @@ type balance struct {
 	// A window of several panes has two totals that must be equal. One is in the final
 	// count of its last pane, and the other is in the window's own final count.
 	panesTotal, ownTotal int64
-	counted              bool // the window's own record was seen
+	counted              bool // true once the window's own final count was seen
 }
 
 func (b *balance) even() bool { return b.likes == 0 && b.late == 0 && b.unlikes == 0 }
@@ -164,9 +164,9 @@ func (l *ledger) like(id []byte, earliest, pane, n int64) {
 	switch {
 	case !ok:
 	case n < 0:
-		// An unlike belongs to the span if its earliest pane does. That is safe at both
-		// ends: [ledger.settle] accepts unlikes that come from before the span, and
-		// unlikes that were subtracted after the span.
+		// An unlike is assigned to the span if the earliest pane in which it can have been counted is
+		// in the span. A wrong assignment causes no false finding: [ledger.settle] accepts both unlikes
+		// that come from before the span, and unlikes that were subtracted after the span.
 		if before {
 			l.state[v].unlikes -= n
 		}
@@ -250,8 +250,8 @@ func (l *ledger) add(video uint32, pane, likes int64) {
 	l.open[c] = b
 }
 
-// window changes the balance of a window of several panes. The counts of its
-// panes add to the balance, and the window's own record subtracts all of them.
+// window changes the balance of a window of several panes. The final count of each pane
+// is added to the balance, and the window's own final count is subtracted from it.
 // So the balance is zero only once all of these records were seen.
 func (l *ledger) window(c cell, change func(*balance)) {
 	b := l.open[c]

@@ -126,7 +126,8 @@ func TestRightCountsHold(t *testing.T) {
 					t.Fatalf("seed %d, %d panes ahead, panes %v: %v", seed, ahead, panes, l.findings.sorted(time.Minute))
 				}
 				if l.sums.Likes != l.sums.Counted {
-					t.Fatalf("seed %d, %d panes ahead, panes %v: %+v: want as many counted as likes", seed, ahead, panes, l.sums)
+					t.Fatalf("seed %d, %d panes ahead, panes %v: the sums are %+v, want Counted to equal Likes",
+						seed, ahead, panes, l.sums)
 				}
 			}
 		}
@@ -184,7 +185,7 @@ func TestLostLikeIsFoundInPart(t *testing.T) {
 			want = 0
 		}
 		if l.findings.count != want {
-			t.Errorf("like of pane %d is lost: findings %v, want %d", lost, l.findings.kept, want)
+			t.Errorf("the like of pane %d is lost: got findings %v, want %d findings", lost, l.findings.kept, want)
 		}
 	}
 }

@@ -61,7 +61,7 @@ func (l *letters) passedOver() []reader.Range {
 	return l.batches
 }
 
-// unreadable takes in a batch that cannot be read here. The audit never tries to read a batch
+// unreadable takes in a batch that the audit has failed to read. The audit skips every batch
 // that has a dead letter. So if this batch is in the ingestion topic, its dead letter is missing.
 func (r *recount) unreadable(batch *reader.UnreadableError) {
 	if batch.Topic == r.plan.ingestion[0].Topic && batch.From < r.low[batch.Partition] {

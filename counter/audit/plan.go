@@ -63,7 +63,8 @@ func (a *auditor) plan(ctx context.Context, c *cut) (*plan, error) {
 		final = min(final, c.owners[i].pos.Published)
 	}
 	if p.panes.from >= final && p.panes.from != record.Never {
-		return nil, errors.New("that time has no complete window of ten panes that is closed and still in Kafka: begin earlier, or end later")
+		return nil, errors.New("the period to audit must contain a whole ten-pane window that is closed " +
+			"and still in Kafka: begin earlier, or end later")
 	}
 	return p, a.narrow(ctx, c, p)
 }
@@ -100,7 +101,8 @@ func (a *auditor) kept(ctx context.Context, c *cut, p *plan) error {
 		}
 		at := records[0].Timestamp.UnixMilli()
 		if r.Topic == a.cfg.Topics.Ingestion {
-			// Begin one dedupe window later: a repeated key cannot be detected if its first record is deleted.
+			// Begin one dedupe window after the oldest remaining record. A like before that time may repeat
+			// the idempotency key of a deleted record, and the audit could not detect the repetition.
 			at += a.cfg.Keys.Milliseconds()
 		}
 		if f, err := record.ParseFinal(records[len(records)-1].Value); err == nil && r.Topic != a.cfg.Topics.Ingestion {
@@ -117,7 +119,7 @@ func (a *auditor) kept(ctx context.Context, c *cut, p *plan) error {
 func (a *auditor) narrow(ctx context.Context, c *cut, p *plan) error {
 	if p.panes.from != record.Never {
 		begin := time.UnixMilli(p.panes.from * c.pane.Milliseconds())
-		begin = begin.Add(-a.cfg.Keys) // read earlier records, too: an audited like may repeat one of their keys
+		begin = begin.Add(-a.cfg.Keys) // an audited like may repeat the idempotency key of an earlier record
 		if err := a.from(ctx, p.ingestion, begin); err != nil {
 			return err
 		}

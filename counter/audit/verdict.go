@@ -40,7 +40,7 @@ func (l *ledger) verdict(published func(video string, pane int64) bool) {
 func (l *ledger) settle(n uint32, missing int64) (lost int64) {
 	v := &l.state[n]
 	always := cell{video: n, first: record.Never}
-	ahead := min(max(v.late-missing, 0), v.ahead) // likes with times after the span that were counted within it
+	ahead := min(max(v.late-missing, 0), v.ahead) // likes counted within the span although their times are after it
 	missing += ahead
 	l.sums.Counted -= ahead
 	switch early := v.late - missing; {

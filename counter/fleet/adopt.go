@@ -117,7 +117,7 @@ func (f *Fleet) planAdoption(
 		return nil, fmt.Errorf("%s has %d partitions, and %s has %d: start a processor, which adds what is missing, and try again", t.Positions, have, t.Ingestion, want)
 	}
 	first := slices.MinFunc(positions, func(a, b *window.Position) int { return cmp.Compare(a.Published, b.Published) })
-	since := max(first.Published, 0).Start(first.Pane) // f.cfg.Pane may differ from the processors' pane
+	since := max(first.Published, 0).Start(first.Pane) // not f.cfg.Pane: processors may use another length
 	offsets, err := f.admin.ListOffsetsAfterMilli(ctx, since.UnixMilli(), t.Ingestion)
 	if err != nil {
 		return nil, fmt.Errorf("find the likes since %v: %w", since, err)
@@ -137,8 +137,8 @@ func (f *Fleet) planAdoption(
 	for _, c := range configs[0].Configs {
 		plan.Restamped = plan.Restamped || c.Key == "message.timestamp.type" && c.MaybeValue() == "LogAppendTime"
 	}
-	// The watermarks begin before all likes, so that each like that is read again counts
-	// in its own pane. Processors need that pane to decide whether the like is already published.
+	// The new watermarks are earlier than all likes, so a like that is read again is not treated as late
+	// and keeps its own pane. Processors need that pane to decide whether the like is already published.
 	var at window.Progress
 	for p := range int32(len(listed[t.Ingestion].Partitions)) {
 		next := offsets[t.Ingestion][p].Offset
@@ -150,7 +150,7 @@ func (f *Fleet) planAdoption(
 			},
 			// The chain begins again at 1. A chain that began at 0 would mean that no earlier like was counted.
 			Next: next, Base: 1 - next, Epoch: window.NoEpoch, Known: true,
-			Newest: since.UnixMilli() - 1, Keys: next, // any earlier like may have a key that matters
+			Newest: since.UnixMilli() - 1, Keys: next, // a like may repeat the idempotency key of any earlier like
 		}
 		progress := window.IngestionProgress{Known: true, Next: ingestion.Chain(), Origin: ingestion.Origin()}
 		at.Ingestion = append(at.Ingestion, progress)

@@ -71,7 +71,7 @@ func (s *site) run(d time.Duration) error {
 	return pipeline.Run(ctx, cfg)
 }
 
-// audit returns what an audit of the site needs.
+// audit returns the configuration for an audit of the site.
 func (s *site) audit() audit.Config {
 	t := s.cfg.Topics
 	return audit.Config{
@@ -170,9 +170,11 @@ func TestAdopt(t *testing.T) {
 		}
 		from.copy(to, topics.Changelog, 1) // the last transaction lacks its position
 		if err := to.run(time.Minute); err == nil || !strings.Contains(err.Error(), "counter adopt") {
-			t.Fatalf("a processor on the copies: %v, want a refusal", err)
+			t.Fatalf("a processor returned %v, want it to refuse the copied topics", err)
 		}
-		f, err := fleet.Open(fleet.Config{Brokers: to.cfg.Brokers, Kafka: to.cfg.Client, Topics: topics, Group: "g", Pane: time.Hour}) // not the processors' pane
+		f, err := fleet.Open(fleet.Config{ // Pane deliberately differs from the processors' pane
+			Brokers: to.cfg.Brokers, Kafka: to.cfg.Client, Topics: topics, Group: "g", Pane: time.Hour,
+		})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -180,7 +182,7 @@ func TestAdopt(t *testing.T) {
 		time.Sleep(time.Minute) // the group forgets the processor
 		plan, err := f.PlanAdoption(t.Context())
 		if err != nil || plan == nil || plan.Likes == 0 || plan.Likes >= sent {
-			t.Fatalf("plan %+v, %v; want one that reads a part of %d likes again", plan, err, sent)
+			t.Fatalf("got %+v, %v; want a plan that rereads some but not all of the %d likes", plan, err, sent)
 		}
 		if err := f.Adopt(t.Context(), plan); err != nil {
 			t.Fatal(err)

@@ -63,7 +63,7 @@ func testErase(t *testing.T, random *rand.Rand) {
 				until[v] = e.Until
 			}
 			if e.Until.Before(newest) {
-				t.Errorf("likes were erased until %v, but there are some after %v", e.Until, newest)
+				t.Errorf("the erasure covers likes only up to %v, want at least up to %v", e.Until, newest)
 			}
 		}
 		_ = f.Erase(killed, []string{"v0", "v1", "v2"}, note)
@@ -78,7 +78,7 @@ func testErase(t *testing.T, random *rand.Rand) {
 	}
 	cfg := s.audit()
 	if report, err := audit.Run(t.Context(), cfg); err != nil || report.Findings > 0 || report.Counted != int64(len(sent)) || report.Erased != 3 {
-		t.Errorf("%d likes were sent, and three videos erased: %+v, %v", len(sent), report, err)
+		t.Errorf("want no findings, %d counted likes and 3 erased videos; got %+v, %v", len(sent), report, err)
 	}
 	for v := range 6 {
 		video, want := fmt.Sprint("v", v), int64(0)
@@ -120,7 +120,7 @@ func TestEraseLikeFromTheFuture(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got, err := audit.Inspect(t.Context(), s.audit(), "cat"); err != nil || got.Published != 1 {
-			t.Errorf("one like came after the video was erased: %+v, %v", got, err)
+			t.Errorf("got %+v, %v; want only the one like that came after the erasure", got, err)
 		}
 	})
 }

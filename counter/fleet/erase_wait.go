@@ -50,8 +50,8 @@ func (f *Fleet) likesSoFar(ctx context.Context) (*likesSoFar, error) {
 	return soFar, nil
 }
 
-// published reports whether all of these likes are in final counts, according to the
-// position of their repartition partition.
+// published reports whether the repartition partition with the position pos has published
+// final counts for its whole share of the likes that l describes.
 func (l *likesSoFar) published(pos *window.Position) bool {
 	if pos.Published > likes.PaneOf(l.newest.UnixMilli(), pos.Pane) {
 		return true
@@ -93,8 +93,8 @@ func (f *Fleet) awaitPublished(ctx context.Context, partition int32, soFar *like
 			return nil, errIncomplete
 		case pos != nil && soFar.published(pos):
 			return pos, nil
-		// Allow two panes, not one. If [likesSoFar.published] has to compare offsets, the
-		// wait can take a pane longer, because one commit can have likes of two panes.
+		// Wait for the length of two panes, not one. One commit can have likes of two panes. The offsets
+		// that [likesSoFar.published] compares move past such a commit only when both panes are published.
 		case time.Since(began) > 2*pane+f.cfg.Grace+f.cfg.IdleAfter+overdueAfter:
 			return nil, errOverdue
 		}

@@ -75,7 +75,7 @@ func (f *Fleet) Look(ctx context.Context) (*Status, error) {
 	if err := f.topics(ctx, s); err != nil {
 		return nil, err
 	}
-	if s.Topics == 0 { // then there are no groups and no offsets either
+	if s.Topics == 0 { // without topics, there are no groups and no offsets to look at
 		s.Problems = s.diagnose()
 		return s.Status, nil
 	}
@@ -208,7 +208,7 @@ func (f *Fleet) offsets(ctx context.Context, s *sight) error {
 	} {
 		asking.Go(func() error {
 			listed, err := ask.ask(ctx, names...)
-			*ask.to = listed // a missing leader is a problem to report, not an error
+			*ask.to = listed // keep a partial result: a partition without a leader must not make Look fail
 			if refused := (*kadm.AuthError)(nil); errors.As(err, &refused) || len(listed) == 0 && err != nil {
 				return fmt.Errorf("list offsets: %w", err)
 			}

@@ -27,7 +27,7 @@ func TestRefusedLogin(t *testing.T) {
 	}{
 		{"no password", passwords, nil},
 		{"a wrong password", passwords, []kgo.Opt{kgo.SASL(plain.Auth{User: "ann", Pass: "guess"}.AsMechanism())}},
-		{"an unknown authority", certificate, []kgo.Opt{kgo.DialTLS()}},
+		{"an unknown certificate authority", certificate, []kgo.Opt{kgo.DialTLS()}},
 	} {
 		cluster, err := kfake.NewCluster(append(tc.broker, kfake.NumBrokers(1))...)
 		if err != nil {

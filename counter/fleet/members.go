@@ -50,7 +50,7 @@ func (s *sight) member(stage *stage, m kadm.DescribedGroupMember) {
 		// The process that works on a partition commits its address with the
 		// offset.
 		if addr, ok := strings.CutPrefix(stage.committed[partition].Metadata, "admin="); ok {
-			addr, _, _ = strings.Cut(addr, " ") // the topic's identity follows
+			addr, _, _ = strings.Cut(addr, " ") // drop the topic's identity, which follows the address
 			if at := adminAddr(addr, host); at.addr != "" && !slices.Contains(p.admin, at) {
 				p.admin = append(p.admin, at)
 			}

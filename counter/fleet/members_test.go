@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// After a takeover, some partitions still name the address of a process that is dead.
+// After a takeover, the committed offsets of some partitions still carry the address of the dead process.
 // The process that has taken over these partitions must not be reported as gone.
 func TestHealthAfterATakeover(t *testing.T) {
 	living := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"ok":true}`) }))

@@ -54,7 +54,8 @@ func (s *sight) diagnose() []Problem {
 		problems = append(problems, Problem{fmt.Sprintf(what, args...), remedy})
 	}
 	if s.resizing {
-		add("wait until it has finished; if it was interrupted, run it again to finish, or with the old number of partitions to go back",
+		add("wait until it has finished; if it was interrupted, run it again to finish, "+
+			"or run it with the old number of partitions to go back",
 			"counter resize is moving the counts to other partitions, or was interrupted: no processor starts before it has finished")
 	} else {
 		s.topicProblems(add)

@@ -13,7 +13,7 @@ import (
 
 var now = time.Date(2026, 12, 17, 3, 0, 0, 0, time.UTC)
 
-// healthy returns a sight of a fleet that has no problems. The fleet has two processors, and two
+// healthy returns a [sight] value for a fleet without problems. The fleet has two processors, and two
 // partitions in each stage.
 func healthy() *sight {
 	topics := likes.DefaultTopics()
@@ -57,8 +57,8 @@ func TestProblems(t *testing.T) {
 		want  []string // each entry has the form "problem → remedy"
 	}{
 		"none": {func(*sight) {}, nil},
-		"a window that is due, within the time a takeover takes": {func(s *sight) { s.published[1] = now.Add(-80 * time.Second) }, nil},
-		"panes that are longer than the operator's":              {func(s *sight) { s.pane = 10 * time.Minute; s.published[1] = now.Add(-10 * time.Minute) }, nil},
+		"a window is delayed no longer than a takeover may take": {func(s *sight) { s.published[1] = now.Add(-80 * time.Second) }, nil},
+		"the processors use longer panes than the command does":  {func(s *sight) { s.pane = 10 * time.Minute; s.published[1] = now.Add(-10 * time.Minute) }, nil},
 		"no processor": {func(s *sight) { s.Processors = nil; late(s) }, []string{
 			"no processor is running → start processors", "windows are 8m53s overdue → this follows"}},
 		"a resize that was interrupted": {func(s *sight) { s.resizing, s.Processors = true, nil }, []string{
@@ -69,7 +69,7 @@ func TestProblems(t *testing.T) {
 		"a dead process": {func(s *sight) { s.Processors[0].Ready = Gone }, []string{"processor a:9100 has ended → start it again"}},
 		"not ready": {func(s *sight) { s.Processors[0].Reasons = []string{"disk: full: free space"} }, []string{
 			"a:9100 is not ready: disk: full: free space → read the log"}},
-		"a stranger's transaction": {func(s *sight) {
+		"another program's transaction": {func(s *sight) {
 			s.Transactions = []Transaction{{ID: "x", Since: now.Add(-time.Minute), Timeout: time.Hour, Partitions: []Partition{{ingestion, 1}}}}
 		}, []string{"producer x: a transaction has been open for 1m0s → counter transactions --abort"}},
 		"a processor's transaction": {func(s *sight) { s.Transactions = []Transaction{{ID: "x", Since: now.Add(-9 * time.Second)}} }, nil},
@@ -83,11 +83,11 @@ func TestProblems(t *testing.T) {
 			"missing topics: x → start or restart a processor"}},
 		"no leader": {func(s *sight) { s.details[ingestion].Partitions[1] = kadm.PartitionDetail{Partition: 1, Leader: -1} }, []string{
 			"topic video_clicks_ingestion has no leader for partition 1 → start the brokers"}},
-		"a copy behind": {func(s *sight) {
+		"a replica is out of sync": {func(s *sight) {
 			s.details[ingestion].Partitions[1] = kadm.PartitionDetail{Partition: 1, Leader: 1, Replicas: []int32{1, 2}, ISR: []int32{1}}
 		}, []string{"copies are missing or behind for partition 1 → start the brokers"}},
-		"deleted before it was read":                     {func(s *sight) { commit(s, 90) }, []string{"10 records were deleted before they were counted → raise"}},
-		"a partition that is shorter than what was read": {func(s *sight) { commit(s, 300) }, []string{"ends at offset 200, but was read up to 300 → read the log"}},
+		"records were deleted before they were read":     {func(s *sight) { commit(s, 90) }, []string{"10 records were deleted before they were counted → raise"}},
+		"a committed offset is past the partition's end": {func(s *sight) { commit(s, 300) }, []string{"ends at offset 200, but was read up to 300 → read the log"}},
 		"late windows without another problem":           {late, []string{"windows are 8m53s overdue → read the logs"}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -120,7 +120,7 @@ func TestAdminAddr(t *testing.T) {
 		{"", "10.0.0.1", "", false},
 	} {
 		if got := adminAddr(tc.addr, tc.host); got.addr != tc.want || got.local != tc.local {
-			t.Errorf("%s of %s: got %+v, want %s, %v", tc.addr, tc.host, got, tc.want, tc.local)
+			t.Errorf("adminAddr(%q, %q): got %+v, want %s, %v", tc.addr, tc.host, got, tc.want, tc.local)
 		}
 	}
 }

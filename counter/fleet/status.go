@@ -79,7 +79,7 @@ type Task struct {
 	// Until is zero if the time is not known.
 	Until time.Time `json:"until,omitzero"`
 
-	committed  bool // the group has an offset
+	committed  bool // true if the group has committed an offset for this partition
 	next       int64
 	start, end int64
 }

@@ -66,7 +66,7 @@ func (f *Fleet) Transactions(ctx context.Context) ([]Transaction, error) {
 }
 
 // producers returns the producers of the given partitions. The request can fail while a partition
-// moves to another broker, so it is retried until the time describeWithin has passed.
+// moves to another broker, so producers retries the request for a few seconds.
 func (f *Fleet) producers(ctx context.Context, of kadm.TopicsSet) (kadm.DescribedProducersTopics, error) {
 	const describeWithin, pause = 3 * time.Second, 250 * time.Millisecond
 	for began := time.Now(); ; {
@@ -224,7 +224,7 @@ func (f *Fleet) isOpen(ctx context.Context, t *Transaction, in kadm.TopicsSet) (
 	return false, nil
 }
 
-// patience bounds the wait for the end of an open transaction. While topics were being
+// patience is the longest time to wait for an open transaction to end. While topics were being
 // deleted, Kafka was seen to take 34 s to write the end marker.
 const patience = time.Minute
 

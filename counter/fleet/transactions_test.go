@@ -43,7 +43,7 @@ func TestAbortHangingTransaction(t *testing.T) {
 	defer f.Close()
 	open, err := f.Transactions(t.Context())
 	if err != nil || len(open) != 1 || open[0].ID != "x" || f.TooLong(&open[0]) {
-		t.Fatalf("got open transactions %+v, %v; want one, of producer x, that is not open for too long", open, err)
+		t.Fatalf("got open transactions %+v, %v; want one with the ID x, for which TooLong is false", open, err)
 	}
 	if err := f.Abort(t.Context(), &open[0]); err != nil {
 		t.Fatal(err)
@@ -60,6 +60,6 @@ func TestAbortHangingTransaction(t *testing.T) {
 	}
 	want, _ := end.Lookup(at.Topic, at.Partition)
 	if got, _ := stable.Lookup(at.Topic, at.Partition); got.Offset != want.Offset || want.Offset != 2 {
-		t.Errorf("readable up to offset %d, the partition ends at %d, want both at 2", got.Offset, want.Offset)
+		t.Errorf("the last stable offset is %d and the end offset is %d, want 2 for both", got.Offset, want.Offset)
 	}
 }

@@ -208,7 +208,7 @@ func all(ctx context.Context, reader *Reader, skipDamaged bool, see func(*kgo.Re
 func Last(
 	ctx context.Context, kafka []kgo.Opt, brokers []string, r Range, match func(*kgo.Record) bool,
 ) (*kgo.Record, error) {
-	const firstBack = 16 // offsets before the end
+	const firstBack = 16 // the first search begins this many offsets before the end
 	var found *kgo.Record
 	for back := int64(firstBack); ; back *= firstBack {
 		part := r

@@ -33,7 +33,7 @@ func (r *Resizer) copy(ctx context.Context, p *Plan, l *lock) error {
 	j := &journal{Begun: Begun{From: p.From, To: p.To, At: time.Now().UTC().Truncate(time.Second), By: r.cfg.User},
 		Topics: topics}
 	copied := topic{
-		MaxBatch:   1 << 20, // a topic's limit may have been lowered below the size of its records
+		MaxBatch:   1 << 20, // at least 1 MiB: a copied topic may hold records larger than its current limit
 		Partitions: r.size(j), Copies: topics[t.Changelog].Copies,
 		Settings: map[string]string{"cleanup.policy": "delete", "retention.ms": "-1", "retention.bytes": "-1"},
 	}
@@ -44,7 +44,7 @@ func (r *Resizer) copy(ctx context.Context, p *Plan, l *lock) error {
 	if _, err := r.createTopic(ctx, t.Resize, copied); err != nil {
 		return err
 	}
-	// Now that the topic of the copy exists, processors refuse to start.
+	// From here on, processors refuse to start, because the temporary topic t.Resize exists.
 	if err := r.fence(ctx, p.From); err != nil {
 		return err
 	}
@@ -94,8 +94,8 @@ func (r *Resizer) fence(ctx context.Context, partitions int) error {
 }
 
 // copyTopics copies the records, and returns the offset ranges that the topics had when copying began.
-// As a trial, it also divides the records among partitions. If the trial fails, copyTopics returns
-// an error, so that a useless copy is never marked as complete.
+// It also makes a dry run of the later step that divides the unpublished likes among partitions. If the
+// dry run fails, copyTopics returns an error, so that a useless copy is never marked as complete.
 func (r *Resizer) copyTopics(ctx context.Context, j *journal, w *writer) (ends []reader.Range, err error) {
 	t := &r.cfg.Topics
 	var ranges [3][]reader.Range
@@ -175,8 +175,8 @@ func (r *Resizer) copyRange(
 }
 
 // readAll reads a partition, and reports its progress. It fails at a damaged batch, because the counts in that
-// batch would be lost when the old topics are deleted. In the topic of running counts it skips damaged batches,
-// since the changelog has the same counts.
+// batch would be lost when the old topics are deleted. The exception is the topic of running counts: there,
+// readAll skips damaged batches, since the changelog has the same counts.
 func (r *Resizer) readAll(ctx context.Context, from reader.Range, see func(*kgo.Record) error) error {
 	at, read := from.From, reader.AllIntact
 	if from.Topic == r.cfg.Topics.Live {

@@ -15,7 +15,7 @@ import (
 	"distributed-counter/internal/race"
 )
 
-// rottingConn simulates damage. While the field rots is true, the connection changes a byte
+// rottingConn simulates damage. While the field "rots" is true, the connection changes a byte
 // in each record of the video "rotten".
 type rottingConn struct {
 	net.Conn
@@ -36,7 +36,7 @@ func TestDamagedChangelog(t *testing.T) {
 	race.SkipSlow(t)
 	for remedy, follow := range map[string]func(*counter){
 		"let another replica lead": func(*counter) {},
-		"follow the remedy in their log": func(c *counter) { // the scrub's remedy is to delete the changelog
+		"follow the remedy in their log": func(c *counter) { // the processors' log advises deleting the changelog
 			if err := c.cluster.DeleteTopic(c.cfg.Topics.Changelog); err != nil {
 				c.Fatal(err)
 			}
@@ -46,7 +46,7 @@ func TestDamagedChangelog(t *testing.T) {
 		t.Run(remedy, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				c := newCounter(t, 0)
-				c.cfg.CommitInterval, c.cfg.LiveInterval = time.Second, time.Second // so that minutes take little CPU time
+				c.cfg.CommitInterval, c.cfg.LiveInterval = time.Second, time.Second // fewer commits save CPU time
 				like := func() {
 					if err := c.cl.ProduceSync(t.Context(), kgo.StringRecord("rotten")).FirstErr(); err != nil {
 						t.Fatal(err)

@@ -19,9 +19,9 @@ type journal struct {
 
 var (
 	journalKey  = []byte("journal")
-	writeKey    = []byte("write")    // a writer begins
+	writeKey    = []byte("write")    // a producer is about to write records for the resize
 	completeKey = []byte("complete") // the copy has everything
-	replaceKey  = []byte("replace")  // the topics are being deleted
+	replaceKey  = []byte("replace")  // the old topics are being deleted
 	doneKey     = []byte("done")     // the copy is being deleted: nothing depends on it
 )
 
@@ -76,8 +76,9 @@ func (r *Resizer) readJournal(ctx context.Context, l *lock) (j *journal, complet
 
 // journalRange returns the offsets of the journal. If the caller has the lock (l is not nil),
 // journalRange waits until all transactions have ended, because Kafka confirms a transaction a moment
-// before its records can be read. Without the lock, another command may write, or an interrupted one
-// may have left a transaction open. So the range then ends at the first open transaction.
+// before its records can be read. If the caller does not have the lock, such a wait might not end: another
+// command may be writing, or an interrupted command may have left a transaction open. In that case,
+// journalRange does not wait, and the range ends at the first open transaction.
 func (r *Resizer) journalRange(ctx context.Context, l *lock) (reader.Range, error) {
 	topic := r.cfg.Topics.Resize
 	if l != nil {

@@ -70,7 +70,7 @@ func TestInterruptedInACommit(t *testing.T) {
 		})
 		err := <-c.command(ctx, 5)
 		if left := c.cluster.TopicInfo(c.cfg.Topics.Resize) != nil; !errors.Is(err, context.Canceled) || left {
-			t.Errorf("the command returned %v; its copy is left: %t; want an interruption, and no copy", err, left)
+			t.Errorf("got error %v, copy still exists = %t; want context.Canceled and false", err, left)
 		}
 		c.finish()
 	})
@@ -85,7 +85,7 @@ func TestCopyThatIsNotVisibleYet(t *testing.T) {
 		stop := c.start()
 		c.like(2 * time.Minute)
 		stop()
-		var written time.Time // when the copy was complete
+		var written time.Time // when the command marked the copy as complete
 		c.cluster.ControlKey(kmsg.Produce.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
 			c.cluster.KeepControl()
 			for _, topic := range r.(*kmsg.ProduceRequest).Topics {
@@ -118,7 +118,7 @@ func TestCopyThatIsNotVisibleYet(t *testing.T) {
 			t.Errorf("the command failed: %v", err)
 		}
 		if written.IsZero() {
-			t.Error("the test did not notice the end of the copy")
+			t.Error("the test never saw the record that marks the copy as complete")
 		}
 		c.partitions = 2
 		c.finish()
@@ -153,8 +153,9 @@ func TestSuspendedWhileItDeletes(t *testing.T) {
 // does the work, and processors start counting again. When the first command resumes, it writes nothing.
 func TestSuspendedBeforeItWrites(t *testing.T) {
 	race.SkipSlow(t)
-	// The command's first two producers are for the lock and the copy.
-	for name, producer := range map[string]int64{"topics": 3, "positions": 4} {
+	// A command creates four producers, in this order: for the lock, for the copy, for the new topics,
+	// and for the positions. The test suspends the command when it creates the third or the fourth.
+	for name, producer := range map[string]int64{"before the new topics": 3, "before the positions": 4} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				c := newCounter(t, 1)
@@ -206,7 +207,8 @@ func (c *counter) checkPositions() {
 				return err
 			}
 			if past[pos.To] {
-				c.Errorf("%s/%d: the position at offset %d is of a topic that was deleted before", topic, end.Partition, rec.Offset)
+				c.Errorf("%s/%d: the position at offset %d names an already deleted topic",
+					topic, end.Partition, rec.Offset)
 			}
 			past[last], last = true, pos.To
 			return nil
@@ -234,7 +236,7 @@ func TestOldPlan(t *testing.T) {
 			t.Fatal(err)
 		}
 		if err := r.Run(t.Context(), old); err == nil {
-			t.Error("a plan that was made while there were 3 partitions was carried out when there were 6")
+			t.Error("Run accepted an outdated plan: the plan assumes 3 partitions, but there are now 6")
 		}
 		c.partitions = 6
 		c.finish()

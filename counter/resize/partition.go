@@ -54,7 +54,7 @@ func isVideo(rec *kgo.Record) bool {
 }
 
 // begin is called after the last record of the changelog. It checks that the repartition
-// partition belongs to that changelog, and still has the likes that are not published.
+// partition belongs to that changelog, and that the partition still has the unpublished likes.
 func (p *partition) begin(number int, repartition, changelog window.TopicID, has reader.Range) error {
 	why := ""
 	switch {
@@ -75,6 +75,6 @@ func (p *partition) begin(number int, repartition, changelog window.TopicID, has
 }
 
 // fold takes in a record of the repartition partition. Like a processor, it skips
-// any record that cannot be folded. If likes are missing as a result, [divide] finds that the
-// partitions do not agree.
+// any record that cannot be folded. If likes are missing as a result, [divide] later returns
+// an error, because this partition's progress then differs from the other partitions' progress.
 func (p *partition) fold(rec *kgo.Record) { _ = p.rest.Fold(rec.Offset, rec.Value) }

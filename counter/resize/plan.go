@@ -48,7 +48,7 @@ type found struct {
 
 	copied    bool // there is a copy, made by an earlier command
 	complete  bool // the copy has everything
-	untouched bool // the topics are still those that were copied
+	untouched bool // none of the copied topics has been deleted or created again
 	begun     *Begun
 }
 

@@ -89,7 +89,7 @@ func (r *Resizer) fill(ctx context.Context, j *journal, n int, w *writer) ([]par
 		err := r.readAll(ctx, part(t.Changelog, q), func(rec *kgo.Record) error {
 			if p.changelog(rec); !isVideo(rec) {
 				// If another program wrote this record under a video's key, a processor has since written
-				// that video again. So nothing is lost by skipping the record.
+				// a newer record for that video. So nothing is lost by skipping the record.
 				return nil
 			}
 			return to(t.Changelog, rec)

@@ -87,8 +87,8 @@ func (r *Resizer) Run(ctx context.Context, p *Plan) error {
 		return err
 	}
 	defer l.close()
-	// The plan may be old, and the topic that it would delete may now hold the only
-	// copy of the counts.
+	// Plan again, now with the lock. The plan p may be outdated, and a topic that it would
+	// delete may by now hold the only copy of the counts.
 	now, err := r.plan(ctx, l, p.To)
 	if err != nil {
 		return err
@@ -102,8 +102,8 @@ func (r *Resizer) Run(ctx context.Context, p *Plan) error {
 			if err := r.remove(ctx, l, doneKey, r.cfg.Topics.Resize); err != nil || len(p.Steps) == 1 {
 				return err
 			}
-			// The lock's client has written to the deleted copy, and would never notice that
-			// a new topic has the same name. So the remaining steps run with a new lock.
+			// The lock's Kafka client has written to the deleted copy, and cannot write to a new topic
+			// of the same name. So the remaining steps run with a new lock, which has a new client.
 			return r.Run(ctx, &Plan{From: p.From, To: p.To, Steps: p.Steps[1:]})
 		case Copy:
 			if err := r.copy(ctx, p, l); err != nil {

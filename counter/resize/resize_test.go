@@ -53,7 +53,7 @@ func TestResize(t *testing.T) {
 			})
 		})
 	}
-	t.Logf("cut off %d times", cuts)
+	t.Logf("the command was cut off from Kafka %d times", cuts)
 	if cuts < 8 {
 		t.Error("the command was interrupted too rarely, want at least 8 times")
 	}
@@ -183,7 +183,7 @@ func (c *counter) try(n int, line *cable) error {
 	}
 	p, err = r.Plan(ctx, n)
 	if err == nil && len(p.Steps) > 0 {
-		c.Errorf("after a resize to %d partitions, the next one has steps: %+v", n, p)
+		c.Errorf("after a resize to %d partitions, a new plan for that number is %+v, want no steps", n, p)
 	}
 	return nil
 }

@@ -83,14 +83,14 @@ func (r *Resizer) createTopic(ctx context.Context, name string, t topic) (window
 	}
 }
 
-// remove writes a mark into the journal, and then deletes topics, some of which may be
-// gone already. The mark proves that no other command has taken the lock since the topics
-// were listed, and the topics are deleted by their identities. So even a command that was
+// remove deletes the named topics, some of which may be gone already. It first looks up their
+// topic ids, then writes a mark into the journal, and then deletes the topics by id, not by name.
+// The write succeeds only if no other command has taken the lock. So even a command that was
 // suspended for a long time deletes nothing that another command has created or needs.
 //
 // If remove has no permission to delete the first topic, it deletes none. After deleting,
-// remove waits until Kafka no longer lists the topics. The wait matters for the topic of the
-// copy: while Kafka lists that topic, processors refuse to start, and the next command would
+// remove waits until Kafka no longer lists the topics. The wait matters for the temporary topic that
+// holds the copy: while Kafka lists that topic, processors refuse to start, and the next command would
 // assume that a resize was interrupted.
 func (r *Resizer) remove(ctx context.Context, l *lock, mark []byte, names ...string) error {
 	old, err := r.identify(ctx, names)

@@ -21,7 +21,7 @@ import (
 type writer struct {
 	r   *Resizer
 	cl  *kgo.Client
-	ctx context.Context //nolint:containedctx // the command's context: records outlive their goroutine
+	ctx context.Context //nolint:containedctx // a record may be sent after the goroutine that queued it has ended
 
 	mu      sync.Mutex // guards the fields below
 	waiting []*kgo.Record
@@ -44,13 +44,13 @@ const (
 // writerID returns the transactional id of all writers.
 func (r *Resizer) writerID() string { return r.cfg.Topics.Resize + "/writer" }
 
-// newWriter returns a writer for these topics. It fails if another command has taken
-// the lock. Create the topics first, because a client never learns that a topic was
-// recreated. The writer works until ctx is done.
+// newWriter returns a writer for the given topics. It fails if another command has taken
+// the lock. Call newWriter only after creating the topics, because a Kafka client cannot write to
+// a topic that was recreated after the client first used it. The writer works until ctx is done.
 func (r *Resizer) newWriter(ctx context.Context, l *lock, topics map[string]topic) (*writer, error) {
 	cl, err := r.takeID(ctx, r.writerID(),
 		kgo.RecordPartitioner(kgo.ManualPartitioner()),
-		kgo.ProducerBatchCompression(kgo.NoCompression()), // a resize has to be quick
+		kgo.ProducerBatchCompression(kgo.NoCompression()), // compression would slow the resize down
 		kgo.MaxBufferedRecords(writerRecords),
 		kgo.UnknownTopicRetries(-1), // a new topic takes a moment to be known everywhere
 		kgo.RecordDeliveryTimeout(deliveryTimeout),
@@ -112,7 +112,7 @@ func (w *writer) commit() {
 		}
 		if !ended[rec.Topic][rec.Partition] {
 			ended[rec.Topic][rec.Partition] = true
-			w.written[rec.Topic][rec.Partition]++ // the end of a transaction has an offset, too
+			w.written[rec.Topic][rec.Partition]++ // the transaction's end marker takes up one offset
 		}
 	}
 	clear(w.waiting)
@@ -132,7 +132,7 @@ func (w *writer) check() error {
 		}
 		for p, has := range ranges {
 			if topic == w.r.cfg.Topics.Resize && p == journalPartition {
-				continue // the lock guards the journal
+				continue // the journal is written by the lock's client, not by this writer
 			}
 			if has.To != written[int32(p)] {
 				return fmt.Errorf("%s/%d has %d offsets, expected %d: somebody else writes there: stop all processors and other commands, and try again", topic, p, has.To, written[int32(p)])

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs docker compose as make does:  deploy/docker/compose.sh ARGUMENT…
 #
-#   BROKERS     1 (docker-compose.yml) or 3 (deploy/docker/three.yml); the default is the running fleet's number
+#   BROKERS     1 (docker-compose.yml) or 3 (deploy/docker/three.yml); by default, as many as the running fleet has
 #
 # It adds what a compose file cannot know: the version and commit of the images, and whether the network main-net was
 # created by hand. Compose must not touch a network that was created by hand.

@@ -50,7 +50,7 @@ fleet_forget_network() {
   [ -z "$(fleet_containers "$1" "" --all)" ] || return 0
   mapfile -t networks < <(docker network ls --quiet --filter "label=com.docker.compose.project=$1")
   [ ${#networks[@]} = 0 ] || docker network rm "${networks[@]}" >/dev/null 2>&1 ||
-    say "the network of $1 stays: other containers, such as those of sam local, are in it"
+    say "the network of $1 was not removed, because other containers, such as those of sam local, still use it"
 }
 
 has_docker() { docker info >/dev/null 2>&1; }

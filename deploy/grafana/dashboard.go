@@ -13,7 +13,7 @@ type dashboard struct {
 	rows             []row
 }
 
-// row is a row of panels. A heading is shown above it unless the field heading is empty.
+// row is a row of panels. If its heading is empty, no heading is shown above the row.
 type row struct {
 	heading string
 	height  int
@@ -29,8 +29,9 @@ type panel struct {
 	text  string // what the panel shows, which values are normal, and what to do about other values
 	lines []line
 
-	// Values that reach warn are orange, and values that reach alarm are red. If warn > alarm > 0, lower values are
-	// worse: values below warn are orange, and values below alarm are red. A bound of 0 is ignored.
+	// The fields warn and alarm are thresholds. Normally, a value >= warn is orange, and a value >= alarm is red.
+	// If warn > alarm > 0, lower values are worse: a value < warn is orange, and a value < alarm is red.
+	// A threshold of 0 is ignored.
 	warn, alarm float64
 	empty       string // replaces "No data" in panels for which having no data is normal
 	last        string // the panel's own time range; if empty, the dashboard's range is used
@@ -171,12 +172,13 @@ func (p panel) number() object {
 	return options
 }
 
-// look returns the color of line i. In a line chart, the area under the first line is filled, so that this line
+// look returns Grafana's display properties for line i, such as its color.
+// In a line chart, the area under the first line is filled, so that this line
 // stays visible when other lines cover it.
 func (p panel) look(i int) []object {
 	mode := "fixed"
 	if strings.Contains(p.lines[i].name, "{{") {
-		mode = "shades" // there may be several results
+		mode = "shades" // the query may have several results, and each gets its own shade
 	}
 	look := []object{{"id": "color", "value": object{"mode": mode, "fixedColor": p.lines[i].color}}}
 	if i == 0 && p.kind == lineChart {

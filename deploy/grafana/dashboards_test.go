@@ -30,11 +30,12 @@ func TestPanelsAreComplete(t *testing.T) {
 			for _, p := range r.panels {
 				width += p.width
 				if p.title == "" || !strings.HasSuffix(p.text, ".") || (p.kind != markdown && (p.unit == "" || len(p.lines) == 0)) {
-					t.Errorf("%s: panel %q lacks a title, a unit, a query or a text in sentences", name, p.title)
+					t.Errorf("%s: panel %q needs a title, a unit, a query, and a text ending in a period",
+						name, p.title)
 				}
 			}
 			if width != 24 {
-				t.Errorf("%s: the panels from %q on have a width of %d together, want 24", name, r.panels[0].title, width)
+				t.Errorf("%s: the row that begins with panel %q has width %d, want 24", name, r.panels[0].title, width)
 			}
 		}
 	}

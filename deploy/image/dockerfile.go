@@ -33,7 +33,7 @@ type healthcheck struct {
 	Retries                        int
 }
 
-// copying is a COPY instruction.
+// A copying is a COPY instruction.
 type copying struct {
 	from     string // the stage to copy from
 	source   string

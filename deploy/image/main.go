@@ -1,5 +1,5 @@
 // Command image makes the container images of a release, without Docker. Each image is
-// an archive of an OCI layout, with all architectures. The same files yield the same bytes.
+// an archive of an OCI layout, with all architectures. The output is reproducible.
 //
 // The Dockerfile stays the only description of the images: this command reads its last
 // stages, which only copy files and configure the image. For "COPY --from=STAGE", the command

@@ -31,7 +31,8 @@ nodes_of_data() {
   printf '%d\n' "$have"
 }
 
-# settings_of N BROKERS sets $settings to those settings of broker N that are the same on the host and in a container.
+# settings_of N BROKERS fills the array $settings with the settings that broker N needs wherever it runs: on the host
+# or in a container.
 # docker-compose.yml and deploy/docker/three.yml repeat these settings, except for the settings about zones.
 settings_of() {
   local copies=$2 in_sync=$((($2 + 1) / 2))
@@ -48,8 +49,8 @@ settings_of() {
     transaction.state.log.min.isr=$in_sync
     share.coordinator.state.topic.replication.factor="$copies"
     share.coordinator.state.topic.min.isr=$in_sync
-    # With the default of fifty partitions each, creating the topics of offsets and transactions would take most of the
-    # startup time on a laptop.
+    # By default, Kafka's internal topics for offsets and transactions have fifty partitions each. On a laptop, creating
+    # so many partitions would take most of the startup time.
     offsets.topic.num.partitions=4
     transaction.state.log.num.partitions=4
     group.initial.rebalance.delay.ms=0

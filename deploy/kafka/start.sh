@@ -5,13 +5,13 @@
 #   RUNNER            docker, host (Kafka's own jars, fetched by Maven, on this machine's Java), or auto (default):
 #                     auto chooses docker if Docker and compose work and the image is available, and host otherwise
 #   KAFKA_VERSION     4.1.1 or newer (the default is in nodes.sh); an older version cannot use the data of a newer one
-#   BROKERS           1, or 3 to survive the loss of a broker; the default is the number in use so far, at first 1
+#   BROKERS           1, or 3 to survive the loss of a broker; the default is the previous number, or 1 at first
 #   KAFKA_PORT        the port on 127.0.0.1 (9094); three brokers also use the next two ports
 #   KAFKA_HEAP        limit of each broker's Java heap (1g)
 #   KAFKA_WAIT        seconds to wait for the start (120)
 #
 # If the brokers run on the host, two more variables apply:
-#   KAFKA_DATA        folder for data, log and pid (data/kafka); brokers 2 and 3 have KAFKA_DATA-2 and -3
+#   KAFKA_DATA        folder for data, log and pid (data/kafka); brokers 2 and 3 append -2 and -3 to this path
 #   KAFKA_CONTROLLER_PORT  the controller's port (KAFKA_PORT - 1); three brokers also use the two ports below it
 #
 # For tests, which have brokers of their own:
@@ -48,8 +48,8 @@ choose_runner() {
   esac
 }
 
-# in_fleet starts the brokers of the compose project. Containers find them as kafka.broker.1.local:9092 and so on, on
-# main-net.
+# in_fleet starts the brokers of the compose project. Other containers in the Docker network main-net reach the
+# first broker at kafka.broker.1.local:9092, and the other brokers at similar addresses.
 in_fleet() {
   local services=(kafka) project
   project=$(fleet_project)
@@ -58,7 +58,7 @@ in_fleet() {
   say "starting Kafka $version (docker, ${#services[@]} of ${#services[@]} brokers)"
   export KAFKA_PORT=$port KAFKA_PORT_2=$((port + 1)) KAFKA_PORT_3=$((port + 2))
   "$root/deploy/docker/compose.sh" --progress quiet up --detach --wait --wait-timeout "$wait" "${services[@]}" ||
-    die "Docker could not start it: see above and docker compose -p $project logs kafka; RUNNER=host needs no Docker"
+    die "Docker could not start Kafka: see above and docker compose -p $project logs kafka; RUNNER=host needs no Docker"
   say "Kafka serves at $(addresses ${#services[@]}) after $SECONDS s; log: make logs; stop it with make stop-kafka"
 }
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Stops the Kafka that start.sh started, and nothing else. On the host, the script stops the brokers whose data is in
-# KAFKA_DATA. If KAFKA_DATA is not set, it stops the brokers in the default folder and those of the compose project.
-# The brokers' data stays.
+# KAFKA_DATA. If KAFKA_DATA is not set, it stops the brokers whose data is in the default folder, and also the brokers
+# of the Docker Compose project. The brokers' data is not deleted.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 . "$root/deploy/process.sh"

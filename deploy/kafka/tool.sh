@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs one of Kafka's own commands by the name that Kafka's documentation and our messages give it. The scripts in bin
-# are links to this script. Like a broker on the host, the commands need Java. Maven fetches their jars once. Usage:
+# Runs one of Kafka's own commands, such as kafka-topics.sh. The scripts in bin are links to this script, and the name
+# of the link selects the command. The commands need Java. Maven fetches their jars once. Usage:
 #
 #   PATH=$PWD/deploy/kafka/bin:$PATH
 #   kafka-topics.sh --bootstrap-server localhost:9094 --list

@@ -12,7 +12,7 @@ invoke_events() {
     grep -qE '"statusCode": ?200' "$dir/invoked" || die "$event is not answered 200: $(cat "$dir/invoked")"
     printf '%s acknowledged %s\n' "$(date +%s%3N)" "${videos[0]}" >>"$dir/answers.events"
   done
-  say "sam local invoke: each of functions/events is answered 200"
+  say "sam local invoke: each event in functions/events got status 200"
 }
 
 # The function refuses reports whether the API at the URL $1 refuses a like without waiting for Kafka. It checks the

@@ -15,14 +15,14 @@ case $own in amd64) other=arm64 emulator=qemu-aarch64-static ;; *) other=amd64 e
 check_image() {
   local got size id part
   got=$(docker image inspect --format '{{.Architecture}} {{.Config.User}}' "$1")
-  [ "$got" = "$3 10001:10001" ] || die "$1: architecture and user are: $got"
+  [ "$got" = "$3 10001:10001" ] || die "$1 has the architecture and user $got, want $3 10001:10001"
   got=$(docker image inspect --format '{{index .Config.Labels "org.opencontainers.image.version"}} {{index .Config.Labels "org.opencontainers.image.revision"}}' "$1")
-  [ "$got" = "$version $commit" ] || die "$1: version and commit are: $got"
+  [ "$got" = "$version $commit" ] || die "$1 has the version and commit $got, want $version $commit"
 
   id=$(docker create --platform "linux/$3" "$1")
   docker export --output "$dir/image.tar" "$id"
   docker rm "$id" >/dev/null
-  size=$(wc -c <"$dir/image.tar") # do not ask the engine: some engines report the size of the compressed layers
+  size=$(wc -c <"$dir/image.tar") # do not ask Docker: some container engines report the size of the compressed layers
   ((size < largest[$2] * 1000000)) || die "$1 has $size bytes, and must stay below ${largest[$2]} MB"
   got=$(tar -tf "$dir/image.tar" | grep 'bin/.' | paste -sd' ')
   [ "$got" = "usr/local/bin/$2" ] || die "$1 should have $2 as its only program, but has: $got"
@@ -41,7 +41,7 @@ check_container() {
   [ "$got" = "10001:10001 true healthy SIGTERM" ] || die "$1: user, read-only root, health and stop signal are: $got"
   got=$(docker inspect --format '{{.HostConfig.RestartPolicy.Name}} {{index .HostConfig.LogConfig.Config "max-size"}} {{gt .HostConfig.Memory 0}}' "$id")
   [ "$got" = "unless-stopped 10m true" ] || die "$1: restart policy, log size and \"has a memory limit\" are: $got"
-  say "$1: not root, read-only root, healthy, back after a reboot, log and memory bounded"
+  say "$1 is healthy, does not run as root, has a read-only file system, restarts after a reboot, and has limits for its log and memory"
 }
 
 # build_images builds and checks the images of both architectures.

@@ -14,11 +14,11 @@ is() { [ "$(query "$1")" = "$2" ]; }
 # limit in each program is below the container's limit, but above half of it.
 check_prometheus() {
   local job service limit heap
-  await "Prometheus does not read two processors, the API and two gateways" is 'sum(up)' 5
+  await "Prometheus does not scrape two processors, the API and two gateways" is 'sum(up)' 5
   is 'sum(up{job="processor"})' 2 || die "Prometheus does not find both processors"
   [ "$(curl -sf "http://localhost:$PROMETHEUS_PORT/api/v1/rules" | grep -o '"type":"alerting"' | wc -l)" -eq \
     "$(grep -c '^ *- alert:' deploy/prometheus/rules.yml)" ] || die "Prometheus does not have the alerts of rules.yml"
-  say "Prometheus reads all programs, and has all alerts"
+  say "Prometheus scrapes all programs, and has all alerts"
 
   for job in processor api gateway; do
     service=$(fleet_containers "$FLEET" $job | sed -n 1p)
@@ -27,5 +27,5 @@ check_prometheus() {
     is "min($heap) > bool $limit / 2" 1 && is "max($heap) < bool $limit" 1 ||
       die "$job: the container may use $limit bytes, but Go's limit is $(query "max($heap)")"
   done
-  say "the memory limit of each program follows that of its container"
+  say "in each program, Go's memory limit is between half and all of the container's limit"
 }

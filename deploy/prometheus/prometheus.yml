@@ -1,4 +1,4 @@
-# What the Prometheus of docker-compose.yml reads:  docker compose --profile monitoring up --detach
+# This file configures the Prometheus of docker-compose.yml:  docker compose --profile monitoring up --detach
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

@@ -28,21 +28,21 @@ groups:
         labels: {severity: page}
         annotations:
           summary: 'No processor reports metrics: likes are taken, but not counted'
-          remedy: 'Start the processors. If counter status shows that they run, Prometheus does not reach them.'
+          remedy: 'Start the processors. If counter status shows that they are already running, then Prometheus cannot reach them.'
       - alert: NoAPI
         expr: absent(likes_api_in_flight) unless absent_over_time(likes_api_in_flight[1d])
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: 'No API reports metrics: nobody takes likes'
-          remedy: 'Start the API. If it answers, Prometheus does not reach it.'
+          summary: 'No API reports metrics: likes are not being accepted'
+          remedy: 'Start the API. If the API is already running, then Prometheus cannot reach it.'
       - alert: NoGateway
         expr: absent(likes_gateway_kafka_up) unless absent_over_time(likes_gateway_kafka_up[1d])
         for: 1m
         labels: {severity: page}
         annotations:
           summary: 'No gateway reports metrics: nobody sees counts'
-          remedy: 'Start the gateways. If they answer, Prometheus does not reach them.'
+          remedy: 'Start the gateways. If they are already running, then Prometheus cannot reach them.'
       - alert: LikesNotStored
         expr: rate(likes_api_requests_total{code="503"}[5m]) > 0
         for: 5m # so that the restart of a broker pages nobody
@@ -56,7 +56,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: 'The likes of an ingestion partition have not been summed for {{ $value | humanizeDuration }}'
-          remedy: 'No window can close without them. counter status shows which partition it is, and why its processor is not ready.'
+          remedy: 'No window can close until these likes are summed. counter status shows which partition it is, and why its processor is not ready.'
       - alert: WindowsStayOpen
         expr: max(likes_watermark_age_seconds{stage="count"}) > 180
         for: 1m
@@ -69,7 +69,7 @@ groups:
         for: 5m
         labels: {severity: ticket}
         annotations:
-          summary: 'Final counts of {{ $labels.instance }} come {{ $value | humanizeDuration }} after their windows'' ends'
+          summary: '{{ $labels.instance }} publishes final counts {{ $value | humanizeDuration }} after their windows have ended'
           remedy: 'Run counter status --watch to see whether a backlog is being counted. If not, Kafka is slow or throttles.'
       - alert: TransactionOpen
         expr: min_over_time(likes_unstable_records[5m]) > 0
@@ -89,8 +89,8 @@ groups:
         expr: increase(likes_tasks_interrupted_total[1h]) > 20
         labels: {severity: ticket}
         annotations:
-          summary: 'Tasks of {{ $labels.instance }} began again {{ $value | humanize }} times within an hour'
-          remedy: 'Read "task interrupted" in its log.'
+          summary: 'Tasks of {{ $labels.instance }} were restarted {{ $value | humanize }} times within an hour'
+          remedy: 'Read the lines "task interrupted" in the log of that processor.'
       - alert: ProcessorRemoved
         expr: increase(likes_removed_peers_total[1h]) > 0
         labels: {severity: ticket}
@@ -102,7 +102,7 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: '{{ $value | humanize }} likes were counted in a later minute than their own'
-          remedy: 'This is normal after an outage. If there was none, raise COUNTER_GRACE.'
+          remedy: 'This is normal after an outage. If there was no outage, raise COUNTER_GRACE.'
       - alert: LikesDeletedUnread
         expr: increase(likes_deleted_unread_total[1h]) > 0 or (likes_deleted_unread_total > 0 unless likes_deleted_unread_total offset 1h)
         labels: {severity: page}
@@ -126,27 +126,27 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: 'Data in {{ $labels.topic }} was skipped: it could not be read, or it was not written by a processor'
-          remedy: 'The log of {{ $labels.instance }} has offset and reason.'
+          remedy: 'The log of {{ $labels.instance }} gives the offset and the reason.'
       - alert: ChangelogDamaged
         expr: likes_damaged_changelogs > 0
         labels: {severity: ticket}
         annotations:
           summary: 'The changelog is damaged: the stores of {{ $labels.instance }} are the only copy of some counts'
-          remedy: 'Keep the stores, and follow the line "a restore would fail" in the log of {{ $labels.instance }}.'
+          remedy: 'Keep the stores, and follow the advice in the line "a restore would fail" in the log of {{ $labels.instance }}.'
       - alert: ClockWrong
         expr: abs(likes_clock_skew_seconds) > 1
         for: 5m
         labels: {severity: ticket}
         annotations:
           summary: 'The clock of {{ $labels.instance }} differs from that of the brokers by {{ $value | humanizeDuration }}'
-          remedy: 'Counts are right all the same. Synchronize the clocks.'
+          remedy: 'The counts are still correct. Synchronize the clocks.'
       - alert: DiskFillsUp
         expr: likes_disk_free_bytes < 1073741824
         for: 5m
         labels: {severity: ticket}
         annotations:
           summary: '{{ $value | humanize1024 }}B are free on the disk of {{ $labels.instance }}'
-          remedy: 'Delete what is not needed: below COUNTER_DISK_RESERVE_MIB, counting waits.'
+          remedy: 'Delete files that are not needed. Counting pauses while less than COUNTER_DISK_RESERVE_MIB is free.'
       - alert: GatewayWithoutKafka
         expr: likes_gateway_kafka_up == 0
         for: 1m

@@ -86,7 +86,7 @@ tests:
     input_series: *wrong
     promql_expr_test:
       - {expr: 'group by (alertname) (ALERTS{alertstate="firing"})', eval_time: 80m, exp_samples: *all}
-  - name: all processors are gone, and their metrics with them
+  - name: all processors are gone, and their metrics disappear
     interval: 1m
     input_series:
       - {series: 'likes_watermark_age_seconds{instance="p",stage="partition",partition="0"}', values: '1x10 stale'}
@@ -96,7 +96,7 @@ tests:
         eval_time: 13m
         exp_samples:
           - {labels: '{alertname="NoProcessor"}', value: 1}
-  - name: all APIs and all gateways are gone, one after the other, and their metrics with them
+  - name: all APIs and all gateways stop, one after the other, and their metrics disappear
     interval: 1m
     input_series:
       - {series: 'likes_watermark_age_seconds{instance="p",stage="partition",partition="0"}', values: '1x2000'}
@@ -115,8 +115,8 @@ tests:
         exp_samples:
           - {labels: '{alertname="NoAPI"}', value: 1}
           - {labels: '{alertname="NoGateway"}', value: 1}
-      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 1500m, exp_samples: []} # they were removed for good
-  - name: a processor starts after a long outage, and finds at once what has happened
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 1500m, exp_samples: []} # after a day, the programs are assumed to be removed on purpose
+  - name: a processor starts after a long outage, and finds problems before the first scrape
     interval: 1m
     input_series:
       - {series: 'likes_watermark_age_seconds{instance="p",stage="partition",partition="0"}', values: '1x400'}

@@ -35,7 +35,8 @@ type license struct {
 	Expression string `json:"expression"`
 }
 
-// hashes converts a checksum to hexadecimal. It returns nil unless the checksum is the prefix followed by base64.
+// hashes converts a checksum to hexadecimal. The checksum must consist of the given prefix and a
+// base64 value; otherwise hashes returns nil.
 func hashes(algorithm, prefix, checksum string) []hash {
 	encoded, found := strings.CutPrefix(checksum, prefix)
 	sum, err := base64.StdEncoding.DecodeString(encoded)

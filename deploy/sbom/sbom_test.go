@@ -47,11 +47,11 @@ func TestProgramsAndPage(t *testing.T) {
 	} {
 		got := byName[name]
 		if len(got) != 1 || !strings.HasPrefix(got[0].URL, want) || name != "stdlib" && len(got[0].Hashes) != 1 {
-			t.Errorf("%s is listed as %+v, want once, as %s…, with its hash", name, got, want)
+			t.Errorf("%s is listed as %+v, want one entry with a hash and a URL that begins with %s", name, got, want)
 		}
 	}
 	if got := byName["vite"]; got != nil {
-		t.Errorf("a tool that only builds the page is listed: %+v", got)
+		t.Errorf("vite is listed, although it is only a build tool: %+v", got)
 	}
 	if !slices.IsSortedFunc(all, func(a, b component) int { return strings.Compare(a.URL, b.URL) }) {
 		t.Error("the components are not sorted, so the same files may yield different output")

@@ -138,7 +138,7 @@ func TestUnreadableRecordStopsTheCopy(t *testing.T) {
 	records := []*kgo.Record{{Topic: "counts", Offset: 7, Value: []byte("no JSON")}}
 	got, err := statements(records, likes.DefaultTopics())
 	if err == nil || got != "" {
-		t.Errorf("got %q and error %v, want an error alone", got, err)
+		t.Errorf("got %q and error %v, want no statements and an error", got, err)
 	}
 }
 
@@ -210,7 +210,7 @@ func (k *kafka) write(end kgo.TransactionEndTry, records ...*kgo.Record) {
 	}
 }
 
-// copies runs [follow] until the database has exactly the counts in want.
+// The method copies runs [follow] until the database has exactly the counts in the argument want.
 func (k *kafka) copies(db *database, want [][]string) {
 	k.Helper()
 	ctx, cancel := context.WithCancel(k.Context())
@@ -219,7 +219,7 @@ func (k *kafka) copies(db *database, want [][]string) {
 	for diff := "nothing"; diff != ""; {
 		select {
 		case err := <-ended:
-			k.Fatalf("the copy has ended: %v; last difference (-want +got):\n%s", err, diff)
+			k.Fatalf("follow returned early: %v; last difference (-want +got):\n%s", err, diff)
 		case <-time.After(20 * time.Millisecond):
 		}
 		got, err := db.run(ctx, allCounts)

@@ -12,7 +12,7 @@ import (
 	"distributed-counter/likes"
 )
 
-// tables is the script that creates missing tables. PostgreSQL, SQLite and DuckDB all understand the statements here.
+// tables is the script that creates missing tables. PostgreSQL, SQLite and DuckDB all accept the SQL in this file.
 const tables = `
 CREATE TABLE IF NOT EXISTS likes (
   video text, size text, window_start timestamptz, window_end timestamptz,

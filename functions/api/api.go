@@ -28,7 +28,7 @@ type Config struct {
 	// Deadline is how long Kafka may take to confirm a like, at least 10 ms; the
 	// default is 4 s. Deadline must be shorter than the processors' grace.
 	Deadline time.Duration
-	// InFlight is the maximum number of likes that wait for Kafka; the default is 4096.
+	// InFlight is the maximum number of likes that may be waiting for Kafka's confirmation; the default is 4096.
 	InFlight int
 	// Connections is the maximum number of open connections of a server; the default is
 	// 20,000.
@@ -36,8 +36,8 @@ type Config struct {
 	// ConnectionsPerAddress is the maximum number of open connections from one
 	// address. By default, there is no limit other than Connections.
 	ConnectionsPerAddress int
-	// Origins lists the origins whose pages may use the API from a browser; "*"
-	// alone allows all, and the default is none. Pages on the API's own host, on any
+	// Origins lists the origins whose pages may use the API from a browser. By default, the list is empty.
+	// A list that holds only "*" allows every origin. Pages on the API's own host, on any
 	// port, are always allowed. The list does not restrict clients other than browsers.
 	Origins []string
 	// Stages lists optional path prefixes; the default is dev and prod.
@@ -53,14 +53,14 @@ type Config struct {
 	// Answered, if not nil, is called for each request with valid likes, once their
 	// outcome is known.
 	Answered func(Outcome)
-	// Tracer records traces of likes. If nil, none are recorded, and the trace context of a request
-	// is stored with its like as it is.
+	// Tracer records traces of likes. If it is nil, no traces are recorded, and the trace context of a request
+	// is copied unchanged into the like's record.
 	Tracer *trace.Tracer
 	// Kafka holds further options for the Kafka client: a dialer, TLS, SASL, hooks.
 	Kafka []kgo.Opt
 	// Dialer, if not nil, returns the Kafka client's dialer, which overrides a dialer in [Config.Kafka].
-	// The dialer must give up when the timeout has passed, so that a like can still reach
-	// another broker in time.
+	// The dialer must give up connecting after the given timeout, so that a like can still reach
+	// another broker before its deadline.
 	Dialer func(timeout time.Duration) kgo.Opt
 }
 
@@ -70,8 +70,8 @@ type API struct {
 	stages   map[string]bool
 	cors     cors
 	videos   *content.Content // the answer to GET /videos/metadata
-	inFlight places           // each like that waits for Kafka takes one place
-	bodies   places           // each byte of the batch bodies in memory takes one place
+	inFlight places           // limits the number of likes that are waiting for Kafka
+	bodies   places           // limits the number of bytes that the bodies of batches occupy in memory
 	producer *producer
 	metrics  *metrics
 	answered func(Outcome)
@@ -129,7 +129,7 @@ func New(cfg Config) (*API, error) {
 	}
 	return &API{
 		stages: stages, cors: newCORS(cfg.Origins),
-		videos:   content.New(jsonType, "no-cache", videos), // browsers store it, and revalidate it each time
+		videos:   content.New(jsonType, "no-cache", videos), // browsers cache the list, but revalidate it
 		inFlight: places{most: cfg.InFlight}, bodies: places{most: maxBodies}, producer: p, metrics: m,
 		answered: cfg.Answered, tracer: cfg.Tracer,
 	}, nil
@@ -191,7 +191,7 @@ func allows(methods, method string) bool {
 	return false
 }
 
-// resource returns the resource of a path. It splits the path before decoding it, so
+// resource returns the resource that a URL's path names. The path is split before it is decoded, so
 // that an id may contain an encoded slash. Paths are not cleaned, because cleaning would need a
 // redirect, and a redirect turns a POST into a GET.
 func (a *API) resource(u *url.URL) resource {
@@ -219,7 +219,7 @@ const countsHint = "; the counts of a video are read from the gateway, on port 8
 var errNoResource = error(problem{status: http.StatusNotFound,
 	detail: "no such resource: use POST /videos/{id}/likes, DELETE /videos/{id}/likes, POST /likes or GET /videos/metadata, also below a stage such as /dev; write a slash within an id as %2F"})
 
-// asProblem returns the problem in err's chain or, if there is none, a problem with status 500.
+// asProblem returns the error of type problem that err wraps. If there is none, it returns a problem with status 500.
 func asProblem(err error) problem {
 	var p problem
 	if errors.As(err, &p) {

@@ -39,8 +39,8 @@ func TestRefusals(t *testing.T) {
 		{"3000 characters", "POST", "/videos/" + long + "/likes", nil, "", 400, "3000"},
 		{"43 characters of 3 bytes", "POST", "/videos/" + url.PathEscape(strings.Repeat("€", 43)) + "/likes", nil, "", 400, "129"},
 		{"a line feed", "POST", "/videos/a%0Ab/likes", nil, "", 400, "control character"},
-		{"a null", "POST", "/videos/%00/likes", nil, "", 400, "control character"},
-		{"a C1 control", "POST", "/videos/%C2%85/likes", nil, "", 400, "control character"},
+		{"a NUL byte", "POST", "/videos/%00/likes", nil, "", 400, "control character"},
+		{"a C1 control character", "POST", "/videos/%C2%85/likes", nil, "", 400, "control character"},
 		{"not UTF-8", "POST", "/videos/%FF/likes", nil, "", 400, "not UTF-8"},
 		{"a dot", "POST", "/videos/./likes", nil, "", 400, "another id"},
 		{"two dots", "POST", "/dev/videos/../likes", nil, "", 400, `"." or ".."`},
@@ -48,13 +48,13 @@ func TestRefusals(t *testing.T) {
 
 		// Paths. Nothing is cleaned or redirected.
 		{"the root", "POST", "/", nil, "", 404, "POST /videos/{id}/likes"},
-		{"a stage", "GET", "/dev", nil, "", 404, "GET /videos/metadata"},
+		{"only a stage", "GET", "/dev", nil, "", 404, "GET /videos/metadata"},
 		{"an unknown stage", "POST", "/test/videos/x/likes", nil, "", 404, "stage"},
 		{"two stages", "POST", "/dev/prod/videos/x/likes", nil, "", 404, "stage"},
-		{"a slash too many", "POST", "/dev//videos/x/likes", nil, "", 404, "%2F"},
+		{"a double slash", "POST", "/dev//videos/x/likes", nil, "", 404, "%2F"},
 		{"a slash at the end", "POST", "/videos/x/likes/", nil, "", 404, "%2F"},
 		{"a slash in the id", "POST", "/videos/a/b/likes", nil, "", 404, "%2F"},
-		{"dots", "POST", "/x/../videos/x/likes", nil, "", 404, "likes"},
+		{"two dots before /videos", "POST", "/x/../videos/x/likes", nil, "", 404, "likes"},
 
 		// Methods.
 		{"GET of likes", "GET", "/videos/x/likes", nil, "", 405, "takes POST, DELETE, OPTIONS; the counts of a video are read from the gateway, on port 8000"},
@@ -63,7 +63,7 @@ func TestRefusals(t *testing.T) {
 		{"DELETE of a batch", "DELETE", "/likes", nil, "", 405, "POST, OPTIONS"},
 		{"GET of a batch", "GET", "/dev/likes", nil, "", 405, "POST, OPTIONS"},
 		{"a batch sent to /videos/likes", "POST", "/videos/likes", nil, "", 404, "POST /likes"},
-		{"POST of the list", "POST", "/dev/videos/metadata", nil, "", 405, "GET, HEAD, OPTIONS"},
+		{"POST to the list of videos", "POST", "/dev/videos/metadata", nil, "", 405, "GET, HEAD, OPTIONS"},
 		{"PUT to an unknown path", "PUT", "/nope", nil, "", 404, "POST /videos/{id}/likes"},
 		{"an invented method", "LIKE", "/videos/x/likes", nil, "", 405, "POST, DELETE, OPTIONS"},
 
@@ -94,7 +94,8 @@ func TestRefusals(t *testing.T) {
 			t.Errorf("%s: content type %q, want application/problem+json", tc.name, ct)
 		}
 		if allow := w.Header().Get("Allow"); (tc.code == 405) != (allow != "") {
-			t.Errorf("%s: header Allow %q with status %d, want it with 405 only", tc.name, allow, w.Code)
+			t.Errorf("%s: header Allow is %q with status %d; want this header if and only if the status is 405",
+				tc.name, allow, w.Code)
 		}
 	}
 	if n := stored(kafka); n != 0 {
@@ -132,16 +133,18 @@ func TestLikes(t *testing.T) {
 		{name: "with another stage", target: "/prod/videos/" + cat + "/likes", id: cat, answer: `{"new video":"` + cat + `"}`},
 		{name: "without a stage", target: "/videos/" + cat + "/likes", id: cat, answer: `{"new video":"` + cat + `"}`},
 		{name: "with a query", target: "/videos/a/likes?x=%zz", id: "a", answer: `{"new video":"a"}`},
-		{name: "the page's body", target: "/videos/a/likes", body: "{}", headers: []string{"Content-Type", "application/json"}, id: "a", answer: `{"new video":"a"}`},
+		{name: "the body that the web page sends", target: "/videos/a/likes", body: "{}",
+			headers: []string{"Content-Type", "application/json"}, id: "a", answer: `{"new video":"a"}`},
 		{name: "a body that is not JSON", target: "/videos/a/likes", body: "{", headers: []string{"Content-Type", "application/json; charset=utf-8"}, id: "a", answer: `{"new video":"a"}`},
-		{name: "a beacon", target: "/videos/a/likes", body: "x", headers: []string{"Content-Type", "text/plain;charset=UTF-8"}, id: "a", answer: `{"new video":"a"}`},
+		{name: "text from navigator.sendBeacon", target: "/videos/a/likes", body: "x",
+			headers: []string{"Content-Type", "text/plain;charset=UTF-8"}, id: "a", answer: `{"new video":"a"}`},
 		{name: "a form", target: "/videos/a/likes", body: "a=b", headers: []string{"Content-Type", "application/x-www-form-urlencoded"}, id: "a", answer: `{"new video":"a"}`},
 		{name: "an encoded slash", target: "/videos/a%2Fb/likes", id: "a/b", answer: `{"new video":"a/b"}`},
 		{name: "an encoded percent sign", target: "/videos/a%252Fb/likes", id: "a%2Fb", answer: `{"new video":"a%2Fb"}`},
 		{name: "blanks, quotes and brackets", target: "/videos/%20%22%3C%5C/likes", id: ` "<\`, answer: `{"new video":" \"<\\"}`},
 		{name: "a plus sign is not a space", target: "/videos/a+b/likes", id: "a+b", answer: `{"new video":"a+b"}`},
 		{name: "three dots are an id", target: "/videos/%2E../likes", id: "...", answer: `{"new video":"..."}`},
-		{name: "another script", target: "/videos/%E7%8C%AB/likes", id: "猫", answer: `{"new video":"猫"}`},
+		{name: "a Chinese character", target: "/videos/%E7%8C%AB/likes", id: "猫", answer: `{"new video":"猫"}`},
 		{name: "128 bytes", target: "/videos/" + strings.Repeat("%61", 128) + "/likes", id: strings.Repeat("a", 128), answer: `{"new video":"` + strings.Repeat("a", 128) + `"}`},
 		{name: "a video called metadata", target: "/videos/metadata/likes", id: "metadata", answer: `{"new video":"metadata"}`},
 		{name: "a trace", target: "/videos/a/likes", headers: []string{"traceparent", trace, "tracestate", "k=v", "x-other", "1"}, id: "a", answer: `{"new video":"a"}`,
@@ -193,7 +196,7 @@ func TestBodiesAreIgnored(t *testing.T) {
 		}
 		w := serve(a, request("POST", "/videos/x/likes", tc.body, headers...))
 		if w.Code != 200 || w.Header().Get("Access-Control-Allow-Credentials") != "true" {
-			t.Errorf("type %q, body %q: %d %s with credentials %q, want 200 that the page may read",
+			t.Errorf("type %q, body %q: %d %s with credentials %q, want 200 with credentials \"true\"",
 				tc.contentType, tc.body, w.Code, w.Body, w.Header().Get("Access-Control-Allow-Credentials"))
 		}
 		want++
@@ -243,7 +246,7 @@ func TestConcurrentLikes(t *testing.T) {
 		}
 	}
 	if len(partitions) != 3 {
-		t.Errorf("likes by partition: %v, want some in each of 3", partitions)
+		t.Errorf("likes by partition: %v, want likes in each of the 3 partitions", partitions)
 	}
 }
 
@@ -262,7 +265,7 @@ func TestListIsRevalidatedAndCompressed(t *testing.T) {
 	h := first.Header()
 	if h.Get("ETag") == "" || h.Get("Cache-Control") != "no-cache" || h.Get("Content-Encoding") != "" ||
 		strings.Join(h.Values("Vary"), ", ") != "Origin, Accept-Encoding" {
-		t.Errorf("headers %v, want ETag, no-cache and Vary with both headers", h)
+		t.Errorf("headers %v, want an ETag, no-cache, and a Vary that lists Origin and Accept-Encoding", h)
 	}
 	if small.Header().Get("Content-Encoding") != "gzip" || small.Body.Len() >= first.Body.Len()/2 {
 		t.Errorf("with gzip: %d of %d bytes, headers %v; want less than half, compressed", small.Body.Len(), first.Body.Len(), small.Header())
@@ -272,7 +275,8 @@ func TestListIsRevalidatedAndCompressed(t *testing.T) {
 	}
 	again := get("If-None-Match", h.Get("ETag"))
 	if again.Code != 304 || again.Body.Len() != 0 || again.Header().Get("Access-Control-Allow-Origin") == "" {
-		t.Errorf("revalidated: %d with %d bytes, headers %v; want 304 that the page may read", again.Code, again.Body.Len(), again.Header())
+		t.Errorf("revalidated: %d with %d bytes, headers %v; want an empty 304 with Access-Control-Allow-Origin",
+			again.Code, again.Body.Len(), again.Header())
 	}
 }
 
@@ -318,9 +322,10 @@ func TestConfigIsChecked(t *testing.T) {
 		want string
 	}{
 		{"too short a deadline", api.Config{Deadline: 1}, "at least 10ms"},
-		{"no like in flight", api.Config{InFlight: -1}, "in flight -1"},
+		{"a negative InFlight", api.Config{InFlight: -1}, "in flight -1"},
 		{"a list without videos", api.Config{Videos: []api.Video{}}, "0 videos"},
-		{"an id twice", api.Config{Videos: []api.Video{{ID: "a", Title: "A"}, {ID: "a", Title: "B"}}}, "video 2 has the id of video 1"},
+		{"a repeated id", api.Config{Videos: []api.Video{{ID: "a", Title: "A"}, {ID: "a", Title: "B"}}},
+			"video 2 has the id of video 1"},
 		{"a bad id", api.Config{Videos: []api.Video{{ID: likes.VideoID(strings.Repeat("a", 129)), Title: "A"}}}, "longer than 128"},
 		{"a Kafka option that conflicts with ours", api.Config{Kafka: []kgo.Opt{kgo.TransactionalID("t")}}, "make Kafka client"},
 	} {

@@ -54,8 +54,8 @@ func (a *API) serveBatch(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// readBatch returns the body of a batch. It takes cap(body) places from a.bodies,
-// even if it returns an error, and the caller must give them back. The buffer grows only as the
+// readBatch returns the body of a batch. It reserves cap(body) bytes in a.bodies,
+// even if it returns an error, and the caller must release them. The buffer grows only as the
 // body arrives, so that slow clients cannot reserve the memory that other clients need.
 func (a *API) readBatch(w http.ResponseWriter, r *http.Request) (body []byte, err error) {
 	tooLarge := problem{status: http.StatusRequestEntityTooLarge,

@@ -36,7 +36,8 @@ func FuzzParseBatch(f *testing.F) {
 		strict := json.NewDecoder(bytes.NewReader(body))
 		strict.DisallowUnknownFields()
 		if err := strict.Decode(&want); err != nil || len(want.Likes) != len(got) || len(got) > maxBatch {
-			t.Fatalf("%q: accepted %d items, encoding/json has %d, error %v", body, len(got), len(want.Likes), err)
+			t.Fatalf("%q: parseBatch accepted %d items; encoding/json decoded %d items, with error %v",
+				body, len(got), len(want.Likes), err)
 		}
 		for i, w := range want.Likes {
 			g := got[i]
@@ -45,7 +46,7 @@ func FuzzParseBatch(f *testing.F) {
 				t.Errorf("%q: item %d is %q, %q, %d; want %+v", body, i, g.video, g.key, g.count, w)
 			}
 			if likes.CheckAddressableID(g.video) != nil || g.key != nil && likes.CheckKey(g.key) != nil || likes.CheckCount(g.count) != nil {
-				t.Errorf("%q: item %d is bad, and was accepted", body, i)
+				t.Errorf("%q: item %d was accepted although it is invalid", body, i)
 			}
 		}
 	})

@@ -15,7 +15,7 @@ import (
 
 const jsonSpace = " \t\r\n"
 
-// members calls f for each member of an object. A repeated name is an error.
+// members calls f for each member of a JSON object. It returns an error if two members have the same name.
 func members(value []byte, f func(name string, value []byte) error) error {
 	value = bytes.TrimLeft(value, jsonSpace)
 	if value[0] != '{' {

@@ -61,7 +61,7 @@ func TestBatch(t *testing.T) {
 			for _, r := range records(t, kafka) {
 				got = append(got, line(r))
 				if len(r.Headers) > 0 && r.Headers[0].Key == likes.KeyHeader && int(r.Partition) != likes.Partition(r.Headers[0].Value, 3) {
-					t.Errorf("%s is in partition %d, want that of its key", line(r), r.Partition)
+					t.Errorf("%s is in partition %d, want its key's partition", line(r), r.Partition)
 				}
 			}
 			slices.Sort(got)
@@ -108,29 +108,30 @@ func TestBadBatches(t *testing.T) {
 		detail     string // a substring of the expected answer
 		indexes    []int  // the indexes of the bad items
 	}{
-		{"nothing", "", 400, "not JSON", nil},
+		{"an empty body", "", 400, "not JSON", nil},
 		{"not JSON", "likes", 400, "not JSON", nil},
-		{"cut off", `{"likes":[` + good, 400, "not JSON", nil},
+		{"a truncated body", `{"likes":[` + good, 400, "not JSON", nil},
 		{"two objects", `{"likes":[` + good + `]}{}`, 400, "not JSON", nil},
-		{"a comma too many", `{"likes":[` + good + `,]}`, 400, "not JSON", nil},
+		{"a trailing comma", `{"likes":[` + good + `,]}`, 400, "not JSON", nil},
 		{"not UTF-8", "{\"likes\":[{\"video\":\"\xff\"}]}", 400, "not UTF-8", nil},
 		{"an array", `[` + good + `]`, 400, "not an object", nil},
 		{"null", `null`, 400, "not an object", nil},
 		{"an empty object", `{}`, 400, "no likes", nil},
 		{"an empty list", `{"likes":[]}`, 400, "no likes", nil},
-		{"no list", `{"likes":` + good + `}`, 400, "not an array", nil},
+		{"an object in place of the list", `{"likes":` + good + `}`, 400, "not an array", nil},
 		{"null for the list", `{"likes":null}`, 400, "not an array", nil},
 		{"an unknown member", `{"likes":[` + good + `],"dry_run":true}`, 400, `unknown member \"dry_run\"`, nil},
-		{"another letter case", `{"Likes":[` + good + `]}`, 400, `unknown member \"Likes\"`, nil},
+		{"a capitalized name", `{"Likes":[` + good + `]}`, 400, `unknown member \"Likes\"`, nil},
 		{"two lists", `{"likes":[` + good + `],"likes":[` + good + `]}`, 400, "twice", nil},
 		{"501 likes", batchOf(501), 400, "more than 500", nil},
 		{"256 KiB and a byte", strings.Repeat(" ", 256<<10+1), 413, "262144 bytes", nil},
 
-		{"texts, numbers and null for items", `{"likes":["cat",` + good + `,1,null,[]]}`, 400, "4 of 5", []int{0, 2, 3, 4}},
+		{"items that are not objects", `{"likes":["cat",` + good + `,1,null,[]]}`, 400, "4 of 5", []int{0, 2, 3, 4}},
 		{"no video", `{"likes":[` + good + `,{"key":"k"}]}`, 400, "empty video id", []int{1}},
 		{"bad ids", `{"likes":[{"video":""},{"video":"` + strings.Repeat("x", 129) + `"},{"video":"a\nb"},{"video":".."},{"video":"\u0000"}]}`,
 			400, "5 of 5", []int{0, 1, 2, 3, 4}},
-		{"ids of another type", `{"likes":[{"video":1},{"video":null},{"video":["cat"]}]}`, 400, "not a string", []int{0, 1, 2}},
+		{"ids that are not strings", `{"likes":[{"video":1},{"video":null},{"video":["cat"]}]}`,
+			400, "not a string", []int{0, 1, 2}},
 		{"half a surrogate pair", `{"likes":[{"video":"\ud83d"},{"video":"\udc31"},{"video":"\ud83d\u0041"},{"video":"\ud83dx"}]}`,
 			400, "surrogate", []int{0, 1, 2, 3}},
 		{"bad keys", `{"likes":[{"video":"a","key":""},{"video":"a","key":"` + strings.Repeat("k", 65) + `"},{"video":"a","key":"é"},{"video":"a","key":null},{"video":"a","key":7}]}`,
@@ -138,9 +139,11 @@ func TestBadBatches(t *testing.T) {
 		{"bad counts", `{"likes":[{"video":"a","count":0},{"video":"a","count":1000001},{"video":"a","count":-1000001},{"video":"a","count":"1"},` +
 			`{"video":"a","count":1.5},{"video":"a","count":1e3},{"video":"a","count":null},{"video":"a","count":true},{"video":"a","count":-0}]}`,
 			400, "not an integer", []int{0, 1, 2, 3, 4, 5, 6, 7, 8}},
-		{"mistyped members", `{"likes":[{"video":"a","cuont":3},{"video":"a","Count":3},{"video":"a","idempotency-key":"k"}]}`,
+		{"misspelled names of members",
+			`{"likes":[{"video":"a","cuont":3},{"video":"a","Count":3},{"video":"a","idempotency-key":"k"}]}`,
 			400, "no such member", []int{0, 1, 2}},
-		{"members twice", `{"likes":[{"video":"a","video":"b"},{"video":"a","count":1,"count":1}]}`, 400, "twice", []int{0, 1}},
+		{"repeated members", `{"likes":[{"video":"a","video":"b"},{"video":"a","count":1,"count":1}]}`,
+			400, "twice", []int{0, 1}},
 	} {
 		w := serve(a, request("POST", "/likes", tc.body))
 		text := body(t, w)
@@ -153,7 +156,7 @@ func TestBadBatches(t *testing.T) {
 			}
 		}
 		if err := json.Unmarshal([]byte(text), &got); err != nil || got.Detail == "" || got.Status != tc.code {
-			t.Errorf("%s: %s is not a problem: %v", tc.name, text, err)
+			t.Errorf("%s: %s is not an RFC 9457 error with a detail and the expected status: %v", tc.name, text, err)
 		}
 		var indexes []int
 		for _, e := range got.Errors {
@@ -219,7 +222,7 @@ func TestBatchWithoutKafka(t *testing.T) {
 		kafka := w.start(topic)
 		time.Sleep(time.Minute)
 		if n := stored(kafka); n != 0 {
-			t.Errorf("%d likes were sent after their 503, want none", n)
+			t.Errorf("%d likes were sent to Kafka after the API had answered them with 503, want none", n)
 		}
 	})
 }
@@ -235,7 +238,7 @@ func TestBatchWithoutTopic(t *testing.T) {
 	})
 }
 
-// slowBody is a request body that arrives late: Read blocks until the channel arrive is closed.
+// slowBody is a request body that arrives late: Read blocks until the test closes slowBody.arrive.
 type slowBody struct{ reading, arrive chan struct{} }
 
 func (b slowBody) Read([]byte) (int, error) {
@@ -262,7 +265,7 @@ func TestSlowBatches(t *testing.T) {
 		<-body.reading
 	}
 	if got := serve(a, request("POST", "/likes", "{}")); got.Code != http.StatusBadRequest {
-		t.Errorf("a batch while slow ones arrive: %d %s, want it to be read", got.Code, got.Body)
+		t.Errorf("a batch sent during the slow batches: %d %s, want its body to be read (400)", got.Code, got.Body)
 	}
 	close(body.arrive)
 	answers.Wait()
@@ -279,10 +282,11 @@ func TestBatchNeedsRoom(t *testing.T) {
 		time.Sleep(100 * time.Millisecond)
 		for _, tc := range []struct{ likes, code int }{
 			{3, http.StatusTooManyRequests}, {4, http.StatusRequestEntityTooLarge},
-			{2, http.StatusOK}, // must come last: the like of video a is answered while this batch waits
+			{2, http.StatusOK}, // this case comes last: while it waits for Kafka, the first like gets its answer
 		} {
 			if got := serve(w.api, request("POST", "/likes", batchOf(tc.likes))); got.Code != tc.code {
-				t.Errorf("a batch of %d likes while 2 more may wait for Kafka: %d %s, want %d", tc.likes, got.Code, got.Body, tc.code)
+				t.Errorf("a batch of %d likes while the API has room for only 2: %d %s, want %d",
+					tc.likes, got.Code, got.Body, tc.code)
 			}
 		}
 		if code := <-first; code != 200 {

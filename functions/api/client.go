@@ -28,9 +28,9 @@ func (p *producer) newClient() (*kgo.Client, error) {
 		// snappy, the default of kgo.
 		kgo.ProducerBatchCompression(kgo.NoCompression()),
 		kgo.RecordPartitioner(partitioner{}),
-		// Even without a linger, the next batch fills up while a request is in flight. A linger of
-		// 1 ms made likes slower at every load that was measured, from 1 to 256
-		// concurrent likes.
+		// The client does not linger (wait for more records before it sends a batch), because the
+		// next batch fills up anyway while a request is in flight. A linger of 1 ms made likes
+		// slower at every load that was measured, from 1 to 256 concurrent likes.
 		kgo.ProducerLinger(0),
 		kgo.MaxVersions(oneInFlight()),
 		// After its deadline a like is not retried, even if it may have been sent:
@@ -61,8 +61,9 @@ func (p *producer) newClient() (*kgo.Client, error) {
 	return client, nil
 }
 
-// oneInFlight returns versions of Kafka's protocol with which the client sends each broker
-// one produce request at a time. With newer versions the client has up to five requests in flight.
+// oneInFlight returns protocol versions that restrict the client to version 3 of the produce request.
+// With that version, the client sends each broker one produce request at a time. With newer
+// versions, the client has up to five requests in flight.
 //
 // A broker handles the requests of a connection one after the other, so a like that is queued behind
 // five requests waits for six answers. Behind one request, it waits for only two answers. With five
@@ -73,7 +74,7 @@ func (p *producer) newClient() (*kgo.Client, error) {
 // With one request at a time, batches are also fuller, so a fast broker stores more likes per
 // second: see docs/performance.md.
 func oneInFlight() *kversion.Versions {
-	const produce, version = 0, 3 // the oldest version that Kafka 4 takes
+	const produce, version = 0, 3 // the API key of Produce, and its oldest version that Kafka 4 accepts
 	v := kversion.Stable()
 	v.SetMaxKeyVersion(produce, version)
 	return v
@@ -104,8 +105,8 @@ func (a *API) Warm(ctx context.Context) error {
 	return nil
 }
 
-// dialWatch remembers the result of the last attempt to connect. The error of a like
-// that timed out does not contain that result, and operators need to see "connection refused".
+// dialWatch remembers the result of the last attempt to connect to a broker, so that the result can be logged.
+// When a like times out, its error does not contain the cause, such as "connection refused".
 type dialWatch struct {
 	mu   sync.Mutex // guards last
 	last string

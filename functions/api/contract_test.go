@@ -67,7 +67,7 @@ func TestNo200BeforeKafkaHasTheLike(t *testing.T) {
 		for i := range 3 {
 			got, took := w.like("a")
 			if got.Code != 200 || took < time.Second || stored(kafka) != i+1 {
-				t.Errorf("like %d: %d after %s with %d in Kafka, want 200 after at least 1s with %d",
+				t.Errorf("like %d: status %d after %s, %d likes in Kafka; want 200 after at least 1s, %d likes",
 					i+1, got.Code, took, stored(kafka), i+1)
 			}
 		}
@@ -122,7 +122,7 @@ func TestListFromAFile(t *testing.T) {
 	}
 	a := newAPI(t, api.Config{Brokers: []string{"127.0.0.1:1"}, Videos: videos})
 	if got := body(t, serve(a, request("GET", "/videos/metadata", ""))); got != `[{"unique_identifier":"a/b","title":"Cats & <dogs>"}]` {
-		t.Errorf("the list is %s, want that of the file", got)
+		t.Errorf("the list is %s, want the list from the file", got)
 	}
 	long, err := json.Marshal([]api.Video{{ID: "a", Title: strings.Repeat("x", 4<<20)}})
 	if err != nil {
@@ -140,20 +140,21 @@ func TestListFromAFile(t *testing.T) {
 		{"not JSON", `videos`, `expected [{"unique_identifier"`},
 		{"not a list", `{"unique_identifier":"a","title":"A"}`, `expected [{"unique_identifier"`},
 		{"an empty list", `[]`, "0 videos"},
-		{"too many", string(tooMany), "10001 videos"},
-		{"too long", string(long), "longer than 4194304 bytes"},
+		{"too many videos", string(tooMany), "10001 videos"},
+		{"too large a file", string(long), "longer than 4194304 bytes"},
 		{"no id", `[{"title":"A"}]`, "video 1: empty video id"},
 		{"a control character", `[{"unique_identifier":"a\n","title":"A"}]`, "video 1: control character"},
 		{"a dot", `[{"unique_identifier":"a","title":"A"},{"unique_identifier":".","title":"B"}]`, `video 2: video id "." or ".."`},
 		{"two dots", `[{"unique_identifier":"..","title":"A"}]`, `video 1: video id "." or ".."`},
 		{"no title", `[{"unique_identifier":"a"}]`, "title of video 1"},
-		{"an id twice", `[{"unique_identifier":"a","title":"A"},{"unique_identifier":"a","title":"B"}]`, "video 2 has the id of video 1"},
+		{"repeated id", `[{"unique_identifier":"a","title":"A"},{"unique_identifier":"a","title":"B"}]`,
+			"video 2 has the id of video 1"},
 	} {
 		if _, err := api.ReadVideos(write(tc.text)); err == nil || !strings.Contains(err.Error(), tc.want) {
 			t.Errorf("%s: %v, want an error with %q", tc.name, err, tc.want)
 		}
 	}
 	if _, err := api.ReadVideos(filepath.Join(t.TempDir(), "none.json")); err == nil || !strings.Contains(err.Error(), "none.json") {
-		t.Errorf("no file: %v, want an error that names it", err)
+		t.Errorf("a missing file: %v, want an error that names the file", err)
 	}
 }

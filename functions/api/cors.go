@@ -25,8 +25,8 @@ var requestHeaders = []string{
 // credentials. Otherwise browsers would block navigator.sendBeacon and requests that set
 // withCredentials, since both always send credentials. Allowing credentials is safe
 // because the API reads no cookies or other credentials, and answers all clients
-// alike. If a proxy in front of the API authenticates users by cookies, list the
-// origins instead of allowing all.
+// alike. If a proxy in front of the API authenticates users by cookies, operators should list the
+// allowed origins instead of using "*".
 type cors struct {
 	all     bool
 	origins map[string]bool
@@ -51,7 +51,7 @@ func (c cors) allow(h http.Header, r *http.Request) {
 		h.Set("Access-Control-Allow-Origin", origin)
 		h.Set("Access-Control-Allow-Credentials", "true")
 	case origin == "" && c.all:
-		h.Set("Access-Control-Allow-Origin", "*") // a cache or proxy may have removed the origin
+		h.Set("Access-Control-Allow-Origin", "*") // a cache or proxy may have removed the header Origin
 	default:
 		return
 	}

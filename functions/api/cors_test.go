@@ -23,17 +23,18 @@ func TestPreflightAndOrigins(t *testing.T) {
 	}{
 		{"all origins, preflight", []string{"*"}, "OPTIONS", "/dev/videos/x/likes", page, 204, page, "POST, DELETE, OPTIONS"},
 		{"all origins, preflight of a batch", []string{"*"}, "OPTIONS", "/dev/likes", page, 204, page, "POST, OPTIONS"},
-		{"all origins, the list", []string{"*"}, "GET", "/dev/videos/metadata", page, 200, page, ""},
+		{"all origins, GET videos", []string{"*"}, "GET", "/dev/videos/metadata", page, 200, page, ""},
 		{"all origins, an error is readable too", []string{"*"}, "POST", "/dev/videos//likes", page, 400, page, ""},
 		{"all origins, a request without an origin", []string{"*"}, "GET", "/dev/videos/metadata", "", 200, "*", ""},
 		{"all origins, a page in a sandbox or a file", []string{"*"}, "GET", "/dev/videos/metadata", "null", 200, "null", ""},
-		{"listed, preflight", []string{page}, "OPTIONS", "/videos/metadata", page, 204, page, "GET, HEAD, OPTIONS"},
-		{"listed, the list", []string{page, other}, "GET", "/videos/metadata", other, 200, other, ""},
-		{"listed, a request without an origin", []string{page}, "GET", "/videos/metadata", "", 200, "", ""},
-		{"not listed, preflight", []string{page}, "OPTIONS", "/videos/x/likes", other, 204, "", ""},
-		{"not listed, the list", []string{page}, "GET", "/videos/metadata", other, 200, "", ""},
-		{"not listed, a sandbox", []string{page}, "GET", "/videos/metadata", "null", 200, "", ""},
-		{"no origins, the list", nil, "GET", "/videos/metadata", page, 200, "", ""},
+		{"origin listed, preflight", []string{page}, "OPTIONS", "/videos/metadata", page, 204, page,
+			"GET, HEAD, OPTIONS"},
+		{"origin listed, GET videos", []string{page, other}, "GET", "/videos/metadata", other, 200, other, ""},
+		{"one origin allowed, a request without an origin", []string{page}, "GET", "/videos/metadata", "", 200, "", ""},
+		{"origin not listed, preflight", []string{page}, "OPTIONS", "/videos/x/likes", other, 204, "", ""},
+		{"origin not listed, GET videos", []string{page}, "GET", "/videos/metadata", other, 200, "", ""},
+		{"origin not listed, a page in a sandbox", []string{page}, "GET", "/videos/metadata", "null", 200, "", ""},
+		{"no origins allowed, GET videos", nil, "GET", "/videos/metadata", page, 200, "", ""},
 		{"preflight of an unknown path", []string{"*"}, "OPTIONS", "/nothing", page, 404, page, ""},
 	} {
 		a := newAPI(t, api.Config{Brokers: []string{"127.0.0.1:1"}, Origins: tc.allowed})
@@ -62,8 +63,8 @@ func TestPreflightAndOrigins(t *testing.T) {
 	}
 }
 
-// Pages on another port of the API's host may use the API without a setting. Such a page
-// must address the API by the same host name from which the page was loaded.
+// Pages on another port of the API's host may use the API even if their origin is not listed.
+// Such a page must address the API by the same host name from which the page was loaded.
 func TestPagesOnTheSameHostAreAllowed(t *testing.T) {
 	a := newAPI(t, api.Config{Brokers: []string{"127.0.0.1:1"}, Origins: []string{"https://page.example"}})
 	for _, tc := range []struct {
@@ -79,7 +80,7 @@ func TestPagesOnTheSameHostAreAllowed(t *testing.T) {
 		{"https://counter.example", "counter.example:3000", true},
 		{"http://counter.example:8000", "counter.example", true},
 		{"http://counter.example:8000", "Counter.Example:3000", true},
-		{"https://page.example", "counter.example", true}, // listed
+		{"https://page.example", "counter.example", true}, // this origin is in Config.Origins
 
 		{"http://other.example:8000", "counter.example:3000", false},
 		{"http://counter.example.evil.example", "counter.example:3000", false},

@@ -14,7 +14,7 @@
 //	     a malformed path or Idempotency-Key; a bad batch ("errors" has the index and the fault of
 //	     each bad like); a body that ended early
 //	404  no such resource
-//	405  the resource does not take this method; the header Allow lists those that it takes
+//	405  the resource does not take this method; the header Allow lists the methods that it takes
 //	413  the body has more than 64 KiB (for a single like, whose body is ignored) or 256 KiB (for a batch);
 //	     or a batch has more likes than COUNTER_API_IN_FLIGHT
 //	429  more likes than COUNTER_API_IN_FLIGHT would wait for Kafka, or too many batches come at once
@@ -29,7 +29,7 @@
 // a like with 503, it never sends that like to Kafka. For a batch, "unconfirmed" has the
 // indexes of the likes that are not confirmed; the others are stored.
 //
-// A key stands for one like of one video. The processors remember the key for
+// An idempotency key identifies one like of one video. The processors remember the key for
 // COUNTER_DEDUPE_WINDOW, so duplicates are found across restarts and across all instances of the
 // API.
 //

@@ -17,8 +17,8 @@ import (
 	"distributed-counter/likes"
 )
 
-// checkAnswer checks the answer to any request while Kafka is up, and reports whether the answer
-// confirms a like. The answer must meet these conditions:
+// checkAnswer checks the answer to an arbitrary request that was made while Kafka was up, and reports
+// whether the answer confirms a like. The answer must meet these conditions:
 //
 //   - the status is one of those in the package comment, but neither 429 nor 503;
 //   - the body of an error has problem details that repeat the HTTP status, and a 405 has the header Allow;
@@ -40,7 +40,8 @@ func checkAnswer(t *testing.T, method string, w *httptest.ResponseRecorder) (lik
 		return true
 	case 204:
 		if method != http.MethodOptions || text != "" {
-			t.Errorf("204 to %s with the body %q, want it for OPTIONS only, without a body", method, text)
+			t.Errorf("%s is answered 204 with the body %q; only OPTIONS may get a 204, and its body must be empty",
+				method, text)
 		}
 	case 400, 404, 405, 413:
 		var p struct {
@@ -48,10 +49,11 @@ func checkAnswer(t *testing.T, method string, w *httptest.ResponseRecorder) (lik
 			Detail string
 		}
 		if err := json.Unmarshal([]byte(text), &p); method != http.MethodHead && (err != nil || p.Status != w.Code || p.Detail == "") {
-			t.Errorf("%d %q: error %v, want a problem", w.Code, text, err)
+			t.Errorf("%d %q: error %v, want problem details (RFC 9457) with this status", w.Code, text, err)
 		}
 		if (w.Code == 405) != (w.Header().Get("Allow") != "") {
-			t.Errorf("status %d with the header Allow %q, want it with 405 only", w.Code, w.Header().Get("Allow"))
+			t.Errorf("status %d with the header Allow %q; want this header if and only if the status is 405",
+				w.Code, w.Header().Get("Allow"))
 		}
 	default:
 		t.Errorf("%s is answered %d %s, which no request should get while Kafka is up", method, w.Code, text)
@@ -136,7 +138,8 @@ func TestRandomRequests(t *testing.T) {
 		want += <-liked
 	}
 	if got := stored(kafka); got != want || want < total/20 {
-		t.Errorf("%d likes in Kafka, want %d, which must be at least %d", got, want, total/20)
+		t.Errorf("%d likes are in Kafka, and %d were answered 200; want equal numbers, and at least %d",
+			got, want, total/20)
 	}
 }
 

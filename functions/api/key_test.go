@@ -30,7 +30,7 @@ func TestKeysAndCounts(t *testing.T) {
 		{"taken back with a key", "DELETE", `"k1"`, []kgo.RecordHeader{header("idempotency-key", "k1"), header("count", "-1")}},
 		{"escaped", "POST", `"a\"b\\c"`, []kgo.RecordHeader{header("idempotency-key", `a"b\c`)}},
 		{"quoted separators", "POST", `" a,b;c "`, []kgo.RecordHeader{header("idempotency-key", " a,b;c ")}},
-		{"spaces around", "POST", " \"k\"\t", []kgo.RecordHeader{header("idempotency-key", "k")}},
+		{"spaces around the quotes", "POST", " \"k\"\t", []kgo.RecordHeader{header("idempotency-key", "k")}},
 		{"64 characters", "POST", strings.Repeat("k", 64), []kgo.RecordHeader{header("idempotency-key", strings.Repeat("k", 64))}},
 		{"64 escaped characters", "POST", `"` + strings.Repeat(`\"`, 64) + `"`, []kgo.RecordHeader{header("idempotency-key", strings.Repeat(`"`, 64))}},
 	} {
@@ -97,7 +97,7 @@ func TestBadKeys(t *testing.T) {
 			r.Header["Idempotency-Key"] = tc.values
 			w := serve(a, r)
 			if got := body(t, w); w.Code != 400 || !strings.Contains(got, tc.detail) || !strings.Contains(got, "send ") {
-				t.Errorf("%s of %s: %d %s, want 400 with %q and what to do", method, tc.name, w.Code, got, tc.detail)
+				t.Errorf("%s of %s: %d %s, want 400 with %q and a remedy", method, tc.name, w.Code, got, tc.detail)
 			}
 		}
 	}
@@ -133,10 +133,10 @@ func TestKeysKeepTheirPartition(t *testing.T) {
 		if len(r.Headers) == 0 {
 			keyless[r.Partition]++
 		} else if key := r.Headers[0].Value; int(r.Partition) != likes.Partition(key, 3) {
-			t.Errorf("a record with the key %q is in partition %d, want that of the key", key, r.Partition)
+			t.Errorf("a record with the key %q is in partition %d, want the key's partition", key, r.Partition)
 		}
 	}
 	if len(keyless) != 3 {
-		t.Errorf("likes without a key by partition: %v, want some in each of 3", keyless)
+		t.Errorf("likes without a key by partition: %v, want likes in each of the 3 partitions", keyless)
 	}
 }

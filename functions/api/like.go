@@ -92,7 +92,7 @@ func (a *API) send(r *http.Request, records []*kgo.Record) ([]failure, error) {
 // Outcome is what became of the likes of one request.
 type Outcome struct {
 	Stored int
-	Causes []string      // a cause for each like that is certainly or possibly not stored; see causeLabel
+	Causes []string      // for each like that Kafka did not confirm, the reason; see causeLabel
 	Took   time.Duration // time until all likes were confirmed or had failed; 0 if they were refused at once
 }
 
@@ -105,7 +105,7 @@ func (a *API) count(stored int, causes []string, took time.Duration) {
 	}
 }
 
-// places is a counting semaphore whose methods never wait.
+// places is a counting semaphore whose methods never wait. A place is one unit of the semaphore.
 type places struct {
 	most  int
 	taken atomic.Int64
@@ -146,7 +146,7 @@ var errLikeTooLarge = error(problem{status: http.StatusRequestEntityTooLarge,
 	detail: fmt.Sprintf("the body of a like is ignored: send none, or at most %d bytes", maxBody)})
 
 // readBody reads and discards a body of up to [maxBody] bytes, since a connection can
-// be reused only once a request has been read completely. The content type is ignored as well,
+// be reused only once a request has been read completely. The content type is ignored,
 // because navigator.sendBeacon can send any type, and some tools send a type without a
 // body. Requiring a type would not stop other sites from making their visitors' browsers send
 // likes, because browsers send forms and plain text to other origins without a preflight.

@@ -43,10 +43,12 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 			Name: "likes_api_in_flight", Help: "Likes that are waiting for Kafka.",
 		}),
 		replaced: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "likes_api_clients_replaced_total", Help: "Kafka clients that were replaced because every like failed for three deadlines.",
+			Name: "likes_api_clients_replaced_total",
+			Help: "Kafka clients that were replaced because all likes failed for three times COUNTER_API_DEADLINE.",
 		}),
 		refused: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "likes_api_connections_refused_total", Help: "Connections that were closed at once because there were too many, by the bound that was reached.",
+			Name: "likes_api_connections_refused_total",
+			Help: "Connections closed at once because too many were open. The label names the exceeded limit.",
 		}, []string{"bound"}),
 		unstored: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "likes_api_refused_total", Help: "Likes that are certainly or possibly not stored, by cause.",

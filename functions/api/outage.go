@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// These constants configure a circuit breaker. If every like waited a whole deadline for its 503, an
+// These constants configure a circuit breaker. If every like waited Config.Deadline for its 503, an
 // outage would be expensive: each waiting request holds a connection or, in AWS, an
 // instance of the Lambda. So after a few failures in a row, likes are refused at once.
 // Only a few requests, called probes, are still sent to Kafka, to find out whether it stores likes
@@ -19,8 +19,8 @@ import (
 // requests.
 const (
 	// failuresInRow is the number of failed requests in a row after which the API refuses requests
-	// at once. The API does not begin to refuse them if a like was stored less than half a deadline
-	// ago. In that case, the failures may come from a single partition that has no leader.
+	// at once. The API does not begin to refuse requests if it stored a like less than
+	// Config.Deadline/2 ago. In that case, the failures may come from a single partition that has no leader.
 	failuresInRow = 3
 	// mostProbes is the greatest number of probes in flight at the same time. Several are allowed,
 	// since a single probe might hit the only partition without a leader.
@@ -29,7 +29,8 @@ const (
 	probePause = time.Second
 	// forgetAfter is how long the breaker remembers the last failure. After that time, requests are
 	// sent normally again. This matters for a Lambda that was frozen: Kafka may have recovered
-	// meanwhile, but the Lambda's old connections may be dead, and a check on them would fail.
+	// meanwhile, but the Lambda's old connections may be dead. A check over these connections would
+	// fail, and the breaker would refuse a like that Kafka could have stored.
 	forgetAfter = 10 * time.Second
 )
 
@@ -49,7 +50,7 @@ type outage struct {
 	cause    error     // the error of that request
 }
 
-// admit returns an error if a request must not be sent, because Kafka stores no likes.
+// admit returns an error if the circuit breaker forbids sending a request's likes to Kafka.
 // Otherwise the caller must call the returned function once the request is answered.
 func (p *producer) admit() (leave func(), err error) {
 	if !p.failing.Load() {
@@ -74,7 +75,7 @@ func (p *producer) admit() (leave func(), err error) {
 }
 
 // tryReach checks whether any broker answers, and records the result. Only one HTTP request at a time runs
-// this check, since a slow broker answers checks one after the other, and the later checks would
+// this check. A slow broker would answer concurrent checks one after the other, so the later ones would
 // time out. The caller holds the mutex; tryReach releases it during the check.
 func (p *producer) tryReach() error {
 	client := p.client
@@ -101,8 +102,9 @@ func (p *producer) leave() {
 // reach returns nil if any broker answers within a quarter of the deadline, which is also the Kafka
 // client's dial timeout. reach asks all brokers at once, since some may be dead.
 //
-// The metadata requests may go on for a whole deadline, even after reach has returned. So the Kafka
-// client can finish connecting to a slow broker, and the next probe can use that connection.
+// reach asks each broker with a metadata request, which may keep running for up to Config.Deadline, even
+// after reach has returned. This lets the Kafka client finish connecting to a slow broker, and the next
+// probe can use that connection.
 func (p *producer) reach(client *kgo.Client) error {
 	ctx, cancel := context.WithTimeout(p.base, p.cfg.Deadline)
 	context.AfterFunc(ctx, cancel)

@@ -18,7 +18,7 @@ import (
 	"distributed-counter/likes"
 )
 
-// tally is what the clients of a test saw.
+// tally sums up the answers to the likes that world.crowd has sent.
 type tally struct {
 	mu      sync.Mutex
 	sent    int
@@ -94,7 +94,8 @@ func TestOutageIsCheapAndEnds(t *testing.T) {
 				first := w.crowd(deadline) // the API needs this long to notice the outage
 				during := w.crowd(time.Minute)
 				if average := during.waited / time.Duration(during.sent); average > deadline/20 {
-					t.Errorf("a like waited %s on average, want at most a twentieth of %s", average, deadline)
+					t.Errorf("a like waited %s on average, want at most a twentieth of the deadline %s",
+						average, deadline)
 				}
 				if n := refusedBy(t, registry, "outage"); n < during.sent/2 || n > first.sent+during.sent {
 					t.Errorf("likes_api_refused_total{cause=\"outage\"} is %d, want most of %d likes", n, first.sent+during.sent)
@@ -104,14 +105,16 @@ func TestOutageIsCheapAndEnds(t *testing.T) {
 				ended := time.Now()
 				after := w.crowd(10 * time.Second)
 				if after.refused.Sub(ended) > 2*time.Second {
-					t.Errorf("a like was refused %s after the outage, want none after 2s", after.refused.Sub(ended))
+					t.Errorf("a like was refused %s after the outage, want no refusal later than 2s",
+						after.refused.Sub(ended))
 				}
 				time.Sleep(time.Minute)
 				if got, want := stored(kafka), before.stored+first.stored+during.stored+after.stored; got != want {
 					t.Errorf("%d likes are stored, want the %d that were answered 200", got, want)
 				}
 				if lines := strings.Join(w.lines(), ", "); lines != "likes are refused, likes are refused at once until Kafka stores one, likes are accepted again" {
-					t.Errorf("the log has the messages %s; want two about the beginning and one about the end", lines)
+					t.Errorf("the log has the messages %s; want two about the outage's beginning and one about its end",
+						lines)
 				}
 			})
 		})
@@ -137,7 +140,8 @@ func TestOutageWithALongDeadline(t *testing.T) {
 		}
 		all.Wait()
 		if n := waited.Load(); n > 4*8 {
-			t.Errorf("%d likes waited for Kafka in three deadlines of an outage, want at most 32, since only 8 may wait at a time", n)
+			t.Errorf("%d likes waited for Kafka within 3 times the deadline, want at most 32: "+
+				"in an outage, only 8 probes may wait at a time", n)
 		}
 	})
 }
@@ -170,7 +174,7 @@ func TestOutageOfOnePartition(t *testing.T) {
 			all.Go(func() {
 				got := serve(w.api, request("POST", "/videos/a/likes", "", "Idempotency-Key", key))
 				if dead := likes.Partition([]byte(key), 3) == 0; (got.Code == 503) != dead {
-					t.Errorf("a like is answered %d %s, and its partition stores nothing: %t; want 503 if that is true, else 200",
+					t.Errorf("a like is answered %d %s (in the failing partition: %t); want 503 there, 200 elsewhere",
 						got.Code, got.Body, dead)
 				}
 			})

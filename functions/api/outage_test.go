@@ -43,17 +43,17 @@ func TestKafkaGoesAndComesBack(t *testing.T) {
 		second := w.start(topic)
 		time.Sleep(time.Minute)
 		if n := stored(second); n != 0 {
-			t.Errorf("%d likes were sent after their 503, want none", n)
+			t.Errorf("%d likes were sent to Kafka after the API had answered them with 503, want none", n)
 		}
 		if got, took := w.like("b"); got.Code != 200 {
 			t.Errorf("a like after the outage: %d %s after %s, want 200", got.Code, got.Body, took)
 		}
 		if got := records(t, second, kgo.Dialer(w.dial)); len(got) != 1 || string(got[0].Value) != "b" {
-			t.Errorf("records after the outage: %v, want b alone", got)
+			t.Errorf("records after the outage: %v, want only the like of video b", got)
 		}
 		got := w.lines()
 		if len(got) != 3 || got[0] != "likes are refused" || got[2] != "likes are accepted again" {
-			t.Errorf("log: %q, want two lines at the beginning and one at the end", got)
+			t.Errorf("log: %q, want two lines about the outage's beginning and one about its end", got)
 		}
 	})
 }
@@ -110,7 +110,7 @@ func TestClientThatKeepsFailingIsReplaced(t *testing.T) {
 			unavailable(t, got, took, "stored")
 		}
 		if n := w.made.Load(); n < 2 || n > 5 {
-			t.Errorf("%d clients in ten deadlines, want 2 to 5", n)
+			t.Errorf("%d Kafka clients were created during an outage of ten times the deadline, want 2 to 5", n)
 		}
 		w.start(topic)
 		time.Sleep(time.Second) // wait until the API sends likes to Kafka again
@@ -131,7 +131,7 @@ func TestLikeOfAReplacedClient(t *testing.T) {
 		}
 		w.mute.Store(true)
 		var wg sync.WaitGroup
-		for range 40 { // so that likes wait in each partition at any time
+		for range 40 { // send so many likes that some are always waiting for each partition
 			wg.Go(func() {
 				got, took := w.like("lost")
 				unavailable(t, got, took, "Kafka ")
@@ -140,7 +140,7 @@ func TestLikeOfAReplacedClient(t *testing.T) {
 		}
 		wg.Wait()
 		if n := w.made.Load(); n < 2 {
-			t.Errorf("%d clients, want the first to be replaced", n)
+			t.Errorf("%d Kafka clients were created, want at least 2, since the first must be replaced", n)
 		}
 	})
 }
@@ -156,7 +156,7 @@ func TestKafkaDoesNotConfirm(t *testing.T) {
 		stored int
 	}{
 		{"no answer", func(w *world, _ *kfake.Cluster) { w.mute.Store(true) }, 0},
-		{"no replicas in time", func(_ *world, c *kfake.Cluster) {
+		{"replicas do not confirm in time", func(_ *world, c *kfake.Cluster) {
 			c.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Produce}, Topic: topic, Err: kerr.NotEnoughReplicasAfterAppend, Count: -1})
 		}, 1},
 	} {
@@ -211,13 +211,14 @@ func TestDeadlineOfTheRequest(t *testing.T) {
 			cancel()
 			unavailable(t, got, time.Since(start), "in time")
 			if took := time.Since(start); took > tc.most {
-				t.Errorf("with %s left: answered after %s, want at most %s", tc.given, took, tc.most)
+				t.Errorf("a request with a timeout of %s was answered after %s, want at most %s",
+					tc.given, took, tc.most)
 			}
 		}
 		kafka := w.start(topic)
 		time.Sleep(time.Minute)
 		if n := stored(kafka); n != 0 {
-			t.Errorf("%d likes were sent after their 503, want none", n)
+			t.Errorf("%d likes were sent to Kafka after the API had answered them with 503, want none", n)
 		}
 	})
 }
@@ -234,7 +235,8 @@ func TestCanceledRequest(t *testing.T) {
 			start := time.Now()
 			got := serve(w.api, request("POST", "/videos/gone/likes", "").WithContext(ctx))
 			if took := time.Since(start); got.Code == 200 || took > 500*time.Millisecond {
-				t.Errorf("canceled request: %d after %s, want no 200 and no wait", got.Code, took)
+				t.Errorf("canceled request: %d after %s, want an error status as soon as it is canceled",
+					got.Code, took)
 			}
 		})
 		for range 10 {
@@ -270,7 +272,7 @@ func TestTooManyInFlight(t *testing.T) {
 		time.Sleep(100 * time.Millisecond)
 		got, took := w.like("b")
 		if text := body(t, got); got.Code != 429 || got.Header().Get("Retry-After") == "" || took != 0 || !strings.Contains(text, "2 likes") {
-			t.Errorf("one too many: %d %s after %s, want 429 with Retry-After at once", got.Code, text, took)
+			t.Errorf("a like over the limit: %d %s after %s, want 429 with Retry-After at once", got.Code, text, took)
 		}
 		wg.Wait()
 		if got, _ := w.like("c"); got.Code != 200 {
@@ -295,7 +297,7 @@ func TestTopicIsMissing(t *testing.T) {
 		if err := kafka.CreateTopic(topic, 3, nil); err != nil {
 			t.Fatal(err)
 		}
-		time.Sleep(time.Millisecond) // wait until the Kafka client has given up the previous like
+		time.Sleep(time.Millisecond) // wait until the Kafka client has given up on the previous like
 		if got, took := w.like("b"); got.Code != 200 {
 			t.Errorf("a like once the topic exists: %d %s after %s, want 200", got.Code, got.Body, took)
 		}

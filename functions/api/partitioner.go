@@ -10,8 +10,8 @@ import (
 
 // partitioner sends all records with the same idempotency key to one partition, since
 // processors find duplicates within a partition only. Records without a key go to the partition
-// with the fewest waiting records. If a partition has no leader, records pile up for it, so new
-// likes without a key avoid that partition.
+// with the fewest waiting records. So new likes without a key avoid a partition that has no
+// leader, because waiting records pile up for such a partition.
 type partitioner struct{}
 
 // ForTopic implements [kgo.Partitioner].
@@ -19,7 +19,8 @@ func (partitioner) ForTopic(topic string) kgo.TopicPartitioner {
 	return topicPartitioner{kgo.LeastBackupPartitioner().ForTopic(topic).(backupPartitioner)}
 }
 
-// backupPartitioner is what kgo's LeastBackupPartitioner implements.
+// backupPartitioner combines the interfaces that kgo's LeastBackupPartitioner implements. In kgo, the
+// backup of a partition is the number of records that are waiting to be sent to it.
 type backupPartitioner interface {
 	kgo.TopicBackupPartitioner
 	kgo.TopicPartitionerOnNewBatch

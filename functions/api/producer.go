@@ -25,8 +25,8 @@ const (
 	// multiples of Config.Deadline. Replacing is a last resort for a client that does
 	// not recover by itself.
 	replaceAfter = 3
-	// rounds is the number of parts into which Config.Deadline is divided. Likes that are sent
-	// within the same part share a context; see [producer.begin].
+	// rounds determines the length of a round, which is Config.Deadline/rounds. Likes that are sent
+	// within the same round share a context; see [producer.begin].
 	rounds = 64
 	// logEvery is the shortest time between two log lines "likes are refused". It keeps the log
 	// short if Kafka fails again and again.
@@ -51,12 +51,12 @@ type producer struct {
 	client   *kgo.Client
 	created  time.Time // when the client was created
 	closed   bool
-	round    context.Context //nolint:containedctx // shared by likes that begin before roundEnd
+	round    context.Context //nolint:containedctx // shared by likes that are sent before roundEnd
 	roundEnd time.Time
 	outage   outage
 	probes   int       // number of probes in flight; a probe is a request that tests whether the outage is over
 	reaching bool      // whether [producer.tryReach] is waiting for any broker to answer
-	reached  time.Time // when a broker last answered that check
+	reached  time.Time // when a broker last answered [producer.tryReach]
 }
 
 func newProducer(cfg Config, m *metrics) (*producer, error) {
@@ -101,7 +101,7 @@ func (p *producer) begin(
 	return p.round, func() {}, p.client, nil
 }
 
-// replace replaces the Kafka client. Likes that still wait in the old client fail,
+// replace replaces the Kafka client. If likes are still waiting in the old client, they fail
 // and are answered 503. The caller holds the mutex.
 func (p *producer) replace(ctx context.Context, now time.Time) {
 	client, err := p.newClient()
@@ -135,7 +135,7 @@ func (p *producer) close() {
 }
 
 // unavailable returns the 503 for an error of [producer.send]. Its text states whether the like
-// may be stored; details such as addresses are only logged. A like may be stored even if Kafka
+// may have been stored; details such as addresses are only logged. A like may have been stored even if Kafka
 // refused the last attempt: an earlier attempt may have succeeded, and its confirmation may have
 // been lost.
 func unavailable(err error, keyed bool) error {
@@ -157,7 +157,7 @@ func unavailable(err error, keyed bool) error {
 }
 
 // notStored returns two texts if err means that the like is certainly not stored: the cause, and
-// what to do before sending the like again. The cause is empty if the like may be stored.
+// what to do before sending the like again. The cause is empty if the like may have been stored.
 func notStored(err error) (cause, remedy string) {
 	switch {
 	case errors.Is(err, kerr.UnknownTopicOrPartition):

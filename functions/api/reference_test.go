@@ -69,7 +69,7 @@ func TestReference(t *testing.T) {
 		waiting.Wait()
 	})
 	if len(wanted) > 0 {
-		t.Errorf("described, but never answered: %v", slices.Sorted(maps.Keys(wanted)))
+		t.Errorf("the reference describes answers that the API never gave: %v", slices.Sorted(maps.Keys(wanted)))
 	}
 }
 
@@ -104,7 +104,7 @@ func answered(document *conform.Document, path []string, operation map[string]an
 	}
 	retry := answer.Header().Get("Retry-After")
 	if (response["headers"] != nil) != (retry != "") {
-		return fmt.Errorf("%s: Retry-After is %q, and the reference describes it: %t; want both or neither",
+		return fmt.Errorf("%s: Retry-After is %q (in the reference: %t); want the header in both or in neither",
 			status, retry, response["headers"] != nil)
 	}
 	kind, _, _ := strings.Cut(answer.Header().Get("Content-Type"), ";")

@@ -111,7 +111,7 @@ func TestSlowClientsLoseTheirConnections(t *testing.T) {
 			_, _ = io.WriteString(c, "GET /videos/metadata HTTP/1.1\r\nHost: localhost\r\nContent-Length: 3600\r\n\r\n")
 			drip(c, endless)
 		}, false, 11 * time.Second},
-		{"a slow body for no resource", func(c net.Conn) {
+		{"a slow body for an unknown path", func(c net.Conn) {
 			_, _ = io.WriteString(c, "POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: 3600\r\n\r\n")
 			drip(c, endless)
 		}, false, 11 * time.Second},
@@ -224,7 +224,7 @@ func TestConnectionsAreBounded(t *testing.T) {
 			}
 		}
 		if diff := cmp.Diff(map[string]float64{"address": 2, "all": 1}, refused); diff != "" {
-			t.Errorf("refused connections by bound (-want +got):\n%s", diff)
+			t.Errorf("refused connections, by the limit that was reached (-want +got):\n%s", diff)
 		}
 	})
 }

@@ -27,8 +27,8 @@ func TestTraces(t *testing.T) {
 		{"a batch", "POST", "/likes", `{"likes":[{"video":"cat"},{"video":"dog"}]}`, context + "01", trace.Sampler{FollowParent: true}, true, "200"},
 		{"a trace begins", "POST", "/videos/cat/likes", "", "", trace.Sampler{Share: 1}, true, "200"},
 		{"a trace that the client does not record", "POST", "/videos/cat/likes", "", context + "00", trace.Sampler{Share: 1, FollowParent: true}, false, ""},
-		{"a trace outside of the share", "POST", "/videos/cat/likes", "", context + "01", trace.Sampler{}, false, ""},
-		{"no likes", "GET", "/videos/metadata", "", context + "01", trace.Sampler{Share: 1}, false, ""},
+		{"a trace that is not sampled", "POST", "/videos/cat/likes", "", context + "01", trace.Sampler{}, false, ""},
+		{"a request without likes", "GET", "/videos/metadata", "", context + "01", trace.Sampler{Share: 1}, false, ""},
 		{"a like that is refused", "POST", "/videos/%00/likes", "", context + "01", trace.Sampler{Share: 1}, true, "400"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
@@ -51,13 +51,15 @@ func TestTraces(t *testing.T) {
 			}
 			answered, sent := byName[tc.method], byName["send"]
 			if recorded := answered.Name != ""; recorded != tc.recorded || answered.Attributes["http.response.status_code"] != tc.status {
-				t.Errorf("the request has the span %+v; want one: %v, with status %s", answered, tc.recorded, tc.status)
+				t.Errorf("the request has the span %+v; want recorded = %v and status %q",
+					answered, tc.recorded, tc.status)
 			}
 			if tc.recorded && tc.parent != "" && "00-"+answered.Trace+"-"+answered.Parent+"-" != context {
-				t.Errorf("the span does not follow from that of the client: %+v", answered)
+				t.Errorf("the request's span is not a child of the client's span: %+v", answered)
 			}
 			if sent.ID != "" && (sent.Parent != answered.ID || sent.Trace != answered.Trace) {
-				t.Errorf("the span for storing the like does not follow from that of the request: %+v after %+v", sent, answered)
+				t.Errorf("the span for storing the like, %+v, is not a child of the request's span, %+v",
+					sent, answered)
 			}
 			var got []string
 			if stored(kafka) > 0 {

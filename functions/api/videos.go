@@ -20,8 +20,8 @@ type Video struct {
 	Title string        `json:"title"` // 1 to 200 bytes of UTF-8 without control characters
 }
 
-// DefaultVideos returns the videos that were listed by the program that this
-// counter replaces. Their ids are fixed.
+// DefaultVideos returns the built-in list of videos. The list comes from an older program,
+// which this counter replaces. The ids are fixed.
 func DefaultVideos() []Video {
 	return []Video{
 		{"93f98662-8907-4f43-bb4c-280501481046", "Stream processing made simple"},

@@ -53,7 +53,7 @@ func (w *world) OnNewClient(*kgo.Client) { w.made.Add(1) }
 
 func (w *world) dial(ctx context.Context, network, address string) (net.Conn, error) {
 	conn, err := w.net.DialContext(ctx, network, address)
-	if err != nil { // the error of a real network
+	if err != nil { // return the error that a real network would give
 		return nil, &net.OpError{Op: "dial", Net: network, Err: syscall.ECONNREFUSED}
 	}
 	w.frozen.Store(false)

@@ -39,7 +39,7 @@ async function until(what, condition) {
     if (await condition()) return;
     await new Promise((resolve) => setTimeout(resolve, 100));
   }
-  assert.fail(`${what}, for a minute:\n${log}`);
+  assert.fail(`${what} after a minute of waiting:\n${log}`);
 }
 
 const runs = (pid) => {
@@ -104,7 +104,7 @@ for (const [name, what, status] of [
   ['patient', 'nothing', 502],
   ['hurried', 'sleep', 504],
 ]) {
-  test(`${what} gives ${status}, and the next call is served`, async () => {
+  test(`the action "${what}" results in status ${status}, and the next call is served`, async () => {
     await answer(name);
     assert.equal((await ask(`${name}/${what}`)).status, status, log);
     await answer(name);

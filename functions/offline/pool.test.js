@@ -14,7 +14,7 @@ const dir = fs.mkdtempSync(path.join(os.tmpdir(), 'pool-'));
 after(() => fs.rmSync(dir, { recursive: true }));
 const program = path.join(dir, 'bootstrap');
 const errors = path.join(dir, 'errors');
-// The bootstrap's errors go to a file, since its output is mixed with that of the tests.
+// The bootstrap writes its errors to a file. On stderr they would be mixed with the output of the tests.
 fs.writeFileSync(
   program,
   `#!${process.execPath}\nconsole.error = (text) => require('node:fs').appendFileSync('${errors}', text + '\\n');\n${obedient}`,
@@ -56,7 +56,7 @@ test('an idle bootstrap gets SIGTERM, and keeps its Runtime API until it exits',
   assert.notEqual((await invoke(made)).pid, pid);
 });
 
-test('end returns after all bootstraps have exited', async (t) => {
+test('Pool.end returns after all bootstraps have exited', async (t) => {
   const made = pool(t);
   const together = await Promise.all([invoke(made), invoke(made)]);
   await made.end();

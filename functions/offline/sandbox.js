@@ -9,7 +9,7 @@ const http = require('node:http');
 const { spawn } = require('node:child_process');
 
 const MOST = 6 * 1024 * 1024; // the maximum size of an answer in bytes, as on Lambda
-const GRACE = 250; // ms after a deadline until the bootstrap is killed, so that serverless-offline answers 504 first
+const GRACE = 250; // ms from a deadline to SIGKILL; the delay lets serverless-offline answer 504 first
 const PATIENCE = 5000; // ms from SIGTERM to SIGKILL, in which the bootstrap finishes its likes
 // This shell command ends the bootstrap if serverless-offline is killed. The command waits on a pipe, which closes when
 // serverless-offline dies.
@@ -98,7 +98,7 @@ class Life {
     this.#child.once('exit', () => watcher.kill('SIGKILL'));
   }
 
-  // hand answers the bootstrap's request for an event, if there are both a request and an event.
+  // #hand passes the waiting event, if there is one, to the bootstrap if the bootstrap has asked for an event.
   #hand() {
     const { event, call, deadline, taken } = this.#invocation ?? { taken: true };
     if (taken || !this.#next) return;

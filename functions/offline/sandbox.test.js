@@ -55,7 +55,7 @@ for (const [what, name, same] of [
   ['exit', 'Runtime.ExitError', false],
   ['sleep', 'Runtime.ExitError', false],
 ]) {
-  test(`after ${what} the next event is answered`, async (t) => {
+  test(`after the action "${what}", the next event is answered`, async (t) => {
     const sandbox = bootstrap(t, obedient);
     const before = await invoke(sandbox, 'answer');
     await assert.rejects(invoke(sandbox, what, what === 'sleep' ? 200 : 60_000), { name });

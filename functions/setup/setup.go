@@ -1,7 +1,7 @@
 // Package setup makes the API's Config from the settings.
 //
-// Callers need not know which setting becomes which field. The Lambda, the server and
-// standalone all run the API, and a setting must mean the same in each.
+// Callers need not know which setting becomes which field. The Lambda, the server and the
+// program standalone all run the API, and a setting must mean the same in each.
 package setup
 
 import (

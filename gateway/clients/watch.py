@@ -51,8 +51,8 @@ client.disconnect()
 
 label = f"python-socketio {version('python-socketio')}"
 if not came:
-    sys.exit(f"{label}: nothing for {missing} within {PATIENCE} s")
+    sys.exit(f"{label}: no event {wanted} arrived for {missing} within {PATIENCE} s")
 expected = "polling" if only_polling else "websocket"
 if transport != expected:
-    sys.exit(f"{label}: is on {transport}, want {expected}")
+    sys.exit(f"{label}: the transport is {transport}, want {expected}")
 print(f"{label}: {wanted} came for {len(ids)} ids", file=sys.stderr)

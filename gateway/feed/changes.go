@@ -27,9 +27,9 @@ func (c *change) video() likes.VideoID {
 	return c.final.Video
 }
 
-// recentPanes is the number of panes for which a window is considered recent after
-// its end. A processor that was down for some minutes publishes the windows of all
-// these minutes at once, and viewers must get each window.
+// recentPanes is the number of panes for which a window is considered recent after its end.
+// The margin is needed because a processor that was down for some minutes publishes the
+// windows of all these minutes at once, and viewers must get each window.
 const recentPanes = 10
 
 // Recent reports whether the window of a final count ended within the last ten
@@ -84,7 +84,7 @@ func (n *changes) take() []change {
 func (f *Feed) passOn() {
 	for _, c := range f.changes.take() {
 		clients := 0
-		f.values.hold(c.video(), func() { // keeps the order that Audience promises
+		f.values.hold(c.video(), func() { // the video's lock ensures the order of calls that Audience documents
 			if c.window == runningCounts {
 				clients = f.cfg.Audience.Running(c.running)
 			} else {

@@ -47,7 +47,7 @@ func TestErasedVideos(t *testing.T) {
 		time.Sleep(time.Second)
 		w.received("running cat 0 of 0")
 		if n := f.Videos(); n != 1 {
-			t.Errorf("%d videos have counts, want the dog alone", n)
+			t.Errorf("%d videos have counts, want 1 (only dog)", n)
 		}
 		check := func(total int64) {
 			t.Helper()

@@ -135,7 +135,7 @@ func (noHealth) NotReady(string) {}
 
 const (
 	restartPause = time.Second // the wait before a failed Kafka client is replaced
-	logAgain     = time.Minute // a repeated error is logged again if reading has worked for this long
+	logAgain     = time.Minute // the same error is logged again only if the session lasted this long
 )
 
 // Run reads until ctx is done, and then returns nil. After an error of Kafka, Run waits,

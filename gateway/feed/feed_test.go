@@ -76,7 +76,7 @@ func TestChangesArePassedOnOnceCaughtUp(t *testing.T) {
 			t.Errorf("cat: %+v, want the newest of two records", v)
 		}
 		if v := video(f, "dog"); v.Total() != 9 || v.Finals[0].Count != 7 || v.Live.Video != "" {
-			t.Errorf("dog: %+v, want a final count alone", v)
+			t.Errorf("dog: %+v, want only a final count", v)
 		}
 		if v := video(f, "cow"); v.Total() != 0 || v.Live.Video != "" {
 			t.Errorf("cow: %+v, want nothing", v)
@@ -105,7 +105,7 @@ func TestFinalCountsOfThirtyPanes(t *testing.T) {
 		defer stop()
 		time.Sleep(time.Second)
 		if v := video(f, "old"); v.Finals[0].Count != 0 || v.Total() != 1 {
-			t.Errorf("old: %+v, want its running record alone", v)
+			t.Errorf("old: %+v, want only its running counts", v)
 		}
 		if got := video(f, "young").Finals[0].Count; got != 2 {
 			t.Errorf("young: final count %d, want 2", got)
@@ -134,12 +134,13 @@ func TestPublishedDuringTheStart(t *testing.T) {
 			defer stop()
 			time.Sleep(5 * time.Second)
 			if v := video(f, "cat"); v.Finals[0].Count != 1 || v.Live.Total != 1 {
-				t.Errorf("published before the response to request %d: %+v, want both counts", at, v)
+				t.Errorf("with counts published during request %d, cat has %+v; want a final and a running count",
+					at, v)
 			}
 		})
 	}
 	if asked < 3 {
-		t.Errorf("%d requests for offsets: the test has nothing to interrupt", asked)
+		t.Errorf("the feed sent %d requests for offsets; the test needs at least 3", asked)
 	}
 }
 
@@ -152,12 +153,12 @@ func TestStartWithoutKafkaAndWithoutTopics(t *testing.T) {
 		defer stop()
 		time.Sleep(time.Minute)
 		if got := w.unready(); !strings.Contains(got, "waiting for Kafka") {
-			t.Errorf("without Kafka: not ready because %q, want that it waits for Kafka", got)
+			t.Errorf("without Kafka, the reason for not being ready is %q, want \"waiting for Kafka\"", got)
 		}
 		w.cut(false)
 		time.Sleep(time.Minute)
 		if got := w.unready(); !strings.Contains(got, "does not exist yet") {
-			t.Errorf("without topics: not ready because %q, want that a topic does not exist", got)
+			t.Errorf("without topics, the reason for not being ready is %q, want \"does not exist yet\"", got)
 		}
 		if got := w.lines(""); got != 1 {
 			t.Errorf("%d log lines, want one: %q", got, w.logged)
@@ -169,7 +170,7 @@ func TestStartWithoutKafkaAndWithoutTopics(t *testing.T) {
 		time.Sleep(time.Second)
 		w.received("running cat 1 of 1")
 		if got := w.unready(); got != "" {
-			t.Errorf("with everything: not ready because %q, want ready", got)
+			t.Errorf("with Kafka and the topics: not ready because %q, want ready", got)
 		}
 	})
 }
@@ -379,11 +380,11 @@ func TestCurrentWindowIsByTheClock(t *testing.T) {
 		count      uint64
 		start, end string
 	}{
-		{"within", "10:04:59.999", 0, 5, "10:04:00", "10:05:00"},
+		{"within the window", "10:04:59.999", 0, 5, "10:04:00", "10:05:00"},
 		{"the end is exclusive", "10:05:00", 0, 0, "10:05:00", "10:06:00"},
-		{"long after", "11:33:20", 0, 0, "11:33:00", "11:34:00"},
-		{"five minutes end with the fifth", "10:05:00", 1, 0, "10:05:00", "10:10:00"},
-		{"ten minutes go on", "10:09:59", 2, 5, "10:00:00", "10:10:00"},
+		{"long after the window", "11:33:20", 0, 0, "11:33:00", "11:34:00"},
+		{"the 5-minute window has ended", "10:05:00", 1, 0, "10:05:00", "10:10:00"},
+		{"the 10-minute window is still open", "10:09:59", 2, 5, "10:00:00", "10:10:00"},
 		{"the gateway's clock is behind", "10:03:58", 0, 5, "10:04:00", "10:05:00"},
 	} {
 		now, err := time.Parse(time.DateOnly+" 15:04:05.999", "2026-11-22 "+tc.at)

@@ -173,7 +173,7 @@ func (f *Feed) historyCounts(window int) int64 {
 func (f *Feed) takePast(s *span, records []*kgo.Record) error {
 	for _, r := range records {
 		if !s.started && !s.whole && r.Timestamp.After(f.past.since) {
-			f.past.since = r.Timestamp // counts published earlier are missing
+			f.past.since = r.Timestamp // older records are not read, so the history is complete only from here on
 		}
 		s.started = true
 		if r.Offset < s.end && !r.Attrs.IsControl() {
@@ -193,7 +193,7 @@ func (f *Feed) takePast(s *span, records []*kgo.Record) error {
 	return nil
 }
 
-// resetPast forgets the past, because the feed now begins with the records at the offsets
+// resetPast resets f.past. It is called when the main reader is about to begin at the offsets
 // f.next. From there on, the topics have the counts of all windows that end after the time
 // 'begin'. The argument 'saved' describes the history in the store, or is nil if there is
 // none. If that history already contains the whole past, the past is not read again.

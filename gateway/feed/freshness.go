@@ -141,7 +141,7 @@ func (f *freshness) state(now time.Time) State {
 	}
 	s.Stale = true
 	switch {
-	case !f.failing && f.began.IsZero(): // no request has been answered or has failed
+	case !f.failing && f.began.IsZero(): // Kafka has not answered yet, and no request has failed yet
 		s.Reason = GatewayBehind
 	case !f.answers(now):
 		s.Reason = KafkaAway

@@ -40,7 +40,7 @@ func TestFreshness(t *testing.T) {
 		name  string
 		steps []step
 	}{
-		{"nothing was tried", []step{{at: 60_000, asOf: unknown, reason: GatewayBehind}}},
+		{"no request has been sent to Kafka", []step{{at: 60_000, asOf: unknown, reason: GatewayBehind}}},
 		{"Kafka is away at the start", []step{
 			{at: 100, failed: true, asOf: unknown, reason: KafkaAway},
 			{at: 60_000, asOf: unknown, reason: KafkaAway},
@@ -81,13 +81,13 @@ func TestFreshness(t *testing.T) {
 			{at: 2_000, look: whole(7, 7, 16, 13, 5, 5), asOf: -500, reason: ""},
 			{at: 4_500, look: whole(7, 7, 19, 13, 5, 5), asOf: -500, reason: ProcessorsAway},
 		}},
-		{"COUNT begins again: what is shown stays true", []step{
+		{"COUNT commits an earlier offset, but AsOf does not go back", []step{
 			{at: 0, look: whole(7, 7, 10, 10, 5, 5), asOf: unknown, reason: GatewayBehind},
 			{at: 500, look: whole(7, 7, 13, 13, 5, 5), asOf: -500, reason: ""},
 			{at: 1_000, look: whole(7, 7, 16, 2, 5, 5), asOf: -500, reason: ""},
 			{at: 1_500, look: whole(7, 7, 19, 19, 5, 5), asOf: 500, reason: ""},
 		}},
-		{"processors come back to an hour of likes", []step{
+		{"processors restart with a large backlog of likes", []step{
 			{at: 0, look: whole(7, 7, 10, 10, 5, 5), asOf: unknown, reason: GatewayBehind},
 			{at: 500, look: whole(7, 7, 13, 13, 5, 5), asOf: -500, reason: ""},
 			{at: 1_000_000, look: whole(1000, 7, 13, 13, 5, 5), asOf: -500, reason: ProcessorsAway},
@@ -103,7 +103,7 @@ func TestFreshness(t *testing.T) {
 		{"a gateway that was stopped for a minute", []step{
 			{at: 0, look: whole(7, 7, 10, 10, 5, 5), asOf: unknown, reason: GatewayBehind},
 			{at: 500, look: whole(7, 7, 13, 13, 5, 5), asOf: -500, reason: ""},
-			{at: 60_000, asOf: -500, reason: KafkaAway}, // the gateway has sent no request since
+			{at: 60_000, asOf: -500, reason: KafkaAway}, // the gateway has sent no request since 500 ms
 			{at: 60_100, look: whole(9, 9, 99, 99, 9, 5), asOf: -500, reason: GatewayBehind},
 			{at: 60_600, look: whole(9, 9, 102, 102, 9, 9), asOf: 59_600, reason: ""},
 		}},
@@ -170,10 +170,12 @@ func TestTrackerIsBounded(t *testing.T) {
 	}
 	c.add(base.Add(looks*time.Second), offsets{at: looks + 1}, offsets{at: looks / 2})
 	if got := c.reached.Sub(base); got > looks/2*time.Second || got < (looks/2-looks/20)*time.Second {
-		t.Errorf("half of the input read: as of %v, want 45 to 50 percent of %v", got, looks*time.Second)
+		t.Errorf("after half of the input, the tracker has reached %v; want 45 to 50 percent of %v",
+			got, looks*time.Second)
 	}
 	c.add(base.Add((looks+1)*time.Second), offsets{at: looks + 1}, offsets{at: looks + 1})
 	if got := c.reached.Sub(base); got != (looks+1)*time.Second || len(c.points) > 0 {
-		t.Errorf("all done: as of %v with %d points left, want now and none", got, len(c.points))
+		t.Errorf("after all input, the tracker has reached %v and holds %d points; want the last instant and 0 points",
+			got, len(c.points))
 	}
 }

@@ -35,7 +35,7 @@ func rowSize(row []byte) int {
 }
 
 // closedCount is a final count in a row. It is encoded as one byte with the index of the
-// window within its period, followed by the four numbers.
+// window within its period, followed by the four fields as varints.
 type closedCount struct {
 	count, late, unlikes uint64
 	total                int64

@@ -39,8 +39,8 @@ func (h *history) changed() ([]Row, savedHistory) {
 	return all, s
 }
 
-// saved must be called after each call of [history.changed]. If the rows that [history.changed]
-// returned were written, saved drops them from memory. Otherwise it keeps them for the next save.
+// saved must be called after each call of [history.changed], which returns rows. If the caller has
+// written these rows, the method drops them from memory. Otherwise it keeps them for the next save.
 func (h *history) saved(written bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

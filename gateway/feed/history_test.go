@@ -148,7 +148,8 @@ func TestHistoryIsCompleteSince(t *testing.T) {
 				got := history(f, 0, "cat", now.Add(-4*time.Hour), now)
 				missing := got.CompleteSince.Sub(w.start.Truncate(pane)) / pane
 				if n := len(got.Counts); n < tc.least || n >= 180 || int(missing)+n < 180 {
-					t.Errorf("got %d of 180 counts, complete since %v after the start; want at least %d, and the missing ones before that",
+					t.Errorf("got %d of 180 counts, and CompleteSince is %v after the start; "+
+						"want at least %d but not all, and none missing from CompleteSince on",
 						n, got.CompleteSince.Sub(w.start), tc.least)
 				}
 				if last := got.Counts[len(got.Counts)-1].Count; last != 180 {
@@ -177,7 +178,7 @@ func TestMemoryOfHistory(t *testing.T) {
 			t.Errorf("%d videos: %d bytes, want at most about %d", videos, got, bound)
 		}
 		if h := history(f, 0, "1", start, start.Add(pane)); len(h.Counts) > 0 {
-			t.Errorf("%d videos: the first window is still there, want the bound to be reached", videos)
+			t.Errorf("%d videos: the history still has the first window; want it dropped for lack of space", videos)
 		}
 	}
 }

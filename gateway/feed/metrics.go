@@ -21,7 +21,8 @@ func newMetrics(r prometheus.Registerer, f *Feed) (*metrics, error) {
 			Name: "likes_gateway_records_total", Help: "Counts read from Kafka.",
 		}, []string{"kind"}),
 		foreign: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "likes_gateway_foreign_records_total", Help: "Records in the topics of counts that are not counts, and were skipped.",
+			Name: "likes_gateway_foreign_records_total",
+			Help: "Records that the gateway skipped because they are not counts.",
 		}),
 		age: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name: "likes_gateway_record_age_seconds", Help: "Time from a record's timestamp until its count was passed on to clients.",

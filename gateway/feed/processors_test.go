@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// A feed that may not see the offsets of the processors still shows counts, and treats
+// A feed without permission to see the offsets of the processors still shows counts, and treats
 // them as fresh as long as Kafka answers. One log line reports the missing permission.
 func TestOffsetsOfProcessorsAreHidden(t *testing.T) {
 	inWorld(t, func(w *world) {
@@ -86,7 +86,7 @@ func TestOpenTransactionMakesCountsStale(t *testing.T) {
 }
 
 // process imitates processors for the duration d: it sends watermarks, and commits
-// offsets for the ingestion topic and the repartition topic. The argument read is
+// offsets for the ingestion topic and the repartition topic. The argument 'read' is
 // the offset for the ingestion topic.
 func (w *world) process(d time.Duration, read int64) {
 	w.Helper()

@@ -14,8 +14,8 @@ type progress struct {
 	logged  time.Time
 }
 
-// updateProgress checks whether the feed has caught up, that is, whether it has read every partition up to the
-// offset in the argument until. updateProgress returns errBeginAgain if saved counts turn out to be outdated.
+// updateProgress checks whether the feed has caught up, that is, whether it has read every partition p up to the
+// offset until[p]. updateProgress returns errBeginAgain if the counts in the store turn out to be outdated.
 func (f *Feed) updateProgress(until map[partition]int64) error {
 	if f.caughtUp {
 		return nil

@@ -29,7 +29,7 @@ const (
 	storeFormat = 1
 	saveEvery   = time.Second
 	saveAgain   = 10 * time.Second       // the wait after the store has refused a write
-	maxUnsaved  = 20_000                 // with this many rows in memory, a save does not wait for saveEvery
+	maxUnsaved  = 20_000                 // with this many unsaved rows, the feed saves them at once
 	pollEvery   = 250 * time.Millisecond // the longest poll, so that changes are saved even if no record comes
 )
 
@@ -123,8 +123,8 @@ func (f *Feed) save() {
 	}
 }
 
-// state encodes the state of the feed. The argument videos is the number of videos that
-// have counts, and the argument past describes the history.
+// state encodes the state of the feed. The argument 'videos' is the number of videos that
+// have counts, and the argument 'past' describes the history.
 func (f *Feed) state(videos int64, past savedHistory) []byte {
 	s := savedState{Format: storeFormat, Pane: f.cfg.Pane, At: f.saving.at.UTC(), Topics: make(map[string]savedTopic),
 		Videos: videos, History: past, Away: f.saving.away}
@@ -215,7 +215,7 @@ func (s *savedState) fits(pane time.Duration, p plan) (offsets, error) {
 		for n, at := range s.Topics[name].Next {
 			here := partition{name, n}
 			if at < p.starts[here] || at > p.until[here] {
-				return nil, fmt.Errorf("%s/%d has the offsets from %d to %d, expected %d among them",
+				return nil, fmt.Errorf("%s/%d has the offsets from %d to %d, but the saved offset is %d",
 					name, n, p.starts[here], p.until[here], at)
 			}
 			next[here] = at
@@ -239,7 +239,7 @@ const keepErasures = 10 * time.Minute
 // awayErasures holds the videos whose tombstones have been read lately. Kafka soon deletes
 // the tombstone of the running counts. A feed that was not running while that tombstone
 // existed never reads it, and would keep the erased counts. But the tombstones of the final
-// counts stay, so the feed can tell from them that it has missed an erasure.
+// counts stay. If the feed finds only these tombstones for a video, it has missed an erasure.
 type awayErasures map[likes.VideoID]erasedCounts
 
 // erasedCounts holds the newest instants up to which tombstones have erased the counts of a video, in milliseconds
@@ -262,7 +262,8 @@ func (a awayErasures) add(id likes.VideoID, until time.Time, running bool) {
 	a[id] = e
 }
 
-// missed reports whether running counts have been erased by a tombstone that was deleted before the feed read it.
+// missed reports whether the feed has missed a tombstone of running counts. That happens if Kafka
+// deletes the tombstone before the feed reads it.
 func (a awayErasures) missed() bool {
 	for _, e := range a {
 		if e.Final > e.Running {

@@ -103,7 +103,7 @@ func (m *model) start(store Store) *Feed {
 	return f
 }
 
-// adopt lets the stored feed begin, as a session does.
+// adopt makes a plan and passes it to the feed m.stored, as a session does at its start.
 func (m *model) adopt() {
 	p := plan{layout: make(layout), starts: make(offsets), from: make(offsets), until: maps.Clone(m.ends)}
 	for at := range m.ends {
@@ -182,7 +182,7 @@ func (m *model) erase() {
 	}
 }
 
-// read lets the stored feed read the next records of a topic. The argument most limits
+// read lets the feed m.stored read the next records of a topic. The argument 'most' limits
 // their number; if it is negative, there is no limit.
 func (m *model) read(topic string, most int) {
 	at := partition{topic, 0}
@@ -201,7 +201,7 @@ func (m *model) read(topic string, most int) {
 	}
 }
 
-// crash restarts the stored feed. Before the restart, its disk may lose some of the last
+// crash restarts the feed m.stored. Before the restart, its disk may lose some of the last
 // writes, and Kafka may delete old records.
 func (m *model) crash() {
 	if n := len(m.disk.before); n > 0 {
@@ -222,7 +222,7 @@ func (m *model) crash() {
 	m.adopt()
 }
 
-// catchUp lets the stored feed read everything, as sessions do.
+// catchUp lets the feed m.stored read everything, as sessions do.
 func (m *model) catchUp() {
 	for range 3 {
 		for _, topic := range m.stored.topics() {

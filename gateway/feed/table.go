@@ -71,7 +71,7 @@ type storeError struct{ error }
 func (e *storeError) Error() string { return "read counts from disk: " + e.error.Error() }
 func (e *storeError) Unwrap() error { return e.error }
 
-// view calls the function use with the counts of a video. If they cannot be read, view returns the error instead.
+// view calls the function 'use' with the counts of a video. If they cannot be read, view returns the error instead.
 func (t *table) view(id likes.VideoID, use func(Video)) error {
 	s := t.shard(t.hash(id))
 	s.mu.Lock()
@@ -160,7 +160,7 @@ func (t *table) len() int {
 	return n
 }
 
-// clear drops everything in memory. The argument saved is the number of videos in the store.
+// clear drops everything in memory. The argument 'saved' is the number of videos in the store.
 func (t *table) clear(saved int64) {
 	t.saved.Store(saved)
 	for i := range t.shards {

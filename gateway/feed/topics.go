@@ -149,7 +149,7 @@ func (f *Feed) tryPlan(ctx context.Context, kafka *kadm.Client) (plan, error) {
 // adopt prepares the feed to read as planned. Reading continues where it stopped, or at the
 // offsets in the store. New partitions are read from their start. If a topic has been replaced
 // by a new one, the old counts are no longer true, and all topics are read from
-// where the plan begins. adopt returns an error if the store fails.
+// the offsets p.from. adopt returns an error if the store fails.
 func (f *Feed) adopt(p plan) error {
 	fresh := f.layout == nil
 	for name, topic := range p.layout {

@@ -54,8 +54,8 @@ func (f *Feed) Trending(window int, now time.Time) (last, current Ranking) {
 	return last, current
 }
 
-// board ranks the videos of the two newest windows of one size. It keeps only the first videos of
-// each ranking: any other video can enter the ranking when its next record is read.
+// board ranks the videos of the two newest windows of one size. It keeps only the top maxKept videos
+// of each ranking. A video that was dropped can enter the ranking again when its next record is read.
 //
 // The newer window is ranked by running counts. When it closes, its final counts replace the last
 // running counts.

@@ -50,7 +50,7 @@ func TestTrendingIsTheSortedList(t *testing.T) {
 			}
 			counts[id] = r
 			ranking.Update(of, r)
-			if r.Count /= 2; what%2 == 0 && r.Unlikes == 0 { // an older record of another topic
+			if r.Count /= 2; what%2 == 0 && r.Unlikes == 0 { // outdated running counts, read after the final count
 				ranking.Update(of, r)
 			}
 			older := likes.WindowCount{Start: window.Start.Add(-2 * pane), End: window.Start.Add(-pane)}
@@ -97,17 +97,19 @@ func TestTrendingOfTwoWindows(t *testing.T) {
 		last, now := f.Trending(0, time.Now())
 		want := []feed.Ranked{{Video: "dog", Count: 5, Total: 5}, {Video: "cat", Count: 3, Total: 30}, {Video: "cow", Count: 3, Total: 3}}
 		if !slices.Equal(now.Videos, want) || len(last.Videos) != 0 || !last.End.Equal(now.Start) || now.End.Sub(last.Start) != 2*pane {
-			t.Errorf("within the window: got %+v, and %+v in the window before, want %v and none", now, last, want)
+			t.Errorf("within the window: current ranking %+v, previous ranking %+v; want %v and an empty ranking",
+				now, last, want)
 		}
 		end := now.End
 		if last, now := f.Trending(0, end); len(now.Videos) != 0 || !now.Start.Equal(end) || !slices.Equal(last.Videos, want) || !last.End.Equal(end) {
-			t.Errorf("after the window: got %+v, and %+v in the window before, want none and %v", now, last, want)
+			t.Errorf("after the window: current ranking %+v, previous ranking %+v; want an empty ranking and %v",
+				now, last, want)
 		}
 		if last, now := f.Trending(0, end.Add(pane)); len(now.Videos)+len(last.Videos) != 0 || !last.Start.Equal(end) {
-			t.Errorf("a window later: got %+v, and %+v in the window before, want none", now, last)
+			t.Errorf("a window later: current ranking %+v, previous ranking %+v; want both empty", now, last)
 		}
 		if _, now := f.Trending(2, end); len(now.Videos) != 3 {
-			t.Errorf("ten minutes: %+v, want three videos", now)
+			t.Errorf("the ranking of the 10-minute window is %+v, want three videos", now)
 		}
 		time.Sleep(time.Until(end))
 		w.final(0, "cow", 9, 9)
@@ -116,7 +118,8 @@ func TestTrendingOfTwoWindows(t *testing.T) {
 		last, now = f.Trending(0, time.Now())
 		want = []feed.Ranked{{Video: "cow", Count: 9, Total: 9}, {Video: "dog", Count: 5, Total: 5}, {Video: "cat", Count: 3, Total: 30}}
 		if !slices.Equal(last.Videos, want) || len(now.Videos) != 1 {
-			t.Errorf("after a final count: got %+v, and %+v in the window before, want cat and %v", now, last, want)
+			t.Errorf("after a final count: current ranking %+v, previous ranking %+v; want only cat, and %v",
+				now, last, want)
 		}
 	})
 }

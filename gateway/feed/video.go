@@ -17,7 +17,7 @@ type Video struct {
 }
 
 // Total returns the number of likes that the video ever got, minus its unlikes. It prefers the total in the
-// running counts, because they are at least as new as the final counts that were written with them.
+// running counts, because that total is at least as new as the total in a final count written at the same time.
 func (v *Video) Total() int64 {
 	if v.Live.Video != "" {
 		return v.Live.Total

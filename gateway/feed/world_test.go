@@ -43,7 +43,7 @@ type world struct {
 	ready  string
 }
 
-// inWorld calls f in a world. The arguments opts are additional options for the world's Kafka.
+// inWorld calls f in a world. Any further arguments are additional options for the world's Kafka.
 func inWorld(t *testing.T, f func(w *world), opts ...kfake.Opt) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -84,7 +84,7 @@ func (w *world) login(user string) kgo.Opt {
 	return kgo.SASL(plain.Auth{User: user, Pass: user}.AsMechanism())
 }
 
-// reconnect replaces the processor's client, because the old client still has the ids of topics
+// reconnect replaces w.client, because the old client still has the ids of topics
 // that were deleted.
 func (w *world) reconnect() {
 	w.client.Close()

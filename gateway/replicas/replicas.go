@@ -21,7 +21,7 @@ const (
 	lookupPause     = 500 * time.Millisecond // between two lookups
 	lookupTimeout   = time.Second            // for an answer of DNS, or of a peer
 	maxPeers        = 256                    // addresses
-	findTimeout     = 3 * time.Second        // for a request to find its replica
+	findTimeout     = 3 * time.Second        // how long a request waits for a lookup of its replica
 	dialTimeout     = 2 * time.Second
 	writeTimeout    = 10 * time.Second // for a write to the client or the replica
 	idleTimeout     = time.Minute      // for connections to peers; below the HTTP server's idle timeout

@@ -41,7 +41,7 @@ func TestNotForwarded(t *testing.T) {
 		} {
 			a.hasNot(tc.name, tc.sid)
 		}
-		a.hasNot("forwarded before", b.Name()+"session", "Gateway-Passed-On", "abcdefgh")
+		a.hasNot("already forwarded request", b.Name()+"session", "Gateway-Passed-On", "abcdefgh")
 		alone.hasNot("gateway without peers", b.Name()+"session")
 		if _, total := a.Forwards(); total != 1 {
 			t.Errorf("%d requests were forwarded, want 1", total)
@@ -82,7 +82,7 @@ func TestPeersOutliveDNS(t *testing.T) {
 		w.name("gateways")
 		a.hasNot("unknown name", "abcdefgh-session") // causes a lookup
 		if !a.IsPeer("b") {
-			t.Error("b is not a peer any more, want it to be one while DNS does not answer")
+			t.Error("IsPeer(b) is false while DNS does not answer, want true")
 		}
 		w.name("gateways", "c")
 		a.hasNot("unknown name", "abcdefgh-session")

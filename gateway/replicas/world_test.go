@@ -129,7 +129,7 @@ func (g *gateway) serve(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// ask sends a gateway a request for a session. The arguments headers are pairs of name and value.
+// ask sends a gateway a request for a session. Any further arguments are headers: name, value, name, ...
 func (g *gateway) ask(ctx context.Context, sid string, headers ...string) (code int, body string) {
 	r := httptest.NewRequestWithContext(ctx, http.MethodPost, "http://public.example/socket.io/?sid="+sid, strings.NewReader("hello"))
 	for i := 0; i < len(headers); i += 2 {

@@ -44,8 +44,8 @@ func writeProblem(w http.ResponseWriter, r *http.Request, err error) {
 }
 
 // writeCounts answers with counts as JSON, or with 304 if the client already has them. The
-// JSON of the argument value must end with the members of the argument fresh: as_of and
-// stale. While counts are fresh, as_of keeps moving even if the counts do not change, so the
+// JSON of the argument 'value' must end with the members as_of and stale, as given in the
+// argument 'fresh'. While counts are fresh, as_of keeps moving even if the counts do not change, so the
 // entity tag leaves as_of out. Equal counts therefore have the same tag on every replica.
 func writeCounts(w http.ResponseWriter, r *http.Request, value any, fresh freshness) error {
 	body := encode(value) // encode the value only once: encoding takes a large part of a request's time
@@ -55,7 +55,7 @@ func writeCounts(w http.ResponseWriter, r *http.Request, value any, fresh freshn
 }
 
 // writeTagged answers with JSON, or with 304 if the client already has it. The entity tag
-// is computed from the argument tagged, which may differ from the body.
+// is computed from the argument 'tagged', which may differ from the body.
 func writeTagged(w http.ResponseWriter, r *http.Request, body, tagged []byte) {
 	// no-cache: the client may store the response, but must revalidate it each time.
 	content.NewWeak("application/json; charset=utf-8", "no-cache", body, tagged).ServeHTTP(w, r)

@@ -45,7 +45,7 @@ func TestBadge(t *testing.T) {
 				t.Errorf("%s: got %v, want SVG that may be cached for ten seconds", tc.segment, h)
 			}
 			if again, _ := g.get("GET", "/videos/"+tc.segment+"/badge.svg", "If-None-Match", resp.Header.Get("ETag")); again.StatusCode != http.StatusNotModified {
-				t.Errorf("%s again: got %d, want 304", tc.segment, again.StatusCode)
+				t.Errorf("%s with If-None-Match: got %d, want 304", tc.segment, again.StatusCode)
 			}
 		}
 	})

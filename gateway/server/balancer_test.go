@@ -119,7 +119,7 @@ func TestBalancedPolling(t *testing.T) {
 	b.post("1")
 	for _, p := range []*poller{a, b} {
 		if code, _ := p.do(http.MethodPost, "3"); code != http.StatusBadRequest {
-			t.Errorf("POST after the end: got %d, want 400", code)
+			t.Errorf("POST to a closed session: got %d, want 400", code)
 		}
 	}
 }
@@ -172,7 +172,7 @@ func TestBalancedUnknownSessions(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer conn.Close() // only at the end, like a client that has not noticed the refusal
+		defer conn.Close() // stays open until the test ends, as if the client had not noticed the refusal
 		_, _ = io.WriteString(conn, "GET /socket.io/?EIO=4&transport=websocket&sid="+p.sid[:8]+"x HTTP/1.1\r\nHost: public.example\r\n"+
 			"Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: MDEyMzQ1Njc4OWFiY2RlZg==\r\n\r\n")
 		answer := make([]byte, len("HTTP/1.1 400"))
@@ -189,7 +189,7 @@ func TestBalancedUnknownSessions(t *testing.T) {
 	}
 	f.stop[home]()
 	f.host = f.peers[1-home]
-	unknown("of a replica that has stopped", p)
+	unknown("a session of a replica that has stopped", p)
 	q := f.poll()
 	q.post(register("cat"))
 	q.until(first)

@@ -8,8 +8,8 @@ import (
 )
 
 // A client must send at least bodyPiece bytes of a request body in each bodyTimeout. Without this rule, a client
-// that sends a byte a second could keep its connection forever. Even a handler that ignores the
-// body would not prevent that, because net/http reads the body before it sends the response.
+// that sends a byte a second could keep its connection forever. The client could do so even if the handler ignored
+// the body, because net/http reads the body before it sends the response.
 const (
 	bodyTimeout = 10 * time.Second
 	bodyPiece   = 64 << 10
@@ -20,7 +20,7 @@ const (
 type body struct {
 	io.ReadCloser
 	control *http.ResponseController
-	left    int // bytes until the next deadline
+	left    int // how many bytes may be read before a new deadline is set
 }
 
 // limitBody sets deadlines for the body of a request. If the handler does not read

@@ -38,8 +38,8 @@ func TestClientsOfTheOriginal(t *testing.T) {
 	time.Sleep(time.Second)
 	for _, tc := range []struct{ name, host, env string }{
 		{"one gateway", w.peers[0], ""},
-		{"two behind a balancer", w.host, ""},
-		{"two behind a balancer, polling alone", w.host, "POLLING=only"},
+		{"two gateways behind a balancer", w.host, ""},
+		{"two gateways behind a balancer, with polling only", w.host, "POLLING=only"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			command := exec.CommandContext(t.Context(), "../clients/run", "http://"+tc.host, "live_counts",

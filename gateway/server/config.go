@@ -38,7 +38,7 @@ type Config struct {
 	// served.
 	Origins []string
 	// Page holds the files served at /, index.html among them. Files below assets/ must have names
-	// that change with their content. Without a page, a short text is served. Run reads the files
+	// that change with their content. If Page is nil, a short text is served instead. Run reads the files
 	// once.
 	Page fs.FS
 	// APIURL is the URL to which the page sends likes. If the URL begins with a colon,
@@ -57,7 +57,8 @@ type Config struct {
 	MaxPerAddress int
 	MaxPayload    int // the most bytes in one message from a client; the default is 1,000,000
 	HistoryBytes  int // the space for past final counts, in memory or in Store; 0 turns the history off
-	// Store keeps the counts that are not changing at the moment. If Store is nil, all counts stay in memory.
+	// Store keeps the counts of videos that are not getting likes at the moment. If Store is nil, all counts stay
+	// in memory.
 	Store feed.Store
 	// AddressHeader names a header, such as X-Forwarded-For, whose last entry is the client's address as
 	// sent by a proxy in front of the gateway. The proxy must always set this header. If AddressHeader is

@@ -31,7 +31,7 @@ type connections struct {
 	mu    sync.Mutex // guards the fields below, and the fields of every host and connection
 	open  map[net.Conn]*connection
 	hosts map[string]*host
-	idle  list.List // each *connection that waits for its next request, the longest idle first
+	idle  list.List // each *connection that waits for its next request, in the order in which they became idle
 }
 
 // host is an address with open connections.
@@ -115,8 +115,8 @@ func (c *connections) refuse(conn net.Conn, bound string) {
 }
 
 // evict closes the connection that has been idle for the longest time, and reports whether there was one.
-// HTTP allows a server to close an idle connection at any time. If a browser is just
-// sending a request, it repeats the request on another connection. The caller holds mu.
+// HTTP allows a server to close an idle connection at any time. If a browser is sending a request at that moment,
+// it repeats the request on another connection. The caller holds mu.
 func (c *connections) evict(idle *list.List) bool {
 	oldest := idle.Front()
 	if oldest == nil {
@@ -159,7 +159,7 @@ func (c *connections) serve(k *connection) {
 	k.served = true
 }
 
-// stir removes a connection from the lists of idle ones. The caller holds mu.
+// stir removes k from the lists of idle connections. The caller holds mu.
 func (c *connections) stir(k *connection) {
 	if k.place != nil {
 		c.idle.Remove(k.place)

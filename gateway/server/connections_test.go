@@ -58,7 +58,7 @@ func TestConnectionsWithoutRequest(t *testing.T) {
 			defer conn.Close()
 			ended = append(ended, e)
 		}
-		h.unaffected("half requests")
+		h.unaffected("incomplete requests")
 		time.Sleep(10 * time.Second)
 		if got := countEnded(ended); got != len(beginnings) {
 			t.Errorf("%d connections were dropped, want all %d", got, len(beginnings))
@@ -119,7 +119,7 @@ func TestTooManyConnections(t *testing.T) {
 					t.Errorf("counted %v connections without the headers of a request, want %d", got, tc.most)
 				}
 				if resp, _ := g.get("GET", "/config.json"); resp.StatusCode != 200 {
-					t.Errorf("a request afterwards is answered %d, want 200", resp.StatusCode)
+					t.Errorf("a request after the connections timed out: got status %d, want 200", resp.StatusCode)
 				}
 			})
 		})

@@ -69,7 +69,7 @@ func TestTwoReplicasServeEveryClientAlike(t *testing.T) {
 		var want []string
 		for i, id := range []string{"cat", "dog", "cow"} {
 			want = append(want, finalEvent(0, w.final(0, "cat", uint64(i+1), 9)))
-			time.Sleep(time.Second) // so that the order of the topics is certain
+			time.Sleep(time.Second) // so that the records of different topics arrive in a known order
 			want = append(want, liveEvent(w.running("dog", uint64(i+1), 9)))
 			time.Sleep(time.Second)
 			want = append(want, finalEvent(1, w.final(1, "cow", uint64(len(id)+i), 9)))
@@ -250,7 +250,7 @@ func TestEventNames(t *testing.T) {
 			names = append(names, e.Name)
 		}
 		if got := strings.Join(names, " "); got != "one more more" {
-			t.Errorf("events %q, want one, more and more", got)
+			t.Errorf("events %q, want %q", got, "one more more")
 		}
 	})
 }
@@ -267,9 +267,9 @@ func TestEveryRecentWindowIsSent(t *testing.T) {
 		}
 		v := &viewer{Client: c, w: w}
 		v.register("cat")
-		time.Sleep(time.Second) // a count that is read while the client registers would come twice
+		time.Sleep(time.Second) // a count would be sent twice if the gateway read it during the registration
 		var want []string
-		for i := range uint64(8) { // a processor that was away publishes pane by pane
+		for i := range uint64(8) { // after an outage, a processor publishes the due panes one by one
 			f := w.finalEnding(time.Now().Add(-time.Duration(8-i)*pane), 0, "cat", i+1, i+1)
 			want = append(want, finalEvent(0, f))
 			time.Sleep(10 * time.Millisecond)
@@ -315,7 +315,7 @@ func TestSlowClientEndsWithTheNewestCounts(t *testing.T) {
 			t.Errorf("last event %s, want %s", got, liveEvent(last))
 		}
 		if got := g.metric("likes_gateway_coalesced_total", ""); got == 0 {
-			t.Error("no change was replaced in the client's queue, want nearly all to be")
+			t.Error("no change was replaced in the client's queue, want nearly all changes replaced")
 		}
 	})
 }

@@ -18,10 +18,10 @@ func newCORS(origins []string) cors {
 	return c
 }
 
-// allow sets the headers that let the requesting page read the response, even if
-// the response is an error. If all origins are allowed, the method sends the
-// request's origin instead of "*", because browsers refuse "*" for requests
-// with credentials. The gateway uses no credentials, but a balancer may set a cookie.
+// allow sets the headers that let the requesting page read the response, even if the
+// response is an error. If all origins are allowed, the method sends the request's origin
+// instead of "*", because browsers refuse "*" for requests with credentials. Although the
+// gateway uses no credentials, requests may carry a cookie that a balancer has set.
 func (c cors) allow(h http.Header, r *http.Request) {
 	h.Add("Vary", "Origin") // a cache must not reuse the response for a different origin
 	origin := r.Header.Get("Origin")

@@ -27,11 +27,11 @@ type manyAnswer struct {
 type videoCounts struct {
 	ID    likes.VideoID `json:"id"`
 	Total int64         `json:"total"`
-	// Windows holds the counts of each window size, keyed by the window's name in likes.Windows.
+	// Windows holds the counts of each window length, keyed by the window's name in likes.Windows.
 	Windows map[string]windowCounts `json:"windows"`
 }
 
-// windowCounts holds two counts for one window size: the running count of the
+// windowCounts holds two counts for one window length: the running count of the
 // current window, and the final count of the last closed window that had likes.
 type windowCounts struct {
 	Running bounded `json:"running"`
@@ -83,7 +83,7 @@ func (g *gateway) video(id likes.VideoID) (feed.Video, error) {
 	return v, nil
 }
 
-// unreadable is the answer while the gateway cannot read its disk. The store logs why.
+// unreadable is the error response that the gateway sends while it cannot read its disk. The store logs the cause.
 var unreadable = problem{http.StatusServiceUnavailable, "the gateway cannot read the counts of this video at the moment: try again"}
 
 // serveLikes answers GET /videos/{id}/likes.

@@ -21,10 +21,10 @@
 // A client sends register_room with the list of all videos that it watches, and sends the event again
 // whenever the list changes. The client receives the current counts of each video at once, and then every
 // change. If it requested an acknowledgement, the current counts arrive before the acknowledgement. The event
-// live_counts has the running counts and the total. Final counts have one event per window length. The
-// names of these events are settings, by default live_aggregations_1, _5 and _10. All counts are absolute
-// values, not increments. A slow client gets only the newest running counts of each video, and the
-// final count of each window of the last ten panes. A client that does not read is dropped,
+// live_counts has the running counts and the total. Final counts are sent in three other events, one for each
+// window length. The names of these events are settings, by default live_aggregations_1, _5 and _10. All counts are
+// absolute values, not increments. A slow client gets only the newest running counts of each video, but still gets
+// the final count of every window that ended within the last ten panes. A client that does not read is dropped,
 // and does not delay the others.
 //
 // A client that only receives can use server-sent events instead. It gets the same events as a client
@@ -48,8 +48,8 @@
 // window whose likes the gateway has not seen yet. While counts are fresh, the entity tag does not
 // depend on as_of. So a 304 means that the counts have not changed, although as_of may have advanced.
 //
-// The headers Counts-As-Of and Counts-Stale carry both values, too. For CSV and badges, only the
-// headers carry them. A 304 has the headers as well, so that a cache updates its stored copy of them.
+// The values of as_of and stale are also sent in the headers Counts-As-Of and Counts-Stale. For CSV and badges,
+// only the headers carry them. A 304 has the headers as well, so that a cache updates its stored copy of them.
 //
 // The event feed_state also has the members as_of and stale. It is sent to each client that
 // connects, and to all clients after each change of the member "stale" or "reason":

@@ -11,7 +11,7 @@ import (
 )
 
 // finalCount is the payload of a final count. The first two members, id and count, are
-// the ones that the original program sent.
+// the members that this project's predecessor sent.
 type finalCount struct {
 	ID    likes.VideoID `json:"id"`
 	Count uint64        `json:"count"`
@@ -43,7 +43,8 @@ func (r *rooms) running(l likes.RunningCounts) socketio.Message {
 }
 
 func (r *rooms) final(window int, f likes.Final) socketio.Message {
-	// The key contains the window size, because the settings may give two sizes the same event name.
+	// In a client's queue, a message replaces an older message with the same key and event name. The key contains
+	// the window length, because the settings may give two lengths the same event name.
 	key := likes.Windows[window].Name + " " + string(f.Video)
 	if r.feed.Recent(f) { // in a client's queue, the count of a later window must not replace this count
 		key = strconv.FormatInt(f.Start.UnixMilli(), 36) + " " + key

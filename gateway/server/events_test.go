@@ -80,7 +80,7 @@ func TestEventsMatchTheReference(t *testing.T) {
 		}
 		for channel, missing := range map[string]map[string]any{"Socket.IO": socket, "stream": counts, "trending": trending} {
 			if len(missing) > 0 {
-				t.Errorf("%s: described, but never sent: %v", channel, slices.Sorted(maps.Keys(missing)))
+				t.Errorf("%s: described events were never sent: %v", channel, slices.Sorted(maps.Keys(missing)))
 			}
 		}
 	})

@@ -207,8 +207,8 @@ func (f *fleet) send(c *sockettest.Client, packet string) {
 	}
 }
 
-// readUntil reads events until the wanted one arrives. Before that, the state of the feed may change, and older
-// counts may be repeated, since the current counts are sent in addition to the changes.
+// readUntil reads events until the wanted one arrives. It skips other events, because the state of the feed may
+// change, and an older count may arrive twice: as the current count at registration, and as a change.
 func (f *fleet) readUntil(c *sockettest.Client, want string) {
 	f.Helper()
 	var got []string

@@ -75,8 +75,8 @@ type feedState struct {
 	Reason feed.Reason `json:"reason,omitempty"`
 }
 
-// stateChanged sends the state of the feed to all clients. The lock keeps greet
-// from sending an older state after this one to a client that is just connecting.
+// stateChanged sends the state of the feed to all clients. Without the lock, a client that is just connecting could
+// get the new state from stateChanged, and then an older state from greet.
 func (r *rooms) stateChanged() {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -25,14 +25,14 @@ func TestFeedStateComesAtOnceAndOnChange(t *testing.T) {
 		time.Sleep(patience)
 		states := v.takeStates()
 		if len(states) != 1 || !strings.Contains(states[0], `"stale":true`) || !strings.Contains(states[0], `"reason":"kafka"`) {
-			t.Errorf("connected without Kafka: feed_state %q, want one that is stale for the reason kafka", states)
+			t.Errorf("connected without Kafka: feed_state %q, want one stale state with the reason kafka", states)
 		}
 		w.cut(false)
 		w.create()
 		time.Sleep(time.Minute)
 		states = v.takeStates()
 		if len(states) == 0 || !strings.Contains(states[len(states)-1], `"stale":false`) {
-			t.Errorf("Kafka is there: feed_state %q, want the last one not to be stale", states)
+			t.Errorf("after Kafka has started: feed_state %q, want the last state to be fresh", states)
 		}
 	})
 }
@@ -91,11 +91,12 @@ func TestFreshnessInHeaders(t *testing.T) {
 					t.Errorf("%s: got %s, want %s as in the headers", path, body, members)
 				}
 				if exposed := resp.Header.Get("Access-Control-Expose-Headers"); exposed != "ETag, Retry-After, Counts-As-Of, Counts-Stale" {
-					t.Errorf("%s: pages may read the headers %q, want those of the counts, too", path, exposed)
+					t.Errorf("%s: pages may read the headers %q, want ETag, Retry-After and Counts-*", path, exposed)
 				}
 				again, _ := g.get("GET", path, "If-None-Match", resp.Header.Get("ETag"))
 				if again.StatusCode != 304 || again.Header.Get("Counts-Stale") != stale {
-					t.Errorf("%s again: got %d %v, want 304 with Counts-Stale: %s", path, again.StatusCode, again.Header, stale)
+					t.Errorf("%s with If-None-Match: got %d %v, want 304 with Counts-Stale: %s",
+						path, again.StatusCode, again.Header, stale)
 				}
 			}
 			w.cut(true)

@@ -71,8 +71,8 @@ func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, segment s
 	return writeCounts(w, r, answer, fresh)
 }
 
-// period returns the period that a query asks for. Without the parameter "to", the period ends
-// now. Without the parameter "from", the period begins defaultHistory windows before its end.
+// period returns the period that a query asks for. Without the parameter "to", the period ends at the given time.
+// Without the parameter "from", the period begins defaultHistory windows before its end.
 func (g *gateway) period(r *http.Request, window int, now time.Time) (from, to time.Time, err error) {
 	length := time.Duration(likes.Windows[window].Panes) * g.cfg.Pane
 	to = now
@@ -89,7 +89,7 @@ func (g *gateway) period(r *http.Request, window int, now time.Time) (from, to t
 		}
 	}
 	if !from.Before(to) {
-		return from, to, problem{http.StatusBadRequest, "from must be before to"}
+		return from, to, problem{http.StatusBadRequest, "the parameter from must be before the parameter to"}
 	}
 	if to.Sub(from) > feed.MaxHistory*length {
 		return from, to, problem{http.StatusBadRequest,
@@ -143,7 +143,7 @@ func csv(counts []likes.Final) []byte {
 	return text
 }
 
-// windowOf returns the window size in a query, as an index into likes.Windows. The
+// windowOf returns the window length in a query, as an index into likes.Windows. The
 // default is 0, the shortest window.
 func windowOf(r *http.Request) (int, error) {
 	query := r.URL.Query()

@@ -31,10 +31,10 @@ func TestHistory(t *testing.T) {
 				`","complete_since":"1970-01-01T00:00:00Z",` + counts + `,"as_of":"`},
 			{"a period", period, "", "application/json", `{"id":"a/b","window":"1min","from":"` + at(first.End) + `","to":"` + at(last.End) +
 				`","complete_since":"1970-01-01T00:00:00Z","counts":[{"count":5,`},
-			{"other windows", "?window=5min", "*/*", "application/json", `{"id":"a/b","window":"5min",`},
-			{"CSV by the query", "?format=csv", "application/json", "text/csv", table},
-			{"CSV by the header", "", "text/csv;q=1, */*", "text/csv", table},
-			{"JSON by the query", "?format=json", "text/csv", "application/json", `{"id":"a/b",`},
+			{"windows of 5 minutes", "?window=5min", "*/*", "application/json", `{"id":"a/b","window":"5min",`},
+			{"the query asks for CSV", "?format=csv", "application/json", "text/csv", table},
+			{"the Accept header asks for CSV", "", "text/csv;q=1, */*", "text/csv", table},
+			{"the query asks for JSON", "?format=json", "text/csv", "application/json", `{"id":"a/b",`},
 			{"a browser", "", "text/html,application/xml;q=0.9,*/*;q=0.8", "application/json", `{"id":"a/b",`},
 		} {
 			resp, body := g.get("GET", "/videos/a%2Fb/likes/history"+tc.query, "Accept", tc.accept)
@@ -47,7 +47,7 @@ func TestHistory(t *testing.T) {
 			{"?format=xml", "format: expected json or csv"},
 			{"?from=yesterday", "from: expected an instant such as"},
 			{"?to=9999-01-01T00:00:00Z", "to: expected an instant such as"},
-			{"?from=2026-11-27T12:00:00Z&to=2026-11-27T12:00:00Z", "from must be before to"},
+			{"?from=2026-11-27T12:00:00Z&to=2026-11-27T12:00:00Z", "from must be before the parameter to"},
 			{"?from=2026-11-26T12:00:00Z&to=2026-11-27T13:01:00Z", "more than 1500 windows apart"},
 		} {
 			resp, body := g.get("GET", "/videos/cat/likes/history"+tc.query)
@@ -58,7 +58,7 @@ func TestHistory(t *testing.T) {
 		none := w.gateway(nil)
 		defer none.stop()
 		if resp, body := none.get("GET", "/videos/cat/likes/history"); resp.StatusCode != 404 || !strings.Contains(body, "COUNTER_GATEWAY_HISTORY_MIB") {
-			t.Errorf("without a history: got %d %s, want 404 with the setting", resp.StatusCode, body)
+			t.Errorf("without a history: got %d %s, want 404 with the setting's name", resp.StatusCode, body)
 		}
 	})
 }

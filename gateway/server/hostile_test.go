@@ -42,7 +42,7 @@ func TestMalformedLists(t *testing.T) {
 			{"nothing", ``, "no payload"},
 			{"null", `,null`, "no list of strings"},
 			{"a text", `,"cat"`, "no list of strings"},
-			{"a list alone", `,["cat"]`, "no list of strings"},
+			{"a list instead of an object", `,["cat"]`, "no list of strings"},
 			{"no rooms", `,{}`, "no list of strings"},
 			{"rooms is null", `,{"rooms":null}`, "no list of strings"},
 			{"rooms is a text", `,{"rooms":"cat"}`, "no list of strings"},
@@ -212,7 +212,7 @@ func TestTenThousandRooms(t *testing.T) {
 			t.Errorf("%d lists of 10,000 rooms were refused, want 20", got)
 		}
 		if got := g.metric("likes_gateway_rooms", ""); got != 1 {
-			t.Errorf("%v rooms, want the healthy client's alone", got)
+			t.Errorf("%v rooms, want only the room of the healthy client", got)
 		}
 		list = list[:200]
 		for _, id := range list {
@@ -220,11 +220,11 @@ func TestTenThousandRooms(t *testing.T) {
 		}
 		again := g.flood(list, 1000) // lists of the maximum length, again and again
 		for range 50 {
-			h.unaffected("200 rooms again and again")
+			h.unaffected("a client that sends a list of 200 rooms again and again")
 		}
 		again.end()
 		if got := again.got("live_counts"); got < 200 || got > 20*200 {
-			t.Errorf("%d counts were sent in ten seconds, want those of a few lists, since the client is slowed down", got)
+			t.Errorf("%d counts were sent in ten seconds, want 200 to 4000, since the client is slowed down", got)
 		}
 	})
 }
@@ -254,12 +254,12 @@ func TestClientsThatNeverRead(t *testing.T) {
 		}
 		time.Sleep(2 * time.Minute)
 		if got := g.metric("likes_gateway_clients", ""); got != 1 {
-			t.Errorf("%v clients are left, want the healthy one alone", got)
+			t.Errorf("%v clients are left, want only the healthy client", got)
 		}
 		if got := g.metric("likes_gateway_clients_closed_total", "slow client"); got != deaf {
 			t.Errorf("%v clients were dropped as slow, want %d", got, deaf)
 		}
-		h.unaffected("after they were dropped")
+		h.unaffected("after the slow clients were dropped")
 	})
 }
 
@@ -289,7 +289,7 @@ func TestConnectStorm(t *testing.T) {
 			h.unaffected("a connect storm")
 		}
 		if admitted != 499 || refused[429] != 400 || refused[503] != 2000-499-400 {
-			t.Errorf("%d of 2000 admitted, refused %v; want 499: 100 of each address, and none once the gateway is full",
+			t.Errorf("admitted %d of 2000 clients, want 499: 100 per address until the gateway is full; refusals: %v",
 				admitted, refused)
 		}
 		many := g.metric("likes_gateway_refused_total", "Too many connections from this address")

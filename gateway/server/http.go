@@ -50,7 +50,7 @@ type resource struct {
 	serve  func(http.ResponseWriter, *http.Request) error
 	none   bool   // there is no resource; serve returns a 404
 	stream bool   // the client decides how long a request takes
-	hint   string // added to the error for a method that is not allowed
+	hint   string // is appended to the error message if the request's method is not allowed
 }
 
 // resource returns the resource at the path of a request.
@@ -83,7 +83,7 @@ func (g *gateway) resource(r *http.Request) resource {
 	return resource{name: "none", none: true, serve: g.serveNothing}
 }
 
-// serveNothing returns a 404 that lists the resources, for a mistyped path.
+// serveNothing handles a path that names no resource. It returns a 404 that lists the resources.
 func (g *gateway) serveNothing(_ http.ResponseWriter, r *http.Request) error {
 	api := g.apiURL(r)
 	var paths []string
@@ -103,14 +103,14 @@ func isClientFile(path string) bool {
 	return below && (strings.HasSuffix(name, "js") || strings.HasSuffix(name, "js.map"))
 }
 
-// serveNoClient returns a 404 that states where to get the client.
+// serveNoClient returns a 404 that states where to get the Socket.IO client.
 func serveNoClient(http.ResponseWriter, *http.Request) error {
 	return problem{http.StatusNotFound, "the client is not served here: take dist/socket.io.min.js of the npm package socket.io-client, " +
 		"version 4, or https://cdn.socket.io/4.8.1/socket.io.min.js"}
 }
 
 // checked returns a handler that refuses malformed queries, and passes all other requests to the given handler.
-// Without this check, net/url would drop the malformed parts, and the gateway would answer a different request.
+// Without this check, net/url would drop the malformed parts, and the gateway would silently ignore parameters.
 func checked(serve func(http.ResponseWriter, *http.Request) error) func(http.ResponseWriter, *http.Request) error {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		if _, err := url.ParseQuery(r.URL.RawQuery); err != nil {

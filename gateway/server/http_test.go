@@ -63,7 +63,7 @@ func TestLikesOfAVideo(t *testing.T) {
 		time.Sleep(time.Until(live.Windows[0].End))
 		got = decode[likesAnswer](w, second(g.get("GET", "/videos/cat/likes")))
 		if run := got.Windows["1min"].Running; run.Count != 0 || !run.Start.Equal(live.Windows[0].End) || run.End.Sub(run.Start) != pane {
-			t.Errorf("after the window's end: got %+v, want 0 in the next one", run)
+			t.Errorf("after the window's end: got %+v, want a count of 0 in the next window", run)
 		}
 		if run := got.Windows["10min"].Running; run.Count != 5 || got.Total != 45 {
 			t.Errorf("after the minute's end: 10min %+v and total %d, want 5 and 45", run, got.Total)
@@ -170,7 +170,7 @@ func TestTrending(t *testing.T) {
 		}
 		time.Sleep(pane)
 		if got := decode[answer](w, second(g.get("GET", "/videos/trending"))); len(got.Videos) != 0 || !got.Start.Equal(time.Now().Truncate(pane)) {
-			t.Errorf("after the minute's end: %+v, want none in the next", got)
+			t.Errorf("after the minute's end: %+v, want an empty ranking for the next minute", got)
 		}
 	})
 }
@@ -218,18 +218,22 @@ func TestCORS(t *testing.T) {
 			status int
 			allow  string
 		}{
-			{"listed", g, "https://good.example", "/videos/cat/likes", 200, "https://good.example"},
-			{"listed, an error", g, "https://good.example", "/videos/trending?limit=0", 400, "https://good.example"},
-			{"not listed", g, "https://bad.example", "/videos/cat/likes", 200, ""},
+			{"a listed origin", g, "https://good.example", "/videos/cat/likes", 200, "https://good.example"},
+			{"a listed origin, an error", g, "https://good.example", "/videos/trending?limit=0", 400,
+				"https://good.example"},
+			{"an origin that is not listed", g, "https://bad.example", "/videos/cat/likes", 200, ""},
 			{"all origins", all, "https://any.example", "/videos/cat/likes", 200, "https://any.example"},
 			{"all origins, from a file", all, "null", "/videos/cat/likes", 200, "null"},
 			{"all origins, an error", all, "https://any.example", "/nope", 404, "https://any.example"},
 			{"all origins, a request without an origin", all, "", "/videos/cat/likes", 200, ""},
-			{"socket, listed", g, "https://good.example", "/socket.io/?EIO=4&transport=polling", 200, "https://good.example"},
-			{"socket, all", all, "https://any.example", "/socket.io/?EIO=4&transport=polling", 200, "https://any.example"},
-			{"socket, a refusal", all, "https://any.example", "/socket.io/?EIO=4&transport=polling&sid=x", 400, "https://any.example"},
-			{"socket, not listed", g, "https://bad.example", "/socket.io/?EIO=4&transport=polling", 403, ""},
-			{"socket, its own page", g, "http://gateway", "/socket.io/?EIO=4&transport=polling", 200, ""},
+			{"Socket.IO, a listed origin", g, "https://good.example", "/socket.io/?EIO=4&transport=polling", 200,
+				"https://good.example"},
+			{"Socket.IO, all origins", all, "https://any.example", "/socket.io/?EIO=4&transport=polling", 200,
+				"https://any.example"},
+			{"Socket.IO, an error", all, "https://any.example", "/socket.io/?EIO=4&transport=polling&sid=x", 400,
+				"https://any.example"},
+			{"Socket.IO, an unlisted origin", g, "https://bad.example", "/socket.io/?EIO=4&transport=polling", 403, ""},
+			{"Socket.IO, the gateway's own page", g, "http://gateway", "/socket.io/?EIO=4&transport=polling", 200, ""},
 		} {
 			resp, _ := tc.of.get("GET", tc.path, "Origin", tc.origin)
 			if got := resp.Header.Get("Access-Control-Allow-Origin"); resp.StatusCode != tc.status || got != tc.allow {
@@ -284,7 +288,8 @@ func TestErrorsNameTheRightPlace(t *testing.T) {
 				t.Errorf("%s %s: %d %s, want %d with %q", tc.method, tc.path, resp.StatusCode, body, tc.status, tc.want)
 			}
 			if allow := resp.Header.Get("Allow"); (allow != "") != (tc.status == 405) {
-				t.Errorf("%s %s: status %d with the header Allow %q, want it with 405 only", tc.method, tc.path, resp.StatusCode, allow)
+				t.Errorf("%s %s: status %d with the header Allow %q, want that header only with status 405",
+					tc.method, tc.path, resp.StatusCode, allow)
 			}
 		}
 	})
@@ -319,7 +324,7 @@ func TestPage(t *testing.T) {
 			}
 			if tag := resp.Header.Get("ETag"); tc.status == 200 {
 				if again, _ := g.get("GET", tc.path, "If-None-Match", tag); again.StatusCode != http.StatusNotModified {
-					t.Errorf("%s again: %d, want 304", tc.path, again.StatusCode)
+					t.Errorf("%s with If-None-Match: %d, want 304", tc.path, again.StatusCode)
 				}
 			}
 		}
@@ -336,7 +341,7 @@ func TestPage(t *testing.T) {
 		}
 		resp, body = g.get("GET", "/assets/app-1a2b.js", "Accept-Encoding", "gzip;q=0, identity")
 		if resp.Header.Get("Content-Encoding") != "" || body != script {
-			t.Errorf("gzip refused: %v, %d bytes; want the uncompressed script", resp.Header, len(body))
+			t.Errorf("with gzip;q=0: %v, %d bytes; want the uncompressed script", resp.Header, len(body))
 		}
 	})
 }

@@ -36,7 +36,7 @@ func TestLikesOfManyVideos(t *testing.T) {
 			}
 		}
 		if again, _ := g.get("GET", "/videos/likes?ids=cat,never%20liked,a%2Cb%26c,cat", "If-None-Match", resp.Header.Get("ETag")); again.StatusCode != 304 {
-			t.Errorf("the same counts again: got %d, want 304", again.StatusCode)
+			t.Errorf("unchanged counts with If-None-Match: got %d, want 304", again.StatusCode)
 		}
 		for _, tc := range []struct {
 			query  string

@@ -38,10 +38,12 @@ func newRoomMetrics() *roomMetrics {
 func newMetrics(r prometheus.Registerer, g *gateway) (*metrics, error) {
 	m := &metrics{
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "likes_gateway_requests_total", Help: "Requests answered, by resource and status, without those of Socket.IO.",
+			Name: "likes_gateway_requests_total",
+			Help: "Requests answered, by resource and status. Requests to Socket.IO are not included.",
 		}, []string{"resource", "code"}),
 		duration: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: "likes_gateway_request_duration_seconds", Help: "Time to answer a request, by resource, without those of Socket.IO.",
+			Name:    "likes_gateway_request_duration_seconds",
+			Help:    "Time to answer a request, by resource. Requests to Socket.IO are not included.",
 			Buckets: []float64{.0005, .001, .002, .005, .01, .02, .05, .1, .2, .5, 1, 5},
 		}, []string{"resource"}),
 	}

@@ -7,8 +7,8 @@ import (
 )
 
 // The cost of a client's events is measured in time. Once a client has used up its credit, each further event
-// delays the client by the cost of that event. The gateway needs only about a hundredth of that time to handle
-// the event.
+// delays the client by the cost of that event. The cost of an event is about a hundred times as high as the time
+// that the gateway needs to handle the event.
 const (
 	costOfRoom = int64(5 * time.Millisecond)
 	costOfByte = int64(2 * time.Microsecond)
@@ -18,10 +18,11 @@ const (
 // pace slows down a client that causes much work. A client that registers 200 rooms now and then is never
 // slowed down.
 //
-// There are two bounds. If the client sends too many bytes, the gateway stops reading from it for a while.
-// If it registers too many rooms, the gateway goes on reading, and only the newest list of rooms waits.
-// The gateway has to go on reading to notice soon that the client has left, because the client's close packet
-// comes only after all of its events.
+// There are two bounds. If the client sends too many bytes, the gateway stops reading from
+// it for a while. If the client registers too many rooms, the gateway goes on reading, but
+// applies the newest list of rooms only after a delay, and discards older lists that still
+// wait. If the gateway stopped reading in this case, it would be slow to notice that the
+// client has left, because the client's close packet comes after all of its events.
 type pace struct {
 	read, sent debt          // read: cost of the bytes from the client; sent: cost of the counts sent to it
 	waiting    *registration // nil if no registration is waiting

@@ -64,7 +64,7 @@ func TestLastListHolds(t *testing.T) {
 		v.register("cat")
 		time.Sleep(time.Second)
 		if got := g.metric("likes_gateway_rooms", ""); got != 2000 {
-			t.Errorf("%v rooms after a second, want those of the first list", got)
+			t.Errorf("%v rooms after a second, want the 2000 rooms of the first list", got)
 		}
 		time.Sleep(5 * time.Second)
 		if got := g.metric("likes_gateway_rooms", ""); got != 1 {

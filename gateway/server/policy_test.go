@@ -18,7 +18,7 @@ func TestPagePolicy(t *testing.T) {
 			{"", "gateway", "connect-src 'self' ws://gateway wss://gateway http://gateway:3000;"},
 			{"", "[::1]:8000", "connect-src 'self' ws: wss: http:;"},
 			{"https://api.example/prod", "gateway:8000", "connect-src 'self' ws://gateway:8000 wss://gateway:8000 https://api.example;"},
-			{"", "x;script-src", "connect-src 'self';"}, // not copied into the policy
+			{"", "x;script-src", "connect-src 'self';"}, // this host must not be copied into the policy
 		} {
 			g := w.gateway(func(c *server.Config) { c.Page, c.APIURL = page, tc.api })
 			for _, path := range []string{"/", "/icon.svg"} {

@@ -11,15 +11,15 @@ import (
 	"distributed-counter/likes"
 )
 
-// A client may register for other videos again and again, as fast as its pace allows. The gateway does not drop
-// the client if it needs a few seconds to read the counts of all these videos.
+// A client may register for other videos again and again, as fast as its pace allows. Even if the client needs a
+// few seconds to read the counts of all these videos, the gateway does not drop it.
 func TestQueueHasRoomForSeveralLists(t *testing.T) {
 	const lists, videos = 6, 200
 	inWorld(t, func(w *world) {
 		w.create()
 		var ids [lists][]string
 		for i := range lists * videos {
-			id := fmt.Sprintf("%0128d", i) // of the greatest length
+			id := fmt.Sprintf("%0128d", i) // an id of the maximum length
 			ids[i/videos] = append(ids[i/videos], id)
 			w.running(likes.VideoID(id), 1_000_000, 1_000_000_000)
 			for window := range likes.Windows {

@@ -18,13 +18,13 @@ type Health interface {
 // a restart would not help. readiness implements feed.Health.
 type readiness struct {
 	health Health
-	state  func() feed.State // may take the feed's lock, since the feed never calls this type with that lock held
+	state  func() feed.State // may lock the feed: the feed never holds its lock while it calls a readiness method
 
 	mu    sync.Mutex // guards ready, and orders the calls to health
 	ready bool
 }
 
-// Ready reports the gateway ready, with a note if its counts are stale.
+// Ready reports that the gateway is ready, and adds a note if its counts are stale.
 func (r *readiness) Ready() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -32,7 +32,7 @@ func (r *readiness) Ready() {
 	r.report()
 }
 
-// NotReady reports the gateway not ready, until the next call of Ready.
+// NotReady reports that the gateway is not ready. This lasts until the next call of Ready.
 func (r *readiness) NotReady(reason string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -49,7 +49,7 @@ func (r *readiness) stateChanged() {
 	}
 }
 
-// report reports the gateway ready. The caller holds mu.
+// report notifies r.health that the gateway is ready. The caller holds mu.
 func (r *readiness) report() {
 	if s := r.state(); s.Stale {
 		r.health.ReadyWith("counts are stale: " + staleNotes[s.Reason])

@@ -24,7 +24,7 @@ func TestChangesMakeNothingReady(t *testing.T) {
 	r.Ready()
 	check("once counts are read", "ready")
 	r.NotReady("shutting down")
-	check("at the end", "not ready")
+	check("during the shutdown", "not ready")
 	state = feed.State{Stale: true, Reason: feed.KafkaAway}
-	check("at the end, with stale counts", "not ready")
+	check("during the shutdown, with stale counts", "not ready")
 }

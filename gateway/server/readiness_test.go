@@ -64,7 +64,7 @@ func TestReadinessMentionsStaleCounts(t *testing.T) {
 		check("Kafka answers", "ready", "", "")
 		kafka.lose()
 		time.Sleep(time.Minute)
-		check("Kafka is away", "ready", "", "counts are stale: Kafka does not answer")
+		check("Kafka is unreachable", "ready", "", "counts are stale: Kafka does not answer")
 		w.cut(false)
 		time.Sleep(time.Minute)
 		check("Kafka is back", "ready", "", "")

@@ -16,13 +16,14 @@ var freshnessHeaders = map[string]any{
 		"description": "The instant up to which the counts are complete; left out if it is not known yet.",
 		"schema":      map[string]any{"type": "string", "format": "date-time"}},
 	staleHeader: map[string]any{
-		"description": "Whether Kafka, the processors or the gateway are away or behind.", "required": true,
-		"schema": map[string]any{"type": "string", "enum": []string{"true", "false"}}},
+		"description": "True while Kafka or the processors are down or lag behind, or the gateway lags behind.",
+		"required":    true,
+		"schema":      map[string]any{"type": "string", "enum": []string{"true", "false"}}},
 }
 
-// openAPI returns a description of all requests in the form of OpenAPI 3.1. The variables
-// routes and ownRoutes describe the requests to the gateway, whose URL is the argument
-// base. All other requests go to the API, whose URL is the argument api.
+// openAPI returns a description of all requests in the form of OpenAPI 3.1. The requests that are listed in routes
+// and ownRoutes go to the gateway; all others go to the API. The arguments are the URLs of the gateway and of the
+// API.
 func openAPI(base, api string) map[string]any {
 	type object = map[string]any
 	errorContent := object{"application/problem+json": object{"schema": schemaOf(reflect.TypeFor[problemDetails]())}}
@@ -88,8 +89,10 @@ func openAPI(base, api string) map[string]any {
 		"openapi": "3.1.0",
 		"info": object{"title": "Like counter", "version": "1",
 			"description": "Likes are sent to the API, and counts are read from the gateway. as_of in a response is the instant up " +
-				"to which its counts are complete; stale is true while Kafka or the processors are away or behind. The headers " +
-				asOfHeader + " and " + staleHeader + " carry both values, too. For CSV and pictures, only the headers carry them."},
+				"to which its counts are complete; stale is true while Kafka or the processors are down " +
+				"or lag behind. The headers " +
+				asOfHeader + " and " + staleHeader + " carry the values of as_of and stale, too. " +
+				"For CSV and pictures, only the headers carry them."},
 		"servers":    []any{object{"url": base}},
 		"paths":      paths,
 		"components": writing["components"],

@@ -115,12 +115,12 @@ const referenceHead = `<!doctype html>
 
 const referenceReading = `<h2 id="read">Read counts</h2>
 <p><code>as_of</code> is the instant up to which the counts are complete; <code>stale</code> is true while Kafka or the
-processors are away or behind. The headers <code>` + asOfHeader + `</code> and <code>` + staleHeader + `</code> carry
-both values, too. For CSV and pictures, only the headers carry them.</p>
+processors are down or lag behind. The headers <code>` + asOfHeader + `</code> and <code>` + staleHeader + `</code>
+carry these two values, too. For CSV and pictures, only the headers carry them.</p>
 `
 
 const referenceFollowing = `<h2 id="follow">Follow and consume</h2>
-<p>All counts are absolute. Read the topics with <code>isolation.level=read_committed</code>.</p>
+<p>All counts are absolute values, not increments. Read the topics with <code>isolation.level=read_committed</code>.</p>
 `
 
 // referencePage returns the page in HTML.

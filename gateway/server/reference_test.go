@@ -45,8 +45,8 @@ func TestResponsesMatchTheReference(t *testing.T) {
 		if reference.OpenAPI != "3.1.0" || reference.Servers[0].URL != "http://gateway" || len(reference.Paths) < 5 {
 			t.Fatalf("got %.300s, want OpenAPI 3.1 of http://gateway with at least five paths", text)
 		}
-		// The paths of the read API come from the same table as the reference. The other paths are the
-		// cases of a switch in http.go.
+		// The paths of the read API need no check, because one table both routes them and generates the reference.
+		// The gateway's other paths are the cases of a switch in http.go.
 		for _, path := range inSource(t, "http.go", `case path == "([^"]+)"`) {
 			if _, is := reference.Paths[path]; !is && !strings.HasPrefix(path, "/docs") {
 				t.Errorf("%s is served, but not described", path)
@@ -103,7 +103,7 @@ func TestResponsesMatchTheReference(t *testing.T) {
 			check(path, required.Encode(), item.Get)
 			check(path, all.Encode(), item.Get)
 			for _, p := range item.Get.Parameters {
-				for _, value := range append(p.Schema.Enum, "") { // "" is an error everywhere
+				for _, value := range append(p.Schema.Enum, "") { // "" is invalid for every parameter
 					query := required.Encode() + "&" + p.Name + "=" + url.QueryEscape(fmt.Sprint(value))
 					if p.In == "query" && (value != "" || !p.Required) {
 						check(path, query, item.Get)
@@ -232,7 +232,7 @@ func TestReferenceBelowAPath(t *testing.T) {
 				"/config.json":       `"api":"http://gateway:3000/dev"`,
 			} {
 				if _, body := g.get("GET", path, "X-Forwarded-Prefix", prefix); !strings.Contains(body, want) {
-					t.Errorf("%s below %s lacks %s", path, prefix, want)
+					t.Errorf("the response to %s with the prefix %s lacks %s", path, prefix, want)
 				}
 			}
 		}

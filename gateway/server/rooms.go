@@ -17,8 +17,8 @@ import (
 // record of the topic for running counts.
 const liveEvent = "live_counts"
 
-// rooms sends counts to clients. It has a room for each video, and the type trends adds rooms for rankings. The
-// type rooms implements the Handler of the Socket.IO server and the Audience of the feed.
+// rooms sends counts to clients. It has a room for each video. Rankings have rooms, too, which the type named
+// trends manages. The type rooms implements the Handler of the Socket.IO server and the Audience of the feed.
 //
 // No client misses the newest counts. A client enters its rooms first. Then the gateway sends it the current
 // counts of each video, and the feed cannot change that video's counts while they are being sent. So each change
@@ -69,8 +69,8 @@ func (r *rooms) Event(s *socketio.Socket, e socketio.Event) {
 		r.metrics.events.WithLabelValues("get_feed_state").Inc()
 		reply(e, r.state())
 	case "consume_1_min_aggregations", "consume_5_min_aggregations", "consume_10_min_aggregations":
-		// Clients written for the original program send these events. The gateway only acknowledges them, because
-		// it always sends a client all counts of its videos.
+		// Clients written for this project's predecessor send these events. The gateway only acknowledges them,
+		// because it always sends a client all counts of its videos.
 		r.metrics.events.WithLabelValues("consume").Inc()
 		reply(e, map[string]any{})
 	default:
@@ -127,9 +127,8 @@ func (r *rooms) parse(args []json.RawMessage) ([]string, error) {
 }
 
 // register moves a client into exactly the listed rooms and sends the client the current counts. While the feed
-// is still reading old counts, register sends no counts, because a client that comes from another gateway may
-// have seen newer counts, and its totals would fall. In that case [rooms.CaughtUp] sends the current counts
-// later.
+// is still reading old counts, register sends no counts, because a client that comes from another gateway may have
+// seen newer counts, and its totals would fall. Instead, [rooms.CaughtUp] sends the current counts later.
 func (r *rooms) register(s *socketio.Socket, list []string) {
 	r.turn <- struct{}{}
 	defer func() { <-r.turn }()

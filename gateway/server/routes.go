@@ -9,7 +9,7 @@ import (
 )
 
 // route is a resource of the read API. The variable routes is used both to match requests
-// and to generate the reference at /docs, so the reference lacks no resource.
+// and to generate the reference at /docs, so the reference lists every route.
 type route struct {
 	path    string // with {id} for a video id
 	name    string // the value of the label "resource" in metrics
@@ -35,7 +35,7 @@ var (
 	idsParameter = parameter{Name: "ids", example: "cat,dog", required: true,
 		Text: "Video ids with commas between them, each percent-encoded; at most COUNTER_GATEWAY_ROOMS, 200 by default."}
 	windowParameter = parameter{Name: "window", example: "1min", values: []any{"1min", "5min", "10min"},
-		Text: "The size of the windows. The default is 1min."}
+		Text: "The length of the windows. The default is 1min."}
 	trendingParameters = []parameter{windowParameter,
 		{Name: "of", example: "now", values: []any{"now", "last", "both"},
 			Text: "Which window is ranked: 'now' for the current window, whose ranking is empty at first; 'last' for the last closed window; 'both' for both windows. The default is 'now'."},
@@ -46,7 +46,7 @@ var (
 var routes = []route{
 	{
 		path: "/videos/{id}/likes", name: "likes", serve: (*gateway).serveLikes,
-		summary: "The total of a video, and its counts in the current and the last closed window of each size.",
+		summary: "The total of a video, and its counts in the current and the last closed window of each length.",
 		example: likesAnswer{exampleCounts, exampleFreshness},
 	},
 	{
@@ -57,7 +57,8 @@ var routes = []route{
 	},
 	{
 		path: "/videos/likes/stream", name: "stream", serve: (*gateway).serveStream, stream: true,
-		summary: "Follows videos with server-sent events: the current counts, then each change. The events are feed_state, " +
+		summary: "A stream of server-sent events with the current counts of videos, and then each change. " +
+			"The events are feed_state, " +
 			"live_counts, and live_aggregations_1, _5 and _10 for windows that have closed.",
 		query: []parameter{idsParameter},
 		other: "text/event-stream", sample: "event: live_counts\ndata: {\"video_uid\":\"cat\",\"total\":3461,…}\n\n",
@@ -69,9 +70,12 @@ var routes = []route{
 			"its events live_aggregations_1, _5 and _10 carry each new final count.",
 		query: []parameter{windowParameter,
 			{Name: "from", example: "2026-12-17T00:00:00Z",
-				Text: "The beginning of the period. The default is 60 windows before its end. A period has at most 1,500 windows."},
+				Text: "The beginning of the period. The default is 60 windows before the end of the period. " +
+					"A period has at most 1,500 windows."},
 			{Name: "to", example: "2026-12-17T12:00:00Z", Text: "The end of the period. The default is now."},
-			{Name: "format", example: "json", values: []any{"json", "csv"}, Text: "The form of the response. By default, the Accept header decides; if it names neither, the response is JSON."}},
+			{Name: "format", example: "json", values: []any{"json", "csv"},
+				Text: "The form of the response. By default, the Accept header decides; " +
+					"if that header names neither JSON nor CSV, the response is JSON."}},
 		example: history{ID: "cat", Window: "1min", From: exampleTime.Add(-time.Hour), To: exampleTime,
 			CompleteSince: time.Unix(0, 0).UTC(), Counts: []closed{exampleClosed}, freshness: exampleFreshness},
 		other: "text/csv", sample: string(csv([]likes.Final{{Start: exampleClosed.Start, End: exampleClosed.End, Count: 12, Total: 3456}})),
@@ -91,7 +95,7 @@ var routes = []route{
 	},
 	{
 		path: "/videos/trending/stream", name: "trending_stream", serve: (*gateway).serveTrendingStream, stream: true,
-		summary: "Follows the most liked videos with server-sent events: the current rankings, then each change, " +
+		summary: "A stream of server-sent events with the current rankings of videos, and then each change, " +
 			"at most twice a second. The events are 'feed_state' and 'trending', which carries the response to GET /videos/trending.",
 		query: trendingParameters,
 		other: "text/event-stream", sample: "event: trending\ndata: " + string(encode(exampleTrending)) + "\n\n",

@@ -35,7 +35,7 @@ type gateway struct {
 	metrics  *metrics
 	page     *page
 	cors     cors
-	ready    *readiness // nil without a Health
+	ready    *readiness // nil if cfg.Health is nil
 }
 
 // Run serves until ctx is done. Then it refuses new clients, closes all sessions, finishes the requests
@@ -117,7 +117,7 @@ func (c *Config) engine() engineio.Config {
 		spare      = 256 // messages without counts
 		countBytes = 512 // the average size of a message with counts, if the video id has the maximum length
 	)
-	rooms := c.MaxRooms + int(int64(credit)/costOfRoom) // the last list may exceed the credit
+	rooms := c.MaxRooms + int(int64(credit)/costOfRoom) // as many as the credit pays for, plus one more full list
 	messages := rooms*(1+len(c.EventNames)) + spare
 	return engineio.Config{
 		MaxPayload:    c.MaxPayload,
@@ -130,7 +130,7 @@ func (c *Config) engine() engineio.Config {
 	}
 }
 
-// address returns the client's address, by which MaxPerAddress counts clients.
+// address returns the client's address. Clients with the same address count together toward MaxPerAddress.
 func (c *Config) address(r *http.Request) string {
 	if c.AddressHeader != "" {
 		if values := r.Header.Values(c.AddressHeader); len(values) > 0 {
@@ -141,8 +141,9 @@ func (c *Config) address(r *http.Request) string {
 	return clientOf(r.RemoteAddr)
 }
 
-// clientOf returns the address by which MaxPerAddress counts a client: the IPv4 address, or the /64 network of an
-// IPv6 address. A single IPv6 client usually has a whole /64 network. The argument may have a port.
+// clientOf returns the part of an address to which the bound MaxPerAddress applies: the whole IPv4 address, or the
+// /64 network of an IPv6 address. A single IPv6 client usually has a whole /64 network. The argument may have a
+// port.
 func clientOf(address string) string {
 	host, _, err := net.SplitHostPort(address)
 	if err != nil {
@@ -191,6 +192,7 @@ func (g *gateway) serve(ctx context.Context) error {
 	return nil
 }
 
-// turns returns the number of clients that may receive current counts at the same time. If there are
-// several CPUs, half of them are left to the feed and to other clients, no matter how many clients register.
+// turns returns the number of clients that may receive current counts at the same time. That number is half the
+// number of CPUs, but at least 1. The remaining CPUs stay free for the feed and for other clients, no matter how
+// many clients register.
 func turns() int { return max(1, runtime.GOMAXPROCS(0)/2) }

@@ -34,14 +34,17 @@ func slowly(sid string) []slow {
 	return []slow{
 		{"a slow header", "GET / HTTP/1.1\r\nX: ", "x", false, 5 * time.Second},
 		{"a slow header of the second request", config + "GET / HTTP/1.1\r\nX: ", "x", false, 5 * time.Second},
-		{"a slow body that is not needed", "GET / HTTP/1.1\r\n" + trickle, "x", false, 11 * time.Second},
+		{"a slow body that the handler ignores", "GET / HTTP/1.1\r\n" + trickle, "x", false, 11 * time.Second},
 		{"a slow body in chunks", "PUT /nope HTTP/1.1\r\n" + chunked, "1\r\nx\r\n", false, 11 * time.Second},
-		{"a slow body sent to counts", "POST /videos/cat/likes HTTP/1.1\r\n" + trickle, "x", false, 11 * time.Second},
+		{"a slow body sent to the URL of a video's counts", "POST /videos/cat/likes HTTP/1.1\r\n" + trickle,
+			"x", false, 11 * time.Second},
 		{"a slow body sent to an unknown session", "POST " + poll + "unknown HTTP/1.1\r\n" + trickle, "x", false, 11 * time.Second},
 		{"a slow body sent to another gateway's session", "POST " + poll + "ABCDEFGHunknown HTTP/1.1\r\n" + trickle, "x", false, 11 * time.Second},
-		{"a slow body sent to no session", "POST /socket.io/ HTTP/1.1\r\n" + chunked, "1\r\nx\r\n", false, 11 * time.Second},
+		{"a slow body sent without a session id", "POST /socket.io/ HTTP/1.1\r\n" + chunked,
+			"1\r\nx\r\n", false, 11 * time.Second},
 		{"a slow body with a handshake", "GET /socket.io/?EIO=4&transport=polling HTTP/1.1\r\n" + trickle, "x", false, 11 * time.Second},
-		{"a slow body sent to its own session", "POST " + poll + sid + " HTTP/1.1\r\n" + trickle, "4", false, 11 * time.Second},
+		{"a slow body sent to an open session", "POST " + poll + sid + " HTTP/1.1\r\n" + trickle,
+			"4", false, 11 * time.Second},
 		{"a slow body with a preflight", "OPTIONS " + poll + sid + " HTTP/1.1\r\n" + trickle, "4", false, 11 * time.Second},
 		{"responses are not read", strings.Repeat(config, 20), "G", true, 11 * time.Second},
 		{"responses to polls are not read", strings.Repeat(strings.ReplaceAll(config, "/config.json", poll+"unknown"), 20), "G", true, 11 * time.Second},
@@ -120,7 +123,8 @@ func TestOneAddressCannotTakeAll(t *testing.T) {
 		}
 		h.unaffected("slow connections")
 		if got := g.metric("likes_gateway_connections_refused_total", "address"); got < attackers-2*perAddress-float64(len(kinds)) {
-			t.Errorf("%v of %d connections were refused, want all but %d and those that had ended meanwhile", got, attackers, 2*perAddress)
+			t.Errorf("%v of %d connections were refused, want nearly all beyond the bound of %d",
+				got, attackers, 2*perAddress)
 		}
 		for i := range 3 * perAddress {
 			if resp := g.getFrom(fmt.Sprintf("192.0.2.2:%d", i), "/config.json"); resp == nil || resp.StatusCode != http.StatusOK {

@@ -27,8 +27,8 @@ func (g *gateway) serveStream(w http.ResponseWriter, r *http.Request, _ string) 
 	return g.stream(w, r, func(s *socketio.Socket) { g.rooms.register(s, rooms) })
 }
 
-// stream answers with server-sent events until the client leaves. It calls its last argument, a callback, as soon
-// as the client may enter rooms.
+// stream answers with server-sent events until the client leaves. As soon as the client may enter rooms, stream
+// calls the function in its last argument.
 func (g *gateway) stream(w http.ResponseWriter, r *http.Request, entered func(*socketio.Socket)) error {
 	if r.Method == http.MethodHead {
 		w.Header().Set("Content-Type", "text/event-stream")

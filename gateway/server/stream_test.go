@@ -199,7 +199,7 @@ func TestStreamsAreBounded(t *testing.T) {
 			time.Sleep(time.Second)
 			again := g.stream("cat")
 			if again.resp.StatusCode != 200 {
-				t.Errorf("%s: after one has left: got %d, want 200", tc.name, again.resp.StatusCode)
+				t.Errorf("%s: after one stream was closed: got %d, want 200", tc.name, again.resp.StatusCode)
 			}
 			again.close()
 			g.stop()
@@ -248,7 +248,8 @@ func TestSlowStream(t *testing.T) {
 			}
 		}
 		if last := string(live.Append(nil)); len(events) > 3 || events[len(events)-1] != last {
-			t.Errorf("got %d events, the last %s; want few, ending with %s", len(events), events[len(events)-1], last)
+			t.Errorf("got %d events ending with %s; want at most 3 ending with %s",
+				len(events), events[len(events)-1], last)
 		}
 		time.Sleep(9 * time.Second)
 		if got := g.metric("likes_gateway_clients_closed_total", "slow client"); got != 1 {

@@ -14,8 +14,8 @@ import (
 // feed.MaxTrending.
 const defaultLimit = 10
 
-// trendingAnswer is the response to GET /videos/trending. Either the embedded ranking is set, or the fields Last
-// and Now are.
+// trendingAnswer is the response to GET /videos/trending. It has either the embedded ranking or, with of=both, the
+// two rankings in the fields Last and Now.
 type trendingAnswer struct {
 	Window string `json:"window"`
 	*ranking

@@ -32,7 +32,7 @@ type trends struct {
 // followedRanking is the newest response to a query that clients follow.
 type followedRanking struct {
 	answer  trendingAnswer
-	lasting []byte            // the answer last sent, as JSON; it has as_of only if it is stale; nil at first
+	lasting []byte            // the last answer that was sent, as JSON from [trendingAnswer.lasting]; nil at first
 	message *socketio.Message // the answer as an event; nil until a client needs it
 }
 

@@ -46,7 +46,7 @@ func TestTrendingStream(t *testing.T) {
 			t.Errorf("a client that comes later got %q at %v, want the same ranking with a new as_of", late.blocks, time.Now().UTC())
 		}
 
-		for i := range uint64(100) { // two seconds
+		for i := range uint64(100) { // takes two seconds
 			w.running("dog", 4+i, 4+i)
 			time.Sleep(20 * time.Millisecond)
 		}
@@ -56,7 +56,7 @@ func TestTrendingStream(t *testing.T) {
 		s.blocks = nil
 		s.mu.Unlock()
 		if len(got) < 3 || len(got) > 5 || !strings.Contains(got[len(got)-1], `"videos":[{"id":"dog","count":103,`) {
-			t.Errorf("100 changes in two seconds made the events %q, want about four, and the last count at the end", got)
+			t.Errorf("after 100 changes in two seconds: got %q, want 3 to 5 events, the last with count 103", got)
 		}
 		if rooms, streams := g.metric("likes_gateway_rooms", ""), g.metric("likes_gateway_event_streams", ""); rooms != 0 || streams != 3 {
 			t.Errorf("%v videos with clients and %v streams, want 0 and 3", rooms, streams)
@@ -66,7 +66,7 @@ func TestTrendingStream(t *testing.T) {
 		got = s.blocks
 		s.mu.Unlock()
 		if last := got[len(got)-1]; !strings.HasPrefix(last, event(now.Add(pane), "")) {
-			t.Errorf("after the window has ended: %q, want the empty ranking of the next one", last)
+			t.Errorf("after the window has ended: %q, want the empty ranking of the next window", last)
 		}
 	})
 }

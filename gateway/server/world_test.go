@@ -263,7 +263,8 @@ func (v *viewer) got() []sockettest.Event {
 	return events
 }
 
-// expect checks the events received since the last call. Each argument describes one event as "name payload".
+// expect checks the events received since the last call of expect or got. Each argument describes one event as
+// "name payload".
 func (v *viewer) expect(want ...string) {
 	v.w.Helper()
 	var got []string

@@ -33,7 +33,7 @@ func TestAttachments(t *testing.T) {
 func TestAttachmentsAreBounded(t *testing.T) {
 	inWorld(t, engineio.Config{MaxPayload: 1000}, func(w *world) {
 		client := w.enter()
-		for range 2 { // the sum starts at 0 with each packet
+		for range 2 { // the limit applies to each packet separately
 			w.send(client, `452-["message",1]`)
 			client.Conn.WriteMessage(websocket.BinaryMessage, make([]byte, 500))
 			client.Conn.WriteMessage(websocket.BinaryMessage, make([]byte, 500))

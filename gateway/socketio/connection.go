@@ -26,7 +26,7 @@ type connection struct {
 	partial     *packet // the packet that waits for its attachments, or nil
 	attachments [][]byte
 	size        int   // bytes in attachments
-	held        int64 // bytes of partial and attachments, as counted in server.unfinished
+	held        int64 // the bytes that the unfinished packet has added to server.unfinished
 
 	mu      sync.Mutex // guards sockets; no other lock is taken while it is held
 	sockets []*Socket  // the last socket of each namespace that the client has entered
@@ -102,7 +102,7 @@ func (c *connection) handle(p *packet, attachments [][]byte) error {
 		return nil
 	}
 	if s == nil {
-		return fmt.Errorf("%w: no CONNECT before it", errOrder)
+		return fmt.Errorf("%w: the namespace has had no CONNECT", errOrder)
 	}
 	switch p.Type {
 	case typeDisconnect:
@@ -125,7 +125,7 @@ func (c *connection) connect(p *packet) {
 		return
 	}
 	s := newSocket(ns, c)
-	ns.enter(s) // before Connect: s must also get what is broadcast while Connect runs
+	ns.enter(s) // this precedes Connect, so that s gets the messages that are broadcast while Connect runs
 	if err := ns.handler.Connect(s, p.Data); err != nil {
 		s.drop()
 		c.refuse(p.Namespace, err.Error())

@@ -1,4 +1,4 @@
-// Package socketio is a server of the Socket.IO protocol, version 5, on
+// Package socketio is a server of the Socket.IO protocol, version 5. It is built on
 // [distributed-counter/gateway/socketio/engineio].
 //
 // Callers need not care about the protocol: connections to namespaces, event names

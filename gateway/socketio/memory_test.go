@@ -15,8 +15,8 @@ import (
 	"distributed-counter/gateway/socketio/engineio"
 )
 
-// idleBytes bounds the memory of an idle client, including the test's end of its
-// connection.
+// idleBytes is the most memory that an idle client may take. It includes the memory of the client's
+// side of the connection, which is in the test's process too.
 const idleBytes = 20 << 10
 
 // roomy is a handler that puts each client into the room "all".

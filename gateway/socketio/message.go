@@ -41,8 +41,9 @@ func encode(namespace, event string, args []any) ([]engineio.Part, error) {
 	return p.parts(payload.Attachments), nil
 }
 
-// latest returns the key of a queued message. The arguments namespace and event must not contain NUL.
-// If they did, two different events could have the same key, and one event would replace the other.
+// latest returns the key by which a newer message finds the queued message that it replaces.
+// The arguments namespace and event must not contain NUL. If they did, two different events
+// could have the same key, and one event would replace the other.
 func latest(namespace, event, key string) string {
 	return namespace + "\x00" + event + "\x00" + key
 }

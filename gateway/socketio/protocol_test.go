@@ -22,7 +22,7 @@ func TestConnect(t *testing.T) {
 	cases := []struct {
 		name, send string
 		want       string   // the answer, or its beginning up to the socket's ID
-		noted      []string // the calls that the application records
+		noted      []string // the expected calls of the application's methods
 	}{
 		{"main namespace", "40", `40{"sid":"`, []string{"connect / "}},
 		{"with a payload", `40{"token":"123"}`, `40{"sid":"`, []string{`connect / {"token":"123"}`}},
@@ -50,7 +50,7 @@ func TestConnect(t *testing.T) {
 	}
 }
 
-// Messages that the application sends within Connect arrive after the confirmation. If the
+// Messages that the application sends within Connect arrive after the server's answer to CONNECT. If the
 // application refuses the client, the messages do not arrive at all.
 func TestEmitWithinConnect(t *testing.T) {
 	inWorld(t, engineio.Config{}, func(w *world) {
@@ -75,7 +75,7 @@ func TestEmitWithinConnect(t *testing.T) {
 		}
 		w.send(client, "40")
 		if got, _ := client.ReadText(); !strings.HasPrefix(got, "40{") {
-			w.Errorf("got %s, want the confirmation first", got)
+			w.Errorf("got %s, want the answer to CONNECT first", got)
 		}
 		w.read(client, `42["to the room"]`, `42["auth",null]`)
 	})
@@ -101,7 +101,7 @@ func TestUndecodablePackets(t *testing.T) {
 		{"payload is missing", true, "42"},
 		{"payload is empty", true, "42[]"},
 		{"payload is not JSON", true, `42["message"`},
-		{"more after the payload", true, `42["message"]x`},
+		{"extra text follows the payload", true, `42["message"]x`},
 		{"event name is an object", true, `42[{}]`},
 		{"event name is null", true, `42[null]`},
 		{"event name is reserved", true, `42["disconnect"]`},
@@ -112,14 +112,15 @@ func TestUndecodablePackets(t *testing.T) {
 		{"CONNECT with an array", false, "40[]"},
 		{"disconnect with a payload", true, "41{}"},
 		{"too many attachments", true, `4511-["message"]`},
-		{"negative attachments", true, `45-1-["message"]`},
+		{"negative number of attachments", true, `45-1-["message"]`},
 		{"no number of attachments", true, `45["message"]`},
 		{"placeholder without attachment", true, `450-["message",{"_placeholder":true,"num":0}]`},
-		{"text for an attachment", true, `451-["message",{"_placeholder":true,"num":0}]` + "|" + `42["message"]`},
+		{"text in place of an attachment", true,
+			`451-["message",{"_placeholder":true,"num":0}]` + "|" + `42["message"]`},
 		{"placeholder out of range", true, `451-["message",{"_placeholder":true,"num":1}]` + "|bytes"},
 		{"placeholder below zero", true, `451-["message",[{"_placeholder":true,"num":-1}]]` + "|bytes"},
 		{"placeholder is not a number", true, `451-["message",{"a":{"_placeholder":true,"num":"0"}}]` + "|bytes"},
-		{"bytes that no packet announced", true, "bytes"},
+		{"binary message that no packet announced", true, "bytes"},
 		{"namespace too long", false, "40/" + strings.Repeat("x", 300)},
 	}
 	for _, c := range cases {

@@ -38,13 +38,13 @@ func TestSetRooms(t *testing.T) {
 		}
 		socket.SetRooms([]string{"a", "b", "b"})
 		if got := send("a", "b", "c"); got != 2 {
-			w.Errorf("in a and b: reached %d rooms of a, b, c, want 2", got)
+			w.Errorf("the socket is in rooms a and b: it got %d of the messages to a, b and c, want 2", got)
 		}
 		w.read(client, `42["to","a"]`, `42["to","b"]`)
 
 		socket.SetRooms([]string{"b", "c"})
 		if got := send("a", "b", "c"); got != 2 {
-			w.Errorf("in b and c: reached %d rooms of a, b, c, want 2", got)
+			w.Errorf("the socket is in rooms b and c: it got %d of the messages to a, b and c, want 2", got)
 		}
 		w.read(client, `42["to","b"]`, `42["to","c"]`)
 
@@ -53,7 +53,8 @@ func TestSetRooms(t *testing.T) {
 		}
 		socket.SetRooms(nil)
 		if got := send("a", "b", "c", "d"); got != 0 || len(w.main.Rooms()) != 0 {
-			w.Errorf("in no room: reached %d rooms, and the rooms %q are left; want none", got, w.main.Rooms())
+			w.Errorf("the socket is in no room: it got %d messages, and the rooms %q still exist; want neither",
+				got, w.main.Rooms())
 		}
 		w.quiet(client)
 	})
@@ -196,13 +197,13 @@ func TestClientsThatNeverRead(t *testing.T) {
 			begin := time.Now()
 			w.read(healthy, fmt.Sprintf(`42["news",%d]`, i))
 			if got := time.Since(begin); got != 0 {
-				w.Errorf("news %d took %v, want no time", i, got)
+				w.Errorf("message %d reached the healthy client after %v, want no delay", i, got)
 			}
 		}
 		synctest.Wait()
 		stats := w.server.Stats()
 		if stats.Closed[engineio.SlowClient] != deaf || stats.Sessions != 1 || w.main.Size("room") != 1 {
-			w.Errorf("got %d dropped, %d sessions, %d in the room, want %d, 1 and 1",
+			w.Errorf("got %d slow clients disconnected, %d sessions and %d sockets in the room; want %d, 1 and 1",
 				stats.Closed[engineio.SlowClient], stats.Sessions, w.main.Size("room"), deaf)
 		}
 	})

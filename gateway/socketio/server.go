@@ -19,7 +19,7 @@ const closeTimeout = 5 * time.Second
 // different clients the methods are called concurrently.
 type Handler interface {
 	// Connect decides whether a client may enter. The argument auth is a JSON object, or nil if the
-	// client sent none. Messages that Connect sends to s arrive after the confirmation.
+	// client sent none. Messages that Connect sends to s arrive after the server's answer to CONNECT.
 	// If Connect returns an error, the client is refused and receives the text of the error.
 	Connect(s *Socket, auth json.RawMessage) error
 	// Event handles an event from a client that has entered.
@@ -53,7 +53,8 @@ func New(cfg Config) (*Server, error) {
 	s := &Server{namespaces: make(map[string]*Namespace)}
 	for name, handler := range cfg.Namespaces {
 		if len(name) == 0 || name[0] != '/' || len(name) > maxNamespace {
-			return nil, fmt.Errorf("namespace %q: expected a slash first and at most %d bytes", name, maxNamespace)
+			return nil, fmt.Errorf("namespace %q: the name must begin with a slash and have at most %d bytes",
+				name, maxNamespace)
 		}
 		s.namespaces[name] = newNamespace(s, name, handler)
 	}

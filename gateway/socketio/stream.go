@@ -14,11 +14,11 @@ import (
 //	event: live_counts
 //	data: {"video_uid":"cat",…}
 //
-// The Handler is called as for any other client, except that its method Event is never called, since
-// the client sends nothing. After Connect, ServeEvents calls its argument entered, which may move the
-// socket into rooms. ServeEvents returns when the client or the server has ended the connection.
-// If ServeEvents returns an error, it has refused the client and written nothing.
-// The error is an *engineio.RefusedError if there are too many clients.
+// The Handler is called as for any other client, except that its method Event is never called,
+// since the client sends nothing. After Handler.Connect, ServeEvents calls entered(socket),
+// which may move the socket into rooms. ServeEvents returns when the client or the server has
+// ended the connection. If ServeEvents returns an error, it has refused the client and written
+// nothing. The error is an *engineio.RefusedError if there are too many clients.
 func (n *Namespace) ServeEvents(w http.ResponseWriter, r *http.Request, entered func(*Socket)) error {
 	open := func(session *engineio.Session) (engineio.Receiver, error) {
 		c := &connection{server: n.server, session: session}

@@ -176,7 +176,7 @@ func (w *world) quiet(c *sockettest.Client) {
 	}
 }
 
-// closed checks that the connection is closed next, with this code.
+// closed checks that the server closes the connection with the given code, and sends no packet before that.
 func (w *world) closed(c *sockettest.Client, code int) {
 	w.Helper()
 	got, err := c.ReadText()

@@ -23,7 +23,7 @@ import (
 )
 
 // flushEvery is the time between two flushes. Once this time has passed, the next change starts a flush. A flush
-// writes to disk the changes that are only in memory. It thus limits how much must be read again after a crash.
+// saves the changes that so far exist only in memory. It thus limits how much must be read again after a crash.
 const flushEvery = time.Minute
 
 // ErrFull is returned by Open and Write while there is too little space on the disk.
@@ -37,7 +37,7 @@ const maxMemTable = 256 << 20
 
 // errRefused is returned by Write while Pebble's attempts to write files fail. Without this error, Write would
 // wait in Pebble until the disk accepts files again, and the gateway would be blocked for that time.
-var errRefused = errors.New("the disk refuses files: the log has the reason")
+var errRefused = errors.New("files cannot be written to the disk; the log has the reason")
 
 // refusedFor is how long Write keeps failing after the disk has last refused a file. Pebble retries at once after
 // each refusal. If this time passes without another refusal, a retry must therefore have succeeded.
@@ -87,7 +87,7 @@ func Open(cfg Config) (*Store, error) {
 	var err error
 	// Lock the parent folder of the database, so that the database can be deleted while the lock is held.
 	if s.lock, err = pebble.LockDirectory(cfg.Dir, cfg.fs); err != nil {
-		return nil, fmt.Errorf("lock %s, which another process may use: %w", cfg.Dir, err)
+		return nil, fmt.Errorf("lock %s, which another process may be using: %w", cfg.Dir, err)
 	}
 	if err = s.space(); err == nil {
 		err = s.open()
@@ -124,9 +124,9 @@ func (s *Store) options() *pebble.Options {
 		FS: s.cfg.fs, Logger: logger{s}, DisableWAL: true,
 		CacheSize:    s.cfg.MemoryBytes, // Pebble takes the memory of its memtables from the cache
 		MemTableSize: uint64(min(s.cfg.MemoryBytes/4, maxMemTable)),
-		// Merge files late: each merge rewrites most of the store, since the changed videos are spread
-		// all over it. A merge competes for CPU time with the reading of Kafka while a new store fills, and
-		// with requests after that.
+		// Merge files rarely: each merge rewrites most of the store, since the changed videos are spread
+		// all over it. While a new store is being filled, a merge takes CPU time away from reading Kafka.
+		// Later, a merge takes CPU time away from answering requests.
 		L0CompactionThreshold: 16,
 		L0StopWritesThreshold: 1000,
 		LBaseMaxBytes:         256 << 20,
@@ -219,7 +219,7 @@ func (s *Store) space() error {
 	return nil // there is enough space, or the free space is unknown
 }
 
-// Close writes everything to disk, unless the disk is full or refuses files. Then it unlocks the folder.
+// Close writes everything to disk, unless the disk is full or refuses files. It always unlocks the folder.
 func (s *Store) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -86,7 +86,8 @@ func TestCrashesAgainstAMap(t *testing.T) {
 				got := content(t, s, keys)
 				at := slices.IndexFunc(states, func(m map[string]string) bool { return maps.Equal(got, m) })
 				if at < 0 {
-					t.Fatalf("after a stop: the store has %d rows, want its state after one of the writes since it was last opened", len(got))
+					t.Fatalf("after a restart, the store has %d rows and matches no state of the previous run",
+						len(got))
 				}
 				states = []map[string]string{states[at]}
 			}

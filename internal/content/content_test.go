@@ -66,7 +66,8 @@ func TestContent(t *testing.T) {
 	plain, small := serve(c, "GET"), serve(c, "GET", "Accept-Encoding", "gzip")
 	tag, tagSmall := plain.Header.Get("ETag"), small.Header.Get("ETag")
 	if tag == "" || tag == tagSmall || tag != content.EntityTag([]byte(text)) {
-		t.Errorf("tags %s and %s: want two different ones, the first with the hash of the text", tag, tagSmall)
+		t.Errorf("the plain body has the tag %s and the compressed body has %s; "+
+			"want different tags, of which the first is the hash of the text", tag, tagSmall)
 	}
 	if got, err := io.ReadAll(plain.Body); err != nil || string(got) != text || plain.Header.Get("Content-Encoding") != "" {
 		t.Errorf("plain: %d bytes, encoding %q, error %v; want the text, without an encoding",
@@ -86,13 +87,16 @@ func TestContent(t *testing.T) {
 		code         int
 		tag          string
 	}{
-		{"the same", "GET", []string{"If-None-Match", tag}, 304, tag},
-		{"the same, weak, among others", "GET", []string{"If-None-Match", `"x", W/` + tag}, 304, tag},
-		{"any", "HEAD", []string{"If-None-Match", "*"}, 304, tag},
-		{"the same, compressed", "GET", []string{"If-None-Match", tagSmall, "Accept-Encoding", "gzip"}, 304, tagSmall},
-		{"the tag of the other encoding", "GET", []string{"If-None-Match", tagSmall}, 200, tag},
-		{"head", "HEAD", nil, 200, tag},
-		{"head, compressed", "HEAD", []string{"Accept-Encoding", "gzip"}, 200, tagSmall},
+		{"the client has the current tag", "GET", []string{"If-None-Match", tag}, 304, tag},
+		{"the client lists the current tag in weak form, after another tag", "GET",
+			[]string{"If-None-Match", `"x", W/` + tag}, 304, tag},
+		{"the client sends the wildcard * as its tag", "HEAD", []string{"If-None-Match", "*"}, 304, tag},
+		{"the client has the current tag of the compressed body", "GET",
+			[]string{"If-None-Match", tagSmall, "Accept-Encoding", "gzip"}, 304, tagSmall},
+		{"the client has the tag of the compressed body, but does not accept gzip", "GET",
+			[]string{"If-None-Match", tagSmall}, 200, tag},
+		{"a HEAD request", "HEAD", nil, 200, tag},
+		{"a HEAD request that accepts gzip", "HEAD", []string{"Accept-Encoding", "gzip"}, 200, tagSmall},
 	} {
 		resp := serve(c, tc.method, tc.headers...)
 		h := resp.Header
@@ -111,7 +115,7 @@ func TestContent(t *testing.T) {
 		}
 	}
 	if got := serve(c, "HEAD", "Accept-Encoding", "gzip").Header.Get("Content-Length"); got != strconv.Itoa(int(contentLength(t, c))) {
-		t.Errorf("HEAD has the length %s, want that of GET", got)
+		t.Errorf("the answer to HEAD has Content-Length %s, want the length of the body that GET returns", got)
 	}
 }
 

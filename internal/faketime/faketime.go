@@ -22,7 +22,7 @@ import (
 // Main runs a package's tests with the build tag "synctests", and exits. Call it from TestMain.
 //
 // The command "make test" sets the tag, but a plain go test does not. A test binary without the
-// tag builds a second binary with the tag, and runs that binary with its own arguments.
+// tag builds a second binary with the tag, runs it, and passes all command-line arguments on to it.
 func Main(m *testing.M) {
 	if tagged {
 		if race.Enabled {
@@ -53,7 +53,7 @@ func runTagged(ctx context.Context) (code int, err error) {
 		args = append(args, "-race")
 	}
 	if mode := testing.CoverMode(); mode != "" {
-		args = append(args, "-covermode", mode) // otherwise the binary refuses the arguments of -cover
+		args = append(args, "-covermode", mode) // or the binary would refuse the flags that go test -cover passes
 	}
 	if out, err := exec.CommandContext(ctx, "go", append(args, ".")...).CombinedOutput(); err != nil {
 		return 0, fmt.Errorf("build the tests with -tags synctests: %w\n%s", err, out)

@@ -10,6 +10,6 @@ import "testing"
 func SkipSlow(t *testing.T) {
 	t.Helper()
 	if Enabled {
-		t.Skip("too slow under the race detector: runs without it")
+		t.Skip("this test is too slow under the race detector; it runs only when the detector is off")
 	}
 }

@@ -31,8 +31,8 @@ func Reserved(batch []byte) bool {
 // StopAtReserved returns the options of a client that connects as cl does, but cannot read a batch for which
 // [Reserved] reports true. Pass these options to kgo.NewClient after all others.
 //
-// A franz-go client ignores reserved attributes, and does not show them to its caller. So the
-// connection gives each such batch an unknown codec before the client sees it. The client
+// A franz-go client ignores reserved attributes, and does not show them to its caller. So the options wrap each
+// connection, and the wrapper gives each such batch an unknown codec before the client sees the batch. The client
 // then fails at that batch, and the caller can fetch the unchanged batch with cl.
 func StopAtReserved(cl *kgo.Client) []kgo.Opt {
 	dial := cl.OptValue(kgo.Dialer).(func(context.Context, string, string) (net.Conn, error))

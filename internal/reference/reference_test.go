@@ -21,7 +21,7 @@ func TestRecords(t *testing.T) {
 	for pattern, schema := range map[string]string{"final*.json": "final", "live*.json": "running"} {
 		names, err := filepath.Glob(filepath.Join("../../likes/testdata", pattern))
 		if err != nil || len(names) < 3 {
-			t.Fatalf("%d files %s, want at least 3: %v", len(names), pattern, err)
+			t.Fatalf("%d files match %s, want at least 3 (error: %v)", len(names), pattern, err)
 		}
 		for _, name := range names {
 			record, err := os.ReadFile(name)
@@ -105,7 +105,7 @@ func TestOutline(t *testing.T) {
 		}
 	}
 	if first := reference.Requests()[0]; first.Method != "POST" || first.Path != "/videos/{id}/likes" {
-		t.Errorf("the first request is %s %s, want a like", first.Method, first.Path)
+		t.Errorf("the first request is %s %s, want POST /videos/{id}/likes", first.Method, first.Path)
 	}
 	examples := 0
 	for _, c := range reference.Channels() {

@@ -61,8 +61,8 @@ func (s Screen) Paint(c Color, text string) string {
 
 // Wrap returns a text as lines that fit on the screen. It breaks between words; only a word
 // that is longer than a line is cut. The argument indent is the number of spaces before each
-// line except the first. The first line is not indented, but is short enough for the caller
-// to put a prefix as wide as the indentation before it.
+// line except the first. The first line is not indented, but leaves room for a prefix
+// of that many columns, which the caller may add.
 func (s Screen) Wrap(text string, indent int) []string {
 	width := max(s.Columns-1-indent, minColumns/2)
 	var lines []string

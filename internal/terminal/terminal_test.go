@@ -50,7 +50,7 @@ func TestColors(t *testing.T) {
 		t.Errorf("without colors: got %q, want x", got)
 	}
 	if s := terminal.ScreenOf(new(bytes.Buffer), func(string) string { return "" }); s.Colors || s.Terminal {
-		t.Errorf("a buffer is %+v, want no terminal", s)
+		t.Errorf("the screen of a buffer is %+v, want one that is not a terminal and has no colors", s)
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 )
 
 // These headers carry a trace from one program to the next, in requests and in
-// Kafka records. The value of StateHeader belongs to other vendors, and is passed on as it is.
+// Kafka records. StateHeader holds data of other tracing systems, and is passed on unchanged.
 const (
 	Header      = "traceparent"
 	StateHeader = "tracestate"

@@ -68,6 +68,6 @@ func TestSampler(t *testing.T) {
 	}
 	parent := Sampler{Share: 0, FollowParent: true}
 	if c := newTrace(); !parent.records(c, true, true) || parent.records(c, true, false) || parent.records(c, false, false) {
-		t.Error("the sender's decision is not followed")
+		t.Error("a Sampler with FollowParent does not record exactly the traces that the sender records")
 	}
 }

@@ -153,8 +153,8 @@ func (t *Tracer) Close() {
 
 // Flush sends the waiting spans, unless a request to the collector has just failed. It returns when the spans are
 // sent, or when ctx is done. A Lambda calls Flush before it answers, since it may be frozen
-// afterwards. Once a request has failed or has taken too long, Flush returns at once if another call
-// is already sending. A collector that does not answer thus delays only one call at a time.
+// afterwards. If the last request failed or took too long, and another call is already sending,
+// Flush returns at once. A collector that does not answer thus delays only one call at a time.
 func (t *Tracer) Flush(ctx context.Context) {
 	if t == nil || t.slow.Load() && len(t.sending) > 0 {
 		return
@@ -162,7 +162,7 @@ func (t *Tracer) Flush(ctx context.Context) {
 	t.flush(ctx, pauseAfterFailure)
 }
 
-// flush is like Flush. After a failed request, it sends nothing for the duration that the argument pause gives.
+// flush is like Flush, but its argument pause sets how long nothing is sent after a failed request.
 func (t *Tracer) flush(ctx context.Context, pause time.Duration) {
 	select {
 	case t.sending <- struct{}{}:

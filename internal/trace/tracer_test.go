@@ -129,10 +129,10 @@ func TestSlowCollectorDelaysOneCall(t *testing.T) {
 		return ctx.Err()
 	}
 	if err := flush(10 * time.Millisecond); err == nil {
-		t.Error("the first call did not wait until the spans are sent")
+		t.Error("the first Flush returned before its deadline, although the collector had not answered")
 	}
 	if err := flush(time.Second); err != nil {
-		t.Error("the second call waited, too")
+		t.Error("the second Flush waited for the slow collector, want it to return at once")
 	}
 }
 
@@ -140,10 +140,10 @@ func TestSlowCollectorDelaysOneCall(t *testing.T) {
 func TestNoTracer(t *testing.T) {
 	var tr *trace.Tracer
 	if _, recorded := tr.Begin(header); recorded {
-		t.Error("a trace begins without a tracer")
+		t.Error("Begin of a nil Tracer reports that the trace is recorded")
 	}
 	if _, recorded := tr.Continue([]byte(header)); recorded {
-		t.Error("a trace goes on without a tracer")
+		t.Error("Continue of a nil Tracer reports that the trace is recorded")
 	}
 	tr.Flush(t.Context())
 	tr.Close()

@@ -31,8 +31,8 @@ type Batch struct {
 }
 
 // Find checks the batch that a reader of a partition would get next; the argument next is the
-// reader's offset. Find returns that batch if nobody can read it, and nil otherwise. To find
-// out, it fetches the batch again, and uses the client's decompressor.
+// reader's offset. Find returns that batch if nobody can read it, and nil otherwise. For this check,
+// Find fetches the batch again, and tries to decode it with the client's decompressor.
 func Find(ctx context.Context, cl *kgo.Client, topic string, partition int32, next int64) (*Batch, error) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
@@ -85,8 +85,8 @@ func describe(got *kmsg.FetchResponseTopicPartition, next int64, leaderEpoch int
 	if b.End <= next || b.End > got.HighWatermark {
 		b.End = next + 1
 	}
-	// A damaged header may state an epoch that is too old. Kafka would then report a loss that
-	// never happened. The present leader's epoch is always safe.
+	// A damaged header may state an epoch that is too old. If a reader resumed with that epoch, Kafka would
+	// report a loss of records that never happened. So keep the epoch only if it is the present leader's epoch.
 	if b.Damaged && b.Epoch != leaderEpoch {
 		b.Epoch = -1
 	}

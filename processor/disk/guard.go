@@ -36,8 +36,8 @@ const (
 	// refusalHolds is how long a disk counts as full after a write has failed for lack of
 	// space although the disk seemed to have space. That can happen on a disk with quotas.
 	refusalHolds = 5 * time.Second
-	// calm is how long a disk must have had space before it is trusted again. If it fills
-	// up again sooner, it counts as full for at least minHold. Each time that this happens again,
+	// calm is the length of a trial period that begins when a full disk has space again. If the disk fills
+	// up during that period, it counts as full for at least minHold. Each time that this happens again,
 	// the wait doubles, up to maxHold. Without the wait, stores could be opened and closed again and
 	// again: opening them fills the disk, closing them frees the space, and each round
 	// costs a restore and two log lines.
@@ -105,7 +105,7 @@ func (g *Guard) Err() error {
 }
 
 // Peek is like Err, but does not update the health check, and logs only if free space
-// cannot be measured. It is for a program that ends if the disk is full.
+// cannot be measured. It is meant for a program that exits, instead of waiting, if the disk is full.
 func (g *Guard) Peek() error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -174,7 +174,7 @@ func (g *Guard) set(full error) {
 }
 
 // note examines err, the result of a write to a store, and returns it unchanged. The
-// argument times is how often the disk had become full before the store was opened. If the
+// second argument is how often the disk had become full before the store was opened. If the
 // write failed for lack of space although the disk seems to have space, note makes the disk
 // count as full for a while. If the disk became full after the store was opened, the store
 // may only be repeating an error from that time, so note ignores the error.

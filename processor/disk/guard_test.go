@@ -112,8 +112,8 @@ func testGuard(t *testing.T) {
 	}
 }
 
-// Closing stores frees the space that opening them takes. If the disk is full
-// whenever stores are open, the guard allows the stores to be opened less and less often, and in
+// In this test, opening the stores fills the disk, and closing them frees the space again.
+// On such a disk, the guard allows the stores to be opened less and less often, and in
 // the end only once a minute.
 func TestGuardDoesNotFlap(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -185,7 +185,7 @@ func TestStoresWaitForSpace(t *testing.T) {
 	}
 	w.free = 0
 	if _, err := guarded.Open(1); !errors.Is(err, state.ErrNoSpace) || inner.opened != 1 {
-		t.Errorf("open on a full disk: got %v, %d stores opened; want state.ErrNoSpace, 1 store from before",
+		t.Errorf("open on a full disk: got %v and %d opened stores; want state.ErrNoSpace and only the first store",
 			err, inner.opened)
 	}
 	if err := open.Apply(nil); !errors.Is(err, state.ErrNoSpace) || inner.applied != 0 {
@@ -258,14 +258,14 @@ func TestRun(t *testing.T) {
 		go w.guard.Run(t.Context())
 		synctest.Wait()
 		if w.health.Report().Ready {
-			t.Error("ready on a full disk")
+			t.Error("the health check is ready although the disk is full")
 		}
 		w.mu.Lock()
 		w.free = 1 << 30
 		w.mu.Unlock()
 		time.Sleep(1500 * time.Millisecond)
 		if !w.health.Report().Ready {
-			t.Error("not ready although there is space")
+			t.Error("the health check is not ready although there is space")
 		}
 	})
 }

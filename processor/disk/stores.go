@@ -55,7 +55,7 @@ func (s store) Wipe() error { return s.guard.note(s.Store.Wipe(), s.times) }
 
 func (s store) Close() error {
 	if s.guard.Err() != nil {
-		s.Discard() // buffered changes might not fit into the reserve; they are safe in the changelog
+		s.Discard() // flushing the buffered changes might exhaust the reserve; the changelog has them too
 	}
 	return s.guard.note(s.Store.Close(), s.times)
 }

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// Copy grades a member's copy of the state of a partition that the member does not
-// lead. A greater value means a better copy.
+// Copy is a grade for a member's copy of a partition's state. It applies to partitions that
+// the member does not lead. A greater value means a better copy.
 type Copy byte
 
 const (
@@ -56,8 +56,8 @@ type duties struct {
 //
 //   - A partition stays with its leader, unless that member leads too many partitions. Once all
 //     moves are complete, the busiest member leads at most one partition more than the least busy member.
-//   - A partition whose leader is gone goes to a member with the best copy, or
-//     to a member that cannot follow partitions and leads too few.
+//   - A partition whose leader is gone goes to a member with the best copy. It may instead go
+//     to a member that leads too few partitions, if that member is unable to keep standby copies.
 //   - A partition that has to move stays with its leader until the next leader has
 //     a current copy. A next leader that cannot follow partitions needs no copy.
 //     Once the old leader has to give the partition up, no member leads it until
@@ -153,8 +153,8 @@ func (a *assignment) copy(member, partition int) Copy {
 	return a.members[member].copies[int32(partition)]
 }
 
-// level moves partitions from members that lead too many to those that lead too
-// few.
+// level evens out the load: it takes partitions from members that lead more than their
+// share, and gives them to members that lead fewer.
 func (a *assignment) level() {
 	share := a.shares()
 	for {
@@ -186,8 +186,8 @@ func (a *assignment) level() {
 	}
 }
 
-// shares returns how many partitions each member should lead. The members that
-// lead the most now may lead one more than the others.
+// shares returns how many partitions each member should lead. If the partitions cannot be divided
+// evenly, the members that currently lead the most partitions each get one extra.
 func (a *assignment) shares() []int {
 	order := make([]int, len(a.members))
 	for m := range order {

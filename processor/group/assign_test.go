@@ -7,7 +7,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// simMember is a member in a model of a group: its state between two assignments.
+// simMember models one member of a group. It holds the member's state between two assignments.
 type simMember struct {
 	name    int
 	follows bool
@@ -70,7 +70,7 @@ func (g *simGroup) rebalance() (again bool) {
 		old := g.leader(p)
 		switch {
 		case !led && old == nil:
-			g.t.Fatalf("partition %d gets no leader, although no member has to give it up first", p)
+			g.t.Fatalf("partition %d has no leader, and the assignment gives it none", p)
 		case !led:
 			moves++
 			load[slices.Index(g.members, old)]++
@@ -78,7 +78,8 @@ func (g *simGroup) rebalance() (again bool) {
 			// A member that cannot follow gets its share without a copy.
 			for j, c := range candidates {
 				if c.copies[p] == Current && candidates[i].copies[p] != Current && candidates[i].follows {
-					g.t.Fatalf("partition %d was lost, and goes to member %d, although member %d could lead it at once", p, g.members[i].name, g.members[j].name)
+					g.t.Fatalf("partition %d has no leader and goes to member %d, which lacks a current copy, "+
+						"although member %d has such a copy", p, g.members[i].name, g.members[j].name)
 				}
 			}
 		}
@@ -105,7 +106,8 @@ func (g *simGroup) rebalance() (again bool) {
 		m.next = nil
 		for _, f := range d.follows {
 			if !m.follows || g.standbys == 0 || slices.Contains(d.leads, f.Partition) {
-				g.t.Fatalf("member %d has to follow partition %d, which it leads or cannot follow", m.name, f.Partition)
+				g.t.Fatalf("member %d has to follow partition %d, although it is the leader or is unable to follow",
+					m.name, f.Partition)
 			}
 			if copies[f.Partition] = Behind; m.copies[f.Partition] == Current {
 				copies[f.Partition] = Current

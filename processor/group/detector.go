@@ -6,10 +6,10 @@ const (
 	// removalInterval is the shortest time between two removals by this process.
 	removalInterval = time.Second
 	// trustFor is how long a process is trusted after it was removed and has joined
-	// again. Such a process was alive, and only its connections are bad. While it is trusted,
-	// it is removed again only if there are more signs of its death than there were at its
+	// again. The removal was a mistake: the process was alive, and only its connections were bad.
+	// A trusted process is removed again only if there are more signs of its death than there were at its
 	// last removal. (There are two signs: a closed connection and a refused one.) For the same
-	// period, the process that made the mistake applies this stricter rule to all its peers.
+	// period, the process that asked for the removal applies this stricter rule to all its peers.
 	trustFor = time.Minute
 	// maxDelay is the longest normal delay of a heartbeat. A longer delay suggests that this process
 	// lacks CPU time. Peers on the same machine may then be too slow to send their heartbeats. So
@@ -68,7 +68,8 @@ func (d *detector) update(now time.Time, group string, members []Member) {
 		if id, known := p.before[group]; known && id != m.MemberID {
 			signs := p.signs
 			if p.returned.covers(now, signs) {
-				signs = p.returned.signs // keep the number noted when the process came back to its other group
+				// The peer has already come back to another group. Keep the number of signs that was noted then.
+				signs = p.returned.signs
 			}
 			p.returned, p.signs = mistake{now, signs}, 0
 			if p.removed {
@@ -100,8 +101,8 @@ func (d *detector) connected(id ID) {
 	}
 }
 
-// answered notes that a peer's process is alive, although it refuses a
-// connection for now.
+// answered notes that a peer's process has answered, and so is alive, although it
+// does not want a connection for now.
 func (d *detector) answered(id ID) {
 	if p := d.peers[id]; p != nil {
 		p.lost = false

@@ -30,87 +30,87 @@ func TestDetector(t *testing.T) {
 		happen func(d *detector) (dead bool)
 		want   bool
 	}{
-		{"silent, and no answer", func(d *detector) bool {
+		{"the peer falls silent, and does not answer a new connection", func(d *detector) bool {
 			d.broken(id(0), false)
 			return d.unreachable(at(0), at(dialTimeout), id(0), false)
 		}, true},
-		{"silent, as seen by a slow process", func(d *detector) bool {
+		{"the peer falls silent while this process is slow", func(d *detector) bool {
 			d.beat(at(0), at(heartbeatInterval+2*maxDelay))
 			d.broken(id(0), false)
 			return d.unreachable(at(time.Second), at(time.Second+dialTimeout), id(0), false)
 		}, false},
-		{"silent, as seen by a process that stood still meanwhile", func(d *detector) bool {
+		{"the peer falls silent, and this process stands still while it reconnects", func(d *detector) bool {
 			d.broken(id(0), false)
 			return d.unreachable(at(0), at(time.Minute), id(0), false)
 		}, false},
-		{"killed, as seen by a slow process", func(d *detector) bool {
+		{"the peer is killed while this process is slow", func(d *detector) bool {
 			d.beat(at(0), at(heartbeatInterval+2*maxDelay))
 			d.broken(id(0), true)
 			return d.unreachable(at(time.Second), at(2*time.Second), id(0), true)
 		}, true},
-		{"never connected", func(d *detector) bool {
+		{"the peer was never connected", func(d *detector) bool {
 			d.update(at(0), "likes", []Member{{"new", id(9), "a:1"}})
 			return d.unreachable(at(0), at(0), id(9), true)
 		}, false},
-		{"answers, but not to this process", func(d *detector) bool {
+		{"the peer is alive, but rejects this process", func(d *detector) bool {
 			d.broken(id(0), true)
 			d.answered(id(0))
 			return d.unreachable(at(0), at(0), id(0), true)
 		}, false},
-		{"has left", func(d *detector) bool {
+		{"the peer has left", func(d *detector) bool {
 			d.left(id(0))
 			d.broken(id(0), true)
 			return d.unreachable(at(0), at(0), id(0), true)
 		}, false},
-		{"not a member any more", func(d *detector) bool {
+		{"the peer is not a member any more", func(d *detector) bool {
 			d.broken(id(0), true)
 			d.update(at(0), "likes", nil)
 			d.update(at(0), "likes-count", nil)
 			return d.unreachable(at(0), at(0), id(0), true)
 		}, false},
-		{"another peer was removed just before", func(d *detector) bool {
+		{"another peer was removed less than a second ago", func(d *detector) bool {
 			d.broken(id(0), true)
 			d.broken(id(1), true)
 			d.unreachable(at(0), at(0), id(0), true)
 			return d.unreachable(at(0), at(removalInterval-1), id(1), true)
 		}, false},
-		{"another peer was removed a second before", func(d *detector) bool {
+		{"another peer was removed one second ago", func(d *detector) bool {
 			d.broken(id(0), true)
 			d.broken(id(1), true)
 			d.unreachable(at(0), at(0), id(0), true)
 			return d.unreachable(at(removalInterval), at(removalInterval), id(1), true)
 		}, true},
-		{"frozen, back, and silent again", func(d *detector) bool {
+		{"the peer is removed for its silence, comes back, and falls silent again", func(d *detector) bool {
 			d.comesBack(t, at(0), false)
 			d.broken(id(0), false)
 			return d.unreachable(at(time.Second), at(2*time.Second), id(0), false)
 		}, false},
-		{"frozen, back, and killed", func(d *detector) bool {
+		{"the peer is removed for its silence, comes back, and is killed", func(d *detector) bool {
 			d.comesBack(t, at(0), false)
 			d.broken(id(0), true)
 			return d.unreachable(at(time.Second), at(2*time.Second), id(0), true)
 		}, true},
-		{"closed by a proxy, back, and closed again", func(d *detector) bool {
+		{"a proxy cuts the peer off again after this process has wrongly removed it", func(d *detector) bool {
 			d.comesBack(t, at(0), true)
 			d.broken(id(0), true)
 			return d.unreachable(at(time.Second), at(2*time.Second), id(0), true)
 		}, false},
-		{"closed by a proxy, removed by another process, back, and closed again", func(d *detector) bool {
-			d.removed = at(0) // so this process does not remove it
+		{"a proxy cuts the peer off again after another process has wrongly removed it", func(d *detector) bool {
+			d.removed = at(0) // removalInterval now keeps this process from removing the peer
 			d.broken(id(0), true)
 			d.unreachable(at(0), at(0), id(0), true)
 			d.joinsAgain(at(0))
 			d.broken(id(0), true)
 			return d.unreachable(at(time.Second), at(2*time.Second), id(0), true)
 		}, false},
-		{"another peer is killed after a frozen one came back", func(d *detector) bool {
+		{"one peer is removed for its silence and comes back, then another peer is killed", func(d *detector) bool {
 			d.comesBack(t, at(0), false)
 			d.broken(id(1), true)
 			return d.unreachable(at(time.Second), at(2*time.Second), id(1), true)
 		}, true},
 	} {
 		if dead := tt.happen(connected(5)); dead != tt.want {
-			t.Errorf("%s: dead %v, want %v", tt.name, dead, tt.want)
+			t.Errorf("%s: the peer counts as dead: %v, want %v", tt.name, dead, tt.want)
 		}
 	}
 }

@@ -23,9 +23,9 @@
 // when its session times out.
 //
 // An assignment moves as few partitions as possible. [Membership.Follow] lets a member also
-// follow partitions that others lead, which means that the member keeps a copy of the state of these
-// partitions. A partition leaves a living member only when its next leader has a
-// current copy. If the next leader cannot follow partitions, the partition moves without such a copy.
+// follow partitions that others lead. To follow a partition is to keep a copy of its state.
+// A partition leaves a living member only when its next leader has a current copy. If the
+// next leader cannot follow partitions, the partition moves without such a copy.
 //
 // The detector has no clock and no I/O. Its caller reports what happened to the
 // connections, and the detector decides which process is dead.

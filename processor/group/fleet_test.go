@@ -16,7 +16,7 @@ import (
 type fleet struct {
 	t     *testing.T
 	net   *network
-	peers map[string]*Peers // by name; complete before the first assignment
+	peers map[string]*Peers // by name; the map does not change after the first assignment
 
 	mu      sync.Mutex // guards the rest
 	members []Member
@@ -148,7 +148,8 @@ func TestDeadProcessesAreRemoved(t *testing.T) {
 		{"the host of one of three is gone", "abc", func(f *fleet) { f.net.cut(true, "a", "b"); f.net.cut(true, "a", "c") }, 2 * time.Second, []string{"a"}},
 		{"nothing happens", "abc", func(*fleet) {}, 5 * time.Minute, nil},
 		{"the network is slow", "abc", func(f *fleet) { f.net.setDelay(300 * time.Millisecond) }, 5 * time.Minute, nil},
-		{"the only two cannot reach each other", "ab", func(f *fleet) { f.net.cut(true, "a", "b") }, 5 * time.Minute, nil},
+		{"in a group of two, the members cannot reach each other", "ab",
+			func(f *fleet) { f.net.cut(true, "a", "b") }, 5 * time.Minute, nil},
 		{"one leaves", "abc", func(f *fleet) { go f.peers["a"].Close() }, 5 * time.Minute, nil},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -179,7 +180,7 @@ func TestFalseSuspicionsAreFew(t *testing.T) {
 		happen func(f *fleet)
 		most   int // removals within three minutes
 	}{
-		{"a connection breaks one way", func(f *fleet) { f.net.lose(true, "a", "b") }, 2},
+		{"a connection breaks in one direction", func(f *fleet) { f.net.lose(true, "a", "b") }, 2},
 		{"a connection breaks", func(f *fleet) { f.net.cut(true, "a", "b") }, 2},
 		{"a connection flaps", func(f *fleet) {
 			go func() {

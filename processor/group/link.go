@@ -107,8 +107,8 @@ func (p *Peers) talk(ctx context.Context, l *link, conn net.Conn) error {
 	}
 }
 
-// send sends heartbeats and notices until ctx is done. A peer that does not read
-// them does not answer either, and then the read in [Peers.talk] times out.
+// send sends heartbeats and notices until ctx is done. Its writes need no deadline: if the peer stops
+// reading, it also stops answering. Then the read in [Peers.talk] times out, and the connection is closed.
 func (p *Peers) send(ctx context.Context, l *link, conn net.Conn) {
 	beat, last := time.NewTicker(heartbeatInterval), time.Now()
 	defer beat.Stop()

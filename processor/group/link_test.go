@@ -22,7 +22,8 @@ func TestSignsOfADeadProcess(t *testing.T) {
 	} {
 		err := fmt.Errorf("connect: %w", &net.OpError{Op: "dial", Err: os.NewSyscallError(tt.call, tt.number)})
 		if closed, vacant := isClosed(err), isVacant(err); closed != tt.closed || vacant != tt.vacant {
-			t.Errorf("%s, error %d: closed %v, vacant %v, want %v, %v", tt.call, tt.number, closed, vacant, tt.closed, tt.vacant)
+			t.Errorf("%s, error %d: isClosed = %v, isVacant = %v, want %v, %v",
+				tt.call, tt.number, closed, vacant, tt.closed, tt.vacant)
 		}
 	}
 }

@@ -82,7 +82,7 @@ func TestNeighborsAreMutual(t *testing.T) {
 		for _, m := range members {
 			near := neighbors(members, m.ID)
 			if len(near) != want {
-				t.Fatalf("%d members: %s watches %d, want %d", n, m.MemberID, len(near), want)
+				t.Fatalf("in a group of %d, member %s watches %d others, want %d", n, m.MemberID, len(near), want)
 			}
 			for _, other := range near {
 				if !slices.Contains(neighbors(members, other.ID), m) {

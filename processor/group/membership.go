@@ -32,7 +32,7 @@ type Membership struct {
 	mu       sync.Mutex  // guards the rest
 	cl       *kgo.Client // nil until [Membership.Use] is called
 	joining  bool
-	missed   int32      // the newest generation of a notice that came while joining, or -1
+	missed   int32      // the highest generation in the notices that came while this member was joining, or -1
 	followed []Followed // according to the last assignment
 	rejoins  int        // how many notices have called for a rejoin in the current rejoinSpan
 	since    time.Time  // when the current rejoinSpan began
@@ -133,7 +133,9 @@ func (m *Membership) behind(generation int32) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.joining {
-		m.missed = max(m.missed, generation) // the peer may already have the assignment that this member waits for
+		// The notice may be newer than the assignment that this member is waiting for.
+		// So the method joined looks at the notice again when that assignment has arrived.
+		m.missed = max(m.missed, generation)
 		return false
 	}
 	if m.cl == nil {

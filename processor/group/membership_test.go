@@ -126,7 +126,7 @@ func eventually(t *testing.T, what string, ok func() bool) {
 	t.Helper()
 	for end := time.Now().Add(time.Minute); !ok(); time.Sleep(5 * time.Millisecond) {
 		if time.Now().After(end) {
-			t.Fatalf("not within a minute: %s", what)
+			t.Fatalf("waited a minute in vain until %s", what)
 		}
 	}
 }
@@ -156,7 +156,7 @@ func confirmHeartbeats(cluster *kfake.Cluster) {
 func TestPartitionsOfTheDeadAreTakenOver(t *testing.T) {
 	cluster := newCluster(t)
 	a, b, c := start(t, cluster), start(t, cluster), start(t, cluster)
-	eventually(t, "each of three owns two partitions, and watches the others", func() bool {
+	eventually(t, "each member owns two partitions, and watches the other members", func() bool {
 		return a.owns() == 2 && b.owns() == 2 && c.owns() == 2 && a.connected() == 2 && b.connected() == 2 && c.connected() == 2
 	})
 	killed := time.Now()
@@ -185,7 +185,7 @@ func TestMemberThatLeavesIsNotRemoved(t *testing.T) {
 			if ends {
 				b.peers.Close()
 			}
-			eventually(t, "the other one owns all", func() bool { return a.owns() == 6 })
+			eventually(t, "the remaining member owns all partitions", func() bool { return a.owns() == 6 })
 			a.peers.mu.Lock()
 			defer a.peers.mu.Unlock()
 			if removed := a.peers.detector.removed; !removed.IsZero() {
@@ -215,7 +215,7 @@ func TestPeerLeavesWhileAMemberJoins(t *testing.T) {
 		return a.m.missed >= 0
 	})
 	a.m.joined([]Member{{"b", b.peers.id, b.peers.addr}}, nil)
-	eventually(t, "the other one owns all", func() bool { return a.owns() == 6 })
+	eventually(t, "the remaining member owns all partitions", func() bool { return a.owns() == 6 })
 }
 
 // During an upgrade, some members know only the Kafka client's built-in protocol, cooperative-sticky. The
@@ -224,14 +224,18 @@ func TestMembersOfTwoVersionsShareAGroup(t *testing.T) {
 	cluster := newCluster(t)
 	old := start(t, cluster, kgo.CooperativeStickyBalancer())
 	a, b := start(t, cluster), start(t, cluster)
-	eventually(t, "each of three owns two partitions", func() bool { return old.owns() == 2 && a.owns() == 2 && b.owns() == 2 })
+	eventually(t, "each member owns two partitions", func() bool {
+		return old.owns() == 2 && a.owns() == 2 && b.owns() == 2
+	})
 	if a.connected()+b.connected() > 0 {
 		t.Error("members are connected although the group's protocol has no addresses")
 	}
 	old.cl.LeaveGroup()
-	eventually(t, "the new ones own all, and watch each other", func() bool {
+	eventually(t, "the members of the new version own all partitions, and watch each other", func() bool {
 		return a.owns() == 3 && b.owns() == 3 && a.connected() == 1 && b.connected() == 1
 	})
 	again := start(t, cluster, kgo.CooperativeStickyBalancer())
-	eventually(t, "an old one is back", func() bool { return again.owns() == 2 && a.owns() == 2 && b.owns() == 2 && a.connected() == 0 })
+	eventually(t, "a member of the old version is in the group again", func() bool {
+		return again.owns() == 2 && a.owns() == 2 && b.owns() == 2 && a.connected() == 0
+	})
 }

@@ -26,8 +26,8 @@ func newNetwork() *network {
 	return &network{listeners: make(map[string]*listener), lost: make(map[direction]bool), conns: make(map[net.Conn]direction)}
 }
 
-// lose holds back what one process sends to another if the argument lost is true.
-// Otherwise it lets the data through again.
+// lose controls one direction of the network. If the argument lost is true, the data that is sent
+// in this direction is held back. Otherwise the data is let through again.
 func (n *network) lose(lost bool, from, to string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()

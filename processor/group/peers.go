@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// Off is the value of [Config.Addr] with which the process neither listens for other
+// Off is a value for [Config.Addr]. With this value, the process neither listens for other
 // processors nor watches them.
 const Off = "off"
 
@@ -167,7 +167,7 @@ func (p *Peers) announce(n notice) {
 	for _, l := range p.links {
 		select {
 		case l.notices <- n:
-		default: // the peer learns from Kafka that the group is rebalancing
+		default: // the notice is dropped; the peer will learn from Kafka that the group is rebalancing
 		}
 	}
 }

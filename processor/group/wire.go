@@ -14,8 +14,8 @@ import (
 //
 //	"LIKE" | the highest version that the sender supports (1) | the sender's id (16)
 //
-// The processor that has accepted the connection adds a byte: 1 if it knows the
-// other one as a member of its groups. Otherwise it adds 0 and closes the
+// The accepting processor adds one byte to its greeting. The byte is 1 if the connecting processor is
+// known as a member of a shared group. Otherwise the byte is 0, and the accepting processor closes the
 // connection. Both processors use the lower of their two versions. Then messages follow,
 // each with its kind in front:
 //

@@ -58,10 +58,10 @@ func TestBackfillDuringLiveLikes(t *testing.T) {
 			})
 		}
 		if w := running.Windows[0]; running.Total != 25 || w.Count != 25 || w.InTime() != 5 {
-			t.Errorf("running counts %+v, want 25 likes, of which 5 in time", running)
+			t.Errorf("running counts %+v, want 25 likes, of which 5 came in time", running)
 		}
 		if len(finals) != 1 || finals[0].Total != 25 || finals[0].Late != 20 || finals[0].InTime() != 5 {
-			t.Errorf("final counts %+v, want one of 25 likes, of which 20 late", finals)
+			t.Errorf("final counts %+v, want one final count with 25 likes, of which 20 came late", finals)
 		}
 		stop()
 		if err := <-done; err != nil {

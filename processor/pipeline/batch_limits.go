@@ -49,7 +49,7 @@ func (l *batchLimits) outdated() bool {
 
 // learn takes the limits from the topics' configurations. If a topic has refused a
 // batch since the last call, learn takes its configured limit only if that is lower
-// than the limit before the refusal. Otherwise the configuration may be out of date:
+// than the limit before the refusal. A configured limit that is not lower may be out of date:
 // the broker that returned it may not know of the change yet.
 func (l *batchLimits) learn(configs kadm.ResourceConfigs) {
 	l.mu.Lock()

@@ -18,11 +18,13 @@ func TestRunningCountsWaitForBusySenders(t *testing.T) {
 		batches   []batch
 		now, wait int
 	}{
-		{"after a pause", []batch{{0, true, 5}, {1, true, 205}}, 205, 0},
-		{"one sender of the last interval is missing", []batch{{0, true, 5}, {1, true, 7}, {0, true, 105}}, 105, 45},
-		{"all have sent", []batch{{0, true, 5}, {1, true, 7}, {0, true, 105}, {1, true, 108}}, 108, 0},
+		{"nobody sent likes in the previous interval", []batch{{0, true, 5}, {1, true, 205}}, 205, 0},
+		{"a sender of the previous interval has not sent yet",
+			[]batch{{0, true, 5}, {1, true, 7}, {0, true, 105}}, 105, 45},
+		{"all senders have sent", []batch{{0, true, 5}, {1, true, 7}, {0, true, 105}, {1, true, 108}}, 108, 0},
 		{"the last sender's batch has no likes", []batch{{0, true, 5}, {1, true, 7}, {0, true, 105}, {1, false, 108}}, 108, 0},
-		{"a watermark alone promises nothing", []batch{{1, false, 7}, {0, true, 105}}, 105, 0},
+		{"a sender whose last batch had no likes is not waited for",
+			[]batch{{1, false, 7}, {0, true, 105}}, 105, 0},
 		{"half of the interval is over", []batch{{1, true, 7}, {0, true, 160}}, 160, 0},
 	} {
 		b := make(busySenders)

@@ -40,9 +40,9 @@ func TestBrokerClock(t *testing.T) {
 		if skew := look(time.Minute); skew != -time.Minute+took {
 			t.Errorf("skew %v, want %v", skew, -time.Minute+took)
 		}
-		check("after the first look", time.Minute-took)
+		check("after the first timestamp", time.Minute-took)
 		look(time.Minute - 5*time.Millisecond)
-		check("after a timestamp that fits the first one", time.Minute-took)
+		check("after a second timestamp that agrees with the first", time.Minute-took)
 		for range 29 {
 			look(24 * time.Hour)
 			check("right after a jump", time.Minute-took)
@@ -60,7 +60,7 @@ func TestBrokerClock(t *testing.T) {
 		look(-time.Minute)
 		check("after a jump back", -time.Minute-took)
 		if got, want := c.toOurs(time.Now().Add(-time.Minute)), time.Now().Add(took); !got.Equal(want) {
-			t.Errorf("the brokers' time on our clock: %v, want %v", got, want)
+			t.Errorf("the brokers' time, converted to this process's clock, is %v, want %v", got, want)
 		}
 	})
 }

@@ -6,8 +6,8 @@ import (
 	"distributed-counter/processor/transaction"
 )
 
-// A task is in a backlog when it lags by more than Grace + IdleAfter + behindAfter. Then
-// it needs all CPU time to catch up.
+// A task is in a backlog when it lags by more than Grace + IdleAfter + behindAfter. Such a
+// task needs all CPU time to catch up, so it does not compress what it writes.
 const behindAfter = time.Minute
 
 // behind reports whether a task that has reached the given event time is in a backlog.

@@ -20,7 +20,7 @@ import (
 type Config struct {
 	// Brokers are the seed brokers, host:port.
 	Brokers []string
-	// Client is added to the options of every Kafka client: a dialer, TLS, SASL.
+	// Client holds extra options for every Kafka client, such as a dialer, TLS or SASL.
 	// It may be empty.
 	Client []kgo.Opt
 	// Group is the consumer group of PARTITION; COUNT's is Group + "-count".
@@ -55,7 +55,7 @@ type Config struct {
 	IdleAfter      time.Duration // how far a watermark trails the clock once its partition has been read to the end
 	CommitInterval time.Duration // time between two transactions of PARTITION
 	LiveInterval   time.Duration // average time between two transactions with running counts
-	LiveBudget     int           // running counts per second and partition, at most
+	LiveBudget     int           // the most running counts that a partition may send per second
 
 	// SessionTimeout is the time without a heartbeat after which the group gives a
 	// member's partitions to others, and TransactionTimeout is the time after which a
@@ -75,7 +75,7 @@ type Config struct {
 	// Memory bounds what the processor holds.
 	Memory Memory
 
-	// PartRecords is about the largest number of records in one transaction of a
+	// PartRecords is the approximate limit on the records in one transaction of a
 	// publication; 0 means 25,000. It also bounds how many records a restore
 	// applies at once. It is not a setting: tests use it to get small chunks, so
 	// that a processor can crash between two of them.
@@ -94,7 +94,7 @@ type Config struct {
 	Dev         bool
 	DevInterval time.Duration
 
-	// Hold, if set, is called before each attempt of a task and before it writes likes
+	// Hold, if set, is called whenever a task starts or restarts, and before a task writes likes
 	// or counts. The task waits as long as Hold returns an error that wraps state.ErrNoSpace.
 	// Hold is needed only if a broker shares its disk with this process. In that case, a
 	// full disk stops the writes to Kafka as well as the writes to the stores.
@@ -105,7 +105,7 @@ type Config struct {
 
 	adopted  *adoptedTimeouts
 	throttle *throttle // a hook of all clients
-	lifetime kgo.Opt   // gives all clients a context; once it is canceled, their requests fail immediately
+	lifetime kgo.Opt   // gives all clients one context; canceling that context makes their requests fail at once
 
 	// DataDir is the folder of the stores, or "" if the stores are in memory. The processor
 	// notes in this folder how many repartition partitions there were when the stores were filled.
@@ -157,19 +157,19 @@ func (c *Config) validate() error {
 		{c.IdleAfter < 0, "a negative IdleAfter"},
 		{c.CommitInterval <= 0, "a commit interval that is not positive"},
 		{c.LiveInterval <= 0, "an interval of running counts that is not positive"},
-		{c.LiveBudget < 1, "no running counts per second"},
+		{c.LiveBudget < 1, "a LiveBudget below 1"},
 		{c.SessionTimeout < 0, "a negative session timeout"},
 		{c.TransactionTimeout < 0, "a negative transaction timeout"},
 		{c.Keys.Window < time.Millisecond || c.Keys.Window > window.MaxKeyWindow,
 			fmt.Sprintf("a window for idempotency keys that is not between a millisecond and %v", window.MaxKeyWindow)},
 		{c.Keys.Most < 1, "no room for an idempotency key"},
 		{c.PartRecords < 0 || c.PartRecords > partRecords,
-			fmt.Sprintf("parts of %d records, expected 0 to %d", c.PartRecords, partRecords)},
+			fmt.Sprintf("PartRecords is %d, expected 0 to %d", c.PartRecords, partRecords)},
 		{c.Dev && c.DevInterval <= 0, "a development interval that is not positive"},
 		{c.Stores == nil, "no stores"},
 		{c.Log == nil, "no log"},
 		{c.Metrics == nil, "no metrics"},
-		{c.Health == nil, "no health"},
+		{c.Health == nil, "Health is nil"},
 	} {
 		if bad.wrong {
 			return fmt.Errorf("processor configuration: %s", bad.what)
@@ -216,19 +216,19 @@ const (
 	rebalanceTimeout = sessionTimeout
 	// metadataMaxAge bounds how long a new partition goes unnoticed.
 	metadataMaxAge = 10 * time.Second
-	// partRecords is about the largest number of records in one transaction of a
+	// partRecords is the approximate limit on the records in one transaction of a
 	// publication, unless Config.PartRecords sets a lower limit.
 	partRecords = 25_000
 	// keepSums is how long the repartition topic keeps a record, at least, unless
-	// Config.KeepSums differs. It is longer than unusedStoreAfter. So if a task begins with
+	// Config.KeepSums is set. It is longer than unusedStoreAfter. So if a task begins with
 	// a store that a running processor has kept, the topic still has all records that the task needs.
 	keepSums = time.Hour
 	// maxDuePanes is the number of due panes at which COUNT stops folding until it has
 	// published some of them. So a backlog of hours waits in Kafka, not in memory. A new leader
 	// publishes nothing until it has folded everything that its predecessor may have folded.
-	// Otherwise its running counts could be lower than those of its predecessor. But the
-	// new leader may publish as soon as maxDuePanes panes are due, because its predecessor
-	// cannot have folded beyond that point.
+	// Otherwise its running counts could be lower than those of its predecessor. Once maxDuePanes
+	// panes are due, the new leader has folded enough and may publish: its predecessor obeyed the
+	// same limit, and so cannot have folded beyond that point.
 	maxDuePanes = 3
 	// againInterval is the least time between two restarts of a task after interruptions. Each attempt fences
 	// and restores, which costs the brokers work.

@@ -63,7 +63,7 @@ type countRun struct {
 	runningFrom int64     // running counts are sent only once everything before this offset is folded
 	inParts     bool      // the counter is partial, or was partial and has not caught up yet
 	takenAt     time.Time // when running counts were last taken from the counter
-	announcedAt time.Time // the last instant at which running counts were sent, or none were waiting
+	announcedAt time.Time // the last instant at which running counts were sent or there were none to send
 	caughtUpAt  endOffset // the end offset that folding has to reach before caughtUpTo advances
 	caughtUpTo  time.Time // everything that was in the partition at this instant is folded
 	announced   bool      // running counts were sent more recently than a chunk, so a chunk has the next turn
@@ -74,7 +74,7 @@ type countRun struct {
 	traced      tracedLikes
 
 	txnDone  chan error    // result of the transaction under way; nil if there is none
-	chunk    *window.Chunk // the chunk that this transaction publishes; nil if it publishes none
+	chunk    *window.Chunk // the chunk that the transaction under way publishes, or nil
 	last     *kgo.Record   // the chunk's position record
 	txnBegan time.Time     // when the transaction began
 	batch    state.WriteBatch
@@ -110,7 +110,7 @@ func (c *countRun) lead(ctx context.Context) error {
 		}
 		ready := c.batches.ready
 		if c.full() || c.counter.Full() {
-			ready = nil // fold nothing until a pane is published, or the transaction under way is done
+			ready = nil // folding pauses until a pane is published or the transaction under way has ended
 		}
 		select {
 		case <-ctx.Done():
@@ -262,7 +262,8 @@ func (c *countRun) deletedUnread(ctx context.Context) error {
 	if err := c.stillOurs(ctx, c.producer, c.w.cfg.Topics.Changelog); err != nil {
 		return fmt.Errorf("the repartition topic no longer has offset %d: %w", c.counter.Next(), err)
 	}
-	return fmt.Errorf("%s/%d no longer has offset %d, with likes that are not published yet", c.w.cfg.Topics.Repartition, c.partition, c.counter.Next())
+	return fmt.Errorf("%s/%d no longer has offset %d, although the likes from there on are not published yet",
+		c.w.cfg.Topics.Repartition, c.partition, c.counter.Next())
 }
 
 // write begins a transaction if there is something to write. If both running
@@ -332,8 +333,8 @@ func (c *countRun) commit(ctx context.Context) {
 	go func() { ending <- c.producer.end(ctx) }()
 }
 
-// finishTxn handles the result of a transaction. The store gets what was
-// published only now that the commit is certain, so the store is never ahead of Kafka.
+// finishTxn handles the result of a transaction. It applies the published counts to the store.
+// This happens only after the commit is certain, so the store is never ahead of Kafka.
 func (c *countRun) finishTxn(ctx context.Context, err error) error {
 	c.txnDone = nil
 	chunk := c.chunk
@@ -382,8 +383,8 @@ func (c *countRun) finishTxn(ctx context.Context, err error) error {
 	return c.checkChangelog(ctx, c.last, values+1)
 }
 
-// finish waits for the transaction under way, so that a clean stop leaves a
-// store that has all that was published.
+// finish waits for the transaction under way, so that after a clean stop the
+// store holds everything that was published.
 func (c *countRun) finish(ctx context.Context) error {
 	if c.txnDone == nil {
 		return nil

@@ -2,9 +2,9 @@ package pipeline
 
 import "time"
 
-// allowance is how many running counts may be sent now. It grows by perSecond
-// in each second, but never beyond perSecond. So if transactions get slower, each one
-// carries more running counts, and the rate stays the same.
+// allowance is how many running counts may be sent now. Each second, this number grows by the
+// value of the field perSecond, which is also its maximum. If transactions get slower, more allowance
+// builds up between them. So each transaction carries more running counts, and the rate stays the same.
 type allowance struct {
 	perSecond int
 	left      float64

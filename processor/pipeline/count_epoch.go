@@ -52,8 +52,8 @@ func (t *task) epochEnd(ctx context.Context, topic string, epoch int32) (int64, 
 	if !ok {
 		return 0, fmt.Errorf("ask for the end of epoch %d of %s/%d: no answer", epoch, topic, t.partition)
 	}
-	// If there are no records of the epoch, the broker returns an earlier epoch and its
-	// end. After two unclean elections, that end may lie beyond records that are lost.
+	// If there are no records of the epoch, the broker returns an earlier epoch and its end. That end
+	// offset cannot be trusted: after two unclean elections, it may lie beyond records that are lost.
 	if end.Err == nil && end.EndOffset >= 0 && end.LeaderEpoch != epoch {
 		return 0, nil
 	}
@@ -61,7 +61,7 @@ func (t *task) epochEnd(ctx context.Context, topic string, epoch int32) (int64, 
 }
 
 // hasPosition reports whether the changelog still has the last record that the store
-// has applied. That record must be the position of the store.
+// has applied. The record at that offset counts only if its value equals the store's position.
 func (t *countTask) hasPosition(ctx context.Context, head *state.Head) (same bool, err error) {
 	errFirst := errors.New("only the first record is needed")
 	err = t.w.readCommitted(ctx, t.w.cfg.Topics.Changelog, t.partition, head.Changelog-1, func(r *kgo.Record) error {

@@ -30,10 +30,10 @@ func TestTotalsWaitForTheProcessorWithTheStore(t *testing.T) {
 		deleted   []string
 		loseLikes func(*storage)
 	}{
-		"the positions remain":           {both, func(*storage) {}},
+		"all likes and positions remain": {both, func(*storage) {}},
 		"old likes have expired":         {both, expire},
 		"the ingestion topic is new":     {both, (*storage).recreateIngestion},
-		"the positions are deleted, too": {append(both, topics.Positions), expire},
+		"likes and positions are gone":   {append(both, topics.Positions), expire},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -161,7 +161,8 @@ func TestSplitStoresCompleteTheChangelog(t *testing.T) {
 		s.cfg.Stores = first
 		s.refuses("to keep all counts, start another processor that has the folder")
 		if !slices.Equal(first.destroyed, []int{1 - one}) {
-			t.Errorf("deleted stores: %v, want only the empty one, %d", first.destroyed, 1-one)
+			t.Errorf("deleted the stores of partitions %v, want only that of partition %d, which is empty",
+				first.destroyed, 1-one)
 		}
 		s.cfg.Stores = &splitStores{Stores: all, others: new(disks), has: 1 - one}
 		s.start()
@@ -217,7 +218,7 @@ func TestUnusedStoreWaitsForASuccessor(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				s := newStorage(t)
 				s.cfg.IngestionPartitions, s.cfg.LogPartitions, s.cfg.Standbys = 1, 1, 0
-				s.cfg.CommitInterval, s.cfg.LiveInterval = time.Second, time.Second // fake time passes faster
+				s.cfg.CommitInterval, s.cfg.LiveInterval = time.Second, time.Second // fewer commits speed up the test
 				s.start()
 				s.like("cat", 1)
 				time.Sleep(25 * time.Second) // until the count is final

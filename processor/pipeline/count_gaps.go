@@ -18,7 +18,8 @@ import (
 
 const (
 	// gapPatience is how long a chain must have been broken before the PARTITION task is
-	// asked to resume. After a restart, no request is needed: the batches that mend the chain follow at once.
+	// asked to resume. The wait avoids needless requests after a restart, when the batches that mend
+	// the chain follow at once.
 	gapPatience = 2 * time.Second
 	// askAgain is the pause between the first two requests to resume. The pause doubles after
 	// each request, up to askMost. A fixed pause could be too short: each request interrupts
@@ -27,8 +28,8 @@ const (
 	askMost  = 10 * time.Minute
 )
 
-// resumeKey is the key of a request to the PARTITION task, in the topic of
-// positions. The task must not rely on the positions before the request.
+// resumeKey is the key of the record with which COUNT asks the PARTITION task to resume. The record is
+// written to the topic of positions. The PARTITION task must not rely on positions that precede this record.
 var resumeKey = []byte(window.ResumeKey)
 
 // gaps holds the gap of each ingestion partition whose chain is broken.

@@ -40,8 +40,8 @@ func TestFirstBatchesLostAfterATakeover(t *testing.T) {
 	race.SkipSlow(t)
 	topics := likes.DefaultTopics()
 	for name, lose := range map[string]func(s *storage){
-		"in one partition": func(s *storage) { s.truncate(topics.Repartition, s.partitionOf("cat"), 0) },
-		"in all":           func(s *storage) { s.deleteTopic(topics.Repartition) },
+		"one partition loses its sums": func(s *storage) { s.truncate(topics.Repartition, s.partitionOf("cat"), 0) },
+		"the whole topic is lost":      func(s *storage) { s.deleteTopic(topics.Repartition) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

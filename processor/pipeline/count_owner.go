@@ -13,7 +13,7 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// storeFaults are the reasons why a store cannot complete the changelog.
+// storeFaults are the reasons why a store cannot be used to write the changelog's lost counts again.
 type storeFaults struct {
 	// partial reports that the store was only partly brought up to date. Such a store was
 	// filled from an incomplete changelog, or has newer counts than its position shows.
@@ -50,8 +50,9 @@ func (t *countTask) inspect(ctx context.Context, store state.Store, pos *window.
 // partitions, and some totals would never be found. So checkOwner returns an error that ends the process.
 func (t *countTask) checkOwner(pos *window.Position, faults storeFaults) error {
 	cfg := t.w.cfg
-	// If the new number divides the old one, no store has a video of another partition. Then only the
-	// stores of partitions that no longer exist, or the marker of the old changelog, reveal the change.
+	// If the new number of partitions is a divisor of the old number, every video of a remaining store still
+	// belongs to that store's partition. Then only two things reveal the change: the stores of partitions
+	// that no longer exist, and the marker file of the old changelog (see markerPrefix).
 	for _, p := range t.w.stores.all() {
 		if int(p) >= cfg.LogPartitions {
 			return stopf("%s has lost counts and has only %d partitions, but this processor has the store count-%d: if counter resize has removed that partition, delete the folder count-%[3]d; otherwise stop all processors, delete the topics %[4]s and %[1]s, set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS to the previous number, and start them again",
@@ -67,8 +68,8 @@ func (t *countTask) checkOwner(pos *window.Position, faults storeFaults) error {
 }
 
 // checkReplay checks that Kafka still has all likes that came after the position of an outdated
-// store. If it does not, checkReplay returns an error that ends the process: the totals would lack
-// these likes, and a newer store that has them would be wiped.
+// store. If some are gone, checkReplay returns an error that ends the process. If the task went on, the totals
+// would lack these likes, and a newer store that has them would be wiped.
 func (t *countTask) checkReplay(ctx context.Context, pos *window.Position) error {
 	topics := t.w.cfg.Topics
 	first, end, err := t.w.bounds(ctx, topics.Repartition, t.partition)
@@ -95,7 +96,8 @@ func (t *countTask) checkReplay(ctx context.Context, pos *window.Position) error
 
 // markerPrefix returns the first part of the file name of a changelog's marker. A marker is an empty
 // file beside the stores. Its name ends with the number of partitions with which the changelog was used.
-// The name includes the topic id, so a start with a new changelog and a wrong number keeps the old marker.
+// The name also includes the changelog's topic id. So if a processor starts with a new changelog and a wrong
+// number of partitions, it writes a second marker, and the old marker still shows the right number.
 func markerPrefix(changelog window.TopicID) string {
 	return fmt.Sprintf("changelog-%x-partitions-", changelog)
 }

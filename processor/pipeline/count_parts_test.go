@@ -14,7 +14,7 @@ import (
 	"distributed-counter/likes"
 )
 
-// A minute has several times as many videos as memory has room for. The videos are
+// The videos that are liked in one minute need several times the available memory. They are
 // counted in several parts, and each final count is published exactly once and on time. Meanwhile the
 // processor reports why running counts wait.
 func TestMoreVideosThanMemory(t *testing.T) {
@@ -44,7 +44,7 @@ func TestMoreVideosThanMemory(t *testing.T) {
 			t.Errorf("while running counts wait, /readyz has %q for COUNT, want COUNTER_MEMORY_MIB in it", why)
 		}
 		if held(t, cfg, "count", "memory full") == 0 {
-			t.Error("likes_held_up_tasks does not name the cause")
+			t.Error("likes_held_up_tasks shows no task that is held up by full memory")
 		}
 		time.Sleep(20 * time.Second)
 		finals := make(map[string]int)
@@ -61,7 +61,8 @@ func TestMoreVideosThanMemory(t *testing.T) {
 			})
 		}
 		if n := counters(t, cfg)["likes_parts_total"]; n < minutes {
-			t.Errorf("the topic was read again %v times, want at least %d: too few videos to fill the memory", n, minutes)
+			t.Errorf("the topic was read again %v times, want at least %d; "+
+				"the test has too few videos to fill the memory", n, minutes)
 		}
 		stop()
 
@@ -97,7 +98,7 @@ func TestPartWaitsForItsPane(t *testing.T) {
 		likeAll(t, cfg, cl, videos)
 		time.Sleep(2 * time.Minute)
 		if counters(t, cfg)["likes_parts_total"] == 0 {
-			t.Error("the topic was not read again: too few videos to fill the memory")
+			t.Error("the topic was not read again; the test has too few videos to fill the memory")
 		}
 		time.Sleep(2 * time.Minute)
 		if n := counters(t, cfg)["likes_final_counts_total"]; n != videos {

@@ -41,11 +41,11 @@ func (r *changelogRepair) addAll(videos map[string]bool) {
 	}
 }
 
-// checkChangelog looks for foreign and for lost records in the changelog after a
-// transaction. The caller passes the last changelog record of the transaction, and the
-// number of changelog records in the transaction. The offsets show whether any records
-// are foreign or lost: each record takes one offset, and so does the marker that
-// ended the previous transaction.
+// checkChangelog looks for foreign and for lost records in the changelog after a transaction.
+// The caller passes the last changelog record of the transaction, and the number of changelog
+// records in the transaction. Since the previous check, the offset should have grown by that
+// number, plus one for the marker that ended the previous transaction. A higher offset
+// suggests foreign records, and a lower offset shows that records are lost.
 func (c *countRun) checkChangelog(ctx context.Context, last *kgo.Record, records int) error {
 	from := c.repair.written + 1
 	c.repair.written = last.Offset
@@ -73,8 +73,8 @@ func (c *countRun) checkChangelog(ctx context.Context, last *kgo.Record, records
 // mend repairs a changelog in which foreign records have replaced the counts of
 // videos: it begins a transaction that writes these counts again. If there are too many
 // to commit in time, later calls write the rest. Nothing else is written until all these
-// counts are back, because meanwhile a restore or a "counter resize" would find the
-// foreign records.
+// counts are back, because the repair is urgent: until it is done, a restore or a "counter resize"
+// would find the foreign records instead of the counts.
 func (c *countRun) mend(ctx context.Context) error {
 	if len(c.repair.videos) > 0 {
 		if err := c.lookUpReplaced(); err != nil {

@@ -126,7 +126,7 @@ func (t *countTask) openStore() (state.Store, state.Head, error) {
 
 // errErased means that an operator erased videos after the store was filled, so the
 // store may still hold them. The store cannot delete just these videos, since their rows
-// share blocks with the rows of other videos.
+// share storage blocks with the rows of other videos.
 var errErased = errors.New("videos were erased after the store was filled")
 
 // restoreBatch is the number of changelog records that are applied to the store
@@ -244,14 +244,16 @@ func (t *countTask) see(r *leadership, rec *kgo.Record, had *state.Head, f *stat
 		if err := fits(had, rec.Offset, &pos); err != nil || rec.Offset < had.Changelog {
 			return err
 		}
-		r.announce = false // the position shows whether running counts of all videos are still to be sent
+		// This position supersedes an operator's earlier request for running counts of all videos:
+		// the position itself shows whether these counts are still to be sent.
+		r.announce = false
 		return f.Position(pos, next, rec.LeaderEpoch)
 	}
 	if rec.Offset < had.Changelog {
 		return nil
 	}
 	if schema.IsNoCounts(rec) {
-		r.repair.add(rec.Key, false) // this store may have counts of the video
+		r.repair.add(rec.Key, false) // if this store has counts of the video, mend writes them to the changelog
 		return nil
 	}
 	until, erased := schema.ErasedUntil(rec)
@@ -329,7 +331,9 @@ func (t *countTask) takePosition(ctx context.Context, r *leadership, head state.
 		return t.noPosition(noStore)
 	case start > 0:
 		if err := t.stillOurs(ctx, r.producer, topics.Changelog); err != nil {
-			return err // the processor that has fenced us may have published in the meantime
+			// If another processor has fenced this task, it may have published since, and deleted old sums.
+			// Then a start offset above 0 is no sign of a lost position.
+			return err
 		}
 		return t.noPosition(noStore)
 	}

@@ -20,9 +20,9 @@ import (
 // written only after a commit, so everything in it was committed.
 var errStoreDiffers = errors.New("the store and the changelog differ")
 
-// fits returns errStoreDiffers if a position in the changelog shows that the
-// store was not built from this changelog. The last record that a store has
-// applied is a position, unless a restore was interrupted. A restore reads
+// fits returns errStoreDiffers if a position in the changelog shows that the store was not
+// built from this changelog. The last record that a store has applied is normally a
+// position; the exception is a store whose restore was interrupted. The next restore reads
 // this position again and passes it to fits, provided that compaction has not removed it.
 func fits(head *state.Head, offset int64, pos *window.Position) error {
 	if pos.Incomplete() && head.HasPosition && !head.Position.Incomplete() && !behind(&head.Position, pos) {
@@ -81,7 +81,7 @@ func (t *countTask) reconcile(ctx context.Context, r *leadership, head state.Hea
 		}
 	}
 	if wipe {
-		done() // a restore need not delay the end of the process
+		done() // awaitRewrites need not wait for the restore that follows
 		t.log.Warn("restoring from nothing: the store does not fit the changelog", "err", why)
 		if err := r.store.Wipe(); err != nil {
 			return err
@@ -130,7 +130,7 @@ func (w *worker) awaitRewrites(ctx context.Context) {
 }
 
 // rewriteAll handles a changelog that has lost its newest records while this task was active.
-// The task has written more records after the loss, so no restore would notice it. Therefore
+// The task has written more records since then, so no restore would notice the loss. Therefore
 // all videos are written again. rewriteAll always returns an error, so that the
 // task begins again.
 func (c *countRun) rewriteAll(ctx context.Context) error {
@@ -145,8 +145,8 @@ func (c *countRun) rewriteAll(ctx context.Context) error {
 	return lost
 }
 
-// complete logs that the changelog has lost counts. It rewrites all videos
-// that have counts in the given pane or in a later one.
+// complete repairs a changelog that has lost counts, and logs the loss. It copies from the store to the
+// changelog all videos that have counts in the given pane or in a later one.
 func (t *countTask) complete(ctx context.Context, r *leadership, head state.Head, since likes.Pane, why error) error {
 	topic := t.w.cfg.Topics.Changelog
 	t.log.Error("the changelog has lost counts that were published: writing them again from the store, so all counts are kept; find out whether a broker lost its disk or the topic was deleted",
@@ -224,7 +224,7 @@ func (t *countTask) rewrite(
 }
 
 // unfinishedRewrite returns the error that ends the process if another processor began to rewrite
-// the changelog, and this processor lacks some of that processor's counts.
+// the changelog but did not finish, and this processor's store lacks some of the counts that are needed.
 func (t *countTask) unfinishedRewrite() error {
 	return stopf("%s/%d is incomplete because another processor did not finish rewriting it: start that processor again with the same COUNTER_DATA_DIR; if that folder is lost, stop all processors, delete the topic %[1]s, and start the processors again to rebuild the topic from the remaining stores; a partition of which no processor has a store then loses its totals",
 		t.w.cfg.Topics.Changelog, t.partition)

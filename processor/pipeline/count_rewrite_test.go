@@ -83,7 +83,9 @@ func TestChangelogRewrittenOverASlowLink(t *testing.T) {
 // remedies, and the test tries both.
 func TestOlderStoreCompletesNoChangelog(t *testing.T) {
 	race.SkipSlow(t)
-	for name, lost := range map[string]bool{"the first processor starts again": false, "its folder is lost": true} {
+	for name, lost := range map[string]bool{
+		"the first processor starts again": false, "the first processor's folder is lost": true,
+	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				s, link := slowStorage(t)

@@ -63,7 +63,7 @@ func (t *countTask) startScrub(ctx context.Context) (replaced <-chan map[string]
 func (s *scrub) run(ctx context.Context) {
 	defer func() {
 		if s.damaged {
-			s.t.w.metrics.damagedChangelogs.Dec() // the next scrub finds the damage again
+			s.t.w.metrics.damagedChangelogs.Dec() // the next scrub will find the damage, and count it again
 		}
 	}()
 	for pause := scrubAfter; sleep(ctx, pause); {
@@ -82,7 +82,7 @@ func (s *scrub) run(ctx context.Context) {
 		case errors.Is(err, kerr.OffsetOutOfRange):
 			s.next = -1
 		case ctx.Err() == nil:
-			s.t.log.Debug("cannot scrub the changelog", "err", err) // the task reports what is wrong with Kafka
+			s.t.log.Debug("cannot scrub the changelog", "err", err) // the task itself warns of trouble with Kafka
 		}
 	}
 }

@@ -44,7 +44,8 @@ func (s *storage) rot(video string) (undo func()) {
 
 // replaceUnnoticed replaces the counts of a video in the changelog, and restarts the
 // processor. Before it stops, the processor publishes once more, while all reads of the changelog fail.
-// So its store is ahead of the new record, and its next restore does not read that record.
+// So the processor does not see the new record, but its store's offset in the changelog moves past it.
+// The next restore begins at that offset, and does not read the record either.
 func (s *storage) replaceUnnoticed(video, value string) {
 	s.t.Helper()
 	topic := s.cfg.Topics.Changelog
@@ -87,7 +88,7 @@ func TestScrubFindsDamage(t *testing.T) {
 		name, remedy string
 		damage       func(s *storage) (mend func(*storage))
 	}{
-		{"rotten, with a replica", "let another replica lead the partition", func(s *storage) func(*storage) {
+		{"a bit flips in one replica", "let another replica lead the partition", func(s *storage) func(*storage) {
 			undo := s.rot("a quiet video")
 			return func(s *storage) {
 				undo()
@@ -96,11 +97,11 @@ func TestScrubFindsDamage(t *testing.T) {
 				}
 			}
 		}},
-		{"rotten, without a replica", "only then delete the topic", func(s *storage) func(*storage) {
+		{"a bit flips in the only replica", "only then delete the topic", func(s *storage) func(*storage) {
 			s.rot("a quiet video")
 			return deleteChangelog
 		}},
-		{"of an unknown version", "only then delete the topic", func(s *storage) func(*storage) {
+		{"a record has an unknown version", "only then delete the topic", func(s *storage) func(*storage) {
 			s.replaceUnnoticed("a quiet video", "\x07later")
 			return deleteChangelog
 		}},
@@ -177,7 +178,7 @@ func TestScrubIsPaced(t *testing.T) {
 		}
 		time.Sleep(50*time.Second + videos*time.Millisecond) // the scrubs begin a minute after the start
 		if n := counters(t, s.cfg)["likes_scrubs_total"]; n == 3 {
-			t.Error("all three partitions are checked already")
+			t.Error("the scrubs are too fast: they have already read all three partitions")
 		}
 		time.Sleep(30 * time.Second)
 		s.wantMetric("likes_scrubs_total", 3)

@@ -20,7 +20,7 @@ type standby struct {
 }
 
 // standBy applies each new record of the changelog to the store, until the task
-// has to lead. It reads committed records only, and writes nothing to Kafka. So it
+// has to lead. It reads only committed records, and writes nothing to Kafka. So it
 // cannot disturb the active task, and the store is never ahead of the changelog.
 func (t *countTask) standBy(
 	ctx context.Context, r *leadership, sub *subscription, head *state.Head, f *state.Follower,

@@ -63,7 +63,7 @@ func (s *storeUse) find(partitions []int) {
 
 // deleteUnused deletes stores that have been unused for long enough. It deletes
 // nothing while this process is outside its groups: after an outage, the process may
-// get its partitions back, and keeping their stores then saves a restore.
+// get its partitions back. If it still has their stores then, it need not restore them.
 //
 // A store is deleted only if another processor has published counts of its partition since the
 // store was last used. A processor that has not published may be held up by a damaged changelog,
@@ -77,7 +77,8 @@ func (w *worker) deleteUnused(ctx context.Context, joined bool) {
 		ctx, cancel := context.WithTimeout(ctx, unusedCheckInterval)
 		defer cancel()
 		for p, since := range expired {
-			// "counter resize" may have removed the partition, and moved its counts to the others.
+			// "counter resize" may have removed partition p, and moved its counts to the remaining partitions.
+			// In that case, the modulo selects one of the remaining partitions, whose position is checked instead.
 			last, found, err := w.lastPosition(ctx, p%int32(w.cfg.LogPartitions))
 			had := likes.PaneOf(since.Add(-w.cfg.Grace).UnixMilli(), w.cfg.Pane) // the store has no later pane
 			if err == nil && found && !last.Incomplete() && last.Published > had {

@@ -75,9 +75,9 @@ func TestPartOfALostChangelog(t *testing.T) {
 	})
 }
 
-// The changelog is deleted, and the only store was partly brought up to date. The test
-// follows the last remedy in the processor's error. If the store were not deleted, the processor
-// would end with the same error again.
+// The changelog is deleted, and the only store was partly brought up to date. So the processor ends with
+// an error. The test follows the last remedy in that error, which includes deleting the store. If the
+// store were kept, the processor would end with the same error again.
 func TestRemedyForPartOfAStore(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -128,7 +128,7 @@ func catchUpInPart(t *testing.T, to, from pipeline.Stores, partition int) {
 	for i := range videos {
 		part.Put(videos[i].ID, &videos[i].Video, likes.Never)
 	}
-	part.SetChangelog(head.Changelog-1, head.Epoch) // without the last position
+	part.SetChangelog(head.Changelog-1, head.Epoch) // the changelog's last record, a position, is not applied
 	if err := older.Apply(&part); err != nil {
 		t.Fatal(err)
 	}

@@ -33,6 +33,7 @@ func TestNoJoinWaitsForADeletion(t *testing.T) {
 	w.stores.use(0, +1)
 	w.stores.delete(w.cfg, 1)
 	if store.others != 1 || len(w.stores.unused) > 0 {
-		t.Errorf("%d other stores during the deletion, want 1; unused after it: %v, want none", store.others, w.stores.unused)
+		t.Errorf("during the deletion, %d stores were listed, want 1; "+
+			"afterward, these stores are unused: %v, want none", store.others, w.stores.unused)
 	}
 }

@@ -9,7 +9,8 @@ import (
 
 // turnSize bounds the size of a COUNT task's transactions while the task is not in a backlog. Running counts
 // wait for the transaction under way, so that transaction must be short even on a narrow link. A smaller
-// transaction does not make the broker's round trips shorter, so turnSize ignores their time.
+// transaction does not make the round trips to the broker shorter, so turnSize subtracts them from the
+// duration that it measures.
 type turnSize struct {
 	bytes     int           // the limit; 0 means firstTurn
 	roundTrip time.Duration // average duration of a small request
@@ -34,14 +35,15 @@ func (s *turnSize) done(bytes int, took, roundTrip time.Duration) {
 	}
 	// Even the smallest transaction takes two round trips. If round trips are long, small
 	// transactions would hardly shorten the wait of running counts, and would slow the publication down.
+	// So the goal for a transaction's duration grows with the round trips.
 	fixed := 2 * s.roundTrip
 	goal := turnTime + fixed
 	next := int64(bytes) * int64(goal) / int64(max(took-fixed, goal/turnGrowth))
 	s.bytes = int(min(max(next, leastTransaction), mostTransaction))
 }
 
-// room returns how many records the next transaction may have. In a backlog, running counts
-// are old anyway, and large transactions catch up sooner.
+// room returns how many records the next transaction may have. In a backlog, the limit of turnSize does
+// not apply: running counts are old anyway, and the task catches up sooner with large transactions.
 func (c *countRun) room() int {
 	records := c.size.records()
 	if p := c.counter.Position().Published; p != likes.Never && c.w.behind((p + 1).Start(c.w.cfg.Pane)) {

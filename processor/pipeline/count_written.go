@@ -17,10 +17,10 @@ import (
 // again, since the changelog needs the totals. But it does not write the final counts a
 // second time. The last records of the aggregation topics show which final counts exist.
 //
-// A changelog partition can lose its end only when another broker becomes its leader.
-// The leader epoch in each record reveals such a change. So a task that becomes active
-// reads the topics of final counts in only three cases: its changelog partition has no
-// position, differs from the store, or got a new leader after the last position was written.
+// A changelog partition can lose its end only when another broker becomes its leader. The leader
+// epoch in each record reveals such a change. So a task that becomes active reads the topics of
+// final counts in only three cases: if its changelog partition has no position, if that partition
+// differs from the store, or if that partition got a new leader after the last position was written.
 
 // checkEnd handles a changelog partition that got a new leader after its last position was written.
 // If the changelog has lost later positions, checkEnd writes the position again,
@@ -45,8 +45,8 @@ func (t *countTask) logWritten() {
 		"topic", t.w.cfg.Topics.Changelog)
 }
 
-// findWritten looks for final counts that are in their topics although the
-// position does not cover them. It records them in [window.Position.Written], and
+// findWritten looks in the aggregation topics for final counts that, according to the
+// position, have not been published yet. It records them in [window.Position.Written], and
 // reports whether there are any.
 func (t *countTask) findWritten(ctx context.Context, pos *window.Position) (bool, error) {
 	ahead := false

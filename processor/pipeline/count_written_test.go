@@ -24,9 +24,9 @@ func TestFinalCountsWrittenOnce(t *testing.T) {
 		batches int  // number of record batches that the changelog keeps
 		old     bool // whether the first store is put aside and reused; if not, no store survives the loss
 	}{
-		"no store, the changelog has lost its end":     {0, 4, 20, false},
-		"an old store, the changelog has lost its end": {2, 2, 35, true},
-		"an old store, the changelog has lost all":     {2, 2, 0, true},
+		"the changelog loses its end, and no store is left":         {0, 4, 20, false},
+		"the changelog loses its end, and an old store is left":     {2, 2, 35, true},
+		"the changelog loses all records, and an old store is left": {2, 2, 0, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -195,7 +195,8 @@ func (s *storage) wantEach(videos []string, n uint64) {
 		})
 		for _, video := range videos {
 			if sums[video] != n || totals[video] != int64(n) {
-				s.t.Errorf("%s: the final counts of %s add up to %d, the total is %d; want %d", video, likes.Windows[i].Name, sums[video], totals[video], n)
+				s.t.Errorf("video %s, window type %s: the final counts add up to %d, and the total is %d; want %d",
+					video, likes.Windows[i].Name, sums[video], totals[video], n)
 			}
 		}
 	}

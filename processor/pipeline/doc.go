@@ -1,8 +1,8 @@
 // Package pipeline runs a processor. It works in two stages, each with a
 // consumer group that assigns partitions to the processors. PARTITION sums the
 // likes of an ingestion partition and sends the sums to the repartition
-// partitions that own the videos. COUNT folds a repartition partition and
-// publishes its counts.
+// partitions that own the videos. COUNT reads the sums of a repartition partition,
+// adds them to the counts, and publishes these counts.
 //
 // Callers need not care about groups, transactions, fences and restores in Kafka, or
 // about what can go wrong with them. Package window decides, without I/O, what is
@@ -11,9 +11,9 @@
 //
 // A task is the work on one partition in one stage: one goroutine and one
 // transactional producer. The group decides which process should run a task. The
-// transactional id decides which process can commit: only the last one to fence
-// this id. The id is derived from the partition that holds the task's position.
-// The life of a task:
+// transactional id decides which process can commit: only the process that fenced
+// this id last. The id is derived from the partition that holds the task's position.
+// This diagram shows the life of a task:
 //
 //	assigned ──► fence ──► barrier ──► restore ──► work ──┐
 //	               ▲                                      │ an error, or a commit

@@ -32,7 +32,7 @@ type link struct {
 	hangs   atomic.Bool   // if true, nothing arrives any more, but connections stay open
 
 	mu   sync.Mutex // guards the rest
-	paid time.Time  // when the quota covers everything sent so far
+	paid time.Time  // when everything sent so far would have been sent at the rate of the quota
 	free time.Time  // when everything sent so far has arrived
 }
 
@@ -116,8 +116,8 @@ func (l *link) replicate(request []byte) time.Duration {
 }
 
 // throttle returns how long the broker ignores a connection after a request of the given size.
-// As in Apache Kafka, a producer may use the quota of ten seconds at once. Small requests are
-// free, since most of them carry no records.
+// As in Apache Kafka, a producer may send ten seconds' worth of its quota in one burst. Small requests
+// do not count against the quota, since most of them carry no records.
 func (l *link) throttle(bytes int) time.Duration {
 	if l.quota == 0 || bytes < 1000 {
 		return 0
@@ -257,9 +257,10 @@ func TestBacklogStaysInKafka(t *testing.T) {
 			waiting = max(waiting, c["likes_counted_total"]-final)
 		}
 		if final < (panes-1)*each {
-			t.Errorf("final counts of %v likes, want at least %d", final, (panes-1)*each)
+			t.Errorf("%v likes are in final counts, want at least %d", final, (panes-1)*each)
 		}
-		// There are three partitions, and running counts take transactions as well.
+		// The limit is generous, because each of three partitions publishes the panes in its own
+		// transactions, and running counts take transactions as well.
 		if n := counters(t, cfg)["likes_transactions_total"]; n > panes/2 {
 			t.Errorf("%v transactions for %d panes, want at most %d, with several panes in each", n, panes, panes/2)
 		}

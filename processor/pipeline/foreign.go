@@ -78,8 +78,9 @@ func (t *task) passKey(rec *kgo.Record) {
 }
 
 // passBatch is like [task.passRecord], but for a record batch that cannot be read. If the
-// batch is intact, no processor wrote it: a processor's batches stay far below the
-// limits for decompression, and their headers state the right number of records.
+// batch is intact, it is skipped, since no processor can have written it. A processor's intact batches
+// are always readable: they stay far below the limits for decompression, and their headers state
+// the right number of records.
 func (t *task) passBatch(topic string, b *unreadableBatch) error {
 	if !b.intact {
 		return t.damagedAt(topic, b.first, b.reason)
@@ -88,8 +89,8 @@ func (t *task) passBatch(topic string, b *unreadableBatch) error {
 	return nil
 }
 
-// passOver counts and logs the data at an offset that a task skips, because
-// the data cannot be read or no processor wrote it.
+// passOver notes, in a metric and in the log, that a task skips the data at an offset. A task
+// skips data that cannot be read, or that no processor wrote.
 func (w *worker) passOver(log *slog.Logger, topic string, offset int64, size int, reason error) {
 	w.metrics.passedOver.WithLabelValues(topic).Inc()
 	w.foreign.mu.Lock()

@@ -99,25 +99,25 @@ func TestForeignRecordsInStateTopics(t *testing.T) {
 				t.Errorf("%s: the changelog still has a foreign record for a video", when)
 			}
 		}
-		check("before", 1)
+		check("before any foreign record", 1)
 		foreign(cfg.Topics.Repartition, cfg.Topics.Positions)
 		read()
 		if changelog == "hello" {
-			t.Error("without new likes, the changelog still has a foreign record for a video")
+			t.Error("the changelog still has a foreign record for a video; want it repaired even if no likes come")
 		}
-		check("while running", 2)
+		check("after foreign records reached a running processor", 2)
 		stop()
 		foreign(cfg.Topics.Repartition, cfg.Topics.Positions)
 		stop = start()
-		check("with stores", 3)
+		check("after a restart with the stores", 3)
 		foreign(cfg.Topics.Repartition, cfg.Topics.Positions, cfg.Topics.Changelog)
 		stop()
 		cfg.Stores = new(disks)
 		stop = start()
-		check("without stores", 4)
+		check("after a restart without the stores", 4)
 		stop()
 		if log.with("no processor wrote") == 0 || log.with("interrupted") != 0 {
-			t.Errorf("want foreign records in the log, but no interrupted task: %s", log.all())
+			t.Errorf("want the log to mention foreign records, and not to mention an interrupted task: %s", log.all())
 		}
 	})
 }
@@ -155,13 +155,14 @@ func TestRecordOfAnotherVersionHoldsItsPartition(t *testing.T) {
 			cl.PollFetches(until).EachRecord(func(r *kgo.Record) { got[string(r.Key)] = true })
 		}
 		if len(got) != 2 || got[videos[0]] {
-			t.Errorf("videos with running counts: %v, want those of partitions 1 and 2 of %v", got, videos)
+			t.Errorf("videos with running counts: %v, want only the videos of partitions 1 and 2; "+
+				"videos by partition: %v", got, videos)
 		}
 		if why := health.of("count"); !strings.Contains(why, "start the version that wrote it") {
 			t.Errorf("/readyz has %q for COUNT, want it to state what to do", why)
 		}
 		if held(t, cfg, "count", "data missing") != 1 {
-			t.Error("likes_held_up_tasks does not name the cause")
+			t.Error("likes_held_up_tasks does not show exactly one task that is held up by missing data")
 		}
 		if n := log.with("start the version that wrote it"); n < 5 || n > 15 {
 			t.Errorf("%d log lines about the record in ten minutes, want one a minute", n)

@@ -50,7 +50,7 @@ func (r *runningTask) handOver() {
 	if r.task.working.Load() {
 		time.AfterFunc(handOverTimeout, r.stop)
 	} else {
-		r.stop() // otherwise the task could go on to fence its successor
+		r.stop() // a task that kept running could finish its restore, and fence its successor
 	}
 }
 
@@ -69,7 +69,7 @@ func (r *runningTask) isStandby() bool { return !r.revoked && !r.ended() && !r.t
 
 // join joins the group of a stage. Tasks start as partitions are assigned, and
 // run until ctx is done or their partition is revoked. An error that no retry
-// would fix is sent to fatal, which must be buffered.
+// would fix is sent to the channel fatal, which must be buffered.
 func (w *worker) join(ctx context.Context, s *stage, fatal chan<- error) (*member, error) {
 	m := &member{w: w, stage: s, group: w.peers.Join(s.group), fatal: fatal, running: make(map[int32]*runningTask)}
 	if w.cfg.Standbys > 0 {
@@ -135,7 +135,7 @@ func (m *member) serves(p int32) bool {
 	return m.stage.name != stageCount || int(p) < m.w.cfg.LogPartitions
 }
 
-// start starts a task. The task is a standby at first; the callback may make it active.
+// start starts a task. The task is a standby at first; the callback named begin may make it active.
 // The caller holds mu.
 func (m *member) start(ctx context.Context, p int32, begin func(*task)) {
 	before := m.running[p]
@@ -167,7 +167,7 @@ func (m *member) start(ctx context.Context, p int32, begin func(*task)) {
 			r.task.size, r.task.differs, r.task.restoring = before.task.size, before.task.differs, before.task.restoring
 		}
 		if ctx.Err() != nil {
-			return // revoked again, or the process is ending
+			return // the partition was revoked in the meantime, or the process is ending
 		}
 		if m.stage.name == stageCount {
 			m.w.stores.use(p, +1)
@@ -264,7 +264,7 @@ func (m *member) leave() {
 		m.commitLast(ctx, id, generation)
 	case <-ctx.Done():
 		select {
-		case <-ended: // the tasks stopped in time; the requests to the group used up the timeout
+		case <-ended: // the tasks stopped in time; it was the requests to the group that used up the timeout
 		default:
 			m.w.cfg.Log.Warn("tasks did not stop in time", "stage", m.stage.name)
 		}

@@ -23,7 +23,7 @@ func TestGroupThatIsFull(t *testing.T) {
 		s.like("cat", 3)
 		time.Sleep(20 * time.Second)
 		if why := health.of("count"); !strings.Contains(why, kerr.GroupMaxSizeReached.Error()) {
-			t.Errorf("not ready: %q, want the broker's reason", why)
+			t.Errorf("the reason for not being ready is %q, want it to include the broker's error", why)
 		}
 		full.Remove()
 		time.Sleep(time.Minute)

@@ -34,9 +34,9 @@ const ourOffset = "admin="
 // processor.
 func isOurs(metadata string) bool { return strings.HasPrefix(metadata, ourOffset) }
 
-// commitOffsets commits the offsets of the group: for gateways, for lag tools,
-// and for another program that takes the group over. Exact counting does not
-// depend on them.
+// commitOffsets commits the offsets of the group. They are read by gateways, by tools that
+// measure lag, and by any other program that takes the group over. Exact counting does not
+// depend on these offsets.
 func (m *member) commitOffsets(ctx context.Context, offsets map[int32]int64) error {
 	id, generation := m.cl.GroupMetadata()
 	if id == "" || generation < 0 {

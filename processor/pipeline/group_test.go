@@ -16,8 +16,8 @@ type noHealth struct{}
 func (noHealth) Set(string, error)   {}
 func (noHealth) Note(string, string) {}
 
-// The group may make an assignment while the process is leaving the group. No task may start then, because the process
-// would not wait for that task to end.
+// The group can assign partitions to a process that is already leaving the group. The process must not start a task
+// then, because it would not wait for that task to end.
 func TestNoTaskStartsWhileLeaving(t *testing.T) {
 	m, err := newMetrics(prometheus.NewRegistry())
 	if err != nil {

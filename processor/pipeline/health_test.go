@@ -94,7 +94,8 @@ func (r *trial) like() {
 }
 
 // held watches the processor's health while counting is held up. The processor must
-// stop being ready within the given time, and not become ready again.
+// stop being ready within the given time, and must not become ready again.
+// The named part of its health must show a reason.
 func (r *trial) held(part string, within time.Duration) {
 	r.Helper()
 	changes, ready := 0, true
@@ -105,15 +106,16 @@ func (r *trial) held(part string, within time.Duration) {
 		}
 		ready = now
 		if ready && time.Since(began) > within {
-			r.Fatalf("still ready %v after the cause began", time.Since(began))
+			r.Fatalf("the processor is still ready %v after the fault began", time.Since(began))
 		}
 	}
 	if changes != 1 || r.health.of(part) == "" {
-		r.Errorf("readiness changed %d times, want 1; /readyz has %q for %s, want a reason", changes, r.health.of(part), part)
+		r.Errorf("readiness changed %d times, want 1; /readyz shows %q for the part %s, want a reason",
+			changes, r.health.of(part), part)
 	}
 }
 
-// recovers checks that counting goes on by itself within ten seconds once the cause has
+// recovers checks that counting goes on by itself within ten seconds once the fault has
 // ended, and that the processor is ready soon after.
 func (r *trial) recovers() {
 	r.Helper()
@@ -121,11 +123,11 @@ func (r *trial) recovers() {
 	r.like()
 	time.Sleep(10 * time.Second)
 	if n := counters(r.T, r.cfg)["likes_running_counts_total"] - before; n < 3 {
-		r.Errorf("%v running counts within ten seconds after the cause has ended, want one for each of 3 videos", n)
+		r.Errorf("%v running counts were published in the 10 s after the fault, want one for each of 3 videos", n)
 	}
 	time.Sleep(5 * time.Second)
 	if !r.health.ready() {
-		r.Errorf("not ready after the cause has ended: %v", r.health.bad)
+		r.Errorf("the processor is not ready although the fault has ended: %v", r.health.bad)
 	}
 	r.stop()
 }
@@ -147,10 +149,12 @@ func TestWritesThatFailForLong(t *testing.T) {
 				before := counters(t, r.cfg)["likes_tasks_interrupted_total"]
 				r.held(tc.part, 90*time.Second) // a window has to close first
 				if n := counters(t, r.cfg)["likes_tasks_interrupted_total"] - before; n > 3*(patient.Seconds()/2+5) {
-					t.Errorf("%v attempts of three tasks in %v, want pauses between them", n, patient)
+					t.Errorf("three tasks made %v attempts in %v, want fewer: a task must pause between attempts",
+						n, patient)
 				}
 				if n := r.log.with("task interrupted"); n == 0 || n > 3*7 {
-					t.Errorf("%d lines about three tasks in %v, want about one a minute for each", n, patient)
+					t.Errorf("%d interruptions were logged in %v, want about one a minute for each of the three tasks",
+						n, patient)
 				}
 				fault.Remove()
 				r.recovers()
@@ -175,7 +179,7 @@ func TestKafkaIsAway(t *testing.T) {
 		r.away.Store(false)
 		r.recovers()
 		if n := r.log.with("Kafka answers again"); n != 1 {
-			t.Errorf("%d lines that Kafka answers again, want 1", n)
+			t.Errorf("the log has %d lines with \"Kafka answers again\", want 1", n)
 		}
 	})
 }
@@ -192,7 +196,8 @@ func TestCoordinatorsAreAway(t *testing.T) {
 		before := r.log.with("look at the brokers")
 		time.Sleep(3 * time.Minute)
 		if n := r.log.with("look at the brokers") - before; before == 0 || n < 3 || n > 2*4 {
-			t.Errorf("%d lines with the remedy at first, and %d in three minutes; want one a minute for each stage\n%s",
+			t.Errorf("the remedy was logged %d times in the first two minutes, and %d times in the next three; "+
+				"want once a minute for each stage\n%s",
 				before, n, r.log.all())
 		}
 		fault.Remove()
@@ -237,7 +242,7 @@ func TestStrangersOpenTransaction(t *testing.T) {
 	}
 }
 
-// The ingestion topic grows, but the processor has no permission to add partitions to the
+// The ingestion topic gains a partition, but the processor has no permission to add one to the
 // topic of positions. Until the permission is granted, the new partition is not counted. The
 // other partitions are counted as usual, even after a restart.
 func TestGrowthDelaysOnlyItself(t *testing.T) {

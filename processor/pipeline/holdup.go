@@ -75,8 +75,8 @@ func holdUpOf(err error) holdUp {
 // remedyBrokers is the remedy if requests get no useful answer.
 const remedyBrokers = "look at the brokers: start those that are down, and check that enough copies are in sync"
 
-// openFor is how long the last stable offset of a partition may stand still behind
-// the end offset before an open transaction is reported. With the default
+// openFor is the delay before an open transaction is reported. During this time, the partition's
+// last stable offset must have stood still, below the end offset. With the default
 // timeout, a processor's transaction has usually been committed or aborted by then.
 const openFor = transactionTimeout + 2*time.Second
 
@@ -141,7 +141,7 @@ func (h *holdUps) update(ctx context.Context, admin *kadm.Client, l *look) {
 		stable, ok := offsetOf(l.stable, o.Topic, o.Partition)
 		txn, wasOpen := h.open[at]
 		if !ok && wasOpen {
-			stable = txn.stable // a missing answer does not end the transaction
+			stable = txn.stable // without an answer, assume that the transaction is still open
 		} else if !ok || stable >= o.Offset {
 			return
 		}

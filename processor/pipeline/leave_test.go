@@ -56,7 +56,7 @@ func TestBrokersEndDuringHandOver(t *testing.T) {
 		f.endAll(t)
 		stop()
 		s.cl.Close()
-		time.Sleep(time.Second) // until the goroutines of startSilence have ended
+		time.Sleep(time.Second) // wait until the goroutines of startSilence have ended
 	})
 }
 
@@ -129,7 +129,7 @@ func TestStoppedTasksHaveNoGauges(t *testing.T) {
 			t.Error(err)
 		}
 		if n := tasks(); n > 0 {
-			t.Errorf("%d tasks have a gauge after the end, want none", n)
+			t.Errorf("%d tasks have a gauge after the processor has stopped, want none", n)
 		}
 	})
 }

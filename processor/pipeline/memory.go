@@ -9,7 +9,8 @@ import (
 // Memory bounds how much data a processor holds. Sizes are in bytes. If a field is zero, its default applies.
 type Memory struct {
 	// Fetches bounds the size of all records that have been fetched but that no task has processed yet.
-	// Beyond this bound, a partition is read only if none of its records wait for its task. The default is 128 MiB.
+	// Once this bound is reached, records are fetched only for tasks that have no fetched records left to process.
+	// The default is 128 MiB.
 	Fetches int64
 	// Fetch bounds the compressed size of the records that one fetch returns for one partition. The default is 1 MiB.
 	Fetch int32

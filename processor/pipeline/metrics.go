@@ -36,13 +36,13 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 	}
 	m := &metrics{
 		read:      counter("read_total", "Ingestion records whose likes were summed."),
-		dead:      counter("dead_letters_total", "Ingestion records that are not likes, and batches that cannot be read, sent to the dead-letter topic."),
+		dead:      counter("dead_letters_total", "Dead letters made from invalid records and unreadable batches."),
 		repeated:  counter("repeated_total", "Ingestion records that repeat an earlier one with the same video and idempotency key."),
 		lost:      counter("deleted_unread_total", "Ingestion records that retention deleted before they were read."),
 		truncated: counter("truncated_records_total", "Ingestion records that Kafka lost after they were read."),
 		ahead:     counter("timestamps_ahead_total", "Ingestion records whose timestamp was more than 5 s ahead of the clock."),
 		counted:   counter("counted_total", "Likes folded into panes, including likes that are read again after a restore."),
-		late:      counter("late_total", "Likes counted in a later pane than their own, which had closed."),
+		late:      counter("late_total", "Likes counted in a later pane because their own pane had already closed."),
 		unlikes:   counter("taken_back_total", "Unlikes folded into panes, including unlikes that are read again after a restore."),
 		published: counter("final_counts_total", "Final counts published."),
 		announced: counter("running_counts_total", "Running counts announced."),

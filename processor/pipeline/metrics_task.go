@@ -21,8 +21,12 @@ func newTaskMetrics() taskMetrics {
 		restoring: gauge("restore_remaining_records", "Records that a task still has to read before it can start its work."),
 		estimate:  gauge("restore_remaining_seconds", "Estimated time until a task has read the records that it needs to start its work."),
 		age: gauge("watermark_age_seconds",
-			"Age of the watermark of an ingestion partition (stage partition), and of the frontier, where open windows begin (stage count)."),
-		standby: gauge("standby_lag_records", "Records that a standby task still has to read, of the changelog (stage count) or the topic of positions (stage partition). Only partitions that this process follows have a value."),
+			"For stage=partition, the age of an ingestion partition's watermark. "+
+				"For stage=count, the age of the frontier, which is the start of the first open pane."),
+		standby: gauge("standby_lag_records",
+			"Records that a standby task still has to read from the changelog (stage=count) "+
+				"or from the topic of positions (stage=partition). "+
+				"Only partitions that this process follows have a value."),
 	}
 }
 

@@ -17,7 +17,8 @@ import (
 func TestMissingLeaderDelaysOnlyItsPartition(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newTrial(t)
-		like := func(key string) { // with a key, so that the next start looks for the old keys
+		// Each like has an idempotency key, so that the processor has to read keys back after its restart.
+		like := func(key string) {
 			record := &kgo.Record{Topic: r.cfg.Topics.Ingestion, Partition: 1, Value: []byte(key),
 				Headers: []kgo.RecordHeader{{Key: "idempotency-key", Value: []byte(key)}}}
 			if err := r.cl.ProduceSync(t.Context(), record).FirstErr(); err != nil {

@@ -49,7 +49,8 @@ func (w *worker) partition(ctx context.Context, base *task) error {
 	if err := r.findKeys(ctx); err != nil {
 		return err
 	}
-	r.standby.keys = knownKeys{} // no later attempt may reuse the keys: soon they include keys of uncommitted likes
+	// The combiner is about to add the keys of uncommitted likes to these keys, so no later attempt may reuse them.
+	r.standby.keys = knownKeys{}
 	t.resume("reading likes", pos.Next)
 	if w.cfg.Dev && t.partition == 0 {
 		creating, stop := context.WithCancel(ctx)
@@ -69,7 +70,7 @@ func (w *worker) partition(ctx context.Context, base *task) error {
 	}
 }
 
-// maxLeftOut bounds the random number of places in the chain that a task leaves out; see
+// maxLeftOut bounds how many places a task leaves out of the chain. The number is random; see
 // [window.IngestionPosition.Chain]. The bound is large enough that two tasks hardly ever
 // choose the same number, and small enough that a chain has room for 2³¹ tasks.
 const maxLeftOut = 1 << 32
@@ -83,11 +84,11 @@ type partitionRun struct {
 	producer   *producer
 	combiner   *window.Combiner
 	sub        *subscription
-	rest       []*kgo.Record    // what remains of the last fetch, not yet added
+	rest       []*kgo.Record    // the records of the last fetch that have not been passed to the combiner yet
 	unreadable *unreadableBatch // an unreadable batch that follows the records in r.rest; nil if there is none
 	fetchedAt  time.Time        // when records were last added, or [subscription.suspect] was last called
 	caughtUpAt endOffset        // the watermark follows the clock once the task has read up to this end offset
-	caughtUpTo time.Time        // everything that was in the partition at this instant has been added
+	caughtUpTo time.Time        // the combiner has every record that was in the partition at this instant
 
 	traced    tracedLikes
 	dead      []*kgo.Record
@@ -293,7 +294,7 @@ func (r *partitionRun) commit(ctx context.Context) {
 		}
 		ending <- err
 	}()
-	r.sub.signal() // there is room again
+	r.sub.signal() // the combiner is empty now, so the task can add records again
 }
 
 // finishTxn handles the result of a transaction.

@@ -49,7 +49,7 @@ func (a *brokersAhead) OnFetchRecordUnbuffered(*kgo.Record, bool) {}
 
 // likeAndCount sends one like per second for four minutes, except in the last ten
 // seconds of each minute. For each minute of the brokers' clock it returns how
-// many likes were sent, and how many are in final counts.
+// many likes were sent, and how many of them appear in final counts.
 func likeAndCount(t *testing.T, cfg pipeline.Config, network *kfake.VirtualNetwork, ahead *brokersAhead, each func(second int)) (sent, counted map[string]uint64) {
 	t.Helper()
 	cl := reading(t, cfg, network, cfg.Topics.Aggregations[0])
@@ -72,7 +72,7 @@ func likeAndCount(t *testing.T, cfg pipeline.Config, network *kfake.VirtualNetwo
 					t.Error(err)
 				}
 				if late := clock().Sub(final.End); final.Late > 0 || late < cfg.Grace || late > cfg.Grace+cfg.IdleAfter+2*time.Second {
-					t.Errorf("%s came %v after its window's end, want %v to %v, and no late likes",
+					t.Errorf("%s came %v after its window's end; want a delay of %v to %v, and no late likes",
 						r.Value, late, cfg.Grace, cfg.Grace+cfg.IdleAfter+2*time.Second)
 				}
 				counted[final.Start.Format("15:04")] += final.Count

@@ -60,7 +60,7 @@ func TestHugeRecordHoldsNothingUp(t *testing.T) {
 			t.Errorf("announced total: %d, want 1", counted)
 		}
 		if letters["dead.offset"] != "0" || letters["dead.cut"] == "" {
-			t.Errorf("headers of the dead letters: %v, want one letter, of offset 0, that was cut", letters)
+			t.Errorf("headers of the dead letters: %v, want one letter, with dead.offset 0 and dead.cut", letters)
 		}
 		checkLetterHeaders(t, letters)
 		stop()

@@ -65,7 +65,9 @@ func (r *partitionRun) readKeysOfRecords(
 	var keys []window.OldKey
 	for _, rec := range records {
 		if rec.Offset >= next || epoch != window.NoEpoch && rec.LeaderEpoch > epoch {
-			break // this record is not counted yet, even if it reuses the offset of a counted record that Kafka lost
+			// This record has not been counted yet. If its offset is before the position, Kafka has lost
+			// the record that was counted at that offset, and has reused the offset in a later epoch.
+			break
 		}
 		if h, err := keyAndCount(rec); err == nil {
 			if key, ok := hasher.OldKey(rec.Offset, rec.Timestamp.UnixMilli(), rec.Value, &h); ok {
@@ -87,8 +89,8 @@ func keyAndCount(rec *kgo.Record) (h likes.Headers, err error) {
 	return h, nil
 }
 
-// expectKeys prepares the combiner for the keys of the first window.MaxExpected
-// records, and returns the offset after these records.
+// expectKeys passes the keys of the first window.MaxExpected records to the combiner before
+// these records are added. It returns the offset after the last of these records.
 func (r *partitionRun) expectKeys(records []*kgo.Record) int64 {
 	records = records[:min(len(records), window.MaxExpected)]
 	r.keys = r.keys[:0]

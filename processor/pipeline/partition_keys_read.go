@@ -14,7 +14,7 @@ import (
 )
 
 // keyReader extracts the idempotency keys from records that were already counted. It parses the batches of
-// Kafka's responses itself, and allocates nothing for each record, so it needs only a fraction of the CPU
+// Kafka's responses itself, without an allocation per record, so it needs only a fraction of the CPU
 // time that the client would need. It handles only simple batches, and stops at anything else, such as an
 // aborted transaction or a damaged batch. A [committedReader] then reads the batches at which it stopped.
 //
@@ -102,9 +102,9 @@ func (k *keyReader) fetchAll(ctx context.Context, leader source, responses chan<
 	}
 }
 
-// take parses all whole batches of a response, and collects their keys in k.found. It sends k.found whenever that is
-// full, and leaves the remaining keys for the caller to send. It returns the offset after the last batch that it could
-// parse, or 0 if it could parse none.
+// take parses all whole batches of a response, and collects their keys in k.found. Whenever k.found is full, take sends
+// it. The caller must send the remaining keys. The result is the offset after the last batch that could be
+// parsed, or 0 if no batch could be parsed.
 func (k *keyReader) take(batches []byte) (after int64, err error) {
 	for {
 		raw, rest := recordbatch.Cut(batches)

@@ -40,7 +40,7 @@ func TestLikeSentAgain(t *testing.T) {
 		s.start()
 		time.Sleep(3 * time.Minute)
 		s.want("cat", 1+3)
-		s.likeWithKey("b") // its event time moves the window past the earlier likes with the key "a"
+		s.likeWithKey("b") // this like advances the event time, so the key "a" expires
 		s.likeWithKey("a")
 		s.likeWithKey("a")
 		time.Sleep(time.Minute)

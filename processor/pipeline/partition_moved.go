@@ -19,8 +19,8 @@ import (
 func (r *partitionRun) truncated(lost *kgo.ErrDataLoss) {
 	pos := r.combiner.Position()
 	if lost.ConsumedTo != pos.Next || lost.ResetTo >= pos.Next {
-		// The client had read ahead of the position. Reading again from the
-		// position shows whether records before the position are lost, too.
+		// The client had fetched beyond the task's position, so the loss may affect only records that are not
+		// counted yet. The task reads again from its position, and the client then reports any earlier loss.
 		return
 	}
 	r.move(pos.Next, lost.ResetTo, lost.ResetToEpoch)
@@ -45,9 +45,9 @@ func (r *partitionRun) outOfRange(ctx context.Context) error {
 		return err
 	}
 	if end >= next {
-		return fmt.Errorf("read %s/%d: offset %d was out of range, but is no longer", topic, r.partition, next)
+		return fmt.Errorf("read %s/%d: offset %d was out of range, but is in range now", topic, r.partition, next)
 	}
-	// The broker does not have the epoch of the last record read. So it is unknown at which
+	// The broker does not know the leader epoch of the last record that was read. So it is unknown at which
 	// offset the partition begins to differ from what was read. That offset cannot be beyond the
 	// partition's end, so nothing is counted twice if reading continues at the end.
 	r.move(next, end, window.NoEpoch)
@@ -56,7 +56,9 @@ func (r *partitionRun) outOfRange(ctx context.Context) error {
 
 func (r *partitionRun) move(from, to int64, epoch int32) {
 	topic := r.w.cfg.Topics.Ingestion
-	r.log.Error("Kafka has lost likes that were counted already: counting goes on where the partition now differs, nothing is counted twice; look for a broker that lost its disk, or an unclean leader election",
+	r.log.Error("Kafka has lost likes that were counted already: "+
+		"counting goes on with the records that have replaced the lost ones, and nothing is counted twice; "+
+		"look for a broker that lost its disk, or an unclean leader election",
 		"topic", topic, "from", to, "to", from)
 	r.w.metrics.truncated.Add(float64(from - to))
 	r.combiner.Move(r.w.ids[topic], to, epoch)

@@ -68,7 +68,7 @@ func TestIngestionTruncatedAfterAnUnreadableBatch(t *testing.T) {
 }
 
 // The last batch that a processor reads before it stops is unreadable. The task's position must keep that batch's
-// leader epoch, or the next start would not notice a loss.
+// leader epoch, or the restarted processor would not notice that Kafka has lost records.
 func TestIngestionTruncatedBeforeALastUnreadableBatch(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStorage(t)
@@ -106,10 +106,10 @@ func TestIngestionCreatedAnew(t *testing.T) {
 	})
 }
 
-// The ingestion topic is deleted and created again while a processor runs. Then the
-// topics with positions and sums are deleted, too, and only the group's offsets in the
-// old ingestion topic are left. The next start must not use these offsets, whether the new topic
-// has fewer records than the old one or more.
+// The ingestion topic is deleted and created again while a processor runs. Then the topics
+// with positions and sums are deleted, too, and only the group's offsets in the old
+// ingestion topic are left. After a restart, the processor must not use these offsets,
+// whether the new topic has fewer records than the old one or more.
 func TestIngestionCreatedAnewWhileRunning(t *testing.T) {
 	race.SkipSlow(t)
 	for name, n := range map[string]int{"with fewer likes": 4, "with more likes": 14} {
@@ -179,7 +179,7 @@ func TestIngestionAndPositionsTruncated(t *testing.T) {
 }
 
 // Kafka loses the last records of the ingestion partition and of one repartition partition. Only
-// this repartition partition gets its missing sums again; the others get nothing twice.
+// this repartition partition is sent its lost sums again. No other partition receives a sum twice.
 func TestIngestionAndSumsTruncated(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStorage(t)

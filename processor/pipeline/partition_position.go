@@ -19,7 +19,7 @@ func (t *partitionTask) positionRecord(pos window.IngestionPosition) *kgo.Record
 type committedPosition struct {
 	pos   window.IngestionPosition
 	found bool
-	asked bool // since the position was written, COUNT has asked for missing likes to be sent again
+	asked bool // after the position was written, COUNT asked for missing likes to be sent again
 }
 
 // see updates c with a record of the topic of positions.
@@ -116,7 +116,8 @@ func (t *partitionTask) checkPosition(
 	case found && !pos.Resuming:
 		t.log.Error("the repartition topic was deleted and created again: likes that were not published yet are read again, all counts are kept", attrs...)
 	case !found && known:
-		t.log.Error("the topic of positions has lost a position: it was rebuilt from the repartition topic, all counts are kept", attrs...)
+		t.log.Error("the topic of positions has lost a position: "+
+			"the position was rebuilt from the repartition topic, and all counts are kept", attrs...)
 	}
 	return next, resume, nil
 }

@@ -11,11 +11,11 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// resumeFromBatches returns where a task without a valid position continues. There is no
+// resumeFromBatches computes a new position for a task that has no valid one. There is no
 // valid position if the task starts for the first time, the topic of positions has lost the
 // position, the repartition topic was deleted, or COUNT has asked for likes that are
-// missing. resumeFromBatches reads the progress of the ingestion partition in each
-// repartition partition. The boolean result is false if no repartition partition shows any
+// missing. For each repartition partition, resumeFromBatches finds out up to which ingestion record
+// it has received sums. The boolean result is false if no repartition partition shows any
 // progress. The offset at which counting originally began is passed in the parameter first.
 func (t *partitionTask) resumeFromBatches(
 	ctx context.Context, id window.Identity, first int64,
@@ -36,7 +36,7 @@ func (t *partitionTask) resumeFromBatches(
 	return pos, resume, known, nil
 }
 
-// progressIn returns the progress of the task's ingestion partition in repartition partition q.
+// progressIn returns how much of the chain of the task's ingestion partition has reached repartition partition q.
 func (t *partitionTask) progressIn(
 	ctx context.Context, q int32, topic window.TopicID,
 ) (window.IngestionProgress, error) {
@@ -63,10 +63,10 @@ type progressRead struct {
 	err   error
 }
 
-// of returns the progress of all ingestion partitions in repartition partition q. The result comes from a reading that
-// began at the given instant or later, because a task may use only what was read after the task fenced its
-// transactional id. If another task has a reading that is new enough, that reading is shared; otherwise the callback
-// reads the partition.
+// of returns the progress of all ingestion partitions in repartition partition q. A task may
+// use only what was read after it fenced its transactional id, so the result comes from a
+// reading that began at the given instant or later. If another task has begun such a
+// reading, its result is shared. Otherwise the callback is called to read the partition.
 func (s *sharedProgress) of(ctx context.Context, q int32, since time.Time,
 	read func() ([]window.IngestionProgress, error)) ([]window.IngestionProgress, error) {
 	for {

@@ -15,7 +15,7 @@ func (t *partitionTask) standBy(ctx context.Context, sub *subscription, last *co
 	if err != nil {
 		return err
 	}
-	t.standby.next.Store(0) // an earlier attempt may have read the positions, but this one has not
+	t.standby.next.Store(0) // each attempt reads the topic of positions from its start
 	t.log.Info("following the positions as a standby")
 	defer t.standby.current.Store(false)
 	readAt := time.Now() // when something was last read, or sub.suspect was last called
@@ -100,7 +100,7 @@ func (t *partitionTask) followKeys(ctx context.Context, last *committedPosition)
 
 // knownKeys are the idempotency keys that a task has read without counting likes.
 type knownKeys struct {
-	in   *window.Combiner // holds the keys, but none from beyond its position; nil if no keys were read
+	in   *window.Combiner // holds only keys of records before its own position; nil if no keys were read
 	next int64            // the combiner has all keys of the records before this offset
 }
 
@@ -117,7 +117,8 @@ func (r *partitionRun) findKeys(ctx context.Context) error {
 			r.combiner.TakeKeys(known.in, known.next)
 		}
 	}
-	*known = knownKeys{r.combiner, r.combiner.KeysFrom()} // in case not all keys can be read now
+	// Save the keys now, so that a later call can reuse them even if readKeys fails.
+	*known = knownKeys{r.combiner, r.combiner.KeysFrom()}
 	if err := r.readKeys(ctx); err != nil {
 		return err
 	}
@@ -135,7 +136,8 @@ func (r *partitionRun) continues(ctx context.Context, earlier window.IngestionPo
 	if earlier.Base == now.Base {
 		return true, nil
 	}
-	// Another task has led meanwhile, or Kafka has lost records.
+	// The base changes if another task has become the active task, or if Kafka has lost records.
+	// Only the leader epoch of the earlier position can show whether records were lost.
 	if earlier.Epoch == window.NoEpoch {
 		return false, nil
 	}

@@ -61,7 +61,7 @@ func (p *pair) end(i int) {
 	}
 }
 
-// takeOver stops processor 1, and checks that the standby of processor 0 takes over partition 0. Before the call,
+// takeOver stops processor 1, and checks that the standby task on processor 0 takes over partition 0. Before the call,
 // processor 1 leads this partition, because processor 1 was started last.
 func (p *pair) takeOver() {
 	p.t.Helper()
@@ -107,7 +107,7 @@ func TestStandbyKnowsKeys(t *testing.T) {
 			time.Sleep(300 * time.Millisecond) // the likes are committed, but the standby may not have their keys yet
 			p.takeOver()
 			if from := least.Load(); from < end {
-				t.Errorf("the next leader read offset %d again, want nothing before %d", from, end)
+				t.Errorf("the task that took over read offset %d again, want no read before offset %d", from, end)
 			}
 			send(10)
 			p.begin(1)
@@ -141,8 +141,8 @@ func TestStandbyOfATruncatedPartition(t *testing.T) {
 	})
 }
 
-// A standby begins again, but Kafka refuses to return the positions. Until the standby has read the positions, it must
-// not claim to be current, or the group would let it lead.
+// Kafka refuses to return the positions, so a standby task fails and restarts. Until the standby has read the
+// positions, it must not claim to be current, or the group would let it lead.
 func TestStandbyWithoutPositionsIsNotCurrent(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {

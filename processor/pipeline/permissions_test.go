@@ -107,11 +107,14 @@ func TestPermissions(t *testing.T) {
 			}},
 		{name: "to join the group", part: "partition", want: "joining the group: GROUP_AUTHORIZATION_FAILED", told: 1,
 			missing: func(a kfake.ACL) bool { return a.Resource == kmsg.ACLResourceTypeGroup && a.Name == "g" }},
-		{name: "to fence", part: "count", want: "begins again and again: fence video_clicks_partitioned-changelog/", told: 3,
+		{name: "to fence a transactional id", part: "count",
+			want: "begins again and again: fence video_clicks_partitioned-changelog/", told: 3,
 			missing: func(a kfake.ACL) bool { return a.Name == topics.Changelog+"/" }},
-		{name: "to write what comes after the fence", part: "partition", want: "not committed: video_clicks_partitioned/", told: 3,
+		{name: "to write to the repartition topic", part: "partition",
+			want: "not committed: video_clicks_partitioned/", told: 3,
 			missing: func(a kfake.ACL) bool { return a.Name == topics.Repartition && a.Operation == kmsg.ACLOperationWrite }},
-		{name: "to read what comes after the fence", part: "count", want: "begins again and again: read video_clicks_partitioned/", told: 3,
+		{name: "to read the repartition topic", part: "count",
+			want: "begins again and again: read video_clicks_partitioned/", told: 3,
 			missing: func(a kfake.ACL) bool { return a.Name == topics.Repartition && a.Operation == kmsg.ACLOperationRead }},
 		{name: "to delete old records", told: 2,
 			missing: func(a kfake.ACL) bool { return a.Operation == kmsg.ACLOperationDelete }},
@@ -129,7 +132,9 @@ func TestPermissions(t *testing.T) {
 				done := make(chan error, 1)
 				go func() { done <- pipeline.Run(ctx, cfg) }()
 				time.Sleep(15 * time.Second)
-				said := false // some attempts fail with other errors, since kfake ends transactions in two steps
+				// The expected reason has to appear only once. Some attempts of a task fail
+				// with other errors, since kfake ends transactions in two steps.
+				said := false
 				reason := ""
 				for range 300 {
 					time.Sleep(100 * time.Millisecond)
@@ -143,13 +148,14 @@ func TestPermissions(t *testing.T) {
 					t.Errorf("%s is not ready for the reason %q, want a reason with %q at least once", tc.part, reason, tc.want)
 				}
 				if held := counters(t, cfg)["likes_held_up_tasks"]; (held > 0) != (tc.part != "") {
-					t.Errorf("likes_held_up_tasks is %v, and the part that is not ready is %q", held, tc.part)
+					t.Errorf("likes_held_up_tasks is %v; want 0 if and only if all parts are ready (not ready: %q)",
+						held, tc.part)
 				}
 				got := 0
 				for line := range strings.Lines(log.all()) {
 					_, stage, task := strings.Cut(line, " stage=")
 					if strings.Contains(line, "AUTHORIZATION_FAILED") && (!task || tc.part == "" || strings.HasPrefix(stage, tc.part+" ")) {
-						got++ // tasks of the other stage may need the same permission
+						got++ // the lines of the other stage are left out; its tasks may lack the permission, too
 					}
 				}
 				if got != tc.told {
@@ -158,7 +164,7 @@ func TestPermissions(t *testing.T) {
 				grant(t, admin, missing)
 				time.Sleep(10 * time.Second)
 				if !health.ready() {
-					t.Errorf("not ready with all permissions: %v", health.bad)
+					t.Errorf("the processor has all permissions now, but is not ready: %v", health.bad)
 				}
 				stop()
 				if err := <-done; err != nil {
@@ -188,7 +194,7 @@ func TestGrowthThatIsNotAllowed(t *testing.T) {
 		}
 		time.Sleep(30 * time.Second)
 		if got := log.with("has grown"); got != 1 {
-			t.Errorf("%d lines that the ingestion topic has grown, want 1", got)
+			t.Errorf("%d log lines report that the ingestion topic has grown, want 1", got)
 		}
 		grant(t, admin, missing)
 		time.Sleep(10 * time.Second)

@@ -95,7 +95,7 @@ func TestLikesBecomeCounts(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		total := make(map[likes.VideoID]uint64) // as last announced
+		total := make(map[likes.VideoID]uint64) // the total in each video's latest running counts
 		finals := make(map[string][]uint64)     // by type and video
 		end := time.Now().Add(12 * time.Minute)
 		for time.Now().Before(end) {

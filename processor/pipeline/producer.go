@@ -82,7 +82,7 @@ func (p *producer) begin() *transaction.Records {
 // end writes the records that were added since the call of [producer.begin]. It writes all
 // of them or none. A nil error means that they are committed. The call is bounded by
 // commitTimeout, or by lastCommitTimeout during a hand-over. Canceling ctx does not
-// interrupt the call, because an interruption would only leave the outcome unknown.
+// interrupt the call, because the caller would then not know whether the transaction has committed.
 func (p *producer) end(ctx context.Context) error {
 	timeout := commitTimeout
 	if p.yields() {

@@ -26,9 +26,9 @@ func TestBothKindsOfCountsComeInTime(t *testing.T) {
 		budget  int
 		running time.Duration // the longest allowed delay from a like to its running count
 	}{
-		{"more videos than the budget", &link{request: time.Millisecond}, 20_000, 400, time.Second},
-		{"1 MB a second", &link{request: time.Millisecond, bytes: 1_000_000}, 4_000, 5000, time.Second},
-		{"a quota", &link{request: time.Millisecond, quota: 400_000}, 6_000, 5000, time.Second},
+		{"more videos than LiveBudget allows", &link{request: time.Millisecond}, 20_000, 400, time.Second},
+		{"a network of 1 MB a second", &link{request: time.Millisecond, bytes: 1_000_000}, 4_000, 5000, time.Second},
+		{"the broker enforces a quota", &link{request: time.Millisecond, quota: 400_000}, 6_000, 5000, time.Second},
 		// A like passes through two transactions, so a limit of 1 s cannot be met. The like may also have to wait: for
 		// one earlier transaction in PARTITION, and for two in COUNT.
 		{"transactions of 500 ms", &link{commit: 500 * time.Millisecond}, 4_000, 5000, 3500 * time.Millisecond},
@@ -44,7 +44,7 @@ func TestBothKindsOfCountsComeInTime(t *testing.T) {
 				defer start(t, cfg)()
 				time.Sleep(time.Until(end.Add(-15 * time.Second)))
 				final, running := delays(t, cfg, kgo.Dialer(network.DialContext), tt.videos, end)
-				t.Logf("final counts after %v, running counts after %v", final, running)
+				t.Logf("longest delays: %v for final counts, %v for running counts", final, running)
 				if most := cfg.Grace + cfg.IdleAfter + 5*time.Second; final > most {
 					t.Errorf("a final count came %v after its window's end, want at most %v", final, most)
 				}
@@ -57,7 +57,7 @@ func TestBothKindsOfCountsComeInTime(t *testing.T) {
 }
 
 // delays sends likes for many videos at once. A second later it begins to send single likes as probes, until
-// well after the window's end, which the caller passes. It returns the longest delay of a final count, measured from
+// well after the window's end (the argument end). It returns the longest delay of a final count, measured from
 // the window's end, and the longest delay of a probe's running count.
 func delays(t *testing.T, cfg pipeline.Config, dialer kgo.Opt, videos int, end time.Time) (final, running time.Duration) {
 	t.Helper()

@@ -15,8 +15,8 @@ import (
 // reads committed records only, and never resets an offset by itself. Control
 // records are delivered too, because a task's position must advance past their offsets.
 //
-// Subscriptions are changed only between two polls, by the goroutine that polls. So a subscription gets the records of
-// its own fetches, and never the records that an earlier subscription of the same partition has left in the client.
+// Subscriptions are changed only between two polls, by the goroutine that polls. So no poll spans a change, and a
+// new subscription never gets records that were fetched for an earlier subscription of the same partition.
 //
 // A batch that cannot be read is delivered as an unreadableBatch, and reading
 // goes on after it: see [subscription.readAround].
@@ -44,7 +44,7 @@ type topicPartition struct {
 	partition int32
 }
 
-// newReader returns a reader of the given topics. The client learns their leaders in
+// newReader returns a reader of the given topics. Its client looks up the partitions' leaders in
 // advance. Otherwise, it would have to send an extra request to a broker before it first
 // reads from each topic. If a subscription changed during that request, the client would
 // repeat the request only after a second, which would delay the task.

@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// For each record that it fetches, the client allocates an object four times as large
+// The Kafka client allocates an object for each fetched record. The object is four times as large
 // as a like. In a backlog, these objects cost more than the counting itself. So a
 // partition that is far behind is read with single requests instead. The fetched
 // batches stay encoded until the task takes them, and are then decoded into a few
@@ -19,7 +19,7 @@ const (
 	backlogFrom = 50_000
 	// backlogAhead is how many responses may wait for the task.
 	backlogAhead = 2
-	// backlogPause is how long the client goes on reading after single requests have failed.
+	// backlogPause is how long a partition is left to the Kafka client after a single request for it has failed.
 	backlogPause = time.Minute
 )
 

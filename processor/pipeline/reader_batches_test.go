@@ -72,7 +72,8 @@ func FuzzDecoder(f *testing.F) {
 		if failed != nil {
 			want = want[:min(len(got), len(want))]
 		} else if client.Err != nil || next < batches.next {
-			t.Errorf("the decoder has read up to %d, the client up to %d, with the error %v", batches.next, next, client.Err)
+			t.Errorf("the decoder has read up to offset %d, but the client stopped at offset %d (error: %v)",
+				batches.next, next, client.Err)
 		}
 		if !slices.Equal(got, want) {
 			t.Errorf("got  %q\nwant %q", got, want)
@@ -89,7 +90,8 @@ func TestPlainBatchesEndAtWhatIsNotSimple(t *testing.T) {
 	} {
 		got := cutPlain(slices.Concat(good, second, rawBatch(4, 0, 2, rawRecords(2))), 0)
 		if len(got.bytes) != len(good) || got.next != 2 {
-			t.Errorf("%s: %d bytes up to offset %d, want %d up to 2", name, len(got.bytes), got.next, len(good))
+			t.Errorf("%s: cutPlain returned %d bytes that end at offset %d, want %d bytes that end at offset 2",
+				name, len(got.bytes), got.next, len(good))
 		}
 	}
 }

@@ -20,7 +20,7 @@ const (
 	readTimeout = 2 * transactionTimeout
 	// readPause is how long readCommitted waits before it repeats a request that returned no records.
 	readPause = 50 * time.Millisecond
-	// readMemory limits the decompressed batches of one response, as in [readerMemory].
+	// readMemory is the limit of the [readerMemory] that decompresses the batches of one response, in bytes.
 	readMemory = 8 << 20
 )
 

@@ -32,9 +32,9 @@ const (
 var errNoMemory = errors.New("too many batches wait for their tasks")
 
 // readerMemory counts the memory of all batches that no task has processed yet. Once this
-// amount reaches the limit, each partition with a waiting fetch is paused. At twice the limit,
-// readerMemory, which is also the reader's decompressor, refuses all compressed batches.
-// Otherwise a few kilobytes could grow to gigabytes before their partition is paused.
+// amount reaches the limit, each partition with a waiting fetch is paused. A readerMemory is also
+// the reader's decompressor: at twice the limit, it refuses to decompress any batch.
+// Without this second limit, one small fetch could decompress to gigabytes before its partition is paused.
 type readerMemory struct {
 	inner kgo.Decompressor
 	most  int64        // the limit, in bytes
@@ -43,7 +43,7 @@ type readerMemory struct {
 }
 
 func newReaderMemory(most int64) (*readerMemory, error) {
-	// The library offers its bounded decompressor only through a client.
+	// Package kgo has a decompressor with a size limit, but the only way to get one is to create a client.
 	cl, err := kgo.NewClient(kgo.MaxDecompressBatchBytes(maxBatchInflated))
 	if err != nil {
 		return nil, fmt.Errorf("create decompressor: %w", err)

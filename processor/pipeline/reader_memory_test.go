@@ -42,7 +42,7 @@ func TestDecompressedBatchesAreBoundedTogether(t *testing.T) {
 		_, err = m.Decompress(one.Bytes(), kgo.CodecGzip)
 	}
 	if most := 2*m.most/(14<<20) + 2; !errors.Is(err, errNoMemory) || n > most {
-		t.Fatalf("after %d batches: %v, want %v after %d at most", n, err, errNoMemory, most)
+		t.Fatalf("the error after %d batches is %v; want %v after at most %d batches", n, err, errNoMemory, most)
 	}
 	m.release(m.claim())
 	if _, err := m.Decompress(one.Bytes(), kgo.CodecGzip); err != nil || m.held.Load() < 14<<20 {

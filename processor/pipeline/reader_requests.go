@@ -14,14 +14,14 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// requests reads a partition with single requests. It is used when the
-// reader's client cannot read the partition, or is too slow.
+// A requests value reads a partition with single requests: it sends each fetch request itself,
+// and bypasses the client's consumer. It is used when the consumer cannot read the partition, or is too slow.
 type requests struct {
 	cl *kgo.Client
 	at topicPartition
-	// strict makes a batch with reserved attributes unreadable. It is set only for the ingestion
-	// topic. If it were set for an internal topic, and a later version of Kafka used these attributes there, counts
-	// would be lost.
+	// strict means that a batch with reserved attributes is treated as unreadable. It is set only for the ingestion
+	// topic. A later version of Kafka may use these attributes, and skipping such batches in an internal topic
+	// would lose counts.
 	strict bool
 }
 
@@ -34,8 +34,8 @@ func (s *subscription) requests() requests { return s.r.requests(s.at) }
 // source describes the leader from which a partition can be read.
 type source struct {
 	broker int
-	// epoch is the partition's leader epoch. Each request carries this epoch, so that a
-	// later leader refuses the request: that leader may lack records that were already read.
+	// epoch is the partition's leader epoch. Each request carries this epoch, so a new leader refuses the request.
+	// That is intended, because a new leader may lack records that were already read.
 	epoch int32
 	topic [16]byte // the topic's id
 }

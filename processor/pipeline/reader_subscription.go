@@ -14,9 +14,9 @@ type subscription struct {
 	r     *reader
 	at    topicPartition
 	brief bool // see subscribeBriefly
-	// ready has a value while there may be something to take.
+	// ready is signaled whenever [subscription.take] may have records or an error to return.
 	ready chan struct{}
-	// room gets a value when the task has taken a fetch, or has closed the subscription.
+	// room is signaled when the task has taken a fetch, or has closed the subscription.
 	room chan struct{}
 	// around is true while the partition is read with single requests instead of by the client. Only the polling
 	// goroutine uses this field.
@@ -40,11 +40,11 @@ func (s *subscription) failed(f fetched) error {
 	return fmt.Errorf("read %s/%d: %w", s.at.topic, s.at.partition, f.err)
 }
 
-// fetched is what one poll returned for one partition: records, a batch that
-// cannot be read, an error, or several of these, in that order.
+// A fetched value holds what one poll returned for one partition: records, a batch that
+// cannot be read, or an error. If it holds several of these, the task must handle them in that order.
 type fetched struct {
 	records    []*kgo.Record
-	batches    plainBatches // set by readBacklog instead of the field records; the method take decodes them
+	batches    plainBatches // encoded records from readBacklog, which the method take decodes
 	unreadable *unreadableBatch
 	err        error
 	memory     int64 // how much to release once the task has processed the fetch
@@ -118,8 +118,8 @@ func (s *subscription) take() fetched {
 	return f
 }
 
-// processed notes that the task no longer needs the records that it took
-// last. If their fetch is completely decoded, its memory is released.
+// processed is called when the task no longer needs the records that it took
+// last. If the whole fetch has been decoded, processed releases the fetch's memory.
 func (s *subscription) processed() {
 	s.mu.Lock()
 	defer s.mu.Unlock()

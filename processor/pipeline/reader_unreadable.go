@@ -76,9 +76,9 @@ func (s *subscription) suspect() {
 }
 
 // readAround reads a partition with single requests, since the client never gets past a
-// batch that it cannot read. It delivers such a batch as unreadable, and gives the partition
-// back to the client once it has reached the partition's end, or has made a request for
-// maxStretch bytes without finding an unreadable batch.
+// batch that it cannot read. readAround delivers such a batch as an unreadableBatch. It gives the
+// partition back to the client at the partition's end, or as soon as a request for
+// maxStretch bytes has returned no unreadable batch.
 func (s *subscription) readAround(ctx context.Context) {
 	s.mu.Lock()
 	next, epoch := s.next, s.epoch
@@ -234,9 +234,9 @@ func firstBatch(in []byte, next, end int64, leaderEpoch int32) *unreadableBatch 
 		}
 	}
 	b.intact = recordbatch.Intact(b.bytes)
-	// A damaged header may state an earlier epoch than the true one. That would look like a
-	// loss of records, and likes would be counted again. So a damaged batch's epoch is used only if it equals the
-	// leader's current epoch, which is always safe.
+	// A damaged header may state an earlier epoch than the true one. The task would then conclude that Kafka has
+	// lost records, go back, and count likes again. So a damaged batch's epoch is used only if it equals the
+	// leader's current epoch, which cannot be too early.
 	if epoch := int32(binary.BigEndian.Uint32(in[epochAt:])); b.intact || epoch == leaderEpoch {
 		b.epoch = epoch
 	}

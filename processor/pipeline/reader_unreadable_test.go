@@ -95,11 +95,16 @@ func TestUnreadableBatchesHoldNothingUp(t *testing.T) {
 		poison poison
 		reason string
 	}{
-		{"two gigabytes in a few bytes", poison{snappyCodec, 1, append(binary.AppendUvarint(nil, 2<<30), 0)}, "more than 16 MiB once decompressed"},
-		{"too much for memory", poison{gzipCodec, 1, gzipped(record(0, strings.Repeat("\x00", 20<<20)))}, "more than 16 MiB once decompressed"},
-		{"not compressed as its header states", poison{gzipCodec, 3, []byte("no gzip")}, "decompress"},
-		{"attribute 7", poison{0x0080, 2, append(record(0, "cat"), record(1, "cat")...)}, "unknown attributes"},
-		{"attribute 14, compressed", poison{0x4000 | gzipCodec, 1, gzipped(record(0, "cat"))}, "unknown attributes"},
+		{"claims to decompress to 2 GiB",
+			poison{snappyCodec, 1, append(binary.AppendUvarint(nil, 2<<30), 0)}, "more than 16 MiB once decompressed"},
+		{"decompresses to 20 MiB",
+			poison{gzipCodec, 1, gzipped(record(0, strings.Repeat("\x00", 20<<20)))},
+			"more than 16 MiB once decompressed"},
+		{"marked as gzip, but not compressed", poison{gzipCodec, 3, []byte("no gzip")}, "decompress"},
+		{"reserved attribute bit 7",
+			poison{0x0080, 2, append(record(0, "cat"), record(1, "cat")...)}, "unknown attributes"},
+		{"reserved attribute bit 14 in a compressed batch",
+			poison{0x4000 | gzipCodec, 1, gzipped(record(0, "cat"))}, "unknown attributes"},
 		{"damaged on disk", poison{0, 2, append(record(0, "damaged"), record(1, "cat")...)}, "crc"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
@@ -153,7 +158,9 @@ func TestUnreadableBatchesHoldNothingUp(t *testing.T) {
 				}
 				for i, r := range letters {
 					if !strings.Contains(header(r, "dead.reason"), tc.reason) || !bytes.HasSuffix(bytes.ToLower(r.Value), bytes.ToLower(batches[i][61:])) {
-						t.Errorf("dead letter of %d bytes with headers %s, want the %d bytes of the batch, and %q", len(r.Value), r.Headers, len(batches[i]), tc.reason)
+						t.Errorf("dead letter of %d bytes with headers %s; "+
+							"want the %d bytes of the batch, and a reason that contains %q",
+							len(r.Value), r.Headers, len(batches[i]), tc.reason)
 					}
 				}
 				if !health.ready() || log.with("passed over data") == 0 {
@@ -255,7 +262,7 @@ func TestReservedAttributesInInternalTopicsAreRead(t *testing.T) {
 	})
 }
 
-// At a start, a processor reads the keys of old likes again. Unreadable batches between these likes
+// When a processor starts, it rereads the keys of old likes. Unreadable batches between these likes
 // do not delay the new likes.
 func TestUnreadableBatchesDelayNoStart(t *testing.T) {
 	race.SkipSlow(t)

@@ -29,7 +29,7 @@ import (
 var holdUps = []struct {
 	cause  string
 	remedy string                        // the text of the remedy in the log
-	begin  func(*repair) (follow func()) // begins the hold-up; follow does what the remedy demands
+	begin  func(*repair) (follow func()) // begins the hold-up, and returns a function that applies the remedy
 }{
 	{"open transaction", "wait until Kafka ends it", func(r *repair) func() {
 		stranger, err := kgo.NewClient(kgo.SeedBrokers(r.cfg.Brokers...), kgo.Dialer(r.net.DialContext),
@@ -116,9 +116,9 @@ var holdUps = []struct {
 	}},
 }
 
-// Each row of the table of hold-ups in docs/running.md is true. The test causes the hold-up, sends likes, and waits
-// until the metric names the cause and the log contains the row's line and its remedy. Then it follows the remedy, and
-// recounts.
+// This test checks each row of the table of hold-ups in docs/running.md. It causes the hold-up and sends likes. It
+// waits until the metric names the cause, and until the log contains both the remedy and the line that the row quotes.
+// Then it follows the remedy, and recounts.
 func TestRemediesForHoldUps(t *testing.T) {
 	race.SkipSlow(t)
 	rows := holdUpRows(t)
@@ -155,13 +155,13 @@ func TestEachHoldUpHasARowAndATest(t *testing.T) {
 	for what, got := range map[string][]string{"rows of docs/running.md": rows, "cases of the test": tested} {
 		slices.Sort(got)
 		if diff := cmp.Diff(slices.Sorted(slices.Values(pipeline.Causes)), slices.Compact(got)); diff != "" {
-			t.Errorf("causes of the metric (-) and %s (+):\n%s", what, diff)
+			t.Errorf("the metric's causes (-) differ from the %s (+):\n%s", what, diff)
 		}
 	}
 }
 
-// holdUpRows returns the line that docs/running.md quotes for each cause. The line is empty if a cause has no
-// single log line.
+// holdUpRows returns the line that docs/running.md quotes for each cause. The line is empty if the cause's row
+// does not begin with a quoted log line.
 func holdUpRows(t *testing.T) map[string]string {
 	manual, err := os.ReadFile("../../docs/running.md")
 	if err != nil {
@@ -212,8 +212,8 @@ func (r *repair) guardDisk(free, reserve uint64) *atomic.Uint64 {
 	return bytes
 }
 
-// damaged returns a function that damages the newest records of a topic, of which Kafka
-// has a single copy. The remedy is to delete the topic.
+// damaged returns a function that damages the newest records of a topic. Kafka has
+// no other copy of these records, so the remedy is to delete the topic.
 func damaged(topic string) func(*repair) func() {
 	return func(r *repair) func() {
 		r.stop()

@@ -163,7 +163,7 @@ func TestRemedyForAStuckTask(t *testing.T) {
 				t.Fatalf("the processor ended with %v, want an error with the remedy", err)
 			}
 		case <-time.After(patient):
-			t.Fatal("the processor still runs")
+			t.Fatal("the processor still runs, want it to exit because its tasks hang")
 		}
 		hangs.Store(false)
 		r.cfg.Stores = new(disks) // the tasks that hang still have the old stores open
@@ -177,7 +177,7 @@ func TestRemedyForAStuckTask(t *testing.T) {
 func (r *repair) expire(setting, low, high string) (follow func()) {
 	away := func(value string) {
 		r.alter(r.cfg.Topics.Ingestion, setting, value)
-		time.Sleep(20 * time.Second) // until the earlier likes are in final counts
+		time.Sleep(20 * time.Second) // wait until the earlier likes are in final counts
 		r.stop()
 		r.storage.like("cat", 2)
 		time.Sleep(20 * time.Second)

@@ -32,7 +32,7 @@ type repair struct {
 func newRepair(s *storage) *repair {
 	r := &repair{storage: s, health: new(parts)}
 	s.cfg.Health = r.health
-	s.cfg.CommitInterval, s.cfg.LiveInterval = time.Second, time.Second // fake time passes faster
+	s.cfg.CommitInterval, s.cfg.LiveInterval = time.Second, time.Second // fewer commits make the test faster
 	s.start()
 	r.like(5)
 	time.Sleep(10 * time.Second)
@@ -80,7 +80,7 @@ func (r *repair) await(what string, is func() bool) {
 	r.t.Helper()
 	for end := time.Now().Add(2 * time.Minute); !is(); time.Sleep(500 * time.Millisecond) {
 		if time.Now().After(end) {
-			r.t.Fatalf("not within two minutes: %s", what)
+			r.t.Fatalf("timed out after two minutes while waiting for: %s", what)
 		}
 	}
 }
@@ -189,7 +189,7 @@ func laterVersion(t *testing.T) func(batch []byte) {
 		if err := first.UnsafeReadFrom(batch[recordsAt:]); err != nil {
 			t.Fatal(err)
 		}
-		first.Value[0] = 7 // Value is a part of batch
+		first.Value[0] = 7 // changes the batch, since first.Value points into it
 		binary.BigEndian.PutUint32(batch[checksumAt:], crc32.Checksum(batch[checksumAt+4:], crc32.MakeTable(crc32.Castagnoli)))
 	}
 }

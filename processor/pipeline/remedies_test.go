@@ -25,7 +25,7 @@ func TestRemedyForLostPosition(t *testing.T) {
 				s.cfg.KeepSums = s.cfg.Pane
 				s.start()
 				s.like("cat", 7)
-				time.Sleep(40 * time.Second) // until the counts are final, and the sums have been deleted
+				time.Sleep(40 * time.Second) // wait until the counts are final, and the sums have been deleted
 				s.stop()
 				s.deleteTopic(s.cfg.Topics.Changelog)
 				store := s.cfg.Stores
@@ -83,7 +83,8 @@ func TestRemedyForIncompleteChangelog(t *testing.T) {
 		}
 		store := s.cfg.Stores
 		s.cfg.Stores = new(disks)
-		for range 2 { // the second start must not treat the store that the first start left as complete
+		// The first failed start leaves a partial store behind. The second start must not treat it as complete.
+		for range 2 {
 			s.start()
 			if err := <-s.ended; err == nil || !strings.Contains(err.Error(), "start that processor again with the same COUNTER_DATA_DIR") {
 				t.Fatalf("the processor ended with %v, want an error with the remedy", err)
@@ -100,7 +101,7 @@ func TestRemedyForIncompleteChangelog(t *testing.T) {
 	})
 }
 
-// If the topics were written with a different group or pane length than the processor has, its error states which
+// If a processor's group or pane length differs from the one recorded in the topics, the processor's error states which
 // setting to change. After the change, the processor continues to count.
 func TestRemedyForOtherSettings(t *testing.T) {
 	race.SkipSlow(t)

@@ -114,8 +114,8 @@ func TestRemediesBySetting(t *testing.T) {
 	}
 }
 
-// A processor whose group or pane length has changed gets topics of its own, but at first keeps the stores of the old
-// topics. It must not fill its new changelog from these stores.
+// After its group or pane length has changed, a processor is given new topics. At first it still has the stores that
+// belong to the old topics. It must not fill its new changelog from these stores.
 func TestRemedyOfOwnTopics(t *testing.T) {
 	race.SkipSlow(t)
 	for name, change := range map[string]func(*pipeline.Config){
@@ -177,8 +177,9 @@ type listedDisks struct {
 
 func (d listedDisks) Partitions() ([]int, error) { return d.partitions, nil }
 
-// With one partition instead of three, each video in the store of partition 0 still belongs to that partition. The
-// processor must nevertheless refuse to start, or it would lose the totals in its other stores.
+// Both topics of COUNT are deleted, and a processor creates them with one partition instead of three.
+// Each video in the store of partition 0 still belongs to that partition, so this store looks valid.
+// The processor must nevertheless refuse to start, or it would lose the totals in its other stores.
 func TestRemedyForStoresOfPartitionsThatAreGone(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -200,7 +201,7 @@ func TestRemedyForStoresOfPartitionsThatAreGone(t *testing.T) {
 		time.Sleep(2 * time.Minute) // the longest window closes
 		s.wantEach(videos, 2)
 
-		// The same check refuses a store that a resize has left behind.
+		// The processor also refuses to start if a resize has left the store of a removed partition behind.
 		s.stop()
 		s.deleteTopic(s.cfg.Topics.Changelog)
 		s.cfg.Stores = listedDisks{stores, []int{0, 1, 2, 3}}

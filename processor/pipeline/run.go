@@ -83,10 +83,10 @@ type worker struct {
 	ingestionPartitions atomic.Int32              // number of ingestion partitions that are summed
 	limits              batchLimits
 	holdUps             holdUps
-	hidden              atomic.Pointer[holdUp] // the hold-up that hides new counts from readers, or nil
+	hidden              atomic.Pointer[holdUp] // the reason why consumers cannot read newly published counts, or nil
 	away                atomic.Bool            // true while no broker answers; [worker.watch] logs the outage
 	jobs                backgroundJobs
-	undeletableTopics   sync.Map // topics, by name, for which a missing permission to delete records was logged
+	undeletableTopics   sync.Map // names of topics for which the missing permission Delete has been logged
 	stores              storeUse
 	counting            atomic.Int32 // number of repartition partitions that this process leads
 	rewrites            atomic.Int32 // number of tasks that may be about to rewrite the changelog
@@ -100,7 +100,7 @@ type worker struct {
 	peers               *group.Peers
 	host                group.Host // the host at which other processors reach this machine
 
-	scrubTurn chan struct{} // a lock that a scrub holds while it reads or pauses, so all scrubs share one pace
+	scrubTurn chan struct{} // a lock; a scrub holds it while reading or pausing, so one rate limit covers all scrubs
 
 	sessionRefused chan struct{} // gets a value when a group refuses the default session timeout
 }
@@ -177,7 +177,7 @@ func (w *worker) work(ctx context.Context, abandon func()) error {
 	stopWatching()
 	watching.Wait()
 	if err != nil {
-		stopTasks() // the cause of the error may affect all tasks
+		stopTasks() // stop all tasks at once, since the cause of the error may affect them all
 	}
 	w.cfg.Health.Set("kafka", errors.New("stopping"))
 	var leaving sync.WaitGroup

@@ -13,8 +13,8 @@ import (
 	"distributed-counter/processor/state"
 )
 
-// slowStores opens one store at a time, and slowly. Stores open like this after kill -9,
-// because each store is then read in full.
+// slowStores opens one store at a time, and slowly. It imitates a start after kill -9,
+// when each store is read in full.
 type slowStores struct {
 	pipeline.Stores
 	turn chan struct{}
@@ -44,7 +44,8 @@ func TestSlowStoresAreNoStall(t *testing.T) {
 		r.like()
 		time.Sleep(4 * time.Minute)
 		if why := r.health.of("count"); !strings.Contains(why, "is being restored") {
-			t.Errorf("while a store is being read, count is not ready for the reason %q, want \"is being restored\"", why)
+			t.Errorf("while a store is being read, the health of the COUNT stage is %q, want \"is being restored\"",
+				why)
 		}
 		time.Sleep(2 * time.Minute)
 		r.recovers()

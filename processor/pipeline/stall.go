@@ -15,9 +15,9 @@ import (
 // A task is judged by its results. It is not ready if its work is overdue by more than lateAfter, whatever the cause,
 // or if several attempts in a row have failed. The process exits only if a restart can help. Before the process exits,
 // three things must have been true for as long as exitAfter: the task had records to read; the brokers answered; and
-// the task had either no error, or an error that a restart may fix. A gap between two observations adds at most
-// maxUnseen to that time. A longer gap means that a broker was absent or the process was halted, which does not show
-// that the task is stuck.
+// the task had either no error, or an error that a restart may fix. Of the gap between two observations of the task,
+// at most maxUnseen counts toward exitAfter. A gap can be longer only because a broker was absent or the process was
+// halted, so a long gap does not show that the task is stuck.
 const (
 	lateAfter = 20 * time.Second
 	exitAfter = 60 * time.Second
@@ -41,7 +41,7 @@ type stallDetector struct {
 	// all batches that the topic had at that instant are folded, all windows that should
 	// have closed are published, and all running counts that were due are sent.
 	done   time.Time
-	judged bool      // whether upTo was called; if not, the field done holds the time of the assignment
+	judged bool      // whether upTo was called; if not, the field done holds the time when the task was assigned
 	waits  *upstream // the ingestion partition that COUNT waits for; nil if it waits for none
 	// watermark is the committed watermark in PARTITION, and the frontier in
 	// COUNT; zero until there is one.
@@ -111,7 +111,7 @@ func (d *stallDetector) resume(next int64) (failing bool) {
 	return d.failed != nil
 }
 
-// result notes that work that was due has been committed.
+// result notes that the task has had a result, which means that it has committed some of its work.
 func (d *stallDetector) result() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -124,9 +124,9 @@ func (d *stallDetector) hasResult() {
 	d.failures, d.failed, d.results, d.stuck = 0, nil, true, 0
 }
 
-// upTo notes that the task has finished all work that was due before the given instant.
-// It also notes which ingestion partition the task waits for, if any. If the instant is
-// at least settledAfter past the end of the restore, upTo also notes a result.
+// upTo notes that the task has finished all work that was due before the given instant. It also notes
+// which ingestion partition the task waits for, if any. If the instant is at least settledAfter past the
+// end of the restore, the attempt counts as successful, as if [stallDetector.result] had been called.
 func (d *stallDetector) upTo(done time.Time, waits *upstream) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -293,9 +293,9 @@ func (d *stallDetector) position() (int64, bool) {
 	return d.next, d.known
 }
 
-// observe is called once a second, and returns for how long the task has been stuck. The first argument
-// is the stage's topic. The second is a function that returns the offset up to which the task's
-// partition of a topic can be read. That function returns false if the brokers do not report the offset.
+// observe is called once a second, and returns how long the task has been stuck. The argument topic
+// is the stage's topic. Given a topic, the function readable returns the offset up to which the task's
+// partition of that topic can be read. It returns false if the brokers do not report the offset.
 func (d *stallDetector) observe(topic string, readable func(topic string) (int64, bool)) time.Duration {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -324,7 +324,7 @@ func restartHelps(err error) bool {
 	return errors.Is(err, kerr.UnknownTopicID) || errors.Is(err, kerr.InconsistentTopicID)
 }
 
-// endOffset is the end offset of a partition. The offset was read no earlier than the time that endOffset.clock holds.
+// endOffset is the end offset of a partition. The brokers reported this offset at or after the time in the field clock.
 type endOffset struct {
 	clock  time.Time
 	offset int64

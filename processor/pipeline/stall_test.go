@@ -20,7 +20,7 @@ func TestExitOnlyWhereARestartHelps(t *testing.T) {
 		end    int64                  // the offset up to which the task can read; -1 if no broker reports it
 		exits  bool
 	}{
-		{"nothing happens", func(d *stallDetector) { d.resume(5) }, 9, true},
+		{"the task does not read the waiting records", func(d *stallDetector) { d.resume(5) }, 9, true},
 		{"nothing to read", func(d *stallDetector) { d.resume(9) }, 9, false},
 		{"no leader", func(d *stallDetector) { d.resume(5) }, -1, false},
 		{"each attempt is refused", func(d *stallDetector) { d.resume(5); d.interrupted(kerr.TopicAuthorizationFailed) }, 9, false},
@@ -29,9 +29,11 @@ func TestExitOnlyWhereARestartHelps(t *testing.T) {
 			d.interrupted(fmt.Errorf("read: %w", kerr.UnknownTopicID))
 			d.resume(5)
 		}, 9, true},
-		{"a part of the videos is read to the end", func(d *stallDetector) { d.resume(5); d.read(topic, 5, 9, 9) }, 9, false},
-		{"reading a part of the videos stops halfway", func(d *stallDetector) { d.resume(5); d.read(topic, 5, 7, 9) }, 9, true},
-		{"a store is opened", func(*stallDetector) {}, 9, false},
+		{"a pass for some of the videos has reached the end offset",
+			func(d *stallDetector) { d.resume(5); d.read(topic, 5, 9, 9) }, 9, false},
+		{"a pass for some of the videos stops halfway",
+			func(d *stallDetector) { d.resume(5); d.read(topic, 5, 7, 9) }, 9, true},
+		{"the task is still opening its store", func(*stallDetector) {}, 9, false},
 		{"a restore stands still", func(d *stallDetector) { d.read(topic, 1, 5, 9) }, 9, true},
 		{"a restore waits for a transaction", func(d *stallDetector) { d.read(topic, 1, 5, 9) }, 5, false},
 	} {
@@ -45,10 +47,10 @@ func TestExitOnlyWhereARestartHelps(t *testing.T) {
 					stuck = d.observe(topic, func(name string) (int64, bool) { return tc.end, name == topic && tc.end >= 0 })
 				}
 				if exits := stuck > exitAfter; exits != tc.exits {
-					t.Errorf("stuck for %v, exits %v, want %v", stuck, exits, tc.exits)
+					t.Errorf("the task is stuck for %v; the process exits: %v, want %v", stuck, exits, tc.exits)
 				}
 				if d.problem() == nil {
-					t.Error("the task has come to a halt, and is ready all the same")
+					t.Error("the task reports no problem although it has come to a halt")
 				}
 			})
 		})
@@ -75,7 +77,8 @@ func TestFailuresInARow(t *testing.T) {
 		}
 		d.result()
 		if !d.settle() || d.settle() || d.problem() != nil {
-			t.Errorf("after a result: problem %v; want none, and settle to return true only once", d.problem())
+			t.Errorf("after a result, the problem is %v; want no problem, and true from exactly one call of settle",
+				d.problem())
 		}
 	})
 }

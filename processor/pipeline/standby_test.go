@@ -111,14 +111,14 @@ func TestRollingRestart(t *testing.T) {
 			// restart the processor gets a partition again.
 			took, all := f.log.with("a standby takes over")-before, f.log.with("msg=counting")+f.log.with(`msg="reading likes"`)-led
 			if took != 4 || all != 4 {
-				t.Errorf("partitions got a new leader %d times, and it was a standby %d times; want 4 times each", all, took)
+				t.Errorf("%d tasks began to lead, and %d of them had been standbys; want 4 and 4", all, took)
 			}
 		}
 		if n := f.log.with("is held up"); n > 0 {
 			t.Errorf("tasks were held up %d times, want none", n)
 		}
 		if n := f.log.with("cannot connect to another processor"); n > 0 {
-			t.Errorf("%d processors warned of a closed port when another one stopped", n)
+			t.Errorf("%d log lines warn that a stopped processor cannot be reached, want none", n)
 		}
 		stop()
 		s.cl.Close()
@@ -169,13 +169,15 @@ func TestStandbyWaitsForSpace(t *testing.T) {
 		f.runs[1].full.Store(true)
 		time.Sleep(20 * time.Second)
 		if n := f.log.with(follows); before == 0 || n != before {
-			t.Errorf("the standbys began %d times before the disk was full, want at least 1; and %d times after that, want 0",
+			t.Errorf("standby tasks started %d times before the disk was full, and %d times while it was full; "+
+				"want at least 1, and 0",
 				before, n-before)
 		}
 		f.runs[1].full.Store(false)
 		time.Sleep(20 * time.Second)
 		if f.log.with(follows) == before {
-			t.Error("no standby has begun again, although there is space: it never closed its store, or still waits")
+			t.Error("no standby has restarted, although the disk has space again: " +
+				"either the standbys never closed their stores, or they still wait")
 		}
 		for i := range f.runs {
 			f.end(t, i)
@@ -205,7 +207,8 @@ func TestStandbysPassAnUnreadableLastBatch(t *testing.T) {
 		for i := range f.runs {
 			lag, found := counters(t, pipeline.Config{Metrics: f.runs[i].metrics})["likes_standby_lag_records"]
 			if !found || lag != 0 {
-				t.Errorf("processor %d has standbys: %v, and they are %v records behind; want true and 0", i, found, lag)
+				t.Errorf("processor %d: likes_standby_lag_records exists: %v, value: %v; want true and 0",
+					i, found, lag)
 			}
 		}
 		fault.Remove()

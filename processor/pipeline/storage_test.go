@@ -35,8 +35,8 @@ type storage struct {
 	kafka   []kfake.Opt // more options of the cluster
 	login   []kgo.Opt   // how the test's own clients log in
 
-	// twice makes [storage.truncate] imitate two unclean elections in a row. After them, the partition has no record of
-	// epoch 1. The winner of the second election has more records of epoch 0 than the winner of the first had.
+	// twice, if true, makes [storage.truncate] imitate two unclean leader elections in a row. The leader after the
+	// second election has no record of epoch 1, but it has more records of epoch 0 than the previous leader had.
 	twice bool
 
 	stopProcessor context.CancelFunc // nil while no processor runs
@@ -107,8 +107,8 @@ func (s *storage) stop() {
 }
 
 // truncate restarts Kafka after a crash in which a partition has lost its last
-// batches of records. The argument batches is the number of batches that are left. A
-// negative value gives the number of batches that are lost instead. If the batches that are
+// batches of records. The argument batches is the number of batches to keep. A negative
+// value counts from the end, so -2 removes the last two batches. If the batches that are
 // left would end within a transaction, the partition keeps the rest of the
 // transaction, too. The partition gets a new leader epoch, as in Kafka.
 func (s *storage) truncate(topic string, partition int32, batches int) {
@@ -265,7 +265,7 @@ func (s *storage) finals(video string) (sum, total uint64) {
 	return sum, total
 }
 
-// read passes each committed record that a topic has now to the given function.
+// read calls the given function for each committed record that is currently in a topic.
 func (s *storage) read(topic string, see func(*kgo.Record)) {
 	s.t.Helper()
 	cl, err := kgo.NewClient(append(s.login, kgo.SeedBrokers(s.cfg.Brokers...), kgo.Dialer(s.net.DialContext),

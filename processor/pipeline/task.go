@@ -152,7 +152,7 @@ func (t *task) run(ctx context.Context, ask func(context.Context) error) error {
 		if !t.pause(ctx, wait) || !t.confirm(ctx, ask) {
 			return nil
 		}
-		if t.leads() == led { // otherwise the task was a standby, and begins to lead
+		if t.leads() == led { // a standby's promotion during the pause does not count as beginning again
 			again = time.Now()
 			t.log.Debug("task begins again")
 		}

@@ -55,7 +55,8 @@ func TestBriefPausesAreNoHoldUp(t *testing.T) {
 				time.Sleep(time.Second)
 			}
 			if found, held := h.holdUp(); held != tt.held {
-				t.Errorf("with %v in each second: held up %v, want %v: %s", tt.pause, held, tt.held, found.text)
+				t.Errorf("with a pause of %v in each second, holdUp reports %v, want %v; its text is %q",
+					tt.pause, held, tt.held, found.text)
 			}
 		}
 	})
@@ -70,11 +71,11 @@ func TestThrottlingIsMeasuredOnce(t *testing.T) {
 			h.OnBrokerThrottle(kgo.BrokerMetadata{}, time.Hour, true)
 		}
 		if found, _ := h.holdUp(); !strings.Contains(found.text, "for 10s in total") {
-			t.Errorf("got the text %q, want %v in total", found.text, commitTimeout)
+			t.Errorf("the hold-up's text is %q, want it to report pauses of %v in total", found.text, commitTimeout)
 		}
 		time.Sleep(commitTimeout + throttleWindow + time.Second)
 		if found, held := h.holdUp(); held {
-			t.Errorf("still a hold-up: %v", found)
+			t.Errorf("a hold-up is still reported long after the last pause: %v", found)
 		}
 	})
 }

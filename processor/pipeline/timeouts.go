@@ -29,7 +29,8 @@ var (
 )
 
 const (
-	// boundsTimeout bounds the request for a broker's settings. It is short, so that time is left to try the steps.
+	// boundsTimeout bounds the request for a broker's settings. It is short, so that the caller still has time to try
+	// the values in sessionSteps or transactionSteps.
 	boundsTimeout = requestTimeout / 4
 	// sessionAgain is the time between two searches for a session timeout.
 	sessionAgain = 10 * time.Second
@@ -151,7 +152,7 @@ func (w *worker) brokerBounds(ctx context.Context) map[string]time.Duration {
 	if err != nil || len(brokers) == 0 {
 		return nil
 	}
-	described, _ := w.admin.DescribeBrokerConfigs(ctx, brokers[0].NodeID) // on error, callers try the steps
+	described, _ := w.admin.DescribeBrokerConfigs(ctx, brokers[0].NodeID) // on error, callers try fixed values
 	bounds := make(map[string]time.Duration)
 	for _, broker := range described {
 		for _, c := range broker.Configs {

@@ -51,10 +51,10 @@ func TestDefaultTimeoutsFollowTheBrokers(t *testing.T) {
 		hidden               bool
 		session, transaction string
 	}{
-		{"a longer session", "12000", "13000", false, "12s", "4s"},
-		{"a shorter session", "1000", "4000", false, "4s", "4s"},
-		{"a longer session by steps", "12000", "60000", true, "15s", "3s"},
-		{"a shorter session by steps", "1000", "4000", true, "3s", "3s"},
+		{"the brokers demand a longer session timeout", "12000", "13000", false, "12s", "4s"},
+		{"the brokers demand a shorter session timeout", "1000", "4000", false, "4s", "4s"},
+		{"a longer session timeout, found without the brokers' settings", "12000", "60000", true, "15s", "3s"},
+		{"a shorter session timeout, found without the brokers' settings", "1000", "4000", true, "3s", "3s"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

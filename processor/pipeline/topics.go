@@ -151,7 +151,8 @@ func (w *worker) growPositions(ctx context.Context, have, want int) error {
 	if err == nil {
 		err = grown.Error()
 	}
-	if err != nil && !errors.Is(err, kerr.InvalidPartitions) { // InvalidPartitions: another member added them
+	// InvalidPartitions means that another processor has already added the partitions.
+	if err != nil && !errors.Is(err, kerr.InvalidPartitions) {
 		return fmt.Errorf("add partitions to %s: %w", w.cfg.Topics.Positions, err)
 	}
 	return nil

@@ -25,15 +25,16 @@ func (w *worker) checkPartitions(listed kadm.TopicDetails) error {
 	}
 	for _, topic := range []string{w.cfg.Topics.Repartition, w.cfg.Topics.Changelog} {
 		if have := count(topic); have > w.cfg.LogPartitions && w.news(topic+" partitions", strconv.Itoa(have)) {
-			w.cfg.Log.Warn("a topic has more partitions than are used for counts: the others stay empty", "topic", topic, "partitions", have, "used", w.cfg.LogPartitions)
+			w.cfg.Log.Warn("a topic has more partitions than are used for counts: the extra partitions stay empty",
+				"topic", topic, "partitions", have, "used", w.cfg.LogPartitions)
 		}
 	}
 	return nil
 }
 
-// checkSettings checks the settings of existing topics. It returns an error that names each setting with which counts
-// could be lost, and its remedy. It logs one warning for each remaining setting that is weaker than the value with
-// which a processor would create the topic.
+// checkSettings compares the settings of existing topics with those that a processor would give to new topics. If
+// counts could be lost because of a setting, the returned error names the setting and the remedy. Any other
+// setting that is weaker than expected is logged once, as a warning.
 func (w *worker) checkSettings(specs []schema.Topic, configs kadm.ResourceConfigs) error {
 	var dangerous []error
 	for i := range specs {
@@ -47,7 +48,7 @@ func (w *worker) checkSettings(specs []schema.Topic, configs kadm.ResourceConfig
 				continue
 			}
 			if _, few := w.fewCopies.Load(d.Topic.Name); few && d.Key == "min.insync.replicas" {
-				continue // the topic has too few copies for the expected value, which would stop all writes
+				continue // with so few copies, raising the setting to the expected value would stop all writes
 			}
 			if !w.news(d.Topic.Name+" "+d.Key, d.Have) {
 				continue

@@ -57,7 +57,8 @@ func TestWeakerSettingsOfTopics(t *testing.T) {
 			`setting=retention.ms value=900000 expected=86400000 mend="kafka-configs.sh --bootstrap-server localhost:9092 --alter --entity-type topics --entity-name video_clicks_ingestion --add-config retention.ms=86400000" ignored=COUNTER_INGESTION_RETENTION`,
 			"setting=message.timestamp.type value=CreateTime expected=LogAppendTime",
 		}},
-		{"dead letters that are cut", likes.DefaultTopics().Dead, configOf("retention.ms", "-1", "max.message.bytes", "1048588"), []string{"setting=max.message.bytes"}},
+		{"the size limit of the dead-letter topic is too low", likes.DefaultTopics().Dead,
+			configOf("retention.ms", "-1", "max.message.bytes", "1048588"), []string{"setting=max.message.bytes"}},
 		{"stronger settings", likes.DefaultTopics().Ingestion, configOf("retention.ms", "-1", "message.timestamp.type", "LogAppendTime", "max.message.bytes", "9000000"), nil},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
@@ -144,7 +145,8 @@ func TestNoStartDuringAResize(t *testing.T) {
 			t.Errorf("got %v, want an error that names the command", err)
 		}
 		if listed, err := admin.ListTopics(t.Context()); err != nil || len(listed) != 1 {
-			t.Errorf("topics %v, %v: want only the one that the test created", listed.Names(), err)
+			t.Errorf("Kafka has the topics %v (error: %v), want only the topic that the test created",
+				listed.Names(), err)
 		}
 		if _, err := admin.DeleteTopic(t.Context(), cfg.Topics.Resize); err != nil {
 			t.Fatal(err)
@@ -189,7 +191,7 @@ func TestTopicThatIsChangedWhileRunning(t *testing.T) {
 		}
 		retain("604800000")
 		if why := health.of("topics"); !strings.Contains(why, "--add-config retention.ms=-1") {
-			t.Errorf("topics are not ready: %q, want the remedy", why)
+			t.Errorf("the health report for topics is %q, want it to contain the remedy", why)
 		}
 		if n := log.with("counts could be lost"); n != 1 {
 			t.Errorf("%d log lines about the change, want 1: %s", n, log.all())

@@ -16,7 +16,7 @@ import (
 	"distributed-counter/processor/pipeline"
 )
 
-// controlled is like the function broker, but also returns the cluster.
+// controlled starts one fake broker, as the helper broker does, and also returns the cluster for the test to control.
 func controlled(t *testing.T) (pipeline.Config, *kfake.VirtualNetwork, *kfake.Cluster) {
 	t.Helper()
 	cfg, _ := brokers(t, 9192)
@@ -71,7 +71,7 @@ func TestTopicsWithoutWhatAPolicyRefuses(t *testing.T) {
 			t.Errorf("not ready: %v", health.bad)
 		}
 		if n := log.with("segment.bytes must be at least 52428800 here"); n != 1 {
-			t.Errorf("%d lines with the broker's reason, want one, about the topic of positions: %s", n, log.all())
+			t.Errorf("%d log lines have the broker's reason, want one, for the positions topic: %s", n, log.all())
 		}
 		stop()
 		if err := <-done; err != nil {
@@ -94,14 +94,14 @@ func TestTopicThatAPolicyRefuses(t *testing.T) {
 			t.Fatal(err)
 		}
 		if why := health.of("kafka"); !strings.Contains(why, "create topic video_aggregations_10: POLICY_VIOLATION") || !strings.Contains(why, "names begin with a team") || log.with("names begin with a team") != 1 {
-			t.Errorf("kafka is not ready: %q, want the topic and the broker's reason, in the log too: %s", why, log.all())
+			t.Errorf("health of kafka is %q, want the topic and the reason there and in the log: %s", why, log.all())
 		}
 		listed, err := adminOf(t, cfg, network).ListTopics(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
 		if listed.Has(cfg.Topics.Ingestion) {
-			t.Error("the ingestion topic takes likes that nobody can count")
+			t.Error("the ingestion topic was created, so it accepts likes that no processor can count")
 		}
 	})
 }
@@ -121,11 +121,11 @@ func TestBrokersThatComeLate(t *testing.T) {
 				go func() { done <- pipeline.Run(ctx, cfg) }()
 				time.Sleep(min(late, 50*time.Second))
 				if why := health.of("kafka"); !strings.Contains(why, "waiting for more brokers") || log.with("waiting for more brokers") != 1 {
-					t.Errorf("kafka is not ready: %q, want the reason, in the log too: %s", why, log.all())
+					t.Errorf("health of kafka is %q, want it and the log to mention the wait: %s", why, log.all())
 				}
 				if late > time.Minute {
 					if err := <-done; err == nil || !strings.Contains(err.Error(), "fewer brokers than COUNTER_REPLICATION=3") {
-						t.Errorf("ended with %v, want the remedy", err)
+						t.Errorf("Run returned %v, want an error that names COUNTER_REPLICATION", err)
 					}
 					return
 				}
@@ -181,7 +181,7 @@ func TestTimeoutsThatBrokersRefuse(t *testing.T) {
 			go func() { done <- pipeline.Run(ctx, cfg) }()
 			time.Sleep(20 * time.Second)
 			if why := health.of("count"); mended && !health.ready() || !mended && !strings.Contains(why, "set COUNTER_TRANSACTION_TIMEOUT") {
-				t.Errorf("the brokers accept the transaction timeout: %v; the reports of the parts: %v; want all ready, or the setting",
+				t.Errorf("timeout accepted: %v, health problems: %v; want none if accepted, else the setting's name",
 					mended, health.bad)
 			}
 			stop()
@@ -195,7 +195,7 @@ func TestTimeoutsThatBrokersRefuse(t *testing.T) {
 				t.Fatal(err)
 			}
 			if why := health.of("count"); !strings.Contains(why, "set COUNTER_SESSION_TIMEOUT") {
-				t.Errorf("not ready: %q, want the setting", why)
+				t.Errorf("health of count is %q, want it to name COUNTER_SESSION_TIMEOUT", why)
 			}
 		})
 	}

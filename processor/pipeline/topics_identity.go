@@ -72,9 +72,9 @@ func (w *worker) watchIdentity(ctx context.Context, fatal chan<- error) {
 	}
 }
 
-// checkCopy checks that a position was written for the changelog in which it was found. If it was not, checkCopy
-// returns an error that ends the process, because all topics are then copies, for example in a mirrored cluster, and
-// the offsets in positions belong to the original topics.
+// checkCopy checks that a position was written for the changelog in which it was found. If it was not, all topics are
+// copies, for example in a mirrored cluster, and the offsets in positions are valid only for the original topics.
+// checkCopy then returns an error that ends the process.
 func (w *worker) checkCopy(ctx context.Context, pos *window.Position) error {
 	topic := w.cfg.Topics.Changelog
 	if pos.To == w.ids[topic] {

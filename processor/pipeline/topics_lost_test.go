@@ -61,8 +61,8 @@ func TestTopicsDeletedWhileStopped(t *testing.T) {
 // not published again, and no total is lost.
 func TestChangelogTruncated(t *testing.T) {
 	race.SkipSlow(t)
-	// A transaction is two batches: its records, and the marker that ends it. The records that a processor writes when
-	// it starts can get the offsets that the lost records had.
+	// In the log, a transaction takes two Kafka record batches: one for its records, and one for its end marker. The
+	// records that a processor writes when it starts can get the offsets that the lost records had.
 	for name, batches := range map[string]int{
 		"everything is lost": 0, "the end is lost": 8, "a transaction is lost": -2, "two transactions are lost": -4,
 	} {
@@ -82,7 +82,7 @@ func TestChangelogTruncated(t *testing.T) {
 				s.want("cat", 21)
 				s.wantLine("the changelog has lost counts that were published", 1)
 				s.stop()
-				// The store is not needed any more.
+				// The changelog is complete again, so a processor with an empty store gets the right totals.
 				s.cfg.Stores = new(disks)
 				s.start()
 				s.like("cat", 1)
@@ -120,7 +120,7 @@ func TestChangelogTruncatedWhileRunning(t *testing.T) {
 // that the first processor's store has applied already.
 func TestChangelogGrownBeyondItsOldEnd(t *testing.T) {
 	race.SkipSlow(t)
-	for name, twice := range map[string]bool{"after an unclean election": false, "after two": true} {
+	for name, twice := range map[string]bool{"one unclean election": false, "two unclean elections": true} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				s := newStorage(t)
@@ -234,10 +234,10 @@ func TestFirstOffset(t *testing.T) {
 		metadata string
 		want     uint64
 	}{
-		"another program's":   {4, "", 6},
-		"a processor's":       {4, "admin=:9100 topic=00", 10},
-		"beyond the end":      {11, "", 10},
-		"the partition's end": {10, "", 0},
+		"committed by another program": {4, "", 6},
+		"committed by a processor":     {4, "admin=:9100 topic=00", 10},
+		"beyond the partition's end":   {11, "", 10},
+		"at the partition's end":       {10, "", 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -34,7 +34,7 @@ func TestTopicsThatDoNotFit(t *testing.T) {
 			"topic video_clicks_partitioned has 5 partitions, expected 3: set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS=5"},
 		{"policy", topics.Live, 3, map[string]string{"cleanup.policy": "delete"},
 			"topic video_likes_live has cleanup.policy=delete, expected compact, without which counts would be lost: run kafka-configs.sh --bootstrap-server localhost:9092 --alter --entity-type topics --entity-name video_likes_live --add-config cleanup.policy=compact, or set VIDEO_LIKES_LIVE_TOPIC_NAME to another topic"},
-		{"likes that are not final would be deleted", topics.Repartition, 3, map[string]string{"retention.ms": "900000"},
+		{"unpublished sums would be deleted", topics.Repartition, 3, map[string]string{"retention.ms": "900000"},
 			"topic video_clicks_partitioned has retention.ms=900000, expected -1, without which counts would be lost: run kafka-configs.sh --bootstrap-server localhost:9092 --alter --entity-type topics --entity-name video_clicks_partitioned --add-config retention.ms=-1, or set VIDEO_EVENTS_REPARTITIONED_TOPIC_NAME to another topic"},
 		{"positions would be deleted", topics.Positions, 3, map[string]string{"retention.ms": "-1", "retention.bytes": "1000"},
 			"topic video_clicks_ingestion-positions has retention.bytes=1000, expected -1, without which counts would be lost: run kafka-configs.sh --bootstrap-server localhost:9092 --alter --entity-type topics --entity-name video_clicks_ingestion-positions --add-config retention.bytes=-1, or set VIDEO_EVENTS_INGESTION_TOPIC_NAME to another topic"},

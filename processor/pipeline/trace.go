@@ -31,12 +31,12 @@ type tracedLike struct {
 
 const (
 	// maxTraced bounds the number of traced likes that wait for a transaction.
-	// This task does not continue the traces of any likes beyond that number.
+	// If more traced likes arrive, the task drops some of the traces.
 	maxTraced = 16
 	// maxTraceHeaders is an upper bound on the size of the headers of maxTraced likes, in bytes.
 	maxTraceHeaders = maxTraced * (likes.MaxVideoID + 128)
-	// videoHeader is the header with the video of a like. It follows the header with the
-	// like's trace context.
+	// videoHeader is the header with the video of a like. It comes directly after the header that holds the like's
+	// trace context.
 	videoHeader = "video"
 )
 

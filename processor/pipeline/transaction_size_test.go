@@ -32,7 +32,7 @@ func TestTransactionSizeFitsTheLink(t *testing.T) {
 			t.Errorf("%d bytes/s: a transaction takes %v in the end", rate, took)
 		}
 		if s.bytes < min(rate/8, mostTransaction) {
-			t.Errorf("%d bytes/s: a transaction has only %d bytes in the end", rate, s.bytes)
+			t.Errorf("%d bytes/s: the limit has settled at only %d bytes", rate, s.bytes)
 		}
 	}
 }
@@ -46,7 +46,7 @@ func TestTransactionSizeGrowsBackWithNeed(t *testing.T) {
 		s.done(n, n*typicalRecord, commitTimeout, true)
 	}
 	if s.bytes != leastTransaction {
-		t.Errorf("%d bytes after many failures, want %d", s.bytes, leastTransaction)
+		t.Errorf("the limit is %d bytes after many failures, want %d", s.bytes, leastTransaction)
 	}
 	s.done(10, 10*typicalRecord, time.Millisecond, false)
 	if s.bytes != leastTransaction {

@@ -28,9 +28,9 @@ func offsetOf(l kadm.ListedOffsets, topic string, partition int32) (int64, bool)
 	return o.Offset, ok && o.Err == nil
 }
 
-// lookTimeout is the base timeout of [worker.look], which extends it for slow brokers. It is
-// short, since the watermarks of partitions without traffic advance only after each call.
-// With a long timeout, one unreachable broker would delay all these watermarks.
+// lookTimeout is the base timeout of [worker.look], which extends it for slow brokers. The timeout
+// is short, since the watermarks of partitions without traffic advance only when a call of look
+// has returned. With a long timeout, one unreachable broker would delay all these watermarks.
 const lookTimeout = 3 * time.Second
 
 // look requests the offsets from the brokers. It returns an error if no broker answers. The
@@ -106,7 +106,7 @@ func (w *worker) watch(ctx context.Context, members []*member, fatal chan<- erro
 	}
 }
 
-// servePartitions handles partitions that were added to the ingestion topic. They are summed once the topic of
+// servePartitions handles partitions that were added to the ingestion topic. Their likes are summed once the topic of
 // positions has as many partitions as the ingestion topic. While the new partitions wait, they do not delay the old
 // ones.
 func (w *worker) servePartitions(ctx context.Context, l *look, growth *reminder) {

@@ -10,7 +10,7 @@ const outputsInterval = 3 * time.Second
 
 // watchOutputs looks for a transaction that another program has left open in a topic of
 // final or running counts. Tasks can still write there. But readers of committed records
-// get none of the new counts, so the transaction is a hold-up.
+// get none of the new counts, so watchOutputs reports the transaction.
 func (w *worker) watchOutputs(ctx context.Context) {
 	var h holdUps
 	var logged reminders // by topic

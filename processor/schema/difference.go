@@ -8,8 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 )
 
-// Difference is a setting of an existing topic whose value is weaker than the value with which a processor would create
-// the topic.
+// Difference is a setting of an existing topic whose value guarantees less than the value with which a processor would
+// create the topic.
 type Difference struct {
 	Topic     *Topic
 	Key       string

@@ -14,6 +14,6 @@ func TestDifferencesOfATopicThatWasNotDescribed(t *testing.T) {
 	topic := config().All()[0]
 	found, err := topic.Differences(kadm.ResourceConfigs{{Name: topic.Name, Err: kerr.RequestTimedOut}})
 	if !errors.Is(err, kerr.RequestTimedOut) {
-		t.Errorf("got %v, %v; want the error of the description", found, err)
+		t.Errorf("got %v, %v; want the error that the brokers returned for the topic", found, err)
 	}
 }

@@ -14,9 +14,8 @@ import (
 // that id fences the task, so the task begins again and finds the request. The keys begin
 // with a byte that no video id has, and compaction keeps the newest record of each key.
 var (
-	// ErasedKey is the key of a record that follows the tombstones of videos. A
-	// store that was filled earlier may still have these videos, and must be
-	// emptied and restored.
+	// ErasedKey is the key of a record that is written after the tombstones of erased videos. A store that was filled
+	// before this record may still have the erased videos, and must be emptied and restored.
 	ErasedKey = []byte{0, 'e'}
 	// AnnounceKey is the key of a request to publish the running counts of all videos.
 	AnnounceKey = []byte{0, 'a'}
@@ -30,8 +29,8 @@ func Tombstone(video string, until time.Time) *kgo.Record {
 	}}
 }
 
-// NoCounts returns a tombstone that erases no likes. It is for a video that has no counts, and
-// replaces a record that another program has written into the changelog under the video's key.
+// NoCounts returns a tombstone that erases no likes. If another program has written a record into the changelog under
+// the key of a video that has no counts, this tombstone replaces that record.
 func NoCounts(video string) *kgo.Record { return Tombstone(video, time.UnixMilli(0)) }
 
 // IsNoCounts reports whether a record was made by [NoCounts].

@@ -25,7 +25,7 @@ const (
 	leastFetch, mostFetch             = 32 << 10, 1 << 20
 	mostKeyFetch                      = 4 << 20
 	leastTransaction, mostTransaction = 64 << 10, 32 << 20
-	leastSums, mostSums               = 1 << 10, 1 << 15 // beyond mostSums, each sum costs a CPU cache miss
+	leastSums, mostSums               = 1 << 10, 1 << 15 // above mostSums, each update misses the CPU cache
 )
 
 // memory is how a processor divides its memory, in bytes. One process may own all
@@ -40,8 +40,8 @@ const (
 // The rest is the memory of Go's runtime (GOMEMLIMIT), which contains:
 //
 //	1/8   idempotency keys, divided among the ingestion partitions
-//	1/16  records that were read, and wait for their tasks
-//	1/16  sums between two transactions, divided among the ingestion partitions
+//	1/16  fetched records that their tasks have not processed yet
+//	1/16  sums that wait for the next transaction, divided among the ingestion partitions
 //	1/16  transactions that are being written, divided among the repartition partitions
 //	1/16  recent publications that RocksDB does not have yet, divided among the repartition partitions
 //	15/64 videos with unpublished likes; at 512 MiB, that is enough for a million videos

@@ -80,7 +80,7 @@ func TestConfigLeavesNothingOut(t *testing.T) {
 	}
 }
 
-// Fields of the same type are easily mixed up.
+// Fields of the same type are easily mixed up, so this test gives each setting a different value.
 func TestConfigPutsEachSettingInItsPlace(t *testing.T) {
 	cfg, _ := config(t, "KAFKA_BROKERS=b:1", "KAFKA_GROUP_ID_FOR_WORKER=g", "COUNTER_REPLICATION=3",
 		"VIDEO_EVENTS_INGESTION_TOPIC_PARTITIONS=11", "VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS=12",

@@ -88,7 +88,7 @@ func (b *WriteBatch) Publish(id string, v *window.Video, p likes.Pane) {
 		panic(fmt.Sprintf("state: video %q published after %q", id, b.block.last))
 	}
 	if !b.block.takes(p) {
-		b.endSingles() // first, so that a block replaces an earlier row that has the same key
+		b.endSingles() // rows from Put go first, so that a block replaces such a row if their keys are equal
 		b.endBlock()
 	}
 	b.block.add(p, id, v.At(p), v.TotalAt(p))

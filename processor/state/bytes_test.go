@@ -167,10 +167,10 @@ func TestRowKeysKeepOrder(t *testing.T) {
 			t.Errorf("keys (%d, %q) and (%d, %q) compare as %d, want %d", p, a, q, b, got, want)
 		}
 		if got, want := bytes.Compare(y, state.AfterPane(nil, p)) < 0, q <= p; got != want {
-			t.Errorf("key (%d, %q) is less than AfterPane of %d: %v, want %v", q, b, p, got, want)
+			t.Errorf("key (%d, %q) < AfterPane(%d): got %v, want %v", q, b, p, got, want)
 		}
 		if got, want := bytes.Compare(y, state.AfterID(nil, p, a)) >= 0, want < 0; got != want {
-			t.Errorf("key (%d, %q) is at least AfterID of (%d, %q): %v, want %v", q, b, p, a, got, want)
+			t.Errorf("key (%d, %q) >= AfterID(%d, %q): got %v, want %v", q, b, p, a, got, want)
 		}
 	})
 }

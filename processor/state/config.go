@@ -11,18 +11,18 @@ type Config struct {
 	// CacheBytes is the size of the cache of blocks, indexes and filters that
 	// all stores share. The default is 64 MiB.
 	CacheBytes int
-	// WriteBufferBytes is how much a store collects in memory before it writes a
-	// file. The store can use twice that amount of memory, or twice the size of a write batch
-	// if the batch is larger. WriteBufferBytes also limits how much is read again after a crash.
-	// The default is 8 MiB.
+	// WriteBufferBytes is how much a store collects in memory before it writes a file. The store
+	// can use twice that amount of memory, or twice the size of a write batch if the batch is
+	// larger. WriteBufferBytes also limits how much of the changelog is read again after a
+	// crash. The default is 8 MiB.
 	//
 	// Each open store has a buffer of its own: RocksDB can share one budget
 	// among stores, but the C interface of version 7.8 does not offer that.
 	WriteBufferBytes int
-	// WriteBackBytes is the size of the write-back buffer, in which a store keeps its
-	// recent publications in Go's memory. While a full buffer is written to RocksDB, a
-	// second buffer of this size fills. The write needs three more copies of the buffer,
-	// but only one store writes at a time. By default, a store has no write-back buffer.
+	// WriteBackBytes is the size of the write-back buffer, a part of Go's memory that holds a store's recent
+	// publications. While a full buffer is written to RocksDB, new publications go into a second buffer of this size.
+	// The write needs memory for three more copies of the full buffer, but only one store writes at a time. By default,
+	// a store has no write-back buffer.
 	WriteBackBytes int
 }
 

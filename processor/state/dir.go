@@ -19,7 +19,7 @@ import (
 // name, which identifies the process in the consumer group.
 // [OpenDir] opens it.
 //
-//	lock        locked while the process lives; names that process
+//	lock        locked while the process runs; its text identifies that process
 //	member      the name of this directory as a member of the consumer group
 //	count-<p>/  the store of partition p, if stores are in RocksDB
 //

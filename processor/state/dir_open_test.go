@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// slowStores take as long to open a store as the test decides.
+// slowStores is a set of stores whose method Open blocks until the test closes the channel end.
 type slowStores struct {
 	stores
 	began, end chan struct{}
@@ -16,7 +16,7 @@ func (s *slowStores) Open(int) (Store, error) {
 	close(s.began)
 	<-s.end
 	if s.freed {
-		return nil, errors.New("what the stores share was freed while a store was opened")
+		return nil, errors.New("the shared memory was freed while a store was being opened")
 	}
 	return (&Disk{}).Open()
 }
@@ -41,7 +41,7 @@ func TestDirCloseWhileOpening(t *testing.T) {
 	}()
 	<-slow.began
 	if err := d.Close(); err == nil {
-		t.Error("Close while a store is opened: got no error")
+		t.Error("Close returned no error although a store was being opened")
 	}
 	close(slow.end)
 	if err := <-opened; err != nil {

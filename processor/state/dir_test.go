@@ -88,7 +88,7 @@ func TestDirOfASharedParent(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := state.OpenDir(filepath.Join(blocked, "*"), state.Config{}); err == nil || !strings.Contains(err.Error(), "not usable") {
-		t.Errorf("below a file: %v, want an error that the directory is not usable", err)
+		t.Errorf("path below a regular file: got %v, want an error that the directory is not usable", err)
 	}
 }
 
@@ -154,8 +154,8 @@ func TestDirUnusable(t *testing.T) {
 	for _, tc := range []struct{ name, path string }{
 		{"a file", file},
 		{"below a file", filepath.Join(file, "data")},
-		{"its lock is a folder", occupied},
-		{"its member is a folder", filepath.Join(occupied, "member")},
+		{"a folder in place of the file lock", occupied},
+		{"a folder in place of the file member", filepath.Join(occupied, "member")},
 	} {
 		_, err := state.OpenDir(tc.path, state.Config{})
 		if err == nil || !strings.HasPrefix(err.Error(), "data directory "+tc.path+" is not usable: set COUNTER_DATA_DIR") || strings.Contains(err.Error(), "\n") {
@@ -185,7 +185,7 @@ func TestDirMember(t *testing.T) {
 		t.Fatal(err)
 	}
 	if third := member(); len(third) != 8 || third == first {
-		t.Errorf("member after %q was cut off: %q, want another of 8 digits", first, third)
+		t.Errorf("the file with the member name %q was truncated: got %q, want a new name of 8 digits", first, third)
 	}
 	if other := openDir(t, t.TempDir()); other.Member() == first {
 		t.Errorf("two directories have the same name %q", first)

@@ -1,7 +1,6 @@
-// Package state stores what one COUNT task has published of its partition of
-// the repartition topic: on disk in RocksDB, or in memory. [OpenDir] opens the
-// stores of a process; a [Disk] is a memory store that outlives a simulated
-// process and fails on demand. All stores take the same write batches, and one
+// Package state stores the counts that one COUNT task has published for its partition of the repartition topic. A store
+// is kept on disk in RocksDB, or in memory. [OpenDir] opens the stores of a process; a [Disk] is a memory store that
+// outlives a simulated process and fails on demand. All stores take the same write batches, and one
 // test suite (package statetest) checks that they all behave alike.
 //
 // Callers need not care how RocksDB is tuned, what its errors mean, which
@@ -13,7 +12,7 @@
 // Kafka is the write-ahead log, so RocksDB keeps none of its own. A write batch becomes visible at
 // once, either all of it or nothing. After a crash, the store is as it was after one of its batches,
 // though perhaps not the last one. The store's [Head] identifies that batch. All later changes are
-// read from the changelog again. Their size is at most about twice [Config.WriteBufferBytes] plus
+// read from the changelog again. The size of these changes is at most about twice [Config.WriteBufferBytes] plus
 // four times [Config.WriteBackBytes], because a store holds no more unwritten changes than that.
 // [Store.Close] writes everything, so a clean restart reads nothing again.
 //

@@ -10,18 +10,17 @@ import (
 
 // Follower brings a store up to date with a changelog. It applies many records per write batch.
 //
-// Until the last batch, the store keeps the position that it had. That position
-// shows which rows were published into the store and which may be missing. The Follower
-// needs to know this because a changelog is compacted: the last record of a video may
-// be the only one that still has the counts of much earlier panes. If a Follower
-// is interrupted, the next Follower therefore finds the position unchanged.
+// Until the last batch, the store keeps the position that it had. That position shows which rows were
+// published into the store and which may be missing. The Follower takes the missing rows from each video's
+// record, because compaction may have removed the video's earlier records. If a Follower is interrupted,
+// the next Follower finds the position unchanged, and so knows which rows may still be missing.
 //
-// End applies the last batch. A standby task calls End only when it takes over. Until
-// then it calls Read, Ends and Settle. Once the standby has caught up, Settle gives the store
+// End applies the last batch. A standby task calls End only when it takes over. Until then it calls [Follower.Read],
+// [Follower.Ends] and [Follower.Settle]. Once the standby has caught up, Settle gives the store
 // a new position after each publication, just as the active task does with its own store.
 type Follower struct {
 	store   Store
-	had     Head // head of the store at the beginning, or when it last settled
+	had     Head // head of the store at the beginning, or after Settle last applied records
 	head    Head // head after the records so far
 	since   likes.Pane
 	limit   int
@@ -79,7 +78,7 @@ func (f *Follower) Erase(id []byte, before likes.Pane, next int64, epoch int32) 
 	return nil
 }
 
-// Position adds a position's record.
+// Position adds a changelog record that holds a position.
 func (f *Follower) Position(pos window.Position, next int64, epoch int32) error {
 	if err := f.room(); err != nil {
 		return err
@@ -93,8 +92,8 @@ func (f *Follower) Position(pos window.Position, next int64, epoch int32) error 
 // including control records, and must do so before it adds the record.
 func (f *Follower) Read(offset int64, now time.Time) {
 	if offset != f.next {
-		// Compaction has removed records, because later records have the same keys.
-		// The later records may be far ahead, but any end offset requested from now on lies after them.
+		// Compaction has removed records that later records replace. The store is incomplete until these later records
+		// are read. They may be far ahead, but any end offset requested from now on lies after them.
 		f.missing, f.end = now, -1
 	}
 	f.next = offset + 1

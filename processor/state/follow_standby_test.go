@@ -90,7 +90,7 @@ func TestStandbyEqualsLeader(t *testing.T) {
 					t.Fatalf("end: %v", err)
 				}
 				if got, want := content(t, s.store, l.pane), content(t, l.store, l.pane); got != want {
-					t.Fatalf("followed:\n%s\nled:\n%s", got, want)
+					t.Fatalf("standby's store:\n%s\nleader's store:\n%s", got, want)
 				}
 				l.store, s.store = s.store, l.store
 				s.begin(t)

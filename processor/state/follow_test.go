@@ -40,7 +40,7 @@ var followIDs = []string{"a", "b", "c", "cc", "d", "e", "f"}
 
 // publish publishes one chunk: some of the videos after the cursor, or none.
 func (l *leader) publish(t *rapid.T) {
-	if rapid.IntRange(0, 9).Draw(t, "night") == 0 {
+	if rapid.IntRange(0, 9).Draw(t, "skip 20 panes if 0") == 0 {
 		l.pane, l.cursor = l.pane+20, ""
 	}
 	var b state.WriteBatch
@@ -92,11 +92,12 @@ func (c *changelog) follow(t *rapid.T, s state.Store, stop int) {
 		t.Fatalf("head: %v", err)
 	}
 	// If the last record that a store has applied is a position, the store is expected to
-	// have that position. Otherwise it seems to belong to another changelog.
+	// have that position. Otherwise the store seems to belong to another changelog.
 	if head.HasPosition {
 		had, last := &head.Position, &c.records[head.Changelog-1]
 		if last.id == "" && (last.position.Published != had.Published || last.position.Cursor != had.Cursor) {
-			t.Fatalf("the store has applied the position of pane %d, but has that of pane %d", last.position.Published, had.Published)
+			t.Fatalf("the last applied record is a position in pane %d, but the store's position is in pane %d",
+				last.position.Published, had.Published)
 		}
 	}
 	since := likes.Never
@@ -129,7 +130,7 @@ func TestFollowerEqualsLeader(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		l := &leader{store: state.NewMemory(), videos: map[string]window.Video{}, pane: likes.Pane(rapid.IntRange(-15, 5).Draw(t, "first pane"))}
 		other := state.Store(state.NewMemory())
-		for range rapid.IntRange(1, 6).Draw(t, "terms") {
+		for range rapid.IntRange(1, 6).Draw(t, "rounds") {
 			for range rapid.IntRange(1, 12).Draw(t, "parts") {
 				l.publish(t)
 			}
@@ -139,12 +140,12 @@ func TestFollowerEqualsLeader(t *testing.T) {
 			}
 			l.log.follow(t, other, -1)
 			if got, want := content(t, other, l.pane), content(t, l.store, l.pane); got != want {
-				t.Fatalf("followed:\n%s\nled:\n%s", got, want)
+				t.Fatalf("follower's store:\n%s\nleader's store:\n%s", got, want)
 			}
 			if rapid.Bool().Draw(t, "change places") {
 				l.store, other = other, l.store
 			}
-			if rapid.IntRange(0, 3).Draw(t, "lose one") == 0 {
+			if rapid.IntRange(0, 3).Draw(t, "lose the follower's store if 0") == 0 {
 				other = state.NewMemory()
 			}
 		}

@@ -24,7 +24,7 @@ func historyID(i int) string { return fmt.Sprintf("video-%02d", i) }
 // video has no likes.
 func historyLikes(i, n int) uint64 { return uint64((i*7 + n) % 3 * (1 + n%50)) }
 
-// historyVideo returns video i after batch n. The first batch is 1.
+// historyVideo returns the state of video i after batch n. Batches are numbered from 1.
 func historyVideo(i, n int) *window.Video {
 	v := new(window.Video)
 	for p := 1; p <= n; p++ {

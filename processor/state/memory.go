@@ -13,7 +13,7 @@ import (
 // A video takes about 110 bytes, and so does each row that Put adds.
 type memoryStore struct {
 	disk   *Disk
-	oldest likes.Pane // no older pane has rows
+	oldest likes.Pane // the store has no rows in panes before this one
 	key    []byte
 }
 

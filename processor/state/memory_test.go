@@ -18,10 +18,10 @@ func TestDiskKill(t *testing.T) {
 		batches, lose    int
 		wantLost, wantOf int
 	}{
-		{"no batch", 5, 0, 0, 5},
-		{"the last batch", 5, 1, 1, 4},
-		{"more batches than there are", 5, 6, 5, 0},
-		{"more batches than a kill can lose", 30, 20, state.MaxUnflushed, 30 - state.MaxUnflushed},
+		{"lose no batch", 5, 0, 0, 5},
+		{"lose the last batch", 5, 1, 1, 4},
+		{"try to lose more batches than were applied", 5, 6, 5, 0},
+		{"try to lose more than MaxUnflushed batches", 30, 20, state.MaxUnflushed, 30 - state.MaxUnflushed},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -41,7 +41,7 @@ func TestDiskKill(t *testing.T) {
 				t.Fatal(err)
 			}
 			if err := writeHistory(old, tt.batches, tt.batches+1); err == nil {
-				t.Error("a killed process wrote")
+				t.Error("a killed process could still write to the store")
 			}
 			if err := old.Close(); err == nil {
 				t.Error("a killed process closed the store")
@@ -85,7 +85,7 @@ func TestDiskDamage(t *testing.T) {
 		t.Fatal(err)
 	}
 	if n, err := readHistory(s); n != 0 || err != nil {
-		t.Errorf("after destroying it: got %d batches, %v, want none", n, err)
+		t.Errorf("after Destroy: got %d batches, %v, want none", n, err)
 	}
 }
 
@@ -146,7 +146,7 @@ func TestMemoryIsBounded(t *testing.T) {
 	}
 	once := publish(0, 30)
 	if much := publish(30, 300); much > once+once/2 {
-		t.Errorf("the heap has %d bytes after 30 panes and %d after 300, want at most half more", once, much)
+		t.Errorf("the heap has %d bytes after 30 panes and %d after 300, want at most 50%% growth", once, much)
 	}
 }
 

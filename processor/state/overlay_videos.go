@@ -22,7 +22,7 @@ type videoTable struct {
 
 // videoSlot is a slot of the hash table. The zero value is a free slot.
 type videoSlot struct {
-	hash uint32 // never 0; its low bits are the first slot to try
+	hash uint32 // never 0 in a used slot; its low bits are the index at which the search for the id begins
 	at   uint32 // the index of the entry's page times pageBytes, plus the entry's offset in the page
 }
 
@@ -36,8 +36,8 @@ const entryHead = 5
 const (
 	pageBytes  = 32 << 10
 	leastSlots = 1 << 8
-	// spareValue is the room that an entry has for its value to grow, in bytes. A video needs one
-	// more byte when it is liked in another pane.
+	// spareValue is the room that an entry has for its value to grow, in bytes. A video's value grows by about one byte
+	// for each additional pane in which the video has likes.
 	spareValue = 4
 )
 

@@ -18,7 +18,7 @@ type rocksStore struct {
 	dir    string
 	marker *openMarker  // held while db is open
 	db     *grocksdb.DB // nil once closed
-	oldest likes.Pane   // no older pane has rows
+	oldest likes.Pane   // the store has no rows in panes before this one
 	rows   map[*rocksRows]struct{}
 	key    []byte
 }

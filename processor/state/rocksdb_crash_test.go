@@ -37,7 +37,7 @@ func TestKill(t *testing.T) {
 		out, err := c.CombinedOutput()
 		var exit *exec.ExitError
 		if !errors.As(err, &exit) || exit.Sys().(syscall.WaitStatus).Signal() != syscall.SIGKILL {
-			t.Fatalf("round %d: not killed but %v:\n%s", round, err, out)
+			t.Fatalf("round %d: the child process ended with %v, want SIGKILL:\n%s", round, err, out)
 		}
 		s, err := shared.Open(dir)
 		if err != nil {
@@ -121,7 +121,7 @@ func TestDamagedFiles(t *testing.T) {
 		change      func([]byte) []byte // nil removes the file
 	}{
 		{"is empty", "CURRENT", func([]byte) []byte { return nil }},
-		{"is cut", "CURRENT", cut},
+		{"is truncated", "CURRENT", cut},
 		{"is garbled", "CURRENT", flip},
 		{"names another manifest", "CURRENT", func([]byte) []byte { return []byte("MANIFEST-999999\n") }},
 		{"is empty", "MANIFEST-*", func([]byte) []byte { return nil }},
@@ -129,7 +129,7 @@ func TestDamagedFiles(t *testing.T) {
 		{"is gone", "MANIFEST-*", nil},
 		{"is gone", "*.sst", nil},
 		{"is empty", "*.sst", func([]byte) []byte { return nil }},
-		{"is cut", "*.sst", cut},
+		{"is truncated", "*.sst", cut},
 		{"is garbled", "*.sst", flip},
 		{"has a garbled end", "*.sst", func(b []byte) []byte { flip(b[len(b)-60:]); return b }},
 	}
@@ -159,7 +159,7 @@ func TestDamagedFiles(t *testing.T) {
 				t.Fatal(err)
 			}
 			if n, err := use(shared, copied); n != 0 || err != nil {
-				t.Errorf("after destroying it: got %d batches, %v, want none", n, err)
+				t.Errorf("after DestroyStore: got %d batches, %v, want none", n, err)
 			}
 		})
 	}

@@ -62,14 +62,14 @@ func TestDamageIsDetected(t *testing.T) {
 		if err != nil {
 			t.Errorf("seed %d: %v\n%s", last, err, out[max(0, len(out)-2000):])
 		}
-		t.Logf("%d stores, of which %d were damaged", last+1-seed, damaged)
+		t.Logf("%d stores were altered, of which %d were reported as damaged", last+1-seed, damaged)
 		seed = last + 1
 	}
 }
 
-// useDamagedStores damages one copy of the store per seed, and then uses that copy.
-// It stops at the first copy that fails with an error other than ErrDamaged. It prints the
-// damage before it opens a store, because RocksDB may abort the process.
+// useDamagedStores damages one copy of the store per seed, and then uses that copy. It stops
+// at the first copy that fails with an error other than ErrDamaged. It prints a description
+// of the damage before it opens a store, because RocksDB may abort the process.
 func useDamagedStores(t *testing.T, dir string) {
 	seed, _ := strconv.ParseUint(os.Getenv(damagedSeed), 10, 64)
 	tries, _ := strconv.ParseUint(os.Getenv(damagedTries), 10, 64)
@@ -120,12 +120,12 @@ func garble(random *rand.Rand, b *[]byte) string {
 		for i := at; i < min(n, at+length); i++ {
 			(*b)[i] = byte(random.Uint32())
 		}
-		return fmt.Sprintf("up to %d bytes changed from byte %d on, of %d", length, at, n)
+		return fmt.Sprintf("up to %d bytes changed at offset %d in a file of %d bytes", length, at, n)
 	}
 }
 
-// brokenTail damages a table in a way that only RocksDB itself finds. It makes the first block
-// that RocksDB parses claim to hold a hash index, and gives that block a correct checksum.
+// brokenTail damages a table file in a way that only RocksDB itself finds. It alters the first block that RocksDB
+// parses, so that the block seems to hold a hash index. It then gives that block a correct checksum.
 func brokenTail(t *testing.T, dir string) {
 	t.Helper()
 	tables, err := filepath.Glob(filepath.Join(dir, "*.sst"))
@@ -143,7 +143,7 @@ func brokenTail(t *testing.T, dir string) {
 	}
 }
 
-// properties returns the range of a table's properties.
+// properties returns the offset and length of the properties block in a RocksDB table file.
 func properties(t *testing.T, table []byte) (offset, length int) {
 	t.Helper()
 	key := []byte("rocksdb.properties")
@@ -155,7 +155,7 @@ func properties(t *testing.T, table []byte) (offset, length int) {
 	o, n := binary.Uvarint(handle)
 	l, m := binary.Uvarint(handle[n:])
 	if n <= 0 || m <= 0 {
-		t.Fatalf("a table with properties at %x", handle[:20])
+		t.Fatalf("cannot parse the location of the table's properties from %x", handle[:20])
 	}
 	return int(o), int(l)
 }
@@ -194,14 +194,14 @@ func TestDamageAbortsFourStartsAtMost(t *testing.T) {
 			break
 		}
 		if start == 5 {
-			t.Fatalf("start %d: not damaged but %v:\n%s", start, err, out)
+			t.Fatalf("start %d ended with %v, want the store to be reported as damaged:\n%s", start, err, out)
 		}
 	}
 	if err := state.DestroyStore(dir); err != nil {
 		t.Fatal(err)
 	}
 	if n, err := use(newShared(t, small), dir); n != 0 || err != nil {
-		t.Errorf("after destroying it: got %d batches, %v, want none", n, err)
+		t.Errorf("after DestroyStore: got %d batches, %v, want none", n, err)
 	}
 }
 

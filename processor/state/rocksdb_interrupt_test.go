@@ -53,7 +53,7 @@ func TestKillDuringCheckIsNoDamage(t *testing.T) {
 		}
 		n, err := use(newShared(t, small), store)
 		if errors.Is(err, state.ErrDamaged) != left.damaged || !left.damaged && (n == 0 || err != nil) {
-			t.Errorf("mark %s: the next process found %d batches, %v, want damage: %v", left.mark, n, err, left.damaged)
+			t.Errorf("marker %q: %d batches, error %v; ErrDamaged expected: %v", left.mark, n, err, left.damaged)
 		}
 	}
 }

@@ -28,7 +28,7 @@ func TestCMemoryIsFreed(t *testing.T) {
 	for i := range ids {
 		ids[i] = fmt.Sprintf("video-%04d", i)
 	}
-	var few []string // too far apart to step from one to the next
+	var few []string // ids so far apart that Videos looks up each one instead of using an iterator
 	for i := 0; i < len(ids); i += 20 {
 		few = append(few, ids[i], ids[i]+" no such id")
 	}
@@ -47,7 +47,7 @@ func TestCMemoryIsFreed(t *testing.T) {
 			if err := s.Videos(ids, videos); err != nil {
 				t.Fatal(err)
 			}
-			for range 20 { // these calls look up each id, whereas the call above steps from key to key
+			for range 20 { // these calls look up each id, whereas the call above uses an iterator
 				if err := s.Videos(few, videos[:len(few)]); err != nil {
 					t.Fatal(err)
 				}
@@ -65,7 +65,7 @@ func TestCMemoryIsFreed(t *testing.T) {
 			t.Fatal(err)
 		}
 		if left.Next() || left.Close() == nil {
-			t.Error("rows outlive their store")
+			t.Error("the rows of a pane are still usable after their store was closed")
 		}
 	}
 	const warm, more = 10, 30
@@ -80,7 +80,7 @@ func TestCMemoryIsFreed(t *testing.T) {
 	t.Logf("%d KiB after %d rounds, %+d KiB after %d more", before>>10, warm, grown>>10, more)
 	// A leak of the write batches alone would be enough to exceed this limit.
 	if limit := more * 20 * len(ids) * 100 / 4; grown > limit {
-		t.Errorf("grown by %d bytes, want less than %d", grown, limit)
+		t.Errorf("the process has grown by %d bytes, want less than %d", grown, limit)
 	}
 }
 

@@ -33,7 +33,7 @@ const (
 
 	markerClosed   = 'c'
 	markerOpen     = 'o'
-	markerChecking = 'k' // the first check; the next letters stand for the checks that follow
+	markerChecking = 'k' // the first check; 'l' and 'm' stand for the second and third
 
 	mostChecks = 3
 )

@@ -16,13 +16,13 @@ const (
 	// RocksDB gets two threads, one to flush and one to compact. All stores of a
 	// process share them. The number is small because a processor needs the CPU for other work.
 	backgroundJobs = 2
-	// Files have about 32 MiB. At most maxOpenFiles of them are open per store; the others
+	// Each table file holds about 32 MiB. At most maxOpenFiles of them are open per store; the others
 	// are opened when they are read.
 	fileBytes    = 32 << 20
 	maxOpenFiles = 128
-	// levelBytes is the size of level 1, the first level below the newly
-	// flushed files. Compaction in this and lower levels removes the rows of old panes;
-	// the smaller the level, the sooner these rows are removed.
+	// levelBytes is the size of level 1, the first level below the newly flushed files.
+	// Compaction in level 1 and the levels below it removes the rows of old panes; the smaller
+	// level 1 is, the sooner these rows are removed.
 	levelBytes = 64 << 20
 	// logBytes and logFiles limit RocksDB's own message log, which is in the store's directory.
 	logBytes, logFiles = 1 << 20, 2

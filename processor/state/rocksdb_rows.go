@@ -16,7 +16,7 @@ import (
 // grocksdb offers no way to combine these calls.
 type rocksRows struct {
 	store   *rocksStore
-	options *grocksdb.ReadOptions // holds the bounds that C points to
+	options *grocksdb.ReadOptions // keeps the iterator's bounds alive, because C has pointers to them
 	it      *grocksdb.Iterator    // freed and set to nil after the last row, or by Close
 	started bool                  // whether the iterator is at a block whose rows are being read
 	block   blockReader
@@ -32,7 +32,7 @@ func (r *rocksStore) Pane(p likes.Pane, after string) window.Rows {
 	o.SetIterateLowerBound(appendRowKey(nil, p, ""))
 	o.SetIterateUpperBound(afterPane(nil, p))
 	o.SetReadaheadSize(scanReadahead)
-	// Leave the cache to the videos. Caching rows gains little: a pane is read only a few times in ten minutes.
+	// Keep the cache free for videos. Caching rows gains little: a pane is read only a few times in ten minutes.
 	o.SetFillCache(false)
 	rows := &rocksRows{store: r, options: o, it: r.db.NewIterator(o)}
 	r.rows[rows] = struct{}{}

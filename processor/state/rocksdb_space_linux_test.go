@@ -73,10 +73,10 @@ func TestFullDiskIsNotDamage(t *testing.T) {
 		t.Fatal(err)
 	}
 	if store, err = shared.Open(filepath.Join(dir, "count-0")); err != nil {
-		t.Fatalf("open with space again: %v", err)
+		t.Fatalf("open after space was freed: %v", err)
 	}
 	defer store.Close()
 	if head, _, err := store.Head(); err != nil || head.Changelog > applied {
-		t.Errorf("head after a full disk: %+v, %v, want one of the %d that were applied", head, err, applied)
+		t.Errorf("head after a full disk: %+v, %v, want that of one of the %d applied batches", head, err, applied)
 	}
 }

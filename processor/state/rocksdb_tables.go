@@ -13,14 +13,13 @@ import (
 	"path/filepath"
 )
 
-// RocksDB verifies the checksum of a block before it parses the block, and
-// returns an error if the checksum is wrong. There are two exceptions in a
-// table (a file *.sst): the footer has no checksum, and the properties are parsed before their
-// checksum is verified. Corruption there aborts the process: an assertion fails
-// in the parser, or a corrupt length leads to an allocation of more memory than
-// there is. So this file checks the footer and the properties before RocksDB reads
-// them. This description applies to RocksDB 7.8 and to the format that tableOptions
-// selects, which is table format 5 with a one-level index:
+// RocksDB verifies the checksum of a block before it parses the block, and returns an error
+// if the checksum is wrong. There are two exceptions in a table (a file *.sst): the footer
+// has no checksum, and the properties are parsed before their checksum is verified.
+// Corruption there aborts the process: an assertion fails in the parser, or a corrupt length
+// makes RocksDB request more memory than the machine has. So the code below checks the footer
+// and the properties before RocksDB reads them. This description applies to RocksDB 7.8 and
+// to the format that tableOptions selects, which is table format 5 with a one-level index:
 //
 //	table    blocks footer
 //	block    data; compression byte; masked CRC-32C of data and that byte

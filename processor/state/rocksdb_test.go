@@ -72,7 +72,7 @@ func TestFolder(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantPartitions(t, f, 0, 2, 11)
-	for _, p := range []int{2, 5} { // there is no 5
+	for _, p := range []int{2, 5} { // partition 5 has no store
 		if err := f.Destroy(p); err != nil {
 			t.Fatal(err)
 		}

@@ -12,9 +12,9 @@ import (
 )
 
 // Videos implements [window.Table]. The ids should be in ascending order. If most of a
-// store's videos are requested, Videos steps from key to key, because a step costs much less
-// than a look-up. Otherwise it looks up each id. It chooses between the two methods by how
-// many steps the recent ids have needed.
+// store's videos are requested, Videos moves an iterator from key to key, because such a step
+// costs much less than a look-up. Otherwise it looks up each id. It chooses between stepping
+// and looking up according to the number of steps that it needed for the recent ids.
 func (r *rocksStore) Videos(ids []string, videos []window.Video) error {
 	if r.db == nil {
 		return fmt.Errorf("read videos: %w", errClosed)
@@ -86,7 +86,7 @@ func (w *walk) video(id string, key []byte) (window.Video, error) {
 		return parseVideo(id, nil)
 	}
 	if n > 0 {
-		w.pause = minPause // steps were enough
+		w.pause = minPause // stepping reached the key, so reset the length of the next pause
 	}
 	return parseVideo(id, w.it.Value().Data())
 }

@@ -8,8 +8,8 @@ import (
 )
 
 // Store holds the published state of one partition. It is not safe for concurrent use.
-// An error wraps [ErrDamaged], unless the system has failed (a full disk, for example)
-// or the store was closed before.
+// Errors from its methods wrap [ErrDamaged], except for errors of the operating system (a
+// full disk, for example) and errors from calls on a closed store.
 type Store interface {
 	// The method Pane of window.Table returns the rows as they were at the time of
 	// the call. The caller must close the rows before it closes the store.
@@ -29,7 +29,7 @@ type Store interface {
 	// on disk is either empty or damaged. A partly deleted store never looks intact.
 	Wipe() error
 	// Discard may drop the last batches, as a crash would, so that Close has less to
-	// write. Only Close may follow it.
+	// write. After Discard, only Close may be called.
 	Discard()
 	// Close writes to disk what is only in memory, and frees everything even if
 	// it returns an error. After Close, all methods return errors.

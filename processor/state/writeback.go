@@ -73,7 +73,7 @@ func (w *writeBack) Apply(b *WriteBatch) error {
 	return nil
 }
 
-// full reports whether the recent publications have to be written. That is the case if they take
+// full reports whether the recent publications have to be written to disk. That is the case if they take
 // too much memory, or if too much of the changelog would have to be read again after a crash.
 func (w *writeBack) full() bool {
 	return w.recent != nil && (w.recent.size() >= w.limit || w.recent.applied >= 2*w.limit)

@@ -42,8 +42,8 @@ func TestWriteBack(t *testing.T) {
 	}
 }
 
-// slowStore is a store whose Apply method receives from its channel twice: before
-// it writes, and before it returns.
+// slowStore is a store whose Apply method waits twice for a value on the channel step: once before it writes, and once
+// before it returns.
 type slowStore struct {
 	state.Store
 	step chan error
@@ -146,14 +146,14 @@ func TestWriteBackHidesItsWrites(t *testing.T) {
 			}
 			synctest.Wait()
 			if !slices.Equal(p.content(t, s), history[p.chunk]) {
-				t.Fatalf("after %d batches and %d steps of the disk, the content is wrong", p.chunk, steps)
+				t.Fatalf("the content is wrong after %d batches and %d values sent on disk.step", p.chunk, steps)
 			}
 			if head, _, _ := disk.Head(); !slices.Equal(p.content(t, disk), history[head.Changelog]) {
 				t.Fatalf("the disk has the head of batch %d, but different content", head.Changelog)
 			}
 		}
 		if steps < 4 || steps > 40 {
-			t.Errorf("the disk took %d steps, want several writes of several batches each", steps)
+			t.Errorf("the disk took %d steps (two per write), want 4 to 40, so that writes combine batches", steps)
 		}
 		close(disk.step)
 		if err := s.Close(); err != nil {
@@ -181,7 +181,7 @@ func TestWriteBackReportsAFailedWrite(t *testing.T) {
 			t.Errorf("apply: %v, want %v", err, state.ErrNoSpace)
 		}
 		if !slices.Equal(p.content(t, s), p.content(t, plain)) {
-			t.Error("the content is not that of the batch that was applied")
+			t.Error("after the failed write, the store does not hold exactly the one batch that it accepted")
 		}
 		if err := s.Close(); !errors.Is(err, state.ErrNoSpace) {
 			t.Errorf("close: %v, want %v", err, state.ErrNoSpace)
@@ -199,7 +199,7 @@ func TestDiscardLeavesTheDiskAsItIs(t *testing.T) {
 			t.Fatal(err)
 		}
 		if head, _, _ := s.Head(); head.Changelog != int64(min(p.chunk, 1)) {
-			t.Errorf("after %d batches, the store has batch %d, want only the first", p.chunk, head.Changelog)
+			t.Errorf("%d batches applied: the head is at batch %d, want only batch 1 kept", p.chunk, head.Changelog)
 		}
 		if err = s.Apply(p.next()); discard {
 			s.Discard()

@@ -10,9 +10,9 @@ import (
 // NewZstd returns a compressor for records that consist mostly of ids. It is
 // safe for concurrent use.
 //
-// Random ids use a small alphabet, but contain no repeated text. Only
-// entropy coding makes such text smaller. lz4 has no entropy coding, and
-// zstd applies it to text without repetition only if an option is set.
+// Random ids use a small alphabet, but contain no repeated text. Only entropy coding makes
+// such text smaller. lz4 has no entropy coding, and zstd applies entropy coding to such text
+// only with the option WithAllLitEntropyCompression.
 func NewZstd() (kgo.Compressor, error) {
 	e, err := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithAllLitEntropyCompression(true),
 		zstd.WithWindowSize(64<<10), zstd.WithEncoderCRC(false)) // the batch has a checksum

@@ -14,7 +14,7 @@ import (
 
 // Config configures a [Producer].
 type Config struct {
-	// ID is the transactional id. Only its newest producer can commit.
+	// ID is the transactional id. Only the newest producer with this id can commit.
 	ID string
 	// Timeout is the time after which the brokers abort an open transaction.
 	Timeout time.Duration
@@ -52,7 +52,7 @@ const noBroker = -1
 
 // Fence returns a new producer of a transactional id, and so fences the id: an open
 // transaction of an earlier producer is aborted, and all later requests of that
-// producer fail. Fence tries until ctx is done, unless Kafka refuses for good.
+// producer fail. Fence retries until it succeeds, ctx is done, or Kafka returns a permanent error.
 //
 // The producer sends its requests with cl, and calls the hooks of cl that implement
 // [kgo.HookProduceBatchWritten]. Brokers answer the requests of a connection in order,
@@ -92,10 +92,10 @@ func (p *Producer) findVersion(ctx context.Context) error {
 	return kerr.ErrorForCode(resp.ErrorCode)
 }
 
-// Commit writes the records in one transaction. A nil error means that Kafka has
-// confirmed the commit. After any other result it is unknown whether the transaction
-// has committed, and all later calls fail. Commit tries until ctx is done, unless Kafka
-// refuses for good. If a partition has refused its records, the error is a [*WriteError].
+// Commit writes the records in one transaction. A nil error means that Kafka has confirmed
+// the commit. After any other result it is unknown whether the transaction has committed,
+// and all later calls fail. Commit retries until it succeeds, ctx is done, or Kafka returns
+// a permanent error. If a partition has refused its records, the error is a [*WriteError].
 //
 // The records must be reset before they are used again.
 func (p *Producer) Commit(ctx context.Context, records *Records) error {
@@ -114,21 +114,21 @@ func (p *Producer) Commit(ctx context.Context, records *Records) error {
 }
 
 // RoundTrip returns how long Kafka took to confirm the last commit, once the records
-// were written. That request is small, so its duration shows how far away the broker is.
+// were written. The commit request (EndTxn) is small, so its duration shows how far away the broker is.
 func (p *Producer) RoundTrip() time.Duration { return p.roundTrip }
 
 // These are the newest request versions that do not rely on KIP-890.
 const (
 	explicitProduce       = 11
 	explicitEndTxn        = 4
-	explicitAddPartitions = 3 // later versions are for brokers
+	explicitAddPartitions = 3 // later versions are only for requests between brokers
 )
 
 // add adds partitions to the transaction, for brokers without KIP-890.
 func (p *Producer) add(ctx context.Context, partitions []*Partition) error {
 	req := kmsg.NewPtrAddPartitionsToTxnRequest()
 	req.TransactionalID, req.ProducerID, req.ProducerEpoch = p.cfg.ID, p.id.producer, p.id.epoch
-	for _, part := range partitions { // in the order of their topics
+	for _, part := range partitions { // the partitions of each topic are adjacent
 		if n := len(req.Topics); n == 0 || req.Topics[n-1].Topic != part.topic {
 			req.Topics = append(req.Topics, kmsg.AddPartitionsToTxnRequestTopic{Topic: part.topic})
 		}

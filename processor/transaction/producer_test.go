@@ -27,7 +27,7 @@ const partitions = 3
 
 var topics = []string{"changelog", "counts"}
 
-// world is three brokers under fake time.
+// world is a test's cluster of three fake brokers, which run on a simulated clock.
 type world struct {
 	*testing.T
 	cluster *kfake.Cluster
@@ -58,7 +58,7 @@ func run(t *testing.T, test func(*world)) {
 				test(w)
 				w.cluster.Close()
 				if added != (name == "3.8") {
-					t.Errorf("partitions were added by requests of their own: %v", added)
+					t.Errorf("AddPartitionsToTxn was sent: %v, want it only for brokers without KIP-890", added)
 				}
 			})
 		})
@@ -216,7 +216,7 @@ func TestRefusalFailsTheWholeTransaction(t *testing.T) {
 			fault := w.cluster.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Produce}, Topic: "counts", Err: refusal, Count: -1})
 			err := w.commit(p, 100, 110)
 			if refused, ok := errors.AsType[*transaction.WriteError](err); !ok || refused.Topic != "counts" || !errors.Is(err, refusal) {
-				w.Errorf("commit: %v, want a WriteError of counts with %v", err, refusal)
+				w.Errorf("commit: %v, want a WriteError for the topic counts that wraps %v", err, refusal)
 			}
 			fault.Remove()
 			if err := w.commit(p, 200, 210); err == nil {
@@ -240,11 +240,11 @@ func TestDeletedTopicFailsTheTransaction(t *testing.T) {
 			if err != nil {
 				w.Fatal(err)
 			}
-			time.Sleep(time.Minute) // writes to old brokers have no topic id, so only a look-up notices the change
+			time.Sleep(time.Minute) // old brokers take writes by topic name, so only new metadata shows the change
 			err = w.commit(p, 1, 2)
 			if !errors.Is(err, kerr.UnknownTopicID) && !errors.Is(err, kerr.UnknownTopicOrPartition) ||
 				errors.Is(err, context.DeadlineExceeded) {
-				w.Errorf("commit: %v, want an unknown topic before the deadline", err)
+				w.Errorf("commit: %v, want an unknown-topic error before the deadline", err)
 			}
 		})
 	}

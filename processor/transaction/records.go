@@ -72,8 +72,8 @@ type Partition struct {
 
 // Last returns the offset and the leader epoch of the partition's last record, once
 // the transaction has committed. Brokers do not return the epoch in which they write a
-// record, so Last returns the epoch that the producer knew before the write. The true epoch is the
-// same or a later one.
+// record, so Last returns the epoch that the producer knew before the write. The record
+// may have been written in a later epoch, but not in an earlier one.
 func (p *Partition) Last() (offset int64, epoch int32) { return p.last, p.epoch }
 
 // Compress makes Commit compress the partition's batches, unless they are too small to gain from it.

@@ -19,7 +19,7 @@ const (
 	// unknownFor is how long the error "unknown topic" is retried. Brokers learn of a new topic
 	// within that time, so a topic that stays unknown for longer is assumed to be deleted.
 	unknownFor = 2 * time.Second
-	// See askAny.
+	// askAny waits askAnotherAfter for an answer before it asks another broker. It sends at most mostAsked requests.
 	askAnotherAfter = 250 * time.Millisecond
 	mostAsked       = 3
 )

@@ -111,7 +111,9 @@ func (p *Producer) writeToLeaders(ctx context.Context, open []*Partition) error 
 	byBroker := make(map[int32][]*Partition, 1)
 	for _, part := range open {
 		l, _ := p.topics.leader(part)
-		if !part.sent { // keep the first epoch: a later leader may confirm what an earlier leader has stored
+		// Keep the epoch of the first try. A new leader may confirm a batch that its predecessor
+		// stored, so the new leader's epoch could be later than the batch's true epoch.
+		if !part.sent {
 			part.sent, part.epoch = true, l.epoch
 		}
 		byBroker[l.broker] = append(byBroker[l.broker], part)
@@ -238,7 +240,7 @@ func (p *Producer) stored(part *Partition, broker int32, offset int64) {
 	b.free()
 }
 
-// hooksOf returns the hooks that a client would call for a batch that it has written.
+// hooksOf returns the hooks that cl calls whenever cl itself has written a batch.
 func hooksOf(cl *kgo.Client) []kgo.HookProduceBatchWritten {
 	var hooks []kgo.HookProduceBatchWritten
 	all := reflect.ValueOf(cl.OptValue(kgo.WithHooks)) // a slice, of a type that is not exported

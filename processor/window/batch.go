@@ -30,7 +30,7 @@ import (
 //
 //	byte     version, 2
 //	byte     1 in the commit's last batch for this repartition partition, otherwise 0
-//	         16 bytes repartition topic
+//	         id of the repartition topic, 16 bytes
 //	uvarint  pane length, ms
 //	uvarint  ingestion partition
 //	uvarint  number of ingestion partitions
@@ -161,7 +161,7 @@ func (b *Batch) Deltas() iter.Seq[Delta] {
 	}
 }
 
-// maxHead is the largest size of what precedes the panes, in bytes.
+// maxHead is the largest size, in bytes, of a batch's head: the fields that precede the panes.
 const maxHead = 2 + 8*binary.MaxVarintLen64 + 2*len(TopicID{})
 
 // batchWriter encodes the batches of one commit for one repartition partition.

@@ -15,7 +15,7 @@ import (
 )
 
 // These benchmarks measure the work per like, per delta and per video. The ids are UUIDs.
-// The benchmarks of adding a like give most likes to a few videos, as viewers do.
+// In the benchmarks that measure adding a like, a few videos get most of the likes, as in real traffic.
 
 const benchVideos = 100_000
 
@@ -222,7 +222,7 @@ func BenchmarkAnnounce(b *testing.B) {
 	}
 }
 
-// A like of a video that is known costs no allocation.
+// Adding a like allocates nothing if the combiner already knows the video.
 func TestAddAllocatesNothing(t *testing.T) {
 	s, ids := benchCombiner(), uuids(1000)
 	for _, id := range ids {

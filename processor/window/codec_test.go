@@ -148,7 +148,7 @@ func TestCombinerIsFullInTime(t *testing.T) {
 	s := window.NewCombiner(window.CombinerConfig{RepartitionPartitions: 3}, window.IngestionPosition{Identity: codecIdentity})
 	for n := range int64(window.MaxSumPanes) {
 		if s.Full() {
-			t.Fatalf("full with %d panes", n)
+			t.Fatalf("the combiner is already full with only %d panes", n)
 		}
 		if err := s.Add(n, n*60_000, []byte("cat")); err != nil {
 			t.Fatal(err)
@@ -184,7 +184,8 @@ func FuzzParseBatch(f *testing.F) {
 			unlikes += d.Unlikes
 		}
 		if (sum+unlikes)/likes.MaxCount > uint64(b.To-b.From) || b.IngestionPartition >= b.IngestionPartitions || b.IngestionPartitions > window.MaxIngestionPartitions || b.Pane <= 0 {
-			t.Errorf("%d likes and %d unlikes are accepted in %+v, want an error: a number in it is impossible", sum, unlikes, b)
+			t.Errorf("ParseBatch accepted %d likes and %d unlikes in %+v; want an error for a number out of range",
+				sum, unlikes, b)
 		}
 		c := window.NewCounter(window.Position{Identity: window.Identity{Pane: b.Pane, From: b.Topic}, Published: never, At: window.Progress{Frontier: never}})
 		if folded, err := c.Fold(0, value); err != nil || folded.Likes != sum || folded.Unlikes != unlikes {
@@ -218,7 +219,7 @@ func FuzzParsePosition(f *testing.F) {
 			return
 		}
 		if len(pos.At.Ingestion) > len(value) {
-			t.Errorf("%d ingestion partitions from %d bytes", len(pos.At.Ingestion), len(value))
+			t.Errorf("parsed %d ingestion partitions from only %d bytes", len(pos.At.Ingestion), len(value))
 		}
 		back, err := window.ParsePosition(pos.Append(nil))
 		if err != nil || !slices.Equal(back.At.Ingestion, pos.At.Ingestion) || !bytes.Equal(back.Append(nil), pos.Append(nil)) {

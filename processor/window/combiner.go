@@ -18,8 +18,8 @@ type CombinerConfig struct {
 	Resume                []Resumption  // the likes that each repartition partition already has; see the func Resume
 	LeaveOut              int64         // how many places in the chain to leave out; see IngestionPosition.Chain
 	Keys                  KeyConfig     // how many idempotency keys to remember, and for how long
-	MaxSums               int           // bounds the sums of one commit; the default and the maximum is MaxSum
-	MaxBatch              int           // bytes at which a batch is split; the const MaxBatch is default and maximum
+	MaxSums               int           // greatest number of sums in one commit; MaxSum by default and at most
+	MaxBatch              int           // size at which a batch is split; the const MaxBatch by default and at most
 }
 
 // MaxSum and MaxSumPanes bound what a [Combiner] holds between two commits: the
@@ -54,7 +54,7 @@ type Combiner struct {
 	cfg     CombinerConfig
 	pos     IngestionPosition // as of the last record added
 	flushed IngestionPosition // as of the last Flush
-	resume  []Resumption      // by repartition partition; nil once all of them continue the same chain
+	resume  []Resumption      // one for each repartition partition; nil once the resumption has ended
 	newest  int64             // greatest event time of a record, in ms
 	keys    *keySet           // nil before the first key
 
@@ -67,7 +67,7 @@ type Combiner struct {
 	count   int    // number of sums, one per video and pane; likes and unlikes are separate sums
 	most    int    // upper bound of the field count
 	known   int    // [Combiner.reset] forgets all videos once this many are known; known >= most
-	crowded bool   // there are too many panes, or too many known videos for this number of panes
+	crowded bool   // true if there are too many panes, or if panes times known videos is too large
 }
 
 // sum holds the likes and the unlikes of one pane.
@@ -212,9 +212,9 @@ func (c *Combiner) Move(topic TopicID, next int64, epoch int32) {
 	}
 	c.pos.Move(topic, next, epoch)
 	for i := range c.resume {
-		// The records that follow have a later epoch than the last record that was read. A
-		// repartition partition that has seen no later epoch lacks all of them. Any other
-		// repartition partition may already have some of them, so ReadEpoch decides for it.
+		// The records after the move have a later epoch than the last record that was read. If a
+		// repartition partition has seen no epoch after that record's, it lacks all records after the
+		// move. Otherwise it may already have some of them, and ReadEpoch will find out which.
 		if r := &c.resume[i]; r.Epoch <= last {
 			c.lacks(r)
 		}
@@ -231,8 +231,8 @@ func (c *Combiner) AdvanceWatermark(ms int64) {
 	}
 }
 
-// Full reports whether the sums have reached their bounds: call Flush before
-// the next Add.
+// Full reports whether the Combiner holds as many sums, panes or videos as it may.
+// If so, the caller must call Flush before the next Add.
 func (c *Combiner) Full() bool { return c.count >= c.most || c.crowded }
 
 // crowd updates the field crowded after a new pane or a new video. Each pane may allocate an

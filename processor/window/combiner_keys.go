@@ -27,8 +27,8 @@ func (c *Combiner) ExpectKeys(next []RecordKey) {
 }
 
 // addKey remembers the key of a record. It returns ErrRepeated if an earlier
-// record with the same video and key had an event time within [KeyConfig.Window].
-// That window ends at the greatest event time of all earlier records.
+// record had the same video and key, and is recent enough. A record is recent enough if its
+// event time lies within [KeyConfig.Window] of the greatest event time of all earlier records.
 func (c *Combiner) addKey(offset, eventTime int64, video, key []byte) error {
 	s := c.keySet()
 	s.advance(c.newest)
@@ -63,8 +63,8 @@ func (c *Combiner) TakeKeys(from *Combiner, next int64) {
 }
 
 // KeysSince returns the event time, in milliseconds since the epoch, of the oldest keys
-// that can still be needed. So the keys that are passed to Remember may begin at the first
-// record with this event time or a later one, even if that record comes after KeysFrom.
+// that can still be needed. The caller of Remember may skip all records before the first
+// one with this event time or a later one, even if they lie at or after the offset KeysFrom.
 func (c *Combiner) KeysSince() int64 { return c.newest - c.cfg.Keys.Window.Milliseconds() }
 
 // An OldKey is the idempotency key of a record that was added before a Combiner's

@@ -30,7 +30,7 @@ func TestQuietPanesTakeNoMoreMemory(t *testing.T) {
 		like(panes, sums-2)
 	}
 	if took := heap() - before; took > sums*sumBytes {
-		t.Errorf("%d panes with a like each take %d KiB, want at most %d", panes, took>>10, sums*sumBytes>>10)
+		t.Errorf("%d panes, each with one like, take %d KiB, want at most %d", panes, took>>10, sums*sumBytes>>10)
 	}
 	runtime.KeepAlive(c)
 }
@@ -51,10 +51,10 @@ func TestSkippedVideosAreBounded(t *testing.T) {
 			t.Fatal(err)
 		}
 		if skipped++; skipped > 2*sums {
-			t.Fatalf("not full after %d videos", skipped)
+			t.Fatalf("the combiner is not full after it has skipped %d videos", skipped)
 		}
 	}
 	if c.Flush(1); c.Full() {
-		t.Error("full after a flush")
+		t.Error("the combiner is still full after a flush")
 	}
 }

@@ -8,11 +8,11 @@ import (
 	"distributed-counter/likes"
 )
 
-// ErrForeign is the error of Fold for a record that does not belong to the
-// counter's partition of the repartition topic. Such a record is not a batch, has another pane
-// length than the counter, has more likes than can be counted, or does not continue its chain
-// (see [ErrGap]). The record leaves the counter unchanged. The caller may go on with the
-// next record: if the failed record had likes, a later Fold notices the gap that it leaves.
+// ErrForeign is the error of Fold for a record that does not belong to the counter's partition of
+// the repartition topic. Fold refuses a record if it is not a batch, if its pane length differs
+// from the counter's, if it has more likes than can be counted, or if it does not continue its
+// chain (see [ErrGap]). A refused record leaves the counter unchanged. The caller may go on with
+// the next record: if the refused record had likes, a later Fold notices the gap in the chain.
 var ErrForeign = errors.New("repartition topic does not fit")
 
 // ErrGap wraps [ErrForeign] for a record that does not begin where the previous
@@ -39,7 +39,7 @@ var ErrGap = fmt.Errorf("%w: this batch does not continue the chain", ErrForeign
 type Counter struct {
 	length   time.Duration
 	pos      Position // the position of the last call of Apply or Follow
-	progress Progress // after folding all records before the offset in the field next; changed in place
+	progress Progress // the result of folding all records before the offset c.next; Fold changes it in place
 	next     int64
 	newest   likes.Pane // the newest pane with likes; running counts treat it as the current pane
 	folded   uint64     // number of all likes and unlikes folded; an upper bound of each single sum
@@ -102,7 +102,7 @@ func (c *Counter) Slowest() (partition int, watermark time.Time) {
 	return partition, time.UnixMilli(marks[partition].Watermark)
 }
 
-// Due reports whether there is something to publish, even if only a position.
+// Due reports whether there is something to publish. If the due panes have no likes, that is only a new position.
 func (c *Counter) Due() bool { return c.progress.Frontier > c.pos.Published }
 
 // DuePanes returns the number of panes that are due and have unpublished likes.
@@ -195,8 +195,8 @@ func (c *Counter) Apply(chunk *Chunk) {
 			if j%lookup == 0 {
 				c.videos.prefetch(p.own[j:min(j+lookup, len(p.own))])
 			}
-			// If a video had only one like in the pane, it will probably get none in the next pane. A copy of
-			// its state would then be wasted.
+			// If a video had only one like in the pane, it will probably get none in the next pane. So it is
+			// not worth keeping that video's published state in memory.
 			if v := &p.Values[j].Video; t.details != nil || v.At(p.Pane).Likes > 1 {
 				c.videos.remember(t, v, c.epoch)
 			}

@@ -28,8 +28,8 @@
 //		}
 //	}
 //
-// A [Counter] belongs to COUNT. It folds one partition of the repartition
-// topic, whose records are the [Batch] values that combiners wrote, and plans
+// A [Counter] belongs to COUNT. It reads the [Batch] values that combiners wrote
+// to one partition of the repartition topic, folds them into panes, and plans
 // what to publish. This loop drives it:
 //
 //	c := window.NewCounter(position)

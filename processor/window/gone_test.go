@@ -6,10 +6,10 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// The ingestion topic is created again with fewer partitions. The partitions
-// that are gone hold back the frontier only until each partition of the new
-// topic has reported. When a topic gains partitions, a task may report the old, smaller number
-// of partitions for a while. A batch from such a task must not mark the new partitions as gone.
+// The ingestion topic is created again with fewer partitions. The partitions that are gone
+// hold back the frontier only until each partition of the new topic has sent a batch. When a
+// topic gains partitions, a task may report the old, smaller number of partitions for a
+// while. A batch from such a task must not mark the new partitions as gone.
 func TestIngestionPartitionsGone(t *testing.T) {
 	first := window.Position{Identity: modelIdentity, Published: never, At: window.Progress{Frontier: never}}
 	counter, unpublished := window.NewCounter(first), window.NewUnpublished(first)

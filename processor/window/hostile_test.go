@@ -73,30 +73,32 @@ func TestHostileBatches(t *testing.T) {
 		{"no deltas", nothing, true},
 		{"a like", nothing + "\x00\x03cat\x04\x00", true},
 		{"an unlike", nothing + "\x00\x03cat\x02\x01\x00", true},
-		{"the most likes of two records", nothing + "\x00\x03cat" + count(1_999_999, 0, 0) + "\x03dog\x04\x00", true},
+		{"as many likes as two records can stand for",
+			nothing + "\x00\x03cat" + count(1_999_999, 0, 0) + "\x03dog\x04\x00", true},
 		{"one like too many", nothing + "\x00\x03cat" + count(1_999_999, 0, 0) + "\x03dog" + count(2, 0, 0) + "\x00", false},
 		{"one unlike too many", nothing + "\x00\x03cat" + count(1_999_999, 0, 2) + "\x00", false},
 		{"likes that overflow", nothing + "\x00\x03cat" + huge + "\x03dog" + huge + "\x00", false},
 		{"unlikes that overflow", nothing + "\x00\x03cat\x02" + huge + "\x00", false},
 		{"late likes", nothing + "\x00\x03cat" + count(1, 1, 0) + "\x00", false},
-		{"the last pane of int64", nothing + "\xfe\xff\xff\xff\xff\xff\xff\xff\xff\x01\x03cat\x04\x00", false},
-		{"the first pane of int64", nothing + huge + "\x03cat\x04\x00", false},
+		{"pane number is the greatest int64",
+			nothing + "\xfe\xff\xff\xff\xff\xff\xff\xff\xff\x01\x03cat\x04\x00", false},
+		{"pane number is the least int64", nothing + huge + "\x03cat\x04\x00", false},
 		{"count of zero", nothing + "\x00\x03cat\x00\x00", false},
-		{"zero unlikes, but the flag for unlikes", nothing + "\x00\x03cat\x06\x00\x00", false},
+		{"the flag for unlikes is set, but their number is 0", nothing + "\x00\x03cat\x06\x00\x00", false},
 		{"pane without an end", nothing + "\x00\x03cat\x04", false},
 		{"id that ends early", nothing + "\x00\x04cat", false},
 		{"id too long", nothing + "\x00\x81\x01" + strings.Repeat("x", 129) + "\x04\x00", false},
 		{"empty", "", false},
 		{"another version", "\x01" + nothing[1:], false},
-		{"watermark at the end of time", nothing[:24] + "\xfe\xff\xff\xff\xff\xff\xff\xff\xff\x01" + origin, false},
-		{"watermark before all time", nothing[:24] + huge + origin, false},
+		{"watermark is the greatest int64", nothing[:24] + "\xfe\xff\xff\xff\xff\xff\xff\xff\xff\x01" + origin, false},
+		{"watermark is the least int64", nothing[:24] + huge + origin, false},
 		{"leader epoch -2", nothing[:len(nothing)-1] + "\x03", false},
 		{"pane length 0", "\x02\x01" + topic + "\x00\x00\x01\x00\x02\x00" + origin, false},
 		{"pane length that overflows", "\x02\x01" + topic + huge + "\x00\x01\x00\x02\x00" + origin, false},
 		{"ingestion partition that does not exist", "\x02\x01" + topic + "\xe8\x07\x01\x01\x00\x02\x00" + origin, false},
 		{"a million ingestion partitions", "\x02\x01" + topic + "\xe8\x07\x00\xc0\x84\x3d\x00\x02\x00" + origin, false},
 		{"offsets that go back", "\x02\x01" + topic + "\xe8\x07\x00\x01\x02\x00\x00" + origin, false},
-		{"a last flag that is neither 0 nor 1", "\x02\x02" + topic + "\xe8\x07\x00\x01\x00\x02\x00" + origin, false},
+		{"the flag Last is neither 0 nor 1", "\x02\x02" + topic + "\xe8\x07\x00\x01\x00\x02\x00" + origin, false},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			if _, err := window.ParseBatch([]byte(tt.value)); (err == nil) != tt.ok {
@@ -109,7 +111,7 @@ func TestHostileBatches(t *testing.T) {
 // Likes that would raise a sum above its bound are refused, so that no sum wraps around.
 func TestSumsDoNotWrap(t *testing.T) {
 	const most = 1<<62 - 1
-	batch := func(from, to uint64, likes uint64) []byte { // has likes of one video in pane 0, and closes that pane
+	batch := func(from, to uint64, likes uint64) []byte { // the batch has likes of one video in pane 0, and closes it
 		b := binary.AppendUvarint([]byte("\x02\x010123456789abcdef\xe8\x07\x00\x01"), from)
 		b = binary.AppendUvarint(b, to)
 		b = binary.AppendVarint(b, 1000)
@@ -123,7 +125,7 @@ func TestSumsDoNotWrap(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := c.Fold(1, batch(1<<50, 1<<51, 1_000_001)); !errors.Is(err, window.ErrForeign) {
-		t.Errorf("more likes folded than a sum holds: error %v, want %v", err, window.ErrForeign)
+		t.Errorf("Fold of a batch that would overflow a sum: error %v, want %v", err, window.ErrForeign)
 	}
 
 	store := newShelf()
@@ -136,7 +138,8 @@ func TestSumsDoNotWrap(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, err := c.Plan(store, 10); (err == nil) != ok {
-			t.Errorf("%d more likes for a video with %d: error %v, want an error: %v", likes, uint64(most-1), err, !ok)
+			t.Errorf("adding %d likes to a video that has %d likes: error %v, want an error: %v",
+				likes, uint64(most-1), err, !ok)
 		}
 	}
 }
@@ -185,8 +188,8 @@ func TestFollowRefusesToGoBack(t *testing.T) {
 		to    window.Position
 		panic bool
 	}{
-		{"the same again", at(5, "cat", 7), false},
-		{"further in the pane", at(5, "dog", 7), false},
+		{"the current position", at(5, "cat", 7), false},
+		{"a later video in the same pane", at(5, "dog", 7), false},
 		{"the next pane", at(6, "", 9), false},
 		{"an earlier pane", at(4, "zebra", 9), true},
 		{"an earlier video", at(5, "ant", 9), true},

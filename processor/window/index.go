@@ -5,12 +5,11 @@ import (
 	"unsafe"
 )
 
-// index finds the tallies of a counter by the ids of their videos. It is a hash
-// table with linear probing. With many videos, the look-up dominates the cost
-// of a like, because each memory access is a cache miss: a map from string to
-// pointer needs four accesses (control bytes, slot, the id's bytes, tally). This
-// table needs two, since it keeps the hash next to the pointer and a tally
-// holds the bytes of its id.
+// index finds a video's [tally], which holds its unpublished counts, by the video's id. It
+// is a hash table with linear probing. With many videos, the look-up dominates the cost of a
+// like, because each memory access is a cache miss: a map from string to pointer needs four
+// accesses (control bytes, slot, the id's bytes, tally). This table needs two, since it
+// keeps the hash next to the pointer and a tally holds the bytes of its id.
 //
 // An index takes 21 to 128 bytes per video, and shrinks when videos are removed.
 // Growing or shrinking moves all entries, but happens so rarely that the average

@@ -34,7 +34,7 @@ func TestIndexIsAMap(t *testing.T) {
 		}
 		for id := range ids {
 			if got := x.Find(hash(id), fmt.Sprint(id)); got != model[id] {
-				t.Fatalf("the index has id %d: %v, want %v", id, got, model[id])
+				t.Fatalf("Find(%d) = %v, want %v", id, got, model[id])
 			}
 		}
 		if _, used := x.Slots(); used != len(model) {
@@ -53,7 +53,7 @@ func TestIndexGivesMemoryBack(t *testing.T) {
 		x.Insert(hash(id), fmt.Sprint(id))
 	}
 	if all, _ := x.Slots(); all < 2*flood || all > 4*flood {
-		t.Errorf("%d slots for %d videos, want two to four each", all, flood)
+		t.Errorf("%d slots for %d videos, want two to four slots per video", all, flood)
 	}
 	for id := range flood {
 		x.Remove(hash(id), fmt.Sprint(id))

@@ -17,8 +17,8 @@ type IngestionPosition struct {
 	Known     bool  // true if there is a watermark
 	Watermark int64 // milliseconds since the epoch, before the grace is subtracted
 	// First is the offset at which counting began in this ingestion topic, or
-	// 0 if counting began at the topic's start. Another program, such as the
-	// one that this program replaces, has counted the likes before First. So
+	// 0 if counting began at the topic's start. The likes before First were
+	// counted by another program, such as a predecessor of this system. So
 	// those likes must not be read, even if the task reads the topic again from the beginning.
 	First int64
 	// Resuming means that some repartition partitions lack likes before Next:
@@ -92,7 +92,8 @@ func (r *reader) epoch() int32 {
 	return int32(v)
 }
 
-// A position whose field First is set has its own version, since an older program would drop that field.
+// A position whose field First is set is encoded with version 3. So an older program, which does not know
+// that field, refuses the position instead of dropping the field.
 const (
 	ingestionPositionVersion      = 2
 	ingestionPositionFirstVersion = 3
@@ -110,7 +111,7 @@ const (
 //	byte     1 with watermark, 0 without (then nothing follows)
 //	varint   watermark, ms
 //	varint   greatest event time, ms
-//	uvarint  offsets back to the first key
+//	uvarint  Keys: the distance from Next back to the first record whose key is remembered
 func (p *IngestionPosition) Append(dst []byte) []byte {
 	version := byte(ingestionPositionVersion)
 	if p.First > 0 {

@@ -41,7 +41,7 @@ type keySet struct {
 	tables [keyTables]keyTable
 	newest int64 // greatest event time so far, in ms
 	next   int64 // the event time at which the next slice begins
-	swept  int   // index of the next table from which old keys are swept
+	swept  int   // index of the table from which advance will next remove expired keys
 	keys   int   // number of keys in all slices
 	slices []keySlice
 
@@ -140,7 +140,7 @@ func (s *keySet) room() bool { return s.keys < s.cfg.Most }
 // This event time must not be after s.newest.
 func (s *keySet) add(h keyHash, offset, at int64) {
 	if at < s.newest-s.window {
-		return // no later record can be its duplicate
+		return // the key has already left the window, so no later record can count as a repeat of this one
 	}
 	t := &s.tables[h.table]
 	slot, found := t.find(h)
@@ -180,12 +180,12 @@ func (s *keySet) sliceOf(at, offset int64) *keySlice {
 func (s *keySet) begin(at int64) int64 { return at - (at-earliest)%s.slice } // at is never below earliest
 
 // timeOf returns the event time whose low 32 bits are given. That time is neither after
-// s.newest nor more than two windows before s.newest, because older keys have been swept.
+// s.newest nor more than two windows before s.newest, because advance has removed older keys.
 func (s *keySet) timeOf(low uint32) int64 { return s.newest - int64(uint32(s.newest)-low) }
 
-// advance moves the window to a newer event time. When a slice begins, advance
-// forgets the slices that have left the window, and sweeps some of the tables,
-// so that each table is swept once per window.
+// advance moves the end of the window to a newer event time. When a new slice begins,
+// advance forgets the slices that have left the window. It also sweeps some of the tables,
+// which means that it removes their expired keys. Each table is swept once per window.
 func (s *keySet) advance(newest int64) {
 	if newest < s.next {
 		s.newest = max(s.newest, newest)

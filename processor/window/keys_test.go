@@ -18,7 +18,7 @@ import (
 type keyRecord struct {
 	at         int64 // event time, ms
 	video, key string
-	sent       []byte // the key in the record
+	sent       []byte // the bytes of the field key, as passed in the record's headers
 }
 
 func (r *keyRecord) headers() *likes.Headers {
@@ -83,7 +83,7 @@ func (w *keyWorld) restart() {
 		w.task.TakeKeys(w.standby, w.known)
 		w.takenOver++
 	}
-	w.standby = nil // its key set may now be the task's, which will get uncommitted keys
+	w.standby = nil // the task may share the standby's key set now, and will add uncommitted keys to that set
 	end := w.task.Next()
 	if w.keepAborted {
 		end = max(end, next)
@@ -175,7 +175,7 @@ func (w *keyWorld) add() {
 	err := w.task.AddLikes(n, r.at, []byte(r.video), r.headers())
 	got, want := errors.Is(err, window.ErrRepeated), r.video != "bad\n" && repeats(w.records, int(n), keyWindow)
 	if got != want {
-		w.fault = fmt.Sprintf("record %d, %+v: repeats an earlier one: %v, want %v", n, *r, got, want)
+		w.fault = fmt.Sprintf("record %d, %+v: treated as a duplicate = %v, want %v", n, *r, got, want)
 	}
 	if want {
 		w.repeated++
@@ -202,7 +202,7 @@ func runKeyWorld(seed uint64, m keyMutation) *keyWorld {
 			w.add()
 		case x < 94:
 			w.clock += int64(w.rng.IntN(keyWindow))
-			w.task.AdvanceWatermark(w.clock) // nothing came for a while: no key expires
+			w.task.AdvanceWatermark(w.clock) // time passes without records; this must not make any key expire
 		case x < 98:
 			w.committed = w.task.Flush(1).Position
 			if w.rng.IntN(2) == 0 {
@@ -236,12 +236,12 @@ func TestKeysModel(t *testing.T) {
 
 func TestKeysModelCatches(t *testing.T) {
 	for name, m := range map[string]keyMutation{
-		"keys forgotten at a restart":               {forget: true},
-		"keys of an aborted transaction remembered": {keepAborted: true},
-		"expiry by the clock":                       {wallClock: true},
-		"a set rebuilt from too late an offset":     {lateOffset: true},
-		"a key compared without its video":          {withoutVideo: true},
-		"keys that a standby has not read yet":      {leaveGap: true},
+		"keys are forgotten at a restart":                            {forget: true},
+		"keys are remembered although their transaction was aborted": {keepAborted: true},
+		"keys expire by the clock instead of by event time":          {wallClock: true},
+		"the oldest keys are left out when the set is rebuilt":       {lateOffset: true},
+		"equal keys of different videos are treated as duplicates":   {withoutVideo: true},
+		"a standby claims to have keys that it has not read yet":     {leaveGap: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			for seed := range uint64(1000) {
@@ -250,7 +250,7 @@ func TestKeysModelCatches(t *testing.T) {
 					return
 				}
 			}
-			t.Error("not noticed in 1000 schedules")
+			t.Error("the model did not notice this mistake in 1000 schedules")
 		})
 	}
 }
@@ -282,7 +282,7 @@ func TestKeysFull(t *testing.T) {
 		t.Errorf("a like without a key: %v", err)
 	}
 	if err := add("much later", 200_000); err != nil {
-		t.Errorf("after the others have left the window: %v", err)
+		t.Errorf("a new key is refused although all earlier keys have left the window: %v", err)
 	}
 }
 
@@ -316,8 +316,8 @@ func TestKeysMemory(t *testing.T) {
 	c.Flush(1)
 	got := float64(heap()-before) / perWindow
 	runtime.KeepAlive(c)
-	t.Logf("%.1f bytes per key of the window", got)
+	t.Logf("%.1f bytes per remembered key", got)
 	if got > window.KeyBytes {
-		t.Errorf("%.1f bytes per key of the window, want at most %d", got, window.KeyBytes)
+		t.Errorf("%.1f bytes per remembered key, want at most %d", got, window.KeyBytes)
 	}
 }

@@ -17,7 +17,7 @@ type merge struct {
 	pane      likes.Pane
 
 	id    string
-	total int64  // the current video's total as of its newest earlier pane; 0 if no range has the video
+	total int64  // the current video's total, taken from the newest range that has the video; 0 if none has it
 	own   *tally // the current video's tally if the video has likes in the pane that is being published
 
 	ranges []earlierPane // in ascending order of panes
@@ -25,7 +25,7 @@ type merge struct {
 	counts [likes.LongestWindow]Count
 
 	videos []*tally // the videos of the pane being published that have not been visited yet
-	states []*Video // the published states of the first of these videos
+	states []*Video // the published states of videos[:len(states)], which are looked up together
 	failed error
 }
 

@@ -59,10 +59,11 @@ func (w *world) checkPane(m *member, p *window.ChunkPane) {
 // about to replace the last committed position.
 func (w *world) checkReplay(m *member, pos *window.Position) {
 	if first := w.oracle.replay(pos.Published, pos.Cursor); pos.Replay > first {
-		w.fault("replay offset %d is after the unpublished like at %d", pos.Replay, first)
+		w.fault("replay offset %d is after the unpublished like at offset %d", pos.Replay, first)
 	}
 	if pos.Replay < w.logStart || pos.Replay < m.counter.Position().Replay {
-		w.fault("replay offset %d: the last one was %d, and the log begins at %d", pos.Replay, m.counter.Position().Replay, w.logStart)
+		w.fault("replay offset %d lies before the previous replay offset (%d) or before the log's start (%d)",
+			pos.Replay, m.counter.Position().Replay, w.logStart)
 	}
 	want := w.oracle.progress(pos.Replay)
 	if pos.At.Frontier != want.Frontier || !slices.Equal(pos.At.Ingestion, want.Ingestion) {
@@ -73,7 +74,7 @@ func (w *world) checkReplay(m *member, pos *window.Position) {
 func (w *world) checkRunning(m *member, running []window.RunningCounts) {
 	for _, r := range running {
 		if want := w.oracle.running(r.ID, m.counter.Next()); r != want {
-			w.fault("running counts as of %d: got %+v, want %+v", m.counter.Next(), r, want)
+			w.fault("running counts as of offset %d: got %+v, want %+v", m.counter.Next(), r, want)
 		}
 	}
 }
@@ -141,10 +142,10 @@ func (w *world) rest() {
 			return
 		}
 	}
-	w.fault("the world does not come to rest")
+	w.fault("the members still have work to do after 1000 rounds")
 }
 
-// settle ends all leaderships, and lets all members follow to the end.
+// settle ends all leaderships, and lets all members read the changelog and the repartition topic to the end.
 func (w *world) settle() {
 	for _, t := range w.txns {
 		if t.state == opened {
@@ -172,13 +173,14 @@ func (w *world) checkMembers(lead *member) {
 	}
 	for _, m := range append(w.members, fresh) {
 		if !reflect.DeepEqual(m.store.videos, lead.store.videos) {
-			w.fault("I5: store of member %d has %+v, the leader's %+v", m.name, m.store.videos, lead.store.videos)
+			w.fault("I5: member %d has stored %+v, but the leader has stored %+v",
+				m.name, m.store.videos, lead.store.videos)
 		}
 		if !bytes.Equal(m.store.position.Append(nil), lead.store.position.Append(nil)) {
 			w.fault("I5: member %d is at %+v, the leader at %+v", m.name, m.store.position, lead.store.position)
 		}
 		if got, want := m.counter.String(), lead.counter.String(); got != want && m != lead {
-			w.fault("I5: member %d has\n%sthe leader\n%s", m.name, got, want)
+			w.fault("I5: member %d has\n%sbut the leader has\n%s", m.name, got, want)
 		}
 	}
 }
@@ -201,7 +203,8 @@ func (w *world) checkComplete() {
 			ones = plus(ones, count(ten+i, 1))
 		}
 		if tens := count(ten, 10); ones != tens || fives != tens {
-			w.fault("I2: %s from pane %d: %v in 1-minute counts, %v in 5-minute counts, %v in 10", c.id, ten, ones, fives, tens)
+			w.fault("I2: %s from pane %d: %v in 1-minute counts, %v in 5-minute counts, %v in the 10-minute count",
+				c.id, ten, ones, fives, tens)
 		}
 		if got, want := w.live[c.id].Total, w.oracle.running(c.id, next).Total; got != want {
 			w.fault("running counts of %s are stale: total %d, want %d", c.id, got, want)

@@ -86,7 +86,7 @@ func (w *world) loseIngestion(p *ingestion) {
 		p.records = p.records[:w.rng.IntN(len(p.records)+1)]
 		w.produce(p) // the partition may grow beyond the task's position before the task checks it
 	}
-	w.note("ingestion %d is topic %d, epoch %d, %d records", p.number, p.topic[15], p.epoch, len(p.records))
+	w.note("ingestion %d now has topic id %d, epoch %d and %d records", p.number, p.topic[15], p.epoch, len(p.records))
 	if w.oneIn(2) {
 		w.restart(p)
 	}
@@ -236,7 +236,8 @@ func (w *world) commit(p *ingestion) {
 	if n := len(commit.Batches[0]); n != 1 {
 		w.fault("ingestion %d: %d batches, want 1", p.number, n)
 	}
-	w.note("repartition %d: ingestion %d of %d likes %v watermark %d", len(w.log), c.ingestion, c.partitions, c.likes, c.watermark)
+	w.note("repartition offset %d: ingestion partition %d of %d writes the likes %v and watermark %d",
+		len(w.log), c.ingestion, c.partitions, c.likes, c.watermark)
 	w.append(bytes.Clone(commit.Batches[0][0]), c)
 	if w.oneIn(2) {
 		w.append(nil, nil) // the transaction's marker

@@ -60,7 +60,7 @@ func (w *world) stepMember(m *member) bool {
 	}
 	if m.counter.Full() {
 		if next := m.counter.Successor(); next != nil {
-			w.note("member %d goes on with a part from %d", m.name, next.Next())
+			w.note("member %d replaces its full counter; the new one begins to fold at offset %d", m.name, next.Next())
 			w.Parts++
 			m.caught = max(m.caught, int(m.counter.Next()))
 			m.counter = next
@@ -90,7 +90,7 @@ func (w *world) fold(m *member) bool {
 		if m.store.position.Replay < w.logStart {
 			return false // a follower waits for a position that it can start from
 		}
-		w.note("member %d starts again at %d", m.name, m.store.position.Replay)
+		w.note("member %d starts again at offset %d", m.name, m.store.position.Replay)
 		w.Restarts++
 		m.counter = window.NewCounter(*m.store.position)
 		return true
@@ -107,7 +107,7 @@ func (w *world) fold(m *member) bool {
 	if got, want := m.counter.Frontier(), w.oracle.progress(at+1).Frontier; got != want {
 		w.fault("member %d: frontier %d after offset %d, want %d", m.name, got, at, want)
 	}
-	w.note("member %d folds %d", m.name, at)
+	w.note("member %d folds offset %d", m.name, at)
 	return true
 }
 
@@ -162,7 +162,7 @@ func (w *world) publish(m *member) bool {
 		return false
 	}
 	if w.oneIn(10) {
-		return true // the plan is dropped: nothing has changed
+		return true // drop the plan; this is allowed, because Plan does not change the counter
 	}
 	w.checkRunning(m, chunk.Running)
 	w.mutate(m, chunk)

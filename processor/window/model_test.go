@@ -30,10 +30,10 @@ import (
 // At every commit and at the end, the test checks the following properties
 // against the oracle, a simple second implementation of counting:
 //
-//	final counts   every window has its count, late count and total, once (I3);
-//	               no pane is published before the watermarks allow it (I4); none is
-//	               missing at the end (I1, I5); the 1-minute counts and the 5-minute
-//	               counts of ten minutes both add up to the 10-minute count (I2)
+//	final counts   each window's count, late count and total are published once (I3);
+//	               no pane is published before the watermarks allow it (I4); no pane is
+//	               missing at the end (I1, I5); each 10-minute count equals the sum of its
+//	               ten 1-minute counts, and the sum of its two 5-minute counts (I2)
 //	position       the replay offset is at or before the first unpublished like
 //	               and never goes back; the progress in the position is the one
 //	               before the record at that offset
@@ -45,8 +45,8 @@ import (
 // In the model, a fence is a single step. Brokers and rebalances are tested in
 // package simulation, whose package comment explains the invariants I1 to I5.
 var (
-	seeds = flag.Int("seeds", 1500, "schedules of the model to run")
-	seed  = flag.Int64("seed", -1, "run this schedule of the model alone, and print it")
+	seeds = flag.Int("seeds", 1500, "number of schedules (random runs of the model) to run")
+	seed  = flag.Int64("seed", -1, "run only the schedule with this seed, and print its steps")
 )
 
 func TestModel(t *testing.T) {
@@ -81,14 +81,15 @@ func TestModelCatches(t *testing.T) {
 		name string
 		mutation
 	}{
-		{"store before commit", mutation{storeFirst: true}},
-		{"replay with the newest watermarks", mutation{newestMarks: true}},
-		{"replay offset after the pane that is being published", mutation{skipBegun: true}},
-		{"no fence between two chunks", mutation{noFence: true}},
+		{"a chunk is written to the store before it is committed", mutation{storeFirst: true}},
+		{"a replay begins with the newest watermarks instead of those at the replay offset",
+			mutation{newestMarks: true}},
+		{"the replay offset skips the likes of a pane that is only partly published", mutation{skipBegun: true}},
+		{"a new leader does not fence the old leader", mutation{noFence: true}},
 		{"a count is stored in the pane after the video's newest pane, whatever its real pane is", mutation{noNumber: true}},
-		{"ingestion keeps the watermark of an aborted transaction", mutation{keepWatermark: true}},
+		{"a PARTITION task keeps the watermark of an aborted transaction", mutation{keepWatermark: true}},
 		{"running counts are treated as sent although their transaction was aborted", mutation{forgetAnnounced: true}},
-		{"an ingestion offset without its epoch", mutation{forgetEpochs: true}},
+		{"a PARTITION task ignores leader epochs, and so overlooks lost records", mutation{forgetEpochs: true}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			const limit = 4000
@@ -99,14 +100,14 @@ func TestModelCatches(t *testing.T) {
 					return
 				}
 			}
-			t.Errorf("not noticed in %d schedules", limit)
+			t.Errorf("the model did not notice this mistake in %d schedules", limit)
 		})
 	}
 }
 
 // mutation is a deliberate mistake in a world; the zero value means no mistake. If a
-// mutation changes the replay offset, the offset itself is not checked: the
-// model must notice the consequences.
+// mutation changes where or how a replay begins, the model skips its direct check of
+// the position. The model must then notice the mistake by its effect on the counts.
 type mutation struct {
 	storeFirst, newestMarks, skipBegun, noFence, noNumber, keepWatermark, forgetAnnounced, forgetEpochs bool
 }
@@ -178,7 +179,7 @@ type world struct {
 	counted      map[int]bool // by record number: whether the record is in a commit
 	repartitions int          // number of repartition partitions; the model checks only partition 0
 
-	log      [][]byte // of the repartition topic, by offset; nil if not a data record
+	log      [][]byte // the repartition topic's records, by offset; nil for one that is not a data record
 	logStart int64
 	oracle   *oracle
 	counts   int // length of the schedule, in units of 30 random steps
@@ -206,13 +207,13 @@ func runWorld(seed int64, m mutation) (w *world) {
 		live:         map[string]window.RunningCounts{},
 	}
 	defer func() {
-		if r := recover(); r != nil { // a bug that the core itself has found
+		if r := recover(); r != nil { // a check inside package window has found a bug
 			w.fault("panic: %v", r)
 			w.note("%s", debug.Stack())
 		}
 	}()
 	if rng.IntN(2) == 0 {
-		w.limit *= 10 // many panes in a chunk
+		w.limit *= 10 // so that a chunk can hold many panes
 	}
 	if rng.IntN(3) == 0 {
 		w.room = window.VideoBytes * (1 + rng.IntN(2*modelVideo))

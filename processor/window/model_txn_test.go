@@ -94,7 +94,7 @@ func (w *world) end(m *member) {
 		w.note("member %d aborts", m.name)
 		m.txn.state = aborted
 		if m.running != nil && !w.forgetAnnounced {
-			w.stepDown(m) // the counter no longer holds the running counts that it took
+			w.stepDown(m) // drop the counter, because it treats the aborted running counts as sent
 			return
 		}
 		m.plan, m.running, m.txn = nil, nil, nil
@@ -125,7 +125,7 @@ func (w *world) apply(m *member) {
 	if !w.storeFirst {
 		m.store.put(chunk)
 	}
-	m.store.next = m.written // its own records need not be read again
+	m.store.next = m.written // the records that the member has just written need not be read again
 	m.counter.Apply(chunk)
 }
 
@@ -164,7 +164,7 @@ func (w *world) truncate() {
 		if pos, err := window.ParsePosition(c.value); err == nil && pos.Replay > w.logStart {
 			w.Truncations++
 			w.logStart = pos.Replay
-			w.note("log begins at %d", w.logStart)
+			w.note("the repartition topic now begins at offset %d", w.logStart)
 		}
 		return
 	}

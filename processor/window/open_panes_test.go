@@ -41,14 +41,14 @@ func TestPlanDoesNotGrowWithOpenPanes(t *testing.T) {
 	for p := range likes.Pane(published) {
 		chunk, err := c.Plan(table, 1)
 		if err != nil || chunk == nil || len(chunk.Panes) != 1 || chunk.Panes[0].Pane != p {
-			t.Fatalf("chunk %+v, %v, want one of pane %d", chunk, err, p)
+			t.Fatalf("chunk %+v, %v, want a chunk with only pane %d", chunk, err, p)
 		}
 		table.put(chunk)
 		c.Apply(chunk)
 	}
 	runtime.ReadMemStats(&after)
 	if each := (after.TotalAlloc - before.TotalAlloc) / published; each > 8*panes/2 {
-		t.Errorf("a chunk allocates %d bytes while %d panes are open, want at most %d", each, panes, 8*panes/2)
+		t.Errorf("%d bytes are allocated per chunk while %d panes are open, want at most %d", each, panes, 8*panes/2)
 	}
 }
 
@@ -83,6 +83,6 @@ func TestPlanDoesNotGrowWithDuePanes(t *testing.T) {
 		t.Fatalf("got %+v, %v, want a chunk of %d panes", chunk, err, panes)
 	}
 	if each := (after.TotalAlloc - before.TotalAlloc) / panes; each > 16<<10 {
-		t.Errorf("a pane allocates %d bytes while %d panes are due, want at most %d", each, panes, 16<<10)
+		t.Errorf("Plan allocates %d bytes per pane while %d panes are due, want at most %d", each, panes, 16<<10)
 	}
 }

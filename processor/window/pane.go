@@ -46,7 +46,7 @@ func (o *openPanes) add(p *pane) {
 func (o *openPanes) removeBefore(number likes.Pane) []*pane {
 	n := o.search(number)
 	removed := slices.Clone(o.byNumber[:n])
-	clear(o.byNumber[:n]) // so that they can be freed
+	clear(o.byNumber[:n]) // so that the garbage collector can free the removed panes
 	o.byNumber = o.byNumber[n:]
 	published := func(p *pane) bool { return p.number < number }
 	for len(o.byAge) > 0 && published(o.byAge[0]) {

@@ -55,7 +55,8 @@ func (c *Counter) Successor() *Counter {
 	case c.part.done && c.pos.Cursor == "":
 		next = NewCounter(c.pos)
 	case c.part.done:
-		next = newPart(c.pos, "") // a part skips the published ids, so it fills up later than a counter of all ids
+		// A partial counter skips the ids up to the cursor, so it needs less memory than a counter of all ids.
+		next = newPart(c.pos, "")
 	case ok:
 		next = newPart(c.pos, last)
 	default:
@@ -68,8 +69,8 @@ func (c *Counter) Successor() *Counter {
 
 // split returns the id at which a smaller part should end. That part gets
 // about half of the videos that have unpublished likes and come after the
-// cursor. split returns false if no part would be smaller than what
-// the counter holds.
+// cursor. split returns false if a new part could not hold fewer videos
+// than the counter holds now.
 func (c *Counter) split() (last string, ok bool) {
 	var ids []string
 	for _, s := range c.videos.byID.slots {

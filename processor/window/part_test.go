@@ -32,7 +32,7 @@ func TestLimitIsMemory(t *testing.T) {
 					}
 				}
 			}
-			likes = nil //nolint:wastedassign // so that it can be freed
+			likes = nil //nolint:wastedassign // free the combiner, so that only the counter is measured
 			took := heap() - before
 			t.Logf("%d videos take %d KiB, the limit is %d KiB", videos, took>>10, limit>>10)
 			if took < limit*3/4 || took > limit*11/10 {

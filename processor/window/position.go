@@ -54,8 +54,8 @@ type Position struct {
 	// At is the progress before the record at Replay was folded.
 	At Progress
 	// Running is the id of the last topic of running counts that was known to be complete. A complete topic has a
-	// record for every video that has final counts. If the current topic of running counts has another id, it lacks
-	// each video that has had no likes since the topic was created.
+	// record for every video that has final counts. If the current topic of running counts has another id, the topic
+	// was created again. The new topic has no record for a video that has had no likes since then.
 	Running TopicID
 	// Written is set if Kafka has lost the positions after this one, but has kept some of the
 	// final counts that the lost positions covered. For each of [likes.Windows], Written names
@@ -128,7 +128,7 @@ const (
 //	varint   frontier, or the least int64 for none
 //	uvarint  number of ingestion partitions
 //	per ingestion partition:
-//	  byte     1 known, 0 not (then nothing follows)
+//	  byte     1 if its progress is known, otherwise 0 (then nothing follows)
 //	  varint   watermark, ms
 //	  uvarint  next place in the chain
 //	         its origin: 16 bytes ingestion topic, varint base, varint leader epoch

@@ -108,9 +108,9 @@ func (p *Progress) leaveGone(b *Batch) {
 	}
 }
 
-// expect makes the frontier wait again for ingestion partitions that
-// were gone, if the batch shows that its ingestion topic has these
-// partitions. No record of these partitions has been read from that topic yet.
+// expect handles ingestion partitions that were gone, but that exist again according to
+// the batch. It makes the frontier wait for these partitions, and notes that none of their
+// records in the batch's ingestion topic has been read yet.
 func (p *Progress) expect(b *Batch) {
 	for i := range p.Ingestion[:b.IngestionPartitions] {
 		if m := &p.Ingestion[i]; m.Watermark == gone {

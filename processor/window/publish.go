@@ -12,16 +12,16 @@ import (
 // takes several chunks. A chunk is a plan: the counter does not change until Apply.
 // After Apply, only the chunk's position may be used, since later chunks reuse the chunk's memory.
 type Chunk struct {
-	// Panes has what is published of each pane, in ascending order. It is empty if
+	// Panes has one entry for each pane that the chunk publishes, in ascending order. It is empty if
 	// the chunk contains only a position.
 	Panes []ChunkPane
-	// Running holds the running counts of the videos in Panes that have new
-	// likes to show. Each video appears at most once.
+	// Running holds running counts for those videos in Panes that got likes or unlikes
+	// since their running counts were last sent. Each video appears at most once.
 	Running []RunningCounts
 	// Position is written last.
 	Position Position
 
-	endsPart bool // the counter holds only a [part] of the videos, and this is its last chunk
+	endsPart bool // true if the counter holds only a [part] of the videos and can plan no chunk after this one
 	records  int  // number of records, not counting the position
 	// last maps a video to its newest state in Panes. The map has only
 	// the videos that also have likes in a later due pane.
@@ -208,7 +208,7 @@ func (c *Counter) fill(
 			err = e
 		}
 	}()
-	p := chunk.addPane(number, min(len(m.videos), limit/2+1)) // each video takes a value and a final count
+	p := chunk.addPane(number, min(len(m.videos), limit/2+1)) // a video takes two records or more: state, final count
 	for m.next() && (end == "" || m.id <= end) {
 		if last != "" && chunk.Records() > limit {
 			return last, true, nil
@@ -246,7 +246,7 @@ func (c *Counter) publishOwn(chunk *Chunk, p *ChunkPane, m *merge) (int64, error
 		video = *chunk.last[t]
 	}
 	if !video.fits(count) {
-		return 0, fmt.Errorf("video %q has %d likes and %d unlikes: %d and %d more are more than can be counted",
+		return 0, fmt.Errorf("video %q has %d likes and %d unlikes: adding %d likes and %d unlikes would overflow",
 			id, video.Likes, video.Unlikes, count.Likes, count.Unlikes)
 	}
 	video.Add(p.Pane, count)

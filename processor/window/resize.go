@@ -20,8 +20,8 @@ type Unpublished struct {
 	deltas  map[place]Count
 }
 
-// place is a video, the pane in which its likes happened, and the pane in which
-// they count. The two panes differ if the likes were late.
+// place is the key of a sum of likes. It consists of a video, the pane in which the likes happened (the field
+// own), and the pane in which they are counted (the field counts). The two panes differ if the likes were late.
 type place struct {
 	counts, own likes.Pane
 	id          string
@@ -54,8 +54,8 @@ func (u *Unpublished) Fold(offset int64, value []byte) error {
 	return nil
 }
 
-// Resized is what the tasks begin with after a change of the number of
-// repartition partitions.
+// Resized holds the positions and batches with which the tasks start after the number of
+// repartition partitions has changed.
 type Resized struct {
 	Shares    []Share             // by repartition partition
 	Ingestion []IngestionPosition // by ingestion partition: the positions of PARTITION's tasks
@@ -63,7 +63,7 @@ type Resized struct {
 
 // Share is what one repartition partition begins with.
 type Share struct {
-	// Position must be written to the partition's changelog, after the videos.
+	// Position must be written to the partition's changelog, after the published states of its videos.
 	Position Position
 	// Batches are the records of the repartition partition, from offset 0 on.
 	Batches [][]byte
@@ -117,8 +117,9 @@ type resize struct {
 	begin Progress // the progress before the first like that is not published
 	end   Progress // the progress after the last record
 	open  []open   // by new partition
-	// carrier is the ingestion partition that is named in those new batches that contain likes. The more ingestion
-	// records a batch covers, the more likes it may hold, so the carrier is the partition with the most records.
+	// Every batch must name an ingestion partition. All new batches that contain likes name the same partition,
+	// the carrier. The more ingestion records a batch covers, the more likes it may hold. So the carrier is the
+	// partition with the most records between r.begin and r.end.
 	carrier int
 }
 
@@ -139,7 +140,8 @@ func (r *resize) settle(from []*Unpublished) error {
 		c := u.counter
 		switch {
 		case c.pos.Written != ([len(likes.Windows)]LastFinal{}):
-			return fmt.Errorf("%w: partition %d counts again what it had published, since Kafka has lost a part of its changelog", ErrUnsettled, i)
+			return fmt.Errorf("%w: Kafka has lost a part of the changelog of partition %d, "+
+				"which is now recounting likes that it had already published", ErrUnsettled, i)
 		case c.pos.Cursor != "":
 			return fmt.Errorf("%w: partition %d has published only some of the counts from %s", ErrUnsettled, i, r.clock(c.pos.Published))
 		case c.pos.Published != first.pos.Published:
@@ -187,19 +189,21 @@ func (r *resize) clock(p likes.Pane) string {
 	return p.Start(r.to.Pane).Format(time.RFC3339)
 }
 
-// follows checks that PARTITION's tasks continue where the chains end. If a partition no longer exists, its task has a
-// position in an earlier ingestion topic, and is ignored.
+// follows checks that PARTITION's tasks continue where the chains end. It ignores the positions of ingestion
+// partitions that no longer exist. It recognizes such a position because the position names an earlier ingestion topic.
 func (r *resize) follows(ingestion []IngestionPosition) error {
 	exist := r.end.partitions()
 	for n := len(ingestion); n > exist && ingestion[n-1].From != ingestion[0].From; n-- {
 		ingestion = ingestion[:n-1]
 	}
 	if len(ingestion) != exist {
-		return fmt.Errorf("%w: %d ingestion partitions have a position, but the repartition topic has batches of %d", ErrUnsettled, len(ingestion), exist)
+		return fmt.Errorf("%w: %d ingestion partitions have a position, "+
+			"but the repartition topic has batches from %d ingestion partitions", ErrUnsettled, len(ingestion), exist)
 	}
 	for i := range ingestion {
 		if at := &ingestion[i]; at.Resuming || at.Chain() != r.end.Ingestion[i].Next {
-			return fmt.Errorf("%w: the position of ingestion partition %d does not fit what the repartition topic has of it", ErrUnsettled, i)
+			return fmt.Errorf("%w: the position of ingestion partition %d "+
+				"does not match that partition's last batch in the repartition topic", ErrUnsettled, i)
 		}
 	}
 	return nil
@@ -215,7 +219,8 @@ func (p *Progress) reportGone(pane time.Duration) {
 	}
 }
 
-// lower moves p back to the progress that both p and q have made.
+// lower sets the frontier of p, and each of its watermarks and places in a chain, to the lesser of the values in p
+// and q.
 func (p *Progress) lower(q *Progress) {
 	p.Frontier = min(p.Frontier, q.Frontier)
 	p.Ingestion = p.Ingestion[:min(len(p.Ingestion), len(q.Ingestion))]
@@ -316,7 +321,7 @@ func (r *resize) deltas(deltas []delta) [][]byte {
 	w := batchWriter{head: r.head(r.carrier, &r.end.Ingestion[r.carrier]), limit: r.limit}
 	most := w.head.most()
 	if most == 0 && len(deltas) > 0 {
-		panic("window: likes that are not published, but no records that they came from")
+		panic("window: there are unpublished likes, but no ingestion records that they could have come from")
 	}
 	room := most
 	for _, d := range deltas {

@@ -58,9 +58,9 @@ func TestResizeChangesNoCount(t *testing.T) {
 			t.Fatalf("seed %d: final counts differ\nwith one partition  %v\nwith several        %v", seed, one.finals, many.finals)
 		}
 	}
-	t.Logf("%d resized, %d unsettled, %d late likes", resized, unsettled, late)
+	t.Logf("%d resizes, %d resizes refused with ErrUnsettled, %d late likes", resized, unsettled, late)
 	if resized < 300 || unsettled < 50 || late < 100 {
-		t.Error("too few of these, want at least 300 resized, 50 unsettled and 100 late likes")
+		t.Error("the test covers too little: want at least 300 resizes, 50 refused resizes and 100 late likes")
 	}
 }
 
@@ -72,7 +72,7 @@ type resizing struct {
 	partitions int // number of ingestion partitions, minus one
 	next       int // number of commits; decides which ingestion partition commits next
 	offsets    []int64
-	ending     bool // from now on, publish everything that is due
+	ending     bool // if true, the fleets publish everything that is due instead of pausing at random
 }
 
 type resizedFleet struct {
@@ -244,7 +244,7 @@ func (f *resizedFleet) resize(n, limit int) error {
 }
 
 // An ingestion topic is created again with fewer partitions, while a like of the old
-// topic is not published yet. A resize keeps this like, even if its partition is gone.
+// topic is not published yet. A resize keeps this like, even if the like's ingestion partition is gone.
 func TestResizeWithIngestionPartitionsGone(t *testing.T) {
 	for liked := range 2 {
 		first := window.Position{Identity: modelIdentity, Published: never, At: window.Progress{Frontier: never}}

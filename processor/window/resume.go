@@ -22,8 +22,8 @@ type Resumption struct {
 
 // Resume returns where a PARTITION task goes on if its position is lost, or belongs to a
 // repartition topic that no longer exists. have[q] is the progress of the ingestion partition after
-// the last batch in repartition partition q. If the batches of q are gone, have[q] is the progress
-// in the position of q's COUNT task. The argument id names the topics as they are now, and the
+// the last batch in repartition partition q. If the batches of q are gone, have[q] is taken from the
+// position that q's COUNT task has committed. The argument id names the topics as they are now, and the
 // argument start is the ingestion partition's first offset. Resume returns false if no repartition
 // partition knows the ingestion partition, which means that the task starts for the first time.
 //
@@ -76,7 +76,8 @@ func (c *Combiner) has(partition int32, offset int64) bool {
 	return c.resume != nil && offset < c.resume[partition].From
 }
 
-// lacks notes that a repartition partition has none of the records after the position.
+// lacks updates r for a repartition partition that has none of the ingestion records
+// from the Combiner's position on.
 func (c *Combiner) lacks(r *Resumption) {
 	if r.From > c.pos.Next {
 		r.From = c.pos.Next
@@ -84,8 +85,9 @@ func (c *Combiner) lacks(r *Resumption) {
 	}
 }
 
-// resumeAt adjusts the header fields of a commit's batches if their repartition partition has not continued the chain
-// yet.
+// resumeAt adjusts the head of a commit's batches for one repartition partition, so that the batches
+// begin where that partition's chain ends. Once the Combiner has read past all records that the
+// partition already has, later commits need no adjustment.
 func (c *Combiner) resumeAt(partition int, head *Batch) {
 	r := &c.resume[partition]
 	if r.done {
@@ -99,8 +101,8 @@ func (c *Combiner) resumeAt(partition int, head *Batch) {
 	r.done = true
 }
 
-// endResume ends the resumption once every repartition partition continues the
-// same chain.
+// endResume ends the resumption once the chain in every repartition partition has
+// reached the Combiner's position.
 func (c *Combiner) endResume() {
 	for _, r := range c.resume {
 		if !r.done {

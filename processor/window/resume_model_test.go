@@ -34,8 +34,8 @@ func TestResume(t *testing.T) {
 type happened struct {
 	cut     int // the ingestion partition lost its last records
 	resumed int // a task had to send likes again
-	again   int // a task began before an earlier one had sent all likes again
-	moved   int // while it sent likes again, a task noticed that Kafka had lost likes that were read
+	again   int // a new task began while its predecessor was still resending likes
+	moved   int // a task that was resending likes noticed that Kafka had lost records that had already been read
 }
 
 // resumed is an ingestion partition, its task, and what the task has written.
@@ -50,7 +50,7 @@ type resumed struct {
 	positions []window.IngestionPosition
 	parts     []repartition
 	task      *window.Combiner
-	damaged   bool // some records cannot be read; then their epoch is not known either
+	damaged   bool // true if some records are unreadable; the task does not learn the epoch of such a record
 	resuming  bool // the task sends likes again
 	ending    bool // no more records come
 }
@@ -88,7 +88,7 @@ func (r *resumed) run() {
 			return
 		}
 	}
-	r.t.Error("likes are sent again without end")
+	r.t.Error("the task is still resending likes after 100 rounds")
 }
 
 func (r *resumed) note(format string, args ...any) { r.trace += fmt.Sprintf(format+"\n", args...) }
@@ -116,7 +116,7 @@ func (r *resumed) powerCut() {
 		r.parts[q].refold(log[:keep(len(log))])
 	}
 	r.epoch++
-	r.note("cut to %d records and %d positions; %v", n, len(r.positions), r.parts)
+	r.note("a power cut leaves %d records and %d positions; %v", n, len(r.positions), r.parts)
 	r.produce(r.rng.IntN(15))
 	if r.rng.IntN(2) == 0 {
 		r.start()

@@ -32,11 +32,17 @@ func TestResumeAfterLoss(t *testing.T) {
 		want  [2]uint64
 	}{
 		{"nothing is lost", [2]int64{100, 150}, [2]int32{0, 0}, []read{{0, 200, 0}}, [2]uint64{50, 25}},
-		{"one partition has the new records", [2]int64{200, 150}, [2]int32{1, 0}, []read{{120, 250, 1}}, [2]uint64{25, 65}},
-		{"one partition has the new records, none is read", [2]int64{200, 150}, [2]int32{1, 0}, []read{{120, 120, 0}}, [2]uint64{0, 0}},
-		{"only the epoch shows the loss", [2]int64{100, 150}, [2]int32{0, 0}, []read{{0, 120, 0}, {0, 125, 1}}, [2]uint64{13, 2}},
-		{"lost after they were read", [2]int64{100, 110}, [2]int32{0, 0}, []read{{0, 115, 0}, {105, 105, 0}}, [2]uint64{8, 2}},
-		{"lost after a record that cannot be read", [2]int64{100, 110}, [2]int32{0, 0}, []read{{0, 115, 0}, {0, 115, unknown}, {105, 105, unknown}}, [2]uint64{8, 2}},
+		{"one repartition partition already has records that were written after the loss",
+			[2]int64{200, 150}, [2]int32{1, 0}, []read{{120, 250, 1}}, [2]uint64{25, 65}},
+		{"one repartition partition has records from after the loss, and the task reads nothing",
+			[2]int64{200, 150}, [2]int32{1, 0}, []read{{120, 120, 0}}, [2]uint64{0, 0}},
+		{"only a higher leader epoch reveals that records were lost",
+			[2]int64{100, 150}, [2]int32{0, 0}, []read{{0, 120, 0}, {0, 125, 1}}, [2]uint64{13, 2}},
+		{"records are lost after the task has read them",
+			[2]int64{100, 110}, [2]int32{0, 0}, []read{{0, 115, 0}, {105, 105, 0}}, [2]uint64{8, 2}},
+		{"records are lost after the task has met a record with an unknown epoch",
+			[2]int64{100, 110}, [2]int32{0, 0}, []read{{0, 115, 0}, {0, 115, unknown}, {105, 105, unknown}},
+			[2]uint64{8, 2}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			have := make([]window.IngestionProgress, 2)
@@ -88,11 +94,16 @@ func TestResumeInAnotherIngestionTopic(t *testing.T) {
 		resuming, mark bool
 	}{
 		{"first start", make([]window.IngestionProgress, 2), false, 3, 0, window.NoEpoch, false, false},
-		{"all the same", []window.IngestionProgress{known(1, 50, 10), known(1, 50, 10)}, true, 40, 50, 5, false, true},
-		{"one behind", []window.IngestionProgress{known(1, 50, 10), known(1, 45, 10)}, true, 35, 45, 5, true, true},
-		{"one has nothing", []window.IngestionProgress{known(1, 50, 10), {}}, true, 3, 13, window.NoEpoch, true, false},
-		{"another topic", []window.IngestionProgress{known(9, 50, 10), known(9, 50, 10)}, true, 3, 50, window.NoEpoch, false, true},
-		{"one in another topic", []window.IngestionProgress{known(9, 50, 10), known(1, 56, 47)}, true, 3, 50, window.NoEpoch, true, true},
+		{"both repartition partitions have the same progress",
+			[]window.IngestionProgress{known(1, 50, 10), known(1, 50, 10)}, true, 40, 50, 5, false, true},
+		{"one repartition partition is behind the other",
+			[]window.IngestionProgress{known(1, 50, 10), known(1, 45, 10)}, true, 35, 45, 5, true, true},
+		{"one repartition partition has no batch",
+			[]window.IngestionProgress{known(1, 50, 10), {}}, true, 3, 13, window.NoEpoch, true, false},
+		{"both repartition partitions have likes of an earlier ingestion topic",
+			[]window.IngestionProgress{known(9, 50, 10), known(9, 50, 10)}, true, 3, 50, window.NoEpoch, false, true},
+		{"one repartition partition has likes of an earlier ingestion topic",
+			[]window.IngestionProgress{known(9, 50, 10), known(1, 56, 47)}, true, 3, 50, window.NoEpoch, true, true},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			pos, resume, ok := window.Resume(modelIdentity, tt.have, 3, time.Second)
@@ -100,7 +111,7 @@ func TestResumeInAnotherIngestionTopic(t *testing.T) {
 				t.Errorf("got %+v, place %d, %v, %v; want %+v", pos, pos.Chain(), resume, ok, tt)
 			}
 			if ok && (resume != nil) != tt.resuming {
-				t.Errorf("got resumptions %+v, want any: %v", resume, tt.resuming)
+				t.Errorf("got resumptions %+v, want resumptions: %v", resume, tt.resuming)
 			}
 		})
 	}

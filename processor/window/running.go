@@ -97,7 +97,7 @@ func (c *Counter) lookUp(published Table, videos []*tally) ([]*Video, error) {
 func (c *Counter) running(id string, v *Video, open paneCounts) RunningCounts {
 	r := RunningCounts{ID: id, Pane: c.newest, Total: v.Total()}
 	if v.Published() {
-		r.Pane = max(r.Pane, v.Newest) // perhaps nothing has been folded yet
+		r.Pane = max(r.Pane, v.Newest) // c.newest can be older, for example if nothing has been folded yet
 	}
 	for i, w := range likes.Windows {
 		first := w.First(r.Pane)
@@ -224,7 +224,7 @@ func (a *runningQueues) pick(limit int) []*tally {
 			t.allSent()
 			picked = append(picked, t)
 		}
-		clear(q.tallies[:n]) // so that they can be freed
+		clear(q.tallies[:n]) // so that the queue's array does not keep these tallies alive
 		q.tallies = q.tallies[n:]
 	}
 	for rank := uint8(ranks); rank > 1; rank-- {

@@ -48,7 +48,7 @@ func TestAnnouncementsAreBoundedByVideos(t *testing.T) {
 	runtime.ReadMemStats(&after)
 	runtime.KeepAlive(c)
 	if grown := int64(after.HeapAlloc) - int64(before.HeapAlloc); grown > 512<<10 {
-		t.Errorf("the heap has grown by %d bytes after ten times as many rounds, want at most %d", grown, 512<<10)
+		t.Errorf("the heap grew by %d bytes in the last nine tenths of the rounds, want at most %d", grown, 512<<10)
 	}
 }
 
@@ -92,7 +92,7 @@ func TestBusiestAndOldestAreAnnouncedFirst(t *testing.T) {
 	}
 	for i := range quiet {
 		if id := fmt.Sprintf("quiet %02d", i); seen[id] != 1 {
-			t.Errorf("%s had running counts %d times, want once", id, seen[id])
+			t.Errorf("TakeRunning returned %s %d times, want once", id, seen[id])
 		}
 	}
 }
@@ -134,7 +134,7 @@ func TestBurstDoesNotDelayLaterLikes(t *testing.T) {
 			}
 		}
 		if later != others || oldest < limit/4 {
-			t.Fatalf("round %d: running counts of %d later videos and %d of the oldest, want %d and at least %d",
+			t.Fatalf("round %d: picked %d videos liked after the burst and %d from its start, want %d and at least %d",
 				round, later, oldest, others, limit/4)
 		}
 	}

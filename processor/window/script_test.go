@@ -35,7 +35,7 @@ var rewrite = flag.Bool("rewrite", false, "rewrite the outputs in testdata/*.txt
 //	[M] fold [N]              fold N records of the repartition topic, by default all
 //	[M] plan [limit=N]        plan a chunk, print it, and drop it
 //	[M] publish [limit=N]     plan, commit, apply
-//	[M] commit [limit=N]      plan and commit, without getting the outcome
+//	[M] commit [limit=N]      plan and commit, but do not apply, as if the outcome were unknown
 //	[M] running N             print the running counts of up to N videos
 //	[M] follow [N]            take over N chunks that other members committed, by default all
 //	[M] crash [lost]          start again; with the word "lost", first restore the store from the changelog
@@ -91,7 +91,7 @@ func runScript(t *testing.T, script []byte) []byte {
 		out.WriteString(line + "\n")
 	}
 	if answer.Len() > 0 {
-		t.Errorf("output without a line ---- before it: %s", answer.String())
+		t.Errorf("the script's last commands are not followed by a line \"----\", but they print: %s", answer.String())
 	}
 	return out.Bytes()
 }
@@ -101,7 +101,9 @@ func compareLines(t *testing.T, file string, got, want []byte) {
 	g, w := strings.Split(string(got), "\n"), strings.Split(string(want), "\n")
 	for i := range min(len(g), len(w)) {
 		if g[i] != w[i] {
-			t.Fatalf("%s:%d:\n got %s\nwant %s\n(go test ./processor/window -run Scripts -rewrite writes what is printed now)", file, i+1, g[i], w[i])
+			t.Fatalf("%s:%d:\n got %s\nwant %s\n"+
+				"(to accept the new output: go test ./processor/window -run Scripts -rewrite)",
+				file, i+1, g[i], w[i])
 		}
 	}
 	if len(g) != len(w) {

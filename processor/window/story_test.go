@@ -13,7 +13,7 @@ import (
 
 var storyIdentity = window.Identity{Group: "g", Pane: time.Minute}
 
-// story is what the commands of a script act on.
+// story holds the state on which the commands of a test script act: combiners, their batches, and counters.
 type story struct {
 	partitions []*storyCombiner
 	log        [][]byte
@@ -24,13 +24,13 @@ type story struct {
 type storyCombiner struct {
 	task      *window.Combiner
 	committed window.IngestionPosition
-	keyed     map[int64]keyRecord // by offset, for combiners that start again
+	keyed     map[int64]keyRecord // likes with idempotency keys, by offset; restart reloads the keys from here
 }
 
 type storyMember struct {
 	counter  *window.Counter
 	store    *shelf
-	followed int // how many of the committed chunks the member has
+	followed int // the number of committed chunks that the member has taken in
 }
 
 func newStory() *story { return &story{members: map[string]*storyMember{}} }
@@ -252,7 +252,7 @@ func (s *story) fold(m *storyMember, n int) (string, error) {
 	return out, nil
 }
 
-// follow takes over chunks that others committed.
+// follow applies to member m at most n chunks that other members have committed.
 func (s *story) follow(m *storyMember, n int) string {
 	for ; n > 0 && m.followed < len(s.committed); n-- {
 		chunk := s.committed[m.followed]

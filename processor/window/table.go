@@ -6,8 +6,8 @@ import "distributed-counter/likes"
 // are called by the goroutine that drives the counter. The table must not change between a call and the use of the
 // call's result.
 type Table interface {
-	// Videos sets videos[i] to what has been published of ids[i], or to the zero
-	// Video if nothing has been published of it. The ids are unique and
+	// Videos sets videos[i] to the published state of the video ids[i], or to the zero
+	// Video if that video has never been published. The ids are unique and
 	// ascending; both slices have the same length.
 	Videos(ids []string, videos []Video) error
 	// Pane returns the published counts of pane p, in ascending order of the ids'

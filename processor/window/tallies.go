@@ -10,7 +10,7 @@ const maxIdle = 1 << 15
 // published recently.
 type tallies struct {
 	byID     index
-	idle     []*tally // oldest first; a tally that has got new likes since is skipped
+	idle     []*tally // oldest first; forget skips a tally that got new likes after it became idle
 	mostIdle int      // upper bound of the lengths of the fields idle, free and freeDetails
 
 	limit  int  // memory in bytes; 0 means no limit
@@ -19,7 +19,7 @@ type tallies struct {
 
 	free        []*tally   // forgotten tallies, kept for reuse
 	freeDetails []*details // details that no tally uses, kept for reuse
-	loaded      uint64     // see prefetch.go
+	loaded      uint64     // keeps the compiler from removing the loads in prefetch.go
 }
 
 // get returns the tally of a video, and creates it if there is none.
@@ -43,7 +43,7 @@ func (s *tallies) newTally() *tally {
 	if n := len(s.free); n > 0 {
 		t := s.free[n-1]
 		s.free[n-1], s.free = nil, s.free[:n-1]
-		return t // t.queued stays, since the tally may still be in the queues
+		return t // t.queued is not reset, since the tally may still be in the queues for running counts
 	}
 	// Allocating many tallies at once would be faster. But tallies are forgotten in another order than they were
 	// created, so a few survivors would keep nearly all of that memory in use.

@@ -47,8 +47,8 @@ func (s *tallies) remember(t *tally, published *Video, epoch uint64) {
 	d.published, d.known = *published, epoch
 }
 
-// keepIfRoomy handles a tally whose counts no longer need its details. The tally keeps its details only if there is
-// room, or if its id is in them.
+// keepIfRoomy is called when a tally's details no longer hold any counts. It releases the details, unless there is
+// memory to spare or they hold the video's id.
 func (s *tallies) keepIfRoomy(t *tally) {
 	if s.roomy() {
 		s.cached = true

@@ -123,11 +123,11 @@ func TestLikeAfterBillionsGetsItsRunningCount(t *testing.T) {
 	}
 }
 
-// foldLikes folds a batch with n likes of the video "cat" in a pane. The batch's watermark is the start of the pane
-// given as frontier.
+// foldLikes folds a batch with n likes of the video "cat" in a pane. The last argument names the pane whose
+// start is the batch's watermark.
 func foldLikes(t *testing.T, c *window.Counter, pane likes.Pane, n uint64, frontier likes.Pane) {
 	t.Helper()
-	const places = 1 << 40 // in the chain; enough for any n
+	const places = 1 << 40 // the number of places that each batch takes in the chain; enough for any n
 	b := append([]byte{2, 1}, make([]byte, len(window.TopicID{}))...)
 	b = append(binary.AppendUvarint(b, uint64(time.Minute.Milliseconds())), 0, 1)
 	b = binary.AppendUvarint(b, uint64(c.Next())*places)

@@ -122,7 +122,7 @@ var errCorrupt = errors.New("corrupt or foreign bytes")
 // Append appends the encoding of v to dst. The video must have been published.
 //
 //	byte     version, 2
-//	         likes and unlikes ever, as a Count
+//	         lifetime likes and unlikes, as a Count
 //	varint   newest pane
 //	uint16   which panes follow, little endian: bit i is pane newest−i
 //	per set bit, lowest first:

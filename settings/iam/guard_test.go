@@ -15,9 +15,9 @@ import (
 )
 
 // guard adds AWS_MSK_IAM to a broker that does not support it. On each connection
-// it answers the SASL requests itself, and passes all other requests on to the broker.
-// Until the function admit has accepted a token, the guard passes on only requests for the API
-// versions, and closes the connection at any other request.
+// it answers the SASL requests itself, and forwards all other requests to the broker.
+// Until the function admit has accepted a token, the guard forwards only ApiVersions requests;
+// any other request that is not a SASL request makes it close the connection.
 type guard struct {
 	admit   func(token []byte) (key string, err error)
 	session time.Duration // lifetime of a session, sent to the client; zero means unlimited

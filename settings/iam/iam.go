@@ -29,7 +29,7 @@ const (
 
 // Mechanism returns the SASL mechanism AWS_MSK_IAM for a Lambda function, a container
 // or a machine that has an AWS role. Each connection signs a token of its own with the
-// current credentials, and signs a new token before the broker ends its session. A
+// current credentials, and signs a new token before its SASL session expires. A
 // connection waits at most 5 s for credentials.
 //
 // Mechanism reads the variables that AWS sets, and returns an error if they name a source of

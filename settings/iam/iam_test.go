@@ -85,7 +85,7 @@ func (v verifier) admit(token []byte) (key string, err error) {
 // and the file of the authority that a client must trust.
 func certificate(t *testing.T) (server *tls.Config, ca string) {
 	t.Helper()
-	s := httptest.NewTLSServer(nil) // for its certificate
+	s := httptest.NewTLSServer(nil) // started only to get its certificate
 	defer s.Close()
 	ca = filepath.Join(t.TempDir(), "ca.pem")
 	block := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: s.Certificate().Raw})
@@ -141,7 +141,7 @@ func iamClient(t *testing.T, kafka *kfake.Cluster, ca string, environ map[string
 	return client
 }
 
-// role answers as a credentials endpoint of AWS does.
+// role writes the response of an AWS credentials endpoint: credentials with the given access key and lifetime.
 func role(w http.ResponseWriter, key string, lasts time.Duration) {
 	fmt.Fprintf(w, `{"Code":"Success","AccessKeyId":%q,"SecretAccessKey":"secret of %s","Token":"a/b+c==","Expiration":%q}`,
 		key, key, time.Now().Add(lasts).UTC().Format(time.RFC3339))
@@ -191,7 +191,7 @@ func allRoles() verifier {
 	return verifier{secrets: secrets, session: "a/b+c=="}
 }
 
-// The broker accepts the token of a function, a container and an instance.
+// The broker accepts tokens signed with the credentials of a Lambda function, of a container or of an EC2 instance.
 func TestMechanism(t *testing.T) {
 	authorization := filepath.Join(t.TempDir(), "token")
 	if err := os.WriteFile(authorization, []byte("let me"), 0o600); err != nil {
@@ -203,14 +203,14 @@ func TestMechanism(t *testing.T) {
 		environ map[string]string
 		want    string // the access key; empty if the broker refuses the client
 	}{
-		{"a function", lambda, "LAMBDA"},
+		{"a Lambda function", lambda, "LAMBDA"},
 		{"a wrong secret", map[string]string{"AWS_ACCESS_KEY_ID": "LAMBDA", "AWS_SECRET_ACCESS_KEY": "x", "AWS_SESSION_TOKEN": "a/b+c=="}, ""},
 		{"no session token", map[string]string{"AWS_ACCESS_KEY_ID": "LAMBDA", "AWS_SECRET_ACCESS_KEY": "secret/of+LAMBDA"}, ""},
 		{"a container", map[string]string{
 			"AWS_CONTAINER_CREDENTIALS_FULL_URI": container(t, time.Hour), "AWS_CONTAINER_AUTHORIZATION_TOKEN": "let me"}, "CONTAINER1"},
 		{"a container with a token in a file", map[string]string{
 			"AWS_CONTAINER_CREDENTIALS_FULL_URI": container(t, time.Hour), "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE": authorization}, "CONTAINER1"},
-		{"an instance", map[string]string{"AWS_EC2_METADATA_SERVICE_ENDPOINT": instance(t)}, "INSTANCE"},
+		{"an EC2 instance", map[string]string{"AWS_EC2_METADATA_SERVICE_ENDPOINT": instance(t)}, "INSTANCE"},
 		{"no role", map[string]string{"AWS_EC2_METADATA_DISABLED": "true"}, ""},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
@@ -246,8 +246,8 @@ func TestSessionIsRenewed(t *testing.T) {
 		unchanged bool          // the client sends no tokens beyond those in the field keys
 	}{
 		{"credentials that expire soon", time.Minute, time.Second, []string{"CONTAINER1", "CONTAINER2", "CONTAINER3", "CONTAINER4"}, false},
-		{"credentials that last", time.Hour, time.Second, []string{"CONTAINER1", "CONTAINER1", "CONTAINER1", "CONTAINER1"}, false},
-		{"a session that lasts", time.Minute, time.Hour, []string{"CONTAINER1"}, true},
+		{"long-lived credentials", time.Hour, time.Second, []string{"CONTAINER1", "CONTAINER1", "CONTAINER1", "CONTAINER1"}, false},
+		{"a long-lived session", time.Minute, time.Hour, []string{"CONTAINER1"}, true},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			g := &guard{admit: allRoles().admit, session: tc.session}
@@ -256,7 +256,7 @@ func TestSessionIsRenewed(t *testing.T) {
 				"AWS_CONTAINER_CREDENTIALS_FULL_URI": container(t, tc.lasts), "AWS_CONTAINER_AUTHORIZATION_TOKEN": "let me"})
 			ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 			defer cancel()
-			seed := client.SeedBrokers()[0] // has one connection
+			seed := client.SeedBrokers()[0] // all requests to this broker use one connection
 			for range 3 {
 				if _, err := seed.Request(ctx, kmsg.NewPtrMetadataRequest()); err != nil {
 					t.Fatal(err)
@@ -280,9 +280,9 @@ func TestEnvironmentThatDoesNotFit(t *testing.T) {
 		want                  string
 	}{
 		{"a web identity token", "AWS_WEB_IDENTITY_TOKEN_FILE", "x", "EKS Pod Identity"},
-		{"credentials from another machine", "AWS_CONTAINER_CREDENTIALS_FULL_URI", "http://192.0.2.1/role", "192.0.2.1"},
-		{"credentials over another protocol", "AWS_CONTAINER_CREDENTIALS_FULL_URI", "ftp://127.0.0.1/role", "ftp:"},
-		{"credentials from a host name", "AWS_CONTAINER_CREDENTIALS_FULL_URI", "http://broker.example/role", "broker.example"},
+		{"plain HTTP to another machine", "AWS_CONTAINER_CREDENTIALS_FULL_URI", "http://192.0.2.1/role", "192.0.2.1"},
+		{"a credentials URL that is not HTTP", "AWS_CONTAINER_CREDENTIALS_FULL_URI", "ftp://127.0.0.1/role", "ftp:"},
+		{"plain HTTP to a host name", "AWS_CONTAINER_CREDENTIALS_FULL_URI", "http://broker.example/role", "broker.example"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Setenv("AWS_ACCESS_KEY_ID", "")
@@ -294,8 +294,8 @@ func TestEnvironmentThatDoesNotFit(t *testing.T) {
 	}
 }
 
-// The settings or the environment do not fit IAM, and the error names a remedy. After the
-// remedy, a processor logs in and counts.
+// If the settings or the environment are wrong for IAM, the error names a remedy. Once the
+// remedy is applied, a processor logs in and counts likes.
 func TestRemediesForIAM(t *testing.T) {
 	for _, tc := range []struct {
 		remedy    string

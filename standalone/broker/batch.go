@@ -19,7 +19,7 @@ type batch struct{ kmsg.RecordBatch }
 
 // The layout of a batch.
 const (
-	lengthEnd   = 12 // the length field counts the bytes from here on
+	lengthEnd   = 12 // the end of the length field; that field holds the number of bytes that follow it
 	headerBytes = 61
 
 	codecBits        = 0x07
@@ -66,7 +66,7 @@ func (b *batch) end() int64 { return b.FirstOffset + int64(b.LastOffsetDelta) + 
 
 func (b *batch) isMarker() bool { return b.Attributes&controlBit != 0 }
 
-// inTransaction reports whether the batch has records of a transaction.
+// inTransaction reports whether the batch holds data records that were written in a transaction.
 func (b *batch) inTransaction() bool { return b.Attributes&transactionalBit != 0 && !b.isMarker() }
 
 // commits reports whether a marker commits its transaction.

@@ -26,8 +26,8 @@ type Config struct {
 	Space func() error
 	Log   *slog.Logger
 	// SegmentBytes is the size at which a partition begins a new segment file; 0 means 8
-	// MiB. A topic can override this size. A cleaning is due when the data has
-	// grown by at least eight times this size.
+	// MiB. A topic can override this size. The broker cleans its data only after the data has
+	// grown by at least eight times SegmentBytes.
 	SegmentBytes int64
 	// MemoryBytes, if not 0, makes the broker keep all data in memory instead of in Dir. Such a
 	// broker never cleans its data. [Broker.Run] fails when the broker has accepted MemoryBytes
@@ -60,7 +60,9 @@ func Open(l net.Listener, cfg Config) (*Broker, error) {
 	b := &Broker{cfg: cfg, listener: listen(l), cleaner: newCleaner(cfg.Dir, cfg.SegmentBytes)}
 	if err := b.open(); err != nil {
 		b.Close()
-		return nil, fmt.Errorf("start the embedded broker on %s: %w: move that folder away, which keeps only the totals that are in RocksDB, or set COUNTER_DATA_DIR to another folder to start from nothing", cfg.Dir, err)
+		return nil, fmt.Errorf("start the embedded broker on %s: %w: "+
+			"move that folder away (only the totals in RocksDB will remain), "+
+			"or set COUNTER_DATA_DIR to another folder to start from nothing", cfg.Dir, err)
 	}
 	return b, nil
 }

@@ -136,7 +136,7 @@ func TestOffsetsGoOnAfterAllIsDeleted(t *testing.T) {
 		must(t, err)
 		must(t, deleted.Error())
 		if got := open(t, b.killed()).running.cluster.PartitionInfo("facts", 0).HighWatermark; got != 3 {
-			t.Errorf("after deleting below %d and a kill, the partition ends at %d, want 3", below, got)
+			t.Errorf("after DeleteRecords with offset %d and a kill, the end offset is %d, want 3", below, got)
 		}
 	}
 }
@@ -163,7 +163,7 @@ func TestTimeoutDuringARestart(t *testing.T) {
 		want = 0
 	}
 	if got := values(b.committed("facts", 0)); len(got) != want {
-		t.Errorf("committed: %q, after a commit that returned the error %v", got, err)
+		t.Errorf("the committed records are %q, want %d records; the producer's error was %v", got, want, err)
 	}
 }
 

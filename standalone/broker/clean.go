@@ -24,7 +24,7 @@ type cleaner struct {
 	dir          string
 	segmentBytes int64
 	sizes        map[string]int64 // each partition's size after the last cleaning, by folder
-	sealed       map[string]bool  // segments that were complete at the last cleaning; [pack] has seen them
+	sealed       map[string]bool  // segments that were complete at the last cleaning, and are not packed again
 	seen         []*partition     // the partitions as they were when the current cleaning began
 }
 
@@ -53,8 +53,8 @@ type replacement struct {
 	path      string
 	old       []segment
 	// rest is a byte position in the last of the old segments. The batches from that position on are
-	// not in the new segment yet, and [replacement.install] copies them. There is at least one such
-	// batch. If nothing is left to copy, rest is -1.
+	// not in the new segment yet, and [replacement.install] copies them. If nothing is left to copy,
+	// rest is -1; any other value means that at least one batch is left.
 	rest int64
 	// abortedBelow is the offset below which the new segment has no records of aborted transactions.
 	abortedBelow int64
@@ -108,7 +108,7 @@ func (c *cleaner) candidates(p *partition) (all [][]segment) {
 	if p.topic.compacted() && p.size() > c.sizes[p.dir] {
 		return [][]segment{p.segments}
 	}
-	// Pack only topics that have a retention time. If a topic has none, clients soon delete
+	// Pack (compress) only topics that have a retention time. If a topic has none, clients soon delete
 	// its records themselves, so packing them would be wasted work.
 	if _, bounded := p.topic.retention(); bounded {
 		for _, s := range p.segments[:len(p.segments)-1] {
@@ -209,7 +209,7 @@ func (s segment) damaged(at int64) error {
 	return fmt.Errorf("%s is damaged at byte %d: the next start will truncate the file there", s.path, at)
 }
 
-// done is called after a cleaning. It saves the size of each partition, and notes which segments are complete.
+// done must be called after each cleaning. It saves the size of each partition, and notes which segments are complete.
 func (c *cleaner) done() error {
 	parts, err := readPartitions(c.dir)
 	if err != nil {

@@ -45,8 +45,8 @@ func table(records []*kgo.Record) map[string]string {
 	return all
 }
 
-// Two producers commit and abort, a third writes without transactions, and the broker
-// cleans at random times, even during transactions. Cleaning must not change the newest
+// Two producers commit and abort transactions, and a third writes without transactions. The broker cleans
+// its data at random times, even during transactions. Cleaning must not change the newest
 // committed value of any key, even if the broker is killed afterwards.
 func TestCompactionKeepsTheNewestCommittedValues(t *testing.T) {
 	t.Parallel()
@@ -256,7 +256,7 @@ func TestRetention(t *testing.T) {
 				t.Errorf("%v later: %d records from offset %d, want all from %d", step.later, len(got), got[0].Offset, step.start)
 			}
 			if got := len(b.committed("forever", 0)); got != 6 {
-				t.Errorf("%v later: a topic without retention has %d records, want 6", step.later, got)
+				t.Errorf("%v later: a topic with unlimited retention has %d records, want 6", step.later, got)
 			}
 		}
 	}
@@ -276,7 +276,7 @@ func TestTopicIsCreatedAgainDuringCleaning(t *testing.T) {
 	fill("old")
 	ready, err := b.cleaner.prepare(t.Context(), b.partitions(), time.Now(), b.running.cluster.DeleteRecords)
 	if err != nil || len(ready) != 1 {
-		t.Fatalf("%d new segments, %v, want 1", len(ready), err)
+		t.Fatalf("prepare returned %d new segments and the error %v, want 1 segment", len(ready), err)
 	}
 	_, err = b.admin.DeleteTopic(t.Context(), "table")
 	must(t, err)

@@ -11,8 +11,8 @@ import (
 // cleaner, offsets do not change, and a transaction keeps its marker as long as any of its
 // records is kept. compact reports whether there was anything to compact.
 //
-// Compaction stops at the second-to-last batch boundary at which no transaction was open.
-// It must not continue to the last such boundary, because that boundary can be the last stable
+// Compaction may stop only at a boundary between batches at which no transaction was open. It stops at
+// the second-to-last such boundary. It must not continue to the last one, which can be the last stable
 // offset. Compaction could then remove the record or marker just before that offset, and
 // readers need this record or marker to see that they have reached the end.
 func compact(r *replacement, now time.Time) (worth bool, err error) {

@@ -38,7 +38,7 @@ const (
 
 // Logf implements [kfake.Logger].
 func (b *brokerLog) Logf(level kfake.LogLevel, format string, args ...any) {
-	// The broker warns about every transaction that takes more than 5 ms. Such warnings
+	// kfake warns about every transaction that takes more than 5 ms. Such warnings
 	// are logged only at the debug level.
 	to := slog.LevelDebug
 	switch {

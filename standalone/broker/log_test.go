@@ -50,7 +50,7 @@ func TestBrokerLogIsBounded(t *testing.T) {
 		if diff := cmp.Diff(want, strings.Split(strings.TrimSpace(out.String()), "\n")); diff != "" {
 			t.Errorf("log (-want +got):\n%s", diff)
 		}
-		for i := range 5000 { // clients can create topics
+		for i := range 5000 { // as if clients had created thousands of topics
 			log.Logf(kfake.LogLevelWarn, "persist batch %s-%d: %v", fmt.Sprint("topic-", i), 0, full)
 		}
 		if n := len(log.kinds); n > maxRepeated {

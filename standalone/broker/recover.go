@@ -12,9 +12,9 @@ import (
 // decisionFile is the file that holds the id and epoch of the producer whose transaction is being committed.
 const decisionFile = "committing"
 
-// decision names the transaction that is being committed. The transaction counts as committed
-// once the decision is written to its file, as with PREPARE_COMMIT in Kafka. kfake ends one
-// transaction at a time, so the file needs only one entry.
+// A decision identifies the transaction that is being committed. The transaction counts as
+// committed once the decision is written to its file, as with PREPARE_COMMIT in Kafka. kfake
+// ends one transaction at a time, so the file needs only one entry.
 //
 // The decision is written before kfake checks the request, so kfake may still refuse the commit.
 // That does no harm. kfake refuses a commit only if the producer has no open transaction with
@@ -124,7 +124,7 @@ func recoverPartition(dir string, p *partition, committed producer) error {
 	}
 	// Write a marker for each open transaction. Left to itself, kfake would abort these transactions
 	// without writing markers. Consumers would then treat later records of the same producers as
-	// aborted, too. In addition, a producer's next commit marker would cover the aborted records.
+	// aborted, too. In addition, a producer's next commit marker would make the aborted records look committed.
 	for _, owner := range open {
 		if err := fence(dir, owner, owner == committed); err != nil {
 			return err

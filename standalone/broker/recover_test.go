@@ -84,7 +84,7 @@ func TestKillDuringCommit(t *testing.T) {
 	writes = append(writes, producersFile)
 	for done := range writes {
 		for _, torn := range []int64{0, 7} {
-			t.Run(fmt.Sprintf("%d writes and %d bytes", done, torn), func(t *testing.T) {
+			t.Run(fmt.Sprintf("kill after %d writes and %d bytes of the next write", done, torn), func(t *testing.T) {
 				t.Parallel()
 				dir, more := copyOf(t, after), torn
 				for _, file := range writes[done:] {

@@ -76,8 +76,8 @@ func keepLast(cluster *kfake.Cluster, req *kmsg.DeleteRecordsRequest) {
 	}
 }
 
-// refusal returns the answer to a produce request that is refused. Clients do not
-// retry after its error code, POLICY_VIOLATION, so the API answers 503 at once instead of waiting for
+// refusal returns a response that refuses a produce request with the error code POLICY_VIOLATION.
+// Kafka clients do not retry after this error, so the API answers 503 at once instead of waiting for
 // its deadline.
 func refusal(req *kmsg.ProduceRequest, why error) kmsg.Response {
 	resp := req.ResponseKind().(*kmsg.ProduceResponse)

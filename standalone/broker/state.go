@@ -16,7 +16,7 @@ import (
 
 // These constants describe the files that kfake keeps in addition to the segments.
 const (
-	formatVersion = 1 // of all files
+	formatVersion = 1 // the version of the file format; it is the same for all these files
 	topicsFile    = "topics.json"
 	producersFile = "pids.log"
 	groupsFile    = "groups.log"
@@ -154,10 +154,10 @@ func updateSnapshot(dir string, abortedBelow int64) error {
 	return os.WriteFile(path, data, 0o644) // kfake ignores an incomplete snapshot
 }
 
-// restartTimeouts gives each open transaction its whole timeout again. If a timeout passes while
-// kfake is stopped, kfake aborts the transaction on starting up, but does not fence the producer. The
-// producer could then write the rest of the transaction's records and commit them, although the first
-// records were aborted.
+// restartTimeouts edits the session file so that the timeout of each open transaction begins anew when
+// kfake starts. This avoids a bug in kfake. If a timeout passes while kfake is stopped, kfake aborts
+// the transaction on starting up, but does not fence the producer. The producer could then write the
+// rest of the transaction's records and commit them, although the first records were aborted.
 func restartTimeouts(dir string) error {
 	path := filepath.Join(dir, sessionFile)
 	data, err := os.ReadFile(path)

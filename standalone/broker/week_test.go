@@ -48,7 +48,8 @@ func TestFastForward(t *testing.T) {
 			}
 		}
 		start, pause, memory := f.start()
-		t.Logf("day %d: at most %d MB on disk, %d MB in memory, start after a kill %v, pause of a cleaning %v",
+		t.Logf("day %d: at most %d MB on disk, %d MB in memory; "+
+			"starting after a kill took %v, and the restart for a cleaning took %v",
 			day, most/1e6, memory/1e6, start.Round(10*time.Millisecond), pause.Round(10*time.Millisecond))
 		disk = append(disk, most)
 		for p := range int32(topicPartitions) { // delete the sums, as processors do after an hour
@@ -262,7 +263,7 @@ func (f *forward) start() (start, pause time.Duration, memory uint64) {
 		}
 	}
 	if day := int64(24 * 60 * 60 * likesPerSecond); kept < day || kept > day*5/4 {
-		f.t.Errorf("%d likes are kept, want the %d of a day, and at most a quarter more", kept, day)
+		f.t.Errorf("the broker keeps %d likes, want between %d (one day) and %d", kept, day, day*5/4)
 	}
 	return start, pause, stats.HeapAlloc
 }

@@ -61,8 +61,8 @@ type video struct {
 	speed speed
 }
 
-// count returns the count of a window at an instant: likes less unlikes, never
-// negative. Processors write no record to reset a count when its window ends, so count
+// count returns a window's likes minus its unlikes at the given time, or 0 if that difference is
+// negative. Processors write no record to reset a count when its window ends, so this method
 // checks the time itself and returns 0 for a window that has ended.
 func (v *video) count(window int, now time.Time) uint64 {
 	if w := v.Windows[window]; now.Before(w.End) {

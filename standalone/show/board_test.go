@@ -35,7 +35,7 @@ func drawn(b *show.Board, width, height int, now time.Time) string {
 	return strings.Join(lines, "\n")
 }
 
-// If a pane is not a minute, as in a demo, the heads of the columns are
+// If a pane does not last a minute, as in a demo, the column headings are
 // durations.
 func TestColumnsHaveTheLengthsOfWindows(t *testing.T) {
 	b := show.NewBoard(nil)
@@ -76,12 +76,12 @@ video               1'   5'   10'  total
 93f98662-8907-4f4…  12  345  6789   1.2M
 69e7266c-753e-4ed…   7   77    77     77
 quiet                0    0     1      9`},
-		{"28 columns: no 5' either", 28, 20, `
+		{"28 columns: likes/s and the 5-minute count are left out", 28, 20, `
 video        1'   10'  total
 93f98662-8…  12  6789   1.2M
 69e7266c-7…   7    77     77
 quiet         0     1      9`},
-		{"21 columns: no 10' either", 21, 20, `
+		{"21 columns: only the 1-minute count and the total are shown", 21, 20, `
 video       1'  total
 93f98662-…  12   1.2M
 69e7266c-…   7     77
@@ -99,7 +99,7 @@ video                                     1'   5'   10'  total  likes/s
 	for width := 1; width < 100; width++ {
 		for _, line := range b.Draw(width, 20, now) {
 			if n := len([]rune(line)); n > width {
-				t.Errorf("on a terminal with %d columns, a line has %d: %q", width, n, line)
+				t.Errorf("on a terminal with %d columns, a line has %d characters: %q", width, n, line)
 			}
 		}
 	}

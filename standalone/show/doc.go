@@ -1,4 +1,4 @@
-// Package show shows counts to people: as a table that is updated in place on a
+// Package show displays counts in human-readable form: as a table that is updated in place on a
 // terminal ([Table]), as a line per record ([Line]), or as a log line per window
 // ([Windows]). It reads the counts from the public topics.
 //

@@ -11,7 +11,7 @@ import (
 	"distributed-counter/likes"
 )
 
-// Draw returns the lines of the table at an instant. The table, including its head, fits
+// Draw returns the lines of the table at the given time. The table, including its row of headings, fits
 // into the given width and height. Videos with the most likes in the longest window come
 // first.
 func (b *board) Draw(width, height int, now time.Time) []string {
@@ -68,7 +68,7 @@ const (
 
 // layout returns the width of the names, and the columns of numbers to show. If the
 // names get too little room, it leaves out columns: first the likes per second,
-// then the counts of 5, 10 and 1 minutes.
+// then the 5-minute, 10-minute and 1-minute counts, in that order.
 func layout(columns []column, width int) (name int, shown []int) {
 	shown = []int{0, 1, 2, 3, 4}
 	for _, spare := range []int{4, 1, 2, 0, -1} {
@@ -89,8 +89,8 @@ type row struct {
 	cells [len(likes.Windows) + 2]string // one for each column of numbers
 }
 
-// rows returns the rows of the table, beginning with the most liked video. The argument
-// most limits the number of rows.
+// rows returns the rows of the table, beginning with the most liked video. The second
+// argument is the maximum number of rows.
 func (b *board) rows(now time.Time, most int) []row {
 	all := make([]*video, 0, len(b.videos))
 	for _, v := range b.videos {

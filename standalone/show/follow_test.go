@@ -117,7 +117,7 @@ func abort(t *testing.T, cluster *kfake.Cluster, topic string, value []byte) {
 	}
 }
 
-// Windows logs one line per window, not per video.
+// [show.Windows] logs one line per window, not per video.
 func TestWindows(t *testing.T) {
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
 	if err != nil {

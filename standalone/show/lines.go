@@ -15,7 +15,7 @@ import (
 	"distributed-counter/likes"
 )
 
-// Line formats an event as a line for people, in local time:
+// Line formats an event as a human-readable line, with times in the local time zone:
 //
 //	10:04:31.207  live   93f98662-8907-4f43-bb4c-280501481046  1min 5  5min 17  10min 31  total 3461
 //	10:05:05.112  1min   93f98662-8907-4f43-bb4c-280501481046  12 in [10:04:00,10:05:00)  total 3468  late 1
@@ -49,8 +49,8 @@ func takenBack(unlikes uint64) string {
 	return fmt.Sprintf("-%d", unlikes)
 }
 
-// windowName returns the type of a window, or its length if a pane is not a minute:
-// in a demo, a "10min" window may take 20s.
+// windowName returns the type of a window, such as "10min". If panes do not last a minute, that name
+// would mislead, so windowName returns the window's actual length instead, such as "20s" in a demo.
 func windowName(kind string, start, end time.Time) string {
 	for _, w := range likes.Windows {
 		if length := end.Sub(start); w.Name == kind && length != time.Duration(w.Panes)*time.Minute {

@@ -43,7 +43,7 @@ func TestLine(t *testing.T) {
 	}
 }
 
-// A window is returned once no count has been added for a while.
+// The method Quiet returns a window's sum once no count has been added to that window for a while.
 func TestSums(t *testing.T) {
 	s := show.NewSums()
 	window := func(kind string, minute, length int) likes.Final {
@@ -94,7 +94,7 @@ func TestTail(t *testing.T) {
 		t.Errorf("the last 2 lines: %q, want lines 3 and 4", got)
 	}
 	if got := tail.Last(9, begin.Add(time.Hour)); len(got) != 0 {
-		t.Errorf("lines of the next hour: %q, want none", got)
+		t.Errorf("Last with a time in the future returned %q, want no lines", got)
 	}
 	if out.Len() > 0 {
 		t.Errorf("%q was written before End, want nothing", out.String())
@@ -112,6 +112,7 @@ func TestTail(t *testing.T) {
 	}
 	tail.End()
 	if got := strings.Count(out.String(), "\n"); got != 201 || !strings.HasSuffix(out.String(), "line 999\n") || !strings.HasPrefix(out.String(), "… earlier") {
-		t.Errorf("%d lines were written: %.40q…, want the last 200 of 1000 after a line about the others", got, out.String())
+		t.Errorf("%d lines were written: %.40q…, want a notice that earlier lines were dropped, "+
+			"and then the last 200 lines", got, out.String())
 	}
 }

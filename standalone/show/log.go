@@ -13,7 +13,7 @@ import (
 	"distributed-counter/internal/terminal"
 )
 
-// logHandler is a slog.Handler whose lines are for people:
+// logHandler is a slog.Handler that writes human-readable lines:
 //
 //	16:04:31  WARN   likes are refused  topic=video_clicks_ingestion
 type logHandler struct {
@@ -25,7 +25,7 @@ type logHandler struct {
 	line *bytes.Buffer
 }
 
-// NewLogHandler returns a slog.Handler that writes lines for people to a writer. It
+// NewLogHandler returns a slog.Handler that writes human-readable lines to the given writer. It
 // leaves out records whose level is below the given level.
 func NewLogHandler(to io.Writer, level slog.Leveler) slog.Handler {
 	line := new(bytes.Buffer)

@@ -31,7 +31,7 @@ type Table struct {
 
 const (
 	drawsPerSecond = 4
-	recentRunning  = 5000 // at the start, at most this many running counts are read from each partition
+	recentRunning  = 5000 // at startup, at most this many existing running counts are read per partition
 	logLines       = 3    // at most this many log lines are shown below the table
 	logStays       = 20 * time.Second
 	lastLines      = 11 // at most this many lines of the table stay on the terminal after Run returns
@@ -72,7 +72,7 @@ func (t *Table) Run(ctx context.Context) error {
 		<-followed //nolint:errcheck // it was canceled
 		return fmt.Errorf("draw table: %w", err)
 	}
-	var last []string // the table as it was drawn last, without head and log
+	var last []string // the table as it was drawn last, without the lines from Head and Log
 	defer func() { t.restore(last) }()
 	tick := time.NewTicker(time.Second / drawsPerSecond)
 	defer tick.Stop()

@@ -130,6 +130,7 @@ func TestTable(t *testing.T) {
 	_, left, _ := strings.Cut(end, "\x1b[?7h\x1b[?25h\x1b[?1049l")
 	counts, found := strings.CutPrefix(left, "something is odd\r\n\r\nvideo ")
 	if !found || !strings.Contains(counts, "cat  A cat, …") || strings.Contains(left, "\x1b") {
-		t.Errorf("the end of the table: %q, want the terminal as it was, the log, and the last counts", end)
+		t.Errorf("the table's last output is %q, want the sequences that restore the terminal, "+
+			"then the log, and then the last counts", end)
 	}
 }

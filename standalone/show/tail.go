@@ -48,7 +48,7 @@ func (t *Tail) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// Last returns those of the last n lines that were added after the given time.
+// Last returns the last n lines, but leaves out any line that was added at or before the given time.
 func (t *Tail) Last(n int, after time.Time) []string {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -12,7 +12,7 @@ import (
 	"distributed-counter/standalone/stack"
 )
 
-// kept is the state that a broker must keep for exact counts.
+// The type kept holds the state that a broker must keep for exact counts.
 type kept struct {
 	ID          kadm.TopicID
 	Start, End  int64    // offsets

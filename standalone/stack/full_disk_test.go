@@ -95,7 +95,7 @@ func surviveFullDisk(t *testing.T, s settings.Settings, free func(string) (uint6
 				setFull(true)
 				readyz(t, place, `"reason":"the disk of `)
 			default:
-				t.Fatalf("a like on a full disk, filled %d times: %d, want 503", fills, status)
+				t.Fatalf("after the disk was filled %d times, a like got the status %d, want 503", fills, status)
 			}
 		}
 		setFull(false)
@@ -123,7 +123,7 @@ func surviveFullDisk(t *testing.T, s settings.Settings, free func(string) (uint6
 	setFull(true)
 	err := run(context.Background(), s, slog.New(handler), cfg)
 	if !errors.Is(err, state.ErrNoSpace) || strings.Contains(err.Error(), "\n") {
-		t.Errorf("start on a full disk: %v, want a line about it", err)
+		t.Errorf("starting on a full disk returned %v, want state.ErrNoSpace with a message of one line", err)
 	}
 	setFull(false)
 	place, _ = startConfig(t, s, slog.New(handler), cfg)

@@ -20,7 +20,7 @@ import (
 )
 
 var (
-	kills  = flag.Int("kills", 3, "how often TestKill kills the stack")
+	kills  = flag.Int("kills", 3, "how many times TestKill kills the stack")
 	victim = flag.String("victim", "", "the data `folder` of a stack that runs until TestKill kills it")
 )
 
@@ -29,7 +29,7 @@ const smallSegments = 8 << 10
 
 // The process is killed again and again, while likes arrive and the broker cleans its
 // data. Clients repeat each like with its key until the like is acknowledged. In the end, each
-// like is in one window of each length.
+// like must be counted in exactly one window of each length.
 func TestKill(t *testing.T) {
 	if *victim != "" {
 		runVictim(t)
@@ -112,8 +112,9 @@ func likeWithKey(api, id string, key uint64) bool {
 	return resp.StatusCode == 200
 }
 
-// startVictim starts a child process in which TestKill only runs a stack. It returns the log lines
-// that [await] waits for, and passes the process's warnings to the test's log.
+// startVictim starts a child process in which TestKill only runs a stack. It returns a channel that
+// gets a log line when the stack is ready, and another after each cleaning. The process's warnings go
+// to the test's log.
 func startVictim(t *testing.T, dir string) (_ <-chan []byte, kill func()) {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run", "^TestKill$", "-victim", dir)

@@ -55,11 +55,11 @@ func TestMonitoring(t *testing.T) {
 // query is one of a panel's queries.
 type query struct {
 	Expr, LegendFormat string
-	empty              bool // no data is expected: the query either reports only trouble, or looks back a week
+	empty              bool // no data is expected: the query has data only after a problem, or it looks back a week
 }
 
-// fixed replaces Grafana's variables by constants. It also removes "offset -1h", which looks
-// into the future, because promtool has no data for that time.
+// The replacer fixed substitutes constants for Grafana's variables. It also removes "offset -1h",
+// because that offset looks into the future, for which promtool has no data.
 var fixed = strings.NewReplacer("$__rate_interval", "1m", "$__range", "4m", " offset -1h", "")
 
 func panels(t *testing.T) (all []query) {
@@ -168,7 +168,7 @@ func (m metrics) check(t *testing.T, expr string, shown [][]string) {
 			if !slices.Contains(labels, c[1]) {
 				t.Errorf("%s has no label %s, in %s", name, c[1], expr)
 			} else if c[2] == "=" && c[1] != "code" && !m.has(name, c[1], c[3]) {
-				t.Errorf("%s has no %s %q, in %s", name, c[1], c[3], expr)
+				t.Errorf("the metric %s has no series with the label %s=%q, in the query %s", name, c[1], c[3], expr)
 			}
 		}
 	}

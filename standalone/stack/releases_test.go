@@ -11,7 +11,8 @@ import (
 	"distributed-counter/likes"
 )
 
-var record = flag.String("record", "", "write the data that this version leaves to testdata/`VERSION`.zip, for all later versions to read")
+var record = flag.String("record", "", "save a data folder of this version as testdata/`VERSION`.zip, "+
+	"so that tests can check that later versions read it")
 
 // Each release reads what every earlier release has left in Kafka and on disk, and
 // continues counting from there. For each release there is a file in testdata, which is

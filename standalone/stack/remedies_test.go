@@ -35,9 +35,9 @@ func (a *attempt) check(err error) {
 	}
 }
 
-// A start fails, and its error names a remedy. After that remedy, the stack starts and
-// counts likes. If the remedy keeps the data, the like that was sent before the failure is
-// still counted.
+// In each case, the stack fails to start, and the error names a remedy. Once the test has applied
+// that remedy, the stack starts and counts likes. If the remedy keeps the data, the like that was
+// sent before the failure is still counted.
 func TestRemediesAtTheStart(t *testing.T) {
 	race.SkipSlow(t)
 	t.Parallel()
@@ -67,7 +67,7 @@ func TestRemediesAtTheStart(t *testing.T) {
 			a.dir = filepath.Join(a.dir, "member") // a file
 			return func() { a.dir = right }
 		}},
-		{"move that folder away, which keeps only the totals that are in RocksDB", 1, func(a *attempt) func() {
+		{"move that folder away (only the totals in RocksDB will remain)", 1, func(a *attempt) func() {
 			folder := a.damageBroker()
 			if _, err := os.Stat(filepath.Join(a.dir, "count-0")); err == nil { // a build without RocksDB has no such folder
 				a.kept = 1
@@ -90,7 +90,7 @@ func TestRemediesAtTheStart(t *testing.T) {
 	all.Wait()
 }
 
-// counts starts a stack, sends a like, and checks that the final counts add up to n.
+// The method counts starts a stack, sends a like, and checks that the final counts add up to n.
 func (a *attempt) counts(n uint64) {
 	a.Helper()
 	place, stop := start(a.T, small(a.T, a.dir, a.settings...))
@@ -102,7 +102,8 @@ func (a *attempt) counts(n uint64) {
 	}
 }
 
-// refuses checks that a start fails with an error that contains the given remedy, and returns the message.
+// refuses checks that the stack fails to start, with an error that contains the given remedy.
+// It returns the text of that error.
 func (a *attempt) refuses(remedy string) string {
 	a.Helper()
 	ctx, cancel := context.WithTimeout(a.Context(), time.Minute)
@@ -114,7 +115,7 @@ func (a *attempt) refuses(remedy string) string {
 	return err.Error()
 }
 
-// takePort listens at the address of the API.
+// takePort occupies a port and configures the API to use that port, so that the API cannot listen.
 func (a *attempt) takePort() net.Listener {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	a.check(err)
@@ -155,8 +156,8 @@ func TestRemedyForAFailedRestart(t *testing.T) {
 	s := small(t, a.dir)
 	go func() {
 		ended <- run(ctx, s, testLog(t), stack.Config{SegmentBytes: 1024, Show: func(context.Context, stack.Place) error {
-			// By now the broker has read meta.json. It does not clean before the stack is ready.
-			// A folder takes the place of the file, so that reading and writing the file fail.
+			// By now the broker has read meta.json. No cleaning has run yet, because cleanings begin only
+			// when the stack is ready. Replace the file with a folder, so that reading and writing it fail.
 			return errors.Join(os.Rename(meta, saved), os.Mkdir(meta, 0o755))
 		}})
 	}()

@@ -56,8 +56,8 @@ type Place struct {
 
 // Run counts likes until ctx ends. Then it answers all requests that have begun,
 // finishes open transactions, writes all data to disk and returns nil. The next Run
-// on the same data directory continues where this one stopped. An error is one line
-// that states what to do.
+// on the same data directory continues where this one stopped. If Run fails, its error
+// message is a single line that states what the user should do.
 func Run(ctx context.Context, cfg Config) (err error) {
 	p := cfg.Process
 	s := &p.Settings
@@ -101,10 +101,11 @@ func Run(ctx context.Context, cfg Config) (err error) {
 func useEmbedded(p *process.Process, b *broker.Broker) {
 	s := &p.Settings
 	if !s.BrokersAreEmbedded() {
-		p.Log.Warn("everything runs on the embedded broker: the setting is ignored", "name", "KAFKA_BROKERS", "brokers", s.Brokers)
+		p.Log.Warn("this setting is ignored, because all parts use the embedded broker",
+			"name", "KAFKA_BROKERS", "brokers", s.Brokers)
 	}
 	s.Brokers, s.Replication = []string{b.Addr()}, 1
-	// The broker closes all connections when it cleans. Without AlwaysRetryEOF, a client whose
+	// The broker closes all connections during a cleaning. Without AlwaysRetryEOF, a client whose
 	// new connection is closed would assume that SASL is missing, and give up.
 	p.Kafka = append(slices.Clone(p.Observe), kgo.AlwaysRetryEOF())
 }

@@ -100,7 +100,7 @@ func like(t *testing.T, at stack.Place, id string) {
 	}
 }
 
-// counts sums up the public topics.
+// The type counts summarizes the records of the public topics.
 type counts struct {
 	live   map[likes.VideoID]int64 // the newest total among running counts
 	finals map[string]uint64       // each final count, by window and video
@@ -126,7 +126,7 @@ func read(t *testing.T, at stack.Place, enough func(*counts) bool) *counts {
 		default:
 			key := fmt.Sprint(e.Final.Type, e.Final.Start, e.Final.Video)
 			if before, twice := c.finals[key]; twice {
-				t.Errorf("a window has a second final count: %+v after %d", e.Final, before)
+				t.Errorf("a window has a second final count, %+v; its first count was %d", e.Final, before)
 			}
 			c.finals[key] = e.Final.Count
 			c.sums[e.Final.Type+" "+string(e.Final.Video)] += e.Final.Count
@@ -145,7 +145,7 @@ func read(t *testing.T, at stack.Place, enough func(*counts) bool) *counts {
 	return c
 }
 
-// all returns a condition for [read]. The condition holds once the video's final counts
+// The function all returns a condition for [read]. The condition holds once the video's final counts
 // add up to at least n for each type of window.
 func all(id string, n uint64) func(*counts) bool {
 	return func(c *counts) bool {

@@ -10,7 +10,7 @@ import (
 	"distributed-counter/internal/trace/tracetest"
 )
 
-// The trace that a client has begun shows the whole path of a like, from the click to the event
+// If a client begins a trace, that trace shows the whole path of its like, from the click to the event
 // that carries the new count.
 func TestLikeIsFollowedInATrace(t *testing.T) {
 	t.Parallel()

@@ -12,7 +12,7 @@ const test = storiesWith(2)
 
 const example = readFileSync(new URL('../client/example.html', import.meta.url), 'utf8')
 
-/** Opens the example page, after filling in the gateway and the videos of the given place. */
+/** Opens the example page, after filling in the gateway's address and the video ids from the argument here. */
 async function visitExample(page: Page, here: Place): Promise<void> {
   let shown = 0
   const html = example.replaceAll('http://localhost:8000', here.origin).replace(/video="[^"]+"/g, () => `video="${here.ids[shown++]}"`)
@@ -21,7 +21,7 @@ async function visitExample(page: Page, here: Place): Promise<void> {
 
 const shown = (page: Page, id: string) => page.locator(`like-counter[video="${id}"]`).first().evaluate((e) => e.shadowRoot?.textContent)
 
-test('the example page: its elements follow the likes, and the most liked video is listed', async ({ here }) => {
+test('the example page: its elements show new likes, and the most liked video is listed', async ({ here }) => {
   const [first, second] = here.ids as [string, string]
   await here.like(first, 1)
   const page = await here.open()
@@ -36,7 +36,7 @@ test('the example page: its elements follow the likes, and the most liked video 
   }).toContain(second)
 })
 
-test('two gateways on one page: each element has the counts of the gateway whose script is before it', async ({ here }) => {
+test('two gateways on one page: each element uses the gateway whose script precedes the element', async ({ here }) => {
   const [first, second] = here.ids as [string, string]
   const page = await here.open()
   const asked = new Set<string>()
@@ -56,7 +56,7 @@ test('two gateways on one page: each element has the counts of the gateway whose
   expect(noise).toEqual([])
 })
 
-test('where streams are blocked, the likes come all the same', async ({ here }) => {
+test('if the event stream is blocked, the elements still show new likes', async ({ here }) => {
   const page = await here.open()
   await page.route('**/videos/likes/stream?*', (route) => route.abort())
   await visitExample(page, here)

@@ -9,7 +9,7 @@ const test = storiesWith(3)
 const inProduction = storiesWith(3, () => ({ api: {}, gateway: { MODE: 'prod' } }))
 const quiet = Array(10).fill(0)
 
-test('the list links to the generator, and shows its likes while they are sent', async ({ here }) => {
+test('the video list links to the generator, and shows the generated likes while they are sent', async ({ here }) => {
   const page = await here.visit()
   await ready(page)
   expect(await page.locator('.plan, .run').count(), 'the list itself has no generator').toBe(0)
@@ -26,7 +26,7 @@ test('the list links to the generator, and shows its likes while they are sent',
   await sentAll(page, 30)
 })
 
-test('a generator whose script does not load explains that, and the rest of the page works', async ({ here }) => {
+test('if the script of the generator does not load, a message appears, and the rest of the page works', async ({ here }) => {
   const page = await here.visit()
   await ready(page)
   // The script is missing, as it would be after an upgrade of the gateway.
@@ -45,7 +45,7 @@ test('a generator whose script does not load explains that, and the rest of the 
   await eventually(() => total(page, here.ids[0]!)).toBe(3)
 })
 
-test.for([390, 1440])('%d px: nothing moves on a first visit to its address', async (width, { here }) => {
+test.for([390, 1440])('%d px: the layout does not shift on a first visit to /generate', async (width, { here }) => {
   const page = await here.open({ viewport: { width, height: 900 } })
   await watchShifts(page)
   await page.goto(`${here.origin}/generate`)

@@ -16,7 +16,7 @@ const elsewhere = storiesWith(3, ({ api }) => ({
   gateway: { COUNTER_PAGE_API: `http://api.example:${api}/dev` },
 }))
 
-test.for(['127.0.0.1', '[::1]', 'counter.example'])('the page of %s: counts come, and likes are accepted', async (host, { here }) => {
+test.for(['127.0.0.1', '[::1]', 'counter.example'])('opened under the host name %s, the page receives counts and can send likes', async (host, { here }) => {
   const page = await here.open()
   await page.goto(here.origin.replace('127.0.0.1', host))
   await ready(page)
@@ -24,7 +24,7 @@ test.for(['127.0.0.1', '[::1]', 'counter.example'])('the page of %s: counts come
   await eventually(() => total(page, here.ids[0]!)).toBe(1)
 })
 
-elsewhere('if the API does not allow the page, the page shows which setting would', async ({ here }) => {
+elsewhere('if the API does not allow the origin of the page, the page names the setting to change', async ({ here }) => {
   const page = await here.visit()
   await eventually(() => lamps(page)).toMatch(/Live\s+Likes blocked/)
   const api = here.apiUrl.replace('127.0.0.1', 'api.example')

@@ -4,7 +4,7 @@ import { storiesWith } from './story'
 
 const test = storiesWith(3)
 
-test('a press of the heart is one like, a second one takes it back, and two browsers see it', async ({ here }) => {
+test('a press of the heart is one like, a second press takes the like back, and all browsers see each change', async ({ here }) => {
   const first = here.ids[0]!
   const [one, two] = [await here.visit(), await here.visit({ viewport: { width: 390, height: 844 } })]
   await Promise.all([ready(one), ready(two)])
@@ -23,7 +23,7 @@ test('a press of the heart is one like, a second one takes it back, and two brow
   expect(await card(one, first).getByRole('button', { pressed: false }).innerText()).toContain('Like')
 })
 
-test('likes sent by the page arrive as counts, exactly; two browsers see the same', async ({ here }) => {
+test('likes sent by the generator are counted exactly, and two browsers show the same totals', async ({ here }) => {
   const [one, two] = [await here.visit(), await here.visit()]
   await Promise.all([ready(one), ready(two)])
   const sender = await generator(one)
@@ -48,7 +48,7 @@ test('likes sent by the page arrive as counts, exactly; two browsers see the sam
   expect(await ledger(sender, 'counted')).toBe(71)
 })
 
-test('running numbers fall to zero when their window is over, and the finished ones remember', async ({ here }) => {
+test('a running count falls to zero when its window ends, and the finished window shows the likes', async ({ here }) => {
   const third = here.ids[2]!
   const page = await here.visit()
   await ready(page)
@@ -59,7 +59,7 @@ test('running numbers fall to zero when their window is over, and the finished o
   await eventually(() => finished(page, third, 2)).toBe(5)
 })
 
-test('a page that is loaded anew in mid-plan sends nothing twice, and continues when the user resumes it', async ({ here }) => {
+test('a generator that is reloaded in the middle of a plan sends nothing twice, and continues when the user resumes it', async ({ here }) => {
   const first = here.ids[0]!
   const page = await here.visit()
   await ready(page)
@@ -81,7 +81,7 @@ test('a page that is loaded anew in mid-plan sends nothing twice, and continues 
   expect(await total(page, first), 'the total stays').toBe(200)
 })
 
-test('answers that are lost: the likes are sent again, and counted once', async ({ here }) => {
+test('if the answers of the API are lost, the likes are sent again, and counted once', async ({ here }) => {
   const first = here.ids[0]!
   const page = await here.visit()
   await ready(page)
@@ -96,7 +96,7 @@ test('answers that are lost: the likes are sent again, and counted once', async 
   await plan(sender, [Array(10).fill(2), Array(10).fill(0), Array(10).fill(0)])
   await send(sender).click()
   await sentAll(sender, 20)
-  expect(await sender.locator('.failures').innerText()).toContain('3 failed tries; sent again since, and counted once.')
+  expect(await sender.locator('.failures').innerText()).toContain('3 failed tries; the likes were sent again, and each counts once.')
   await eventually(() => sender.locator('.ledger').innerText()).toContain('Every like that was sent is counted, once.')
   expect(await settled(sender)).toEqual([20, 20, 20])
   expect(await total(page, first)).toBe(20)
@@ -149,7 +149,7 @@ test('the plan can be edited by keyboard alone', async ({ here }) => {
   const kept = await cell(page, 1, 6).inputValue()
   await cell(page, 1, 5).focus()
   await paste(page, '4\tmany')
-  expect(await cell(page, 1, 5).inputValue(), 'one wrong cell, and nothing is pasted').toBe('3')
+  expect(await cell(page, 1, 5).inputValue(), 'if one of the values is invalid, nothing is pasted').toBe('3')
   expect(await cell(page, 1, 6).inputValue()).toBe(kept)
   expect(await page.locator('.plan-minute:has([data-cell="1.5"]) .word').innerText()).toContain('“many”')
 })

@@ -11,7 +11,7 @@ const test = storiesWith(5000)
 const shown = (page: Page) => page.locator('[data-video]').evaluateAll((all) => all.map((e) => e.getAttribute('data-video')))
 const search = (page: Page) => page.getByRole('searchbox', { name: 'Search videos' })
 
-test('five thousand videos: any is found by its title, by keyboard, and its likes come', async ({ here }) => {
+test('five thousand videos: typing a title finds the video, and its card shows new likes', async ({ here }) => {
   const page = await here.visit()
   await ready(page)
   expect((await shown(page)).length).toBe(12)

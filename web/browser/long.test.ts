@@ -8,13 +8,13 @@ const rooms = 10
 const videos = 30
 const test = storiesWith(videos, () => ({ api: {}, gateway: { COUNTER_GATEWAY_ROOMS: String(rooms) } }))
 
-test('all of a long list can be seen, as many at a time as the gateway allows, and the page shows that limit', async ({ here }) => {
+test('a long list is split into pages of as many videos as the gateway allows, and the pager names that limit', async ({ here }) => {
   const page = await here.visit()
   await ready(page)
   const pager = page.locator('.pager')
   await eventually(() => page.locator('.card').count()).toBe(rooms)
   expect(await page.locator('.shown').innerText()).toMatch(/10 of 30 shown/)
-  expect(await pager.innerText()).toContain('The gateway sends a page the counts of 10 videos at a time.')
+  expect(await pager.innerText()).toContain('A page can receive the counts of only 10 videos at a time.')
   expect(await page.getByRole('button', { name: 'Show one video more' }).isDisabled()).toBe(true)
   const seen: (string | null)[] = []
   for (const range of ['1–10', '11–20', '21–30']) {
@@ -31,7 +31,7 @@ test('all of a long list can be seen, as many at a time as the gateway allows, a
   await eventually(() => pager.innerText()).toMatch(/2\d–\d+ of 30/)
 })
 
-test('the generator’s plan scrolls within itself, and its ledger shows no count that it cannot know', async ({ here }) => {
+test('a long plan scrolls inside its box, and the ledger shows no counted total if the page cannot watch all videos', async ({ here }) => {
   const page = await here.visit({ viewport: { width: 390, height: 844 } })
   await ready(page)
   await page.getByRole('link', { name: 'Like generator' }).click()
@@ -47,5 +47,5 @@ test('the generator’s plan scrolls within itself, and its ledger shows no coun
   await send(page).click()
   await eventually(() => page.locator('[data-sum="sent"]').innerText()).toBe('30')
   expect(await page.locator('[data-sum="counted"]').innerText()).toBe('–')
-  expect(await page.locator('.ledger').innerText()).toContain('the counts of 10 videos at a time, and the plan has 30: what was counted is not added up')
+  expect(await page.locator('.ledger').innerText()).toContain('the counts of only 10 videos at a time, but the plan has 30. So the counted likes are not added up')
 })

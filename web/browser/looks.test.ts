@@ -36,7 +36,7 @@ describe.each(schemes)('%s', (colorScheme) => {
   })
 })
 
-test('nothing is cut off, from 320 px to 2,000', async ({ here }) => {
+test('nothing is cut off at widths from 320 to 2,000 px', async ({ here }) => {
   const page = await here.visit()
   await ready(page)
   const sender = await generator(page)
@@ -70,7 +70,7 @@ test('nothing moves while numbers change', async ({ here }) => {
   expect(await page.evaluate(() => (globalThis as unknown as { moved: number }).moved)).toBeLessThan(0.001)
 })
 
-test('a user who prefers reduced motion sees none', async ({ here }) => {
+test('a user who prefers reduced motion sees no animation', async ({ here }) => {
   const page = await here.visit({ reducedMotion: 'reduce' })
   await ready(page)
   const first = here.ids[0]!

@@ -28,7 +28,7 @@ async function visitAll(here: Place): Promise<Page> {
   return page
 }
 
-test.sequential('two hundred videos, all of them liked at once: each is counted, and the page draws little at a time', async ({ here }) => {
+test.sequential('two hundred videos, all of them liked at once: each is counted, and the page redraws only a few videos at a time', async ({ here }) => {
   const page = await visitAll(here)
   const near = await page.locator('.card').evaluateAll(
     (cards) => cards.filter((card) => card.getBoundingClientRect().top < 1.25 * innerHeight).length,
@@ -44,15 +44,15 @@ test.sequential('two hundred videos, all of them liked at once: each is counted,
   })
   // In each second, the page draws ten times for the counts, five times for the clock (the test's windows are
   // short), and a few times for everything else.
-  expect(work.commits / work.seconds, 'draws a second').toBeLessThan(25)
+  expect(work.commits / work.seconds, 'redraws per second').toBeLessThan(25)
   expect(work.most, 'videos drawn at a time').toBeLessThanOrEqual(near + 20)
-  expect(work.most, 'and something was drawn').toBeGreaterThan(0)
+  expect(work.most, 'at least one video was drawn').toBeGreaterThan(0)
   expect(cpu.length).toBeGreaterThan(100)
   expect(cpu[0], `ms of CPU, the longest tasks: ${cpu.slice(0, 9).map(Math.round).join(' ')}`).toBeLessThan(300)
   await eventually(async () => new Set(await page.locator('[data-total]').allTextContents())).toEqual(new Set(['6']))
 })
 
-test.sequential('two hundred videos: scrolling through them never stops the page', async ({ here }) => {
+test.sequential('two hundred videos: scrolling through them never freezes the page', async ({ here }) => {
   const page = await visitAll(here)
   const liking = likeAll(here, 5)
   const cpu = await tasks(page, () =>

@@ -70,7 +70,7 @@ test('a stream that dies without a sign is noticed, and replaced', async ({ here
   await eventually(() => total(page, first)).toBe(4)
 })
 
-test('without Socket.IO and streams, counts are requested until Socket.IO is back', async ({ here }) => {
+test('without Socket.IO and streams, the page polls for counts until Socket.IO works again', async ({ here }) => {
   const first = here.ids[0]!
   const page = await here.open()
   let refused = true
@@ -88,7 +88,7 @@ test('without Socket.IO and streams, counts are requested until Socket.IO is bac
   await eventually(() => total(page, first)).toBe(2)
 })
 
-test('after sleep, the socket looks open but is dead: the page notices, and gets the likes that it missed', async ({ here }) => {
+test('after the computer has slept, the socket looks open but is dead: the page notices, and gets the likes that it missed', async ({ here }) => {
   const first = here.ids[0]!
   const page = await here.open()
   let dead = false
@@ -120,7 +120,7 @@ test('the page of a video that gets no likes stays live', async ({ here }) => {
   await eventually(() => lamps(page)).toMatch(/^Live\s/)
 })
 
-test('below a path of a proxy without WebSockets: all views, the element and the reference work', async ({ here }) => {
+test('behind a proxy with a path prefix and no WebSockets, all views, <like-counter> and /docs work', async ({ here }) => {
   const first = here.ids[0]!
   const root = await here.proxy('/staff/likes')
   const page = await here.open()

@@ -8,15 +8,15 @@ import { pane } from './world'
 const test = storiesWith(8)
 const only = (row: number[]) => [row, ...Array.from({ length: 7 }, () => Array(10).fill(0))]
 
-describe('never again', () => {
+describe('mistakes of the original page that must not return', () => {
   // This test runs first and alone. Without the API, the page shows only the six most liked videos, so the videos
   // of other tests could push this test's video off the page.
-  test.sequential('blank when the API is down', async ({ here }) => {
+  test.sequential('the page is blank when the API is down', async ({ here }) => {
     const first = here.ids[0]!
     const page = await here.open()
     await page.route(`${here.apiUrl}/**`, (route) => route.abort('connectionrefused'))
     await page.goto(here.origin)
-    await eventually(() => lamps(page)).toContain('No likes, retrying')
+    await eventually(() => lamps(page)).toContain('No API, retrying')
     expect(await page.locator('main').innerText()).toContain('Likes, counted as they arrive')
     // Other people's likes are shown, although the titles are unknown.
     await eventually(async () => {
@@ -26,7 +26,7 @@ describe('never again', () => {
     await eventually(() => total(page, first)).toBeGreaterThan(0)
   })
 
-  test('the socket gives up after one failed try, with no sign of it', async ({ here }) => {
+  test('the socket gives up after one failed try, and the page does not show the failure', async ({ here }) => {
     const page = await here.open()
     let tries = 0
     let shown = false
@@ -43,7 +43,7 @@ describe('never again', () => {
     expect(tries).toBeGreaterThan(3)
   })
 
-  test('a reconnect that registers nothing', async ({ here }) => {
+  test('after a reconnect, the page does not watch its videos again', async ({ here }) => {
     const first = here.ids[0]!
     const page = await here.visit()
     await ready(page)
@@ -55,7 +55,7 @@ describe('never again', () => {
     await eventually(() => total(page, first)).toBe(before + 1)
   })
 
-  test('addresses compiled in', async ({ here }) => {
+  test('the addresses of the API and the gateway are compiled into the page', async ({ here }) => {
     // The page works on unusual ports, and under the name localhost as well as 127.0.0.1.
     const page = await here.open()
     const asked = new Set<string>()
@@ -73,7 +73,7 @@ describe('never again', () => {
     expect([...asked].every((o) => [there, api.origin, 'null'].includes(o)), [...asked].join(' ')).toBe(true)
   })
 
-  test('counters that never go down after the likes stopped', async ({ here }) => {
+  test('running counts never fall to zero after the likes have stopped', async ({ here }) => {
     const second = here.ids[1]!
     const page = await here.visit()
     await ready(page)
@@ -83,7 +83,7 @@ describe('never again', () => {
     for (const row of [0, 1, 2]) await eventually(() => running(page, second, row)).toBe(0)
   })
 
-  test('"Wait" timed from page load, so that a second click doubles the plan', async ({ here }) => {
+  test('the button stops showing "Wait" too early, so a second click sends the plan twice', async ({ here }) => {
     const first = here.ids[0]!
     const page = await here.visit()
     await ready(page)
@@ -97,13 +97,13 @@ describe('never again', () => {
     expect(await send(sender).innerText()).toBe('Wait')
     expect(await send(sender).isDisabled()).toBe(true)
     await eventually(() => ledger(sender, 'sent')).toBeGreaterThan(10)
-    expect(await send(sender).innerText(), 'it reads Wait for as long as it runs').toBe('Wait')
+    expect(await send(sender).innerText(), 'the button shows "Wait" for as long as the plan runs').toBe('Wait')
     await sentAll(sender, 50)
     expect(await send(sender).innerText()).toBe('Send likes')
     await eventually(() => total(page, first)).toBe(before + 50)
   })
 
-  test('edits after the click ignored without a sign', async ({ here }) => {
+  test('edits to a running plan are silently ignored', async ({ here }) => {
     const first = here.ids[0]!
     const page = await here.visit()
     await ready(page)
@@ -120,7 +120,7 @@ describe('never again', () => {
     await eventually(() => total(page, first)).toBe(before + 25)
   })
 
-  test('`abc` taken for NaN, and −5 and 100001 accepted', async ({ here }) => {
+  test('a cell of the plan stores `abc` as NaN, and accepts −5 and 100001', async ({ here }) => {
     const page = await here.visit({}, 'generate')
     await ready(page)
     const value = await cell(page, 0, 0).inputValue()
@@ -131,7 +131,7 @@ describe('never again', () => {
       await page.keyboard.press('Tab')
       expect(await cell(page, 0, 0).inputValue(), typed).toBe(value)
       // The message appears next to the cell.
-      expect(await page.locator('.plan-minute:has([data-cell="0.0"]) .word').innerText()).toContain(`was not saved: this stays ${value}. ${word}`)
+      expect(await page.locator('.plan-minute:has([data-cell="0.0"]) .word').innerText()).toContain(`was not saved: the cell keeps the value ${value}. ${word}`)
     }
     expect(await page.locator('.plan').innerText()).not.toContain('NaN')
     // The whole message is visible, even on a narrow screen.
@@ -153,7 +153,7 @@ describe('never again', () => {
     expect(await page.locator('.word').count()).toBe(0)
   })
 
-  test('bursts at one instant instead of spread over the minute', async ({ here }) => {
+  test('the likes of a minute are sent at one instant, instead of being spread over the minute', async ({ here }) => {
     const page = await here.open()
     await page.clock.install()
     await page.goto(`${here.origin}/generate`)
@@ -186,7 +186,7 @@ describe('never again', () => {
     expect(most, 'requests at a time').toBeLessThanOrEqual(6)
   })
 
-  test('failures only in the console', async ({ here }) => {
+  test('failures are reported only in the console', async ({ here }) => {
     const first = here.ids[0]!
     const page = await here.visit()
     await ready(page)
@@ -205,7 +205,7 @@ describe('never again', () => {
     await eventually(() => card(page, first).locator('.like-failed').count()).toBe(0)
   })
 
-  test('unusable at 390 px, by keyboard, with eight videos', async ({ here }) => {
+  test('the page is unusable at a width of 390 px, by keyboard, or with eight videos', async ({ here }) => {
     const page = await here.visit({ viewport: { width: 390, height: 844 }, hasTouch: true })
     await ready(page)
     await eventually(() => page.locator('.card').count()).toBe(8)
@@ -223,9 +223,9 @@ describe('never again', () => {
     await eventually(() => page.locator('.card').count()).toBe(7)
     for (let i = 0; i < 6; i++) await page.getByRole('button', { name: 'Show one video less' }).press('Enter')
     expect(await page.locator('.card').count()).toBe(1)
-    expect(await page.getByRole('button', { name: 'Show one video less' }).isDisabled(), 'at least one').toBe(true)
+    expect(await page.getByRole('button', { name: 'Show one video less' }).isDisabled(), 'the last video cannot be hidden').toBe(true)
     await page.getByRole('button', { name: 'all', exact: true }).press('Enter')
-    expect(await page.locator('.card').count(), 'at most all').toBe(8)
+    expect(await page.locator('.card').count(), 'the button "all" shows all eight videos').toBe(8)
     await page.getByRole('link', { name: 'Like generator' }).press('Enter')
     await eventually(() => cell(page, 7, 9).count()).toBe(1)
     expect(await small(), 'targets below 24 px').toBe(0)
@@ -238,7 +238,7 @@ describe('never again', () => {
     expect(await cell(page, 6, 9).inputValue()).toBe('8')
   })
 
-  test('tumbling counts labelled as if they were sliding', async ({ here }) => {
+  test('tumbling windows are labelled as if they were sliding windows', async ({ here }) => {
     const first = here.ids[0]!
     const page = await here.visit()
     await ready(page)

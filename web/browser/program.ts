@@ -52,7 +52,7 @@ export class Program {
       const answer = await fetch(`http://${this.#admin}/readyz`).catch(() => undefined)
       await answer?.arrayBuffer()
       if (answer?.ok) return
-      if (child.exitCode !== null || Date.now() > until) throw new Error(`does not start: ${this.output}`)
+      if (child.exitCode !== null || Date.now() > until) throw new Error(`the program did not become ready: ${this.output}`)
       await new Promise((done) => setTimeout(done, 50))
     }
   }

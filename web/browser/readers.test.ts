@@ -32,7 +32,7 @@ test.for([[390, 844], [1440, 900]] as const)('%d px: nothing moves on a first vi
   expect(sum, what).toBeLessThan(0.05)
 })
 
-test('a contrast theme: windows, the choice and the lamps are seen in the system’s colors', async ({ here }) => {
+test('in a high-contrast theme, the time windows, the selected option and the status lamps stay visible', async ({ here }) => {
   const page = await here.visit({ forcedColors: 'active' })
   await ready(page)
   const ground = (selector: string) => page.locator(selector).first().evaluate((e) => getComputedStyle(e).backgroundColor)
@@ -40,11 +40,11 @@ test('a contrast theme: windows, the choice and the lamps are seen in the system
   for (const selector of ['.track [data-is="now"] i', '.track [data-is="over"] i', '.lamp i']) {
     expect(await ground(selector), selector).not.toBe(canvas)
   }
-  expect(await ground('.track [data-is="over"] i'), 'over and now differ').not.toBe(await ground('.track [data-is="now"] i'))
+  expect(await ground('.track [data-is="over"] i'), 'finished and open windows have different colors').not.toBe(await ground('.track [data-is="now"] i'))
   expect(await ground('.choice input:checked + span')).not.toBe(await ground('.choice input:not(:checked) + span'))
 })
 
-test('a title from right to left is cut at its end; a title that overrides the text direction reverses no other text', async ({ here }) => {
+test('a long right-to-left title is cut off at its end; a title that overrides the text direction reverses no other text', async ({ here }) => {
   const long = '(חלק 1) מדריך – מונה מבוזר צור עם קפקא ועוד מילים רבות מאוד שאין להן מקום בשורה אחת של הטבלה הזאת כלל'
   const page = await here.open()
   await list(page, here, { titles: [long, 'photo\u202egpj.exe'] })
@@ -74,10 +74,10 @@ test('a title from right to left is cut at its end; a title that overrides the t
   await page.getByRole('link', { name: 'Like generator' }).click()
   const row = page.locator('.plan-row .plan-title').nth(1)
   await begins(row)
-  expect(await row.evaluate((e) => e.scrollWidth > e.clientWidth), 'it is too long for its row').toBe(true)
+  expect(await row.evaluate((e) => e.scrollWidth > e.clientWidth), 'the title is too long for its row').toBe(true)
 })
 
-test('a wide window: the top begins and ends where the content does', async ({ here }) => {
+test('in a wide browser window, the header has the same left and right edges as the content', async ({ here }) => {
   const page = await here.visit({ viewport: { width: 2560, height: 1200 } })
   await ready(page)
   const [name, lamps, content] = await Promise.all(['.name', '.connections', '.beside'].map((s) => page.locator(s).boundingBox()))
@@ -85,7 +85,7 @@ test('a wide window: the top begins and ends where the content does', async ({ h
   expect(Math.abs(lamps!.x + lamps!.width - content!.x - content!.width)).toBeLessThan(1)
 })
 
-test('a network without WebSockets: the counts are live all the same', async ({ here }) => {
+test('on a network without WebSockets, the counts are still live', async ({ here }) => {
   const page = await here.open()
   await page.addInitScript(() => {
     // Every WebSocket fails, as it would behind a proxy that refuses the HTTP upgrade.
@@ -104,7 +104,7 @@ test('a network without WebSockets: the counts are live all the same', async ({ 
   await eventually(() => total(page, here.ids[0]!)).toBe(2)
 })
 
-test('the gateway’s policy allows this origin’s files alone, and the page needs no more', async ({ here }) => {
+test('the Content Security Policy allows only files from the gateway’s origin, and the page never violates it', async ({ here }) => {
   const page = await here.open()
   await page.addInitScript(() => {
     const seen = globalThis as unknown as { refused: string[] }
@@ -122,11 +122,11 @@ test('the gateway’s policy allows this origin’s files alone, and the page ne
   await page.getByRole('link', { name: 'Like generator' }).click()
   await eventually(() => workers.length).toBe(1)
   expect(await page.evaluate(() => (globalThis as unknown as { refused: string[] }).refused)).toEqual([])
-  expect(workers.map((url) => new URL(url).origin), 'the run’s clock').toEqual([here.origin])
-  expect(await page.locator('.bar i').evaluate((e) => getComputedStyle(e).transform), 'styles that change apply').toMatch(/^matrix\(0,/)
+  expect(workers.map((url) => new URL(url).origin), 'the origin of the generator’s timer worker').toEqual([here.origin])
+  expect(await page.locator('.bar i').evaluate((e) => getComputedStyle(e).transform), 'a style that a script sets takes effect').toMatch(/^matrix\(0,/)
 })
 
-test('before the script has come the page has its title', async ({ here }) => {
+test('the page shows its heading even if its script has not run', async ({ here }) => {
   const page = await here.visit({ javaScriptEnabled: false })
   expect(await page.getByRole('heading', { level: 1 }).innerText()).toBe('Likes, counted as they arrive')
   expect(await page.locator('main').innerText()).toContain('needs JavaScript')

@@ -12,7 +12,7 @@ const elsewhere = storiesWith(3, ({ api }) => ({
 }))
 const quiet = Array(10).fill(0)
 
-elsewhere('once its origin is added, the page can like', async ({ here }) => {
+elsewhere('once its origin is added to COUNTER_API_ORIGINS, the page can send likes', async ({ here }) => {
   const page = await here.visit()
   const remedy = /add (\S+) to COUNTER_API_ORIGINS where the API runs/
   await eventually(() => page.locator('.trouble').innerText()).toMatch(remedy)
@@ -54,7 +54,7 @@ test('the client from the npm package gets counts in a browser', async ({ here }
   await eventually(() => page.locator('output').textContent()).toBe('3')
 })
 
-test('after Try now, a like that has failed counts once', async ({ here }) => {
+test('after a click on "Try now", a failed like is counted once', async ({ here }) => {
   const page = await here.visit()
   await ready(page)
   // The API stays unreachable until "Try now" is pressed. Otherwise an automatic retry could succeed first, and

@@ -86,7 +86,7 @@ export function paste(page: Page, text: string): Promise<void> {
   return pasted
 }
 
-/** Fills in the generator's plan. Each line belongs to one video, and lists the likes to send in each window. */
+/** Fills in the generator's plan. Each element of `lines` holds the numbers of likes for one video, by window. */
 export async function plan(page: Page, lines: number[][]): Promise<void> {
   await cell(page, 0, 0).focus()
   await paste(page, lines.map((line) => line.join('\t')).join('\n'))

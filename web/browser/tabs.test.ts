@@ -7,7 +7,7 @@ import { storiesWith } from './story'
 const test = storiesWith(3)
 const quiet = Array(10).fill(0)
 
-test('a plan runs in one tab: the other waits, and sends once the first has gone', async ({ here }) => {
+test('while one tab sends a plan, a second tab must wait; after the first tab has crashed, the second tab can send', async ({ here }) => {
   const first = here.ids[0]!
   const list = await here.visit()
   await ready(list)
@@ -21,7 +21,7 @@ test('a plan runs in one tab: the other waits, and sends once the first has gone
   await eventually(() => ledger(one, 'sent')).toBeGreaterThan(2)
   await eventually(() => send(two).innerText()).toBe('Wait')
   expect(await send(two).isDisabled()).toBe(true)
-  await eventually(() => two.locator('.run-state').innerText()).toMatch(/Another tab sends its plan · \d+ of 30 likes sent/)
+  await eventually(() => two.locator('.run-state').innerText()).toMatch(/Another tab is sending a plan · \d+ of 30 likes sent/)
   // The tab that is sending crashes.
   const crash = await one.context().newCDPSession(one)
   void crash.send('Page.crash').catch(() => undefined)
@@ -32,25 +32,25 @@ test('a plan runs in one tab: the other waits, and sends once the first has gone
   await eventually(() => total(list, first)).toBe(before + 30)
 })
 
-test('a copy of a tab that is sending a plan does not send it, too', async ({ here }) => {
+test('if a tab is duplicated while it sends a plan, the duplicate does not send the plan again', async ({ here }) => {
   const one = await here.visit({}, 'generate')
   await ready(one)
   await plan(one, [Array(10).fill(4), quiet, quiet])
   await send(one).click()
   await eventually(() => ledger(one, 'sent')).toBeGreaterThan(5)
   const kept = await one.evaluate(() => ({ ...sessionStorage }))
-  expect(kept['run'], 'a run is kept').toBeDefined()
+  expect(kept['run'], 'the run is saved in sessionStorage').toBeDefined()
   const two = await one.context().newPage()
   await two.addInitScript((kept) => { if (!sessionStorage.length) Object.assign(sessionStorage, kept) }, kept)
   await two.goto(one.url())
-  await eventually(() => two.locator('.run-state').innerText()).toContain('Another tab sends its plan')
+  await eventually(() => two.locator('.run-state').innerText()).toContain('Another tab is sending a plan')
   await sentAll(one, 40)
   await eventually(() => two.locator('.run-state').innerText()).toContain('The plan has 40 likes')
   expect(await two.getByRole('button', { name: 'Continue' }).count()).toBe(0)
-  expect(await cell(two, 0, 0).inputValue(), 'the numbers are its own').toBe('4')
+  expect(await cell(two, 0, 0).inputValue(), 'the duplicate keeps the numbers of the plan').toBe('4')
 })
 
-test('how many videos are shown is the same in all tabs', async ({ here }) => {
+test('all tabs show the same number of videos', async ({ here }) => {
   const one = await here.visit()
   const two = await one.context().newPage()
   await two.goto(here.origin)

@@ -5,7 +5,7 @@ import { storiesWith } from './story'
 // checks the ranking, so it has a file of its own.
 const test = storiesWith(3)
 
-test('the most liked videos fall back on a longer window, and then on all time', async ({ here }) => {
+test('if its window has no likes, the ranking uses a longer window, and then the totals of all time', async ({ here }) => {
   const page = await here.visit()
   const shown = async () => (await page.locator('.trending').innerText()).replace(/\s+/g, ' ')
   await ready(page)

@@ -8,14 +8,14 @@ const quiet = Array(10).fill(0)
 
 // This test runs first and alone, because it expects an empty page. Without the API, the page lists the most liked
 // videos, and would therefore show the videos of other tests.
-test.sequential('the API away: the page is there, counts go on, failed likes are shown; back again, all is well', async ({ here }) => {
+test.sequential('while the API is down, the page loads and shows failed likes; when the API returns, these likes are sent again', async ({ here }) => {
   const first = here.ids[0]!
   await here.api.stop()
   const page = await here.open()
   const noise: string[] = []
   page.on('pageerror', (error) => noise.push(error.message))
   await page.goto(here.origin)
-  await eventually(() => lamps(page)).toMatch(/Live\s+No likes, retrying/)
+  await eventually(() => lamps(page)).toMatch(/Live\s+No API, retrying/)
   expect(await page.getByRole('heading', { level: 1 }).isVisible()).toBe(true)
   expect(await page.locator('.empty').innerText()).toContain('The page keeps trying')
   await here.api.start()
@@ -27,7 +27,7 @@ test.sequential('the API away: the page is there, counts go on, failed likes are
   const before = (await total(page, first))!
   await card(page, first).getByRole('button', { name: /^Like/ }).click()
   await eventually(() => card(page, first).locator('.like-failed').innerText()).toContain(`Not confirmed yet: the API at ${here.apiUrl} does not answer.`)
-  expect(await lamps(page)).toContain('No likes, retrying')
+  expect(await lamps(page)).toContain('No API, retrying')
   await page.reload()
   await eventually(() => page.locator('.card').count()).toBe(3)
   await here.api.start()
@@ -38,7 +38,7 @@ test.sequential('the API away: the page is there, counts go on, failed likes are
   expect(noise).toEqual([])
 })
 
-test('the API away in mid-plan: the failures are shown, and the plan is complete in the end', async ({ here }) => {
+test('the API is unreachable for part of a plan: the failures are shown, and all likes are sent in the end', async ({ here }) => {
   const first = here.ids[0]!
   const page = await here.visit()
   await ready(page)
@@ -59,7 +59,7 @@ test('the API away in mid-plan: the failures are shown, and the plan is complete
   await eventually(() => ledger(sender, 'counted')).toBe(100)
 })
 
-test('the gateway restarted: the page shows that, reconnects by itself, registers again and catches up', async ({ here }) => {
+test('the gateway restarts: the page marks its counts as stale, reconnects by itself and catches up', async ({ here }) => {
   const first = here.ids[0]!
   const page = await here.visit()
   await ready(page)
@@ -82,7 +82,7 @@ test('the gateway restarted: the page shows that, reconnects by itself, register
   await eventually(() => total(page, first)).toBe(before + 7)
 })
 
-test('a gateway that hangs while windows end: the page gets the counts of each', async ({ here }) => {
+test('if the gateway hangs for several windows, the page later gets the final count of each window', async ({ here }) => {
   const first = here.ids[0]!
   const page = await here.visit()
   await ready(page)
@@ -98,7 +98,7 @@ test('a gateway that hangs while windows end: the page gets the counts of each',
   expect(await settled(sender)).toEqual([40, 40, 40])
 })
 
-test('a gateway that hangs: the page shows since when, stands still, and continues with it', async ({ here }) => {
+test('while the gateway hangs, the page shows how old its counts are and stops its countdowns; afterward it resumes', async ({ here }) => {
   const first = here.ids[0]!
   const page = await here.visit()
   await ready(page)
@@ -113,7 +113,7 @@ test('a gateway that hangs: the page shows since when, stands still, and continu
   const top = page.locator('.now')
   const stands = await top.innerText()
   expect(stands, 'there is no countdown').not.toContain('left')
-  expect(await page.locator('.window .state').allTextContents(), 'nothing is closing').not.toContain('closing')
+  expect(await page.locator('.window .state').allTextContents(), 'no window is labelled as closing').not.toContain('closing')
   await page.waitForTimeout(pane)
   expect(await lamps(page)).toMatch(asOf)
   expect(await top.innerText(), 'windows stand still').toBe(stands)
@@ -127,9 +127,9 @@ test('a gateway that hangs: the page shows since when, stands still, and continu
 
 test.for([
   ['kafka', 'Kafka does not answer'],
-  ['processors', 'the processors are away or behind'],
-  ['something new', 'counts are behind'],
-] as const)('a gateway whose counts are stale for %s: the page shows as of when and why, until they are fresh', async ([reason, why], { here }) => {
+  ['processors', 'the processors are down or lag behind'],
+  ['something new', 'counts are out of date'],
+] as const)('while the gateway reports stale counts with the reason "%s", the page shows their time and explains the reason', async ([reason, why], { here }) => {
   const page = await here.open()
   let sendState = (_: object) => {}
   await page.routeWebSocket(/socket\.io/, (socket) => {
@@ -150,7 +150,7 @@ test.for([
 })
 
 // This test runs alone, because it stops the Kafka broker that all tests of this file share.
-test.sequential('Kafka restarted: the page shows how old its counts are, and they go on where they were', async ({ here, world }) => {
+test.sequential('while Kafka is down, the page shows how old its counts are; after the restart, counting continues from the old total', async ({ here, world }) => {
   const first = here.ids[0]!
   const page = await here.visit()
   await ready(page)
@@ -170,7 +170,7 @@ test.sequential('Kafka restarted: the page shows how old its counts are, and the
   await eventually(() => total(page, first)).toBe(2)
 })
 
-test('a slow network: nothing is counted twice, and the page shows what it waits for', async ({ here }) => {
+test('on a slow network, nothing is counted twice; while offline, the page marks its counts as stale', async ({ here }) => {
   const first = here.ids[0]!
   const page = await here.open()
   const network = await page.context().newCDPSession(page)
@@ -191,14 +191,14 @@ test('a slow network: nothing is counted twice, and the page shows what it waits
   await ready(page)
 })
 
-test('reasons are in plain words, not in those of a library or of the browser', async ({ here }) => {
+test('the page explains failures in plain words, instead of quoting a library or the browser', async ({ here }) => {
   const page = await here.open()
   await page.routeWebSocket(/socket\.io/, (socket) => void socket.close())
   await page.route(/socket\.io|\/videos\/(likes|trending)|\/history/, (route) => route.abort())
   await page.goto(`${here.origin}/v/${here.ids[0]!}`)
   const why = () => page.locator('.trouble span').first().innerText()
   await eventually(why).toBe('No connection to the gateway: it is not running, or the network does not reach it.')
-  await eventually(() => page.locator('main').innerText()).toContain('The past is not known: the gateway does not answer.')
+  await eventually(() => page.locator('main').innerText()).toContain('Past counts are not available: the gateway does not answer.')
   await page.context().setOffline(true)
   await eventually(why).toBe('No connection to the gateway: this device is offline.')
 })

@@ -7,7 +7,7 @@ import { storiesWith } from './story'
 
 const test = storiesWith(30)
 
-test('a title leads to the video’s page; the way back leads to the same place in the list', async ({ here }) => {
+test('a title links to the video’s page; going back restores the scroll position of the list', async ({ here }) => {
   const [id, name] = [here.ids[8]!, 'Video number 9']
   const page = await here.visit()
   await ready(page)
@@ -29,7 +29,7 @@ test('a title leads to the video’s page; the way back leads to the same place 
   await eventually(() => total(page, id)).toBe(4)
 })
 
-test('every id has a page at /v/{id}, even if the list does not have it', async ({ here }) => {
+test('every id has a page at /v/{id}, even if the id is not in the list of videos', async ({ here }) => {
   const id = 'a/b <ü>"&'
   const page = await here.open()
   await page.goto(`${here.origin}/v/${encodeURIComponent(id)}`)
@@ -71,7 +71,7 @@ test('the chart shows the likes of past windows, and works with the keyboard', a
   expect(await (await fetch(csv!)).text()).toMatch(/^start,end,count,late,total,unlikes\n.*,4,0,4,0\n/)
 })
 
-test.for([[390, 'dark'], [1440, 'light']] as const)('%d px, %s: nothing moves, axe finds nothing, all fits', async ([width, colorScheme], { here }) => {
+test.for([[390, 'dark'], [1440, 'light']] as const)('%d px, %s: the layout does not shift, axe finds no problems, and the page fits the width', async ([width, colorScheme], { here }) => {
   const page = await here.open({ viewport: { width, height: 900 }, colorScheme })
   await watchShifts(page)
   await page.goto(`${here.origin}/v/${here.ids[0]!}`)
@@ -84,7 +84,7 @@ test.for([[390, 'dark'], [1440, 'light']] as const)('%d px, %s: nothing moves, a
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(width)
 })
 
-test.for([[1920, 1080], [390, 844], [844, 390]] as const)('full screen, %d × %d px: all of it is visible', async ([width, height], { here }) => {
+test.for([[1920, 1080], [390, 844], [844, 390]] as const)('full screen, %d × %d px: the title, the total and the windows are visible', async ([width, height], { here }) => {
   const page = await here.open({ viewport: { width, height } })
   await page.goto(`${here.origin}/v/${here.ids[0]!}`)
   await eventually(() => total(page, here.ids[0]!)).toBe(0)
@@ -96,7 +96,7 @@ test.for([[1920, 1080], [390, 844], [844, 390]] as const)('full screen, %d × %d
   }
 })
 
-test('a full screen, which hides the lamps, shows as of when its counts are', async ({ here }) => {
+test('full-screen mode hides the status lamps, but still shows how old stale counts are', async ({ here }) => {
   const page = await here.visit({}, `v/${here.ids[0]!}`)
   await eventually(() => total(page, here.ids[0]!)).toBe(0)
   await page.getByRole('button', { name: 'Full screen' }).click()

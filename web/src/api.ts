@@ -14,8 +14,8 @@ export type Health =
 
 /**
  * The outcome of a request. The field `again` is the number of milliseconds to wait before the request is repeated.
- * The repetition must have the same key, so that the like counts once. The field is undefined if a repetition would
- * also be refused.
+ * The repeated request must have the same idempotency key, so that the like counts once. The field `again` is undefined
+ * if the API would also refuse a repeated request.
  */
 export type Outcome = { is: 'counted' } | { is: 'refused' | 'unanswered'; why: string; again: number | undefined }
 
@@ -57,7 +57,7 @@ export class Api {
   }
 
   /**
-   * Sends one like, or takes one back. However often it is sent with the same key, it counts once.
+   * Sends one like, or takes one back. A like counts once, no matter how often it is sent with the same key.
    * The option `keepalive` lets the request arrive even if the viewer leaves the page.
    */
   async like({ id, key, back = false }: { id: string; key: string; back?: boolean }): Promise<Outcome> {
@@ -100,7 +100,7 @@ export class Api {
       this.#fail(trouble)
       wait = Math.min(listRetry.first * 2 ** this.#fails++, listRetry.last)
     } else {
-      // The API serves the list without Kafka, so only a successful like shows that likes are accepted again.
+      // The API can serve the list even while Kafka is down. So only a successful like ends the state 'refusing'.
       if (this.health.get().is !== 'refusing') this.#ready()
       this.#fails = 0
     }
@@ -146,7 +146,7 @@ export class Api {
     // Send both requests in parallel, so that an absent API costs one timeout, not two.
     const [readable, anything] = await Promise.all([answers('cors'), answers('no-cors')])
     if (readable) {
-      return { is: 'refusing', why: 'the like had no answer that this page may read; a proxy may limit how many likes pass' }
+      return { is: 'refusing', why: 'this page got no readable answer to the like; perhaps a proxy limits the number of likes' }
     }
     if (!anything) return { is: 'away', why: `the API at ${api} does not answer` }
     const { origin } = location

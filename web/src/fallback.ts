@@ -8,7 +8,7 @@ import { readFeedState, readFinal, readLive, windowNames, type Config, type Feed
 type Receiver = {
   running: (live: Live) => void
   final: (final: Final) => void
-  /** Is called once the current counts of these videos have been passed on. */
+  /** Is called once the Fallback has passed the current counts of these videos to `running` and `final`. */
   told: (ids: readonly string[]) => void
 }
 
@@ -16,11 +16,11 @@ type Receiver = {
 export type Way = { by: 'events' | 'requests'; feed: FeedState | undefined }
 
 const pollEvery = 1500 // milliseconds, plus up to 50 %: two polls fit into the timeout of a Pulse
-const pushedIn = 1000 // milliseconds within which a working stream delivers the counts that a request returned
+const pushedIn = 1000 // milliseconds by which a working stream may lag behind the answer to a poll
 
 /**
- * Gets counts if Socket.IO is blocked. It uses a stream of server-sent events, or requests if a proxy holds the events
- * back. A dead stream looks like a quiet one, so a Fallback always requests the counts as well, and compares the
+ * Gets counts if Socket.IO is blocked. It uses a stream of server-sent events. If a proxy holds the events back, it
+ * polls. A dead stream looks like a quiet one, so a Fallback always requests the counts as well, and compares the
  * answers with the events. A Fallback that was stopped cannot be used again.
  */
 export class Fallback extends Gateway {
@@ -104,7 +104,7 @@ export class Fallback extends Gateway {
     const ids = this.#ids
     if (!ids || this.#asking) return
     const waiting = this.#told.splice(0)
-    const streamed = this.#stream.works && waiting.length === 0 ? this.#streamed.length : 0 // how many of the first ids the stream covers
+    const streamed = this.#stream.works && waiting.length === 0 ? this.#streamed.length : 0 // the stream covers this many ids, from the first on
     const asked = Date.now()
     this.#asking = true
     const request = ids.length > 0 ? this.counts(ids) : this.trending({ limit: 1 }).then((state) => ({ ...state, videos: [] }))
@@ -150,8 +150,8 @@ export class Fallback extends Gateway {
       if (final) this.#final(final)
     }
     const running = Object.fromEntries(windowNames.map((name) => [name, windows[name].running]))
-    // An answer lacks the time at which its counts were written. The start of the current window is a lower bound
-    // for the gateway's clock, so use that.
+    // The page estimates the gateway's clock from as_of, but an answer lacks the time at which its counts were written.
+    // Use the start of the current window instead: the gateway's clock has at least reached that time.
     const live = readLive({ video_uid: id, total, windows: running, as_of: windows['1min'].running.start })
     if (live) this.#running(live)
   }

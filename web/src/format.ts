@@ -2,7 +2,7 @@
 
 const whole = new Intl.NumberFormat('en', { maximumFractionDigits: 0 })
 
-/** 12345 → 12,345; an unknown number is a dash. */
+/** Formats 12345 as 12,345, and an unknown number as a dash. */
 export const number = (n: number | undefined): string => (n === undefined ? '–' : whole.format(n))
 
 /** Likes per second: 0.4, 12, 3,400. */
@@ -29,8 +29,9 @@ const tenths = new Intl.DateTimeFormat('en-GB', {
 })
 
 /**
- * 10:04–10:05. If a window does not last whole minutes, the seconds are shown as well. The end then omits
- * the leading fields that it shares with the start: 10:04:06–08, 10:04:40–06:20, 10:59:40–11:01:20.
+ * Formats the start and end of a window: 10:04–10:05. If a window does not last whole minutes, the seconds are shown as
+ * well. The end then omits the leading fields that it shares with the start: 10:04:06–08, 10:04:40–06:20,
+ * 10:59:40–11:01:20.
  */
 export function bounds({ start, end }: { start: number; end: number }): string {
   if ((end - start) % minute === 0) return `${minutes.format(start)}–${minutes.format(end)}`

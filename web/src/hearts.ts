@@ -8,7 +8,7 @@ import { Store } from './store'
  * given up because they had no answer for too long. If this number is odd, the page assumes that the like is counted.
  */
 export type Heart = {
-  liked: boolean // as of the last press
+  liked: boolean // whether the last press of the heart was a like, rather than an unlike
   answered: number
   since: number | undefined // when the unanswered request was first sent; undefined if no request is unanswered
 }
@@ -97,7 +97,7 @@ export class Hearts {
     this.troubles.set(troubles)
   }
 
-  /** Sends requests until the count matches the last press. */
+  /** Sends requests until the state that the API has confirmed, liked or not liked, matches the last press. */
   async #settle(id: string): Promise<void> {
     if (this.#sending.has(id)) return
     this.#sending.add(id)
@@ -108,7 +108,7 @@ export class Hearts {
       if (since === undefined && liked === counted) break
       if (since !== undefined && Date.now() - since > remembered) {
         this.#changeAfter(answered, id, (heart) => ({ ...heart, answered: answered + 1, since: undefined }))
-        this.#trouble(id, 'It had no answer for nine minutes, and is not sent again: it could count twice.')
+        this.#trouble(id, 'The request got no answer for nine minutes. It is not sent again, because it could then count twice.')
         continue
       }
       if (since === undefined) this.#changeAfter(answered, id, (heart) => ({ ...heart, since: Date.now() }))
@@ -121,7 +121,7 @@ export class Hearts {
         this.#changeAfter(answered, id, (heart) => ({ ...heart, liked: counted, since: undefined }))
         this.#trouble(id, `Refused: ${outcome.why}.`)
       } else {
-        this.#trouble(id, `Not confirmed yet: ${outcome.why}. It is sent again until it is, and counts once.`)
+        this.#trouble(id, `Not confirmed yet: ${outcome.why}. The page repeats the request until it is confirmed. It counts only once.`)
         await this.#wait(id, Math.max(outcome.again, Math.min(pause.first * 2 ** failures++, pause.last)))
       }
     }

@@ -37,7 +37,7 @@ export function useSelected<T, P>(value: Store<T>, part: (whole: T) => P): P {
   return useSyncExternalStore(value.subscribe, () => part(value.get()))
 }
 
-/** Returns a number that grows to n by one step per frame, so that a long list is not drawn all at once. */
+/** Returns a number that grows by `step` in each frame, up to n. With it, a long list can be drawn bit by bit. */
 export function useGrowing(n: number, step: number): number {
   const [grown, grow] = useState(step)
   useEffect(() => {

@@ -65,7 +65,7 @@ export class Listing {
       this.note.set(undefined)
       this.#arrange()
     } catch {
-      if (order === this.order.get()) this.note.set('The counts have not come: this is not their order.')
+      if (order === this.order.get()) this.note.set('The counts did not arrive, so the order of the videos may be wrong.')
     }
   }
 

@@ -19,15 +19,15 @@ export type Connection =
 
 /** Sentences that explain why the gateway's counts are stale. The keys are the reasons that the gateway sends. */
 const reasons: Readonly<Record<string, string>> = {
-  kafka: 'The gateway gets no counts, because Kafka does not answer. They go on once it does.',
-  processors: 'Likes wait to be counted, because the processors are away or behind. They are shown once they are counted.',
-  gateway: 'The gateway has not read all counts yet, as after its start.',
+  kafka: 'The gateway gets no counts, because Kafka does not answer. The counts will be updated when Kafka is back.',
+  processors: 'New likes are not counted yet, because the processors are down or lag behind. The likes will appear once they are counted.',
+  gateway: 'The gateway has not read all counts yet, for example because it has just started.',
 }
 
 /** Returns the Connection for a gateway that answers and has reported the given state. */
 function reported(feed: FeedState | undefined, requested: boolean): Connection {
   if (!feed?.stale) return { is: 'live', requested }
-  return { is: 'stale', asOf: feed.asOf, why: reasons[feed.reason ?? ''] ?? 'The gateway’s counts are behind.', hangs: false }
+  return { is: 'stale', asOf: feed.asOf, why: reasons[feed.reason ?? ''] ?? 'The gateway’s counts are out of date.', hangs: false }
 }
 
 /** The state of a video. leftAt is when the page stopped watching it; it is cleared once current counts arrive. */
@@ -41,7 +41,7 @@ const unseenAtOnce = 20 // how many off-screen videos are updated at a time; on-
 const answerIn = 10_000 // milliseconds until a missing acknowledgement is an error
 const probeEvery = 2000 // milliseconds between two requests for a sign of life over the socket
 const fallBackAfter = 3000 // milliseconds without a socket until the fallback starts
-/** Polling is for networks that do not let WebSockets through. */
+/** Socket.IO's transport 'polling' is for networks that block WebSockets. */
 const transports = { transports: ['websocket', 'polling'], tryAllTransports: true }
 const reconnect = { reconnectionDelay: 500, reconnectionDelayMax: 5000, timeout: 5000 }
 
@@ -115,7 +115,7 @@ export class LiveCounts {
     if (!this.#socket?.connected || this.pulse.silentSince.get() !== undefined) this.#socket?.disconnect().connect()
   }
 
-  /** Applies a configuration. Returns true if its events or windows need a new connection. */
+  /** Applies a configuration. If its events or windows have changed, disconnects and returns true. */
   reconfigure(config: Config): boolean {
     const { liveEvent, windows } = this.#config
     this.#config = config
@@ -147,7 +147,7 @@ export class LiveCounts {
     return this.#video(id).counts
   }
 
-  /** Gives a video's changes priority, until the returned function is called. */
+  /** Marks a video as on screen, so that its changes are published first. The returned function removes the mark. */
   look(id: string): () => void {
     this.#looked.add(id)
     if (this.#changed.has(id)) this.#change(id)
@@ -232,7 +232,7 @@ export class LiveCounts {
     if (!this.#fallback) this.#registered = Promise.resolve(false)
     if (this.#link.is === 'live' && !this.#fallback?.way.get()) this.#lostAt ??= this.#asOf() ?? this.#clock.now()
     this.#link = { is: 'away' }
-    this.#feed = undefined // the next gateway reports its own feed state
+    this.#feed = undefined // after a reconnect, the gateway reports its feed state again
     this.#reckon()
   }
 

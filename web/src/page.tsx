@@ -35,7 +35,7 @@ export function Page() {
       </main>
       <footer className="foot">
         <p>
-          The same counts for programs: <a href={address.of('docs')}>all requests, events and topics</a>.{' '}
+          Programs can read these counts, too: <a href={address.of('docs')}>all requests, events and topics</a>.{' '}
           <a href={address.of('licences.txt')}>Licenses of fonts and libraries</a>
         </p>
       </footer>
@@ -88,7 +88,7 @@ function NoGenerator() {
   )
 }
 
-/** The page of the like generator. The generator's script is loaded only here, and only if it is enabled. */
+/** The page of the like generator. Its script is loaded only here, and only if the generator is enabled. */
 function GeneratorPage() {
   const services = useServices()
   const { generator } = useStore(services.address.config)

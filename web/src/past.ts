@@ -8,9 +8,9 @@ export type Slot = { start: number; end: number; likes: number | undefined; is: 
 type Known = { counts: Counts; row: number; now: number; ms: number; connected: boolean }
 
 /**
- * Returns the last n windows of a length, the current one included, oldest first. The counts of past windows come
- * from the history, and the count of the current window comes from the pushed counts. The pushed counts are also used
- * for the previous window, until the history includes that window.
+ * Returns the last n windows of one length, oldest first. The last of them is the current window.
+ * The counts of past windows come from the history, and the count of the current window comes from the pushed counts.
+ * The pushed counts are also used for the previous window, until the history includes that window.
  */
 export function slots(n: number, history: History | undefined, { counts, row, ...at }: Known): Slot[] {
   const current = running(counts, row, at)

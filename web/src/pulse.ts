@@ -5,8 +5,9 @@ const quietAfter = 4500 // milliseconds; a little more than two intervals betwee
 const sleptAfter = 2000 // milliseconds; a longer gap between two checks means that the computer slept
 
 /**
- * Watches for signs of life of a server that gets a request every two seconds. This is needed because a hung
- * server keeps its connections open, and a socket notices the failure only a minute later.
+ * Notices when a server stops answering. The caller sends a request every two seconds, and calls `heard` for each
+ * answer. A Pulse is needed because a hung server keeps its connections open, and a socket notices the failure only a
+ * minute later.
  */
 export class Pulse {
   /**

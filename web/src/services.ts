@@ -27,7 +27,7 @@ const recallShown = (): number =>
 /** The address of the list. The HTML names it in data-root, because a video's page has a deeper path. */
 const root = (): string => new URL(document.documentElement.dataset['root'] ?? '.', document.baseURI).href
 
-/** The page's state and services, independent of drawing. */
+/** The page's state and services. They exist outside of React's components. */
 export class Services {
   readonly clock = new Clock()
   readonly route = new Route(root())
@@ -49,7 +49,7 @@ export class Services {
   readonly first = new Store(0)
   /** The latest announcement for screen readers. Changes of state are announced, but changes of counts are not. */
   readonly said = new Store('')
-  /** The videos that are watched besides the shown ones. */
+  /** The videos whose counts the page needs even if they are not shown, namely those of the generator's run. */
   readonly followed = new Store<readonly string[]>([])
   /** The like generator, once its page has been shown. A run continues while other views are shown. */
   generator: Generator | undefined
@@ -126,7 +126,7 @@ export class Services {
 
   #listed(): void {
     const listed = this.api.videos.get()
-    // Until the API has answered or failed for the first time, wait for its list and do not use the ranking instead.
+    // The ranking is only a substitute for the API's list. Do not use it until a request for that list has failed.
     if (listed === undefined && this.api.health.get().is === 'connecting') return
     const list = this.trending.list.get()
     const liked = list && 'window' in list ? list.videos.map(({ id }) => ({ id, title: id })) : undefined

@@ -23,7 +23,7 @@ export class Trending {
   readonly #gateway: () => Gateway
   #row = 0
   #turn = 0 // the number of the newest request; answers to older requests are ignored
-  #ranked: readonly Ranked[] = [] // the top videos of the last window that had likes; the API's list may lack them
+  #ranked: readonly Ranked[] = [] // the last ranking's videos; #totals ranks them even if the API does not list them
   #allTime: { list: AllTime; at: number } | undefined
   #timer: ReturnType<typeof setTimeout> | undefined
 

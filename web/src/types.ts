@@ -1,5 +1,5 @@
-// This file reads the messages of the gateway and the API, with the members that the Go programs write. Nothing from
-// outside is trusted: each reader returns undefined if a value is malformed, and
+// This file parses the JSON messages of the gateway and the API. The member names match those in the Go programs.
+// Nothing from outside is trusted: each reader returns undefined if a value is malformed, and
 // ignores unknown members. The readers convert times to milliseconds since the epoch.
 
 import { plain } from './format'

@@ -2,7 +2,7 @@ import { net, type Bounded, type Final } from './types'
 
 /** The known likes of a video. Each array has one entry (a row) per window length, the shortest length first. */
 export type Counts = {
-  /** Whether the gateway has sent its snapshot. If it has, any count that the snapshot left out is zero. */
+  /** Whether the gateway has sent this video's current counts. If it has, any count that is still missing is zero. */
   told: boolean
   total: number | undefined
   running: readonly (Bounded | undefined)[]
@@ -26,9 +26,9 @@ export function windowAt(now: number, ms: number): { start: number; end: number 
 }
 
 /**
- * Returns the running count of the current window. No message announces that a window has ended:
- * once the last known window has ended, the current window is assumed to have no likes. If the page is disconnected,
- * the count of such a window is undefined rather than 0.
+ * Returns the running count of the current window. The gateway sends no message when a window ends. So if the last
+ * known window has ended, the current window is assumed to have no likes. If the page is disconnected, the count of
+ * such a window is undefined rather than 0.
  */
 export function running(c: Counts, row: number, at: { now: number; ms: number; connected: boolean }) {
   const last = c.running[row]

@@ -37,23 +37,23 @@ afterEach(() => {
 })
 
 test.each<[string, Answers, unknown]>([
-  ['nobody answers', () => 'fails', { is: 'away', why: `the API at ${api} does not answer` }],
-  ['another origin is not allowed', (mode) => (mode === 'no-cors' ? opaque() : 'fails'), {
+  ['the API does not answer', () => 'fails', { is: 'away', why: `the API at ${api} does not answer` }],
+  ['the API does not allow the origin of the page', (mode) => (mode === 'no-cors' ? opaque() : 'fails'), {
     is: 'blocked',
     why: `the API at ${api} answers, but does not allow pages from ${origin}: add ${origin} to COUNTER_API_ORIGINS where the API runs`,
   }],
-  ['a proxy refuses the like in an answer of its own', (_, url) => (like(url) ? 'fails' : list()), {
-    is: 'refusing', why: expect.stringContaining('a proxy may limit how many likes pass'),
+  ['a proxy refuses the like with an answer that the page may not read', (_, url) => (like(url) ? 'fails' : list()), {
+    is: 'refusing', why: expect.stringContaining('perhaps a proxy limits the number of likes'),
   }],
-  ['Kafka is away', () => Response.json({ detail: 'Kafka is away: send it again with the same Idempotency-Key: it counts once' }, { status: 503 }), {
+  ['the API cannot reach Kafka', () => Response.json({ detail: 'Kafka is away: send it again with the same Idempotency-Key: it counts once' }, { status: 503 }), {
     is: 'refusing', why: 'Kafka is away',
   }],
-  ['a proxy has no API behind it', () => new Response('', { status: 502 }), { is: 'refusing', why: 'the API answered 502' }],
-])('%s: the page shows that', async (_, answers, want) => {
+  ['a proxy cannot reach the API', () => new Response('', { status: 502 }), { is: 'refusing', why: 'the API answered 502' }],
+])('if %s, the health of the API gives the reason', async (_, answers, want) => {
   browser(answers)
   const it = new Api(address)
   const outcome = await it.like({ id: 'v', key: 'k' })
-  expect(outcome, 'it can be sent again').toMatchObject({ is: 'unanswered', again: expect.any(Number) })
+  expect(outcome, 'the like can be sent again').toMatchObject({ is: 'unanswered', again: expect.any(Number) })
   expect(it.health.get()).toMatchObject(want as object)
 })
 

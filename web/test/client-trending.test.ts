@@ -61,7 +61,7 @@ function follow(counter = new LikeCounter('http://gateway.example/')) {
   return { seen, newest, stop }
 }
 
-test('rankings are pushed over one stream, however many follow them', async () => {
+test('rankings are pushed over one stream, no matter how many listeners there are', async () => {
   const counter = new LikeCounter('http://gateway.example')
   const first = follow(counter)
   const second = follow(counter)
@@ -73,15 +73,15 @@ test('rankings are pushed over one stream, however many follow them', async () =
   stream!.send('trending', answer(3))
   stream!.send('trending', answer(3))
   expect([first.newest(), second.newest()]).toEqual(Array(2).fill({ count: 3, stale: false }))
-  expect(first.seen, 'only changes').toHaveLength(1)
-  expect(follow(counter).newest(), 'a later listener').toEqual({ count: 3, stale: false })
+  expect(first.seen, 'the listener is called only for changes').toHaveLength(1)
+  expect(follow(counter).newest(), 'a new listener gets the known rankings at once').toEqual({ count: 3, stale: false })
   stream!.send('feed_state', { stale: true, as_of: null })
   expect(first.newest()).toEqual({ count: 3, stale: true })
   await vi.advanceTimersByTimeAsync(20_000)
   expect(gateway.asked, 'nothing is requested while the stream works').toEqual([])
 })
 
-test('without a stream rankings are requested, and without an answer they are stale', async () => {
+test('if the stream fails, the client polls for rankings; if polling fails too, it marks them as stale', async () => {
   const { newest, stop } = follow()
   gateway.count = 4
   await vi.advanceTimersByTimeAsync(100)
@@ -110,7 +110,7 @@ test('in Node.js, which has no event streams, rankings are requested at once', a
   expect(newest().count).toBe(5)
 })
 
-test('a ranking that was pushed during a request is newer than its answer', async () => {
+test('the answer to a request does not overwrite a ranking that was pushed during that request', async () => {
   const { newest } = follow()
   const request = fetch
   vi.stubGlobal('fetch', async (url: string) => {

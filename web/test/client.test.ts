@@ -83,7 +83,7 @@ function follow(...ids: string[]) {
   return { newest, stop }
 }
 
-test('a video without likes has 0, and changes are pushed over one stream', async () => {
+test('a video without likes has the total 0, and changes are pushed over one stream', async () => {
   const { newest, stop } = follow('cat', 'dog')
   await vi.advanceTimersByTimeAsync(100)
   const [stream, ...more] = FakeStream.all
@@ -91,7 +91,7 @@ test('a video without likes has 0, and changes are pushed over one stream', asyn
   expect(newest.get('dog')).toMatchObject({ total: 0, stale: false })
   stream!.like('cat', 7, 2)
   expect(newest.get('cat')).toMatchObject({ total: 7, windows: { '1min': { count: 2 } } })
-  // Nothing announces that a minute has ended.
+  // The gateway sends nothing when the minute ends, so the client must reset the count by itself.
   await vi.advanceTimersByTimeAsync(31_000)
   expect(newest.get('cat')).toMatchObject({ total: 7, windows: { '1min': { count: 0, start: '2026-12-21T10:01:00.000Z' }, '5min': { count: 2 } } })
   expect(gateway.asked, 'nothing is requested while the stream works').toHaveLength(1)
@@ -100,7 +100,7 @@ test('a video without likes has 0, and changes are pushed over one stream', asyn
   expect(stream!.readyState).toBe(FakeStream.CLOSED)
 })
 
-test('a video that is followed again has its likes again, over the same stream', async () => {
+test('if a video is unfollowed and followed again, the new listener gets its likes, and no second stream is opened', async () => {
   const counter = new LikeCounter('http://gateway.example')
   const again = vi.fn()
   counter.follow(['cat'], () => undefined)
@@ -113,7 +113,7 @@ test('a video that is followed again has its likes again, over the same stream',
   expect(FakeStream.all).toHaveLength(1)
 })
 
-test('without a stream counts are requested, and without an answer they are stale', async () => {
+test('if the stream fails, the client polls for counts; if polling fails too, it marks them as stale', async () => {
   const { newest } = follow('cat')
   await vi.advanceTimersByTimeAsync(100)
   FakeStream.all[0]!.fail(FakeStream.CLOSED) // the stream is refused, so a browser would not reconnect by itself
@@ -129,7 +129,7 @@ test('without a stream counts are requested, and without an answer they are stal
   expect(newest.get('cat')!.stale).toBe(false)
 })
 
-test('after sleep the stream is opened again, since its connection may be dead', async () => {
+test('after the computer has slept, the stream is opened again, since its connection may be dead', async () => {
   const { newest } = follow('cat')
   await vi.advanceTimersByTimeAsync(100)
   FakeStream.all[0]!.like('cat', 7, 2)
@@ -149,10 +149,10 @@ test('in Node.js, which has no event streams, counts are requested', async () =>
   expect(newest.get('cat')!.total).toBe(5)
   stop()
   await vi.advanceTimersByTimeAsync(100)
-  expect(vi.getTimerCount(), 'the process can end').toBe(0)
+  expect(vi.getTimerCount(), 'no timer keeps the process from exiting').toBe(0)
 })
 
-test('a video without likes has 0 even if its first request failed', async () => {
+test('a video without likes gets the total 0 even if the first request for its counts failed', async () => {
   gateway.down = true
   const { newest } = follow('cat')
   await vi.advanceTimersByTimeAsync(100)
@@ -162,7 +162,7 @@ test('a video without likes has 0 even if its first request failed', async () =>
   expect(newest.get('cat')).toMatchObject({ total: 0, stale: false })
 })
 
-test('what was pushed during a request is newer than its answer', async () => {
+test('the answer to a request does not overwrite counts that were pushed during that request', async () => {
   const { newest } = follow('cat')
   const answer = fetch
   vi.stubGlobal('fetch', async (url: string) => {
@@ -174,7 +174,7 @@ test('what was pushed during a request is newer than its answer', async () => {
   expect(newest.get('cat')!.total).toBe(9)
 })
 
-test('videos that one stream cannot have are requested, as many at a time as one request can have', async () => {
+test('videos that do not fit into the stream are polled, in groups that fit into one request each', async () => {
   const ids = Array.from({ length: 450 }, (_, i) => `video-${i}`)
   const { newest } = follow(...ids)
   await vi.advanceTimersByTimeAsync(100)

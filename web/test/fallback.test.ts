@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from 'vitest'
 import { Fallback } from '../src/fallback'
 
-// The client looks for the document when it is imported.
+// The client's module reads the global `document` at import time, so the stub must exist before the imports run.
 const page = vi.hoisted(() => {
   const document = { hidden: false, addEventListener: vi.fn(), removeEventListener: vi.fn() }
   vi.stubGlobal('document', document)
@@ -71,7 +71,7 @@ test.for(['running', 'final'] as const)('a stream that misses a %s count is repl
   expect([streams.length, fallback.way.get()?.by]).toEqual([2, 'events'])
 })
 
-test('an answer that arrives after the page was hidden does not restore the connection', async () => {
+test('an answer that arrives after the page was hidden does not make the Fallback report that counts arrive', async () => {
   const { fallback } = await following()
   const answer = await fetch('')
   const asked = vi.fn(() => new Promise((done) => setTimeout(done, 500, answer)))

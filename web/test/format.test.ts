@@ -18,23 +18,23 @@ test('bounds identify the window, whatever its length', () => {
   expect(window(at(10, 4, 2, 500), second / 2), 'below a second').toBe('10:04:02.5–03.0')
 })
 
-test('lengths and times left have the unit that fits', () => {
+test('window lengths and countdowns are shown in a suitable unit', () => {
   expect([2 * second, 100 * second, minute, 10 * minute, 60 * minute, 600 * minute].map(length)).toEqual(
     ['2 s', '100 s', '1 min', '10 min', '1 h', '10 h'])
   expect([42 * second, 425 * second, 4025 * second].map((ms) => left(ms, 0))).toEqual(['42 s', '7:05', '1:07:05'])
 })
 
-test('a column of the plan of likes is called a minute only if it lasts one', () => {
+test('a column of the plan of likes is called a minute only if the column lasts exactly one minute', () => {
   expect([2 * second, minute, 5 * minute].map(part)).toEqual(['window', 'minute', 'window'])
 })
 
 test('a title cannot reverse the text beside it', () => {
   expect(plain('evil\u202egpj.exe')).toBe('evilgpj.exe')
   expect(plain('\u2067(חלק 1) מדריך\u2069\u0000 ')).toBe('(חלק 1) מדריך')
-  expect(plain('a\u200fb'), 'marks are of use, and harmless').toBe('a\u200fb')
+  expect(plain('a\u200fb'), 'a right-to-left mark is kept, because it is useful and harmless').toBe('a\u200fb')
   expect(quoted('מדריך')).toBe('“\u2068מדריך\u2069”')
   const titles = (title: string, id = 'v') => readVideos([{ unique_identifier: id, title }])![0]!.title
   expect(titles('x\u202ey')).toBe('xy')
-  expect(titles('\u202e'), 'nothing is left of it').toBe('v')
+  expect(titles('\u202e'), 'the id replaces a title that is empty after cleaning').toBe('v')
   expect(titles('\u202e', '\u202e')).toBe('Untitled')
 })

@@ -43,7 +43,7 @@ test('pasted rows go to the videos in the order in which they are shown', () => 
   expect(generator.plan.row('c')[1]).not.toBe(10)
 })
 
-test('a video that is listed during a run gets its row when the run is over', async () => {
+test('a video that is added to the list during a run gets a row of the plan when the run is over', async () => {
   const { services, generator } = page('a')
   generator.edit({ id: 'a', minute: 0, values: Array(10).fill(0) })
   generator.run.start()
@@ -54,7 +54,7 @@ test('a video that is listed during a run gets its row when the run is over', as
   expect([...generator.plan.rows.get().keys()]).toEqual(['a', 'b'])
 })
 
-test('the page watches the videos of the plan from the start of a run on, whatever it shows', () => {
+test('once a run has started, the page watches the videos of the plan, even if they are not shown', () => {
   const { services, generator } = page('a', 'b')
   expect(services.followed.get()).toEqual([])
   generator.run.start()
@@ -63,7 +63,7 @@ test('the page watches the videos of the plan from the start of a run on, whatev
   expect(services.followed.get(), 'the final counts are still to come').toEqual(['a', 'b'])
 })
 
-test('a copy of a tab forgets a plan that the tab finishes', () => {
+test('a duplicated tab forgets its run when the original tab finishes that run', () => {
   const heard: ((event: { key: string }) => void)[] = []
   vi.stubGlobal('addEventListener', (type: string, hear: (event: { key: string }) => void) => type === 'storage' && heard.push(hear))
   const { generator } = page('a')

@@ -46,7 +46,7 @@ afterEach(() => {
   vi.unstubAllGlobals()
 })
 
-test('a press likes, the next one takes it back, and of several presses the last one decides', async () => {
+test('one press sends a like, the next press takes the like back, and after several quick presses the last press decides', async () => {
   const counter = new Counter()
   const hearts = new Hearts(counter.send)
   for (const [presses, total] of [[1, 1], [1, 0], [3, 1], [2, 1], [7, 0]] as const) {
@@ -56,7 +56,7 @@ test('a press likes, the next one takes it back, and of several presses the last
   }
 })
 
-test('without an answer a like is sent again with its key, ever more rarely, and counts once', async () => {
+test('an unanswered like is sent again with the same key, at growing intervals, and counts once', async () => {
   const counter = new Counter()
   counter.answers = (n) => (n < 6 ? away : counted)
   const hearts = new Hearts(counter.send)
@@ -69,7 +69,7 @@ test('without an answer a like is sent again with its key, ever more rarely, and
   expect(new Set(counter.requests.map(({ key }) => key)).size).toBe(1)
 })
 
-test('a like that was taken back before its answer is counted, and then taken back', async () => {
+test('if the heart is pressed again before the like is answered, the page completes the like, and then sends the unlike', async () => {
   const counter = new Counter()
   counter.answers = (n) => (n < 3 ? away : counted)
   const hearts = new Hearts(counter.send)
@@ -80,7 +80,7 @@ test('a like that was taken back before its answer is counted, and then taken ba
   expect([counter.total, counter.requests.at(-1)!.back, hearts.all.get().get('cat')!.liked]).toEqual([0, true, false])
 })
 
-test('a like without an answer when the page was left is sent again by the next page, or by two at once, and counts once', async () => {
+test('a like that was unanswered when the page was left is sent again later, and counts once even if two tabs send it', async () => {
   const counter = new Counter()
   counter.answers = () => away
   new Hearts(counter.send).press('cat')
@@ -98,7 +98,7 @@ test('a like without an answer when the page was left is sent again by the next 
 test.each([
   ['counted', counted],
   ['refused', { is: 'refused', why: 'no such id', again: undefined }],
-] as const)('an answer that comes late to another tab (%s) leaves the next request alone', async (_, answer) => {
+] as const)('if one tab gets the answer "%s" late, that answer does not affect the next request of another tab', async (_, answer) => {
   const counter = new Counter()
   let late: Outcome | undefined = answer
   const slow = new Hearts(async (request) => {
@@ -122,7 +122,7 @@ test.each([
   expect([counter.total, tab.all.get().get('cat')!.liked]).toEqual([1, true])
 })
 
-test('a refused like is not liked, and the reason is shown', async () => {
+test('if a like is refused, the heart is reset, and the reason is shown', async () => {
   const counter = new Counter()
   counter.answers = () => ({ is: 'refused', why: 'no such id', again: undefined })
   const hearts = new Hearts(counter.send)
@@ -132,7 +132,7 @@ test('a refused like is not liked, and the reason is shown', async () => {
   expect(hearts.troubles.get().get('cat')).toBe('Refused: no such id.')
 })
 
-test('once processors may have forgotten its key, a like is not sent again', async () => {
+test('a like is not sent again once the processors may have forgotten its key', async () => {
   const counter = new Counter()
   counter.answers = () => away
   const hearts = new Hearts(counter.send)
@@ -141,10 +141,10 @@ test('once processors may have forgotten its key, a like is not sent again', asy
   const sent = counter.requests.length
   await vi.advanceTimersByTimeAsync(remembered)
   expect([counter.requests.length, counter.total]).toEqual([sent, 1])
-  expect(hearts.troubles.get().get('cat')).toContain('it could count twice')
+  expect(hearts.troubles.get().get('cat')).toContain('it could then count twice')
 })
 
-test('an answer to another tab ends the trouble and the pause of this one', async () => {
+test('when one tab gets the answer, the other tab clears its error message and stops waiting to retry', async () => {
   const counter = new Counter()
   const tabs = [new Hearts(counter.send), new Hearts(counter.send)] as const
   for (const tab of tabs) tab.start()

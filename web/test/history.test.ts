@@ -7,7 +7,7 @@ const bar = span / bars
 const t0 = 1000 * span
 const likes = (h: History, at: number) => h.until(at).map((b) => (b.rate === undefined ? undefined : Math.round(b.rate * (bar / 1000))))
 
-test('growth of a total counts in the bar in which it was received', () => {
+test('an increase of the total goes to the bar for the time at which the page received it', () => {
   const h = new History(span)
   h.observe({ total: 100, at: t0, lostAt: undefined, known: nothingKnown })
   h.observe({ total: 104, at: t0 + 1.5 * bar, lostAt: undefined, known: nothingKnown })
@@ -35,5 +35,5 @@ test('likes before the first observation are inferred from the known windows', (
   expect(of(0)).toEqual({ rate: 0, observed: true })
   expect(of(1)).toEqual({ rate: 12 / 60, observed: false })
   expect(of(7).rate).toBeCloseTo((36 - 12) / 240)
-  expect(of(31).rate, 'older than all that is known').toBeUndefined()
+  expect(of(31).rate, 'a bar that is older than all known windows has no rate').toBeUndefined()
 })

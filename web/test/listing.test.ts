@@ -4,7 +4,7 @@ import { matching } from '../src/listing'
 const videos = ['Tides of Trieste', 'Żółć, the color', 'A year of tides'].map((title, i) => ({ id: `video-${i}`, title }))
 const found = (search: string) => matching(videos, search).map(({ id }) => id)
 
-test('a search finds words in any order, without accents, and ids', () => {
+test('a search matches words in any order, ignores accents, and also matches ids', () => {
   expect(found('  ')).toEqual(['video-0', 'video-1', 'video-2'])
   expect(found('TIDES')).toEqual(['video-0', 'video-2'])
   expect(found('tides year')).toEqual(['video-2'])

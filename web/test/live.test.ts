@@ -9,7 +9,7 @@ const windows = [1, 5, 10].map((n) => ({ event: `live_aggregations_${n}`, ms: n 
 const socket = vi.hoisted(() => ({ on: new Map<string, (payload?: unknown) => void>(), total: 0 }))
 vi.mock('socket.io-client', () => {
   const on = (event: string, call: () => void) => void socket.on.set(event, call)
-  // The current counts come before the answer.
+  // Like the gateway, the mock sends a video's current counts before it acknowledges the request to watch that video.
   const emitWithAck = async (_: string, { rooms }: { rooms: string[] }) => void (rooms.includes('a') && socket.total > 0 && push('a', socket.total))
   return { io: () => ({ connected: true, on, onAny: () => undefined, io: { on: () => undefined }, timeout: () => ({ emitWithAck }) }) }
 })
@@ -17,7 +17,7 @@ vi.mock('socket.io-client', () => {
 beforeEach(() => {
   vi.useFakeTimers({ now: Date.UTC(2026, 11, 21, 10) })
   vi.stubGlobal('addEventListener', () => undefined)
-  vi.stubGlobal('document', { hidden: true }) // no signs of life are requested
+  vi.stubGlobal('document', { hidden: true }) // a hidden page does not probe the gateway with get_feed_state
 })
 afterEach(() => {
   vi.useRealTimers()
@@ -47,7 +47,7 @@ test('likes that came while a video was not watched are spread over that time', 
   await away()
   await live.watch(['a', 'b'])
   push('a', 10)
-  expect(rates().slice(-3), 'it had no likes until now').toEqual([0, 1, 0])
+  expect(rates().slice(-3), 'the video got no likes while it was not watched, so all new likes go to one bar').toEqual([0, 1, 0])
   socket.total = 10
   await away()
   socket.total = 320

@@ -23,17 +23,17 @@ const known: Counts = {
 const likesOf = (h: History | undefined, counts = known) =>
   slots(5, h, { counts, row: 0, now, ms: minute, connected: true }).map(({ likes, is }) => (is === 'final' ? likes : `${likes} ${is}`))
 
-test('a chart has the past from the history, and the newest windows from what was pushed', () => {
+test('a chart takes past windows from the history, and the newest windows from the pushed counts', () => {
   expect(likesOf(history(0, [0, 9], [2, 3, 1]))).toEqual([9, 0, 2, '5 closing', '7 running'])
-  expect(likesOf(history(0, [3, 6])), 'its final count has come').toEqual([0, 0, 0, 6, '7 running'])
-  expect(likesOf(history(1, [2, 3])), 'what the gateway has dropped is not 0').toEqual([undefined, 0, 3, '5 closing', '7 running'])
+  expect(likesOf(history(0, [3, 6])), 'the history has the final count of the previous window').toEqual([0, 0, 0, 6, '7 running'])
+  expect(likesOf(history(1, [2, 3])), 'a window before complete_since is unknown, not 0').toEqual([undefined, 0, 3, '5 closing', '7 running'])
   expect(likesOf(undefined)).toEqual([undefined, undefined, undefined, '5 closing', '7 running'])
 })
 
-test('a chart’s scale is round, and so are its times', () => {
+test('the top of a chart’s scale is a round number, and the labels of its time axis are round times', () => {
   expect([0, 3, 5, 12, 13, 1034, 98_765].map(ceiling)).toEqual([4, 4, 6, 12, 16, 1200, 100_000])
   const day = Array.from({ length: 144 }, (_, i) => ({ start: now + i * 10 * minute, end: now + (i + 1) * 10 * minute }))
   const hours = (from: number) => ticks(day.map(({ start, end }) => ({ start: start - now + from, end: end - now + from, likes: 0, is: 'final' }))).map((t) => new Date(t).getHours() % 4)
   expect(hours(at(70))).toEqual([0, 0, 0, 0, 0, 0])
-  expect(hours(at(10)), 'a label at the end would be cut off').toEqual([0, 0, 0, 0, 0])
+  expect(hours(at(10)), 'the last label is omitted, because it would be cut off').toEqual([0, 0, 0, 0, 0])
 })

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { due, firstRow, minutes, readCell, readPaste, sum, withDraft } from '../src/generator/plan'
 
-test('a row begins with the defaults and up to 19 more', () => {
+test('a new row has the default numbers, all raised by the same amount from 0 to 19', () => {
   expect(firstRow(() => 0)).toEqual([10, 20, 30, 40, 50, 11, 21, 31, 41, 51])
   expect(firstRow(() => 0.999)).toEqual([29, 39, 49, 59, 69, 30, 40, 50, 60, 70])
 })
@@ -24,7 +24,7 @@ describe('pasting', () => {
     ['two rows', '1\t2\r\n3\t4\r\n', [[1, 2], [3, 4]]],
     ['commas', '1, 2, 3', [[1, 2, 3]]],
     ['spaces', '5 6', [[5, 6]]],
-    ['thousands between tabs', '1,000\t2', [[1000, 2]]],
+    ['in a line with tabs, a comma separates thousands', '1,000\t2', [[1000, 2]]],
   ])('%s', (_, text, rows) => expect(readPaste(text)).toEqual({ rows }))
 
   test('if one cell is wrong, nothing is pasted', () => {
@@ -32,7 +32,7 @@ describe('pasting', () => {
   })
 })
 
-test('a minute’s likes are spread evenly over it', () => {
+test('the likes of a minute are spread evenly over that minute', () => {
   const row = [60, 0, 7, 0, 0, 0, 0, 0, 0, 100_000]
   for (const phase of [0, 0.3, 0.99]) {
     expect(due(row, 0, phase)).toBe(0)

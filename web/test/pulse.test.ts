@@ -30,17 +30,17 @@ test('a server that answers is not silent', async () => {
   }
 })
 
-test('a server that hangs is silent within five seconds, since its last sign, until the next', async () => {
+test('within five seconds of a hang, silentSince is set to the time of the last sign of life; a new sign clears it', async () => {
   const pulse = beating(3)
   await vi.advanceTimersByTimeAsync(6000 + 5000)
   expect(pulse.silentSince.get()).toBe(start + 6000)
   await vi.advanceTimersByTimeAsync(60_000)
-  expect(pulse.silentSince.get(), 'however long it takes').toBe(start + 6000)
+  expect(pulse.silentSince.get(), 'the value does not change while the silence lasts').toBe(start + 6000)
   pulse.heard()
   expect(pulse.silentSince.get()).toBeUndefined()
 })
 
-test('a hidden page sends no requests, and concludes nothing', async () => {
+test('the time during which the page is hidden does not count as silence', async () => {
   const pulse = beating(1)
   await vi.advanceTimersByTimeAsync(3000)
   page.hidden = true
@@ -48,10 +48,10 @@ test('a hidden page sends no requests, and concludes nothing', async () => {
   expect(pulse.silentSince.get()).toBeUndefined()
   page.hidden = false
   await vi.advanceTimersByTimeAsync(4000)
-  expect(pulse.silentSince.get(), 'it has time to ask').toBeUndefined()
+  expect(pulse.silentSince.get(), 'once the page is visible again, the server gets time to answer').toBeUndefined()
 })
 
-test('a computer that slept has received nothing, and concludes nothing', async () => {
+test('the time during which the computer sleeps does not count as silence', async () => {
   const pulse = beating(1)
   await vi.advanceTimersByTimeAsync(3000)
   vi.setSystemTime(Date.now() + 600_000)

@@ -78,7 +78,7 @@ test('minute i’s likes are sent in minute i, evenly, at most five at a time', 
   w.end()
 })
 
-test('a second click, and a third, send nothing more', async () => {
+test('calling start or resume during a run sends no additional likes', async () => {
   const w = world({ a: row(10) })
   w.run.start()
   await vi.advanceTimersByTimeAsync(30_000)
@@ -97,7 +97,7 @@ test('an edit takes effect at once, even in the current minute; sent likes stay 
   await vi.advanceTimersByTimeAsync(30_500)
   expect(w.run.sent.get().get('a')).toBe(30)
   await vi.advanceTimersByTimeAsync(10 * minute)
-  expect(w.sent.length, 'the second minute makes up for the ten too many').toBe(20 + 90)
+  expect(w.sent.length, 'the second minute has ten likes fewer, because the first had ten too many').toBe(20 + 90)
   w.end()
 })
 
@@ -128,7 +128,7 @@ test('once a like is refused for good, its video gets no more likes, and the run
   refuses.end()
 })
 
-test('a stopped run sends nothing; a continued one resumes where it was, without a burst', async () => {
+test('a stopped run sends nothing; a resumed run continues where it stopped, without a burst', async () => {
   const w = world({ a: row(60, 60) })
   w.run.start()
   await vi.advanceTimersByTimeAsync(90_000)
@@ -167,7 +167,7 @@ function keeps(storage: 'sessionStorage' | 'localStorage' = 'sessionStorage'): v
   })
 }
 
-test('a copy of a tab does not go on with a plan that the tab has finished', async () => {
+test('a duplicated tab does not continue a run that the original tab has finished', async () => {
   keeps('sessionStorage')
   keeps('localStorage')
   const tab = world({ a: row(60) })
@@ -222,7 +222,7 @@ test.each([
   const { phase, sent: confirmed, failed } = next.run.progress.get()
   expect({ phase, confirmed, failed }).toEqual({ phase: 'stopped', confirmed: sent - 1, failed: 0 })
   await vi.advanceTimersByTimeAsync(1000)
-  expect(next.sent.map(({ key }) => key), 'at once, and nothing else').toEqual([first.sent.at(-1)!.key])
+  expect(next.sent.map(({ key }) => key), 'the unanswered like is sent again at once, and no other like is sent').toEqual([first.sent.at(-1)!.key])
   expect(next.run.progress.get().sent).toBe(sent)
   next.run.resume()
   await vi.advanceTimersByTimeAsync(10 * minute)
@@ -233,9 +233,9 @@ test.each([
 })
 
 test.each([
-  { counts: 'come', connected: true, want: { counted: 0, settled: true } },
-  { counts: 'do not come', connected: false, want: { counted: undefined, settled: false } },
-])('a window that has no count when it closes, while counts $counts, becomes $want', async ({ connected, want }) => {
+  { counts: 'connected', connected: true, want: { counted: 0, settled: true } },
+  { counts: 'disconnected', connected: false, want: { counted: undefined, settled: false } },
+])('if a window closes without a count while the page is $counts, its line in the ledger is $want', async ({ connected, want }) => {
   const w = world({ a: row(60) })
   if (connected) w.live.connection.set({ is: 'live' })
   await vi.advanceTimersByTimeAsync(minute) // skip a window that began before the connection
@@ -246,7 +246,7 @@ test.each([
   w.end()
 })
 
-test('after counts were stale, a window without likes is settled once they are live again', async () => {
+test('a window that closes without a count while the connection is stale is settled once the connection is live again', async () => {
   const w = world({ a: row(60) })
   const first = () => w.ledger.book.get().lines[0]![0]!
   w.live.connection.set({ is: 'live' })
@@ -262,7 +262,7 @@ test('after counts were stale, a window without likes is settled once they are l
   w.end()
 })
 
-test('a ledger that begins while counts are live settles a window without likes', async () => {
+test('a ledger that is created while the connection is already live marks a window without likes as settled', async () => {
   const live = new LiveCounts({ api: '', liveEvent: 'live_counts', windows, maxRooms: 200, generator: true }, new Clock())
   live.connection.set({ is: 'live' })
   const ledger = new Ledger(live, () => windows.map((w) => w.ms), Date.now)
@@ -292,5 +292,5 @@ test('a window whose final count did not come shows the last known count as a lo
   expect(await line(minute)).toEqual({ counted: 3, settled: false, least: false }) // the final count may still come
   expect(await line(minute / 2)).toEqual({ counted: 3, settled: false, least: true })
   hears.final!({ ...first, id: 'a', window: 0, count: 5, late: 0, total: 5 })
-  expect(await line(1000), 'late').toEqual({ counted: 5, settled: true, least: false })
+  expect(await line(1000), 'a final count that comes late replaces the lower bound').toEqual({ counted: 5, settled: true, least: false })
 })

@@ -9,7 +9,7 @@ const textOf = (html: string) => html.replace(/<!--[^]*?-->|<noscript>[^]*?<\/no
 test.for([
   ['index.html', Title, 'Likes, counted as they arrive'],
   ['generate.html', GeneratorTitle, 'Like generator'],
-] as const)('%s shows the same before the script has loaded as after', ([file, title, name]) => {
+] as const)('%s shows the same text before and after the script has loaded', ([file, title, name]) => {
   const html = readFileSync(new URL(`../${file}`, import.meta.url), 'utf8')
   const body = html.slice(html.indexOf('<body>'), html.indexOf('<script'))
   const drawn = [Top, title].map((part) => renderToStaticMarkup(createElement(part))).join(' ')

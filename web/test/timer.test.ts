@@ -6,7 +6,7 @@ afterEach(() => {
   vi.unstubAllGlobals()
 })
 
-test('if the worker’s script does not load, the page’s own timer calls', () => {
+test('if the worker’s script does not load, callOften uses a timer of the page instead', () => {
   vi.useFakeTimers()
   const worker = new EventTarget()
   vi.stubGlobal('Worker', function () {

@@ -6,7 +6,7 @@ const golden = (name: string): unknown =>
   JSON.parse(readFileSync(new URL(`../../likes/testdata/${name}.json`, import.meta.url), 'utf8'))
 
 describe('the page reads what the Go programs write', () => {
-  test('a running record, as the processor writes it', () => {
+  test('a record of running counts, as the processor writes it', () => {
     expect(readLive(golden('live'))).toEqual({
       id: '93f98662-8907-4f43-bb4c-280501481046',
       total: 3461,
@@ -19,7 +19,7 @@ describe('the page reads what the Go programs write', () => {
     })
   })
 
-  test('a final count: the record, with the id under the name of the event', () => {
+  test('a final count as the gateway sends it, with the member video_uid renamed to id', () => {
     for (const [name, end] of [
       ['final', Date.UTC(2026, 10, 22, 10, 5)],
       ['final-odd-id', Date.UTC(2026, 10, 22, 10, 5)],

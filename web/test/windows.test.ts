@@ -12,7 +12,7 @@ test('windows are aligned to the epoch, and include their start but not their en
   expect(windowAt(minute(8) - 1, ms)).toEqual({ start: minute(7), end: minute(8) })
 })
 
-test('a running number falls to zero at the instant its window ends', () => {
+test('a running count falls to zero at the instant its window ends', () => {
   const counts = of(7, 12)
   expect(running(counts, 0, { now: minute(8) - 1, ms, connected: true }).count).toBe(12)
   expect(running(counts, 0, { now: minute(8), ms, connected: true })).toEqual({ ...window(8, 0) })
@@ -20,7 +20,7 @@ test('a running number falls to zero at the instant its window ends', () => {
   expect(running(counts, 0, { now: minute(8), ms, connected: false }).count).toBeUndefined()
 })
 
-test('a finished window has its last known count until the final count comes, or 0 without likes', () => {
+test('a finished window keeps its last known count until the final count comes; a window without likes has the count 0', () => {
   const just = { now: minute(8) + 1000, ms, connected: true }
   const heard = of(7, 12)
   expect(finished(heard, 0, just)).toEqual({ ...window(7, 12), settled: false })

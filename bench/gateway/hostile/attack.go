@@ -22,7 +22,7 @@ type Report struct {
 	Connected int         `json:"connected"`
 	Refused   map[int]int `json:"refused"` // by status
 	Failed    int         `json:"failed"`  // attempts to connect that failed without a refusal
-	Pieces    int         `json:"pieces"`  // how many times a client began to send its kind's repeated message
+	Pieces    int         `json:"pieces"`  // how many times a client began to send the message kind.piece
 	Dropped   int         `json:"dropped"` // clients that the gateway disconnected
 	Left      int         `json:"left"`    // clients that left by themselves, or when the attack ended
 }
@@ -61,7 +61,7 @@ type crowd struct {
 	buffer  []byte
 }
 
-// attack keeps the kind's number of clients connected until ctx ends, and makes
+// attack keeps up to k.clients clients connected until ctx ends, and makes
 // them behave as the kind describes.
 func (k *kind) attack(ctx context.Context, to string) (Report, error) {
 	c := &crowd{kind: k, to: to, sockets: make(map[int32]*socket), buffer: make([]byte, 16<<10),

@@ -40,7 +40,7 @@ func header(first byte, size int) []byte {
 // text returns an unfragmented text frame that holds the given Engine.IO packet.
 func text(packet string) []byte { return frame(last|opText, []byte(packet)) }
 
-// announce returns the header of a frame whose payload never follows.
+// announce returns only the header of a frame with size bytes of payload. The client never sends the payload.
 func announce(size int) []byte { return header(last|opText, size) }
 
 // bomb returns a small message that decompresses to size bytes.

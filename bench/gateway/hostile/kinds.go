@@ -14,28 +14,28 @@ type kind struct {
 	reason string // the label under which the gateway counts dropped clients; "" if no label applies
 	from   string // the address that the clients come from
 	// clients is the maximum number of clients that are connected at once. A client that was
-	// dropped or has left is replaced. The next field is the maximum of new connections per second.
+	// dropped or has left is replaced. The field connects limits the new connections per second.
 	clients  int
 	connects int
 	stays    time.Duration // the time until a client leaves silently; 0: it never leaves
 
 	receive   int    // bytes of the socket's receive buffer; 0: the system's default
-	upgrades  bool   // connects as a WebSocket
+	upgrades  bool   // whether the client upgrades its connection to a WebSocket
 	extension string // offered with the WebSocket handshake
 	// hello returns what client n sends first.
 	hello func(n int) []byte
 	// piece is a message that each client sends repeatedly, but no faster than the gateway reads.
 	piece  []byte
-	pieces int // how often piece is sent, per second
-	// drains means that the client reads and discards what it receives.
+	pieces int // how many times per second a client sends that message
+	// drains is true if the client reads and discards what it receives.
 	drains bool
 }
 
 // The clients' addresses. By default, the gateway accepts 1,000 clients from one
 // address. The kind "never read" reaches this limit, and "connect storm" exceeds it.
 // A connection with an unfinished request does not count as a client, but it counts toward
-// a second limit: 2,000 connections from one address. The kind "half a request" stays below
-// the second limit, since it opens 300 connections a second and the gateway closes each
+// another limit: 2,000 connections from one address. The kind "half a request" stays below
+// that limit, since it opens 300 connections a second and the gateway closes each
 // connection after five seconds.
 const (
 	deafFrom  = "127.0.0.2"
@@ -48,13 +48,13 @@ const (
 const (
 	smallest = 4 << 10 // bytes of the receive buffer of a client that never reads
 	known    = 100     // the number of rooms that such a client registers first; their counts take 40 KB
-	// again is the number of times that such a client registers those rooms. It is high enough for
+	// The constant again is how many times such a client registers those rooms. It is high enough for
 	// the answers to fill the kernel's buffers, but too low for the gateway to slow the client down.
 	again      = 5
-	follows    = 20      // rooms that such a client stays in: 40 changes a second at 200 likes/s on 100 videos
+	follows    = 20      // rooms that such a client stays in; at 200 likes/s on 100 videos, it gets 40 counts a second
 	longList   = 10_000  // rooms in one list
-	hugeFrame  = 2 << 20 // announced bytes of a frame
-	bombBytes  = 8 << 20 // decompressed bytes of a message
+	hugeFrame  = 2 << 20 // the payload size that the header of an oversize frame claims
+	bombBytes  = 8 << 20 // the size of a deflate bomb after decompression
 	onesAtOnce = 50      // frames of one byte in a piece
 	partsOnce  = 2_000   // fragments of one byte in a piece
 )

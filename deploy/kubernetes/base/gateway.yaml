@@ -45,7 +45,7 @@ kind: Service
 metadata: {name: gateways}
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true # a gateway that is about to stop still has its clients
+  publishNotReadyAddresses: true # a gateway that is about to stop still has clients, so its peers must find it
   selector: {app.kubernetes.io/name: gateway}
   ports: [{name: http, port: 8000}, {name: admin, port: 9100}]
 ---

@@ -6,8 +6,8 @@ spec:
   serviceName: processors
   podManagementPolicy: Parallel # no processor waits for another one
   persistentVolumeClaimRetentionPolicy:
-    whenScaled: Retain # a processor that comes back reads only what is new
-    whenDeleted: Delete # a volume is a copy of what is in Kafka
+    whenScaled: Retain # keep the volume, so that a processor that comes back reads only new records
+    whenDeleted: Delete # nothing is lost, because a volume holds only a copy of data in Kafka
   selector: {matchLabels: {app.kubernetes.io/name: processor}}
   template:
     metadata: {labels: {app.kubernetes.io/name: processor}}

@@ -7,7 +7,7 @@ spec:
     listeners:
       - {name: tls, port: 9093, type: internal, tls: true, authentication: {type: scram-sha-512}}
     authorization: {type: simple}
-    config: # with one broker away, two copies are left, and a write needs both
+    config: # a write needs two of the three copies, so one broker may fail
       default.replication.factor: 3
       min.insync.replicas: 2
       offsets.topic.replication.factor: 3

@@ -50,7 +50,7 @@ spec:
       - {resource: {type: transactionalId, name: video_clicks_ingestion-positions/, patternType: prefix}, operations: [Write]}
       - {resource: {type: transactionalId, name: video_clicks_partitioned-changelog/, patternType: prefix}, operations: [Write]}
 ---
-# The permissions for everything that the command counter can do, repairs included.
+# The permissions for everything that the command "counter" can do, repairs included.
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaUser
 metadata: {name: counter, labels: {strimzi.io/cluster: likes}}

@@ -8,8 +8,8 @@ import (
 
 // These limits cannot be configured.
 const (
-	closeTimeout = time.Second            // for writing the last frames of a session
-	linger       = time.Second            // for a polling client to fetch the last packet of an ended session
+	closeTimeout = time.Second            // the time allowed for writing the last frames of a session
+	linger       = time.Second            // how long a polling client can fetch the last packet of an ended session
 	noopDelay    = 100 * time.Millisecond // a GET that comes during an upgrade waits this long for the upgrade packet
 	batchBytes   = 64 << 10               // limit on the bytes of one write to a WebSocket, or of one response to a GET
 	sendBuffer   = 64 << 10               // bytes that the kernel may hold for one WebSocket client
@@ -25,11 +25,11 @@ type Config struct {
 	// the session's messages, and must not block.
 	Open func(*Session) Receiver
 
-	PingInterval   time.Duration // between a pong and the next ping; default 25 s
-	PingTimeout    time.Duration // for the pong; default 60 s, because browsers throttle sleeping tabs
-	UpgradeTimeout time.Duration // from the WebSocket's opening to the upgrade packet; default 10 s
-	ConnectTimeout time.Duration // from the session's opening to Session.Establish; default 20 s
-	WriteTimeout   time.Duration // for writing 64 KiB to a client; a slower client is dropped; default 10 s
+	PingInterval   time.Duration // the time between a pong and the next ping; default 25 s
+	PingTimeout    time.Duration // the longest wait for a pong; default 60 s, because browsers throttle hidden tabs
+	UpgradeTimeout time.Duration // how long a new WebSocket may take to send the upgrade packet; default 10 s
+	ConnectTimeout time.Duration // how long a new session may last without a call of Session.Establish; default 20 s
+	WriteTimeout   time.Duration // a client is dropped if writing 64 KiB to it takes longer than this; default 10 s
 
 	MaxPayload    int   // bytes in one message or one POST, after decompression; default 1,000,000
 	MaxReadBytes  int64 // bytes of partly read messages of all clients together; default 64 MiB

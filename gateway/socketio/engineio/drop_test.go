@@ -56,9 +56,9 @@ func TestSlowClientLeavesNothing(t *testing.T) {
 		}
 	}
 	if reason != engineio.SlowClient {
-		t.Errorf("the session ended for %q, want %q", reason, engineio.SlowClient)
+		t.Errorf("the session ended with the reason %q, want %q", reason, engineio.SlowClient)
 	}
 	if _, err := io.Copy(io.Discard, client.Conn.NetConn()); !errors.Is(err, syscall.ECONNRESET) {
-		t.Errorf("the client read on and then got %v, want a reset: the kernel kept its bytes", err)
+		t.Errorf("reading to the end: got %v, want a reset, which shows that the kernel discarded unsent bytes", err)
 	}
 }

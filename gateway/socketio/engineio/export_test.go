@@ -23,7 +23,7 @@ const (
 // ID returns the sid.
 func (s *Session) ID() string { return s.id }
 
-// Wire exposes a wire that has no WebSocket above it.
+// Wire exports the type wire, so that tests can use it without a WebSocket.
 type Wire struct{ w wire }
 
 // NewWire returns a wire on a connection.

@@ -100,12 +100,12 @@ func TestOrigins(t *testing.T) {
 		status       int
 		header       string // Access-Control-Allow-Origin
 	}{
-		{"no browser", "", nil, 200, ""},
-		{"own page", "http://server", nil, 200, ""},
-		{"listed page", "https://page.example", []string{"https://page.example"}, 200, "https://page.example"},
-		{"any page", "https://page.example", []string{"*"}, 200, "https://page.example"},
-		{"other page", "https://evil.example", []string{"https://page.example"}, 403, ""},
-		{"no page", "null", []string{"https://page.example"}, 403, ""},
+		{"a request without an Origin header", "", nil, 200, ""},
+		{"the server's own origin", "http://server", nil, 200, ""},
+		{"a listed origin", "https://page.example", []string{"https://page.example"}, 200, "https://page.example"},
+		{"all origins are allowed", "https://page.example", []string{"*"}, 200, "https://page.example"},
+		{"an origin that is not listed", "https://evil.example", []string{"https://page.example"}, 403, ""},
+		{"the origin is null", "null", []string{"https://page.example"}, 403, ""},
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
@@ -143,9 +143,9 @@ func TestLimitsOnSessions(t *testing.T) {
 		cfg    engineio.Config
 		status int
 	}{
-		{"in total", engineio.Config{MaxSessions: 3}, 503},
-		{"from one address", engineio.Config{MaxPerAddress: 3}, 429},
-		{"not established", engineio.Config{MaxPending: 3, Open: waits}, 503},
+		{"too many sessions in total", engineio.Config{MaxSessions: 3}, 503},
+		{"too many sessions from one address", engineio.Config{MaxPerAddress: 3}, 429},
+		{"too many sessions that are not established", engineio.Config{MaxPending: 3, Open: waits}, 503},
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {

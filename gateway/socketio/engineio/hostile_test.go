@@ -41,7 +41,7 @@ func TestPacketRate(t *testing.T) {
 				client, _ := w.open()
 				code := make(chan int, 1)
 				go func() { code <- w.closed(client) }()
-				for range 100 { // 10 seconds at the rate
+				for range 100 { // send at the allowed rate for 10 seconds
 					if err := c.send(client.Conn); err != nil {
 						w.Fatalf("a packet at the allowed rate: %v, want nil", err)
 					}
@@ -52,7 +52,7 @@ func TestPacketRate(t *testing.T) {
 					synctest.Wait()
 				}
 				if sent < 20 || sent > 22 {
-					w.Errorf("%d packets at once were taken, want the burst of 20", sent)
+					w.Errorf("the server accepted %d packets at once, want about PacketBurst, which is 20", sent)
 				}
 				if got := <-code; got != websocket.ClosePolicyViolation {
 					w.Errorf("got close code %d, want 1008", got)
@@ -83,13 +83,13 @@ func TestHalfHandshakes(t *testing.T) {
 		}
 		time.Sleep(4 * time.Second)
 		if got := w.server.Stats().Pending; got != 50 {
-			w.Errorf("before the timeout: got %d waiting, want 50", got)
+			w.Errorf("before the timeout: got %d pending sessions, want 50", got)
 		}
 		time.Sleep(time.Second)
 		synctest.Wait()
 		got := w.server.Stats()
 		if got.Pending != 0 || got.Sessions != 0 || got.Closed[engineio.ConnectTimeout] != 50 {
-			w.Errorf("after the timeout: got %d waiting, %d live, %d timed out, want 0, 0, 50",
+			w.Errorf("after the timeout: got %d pending, %d open and %d timed-out sessions, want 0, 0, 50",
 				got.Pending, got.Sessions, got.Closed[engineio.ConnectTimeout])
 		}
 	})
@@ -115,7 +115,8 @@ func TestUnfinishedMessages(t *testing.T) {
 		got := w.server.Stats()
 		// Each client's 30,000 bytes take a buffer of 32 KiB, so three clients fit within MaxReadBytes.
 		if got.Closed[engineio.Overloaded] != clients-3 || got.Sessions != 3 {
-			w.Errorf("got %d dropped and %d live, want %d and 3", got.Closed[engineio.Overloaded], got.Sessions, clients-3)
+			w.Errorf("got %d dropped and %d open sessions, want %d and 3",
+				got.Closed[engineio.Overloaded], got.Sessions, clients-3)
 		}
 	})
 }
@@ -169,7 +170,8 @@ func TestFramesOfNothing(t *testing.T) {
 			_, err = network.Write(more)
 		}
 		if sent < 10 || sent > 40 {
-			t.Errorf("%d times 6,000 bytes of empty frames were read, want about 25: eight times MaxPayload, and 64 KiB", sent)
+			t.Errorf("the client sent %d blocks of 6,000 bytes of empty frames, "+
+				"want about 25, since the limit is 8*MaxPayload + 64 KiB", sent)
 		}
 		if got := <-code; got != websocket.CloseMessageTooBig && got != websocket.CloseAbnormalClosure {
 			t.Errorf("got close code %d, want 1009, or 1006 for a cut connection", got)
@@ -212,7 +214,7 @@ func TestConnectStorm(t *testing.T) {
 			}
 		}
 		if refused != 401 {
-			w.Errorf("got %d refused, want 401", refused)
+			w.Errorf("%d requests were refused, want 401 of 500", refused)
 		}
 		w.send(healthy, "4hello")
 		if got := w.read(healthy); got != "4hello" {

@@ -71,7 +71,7 @@ func (s *Session) handle(p packet) Reason {
 			return ParseError
 		}
 	}
-	return "" // open, upgrade and noop are ignored
+	return "" // packets of the types open, upgrade and noop are ignored
 }
 
 func (s *Session) receive(p packet) error {

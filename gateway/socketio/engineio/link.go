@@ -15,7 +15,7 @@ var errTooManyPackets = errors.New("too many packets")
 
 // link is a WebSocket. One goroutine reads from it, and at most one at a time writes to it.
 type link struct {
-	wire wire // first, so that the fields for wire.try are in the link's first cache line
+	wire wire // this field comes first, so that the data that wire.try uses is in the link's first cache line
 	ws   *websocket.Conn
 }
 
@@ -79,7 +79,7 @@ func (s *Session) read(l *link) Reason {
 		s.Send(webSocketPong(data))
 		return nil
 	})
-	l.ws.SetPongHandler(func(string) error { // the server sends no pings of the WebSocket layer
+	l.ws.SetPongHandler(func(string) error { // the server sends no WebSocket pings, so it only limits the rate
 		if !s.allow() {
 			return errTooManyPackets
 		}
@@ -110,7 +110,7 @@ func (s *Server) readPacket(l *link) (packet, Reason) {
 	if kind == websocket.BinaryMessage {
 		return packet{Type: typeMessage, Binary: true, Data: data}, ""
 	}
-	p, err := parsePiece(data) // a client without binary frames sends base64
+	p, err := parsePiece(data) // also decodes base64, which a client sends if it cannot send binary frames
 	if err != nil {
 		return packet{}, ParseError
 	}
@@ -192,8 +192,8 @@ func (s *Server) writeBatch(l *link, batch []*Message, timeout time.Duration) er
 	return l.wire.flush(timeout)
 }
 
-// end sets a deadline for all remaining writes or, if its argument is true, cuts the connection at once. It is
-// called before [link.close].
+// end sets a deadline for all remaining writes. If its argument is true, end instead cuts the connection at once.
+// It is called before [link.close].
 func (l *link) end(abort bool) {
 	if abort {
 		l.wire.cut()
@@ -239,7 +239,7 @@ func writeReason(err error) Reason {
 	switch {
 	case errors.Is(err, os.ErrDeadlineExceeded):
 		return SlowClient
-	case errors.Is(err, websocket.ErrCloseSent): // the library sends a close frame after a broken frame
+	case errors.Is(err, websocket.ErrCloseSent): // the library has read a malformed frame and sent a close frame
 		return ParseError
 	}
 	return TransportError

@@ -14,7 +14,7 @@ type Part struct {
 }
 
 // Message consists of one or more parts, which are sent in order with nothing between them.
-// It is immutable and may be sent to any number of sessions. It is framed only once. A
+// A Message is immutable and may be sent to any number of sessions. It is framed only once. A
 // message made by Prepare is also compressed only once.
 type Message struct {
 	key   string
@@ -25,7 +25,7 @@ type Message struct {
 // part is a Part, encoded as a packet. The data of a text part begin with the packet type.
 type part struct {
 	kind       int         // a WebSocket message type
-	data       []byte      // the payload: the field frame without its header
+	data       []byte      // the payload, which is the part of the frame after the header
 	frame      []byte      // an uncompressed WebSocket frame
 	compressed *compressed // nil if the message is for a single session
 }

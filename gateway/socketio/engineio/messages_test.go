@@ -23,7 +23,7 @@ func TestPollingMessages(t *testing.T) {
 		{"several texts", "4test1\x1e4test2\x1e4test3"},
 		{"text and bytes", "4hello\x1ebAQIDBA=="},
 		{"empty message", "4"},
-		{"more than ASCII", "4€ \U0001F600"},
+		{"non-ASCII text", "4€ \U0001F600"},
 	}
 	inWorld(t, engineio.Config{}, func(w *world) {
 		sid := w.poll()
@@ -105,7 +105,8 @@ func TestUndecodableFrames(t *testing.T) {
 		{"unknown opcode", raw(masked(0x83, 0)), websocket.CloseProtocolError, engineio.ParseError},
 		{"not masked", raw([]byte{0x81, 1, '3'}), websocket.CloseProtocolError, engineio.ParseError},
 		{"too long", raw([]byte{0x81, 0xff, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0}), websocket.CloseMessageTooBig, engineio.PayloadTooBig},
-		{"a continuation of no message", raw(masked(0x80, 0)), websocket.CloseProtocolError, engineio.ParseError},
+		{"a continuation frame without a first frame", raw(masked(0x80, 0)),
+			websocket.CloseProtocolError, engineio.ParseError},
 		{"WebSocket close", func(c *websocket.Conn) error {
 			return c.WriteControl(websocket.CloseMessage, websocket.FormatCloseMessage(1000, ""), time.Time{})
 		}, websocket.CloseNormalClosure, engineio.TransportClose},
@@ -144,10 +145,10 @@ func TestTwoGets(t *testing.T) {
 		go func() { first <- w.get(sid) }()
 		synctest.Wait()
 		if got := w.get(sid); got.status != 400 {
-			w.Errorf("the second: got %d, want 400", got.status)
+			w.Errorf("the second GET: got %d, want 400", got.status)
 		}
 		if got := <-first; got.status != 200 || got.body != "1" {
-			w.Errorf("the first: got %d %q, want the packet 1", got.status, got.body)
+			w.Errorf("the first GET: got %d %q, want the packet 1", got.status, got.body)
 		}
 		if got := w.get(sid); got.status != 400 {
 			w.Errorf("afterwards: got %d, want 400", got.status)
@@ -172,7 +173,7 @@ func TestTwoPosts(t *testing.T) {
 		slowly.Write([]byte("4first"))
 		synctest.Wait()
 		if got := w.post(sid, "4second"); got.status != 400 {
-			w.Errorf("the second: got %d, want 400", got.status)
+			w.Errorf("the second POST: got %d, want 400", got.status)
 		}
 		slowly.Close()
 		<-first
@@ -219,7 +220,7 @@ func TestMaxPayload(t *testing.T) {
 	}
 }
 
-// permessage-deflate is accepted without context takeover, and only large messages are
+// The server accepts the extension permessage-deflate without context takeover, and only large messages are
 // compressed.
 func TestCompression(t *testing.T) {
 	inWorld(t, engineio.Config{CompressFrom: 1024}, func(w *world) {

@@ -34,8 +34,8 @@ func (w *world) upgradeWith(header http.Header) http.Header {
 }
 
 // The server must decline an offer of permessage-deflate if a parameter is unknown, has a bad value, is repeated,
-// or is not supported (RFC 7692, section 7). If there are several offers, the server accepts the first one that
-// it need not decline.
+// or is not supported (RFC 7692, section 7). If there are several offers, the server accepts the first one that has
+// no such parameter.
 func TestDeflateIsNegotiated(t *testing.T) {
 	const accepted = "permessage-deflate; server_no_context_takeover; client_no_context_takeover"
 	inWorld(t, engineio.Config{}, func(w *world) {
@@ -46,7 +46,7 @@ func TestDeflateIsNegotiated(t *testing.T) {
 			{nil, ""},
 			{[]string{""}, ""},
 			{[]string{"permessage-deflate"}, accepted},
-			{[]string{"permessage-deflate; client_max_window_bits"}, accepted}, // browsers
+			{[]string{"permessage-deflate; client_max_window_bits"}, accepted}, // what browsers offer
 			{[]string{"permessage-deflate;client_max_window_bits=9;server_no_context_takeover"}, accepted},
 			{[]string{`permessage-deflate; client_max_window_bits="10"`}, accepted},
 			{[]string{"permessage-deflate; client_no_context_takeover; server_no_context_takeover"}, accepted},
@@ -107,7 +107,7 @@ func TestFirstSubprotocolIsAccepted(t *testing.T) {
 	})
 }
 
-// A client without binary frames (forceBase64) sends bytes as base64 in text frames.
+// A client that does not use binary frames (its option forceBase64 is set) sends bytes as base64 in text frames.
 func TestBase64OverWebSocket(t *testing.T) {
 	inWorld(t, engineio.Config{}, func(w *world) {
 		c, _ := w.open()

@@ -48,7 +48,7 @@ var (
 //	                                 └─────┴────────────────┘
 type packet struct {
 	Type   packetType
-	Binary bool // only with typeMessage
+	Binary bool // can be true only if Type is typeMessage
 	Data   []byte
 }
 

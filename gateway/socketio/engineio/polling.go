@@ -25,7 +25,7 @@ func (s *Session) servePoll(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case s.closed:
 		last := s.last
-		s.last = "" // for one GET only
+		s.last = "" // only one GET receives the last packet
 		s.mu.Unlock()
 		s.answerLast(w, last)
 		return
@@ -75,7 +75,7 @@ type polled struct {
 	wake    <-chan struct{}
 }
 
-// await waits until the pending GET has an outcome, and answers it. The argument early
+// await waits until the pending GET has an outcome, and answers it. The last argument
 // reports whether the GET came before any upgrade began. An upgrade ends such a GET at once.
 // A GET that comes during the upgrade waits for noopDelay, so that the upgrade can complete.
 func (s *Session) await(w http.ResponseWriter, r *http.Request, early bool) {
@@ -102,7 +102,8 @@ func (s *Session) await(w http.ResponseWriter, r *http.Request, early bool) {
 }
 
 // pollOnce returns the outcome of the pending GET. After any outcome other than pollWaits, the GET is no longer
-// pending, and the caller must answer it. An upgrade ends the GET only if the argument is true.
+// pending, and the caller must answer it. The argument reports whether an upgrade may end the GET now; if it is
+// false, the outcome is never pollNoop.
 func (s *Session) pollOnce(due bool) polled {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -110,7 +111,7 @@ func (s *Session) pollOnce(due bool) polled {
 	switch {
 	case s.closed:
 		found.outcome, found.last = pollLast, s.last
-		s.last = "" // for one GET only
+		s.last = "" // only one GET receives the last packet
 	case s.link != nil:
 		found.outcome = pollMoved
 	case !s.out.empty():

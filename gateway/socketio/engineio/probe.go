@@ -16,7 +16,7 @@ const probeWord = "probe"
 //	                ▼               ▼  │          ▼
 //	GETs            as usual        end with noop   400
 //
-// If the upgrade fails before the upgrade packet, the session goes on polling. A second
+// If the upgrade fails before the upgrade packet (5) has arrived, the session goes on polling. A second
 // WebSocket for the same session is closed, as the protocol demands.
 func (s *Server) upgradeSession(w http.ResponseWriter, r *http.Request, session *Session) {
 	claimed := session.claim()

@@ -1,7 +1,7 @@
 package engineio
 
 // leastShare is the number of bytes that may always be queued for a client, however much is
-// queued for others. A client that keeps reading does not need more.
+// queued for others. The queue of a client that keeps reading stays below this size.
 const leastShare = 4 << 10
 
 // queue puts m into the session's queue. The caller holds mu.

@@ -70,7 +70,7 @@ func TestQueueAcrossAnswers(t *testing.T) {
 		}
 		got := strings.Split(w.get(sid).body, "\x1e")
 		if len(got) >= 40 || len(got) == 0 {
-			w.Fatalf("the first answer has %d of 40 messages, want a part", len(got))
+			w.Fatalf("the first answer has %d of 40 messages, want some but not all", len(got))
 		}
 		for i := range 40 { // a message whose key was already sent goes to the end of the queue
 			send(i, "new")
@@ -99,11 +99,11 @@ func TestQueueBounds(t *testing.T) {
 	cases := []struct {
 		name string
 		cfg  engineio.Config
-		size int // of each message, with its type
+		size int // bytes in each message, including the packet type
 		fit  int
 	}{
-		{"messages", engineio.Config{MaxQueue: 10}, 2, 10},
-		{"bytes", engineio.Config{MaxQueueBytes: 1000}, 100, 10},
+		{"too many messages", engineio.Config{MaxQueue: 10}, 2, 10},
+		{"too many bytes", engineio.Config{MaxQueueBytes: 1000}, 100, 10},
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
@@ -152,7 +152,7 @@ func TestQueuesTogether(t *testing.T) {
 		send(0, 1)
 		w.endedWith(engineio.SlowClient)
 		if got := w.server.Stats().Queued; got != 71*message {
-			w.Errorf("%d bytes are queued, want %d: the queue of the dropped client is gone", got, 71*message)
+			w.Errorf("%d bytes are queued, want %d, without the queue of the dropped client", got, 71*message)
 		}
 		send(1, 29) // there is room again
 		w.endedWith(engineio.SlowClient)
@@ -192,10 +192,10 @@ func TestSlowReader(t *testing.T) {
 		}
 		w.endedWith(engineio.SlowClient)
 		if got := time.Since(begin); got != 5*time.Second {
-			w.Errorf("50 messages took %v, want 5 s: the slow client delayed the healthy one", got)
+			w.Errorf("50 messages took %v, want 5 s: the slow client must not delay the healthy client", got)
 		}
 		if got := w.server.Stats().Closed[engineio.SlowClient]; got != 1 {
-			w.Errorf("got %d slow clients counted, want 1", got)
+			w.Errorf("counted %d slow clients, want 1", got)
 		}
 		w.server.Close(w.Context())
 		<-received

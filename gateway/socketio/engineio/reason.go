@@ -14,10 +14,10 @@ const (
 	ParseError     Reason = "parse error"          // a packet of the client cannot be decoded
 	ForcedClose    Reason = "forced close"         // the application closed the session
 	ServerShutdown Reason = "server shutting down" // Server.Close was called
-	ConnectTimeout Reason = "connect timeout"      // not established within Config.ConnectTimeout
-	SlowClient     Reason = "slow client"          // its queue overflowed, or a write took too long
-	PayloadTooBig  Reason = "payload too big"      // more than Config.MaxPayload at once
-	TooManyPackets Reason = "too many packets"     // above Config.PacketRate
+	ConnectTimeout Reason = "connect timeout"      // the session was not established within Config.ConnectTimeout
+	SlowClient     Reason = "slow client"          // the client's queue overflowed, or a write took too long
+	PayloadTooBig  Reason = "payload too big"      // a message or a POST exceeded Config.MaxPayload
+	TooManyPackets Reason = "too many packets"     // the client exceeded Config.PacketRate
 	Overloaded     Reason = "overloaded"           // partly read messages exceed Config.MaxReadBytes
 	Overlap        Reason = "overlapping requests" // two GETs or two POSTs at once
 )

@@ -15,8 +15,8 @@ type refusal struct {
 	Message string `json:"message"`
 }
 
-// The refusals. The protocol defines the codes, 0 to 5, and most of the messages. The other
-// messages are for errors that the protocol does not define.
+// These are the server's refusals. The protocol defines the codes, 0 to 5, and most of the messages. This package
+// adds messages of its own for errors that the protocol does not define.
 var (
 	errTransport    = refusal{http.StatusBadRequest, 0, "Transport unknown"}
 	errSession      = refusal{http.StatusBadRequest, 1, "Session ID unknown"}

@@ -31,10 +31,10 @@ func TestClosedWireHasNoDescriptor(t *testing.T) {
 			w := engineio.NewWire(server)
 			fd := w.Descriptor()
 			if fd < 0 || w.Try([]byte("own")) != 3 {
-				t.Fatalf("descriptor %d takes no bytes, although the connection is open", fd)
+				t.Fatalf("cannot write to descriptor %d, although the connection is open", fd)
 			}
 			end(w)
-			for range 100 { // until a connection gets the descriptor
+			for range 100 { // open connections until one of them gets the freed descriptor
 				server, client := pair(t, listener)
 				defer server.Close()
 				defer client.Close()

@@ -22,7 +22,7 @@ type Receiver interface {
 	Closed(Reason)
 }
 
-// Server serves Engine.IO under any path. Use New.
+// Server serves Engine.IO under any path. Create a Server with New.
 type Server struct {
 	cfg      Config
 	upgrader websocket.Upgrader
@@ -72,7 +72,7 @@ func New(cfg Config) *Server {
 // ServeHTTP serves polling requests and WebSockets. For a WebSocket, it returns at once.
 // For a polling GET, it returns at the latest when the next ping is sent.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	s.limitAnswer(w) // covers error responses; Session.respond renews the deadline after a GET has waited
+	s.limitAnswer(w) // sets a write deadline for errors; Session.respond renews the deadline after a GET has waited
 	if sid := r.URL.Query().Get("sid"); s.foreign(sid) && s.cfg.Foreign(w, r, sid) {
 		return // allowOrigin is skipped, because the server that owns the session sets the CORS headers
 	}
@@ -92,7 +92,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		s.refuse(w, errTransport)
 	case query.Get("EIO") != "4":
 		s.refuse(w, errProtocol)
-	case transport == "polling" && query.Has("j"): // the client requests a script
+	case transport == "polling" && query.Has("j"): // the parameter j requests JSONP
 		s.refuse(w, errJSONP)
 	case upgrade != (transport == "websocket"):
 		s.refuse(w, errBadRequest)
@@ -169,8 +169,8 @@ func (s *Server) register(session *Session) bool {
 	return true
 }
 
-// release decrements the numbers that [Server.admit] has incremented for a session. The argument pending
-// is true if the session was not established.
+// release decrements the numbers that [Server.admit] has incremented for a session. The last argument reports
+// whether the session was still pending, that is, not established.
 func (s *Server) release(session *Session, pending bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

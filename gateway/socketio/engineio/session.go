@@ -27,7 +27,7 @@ type Session struct {
 	stream      bool          // ServeStream writes the session's messages; this field never changes
 	probe       *link         // a WebSocket during an upgrade
 	probing     bool          // an upgrade has begun
-	probed      bool          // the ping of the upgrade has been answered, so GETs must end
+	probed      bool          // the upgrade's ping has been answered; a GET now waits at most noopDelay
 	poll        chan struct{} // wakes the pending GET; nil if there is none
 	posting     bool          // a POST is being read
 	reason      Reason
@@ -192,7 +192,7 @@ func (s *Session) Close(reason Reason) {
 	pending := !s.established
 	s.beat.Stop()
 	s.connect.Stop()
-	if !how.flush || s.link == nil { // a GET is answered with the last packet only
+	if !how.flush || s.link == nil { // a polling client gets only the packet s.last, not the queued messages
 		s.discard()
 	}
 	if s.probe != nil {

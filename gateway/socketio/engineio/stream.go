@@ -71,7 +71,7 @@ func (s *Session) writeEvents(w http.ResponseWriter, r *http.Request, appendEven
 			continue
 		}
 		if closed {
-			s.server.limitAnswer(w) // for the end of the response, which net/http writes
+			s.server.limitAnswer(w) // sets a deadline, because net/http still has to write the response's end
 			return
 		}
 		select {
@@ -84,8 +84,8 @@ func (s *Session) writeEvents(w http.ResponseWriter, r *http.Request, appendEven
 	s.Close(writeReason(err))
 }
 
-// retry returns the field that sets the time after which a browser connects again. The time is random,
-// so that the clients of a gateway that stops do not all come back at the same time.
+// retry returns the event stream's field "retry", which sets how long a browser waits before it reconnects.
+// The delay is random, so that the clients do not all reconnect at once after a gateway has stopped.
 func retry() []byte {
 	return fmt.Appendf(nil, "retry: %d\n\n", 1000+rand.IntN(4000))
 }

@@ -55,7 +55,8 @@ func TestEndWaitsForTheApplication(t *testing.T) {
 			t.Errorf("Closed received %q, want %q", got, engineio.PingTimeout)
 		}
 		if took := time.Since(began); took != time.Hour || app.met.Load() {
-			t.Errorf("Closed was called after %v, during Receive: %t; want it after %v, when Receive has returned", took, app.met.Load(), time.Hour)
+			t.Errorf("Closed was called after %v (overlap with Receive: %t), want a call after %v and no overlap",
+				took, app.met.Load(), time.Hour)
 		}
 	})
 }

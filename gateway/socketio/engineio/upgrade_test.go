@@ -138,7 +138,7 @@ func TestTwoWebSockets(t *testing.T) {
 		w.send(c, "2probe")
 		w.read(c)
 		w.send(c, "5")
-		w.closed(w.socket(sid)) // and also after the upgrade is complete
+		w.closed(w.socket(sid)) // a second WebSocket is also closed after the upgrade is complete
 		w.send(c, "4hello")
 		if got := w.read(c); got != "4hello" {
 			w.Errorf("got %q, want 4hello on the first WebSocket", got)
@@ -154,10 +154,10 @@ func TestFailedProbe(t *testing.T) {
 		send []string // the packets that the client sends before it falls silent
 	}{
 		{"sends nothing", nil},
-		{"sends something else", []string{"4hello"}},
-		{"other word", []string{"2hello"}},
-		{"no upgrade packet", []string{"2probe"}},
-		{"something else than the upgrade packet", []string{"2probe", "4hello"}},
+		{"sends a message instead of the ping", []string{"4hello"}},
+		{"sends a ping with a word other than probe", []string{"2hello"}},
+		{"sends the ping but no upgrade packet", []string{"2probe"}},
+		{"sends a message instead of the upgrade packet", []string{"2probe", "4hello"}},
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {

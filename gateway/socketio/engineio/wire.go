@@ -22,7 +22,7 @@ const keepBytes = 2 * batchBytes
 // a message is sent to 10,000 clients.
 type wire struct {
 	mu      sync.Mutex // guards fd, pending and last; held during the write in wire.try, but not in wire.flush
-	fd      int        // the descriptor that wire.try writes to, or the constant none
+	fd      int        // the descriptor that wire.try writes to, or -1 (the constant none)
 	pending *[]byte    // bytes to flush; nil if there are none
 	in, out *atomic.Uint64
 
@@ -30,14 +30,14 @@ type wire struct {
 	last    time.Time  // the deadline for all remaining writes; zero until wire.end sets it
 	buffers *sync.Pool // of *[]byte
 	message int64      // bytes read since the last message; only the reader uses it
-	most    int64      // the upper limit of the field message
+	most    int64      // Read fails if w.message exceeds this number
 }
 
 // none is the value of the field fd in a wire that is closed or has no descriptor.
 const none = -1
 
-// frameCost is the maximum number of network bytes per byte of a message. A client that sends frames
-// of one byte needs seven bytes for each: six for the frame's header, and one for the data.
+// frameCost is the number of network bytes allowed per byte of a message. It is enough even for a client that
+// sends each byte in its own frame. Such a frame takes seven bytes: six for the header, and one for the data.
 const frameCost = 8
 
 // Read reads from the connection and counts the bytes. It fails if one message takes too many bytes on
@@ -95,7 +95,7 @@ func (w *wire) Close() error {
 	return w.Conn.Close()
 }
 
-// descriptor returns the file descriptor of a connection. It returns the constant none if there is no
+// descriptor returns the file descriptor of a connection. It returns -1 (the constant none) if there is no
 // descriptor, as with a TLS connection. The descriptor is valid until the wire closes the connection.
 func descriptor(conn net.Conn) int {
 	c, ok := conn.(syscall.Conn)

@@ -210,7 +210,7 @@ func (w *world) session(i int) *engineio.Session {
 	return w.opened[i]
 }
 
-// closed reads until the WebSocket is closed and returns the code.
+// closed reads until the WebSocket is closed, and then returns the close code.
 func (w *world) closed(c *sockettest.Client) int {
 	w.Helper()
 	for {

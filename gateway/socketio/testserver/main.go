@@ -25,8 +25,8 @@ import (
 	"distributed-counter/gateway/socketio/engineio"
 )
 
-// authDelay delays the "auth" event, so that it is not in one TCP segment with the answer to CONNECT. The client of
-// the suite emits all frames of a segment at once, but the suite starts to wait for the second frame
+// authDelay delays the "auth" event, so that it is not in one TCP segment with the answer to CONNECT. The suite's
+// WebSocket client delivers all frames of a segment at once, but the suite starts to wait for the second frame
 // only after it has handled the first. Without the delay, the suite would therefore miss the event.
 const authDelay = 5 * time.Millisecond
 

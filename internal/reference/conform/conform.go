@@ -1,4 +1,4 @@
-// Package conform lets tests check that the data that programs send and receive matches a reference
+// Package conform lets tests check the data that programs send and receive against a reference
 // document. It uses a complete validator of JSON Schema 2020-12, the dialect of OpenAPI 3.1.
 package conform
 
@@ -31,7 +31,7 @@ func New(document map[string]any) (*Document, error) {
 
 const location = "document.json"
 
-// closeObjects sets additionalProperties to false in each schema that has "properties" but does not set it.
+// closeObjects adds "additionalProperties": false to each schema that has "properties" but no "additionalProperties".
 func closeObjects(value any) {
 	switch v := value.(type) {
 	case map[string]any:

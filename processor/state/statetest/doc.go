@@ -17,36 +17,36 @@ type Disk interface {
 	Destroy() error
 }
 
-// Run runs the suite. It calls the argument fresh for each test of the suite. That function
-// must return an empty disk that lasts until the test ends.
+// Run runs the suite. For each test, Run gets a new disk by calling fresh(t), which must return an empty disk that
+// lasts until the test ends.
 func Run(t *testing.T, fresh func(t testing.TB) Disk) {
 	tests := []struct {
 		name string
 		test func(*testing.T, Disk)
 	}{
 		{"an empty store has no content", testEmpty},
-		{"put is read back", testPut},
+		{"what Put has stored can be read back", testPut},
 		{"adjacent and distant videos are found", testManyVideos},
-		{"published rows are read from any id on", testPublish},
-		{"a standby takes over within a pane", testPublishAfterPut},
-		{"put writes only the rows from a given pane on", testFollowerPut},
+		{"published rows can be read starting after any id", testPublish},
+		{"Publish continues a pane that Put has begun", testPublishAfterPut},
+		{"Put skips the rows before a given pane", testFollowerPut},
 		{"an erased video is gone", testErase},
-		{"rows come in byte order, after an id", testRowOrder},
+		{"rows are sorted by the bytes of their ids, beginning after a given id", testRowOrder},
 		{"panes before 1970 are ordered", testNegativePanes},
-		{"panes before the last ten are deleted", testOldPanesGo},
+		{"only the rows of the last ten published panes are kept", testOldPanesGo},
 		{"a position can be kept, replaced and removed", testHead},
 		{"a batch can be applied again, and needs a head", testAtomic},
-		{"the last put of a video counts", testLastPut},
-		{"rows are a snapshot", testSnapshot},
+		{"the last Put of a video replaces earlier ones", testLastPut},
+		{"later batches do not affect rows that are open", testSnapshot},
 		{"an id may have any byte", testEveryByte},
 		{"a reopened store has its content", testReopen},
 		{"a wiped store is empty and works", testWipe},
-		{"a store is opened only once", testLocked},
+		{"an open store cannot be opened again or destroyed", testLocked},
 		{"a closed store returns errors", testClosed},
 		{"a destroyed store is empty", testDestroy},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) { tt.test(t, fresh(t)) })
 	}
-	t.Run("a store equals a model of maps", func(t *testing.T) { testModel(t, fresh) })
+	t.Run("a store agrees with a model that uses Go maps", func(t *testing.T) { testModel(t, fresh) })
 }

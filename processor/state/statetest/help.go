@@ -87,7 +87,7 @@ func readRows(t fataler, s window.Table, p likes.Pane, after string) []row {
 		got = append(got, row{string(r.ID), r.Count, r.Total})
 	}
 	if rows.Next() {
-		t.Fatalf("rows of pane %d after %q go on after their end", p, after)
+		t.Fatalf("rows of pane %d after %q: Next returned true after it had returned false", p, after)
 	}
 	if err := rows.Close(); err != nil {
 		t.Fatalf("rows of pane %d after %q: %v", p, after, err)
@@ -130,7 +130,7 @@ func wantHead(t fataler, s state.Store, want state.Head) {
 	t.Helper()
 	got, ok, err := s.Head()
 	if err != nil || !ok {
-		t.Fatalf("head: got %v, %v, want one", ok, err)
+		t.Fatalf("head: got %v, %v, want a head and no error", ok, err)
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Fatalf("head (-want +got):\n%s", diff)

@@ -21,7 +21,7 @@ func testHead(t *testing.T, d Disk) {
 	}{
 		{"an offset alone", func() { b.SetChangelog(7, 2) }, state.Head{Changelog: 7, Epoch: 2}},
 		{"a position", func() { b.SetHead(published(3, 8)) }, published(3, 8)},
-		{"the offset moves on", func() { b.SetChangelog(9, 0) }, published(3, 9)},
+		{"a new offset keeps the position", func() { b.SetChangelog(9, 0) }, published(3, 9)},
 		{"SetHead replaces SetChangelog", func() { b.SetChangelog(1, 0); b.SetHead(published(4, 10)) }, published(4, 10)},
 		{"SetChangelog replaces SetHead", func() { b.SetHead(published(5, 1)); b.SetChangelog(11, 0) }, published(4, 11)},
 		{"nothing published", func() { b.SetHead(published(likes.Never, 12)) }, published(likes.Never, 12)},
@@ -92,7 +92,7 @@ func testSnapshot(t *testing.T, d Disk) {
 	apply(t, s, &b)
 	rows := s.Pane(1, "0")
 	if !rows.Next() || string(rows.Row().ID) != "1" {
-		t.Fatalf("first row after 0: got %+v, want that of 1", rows.Row())
+		t.Fatalf("first row after id 0: got %+v, want the row with id 1", rows.Row())
 	}
 	b.Reset()
 	b.Put("15", video(count{1, 1}), 1)
@@ -103,7 +103,7 @@ func testSnapshot(t *testing.T, d Disk) {
 		got += string(rows.Row().ID) + " "
 	}
 	if err := rows.Close(); err != nil || got != "2 3 4 " {
-		t.Errorf("rows that were open: got %q, %v, want the others as they were: 2 3 4", got, err)
+		t.Errorf("rows opened before the second batch: got %q, %v, want the remaining old ids 2 3 4", got, err)
 	}
 	wantRows(t, s, 1, "")
 }
@@ -229,7 +229,7 @@ func testClosed(t *testing.T, d Disk) {
 
 func testDestroy(t *testing.T, d Disk) {
 	if err := d.Destroy(); err != nil {
-		t.Errorf("destroy of nothing: %v", err)
+		t.Errorf("destroy of a store that does not exist: %v", err)
 	}
 	s := open(t, d)
 	var b state.WriteBatch

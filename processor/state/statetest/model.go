@@ -89,7 +89,7 @@ func (m *model) apply(t *rapid.T) {
 	if rapid.Bool().Draw(t, "bounded") {
 		since = m.now - likes.Pane(rapid.IntRange(0, 12).Draw(t, "since"))
 	}
-	if rapid.Bool().Draw(t, "lead") {
+	if rapid.Bool().Draw(t, "publish a pane") {
 		m.publish(t)
 	}
 	since = max(since, m.packed+1)
@@ -119,7 +119,7 @@ func (m *model) apply(t *rapid.T) {
 		m.head = &h
 	default:
 		m.now += likes.Pane(rapid.SampledFrom([]int{0, 1, 2, 11, 100}).Draw(t, "panes pass"))
-		h := published(m.now-likes.Pane(rapid.IntRange(0, 15).Draw(t, "behind")), offset)
+		h := published(m.now-likes.Pane(rapid.IntRange(0, 15).Draw(t, "panes by which the position lags")), offset)
 		m.batch.SetHead(h)
 		m.head = &h
 		for p := range m.rows {

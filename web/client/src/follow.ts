@@ -7,7 +7,7 @@ export type Likes = {
   total: number
   /** The likes in the current window of each length. */
   windows: Record<WindowName, WindowCount>
-  /** Whether there may be newer counts: the gateway does not answer, or is behind. */
+  /** True if these counts may be out of date, because the gateway does not answer or lags behind. */
   stale: boolean
 }
 
@@ -45,7 +45,7 @@ export class Following {
   #known: ReadonlySet<string> = new Set() // the videos that were followed when the stream was opened
   #streamed: ReadonlySet<string> = new Set()
   #stale = false
-  #ahead = -Infinity // milliseconds to add to this computer's clock to get the gateway's time, or a little less
+  #ahead = -Infinity // a low estimate of how many milliseconds the gateway's clock is ahead of this computer's
   #rolls: ReturnType<typeof setTimeout> | undefined
 
   constructor(gateway: Source) {
@@ -77,7 +77,7 @@ export class Following {
       this.#streamed = new Set(this.#gateway.streamable(ids))
       this.#stream.open()
     }
-    void this.#poll((id, { likes }) => !known.has(id) || !likes) // a stream brings no counts of videos without likes
+    void this.#poll((id, { likes }) => !known.has(id) || !likes) // needed because the stream omits videos without likes
   }
 
   #end(): void {

@@ -98,7 +98,7 @@ export class Gateway {
     return this.#at(`videos/likes/stream?ids=${listed(ids)}`)
   }
 
-  /** Returns the URL of the stream that pushes the rankings that the method `trending` returns. */
+  /** Returns the URL of a stream of rankings. The stream has the same data as the result of the method `trending`. */
   protected trendingStream({ window, limit }: { window?: WindowName; limit?: number }): string {
     return this.#at('videos/trending/stream', { window, limit, of: 'both' })
   }

@@ -17,8 +17,8 @@ export class LikeCounter extends Gateway {
   readonly #trending = new Map<string, FollowingTrending>() // by the URL of the stream
 
   /**
-   * Calls the listener with the likes of each video, at once if they are known, and after each change. Returns a
-   * function that unsubscribes. The gateway pushes the counts. If it cannot, they are requested every few seconds.
+   * Calls the listener with a video's likes whenever they change. Likes that are already known are passed at once.
+   * Returns a function that unsubscribes. If the gateway cannot push the counts, the client polls every few seconds.
    * All videos that one LikeCounter follows share one connection.
    */
   follow(ids: readonly string[], changed: Listener): () => void {
@@ -26,9 +26,9 @@ export class LikeCounter extends Gateway {
   }
 
   /**
-   * Calls the listener with the most liked videos, at once if they are known, and after each change. Returns a
-   * function that unsubscribes. Rankings are pushed or requested, like the counts in `follow`. All listeners of the
-   * same rankings share one connection.
+   * Calls the listener with the rankings of the most liked videos whenever they change. Rankings that are already
+   * known are passed at once. Returns a function that unsubscribes. As in `follow`, the client polls if the gateway
+   * cannot push. All listeners of the same rankings share one connection.
    */
   followTrending(of: TrendingQuery, changed: TrendingListener): () => void {
     const url = this.trendingStream(of)

@@ -11,7 +11,7 @@ const look = `
 
 const counters = new Map<string, LikeCounter>()
 
-/** Returns the LikeCounter that all elements of a gateway share. */
+/** Returns the LikeCounter for a gateway. All elements that use this gateway share one LikeCounter. */
 export function counterOf(gateway: string): LikeCounter {
   const counter = counters.get(gateway) ?? new LikeCounter(gateway)
   counters.set(gateway, counter)

@@ -17,7 +17,7 @@ export type Reader = {
   poll: () => void
 }
 
-const gather = 20 // milliseconds to collect updates, so that components that mount together share one stream
+const gather = 20 // milliseconds that `update` waits, so that components that mount together share one stream
 const sleptAfter = 5000 // milliseconds; if a timer is overdue by more than this, the computer has slept
 
 const closed = 2 // EventSource.CLOSED, which Node.js does not have

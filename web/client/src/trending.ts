@@ -8,7 +8,7 @@ export type TrendingQuery = { window?: WindowName; limit?: number }
 export type Trending = {
   now: Ranking
   last: Ranking
-  /** Whether there may be newer counts: the gateway does not answer, or is behind. */
+  /** True if these rankings may be out of date, because the gateway does not answer or lags behind. */
   stale: boolean
 }
 

@@ -9,9 +9,9 @@ import { minuteOf } from './progress'
 import { Run } from './run'
 import { callOften } from './timer'
 
-const snapshotIn = 1500 // milliseconds that a run waits for the gateway's snapshot
+const snapshotIn = 1500 // milliseconds that a new run waits for the current counts of its videos
 
-/** Sends likes by a plan. It is independent of drawing: a run continues while other views are shown. */
+/** Sends likes according to a plan. It is not a React component, so a run continues while other views are shown. */
 export class Generator {
   readonly plan = new Plan()
   readonly ledger: Ledger
@@ -55,7 +55,8 @@ export class Generator {
     this.#follow()
     callOften(() => this.run.sendDue())
     this.lock.start((held) => {
-      // If another tab holds the lock for this tab's run, then this tab is a duplicate of that tab.
+      // If another tab holds the lock with the id of this tab's run, then the user has duplicated that tab, and this
+      // tab is the copy. The copy must not send the same likes.
       if (held.run === this.run.id) this.run.forget()
     })
     addEventListener('storage', (event) => {
@@ -98,7 +99,7 @@ export class Generator {
     const all = [...this.plan.rows.get().values()].reduce((likes, row) => likes + sum(row), 0)
     if (this.lock.keep(this.run.id, sent, all)) return
     this.run.stop()
-    this.#announce('Stopped, because another tab sends its plan.')
+    this.#announce('Stopped, because another tab is sending a plan.')
   }
 
   /** Makes the page watch the plan's videos as soon as a run starts, because the ledger needs their counts. */

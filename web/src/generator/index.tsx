@@ -9,7 +9,7 @@ import { mostRows } from './plan'
 import { PlanTable } from './plan-table'
 import { RunControls } from './run-controls'
 
-/** Sends likes by a plan, and shows what happened to them. */
+/** Sends likes according to a plan, and shows what happened to them. */
 export default function Generator({ videos }: { videos: readonly Video[] }) {
   const { address } = useServices()
   const { run } = useGenerator()
@@ -19,8 +19,8 @@ export default function Generator({ videos }: { videos: readonly Video[] }) {
   return (
     <>
       <p className="lead">
-        How many likes each video gets in each of the next ten{' '}
-        {part(ms) === 'minute' ? 'minutes' : `windows of ${length(ms)}`}, spread evenly. Rows of a spreadsheet can be pasted.
+        The plan sets how many likes each video gets in each of the next ten{' '}
+        {part(ms) === 'minute' ? 'minutes' : `windows of ${length(ms)}`}. The likes of each cell are sent at an even pace. Rows of a spreadsheet can be pasted.
         {list.length < videos.length && ` The plan has the first ${mostRows} videos of the list.`}
       </p>
       <RunControls />

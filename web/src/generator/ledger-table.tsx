@@ -19,7 +19,7 @@ export function LedgerTable() {
   return (
     <section className="ledger" aria-labelledby="ledger-title">
       <div className="heading">
-        <h2 id="ledger-title">What became of them</h2>
+        <h2 id="ledger-title">What became of the likes</h2>
         <Choice name="Windows of" options={windows.map((w) => length(w.ms))} chosen={row} choose={setRow} />
       </div>
       <dl className="sums">
@@ -29,7 +29,7 @@ export function LedgerTable() {
       </dl>
       <p className="quiet">
         {videos > maxRooms
-          ? `The gateway sends a page the counts of ${number(maxRooms)} videos at a time, and the plan has ${number(videos)}: what was counted is not added up.`
+          ? `A page can receive the counts of only ${number(maxRooms)} videos at a time, but the plan has ${number(videos)}. So the counted likes are not added up.`
           : verdict(book)}
       </p>
       <div className="ledger-lines" tabIndex={0} role="group" aria-label="Window by window">
@@ -50,9 +50,9 @@ export function LedgerTable() {
         </table>
       </div>
       <p className="quiet">
-        Everybody’s likes of these videos are counted here, from the plan’s first like on. A like at the edge of a window may
-        be sent in one window and counted in the next: the sums agree. “≥ 12” is at least 12, where a window’s final count
-        has not arrived; “–” is a window of which no count has arrived.
+        The counts include everybody’s likes of these videos since the plan’s first like. A like may be sent at the end of
+        one window and counted in the next; this does not change the sums. “≥ 12” means at least 12: the window’s final
+        count has not arrived. “–” means that no count has arrived for the window.
       </p>
     </section>
   )
@@ -85,7 +85,7 @@ const WindowLine = memo(function WindowLine({ line }: { line: Line }) {
 
 function verdict({ sent, counted }: Book): string {
   if (counted === undefined) return 'The counts of these videos are not known, so there is nothing to compare.'
-  if (counted < sent) return `${number(sent - counted)} sent and not in the total: on their way, or as many likes were taken back.`
+  if (counted < sent) return `The total is ${number(sent - counted)} below the number sent. Some likes are still on their way, or were taken back.`
   if (counted === sent) return 'Every like that was sent is counted, once.'
-  return `Every like that was sent is counted; ${number(counted - sent)} more came from hearts, or from others.`
+  return `Every like that was sent is counted; ${number(counted - sent)} more came from the heart buttons or from other senders.`
 }

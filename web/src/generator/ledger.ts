@@ -3,9 +3,9 @@ import { Store } from '../store'
 import { closingTime, windowAt } from '../windows'
 
 /**
- * A run's likes in one window. `counted` is undefined while the count is not known. `least` means that `counted` is a
- * lower bound: the window has closed, but the page has no final count. The final count is either delayed, or was sent
- * while the page was disconnected.
+ * A run's likes in one window. `counted` is undefined while the count is not known. If the field `least` is true,
+ * `counted` is a lower bound: the window has closed, but the page has no final count. The final count is either
+ * delayed, or was sent while the page was disconnected.
  */
 export type Line = {
   start: number
@@ -23,14 +23,15 @@ export type Book = { lines: readonly (readonly Line[])[]; planned: number; sent:
 /** What is recorded of one window. `counted` and `settled` are keyed by video id. */
 type Page = { planned: number; sent: number; counted: Map<string, number>; settled: Set<string> }
 
-type Sums = { planned: number; sent: number; from: number; to: number } // `from`, `to`: first and last like, by the servers' clock
+/** The fields `from` and `to` are the times of the run's first and last like, by the servers' clock. */
+type Sums = { planned: number; sent: number; from: number; to: number }
 
 const empty: Book = { lines: [[], [], []], planned: 0, sent: 0, counted: undefined }
 const noSums: Sums = { planned: 0, sent: 0, from: Number.MAX_SAFE_INTEGER, to: 0 }
-const keptPages = 64 // per window length; a longer run loses its first lines
-const lag = 5000 // milliseconds that may pass between sending a like and its counting
+const keptPages = 64 // the most lines that are kept for each window length; the oldest lines are dropped first
+const lag = 5000 // a like may be counted up to this many milliseconds after it was sent
 const drawEvery = 200 // milliseconds
-const lookEvery = 1000 // milliseconds, while a window is open
+const lookEvery = 1000 // milliseconds between two updates of the ledger while a window is open
 
 /**
  * Keeps three numbers side by side: how many likes the plan required, how many the API confirmed, and how many the
@@ -46,7 +47,7 @@ export class Ledger {
   #completeSince = Number.MAX_SAFE_INTEGER // by the servers' clock; no count was missed since this instant
   #pages: Map<number, Page>[] = [new Map(), new Map(), new Map()]
   #sums = noSums
-  // What each video had before its first like: its total, and its running windows.
+  // The total and the running counts that each video had before the plan's first like for it.
   #before = new Map<string, { total: number | undefined; windows: Map<string, number> }>()
   #dirty: ReturnType<typeof setTimeout> | undefined
   #later: ReturnType<typeof setTimeout> | undefined
@@ -161,7 +162,7 @@ export class Ledger {
       page.counted.set(id, since)
       if (final) page.settled.add(id)
     }
-    this.#change() // even without a line, the sums may have changed
+    this.#change() // the sums may have changed even if this window has no line
   }
 
   #change(): void {

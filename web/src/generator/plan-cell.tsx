@@ -40,8 +40,8 @@ export const PlanCell = memo(function PlanCell(p: Props) {
     p.drafts(undefined)
   }
   /**
-   * Draws a change immediately, and then selects the cell's text. One frame later, the focus may have left the cell,
-   * and selecting the text would move the focus back.
+   * Draws a change immediately, and then selects the cell's text. It must not wait for the next frame: by then the
+   * focus may have left the cell, and selecting the text would move the focus back.
    */
   const selectAfter = (what: () => void) => {
     flushSync(what)
@@ -51,7 +51,7 @@ export const PlanCell = memo(function PlanCell(p: Props) {
     restore()
     if (!cell) return
     if ('value' in cell) p.save(cell.value)
-    else p.refuse(`“${typed!.slice(0, 20)}” was not saved: this stays ${p.value}. ${cell.wrong}`)
+    else p.refuse(`“${typed!.slice(0, 20)}” was not saved: the cell keeps the value ${p.value}. ${cell.wrong}`)
   }
   const key = (event: KeyboardEvent<HTMLInputElement>) => {
     const { selectionStart: from, selectionEnd: to, value } = event.currentTarget

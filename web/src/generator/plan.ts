@@ -1,10 +1,10 @@
 import { recall, remember } from '../storage'
 import { Store } from '../store'
 
-/** The number of minutes in a plan; each has a number of likes. */
+/** The number of minutes in a plan. A row of the plan holds one number of likes for each minute. */
 export const minutes = 10
 export const most = 100_000 // the most likes that one video can get in one minute
-export const mostRows = 200 // videos; nobody edits thousands of rows
+export const mostRows = 200 // the most videos that a plan can have; nobody edits thousands of rows
 
 export type Row = readonly number[]
 
@@ -32,7 +32,7 @@ export function readCell(text: string): Cell {
 
 export type Pasted = { rows: number[][] } | { wrong: string }
 
-/** Parses lines of numbers as a spreadsheet copies them; a single line may also use commas or spaces. */
+/** Parses numbers that were copied from a spreadsheet. A line without tabs may use commas, semicolons or spaces. */
 export function readPaste(text: string): Pasted {
   const lines = text.replace(/\r/g, '').replace(/\n+$/, '').split('\n')
   const rows: number[][] = []
@@ -52,7 +52,7 @@ export function readPaste(text: string): Pasted {
 export const sum = (row: Row): number => row.reduce((a, b) => a + b, 0)
 
 /**
- * Returns how many of a row's likes are due once this many minutes of the plan have passed. Each
+ * Returns how many of a row's likes are due. The argument `passed` is the number of minutes since the plan began. Each
  * minute's likes are spread evenly over that minute. The argument `phase` is at least 0 and less than 1. It shifts the
  * row in time, so that the likes of different rows are not due at the same moments.
  */
@@ -90,7 +90,7 @@ export class Plan {
     return this.rows.get().get(id) ?? []
   }
 
-  /** Writes numbers into rows. Edits that change nothing or name no row are ignored. */
+  /** Writes numbers into rows. An edit is ignored if it changes nothing, or if its video has no row. */
   set(...edits: readonly Edit[]): void {
     const rows = new Map(this.rows.get())
     let changed = false

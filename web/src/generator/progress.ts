@@ -11,7 +11,7 @@ export type Progress = {
   sent: number
   failed: number // how many attempts have failed
   rate: number // recent likes per second
-  trouble: string | undefined // why the last attempt failed, until an attempt succeeds
+  trouble: string | undefined // why the last attempt failed; a successful attempt clears this field
   again: number | undefined // time of the next attempt, by this computer's clock
 }
 

@@ -45,7 +45,7 @@ export function RunControls() {
         )}
       </div>
       <div className="run-state">
-        <p>{other ? `Another tab sends its plan · ${number(other.sent)} of ${likes(other.all)} sent` : sentence(progress, all, name)}</p>
+        <p>{other ? `Another tab is sending a plan · ${number(other.sent)} of ${likes(other.all)} sent` : sentence(progress, all, name)}</p>
         <div
           className="bar"
           role="progressbar"
@@ -67,7 +67,7 @@ export function RunControls() {
 }
 
 const waits = 'The plan is being sent. It can be sent again once it has finished, or once it is stopped.'
-const waitsForOther = 'Another tab of this browser sends a plan. Likes can be sent from here once it has finished or is stopped.'
+const waitsForOther = 'Another tab of this browser is sending a plan. This tab can send likes once that plan has finished or is stopped.'
 
 const phases = {
   idle: '',
@@ -103,11 +103,11 @@ function Failures({ progress: p }: { progress: Progress }) {
   return (
     <p className="failures" data-trouble={p.trouble !== undefined}>
       {number(p.failed)} failed {p.failed === 1 ? 'try' : 'tries'}
-      {p.trouble === undefined ? '; sent again since, and counted once.' : `: ${p.trouble}.`}
+      {p.trouble === undefined ? '; the likes were sent again, and each counts once.' : `: ${p.trouble}.`}
       {p.trouble !== undefined && p.phase === 'running' && wait > 0 && (
         <>
           {' '}
-          Again in {wait} s.{' '}
+          Next attempt in {wait} s.{' '}
           <button type="button" className="link" onClick={() => run.retry()}>
             Try now
           </button>

@@ -14,8 +14,8 @@ const atOnce = 5
 const publishEvery = 200 // milliseconds
 const keepEvery = 1000 // milliseconds; if the browser crashes, the likes since the last save are sent again
 const pause = { first: 500, last: 10_000 } // milliseconds to wait after failures
-const rateOver = 5000 // milliseconds
-const longestBeat = 2000 // milliseconds
+const rateOver = 5000 // the rate of likes is averaged over this many milliseconds
+const longestBeat = 2000 // one call of sendDue advances the plan by at most this many milliseconds
 // A browser that leaves a page may cancel requests before it fires pagehide. So a like without an answer counts as
 // failed only if the page is still open this many milliseconds later.
 const stillHere = 500
@@ -47,7 +47,7 @@ export class Run {
   #beatAt = 0
   #publishedAt = 0
   #keptAt = 0
-  #failures = 0 // in a row
+  #failures = 0 // the number of consecutive failures
   #turn = 0
   #left = false
   #recent: number[] = []
@@ -124,11 +124,11 @@ export class Run {
   }
 
   sendDue(): void {
-    if (this.#p.phase === 'stopped') this.#resend() // the likes that were on their way when the page was left
+    if (this.#p.phase === 'stopped') this.#resend() // a stopped run still repeats its unconfirmed likes
     if (this.#p.phase !== 'running') return
     const now = Date.now()
-    // Limit the elapsed time, so that the plan does not go backward if the clock is set back, and so that a computer
-    // that has slept does not catch up in one burst.
+    // The lower limit keeps the plan from going backward if the clock is set back. The upper limit prevents a burst of
+    // likes after the computer has slept.
     const passed = Math.min(Math.max(0, now - this.#beatAt), longestBeat)
     // Round to whole milliseconds. Otherwise, rounding errors would add up, and the sum could fall just short of the
     // time at which a like is due.
@@ -236,7 +236,7 @@ export class Run {
       this.#p.trouble = undefined
       this.#p.again = undefined
     } else if (this.#left) {
-      this.#waiting.push(like) // the browser canceled it
+      this.#waiting.push(like) // the browser canceled the request, because the user has left the page
     } else {
       this.#failed(like, outcome)
     }
@@ -288,5 +288,8 @@ export class Run {
 }
 
 
-/** Returns a row's phase. Steps of the golden ratio spread the phases evenly for any number of rows. */
+/**
+ * Returns the argument `phase` of the function `due` for a row. Multiples of the golden ratio, modulo 1, are spread
+ * evenly between 0 and 1 for any number of rows.
+ */
 const phase = (row: number): number => (row * 0.6180339887) % 1

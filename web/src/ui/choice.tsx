@@ -2,7 +2,7 @@ import { useId } from 'react'
 
 type Props = { name: string; options: readonly string[]; chosen: number; choose: (i: number) => void }
 
-/** A choice of one option among few. */
+/** A group of radio buttons. */
 export function Choice({ name, options, chosen, choose }: Props) {
   const group = useId()
   return (

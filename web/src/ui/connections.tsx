@@ -32,8 +32,8 @@ export function Connections() {
 }
 
 /**
- * If the counts are not live, shows how old they are, and why. This message replaces the lamps in full-screen
- * mode, where they are hidden.
+ * If the counts are not live, shows how old they are, and why. Full-screen mode hides the lamps, and shows this
+ * message instead.
  */
 export function CountsTrouble() {
   const { tone, word, why } = countsState(useStore(useServices().live.connection))
@@ -69,7 +69,7 @@ function likesState(h: Health): State {
     case 'refusing':
       return { tone: 'bad', word: 'Likes failing', why: sentence(h.why) }
     case 'away':
-      return { tone: 'bad', word: 'No likes, retrying', why: sentence(h.why), retry: true }
+      return { tone: 'bad', word: 'No API, retrying', why: sentence(h.why), retry: true }
     case 'blocked':
       return { tone: 'bad', word: 'Likes blocked', why: sentence(h.why), retry: true }
   }

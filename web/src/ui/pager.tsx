@@ -34,7 +34,7 @@ export function Pager({ name }: { name: string }) {
       <button type="button" onClick={() => turn(from + n)} disabled={from + n >= videos.length}>
         Next
       </button>
-      {n >= maxRooms && <span className="quiet">The gateway sends a page the counts of {maxRooms} videos at a time.</span>}
+      {n >= maxRooms && <span className="quiet">A page can receive the counts of only {maxRooms} videos at a time.</span>}
     </nav>
   )
 }

@@ -36,7 +36,7 @@ export function PastChart({ id }: { id: string }) {
       </div>
       <Plot shown={shown} key={row} />
       <p className="quiet past-note">
-        <span>{trouble ?? since(history, shown) ?? `A bar for every ${each}. The last one still grows.`}</span>
+        <span>{trouble ?? since(history, shown) ?? `One bar per ${each}. The last bar is still growing.`}</span>
         <a href={csv}>As CSV</a>
       </p>
     </section>
@@ -69,12 +69,12 @@ function useHistory(id: string, row: number, n: number, newest: number | undefin
 /** Explains a failed request. It shows the gateway's reasons, but hides browser errors such as "Failed to fetch". */
 function unknown({ message }: Error): { trouble: string } {
   const why = /^like counter: (.*)/.exec(message)?.[1] ?? 'the gateway does not answer'
-  return { trouble: `The past is not known: ${why}.` }
+  return { trouble: `Past counts are not available: ${why}.` }
 }
 
 function since(history: History | undefined, shown: readonly Slot[]): string | undefined {
   const at = history ? Date.parse(history.complete_since) : 0
-  return at > shown[0]!.end ? `Counts are known since ${clock(at)}.` : undefined
+  return at > shown[0]!.end ? `Counts before ${clock(at)} are not known.` : undefined
 }
 
 /**

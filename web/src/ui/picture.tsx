@@ -3,7 +3,7 @@ import { memo } from 'react'
 const width = 320
 const height = 132
 
-// Palettes, from dusk to noon, each with a background, three tones and a highlight.
+// Each palette has five colors, from dark to light: a background, three tones and a highlight.
 const inks = [
   ['#12343b', '#1f5c5c', '#3f8f86', '#9cc9b8', '#ffd7b5'],
   ['#2c1b3d', '#5b2a57', '#a0446e', '#e4889a', '#ffe3cf'],
@@ -29,7 +29,7 @@ export const Picture = memo(function Picture({ id }: { id: string }) {
   )
 })
 
-/** A light over ranges of hills, each nearer and darker than the last. */
+/** A sun over three ranges of hills. The nearer a range is, the darker it is. */
 function hills(ink: Ink, random: Random) {
   const light = { cx: 60 + random() * 200, cy: 30 + random() * 34, r: 14 + random() * 12 }
   return (

@@ -6,7 +6,7 @@ import { length, rate } from '../format'
 import { useCountsTime } from './now'
 
 const height = 36
-const step = 4 // drawing units of a bar and its gap
+const step = 4 // the width of a bar plus its gap, in SVG units
 const least = 1 // likes per second; the scale always reaches this rate, so that a single like does not look like a peak
 
 /** Draws the likes per second over the last ten minutes, the newest at the right. */

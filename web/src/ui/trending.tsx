@@ -27,8 +27,8 @@ export function Trending() {
   const ranking = list && 'window' in list ? list : undefined
   const running = ranking !== undefined && ranking.end > now
   const shownRow = ranking?.window ?? row
-  // Pushed counts are newer than the list: use them, so that the list is never behind the cards. But they belong to the
-  // current window, so ignore them if the list is for a window that is over.
+  // The counts that the gateway pushes are newer than the polled ranking. Use the pushed counts, so that the ranking
+  // never lags behind the cards. They belong to the current window, so ignore them if the ranking's window is over.
   const pushedUntil = running ? now : Infinity
   const ranked = (list?.videos ?? [])
     .map((v) => ({ ...v, count: Math.max(v.count, pushed(live.newest(v.id), shownRow, pushedUntil)) }))
@@ -52,7 +52,7 @@ export function Trending() {
         {ranked.length > 0 ? (
           <ol>
             {ranked.map((v, place) => (
-              // A place keeps its position; only the video in it changes.
+              // The key is the rank, not the video's id, so the rows stay where they are when the order changes.
               <Rank key={place} ranked={v} row={shownRow} now={pushedUntil} most={most} title={services.titleOf(v.id)} />
             ))}
           </ol>

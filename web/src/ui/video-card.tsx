@@ -10,7 +10,7 @@ import { RateChart } from './rate-chart'
 import { VideoLink } from './view-link'
 import { WindowNumber } from './window-number'
 
-/** `few` is true if so few videos are shown that each is treated as visible. */
+/** The prop `few` is true if the list is short. Every card of a short list is treated as being on screen. */
 type Props = { video: Video; drawn: boolean; few: boolean }
 
 /** Shows a video: its picture, its counts, and a heart to press. While the prop `drawn` is false, the card is empty. */

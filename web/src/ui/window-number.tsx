@@ -46,7 +46,10 @@ export function WindowNumber({ row, counts, connected, seen, heading: Heading = 
   )
 }
 
-/** Returns a number that grows by one when the text changes, at most once in restFor milliseconds. */
+/**
+ * Returns a React key that restarts the flash animation. The key grows by one when the text changes, but at most once
+ * in restFor milliseconds.
+ */
 function useFlash(text: string, now: number): number {
   const [flash, setFlash] = useState({ n: 0, text, at: 0 })
   if (text === flash.text || now - flash.at < restFor) return flash.n

@@ -5,7 +5,7 @@ import { windowAt } from '../windows'
 import { bounds, left, length } from '../format'
 import { useCountsTime } from './now'
 
-/** The three current windows on one scale: how they nest, and how much of each has passed. */
+/** Draws the three current windows on one time axis, to show how they nest, and how much of each has passed. */
 export function WindowsNow({ children }: { children: ReactNode }) {
   const { address } = useServices()
   const { windows } = useStore(address.config)

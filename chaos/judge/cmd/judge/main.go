@@ -44,7 +44,7 @@ func main() {
 	flag.IntVar(&o.RepartitionPartitions, "repartition-partitions", 3, "number of repartition partitions")
 	flag.DurationVar(&o.wait, "wait", time.Minute, "how long to wait for the last window after the input has ended")
 	flag.DurationVar(&o.settle, "settle", 2*time.Second,
-		"how long to keep reading after the last window, for records that should not exist")
+		"how long to keep reading after the last window has closed, to find records that should not exist")
 	flag.Parse()
 	hold, err := run(context.Background(), o, os.Stdin, os.Stdout)
 	switch {
