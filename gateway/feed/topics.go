@@ -63,8 +63,11 @@ func (f *Feed) listTopics(ctx context.Context, kafka *kadm.Client) (layout, erro
 		if errors.Is(detail.Err, kerr.UnknownTopicOrPartition) {
 			return nil, fmt.Errorf("topic %s does not exist yet; a processor creates it: %w", name, detail.Err)
 		}
-		if detail.Err != nil || len(detail.Partitions) == 0 {
+		if detail.Err != nil {
 			return nil, fmt.Errorf("list topic %s: %w", name, detail.Err)
+		}
+		if len(detail.Partitions) == 0 {
+			return nil, fmt.Errorf("topic %s has no partitions yet", name)
 		}
 		all[name] = topicLayout{detail.ID, len(detail.Partitions)}
 	}
