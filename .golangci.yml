@@ -9,10 +9,10 @@ linters:
     - unused # people waste time when they read and maintain unused code
     - errcheck # an ignored error can lose a like; write `_ =` where an error may be ignored
     - errorlint # errors are wrapped, so == and type assertions miss them
-    - bodyclose # the body of a response keeps its connection until it is closed
+    - bodyclose # a response occupies its connection until its body is closed
     - containedctx # a context in a struct outlives the call that it belongs to
     - noctx # a request without a context cannot be stopped
-    - sloglint # programs read the logs, so messages must be fixed and keys must have one form
+    - sloglint # programs parse the logs, so messages must be constants and keys must be in snake_case
     - forbidigo # forbids functions that have a better replacement
     - lll # two files with short lines fit side by side on a screen
     - misspell # only American spelling is allowed, so that a search finds every use of a word

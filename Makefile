@@ -24,7 +24,8 @@ PEERS  ?= ## set to 1 to also measure Kafka Streams, with the scripts in PEERS_D
 ENV := deploy/env.sh
 
 # Programs are compiled for the RocksDB of this machine, or without RocksDB: deploy/deps.sh decides,
-# and deploy/go.sh runs go accordingly. Programs that never need cgo are built without cgo.
+# and deploy/go.sh runs go accordingly. This applies to processor and standalone.
+# The API, the gateway and counter are always built without cgo.
 override STORE := $(strip $(STORE))
 export STORE
 GO          := deploy/go.sh go

@@ -17,8 +17,8 @@
 # docker compose commands. deploy/docker/three.yml is the same fleet with three brokers.
 name: distributed-counter
 
-# With "restart: on-failure", nothing would start again after a reboot: when the machine shuts down, the engine stops all
-# containers, and they end with status 0.
+# The restart policy is "unless-stopped", so that the containers start again after a reboot. With "on-failure" they
+# would not, because they end with status 0 when the Docker engine stops them at shutdown.
 x-service: &service
   restart: unless-stopped
   logging: {driver: json-file, options: {max-size: 10m, max-file: "3"}}
@@ -34,7 +34,7 @@ x-program: &program
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
-  stop_grace_period: 30s # the API and the gateways still take requests for 5 s; then a clean stop takes a second
+  stop_grace_period: 30s # after SIGTERM, the API and the gateways serve for 5 s more; stopping then takes a second
 
 x-build: &build
   context: .
@@ -112,7 +112,7 @@ services:
     image: distributed-counter/processor
     build: {<<: *build, target: processor}
     deploy: {replicas: 2}
-    mem_limit: 2g # without COUNTER_MEMORY_MIB, the processor uses this limit
+    mem_limit: 2g # unless COUNTER_MEMORY_MIB is set, the processor derives its memory budget from this limit
     volumes: ["processors:/data"]
     environment: {<<: *environment, COUNTER_DATA_DIR: "/data/*"}
 

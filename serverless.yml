@@ -21,9 +21,9 @@ params:
     # 300 connections per broker; with IAM, Amazon MSK accepts 3000 connections, and 100 new ones a second.
     # If a like takes 25 ms, 100 instances answer about 4000 likes a second.
     concurrency: 100
-    # How many requests the API accepts per second, and at one instant (burst). Further requests get status 429. Set
-    # both values no higher than the instances can handle; "concurrency" limits the number of instances. With higher
-    # values Lambda would refuse requests, and the API would answer 500.
+    # How many requests the API accepts per second, and at one instant (burst). Further requests get status 429. Do not
+    # let more requests through than the instances allowed by "concurrency" can handle. Lambda would refuse the excess
+    # requests, and the API would answer them with status 500.
     requestsPerSecond: 4000
     burst: 100
     origins: "*" # the websites whose pages may use the API from a browser
@@ -32,8 +32,8 @@ params:
     # serverless-offline uses the brokers in this machine's settings instead.
     kafkaBrokers: ""
     kafkaTls: "off"
-    kafkaTlsCa: "" # a PEM file, such as /opt/ca.pem from the layer, if the system does not trust the brokers' certificates
-    kafkaTlsCaLayer: "" # the ARN of a layer version that has this file
+    kafkaTlsCa: "" # a PEM file, such as /opt/ca.pem from the layer below; needed if the brokers' CA is private
+    kafkaTlsCaLayer: "" # the ARN of a version of the Lambda layer that contains the file kafkaTlsCa
     kafkaSasl: none # plain, scram-sha-256, scram-sha-512 or aws-msk-iam; all of them need kafkaTls=on
     # For plain and scram-…: the ARN of a secret in Secrets Manager with the members
     # "username" and "password", the format that Amazon MSK uses for SCRAM. The function
@@ -65,7 +65,7 @@ provider:
     COUNTER_KAFKA_TLS_CA: ${param:kafkaTlsCa}
     COUNTER_KAFKA_SASL: ${param:kafkaSasl}
     COUNTER_KAFKA_SECRET: ${param:kafkaSecret}
-    SECRETS_MANAGER_TTL: "10" # seconds for which AWS's extension keeps the secret
+    SECRETS_MANAGER_TTL: "10" # seconds for which AWS's Lambda extension for secrets caches kafkaSecret
     VIDEO_EVENTS_INGESTION_TOPIC_NAME: ${env:VIDEO_EVENTS_INGESTION_TOPIC_NAME, 'video_clicks_ingestion'}
     COUNTER_API_STAGES: ${sls:stage}
     COUNTER_API_ORIGINS: ${param:origins}

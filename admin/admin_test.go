@@ -73,7 +73,7 @@ func TestNoChecksIsReady(t *testing.T) {
 	none.Remove()
 }
 
-// Parts may change their checks while a report is being made. Run this test with the race detector.
+// The parts of a process may change their checks while a report is being made. Run this test with the race detector.
 func TestHealthIsSafeForConcurrentUse(t *testing.T) {
 	var health admin.Health
 	var wg sync.WaitGroup

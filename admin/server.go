@@ -39,8 +39,8 @@ const writeTimeout = 2 * time.Minute
 
 // Serve answers requests until ctx ends, and then returns nil. It logs its
 // address, since with port 0 the system chooses the port. Profiles are always
-// enabled. If enabling them took a restart, that restart would end the process
-// that the operator wants to examine.
+// enabled, so that an operator can examine a misbehaving process without
+// restarting it first.
 func Serve(ctx context.Context, cfg Config) error {
 	if cfg.Log == nil {
 		cfg.Log = slog.New(slog.DiscardHandler)

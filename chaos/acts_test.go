@@ -11,7 +11,7 @@ import (
 )
 
 // act is something that an administrator, an operator or another program does to Kafka. The act's
-// function does it, and checks how the processors react. While the processors cannot count, they
+// function performs the act, and checks how the processors react. While the processors cannot count, they
 // must report that they are held up. In the end, every like that Kafka has kept must be
 // counted once. After an act, new likes must still be counted.
 type act struct {

@@ -34,8 +34,8 @@ func deadLettersMadeAnew(t *tenant) {
 	t.awaitDead(1)
 }
 
-// ingestionMadeAnew replaces the ingestion topic, while the committed positions still hold offsets
-// of the old topic. At first the new topic has fewer records than the old one had. Later
+// ingestionMadeAnew deletes the ingestion topic and creates it again. The committed positions then still hold
+// offsets of the old topic. At first the new topic has fewer records than the old one had. Later
 // it has more.
 func ingestionMadeAnew(t *tenant) {
 	t.count(100)
@@ -92,8 +92,8 @@ func finalCountsDeleted(t *tenant) {
 	})
 }
 
-// finiteRetention sets a retention with which sums could expire before they are
-// published.
+// finiteRetention gives the repartition topic so short a retention that Kafka could delete
+// sums of likes before their counts are published. The processor must refuse to start with it.
 func finiteRetention(t *tenant) {
 	began := time.Now()
 	t.alter(t.topics.Repartition, "retention.ms", "40000")

@@ -61,8 +61,8 @@ func appendBatch(log []byte, offset, producer int64, attributes int16) []byte {
 	return b.AppendTo(log)
 }
 
-// A cut must leave no transaction open. Otherwise the end of the transaction would
-// never come, and readers of committed records would wait for it forever.
+// cutBatches must not cut a log in the middle of a transaction. The marker that ends the transaction
+// would be lost, and readers of committed records would wait for that marker forever.
 func TestCutBatches(t *testing.T) {
 	var log []byte
 	var ends []int // the position at which each batch ends

@@ -9,7 +9,8 @@ import (
 	"testing"
 )
 
-// TestRemediesOfBenchmarks follows the remedies of the benchmarks, with the smallest loads.
+// TestRemediesOfBenchmarks provokes the error messages of the benchmarks, and carries out the remedy that
+// each message suggests. The benchmarks run with very small loads.
 func TestRemediesOfBenchmarks(t *testing.T) {
 	needTools(t)
 	dir := useClone(t).dir
@@ -24,10 +25,12 @@ func TestRemediesOfBenchmarks(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			c := useCheckout(t, dir)
-			// The ports are for three controllers, followed by three brokers.
+			// Find six free ports in a row: three for Kafka's controllers, then three for its brokers.
+			// BENCH_KAFKA_PORT is the first broker's port.
 			c.env["BENCH_KAFKA_PORT"] = fmt.Sprint(freePorts(t, 6) + 3)
+			// A benchmark's processors would inherit these settings, but the benchmark expects the defaults.
 			delete(c.env, "COUNTER_IDLE_AFTER")
-			delete(c.env, "COUNTER_PANE") // a benchmark passes it on, but expects windows of the usual length
+			delete(c.env, "COUNTER_PANE")
 			tc.run(c)
 		})
 	}
@@ -46,7 +49,7 @@ func remediesOfCompare(c *checkout) {
 		}
 		return listens("127.0.0.1:" + c.env["BENCH_KAFKA_PORT"])
 	})
-	_ = syscall.Kill(-p.cmd.Process.Pid, syscall.SIGSTOP) // so that the measurement cannot end yet
+	_ = syscall.Kill(-p.cmd.Process.Pid, syscall.SIGSTOP) // so that the benchmark cannot end before clean-data runs
 	out, _ := c.shell("make clean-data")
 	_ = syscall.Kill(-p.cmd.Process.Pid, syscall.SIGCONT)
 	if !strings.Contains(out, "or wait until the measurement ends") {
@@ -77,7 +80,7 @@ func remedyOfBenchPane(c *checkout) {
 
 func remediesOfBenchTakeover(c *checkout) {
 	const (
-		refused = "deploy/go.sh go run ./bench/takeover " // it checks its flags before it needs Kafka
+		refused = "deploy/go.sh go run ./bench/takeover " // needs no Kafka to refuse bad flags
 		bench   = `make bench-takeover BENCH="-processors 2 -rate 100 -trials 1 -settle 1s -watch 1s %s"`
 	)
 	c.prints(refused+"-cost 1s -hosts", "leave out -hosts")

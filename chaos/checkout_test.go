@@ -51,7 +51,7 @@ func useCheckout(t *testing.T, dir string) *checkout {
 		"KAFKA_PORT": fmt.Sprint(port + 1), "KAFKA_HEAP": "512m", "KAFKA_BROKERS": at(1), "COUNTER_KAFKA_ADDR": at(1),
 		"COUNTER_API_ADDR": at(2), "COUNTER_GATEWAY_ADDR": at(3), "DOCKER_HOST": "unix://" + filepath.Join(dir, "none"),
 		"COUNTER_PANE": "1s", "COUNTER_IDLE_AFTER": "500ms",
-		"MAKEFLAGS": "", "MAKELEVEL": "", // this test may run under make
+		"MAKEFLAGS": "", "MAKELEVEL": "", // cleared, because the make that runs this test may have set them
 	}}
 	t.Cleanup(func() { c.works(stopAll + " && rm -rf data") })
 	return c

@@ -21,7 +21,7 @@ const manyVideos = 250_000
 // testChunks waits until two processors are each between two chunks of a publication. Then
 // it kills one of these processors and, at the same moment, the broker.
 func testChunks(t *testing.T, s setup) {
-	s.pane = 4 * time.Second // a burst fits into one or two panes
+	s.pane = 4 * time.Second // long enough that all likes of this test arrive within one or two panes
 	w := newWorld(t, s)
 	w.addProcessors(3)
 	second := make([]*proxy.Fault, 2)

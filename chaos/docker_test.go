@@ -65,14 +65,15 @@ func useDocker(t *testing.T) *checkout {
 	return c
 }
 
-// recountWithSAM is like recount, but sends the like to make start-sam, on a free port.
+// recountWithSAM is like recount, but it first runs "make start-sam" on a free port, and sends an
+// additional like to that port.
 func (c *checkout) recountWithSAM() {
 	c.Helper()
 	addr := freeAddr(c.T)
 	_, port, _ := strings.Cut(addr, ":")
 	stop := c.terminal("make start-sam PORT="+port, addr)
 	defer stop()
-	// The key makes it safe to send the like again if the function has timed out.
+	// The idempotency key makes it safe for curl to send the like again if the Lambda function has timed out.
 	c.works(fmt.Sprintf(`curl -fsS --retry 5 -X POST -H 'Idempotency-Key: "sam"' http://%s/videos/cat/likes`, addr))
 	c.sent++
 	c.recount()

@@ -195,7 +195,8 @@ func (w *world) suspect() {
 }
 
 // awaitFault waits until a fault has struck a transaction, and reports whether that happened in time.
-// A timeout fails the test, except for a mutant, which may have no transaction that the fault matches.
+// A timeout fails the test unless the programs are a mutant, since a mutant may never begin a transaction
+// that the fault matches.
 func (w *world) awaitFault(f *proxy.Fault) bool {
 	w.Helper()
 	select {
@@ -210,8 +211,8 @@ func (w *world) awaitFault(f *proxy.Fault) bool {
 	}
 }
 
-// loseCommits leaves two owners in doubt about their commits: one commit never
-// reaches the broker, and the other commit arrives, but its answer is lost.
+// loseCommits keeps two tasks from learning whether their commits succeeded. One commit never
+// reaches the broker. The other commit arrives, but its answer is lost.
 func (w *world) loseCommits(lost, unheard proxy.Fault) {
 	w.Helper()
 	w.checkLoad()

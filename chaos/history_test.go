@@ -22,7 +22,7 @@ const (
 	goroutines             // number of goroutines
 	files                  // number of open files
 	disk                   // MB
-	served                 // goroutines or open files of the API, which serves the load's connections
+	served                 // goroutines or open files of the API; their number depends on the load generator
 )
 
 // negligible holds, for each kind, the amount of growth that is ignored. A garbage collector, a connection
@@ -31,7 +31,7 @@ const (
 // and a second goroutine while it answers a request.
 var negligible = map[kind]float64{memory: 8, goroutines: 5, files: 10, disk: 8, served: load.MaxConnections}
 
-// tolerated is the relative growth that is ignored, as a fraction of a row's mean.
+// tolerated is the relative growth that is ignored, as a fraction of the mean of the measured quantity.
 const tolerated = 0.10
 
 // row holds the values of one measured quantity over time.

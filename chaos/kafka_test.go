@@ -18,8 +18,8 @@ import (
 	"distributed-counter/chaos/proxy"
 )
 
-// broker is a Kafka broker that a test has started for itself. All clients reach it through a proxy.
-// Most tests with three brokers are an exception: their clients connect directly.
+// broker is a Kafka broker that a test has started for itself. Clients reach it through a proxy,
+// but in most tests with three brokers they connect directly.
 type broker struct {
 	t       *testing.T
 	name    string // the name of its log

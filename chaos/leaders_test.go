@@ -83,7 +83,7 @@ func electUnclean(t *tenant, brokers []*broker, ids []int32, topics []string) {
 		return !slices.ContainsFunc(topics, func(topic string) bool { return !t.leads(ids[1], topic) })
 	})
 	t.excuseLosses()
-	t.count(300) // new likes get the offsets of the lost ones
+	t.count(300) // so many that Kafka reuses the offsets of the lost records
 	ahead.launch()
 	for _, topic := range topics {
 		t.assign(topic, ids[1], ids[0], ids[2])

@@ -79,9 +79,9 @@ func (t *tenant) run(command string) {
 	t.Logf("%s: %s", command, bytes.TrimSpace(out))
 }
 
-// startAgain starts a processor that has refused to run, after the test has removed the cause. On a busy
-// broker, the remedy may take effect only a moment later. Until then, the processor keeps
-// exiting, and startAgain restarts it each time, as an orchestrator would.
+// startAgain starts a processor that has refused to run. Call it after removing the cause of
+// the refusal. On a busy broker, that change may need a moment to take effect. Until then, the
+// processor keeps exiting, and startAgain restarts it each time, as an orchestrator would.
 func (t *tenant) startAgain() {
 	t.Helper()
 	t.processor.start()

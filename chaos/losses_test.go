@@ -102,7 +102,7 @@ var losses = []loss{
 	{"final-counts-lost", false, func(t judge.Topics) []string { return t.Finals[:] }, (*tenant).afterLostState},
 }
 
-// needEpoch names the losses that only a new leader epoch reveals.
+// needEpoch names the test cases in which the processor can notice the loss only by a new leader epoch.
 var needEpoch = []string{"ingestion-lost-while-away", "changelog-and-store-lost"}
 
 // leaderEpoch returns the leader epoch of a topic's first partition.
@@ -155,15 +155,15 @@ func (t *tenant) afterLostState() {
 	t.count(10)
 }
 
-// afterLostStore deletes the store of a processor that is stopped, so that
-// nothing but the final counts shows what was published.
+// afterLostStore deletes the store of the stopped processor, and then expects that counting goes on. The changelog
+// has lost records as well, so the processor can learn only from the final counts what it had published.
 func (t *tenant) afterLostStore() {
 	t.loseStore()
 	t.afterLostState()
 }
 
-// afterLostTotals expects that counting goes on, and that the lost totals of all
-// videos have been written back to the changelog.
+// afterLostTotals expects that counting goes on, and that the processor has written back all totals that the
+// changelog lost. To check the changelog, it deletes the processor's store, which forces a restore.
 func (t *tenant) afterLostTotals() {
 	t.afterLostState()
 	t.stop()
@@ -181,7 +181,7 @@ func (t *tenant) loseStore() {
 
 // truncate removes the ends of all logs of a topic, and keeps about the fraction "keep"
 // of each. The broker must be dead. The kept part ends with a whole batch, and has no
-// open transaction. Kafka rebuilds the files that it derives from a log.
+// open transaction. The logs' indexes and snapshots are deleted; Kafka rebuilds them when it starts.
 func (b *broker) truncate(topic string, keep float64) {
 	b.t.Helper()
 	for _, dir := range b.glob(topic + "-[0-9]*") {

@@ -18,7 +18,7 @@ type mutation struct {
 	file string // the path, relative to the root of the module
 	from string // the text to replace; it must occur exactly once in the file
 	to   string
-	// chaos is the function that injects the faults that must reveal the mistake.
+	// chaos injects faults. These faults must reveal the mistake.
 	chaos func(w *world)
 }
 
@@ -110,9 +110,9 @@ func (m *mutation) convicted(t *testing.T, bin string, seed uint64) (convicted b
 	t.Run("try", func(t *testing.T) {
 		s := shortSetup(seed)
 		s.bin, s.mutant = bin, true
-		// Peers and standbys are turned off, because they would hide the mistake: peers
-		// would end a zombie before it writes anything, and a standby would take over with
-		// a store that the mistake has not affected.
+		// Peers and standbys are turned off, because they would hide the mistake. Peers
+		// would remove a frozen processor from its groups, so that it stops before it writes
+		// anything as a zombie. A standby would take over with a store that the mistake has not affected.
 		s.store = append(s.store, "COUNTER_PEER_ADDR=off", "COUNTER_STANDBYS=0")
 		w := newWorld(t, s)
 		w.addProcessors(3)

@@ -68,8 +68,8 @@ func (t *tenant) runningSince(from kadm.ListedOffsets) map[string]bool {
 	return videos
 }
 
-// erase erases several videos. One of them, the video "steady", keeps getting likes,
-// and its later likes must count from zero.
+// erase erases several videos. One of them, the video "steady", keeps getting likes
+// afterwards, so its total must start again from zero.
 func erase(t *tenant) {
 	t.count(50)
 	erased := t.likes[:10]
@@ -85,7 +85,8 @@ func erase(t *tenant) {
 	for range later {
 		t.count(1)
 	}
-	// One more like is allowed: the last like before the erasure may be late, and then counts in a later pane.
+	// The total may be too high by one. If the last like before the erasure is late, it counts in a pane
+	// after the erasure.
 	if total := t.inspect(steady); total > later+1 {
 		t.Errorf("the erased video has %d likes, want at most %d", total, later+1)
 	}
@@ -126,7 +127,7 @@ func adopt(t *tenant) {
 	}
 	t.processor.start()
 	t.awaitRefusal(t.topics.Changelog, "run counter adopt")
-	t.interrupted("adopt") // the command succeeds once the group has noticed that the processor ended
+	t.interrupted("adopt") // succeeds only once the ended processor is no longer in its consumer groups
 	t.processor.start()
 }
 

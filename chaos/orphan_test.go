@@ -11,12 +11,12 @@ import (
 )
 
 // stableWithin is the longest time that readers of the repartition topic may stay
-// blocked after the producer of the open transaction has been fenced.
+// blocked by an open transaction after that transaction's producer has been fenced.
 const stableWithin = time.Second
 
 // orphan kills a processor while one of its transactions is open in the
-// repartition topic. No reader gets past that transaction. The successor must end
-// the transaction by fencing, and not leave it open until it times out.
+// repartition topic. No reader gets past that transaction. The processor that takes over
+// must end the transaction by fencing, and not leave it open until it times out.
 func (w *world) orphan() {
 	w.Helper()
 	// A stage may have fewer tasks than there are processors. So a processor that owns an open window

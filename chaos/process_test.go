@@ -92,7 +92,8 @@ func start(t *testing.T, prog program) *process {
 	}
 	started := make(chan error, 1)
 	go func() {
-		runtime.LockOSThread() // Pdeathsig is sent when the thread that started the process dies
+		// Keep this thread alive while the process runs: Linux kills the process (Pdeathsig) if the thread dies.
+		runtime.LockOSThread()
 		err := p.cmd.Start()
 		if started <- err; err == nil {
 			p.err = p.cmd.Wait()

@@ -50,7 +50,7 @@ func (w *world) settings() []string {
 	}, w.store...)
 }
 
-// member returns the processor's name in the group, or "" if it has no name yet.
+// member returns the processor's name in its consumer groups, or "" if it has no name yet.
 // The name is also part of the ids of the processor's Kafka clients.
 func (p *processor) member() string {
 	b, err := os.ReadFile(filepath.Join(p.data, "member"))

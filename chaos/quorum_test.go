@@ -61,7 +61,8 @@ func startBrokers(t *testing.T, dir string, proxied bool, env ...string) []*brok
 			return err == nil
 		})
 	}
-	for i, b := range all { // a topic created before all brokers answer would lack an in-sync replica
+	// Wait for each broker separately. A topic that is created before all brokers answer would lack an in-sync replica.
+	for i, b := range all {
 		b.client = clients[i]
 		b.awaitAnswer()
 		b.client = strings.Join(clients, ",")
@@ -139,9 +140,9 @@ func TestHaltedBroker(t *testing.T) {
 	w.mustBeExact()
 }
 
-// TestDamagedReplica damages the newest sums on the disk of the broker that leads
-// their partitions. The processor's message names the remedy: let another replica
-// lead.
+// TestDamagedReplica damages the newest records of the repartition topic on the disk of the
+// broker that leads the topic's partitions. The processor must log a message that names the
+// remedy: let another replica lead.
 func TestDamagedReplica(t *testing.T) {
 	needLong(t)
 	brokers := startBrokers(t, workDir(t), false)

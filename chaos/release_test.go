@@ -20,7 +20,7 @@ func needCommand(t *testing.T, what, command string) {
 	}
 }
 
-// recountWith counts a like with a build of standalone, on new data.
+// recountWith runs the given build of the program standalone in an empty data folder, and checks that it counts a like.
 func (c *checkout) recountWith(standalone string) {
 	c.Helper()
 	settings := fmt.Sprintf("COUNTER_ADMIN_ADDR=127.0.0.1:0 COUNTER_DATA_DIR='%s' ", c.TempDir())
@@ -33,8 +33,8 @@ func (c *checkout) recountWith(standalone string) {
 
 const onDebian12 = "grep -qx VERSION_CODENAME=bookworm /etc/os-release"
 
-// TestRemediesOfRelease runs two scripts that need a release, and builds the release as they advise. It
-// pushes the images to a registry, and counts a like with a program that it has pulled from there.
+// TestRemediesOfRelease runs two scripts that fail without a release, and builds the release as they advise. The test
+// then pushes the release's images to a registry, pulls one image back, and counts a like with the program in it.
 func TestRemediesOfRelease(t *testing.T) {
 	needTools(t)
 	needCommand(t, "Debian's packages docker-registry and skopeo", "command -v docker-registry && command -v skopeo")
@@ -42,7 +42,7 @@ func TestRemediesOfRelease(t *testing.T) {
 	registry, dir := freeAddr(t), t.TempDir()
 	c.write(filepath.Join(dir, "registry.yml"),
 		fmt.Sprintf("version: 0.1\nhttp: {addr: %q}\nstorage: {inmemory: {}}\n", registry))
-	home := fmt.Sprintf("HOME='%s' ", dir) // skopeo reads there that this registry has no TLS
+	home := fmt.Sprintf("HOME='%s' ", dir) // for the file below, from which skopeo learns that the registry has no TLS
 	c.write(filepath.Join(dir, ".config/containers/registries.conf"),
 		fmt.Sprintf("[[registry]]\nlocation = %q\ninsecure = true\n", registry))
 	c.terminal(fmt.Sprintf("docker-registry serve '%s/registry.yml'", dir), registry)
@@ -57,7 +57,7 @@ func TestRemediesOfRelease(t *testing.T) {
 	c.recountWith("dist/pulled/usr/local/bin/standalone")
 }
 
-// TestRemediesOfCompile follows deploy/compile.sh when it cannot link RocksDB.
+// TestRemediesOfCompile follows the remedies that deploy/compile.sh prints when it cannot link RocksDB.
 func TestRemediesOfCompile(t *testing.T) {
 	needTools(t)
 	needCommand(t, "Debian 12 with the package qemu-user-static", onDebian12+" && command -v qemu-riscv64-static")
@@ -76,7 +76,8 @@ func TestRemediesOfCompile(t *testing.T) {
 	c.recountWith("dist/compiled/standalone")
 
 	for _, store := range []string{"memory", "rocksdb"} {
-		// These files are what the script unpacks on Debian 13, as far as it reads them.
+		// Imitate the RocksDB that deploy/compile.sh unpacks on Debian 13. Only the files that the script reads
+		// are needed.
 		static := filepath.Join(c.dir, "dist/static", runtime.GOARCH)
 		c.write(static+"/complete", "")
 		c.write(static+"/include/rocksdb/version.h",

@@ -72,8 +72,8 @@ func (t *tenant) startAsResized() {
 	t.awaitReady()
 }
 
-// TestResizeOfADamagedReplica damages the changelog on the disk of its leader. The resize refuses
-// to copy the changelog. Once another replica leads, the resize succeeds and keeps all totals.
+// TestResizeOfADamagedReplica damages the changelog on the disk of its leader. "counter resize" must
+// refuse to copy the changelog. Once another replica leads, the resize succeeds and keeps all totals.
 func TestResizeOfADamagedReplica(t *testing.T) {
 	needLong(t)
 	brokers := startBrokers(t, workDir(t), false)

@@ -22,7 +22,7 @@ const sampleEvery = 10 * time.Second
 type reading struct {
 	name  string
 	kind  kind
-	value float64 // in the unit of the field kind, such as MB
+	value float64 // the unit, such as MB, depends on the kind
 }
 
 // sample measures processes and topics.

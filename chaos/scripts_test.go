@@ -105,7 +105,7 @@ func remediesOfKafka(c *checkout) {
 
 	for _, follow := range []func(){
 		func() { c.works("make clean-data"); c.sent = 0 },
-		func() { c.env["KAFKA_DATA"] = c.dir + "/data/other" }, // keep c.sent: the stores still have the total
+		func() { c.env["KAFKA_DATA"] = c.dir + "/data/other" }, // the stores keep the total, so c.sent is not reset
 	} {
 		c.works(stopAll + " && mkdir -p data/kafka-2/topics") // as if three brokers had run
 		c.prints("make start-kafka BROKERS=1", "delete it with make clean-data, or name another folder with KAFKA_DATA=")

@@ -32,8 +32,8 @@ const settling = 1.0 / 6
 const soakSegment = 4 << 20
 
 // soakStores gives RocksDB little memory, so that its memory use levels off early in a
-// soak. In an hour, a write buffer of 8 MiB would be flushed only three times, by all three
-// processors at the same time, and a cache of 64 MiB would not get full.
+// soak. With larger settings, memory use would seem to grow throughout an hour's test. A cache of
+// 64 MiB would never get full, and write buffers of 8 MiB would be flushed only three times.
 var soakStores = []string{"COUNTER_STORE_CACHE_MIB=4", "COUNTER_STORE_WRITE_BUFFER_MIB=1"}
 
 // TestSoak runs without any fault for the duration given by the flag -soak, and looks for
@@ -44,8 +44,8 @@ func TestSoak(t *testing.T) {
 		t.Skip("this test needs a duration in the flag -soak; run it with make soak DURATION=1h")
 	}
 	s := shortSetup(testSeed(t))
-	// Use the default settings, except for the pane and those in soakStores. The slack is
-	// generous, because the machine may be busy.
+	// Use the default settings, except for the pane and those in soakStores. The judge allows final
+	// counts a generous extra delay (s.slack), because the machine may be busy.
 	s.grace, s.deadline, s.slack = 5*time.Second, 4*time.Second, 10*time.Second
 	s.rate, s.videos, s.zipf = soakRate, soakVideos, soakZipf
 	s.judgeWithin, s.host, s.unobserved = 10*time.Minute, true, true
@@ -56,7 +56,7 @@ func TestSoak(t *testing.T) {
 	w.startLoad()
 	w.calm()
 	h := &history{settled: time.Duration(settling * float64(*soakFor))}
-	defer func() { // even if the test fails midway
+	defer func() { // log and save the samples even if the test fails midway
 		t.Logf("after %v:\n%s", h.last(), h.table(*soakFor))
 		if err := os.WriteFile(filepath.Join(w.dir, "samples.csv"), h.csv(), 0o644); err != nil {
 			t.Errorf("keep the samples: %v", err)

@@ -140,8 +140,8 @@ func (t *tenant) produce(topic string, records ...*kgo.Record) {
 }
 
 // count sends n likes and waits until every like sent so far is counted exactly once.
-// The final counts of a partition are written in the order of their panes. So if an earlier
-// like was published twice, the duplicate comes before the new counts, and the test sees it.
+// The final counts of a partition are written in the order of their panes. So once the final counts of
+// the new likes have arrived, any second count of an earlier like has arrived too, and the test finds it.
 func (t *tenant) count(n int) {
 	t.Helper()
 	t.like(n)

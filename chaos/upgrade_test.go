@@ -16,7 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// beforeReleases is the commit that is used in place of the last release until a release is tagged.
+// beforeReleases is a commit. As long as no release is tagged, TestUpgrade treats it as the last release.
 const beforeReleases = "0644cbd33d00f6758f1dd3ea8fc0c063c0575854"
 
 // lastRelease returns the tag of the newest release before the present commit. If there

@@ -80,7 +80,7 @@ type world struct {
 	judgeProcess *process
 	watch        *judge.Watch
 	load         *load.Load
-	stopLoad     func() // also waits for the last answer
+	stopLoad     func() // stops the load, and waits for the answer to its last like
 	standstills  []standstill
 }
 
@@ -121,7 +121,7 @@ func (w *world) startJudge() {
 
 func (w *world) startAPI() {
 	w.Helper()
-	if w.apiAddr == "" { // only once: after a kill, the load must find the API at the same address
+	if w.apiAddr == "" { // choose the addresses only once, so that the load generator finds a restarted API
 		w.apiAddr, w.apiAdmin = freeAddr(w.T), freeAddr(w.T)
 	}
 	w.api = start(w.T, program{
@@ -208,8 +208,8 @@ func ids(seed uint64, n int) []string {
 	return all
 }
 
-// explain logs the end of the API's log if the test has failed, because refused likes can
-// be the cause of any timeout in a test.
+// explain logs the end of the API's log if the test has failed. Any timeout in a test can be
+// caused by likes that the API has refused, and the API's log shows why they were refused.
 func (w *world) explain() {
 	if w.Failed() && w.api != nil {
 		w.Logf("the API:\n%s", w.api.tail(60))

@@ -127,7 +127,8 @@ func TestRemediesForWrongRequests(t *testing.T) {
 				}
 			}
 		}
-		// The answer in the table's first case also suggests the following two requests, so they must work.
+		// When the API refuses POST /cat (the first case above), its answer also suggests the next two
+		// requests. So the API must accept them.
 		a.accepts(httptest.NewRequest("DELETE", likeCat, nil), -1)
 		a.accepts(httptest.NewRequest("GET", "/videos/metadata", nil), 0)
 		a.refuses(post("/likes", batchOfCats(5)), "(COUNTER_API_IN_FLIGHT): send several batches")

@@ -23,8 +23,8 @@ const resizeTo5 = "resize --partitions 5"
 
 func TestRemediesOfResize(t *testing.T) {
 	const settle = `start the processors, wait until "counter status" finds nothing wrong, stop them, and try again`
-	// The function "stopped" wraps a case: it stops the processor before the problem begins,
-	// and runs the resize again after the remedy.
+	// The function "stopped" adds two steps to a test case. It stops the processor before the case causes
+	// its problem, and it runs the resize again after the case has applied its remedy.
 	stopped := func(begin func(*site) func()) func(*site) func() {
 		return func(s *site) func() {
 			s.stop()
@@ -132,7 +132,8 @@ func TestRemediesOfEraseAndAdopt(t *testing.T) {
 		}},
 		{"adopt", "stop them first", func(s *site) func() {
 			s.copyTopics()
-			// A real processor would exit within seconds, so a plain consumer joins the group in its place.
+			// This case needs a member in the processors' group. A real processor would refuse the copied
+			// topics and exit within seconds, so a plain consumer joins the group instead.
 			member := s.client(kgo.ConsumerGroup(s.processor().Group), kgo.ConsumeTopics(s.topics.Ingestion), kgo.DisableAutoCommit())
 			time.Sleep(time.Second)
 			return func() { member.Close(); adopted(s) }

@@ -120,7 +120,7 @@ func TestStatusShowsWhatHoldsUpAPartition(t *testing.T) {
 	readyz := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		_ = json.NewEncoder(w).Encode(health.Report())
 	}))
-	readyz.Config.SetKeepAlivesEnabled(false) // an idle connection would stop fake time
+	readyz.Config.SetKeepAlivesEnabled(false) // synctest's clock would not advance while a connection stays open
 	readyz.Start()
 	defer readyz.Close()
 	inSite(t, func(s *site) {

@@ -35,7 +35,8 @@ func TestResizeAsksFirst(t *testing.T) {
 		{"resize --partitions 5", exitUnknown, "", "there was no answer, so nothing was changed"},
 		{"resize --partitions 5 --yes", exitUnknown, "", "nothing has changed: repartition partition"}, // no processor has counted there
 		{"resize --partitions 5 --yes", exitUnknown, "", "user=ann"},
-		{"resize --partitions 3", exitGood, "Counts are kept in 3 partitions", ""}, // the failed resizes left no copy
+		// The failed resizes left no temporary copy of the topics, so this command has nothing to do.
+		{"resize --partitions 3", exitGood, "Counts are kept in 3 partitions", ""},
 	} {
 		status, out, errOut := execute(t, environ, strings.Fields(tc.args)...)
 		if status != tc.status || !strings.Contains(out, tc.out) || !strings.Contains(errOut, tc.errText) {

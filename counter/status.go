@@ -60,7 +60,7 @@ func (c *console) fleet() (*fleet.Fleet, error) {
 	if _, p, err := net.SplitHostPort(s.AdminAddr); err == nil && p != "0" {
 		port = p
 	}
-	const defaultTimeout = 10 * time.Second // the longest timeout that a processor uses by default
+	const defaultTimeout = 10 * time.Second // by default, no processor has a longer transaction timeout
 	return fleet.Open(fleet.Config{
 		Brokers: s.Brokers, Kafka: c.kafka, Topics: s.Topics, Group: s.Group,
 		Pane: s.Pane, Grace: s.Grace, IdleAfter: s.IdleAfter, AdminPort: port,

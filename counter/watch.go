@@ -13,7 +13,7 @@ import (
 	"distributed-counter/standalone/show"
 )
 
-// recent is the number of existing records per partition that are printed before new ones.
+// recent is the number of existing records that "counter watch" prints from each partition when it starts.
 const recent = 20
 
 func watchCommand(c *console) *cobra.Command {

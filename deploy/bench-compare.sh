@@ -2,7 +2,7 @@
 # Measures this checkout against an older commit:
 #   deploy/bench-compare.sh OLD WHAT ROUNDS [FLAGS…]
 # OLD is a commit. WHAT names the benchmark: throughput, latency, restore or gateway. FLAGS are passed to it.
-# This checkout's benchmark measures the programs of both commits. The old and the new programs run in turn,
+# The benchmark itself is always built from this checkout. It runs the old and the new programs in turn,
 # ROUNDS times. Each run gets a new Kafka. With WHAT=throughput, however, all runs share one Kafka, because a
 # broker uses more CPU just after its start, which would distort the results. The output of the runs is kept in
 # dist/compare/, and benchstat compares it.

@@ -29,7 +29,8 @@ broker_pid=()
 peers=()
 if [ "${PEERS:-}" = 1 ] && [[ $program == bench || $program == bench-takeover ]]; then
   [ -x "${PEERS_DIR:-}/bench.sh" ] || { echo "PEERS=1 needs PEERS_DIR, the folder of the peers' bench.sh" >&2; exit 1; }
-  # The scripts in PEERS_DIR keep their builds in PEERS_TMP. To measure the broker's CPU, they read its pid from a file.
+  # The scripts in PEERS_DIR keep their builds in PEERS_TMP. They measure the broker's CPU time, and
+  # expect the broker's pid in the file that is written here.
   export PEERS_TMP=${PEERS_TMP:-$root/dist/peers}
   mkdir -p "$PEERS_TMP/kafka"
   printf '%s' "$pid" >"$PEERS_TMP/kafka/pid"

@@ -77,7 +77,8 @@ test_in_german_apt_is_understood() {
   want "a German apt-cache offers 6.11" "$(decide STORE=auto LC_ALL=)" "*: this Linux release has RocksDB 6.11.4, but there are Go bindings only for 7.8+*"
 }
 
-# A newer RocksDB may lack functions that the binding calls. When the installed RocksDB changes, deps.sh checks again.
+# A newer RocksDB may lack functions that the Go binding calls. So whenever the installed RocksDB changes, deps.sh
+# checks that the binding links with it.
 test_a_binding_that_does_not_link_is_not_used() {
   machine new
   decide STORE=auto >/dev/null
@@ -107,7 +108,7 @@ test_progress_keeps_errors_and_the_status() {
   want "a long build" "$(deploy/progress.sh building seq -f 'package%g' 30 2>&1)" $'building\n*30 packages compiled in * s'
 }
 
-# Every target is listed once, except for aliases.
+# "make help" lists every target of the Makefile once. The test skips targets that are aliases.
 test_help_lists_each_target_once() {
   local target listed
   listed=$(make --no-print-directory help)

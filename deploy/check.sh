@@ -20,15 +20,17 @@ formatted() {
   [ -z "$files" ] || { say "gofmt -w is needed for:" "$files"; return 1; }
 }
 
-# The function tidy checks the committed go.mod, even if this machine builds from dist/go.mod.
+# The function tidy checks the committed go.mod. It ignores the variable GOFLAGS, in which deploy/go.sh
+# may have selected the generated file dist/go.mod instead.
 tidy() {
   local flags
   flags=$(GOFLAGS='' go env GOFLAGS)
   GOFLAGS=$flags go mod tidy -diff
 }
 
-# shell_lint does nothing if shellcheck is not installed. The excluded warnings would be false: they are about
-# variables that another script sets or reads, lists with commas, quotes meant for go, and names with hyphens.
+# shell_lint runs shellcheck, if it is installed. Some warnings are excluded because they are false alarms here.
+# They concern variables that another script sets or reads, commas in lists, quotes that are passed on to the
+# go command, and names with hyphens.
 shell_lint() {
   command -v shellcheck >/dev/null || return 0
   shellcheck -x --severity=warning --exclude=SC2034,SC2154,SC2054,SC2206,SC2089,SC2090,SC2100 deploy/*.sh deploy/*/*.sh

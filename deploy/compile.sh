@@ -17,8 +17,8 @@ shift 2
 system=${target%/*} architecture=${target#*/}
 link="-s -w -buildid= -X distributed-counter/process.version=${VERSION:-development} -X distributed-counter/process.commit=${COMMIT:-unknown}"
 
-# need_libraries unpacks RocksDB and all that it needs, as static libraries for the architecture, into $static. The
-# downloaded packages stay in that folder, because deploy/release.sh lists them.
+# need_libraries downloads the static libraries of RocksDB and its dependencies for $architecture, and unpacks them
+# into the folder $static. The .deb files stay in that folder, because deploy/release.sh lists them.
 need_libraries() {
   local apt=(apt-get -qq -o "APT::Architecture=$architecture" -o "APT::Architectures=$architecture" -o APT::Sandbox::User=root
     -o "Dir::State::Lists=$static/lists" -o "Dir::Cache=$static/cache") package
@@ -38,7 +38,7 @@ need_libraries() {
 # need_compiler finds or installs the C++ compiler for the architecture.
 need_compiler() {
   ! command -v "$machine-g++" >/dev/null || return 0
-  become_root || die "$machine-g++ is missing, and installing takes root: apt-get install g++-${machine//_/-}"
+  become_root || die "$machine-g++ is missing, and only root can install software: apt-get install g++-${machine//_/-}"
   apt_update
   apt_install "g++-${machine//_/-}"
 }
@@ -63,7 +63,7 @@ case ${STORE:-memory} in
       rm -r "$static" # otherwise a later build in a Debian 12 container would reuse these unsuitable libraries
       die "RocksDB $found does not suit the binding in go.mod: compile on Debian 12, or with STORE=memory"
     fi
-    link+=" -extldflags '-static -lbz2'" # the Go binding already links all libraries except bz2
+    link+=" -extldflags '-static -lbz2'" # RocksDB needs bz2, the only library that the Go binding does not link
     ;;
   *) die "STORE=$STORE: expected rocksdb or memory" ;;
 esac

@@ -49,7 +49,7 @@ find_rocksdb() {
   if ! rocksdb_links; then
     is_debian || { why="RocksDB's library or a C++ compiler is missing"; return 1; }
     remedy="apt-get install $packages"
-    become_root || { why="RocksDB's library or a C++ compiler is missing, and installing takes root"; return 1; }
+    become_root || { why="RocksDB's library or a C++ compiler is missing, and only root can install software"; return 1; }
     # Check which version apt offers before installing: a RocksDB without a binding would be of no use.
     apt_update || { why="apt-get update failed (see above)"; return 1; }
     offered=$(LC_ALL=C apt-cache policy librocksdb-dev | sed -n 's/.*Candidate: \([0-9][0-9.]*\).*/\1/p')
@@ -93,7 +93,7 @@ use_rocksdb() {
   say "RocksDB $found${modfile:+ (grocksdb $tag)}, $(go env GOVERSION)"
 }
 
-# The function asked prints the settings that the stamp depends on: STORE, and the cgo and compiler settings.
+# The function "asked" prints the settings that the stamp depends on: STORE, and the cgo and compiler settings.
 asked() { printf '%s' "asked=$store ${no_cgo:+no cgo} ${CC:-} ${CXX:-} ${CGO_CFLAGS:-} ${CGO_LDFLAGS:-}" | tr '\n' ' '; }
 
 # write_stamp NAME=VALUE…
@@ -134,7 +134,7 @@ need_store() {
 need_clients() {
   { command -v node && command -v npm && python3 -c 'import ensurepip, venv'; } >/dev/null 2>&1 && return
   is_debian || die "Node.js 18 or newer with npm, or Python 3 with venv and pip, is missing"
-  become_root || die "Node.js or Python's venv is missing, and installing takes root: apt-get install nodejs npm python3-venv"
+  become_root || die "Node.js or Python's venv is missing, and only root can install software: apt-get install nodejs npm python3-venv"
   apt_update || die "apt-get update failed: see above"
   apt_install nodejs npm python3-venv || die "apt-get could not install nodejs npm python3-venv: see above"
 }

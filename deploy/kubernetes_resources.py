@@ -49,7 +49,7 @@ def environment(resources, template):
     program = container(template)
     variables = {}
     for source in program["envFrom"]:
-        if "configMapRef" in source:  # skip the optional Secret: it exists only if somebody creates it
+        if "configMapRef" in source:  # the other source is an optional Secret, which the overlays do not create
             variables |= named(resources, "ConfigMap", source["configMapRef"]["name"])["data"]
     return variables | {each["name"]: each.get("value", "1") for each in program.get("env", [])}
 

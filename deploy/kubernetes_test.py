@@ -48,7 +48,10 @@ def permissions():
     section = re.search(r"\n## Permissions\n(.*?)\n## ", page, re.S)[1]
 
     def names(text):
-        """Returns the full names in a text. A suffix such as `_5` or `-resize` is completed from an earlier name."""
+        """Returns the full names of the topics and groups in a text.
+
+        The text may abbreviate a name to a suffix such as `_5` or `-resize`. An earlier name supplies the beginning.
+        """
         full = []
         for name in re.findall(r"`([^`]+)`", text):
             if name.startswith(("video_", "distirbuted-")):

@@ -8,9 +8,10 @@
 # The script creates FOLDER/bootstrap, FOLDER.zip and FOLDER.yaml. The default FOLDER is dist/videos. FOLDER.yaml is a
 # copy of template.yaml that allows only the bootstrap's architecture. "sam local" and "sam deploy" use this copy (see
 # samconfig.toml).
-# With VERSIONS=on, each build is deployed as a version of its own, even if only parameters have changed. By default,
-# the script leaves out the parts of the template between "[versions" and "versions]". If it kept those parts unchanged,
-# a change of parameters would take effect only when new code is deployed.
+# The parts of template.yaml between "[versions" and "versions]" make SAM publish numbered versions of the function.
+# By default, the script leaves these parts out. With VERSIONS=on, it keeps them, and writes the time of the build into
+# them, so that SAM publishes a new version for each build. Without that time, SAM would publish a version only for new
+# code, and a deployment that changes only the template's parameters would have no effect on the function.
 # The command "bootstrap --version" prints the values that VERSION and COMMIT had during the build.
 # The same sources and the same Go yield the same bytes, in any folder.
 set -euo pipefail

@@ -44,7 +44,8 @@ module.exports = async ({ resolveVariable }) => {
     Resources,
     extensions: {
       VideosLambdaFunction: { Properties: properties },
-      // The stage is part of a resource whose name changes with each run.
+      // The API's stage is described in the deployment resource. That resource's name ends in an id that Serverless
+      // chooses anew for each run.
       [`ApiGatewayDeployment${await resolveVariable('sls:instanceId')}`]: {
         Properties: { StageDescription: { MethodSettings: [throttle(rate, burst)] } },
       },
@@ -59,8 +60,8 @@ const throttle = (rate, burst) => ({
   ThrottlingBurstLimit: burst,
 });
 
-// readable adds a CORS header to one kind of API Gateway's own errors, such as 429. Without the header, a page could not
-// tell these errors from a lost connection.
+// The function readable returns a resource that adds a CORS header to one kind of API Gateway's own errors, such as
+// 4xx. Without the header, a web page could not distinguish these errors from a lost connection.
 const readable = (kind, origin) => ({
   Type: 'AWS::ApiGateway::GatewayResponse',
   Properties: {

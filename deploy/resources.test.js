@@ -40,7 +40,7 @@ before(() => {
 function serverless(...params) {
   const args = ['node_modules/.bin/serverless', 'package', '--stage', 'dev', '--package', 'packaged'];
   for (const param of params) args.push('--param', param);
-  // A deployment must ignore these variables, which are meant for programs that run on this machine.
+  // A deployment must ignore the two variables below, which are meant for programs that run on this machine.
   const env = { ...process.env, KAFKA_BROKERS: 'localhost:9094', KAFKA_BROKER_URL: 'kafka://localhost:9094' };
   execFileSync(process.execPath, args, { cwd: folder, env, stdio: ['ignore', 'pipe', 'pipe'], encoding: 'utf8' });
   const text = fs.readFileSync(path.join(folder, 'packaged', 'cloudformation-template-update-stack.json'), 'utf8');

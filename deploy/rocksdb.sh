@@ -36,8 +36,8 @@ rocksdb_versions() {
     END { print substr(list, 3) }' $rocksdb_table
 }
 
-# rocksdb_modfile ROW FOLDER writes copies of go.mod and go.sum to FOLDER. The copies differ only in that they
-# name the version of grocksdb given in ROW. Go verifies the checksum of that version as it does for any module.
+# rocksdb_modfile ROW FOLDER writes copies of go.mod and go.sum to FOLDER. The copies name the version of grocksdb
+# given in ROW, and are otherwise unchanged. Go verifies the checksum of that version as it does for any module.
 rocksdb_modfile() {
   local version tag sum modsum module=github.com/linxGnu/grocksdb
   # shellcheck disable=SC2034 # version is unused, but read needs a variable for that field
@@ -55,8 +55,8 @@ rocksdb_modfile() {
 # rocksdb_in_go_mod prints the tag of grocksdb in go.mod.
 rocksdb_in_go_mod() { sed -n 's|.*github.com/linxGnu/grocksdb \(v[^ ]*\).*|\1|p' go.mod; }
 
-# rocksdb_fits reports whether a Go program links with the binding that deploy/go.sh would use. The
-# binding calls every function of the RocksDB that it was made for, and a newer RocksDB may lack
+# rocksdb_fits reports whether a Go program links with the binding that deploy/go.sh would use. Linking can
+# fail, because the binding calls every function of the RocksDB that it was made for, and a newer RocksDB may lack
 # some of them. The compiled binding stays in Go's cache, so the later build does not compile it again.
 rocksdb_fits() {
   mkdir -p dist/.binding # the leading dot keeps the pattern ./... from matching this folder

@@ -7,7 +7,8 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . deploy/process.sh
 
-# Two runs would need the same port, and a second demo would delete the data of the first.
+# Refuse to start if the broker's port is in use, since another run may have it. Check this first, because a second
+# demo would otherwise delete the data of the running demo.
 kafka=${COUNTER_KAFKA_ADDR:-localhost:9094}
 if tcp_answers 127.0.0.1 "${kafka##*:}"; then
   die "$kafka is in use: is another make run going, a make demo, or make start-kafka? Stop that first, or set COUNTER_KAFKA_ADDR to another address"

@@ -64,7 +64,7 @@ command -v sam >/dev/null || need_sam
 [ "${1:-}" != check ] || exit 0
 
 # The addresses in this machine's KAFKA_BROKERS do not work in a container. Unset the
-# variable, or sam would let it override the parameter KafkaBrokers.
+# variable, because sam would otherwise prefer it to the template's parameter KafkaBrokers.
 unset KAFKA_BROKERS
 exec "$sam" local start-api --config-file "$PWD/samconfig.toml" --template-file dist/sam-local/videos.yaml \
   --docker-network "$network" --port "$port" \

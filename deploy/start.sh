@@ -67,7 +67,7 @@ start() {
   while tcp_answers 127.0.0.1 $port; do port=$((port + 1)); done
   local fixed=${COUNTER_ADMIN_ADDR:-}
   local admin=${fixed:-localhost:$port} host=${fixed%:*}
-  # If another program listened at this address, the function await would mistake it for the new program.
+  # Refuse an admin address that is in use. The function await would mistake the program there for the new one.
   [ -z "$fixed" ] || ! tcp_answers "${host:-localhost}" "${fixed##*:}" ||
     die "$name is not started: COUNTER_ADMIN_ADDR=$fixed is in use: unset it, and each program gets an address of its own"
   local program=(env "COUNTER_DATA_DIR=$2" "COUNTER_ADMIN_ADDR=$admin" "$3")

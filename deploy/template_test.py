@@ -27,7 +27,10 @@ NOTHING = object()  # the value of !Ref AWS::NoValue
 
 
 class NoManagedPolicies:
-    """Loads no managed policies. The usual loader calls AWS, but the policies needed here come with the translator."""
+    """Replaces the translator's loader of managed policies, which calls AWS.
+
+    This class loads nothing, because the policies that the template needs are built into the translator.
+    """
 
     def load(self):
         return {}
@@ -212,7 +215,8 @@ class Template(unittest.TestCase):
                 code = yaml_parse(built.read_text())["Resources"]["VideosFunction"]["Properties"]["CodeUri"]
                 self.assertTrue((pathlib.Path(folder) / code / "bootstrap").is_file())
                 if versions == "off":
-                    # There must be no alias: an alias points to a published version, which keeps its old settings.
+                    # There must be no alias. An alias points to a published version, and such a version would keep
+                    # its old settings when a deployment changes only parameters.
                     self.assertEqual(Stack(built).of_type("AWS::Lambda::Alias"), [])
                     self.assertNotIn("GradualDeployment", parameters)
                 else:

@@ -90,7 +90,7 @@ declare -A encoded=([100%]=100%25 [a%41]=a%2541 [猫]=%E7%8C%AB)
 send() {
   local i video status answer
   for ((i = 0; i < likes; i++)); do
-    # Every other like is for the first video.
+    # Every second like is for the first video.
     video=${videos[$((i % 2 * (1 + i / 2 % (${#videos[@]} - 1))))]}
     status=$(curl -s --max-time 15 -o "$dir/$1.body" -w '%{http_code}' -X POST "$2/videos/${encoded[$video]:-$video}/likes") || status=000
     case $status in
@@ -120,7 +120,7 @@ beside() {
 volumes() { docker volume ls --quiet | sort; }
 
 volumes >"$dir/volumes"
-deploy/check-platform.sh # also fetches sam; if sam were fetched only when it starts, the wait for it could time out
+deploy/check-platform.sh # also downloads sam; a later download could make the wait for sam's first answer time out
 # These tests cover the Lambda's metrics, log, secret and ids. They also cover alerts, dashboards, traces, and reading
 # from a broker in the reader's own zone.
 CGO_ENABLED=0 go test ./functions ./settings ./docs ./deploy/grafana ./standalone/stack \
@@ -136,7 +136,8 @@ compose up --detach --wait kafka || die "Kafka did not come up"
 
 # The judge must read all records, and processors delete repartition records that they no longer need. So the judge
 # starts before the processors.
-# The judge's standard input is closed when all likes have been sent.
+# The judge reads its standard input from a named pipe. When all likes have been sent, the script closes the pipe, so
+# that the judge goes on to its verdict.
 mkfifo "$dir/end"
 dist/judge -brokers "localhost:$KAFKA_PORT" -answers "$dir/answers" -pane 2s -grace 5s -slack 10s -wait ${settle}s \
   <"$dir/end" >"$dir/verdict" 2>&1 &

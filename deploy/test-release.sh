@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Runs what deploy/release.sh has built for Linux:  deploy/test-release.sh v1.2.3
-# Programs for the other architecture run under emulation. For both architectures:
+# A release has programs for amd64 and arm64. Programs that this machine cannot run natively run in an emulator.
+# For both architectures, the script checks that
 #   - each program and the Lambda function print the version
 #   - skopeo can read each image, and the program in the image is identical to the program in the release's archive
 #   - standalone counts likes in an empty environment, and has the same total after kill -9 and a restart
@@ -23,7 +24,7 @@ fi
 RUN=$(mktemp -d)
 trap 'process_stop standalone 0 >/dev/null; rm -rf "$RUN"' EXIT
 patience=120 # seconds
-since=$(date -u +%FT%TZ) # for the query parameter 'from'; by default, the gateway returns only the last 60 windows
+since=$(date -u +%FT%TZ) # has_finals asks for all windows since this time; the default is only the last 60
 
 # eventually WHAT COMMAND… waits until a command succeeds.
 eventually() {

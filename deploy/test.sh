@@ -11,8 +11,9 @@ race=-race detector="race detector on"
 packages=$(go list "$@" | wc -l)
 long="" again=""
 [ "$*" != ./... ] || long="; the first run takes about twenty minutes"
-# The packages whose tests call race.SkipSlow run once more, without the detector. If all packages are tested,
-# the package simulation is left out of this second run, because "make simulate" covers it.
+# A test that calls race.SkipSlow is skipped under the race detector. So packages with such tests are tested a second
+# time, without the detector. If all packages are tested, the package simulation is left out of this second run,
+# because "make simulate" covers it.
 while [ -n "$race" ] && read -r path folder; do
   [[ "$*" != ./... || $path != */simulation ]] || continue
   ! grep -qs 'race\.SkipSlow(' "$folder"/*_test.go || again+=" $path"

@@ -111,7 +111,7 @@ settings() {
   done
 }
 
-# The function ports sets the variable ports to four free ports.
+# The function ports finds four free ports, and puts them into the array $ports.
 ports() {
   local port
   ports=()

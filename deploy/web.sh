@@ -22,7 +22,7 @@ need_chromium() {
   [ -z "${CHROMIUM:-}" ] || return 0
   [ ! -x /usr/bin/chromium ] || return 0
   is_debian || die "Chromium is missing: name one with CHROMIUM=/path/to/chromium"
-  become_root || die "Chromium is missing, and installing takes root: apt-get install chromium"
+  become_root || die "Chromium is missing, and only root can install software: apt-get install chromium"
   apt_update || die "apt-get update failed: see above"
   apt_install chromium || die "apt-get could not install chromium: see above"
 }

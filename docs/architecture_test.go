@@ -98,7 +98,7 @@ func TestFilesAndTypes(t *testing.T) {
 	}
 }
 
-// TestImports checks that the imports of each package obey the rules that the variable rules lists.
+// TestImports checks that the imports of each package obey every rule in the slice named rules.
 func TestImports(t *testing.T) {
 	all := packages(t)
 	for _, r := range rules {

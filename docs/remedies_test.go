@@ -14,7 +14,7 @@ import (
 	"testing"
 )
 
-// verbs lists the words with which a remedy begins.
+// verbs lists the words with which a remedy begins. A remedy is the advice in a message, such as "raise the limit".
 const verbs = `add|assign|begin|build|change|delete|end|finish|free|give|grant|install|leave out|let|lower|make sure|` +
 	`move|name the|open|raise|reassign|remove|request|restart|run|send|set|[Ss]tart|stop|synchronize|` +
 	`take|try|upgrade|use|wait|write`

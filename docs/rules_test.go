@@ -27,7 +27,7 @@ type example struct{ dir, imports string }
 // Each of these constants stands for a group of imports.
 const (
 	ours       = module
-	thirdParty = "…" // every import path whose first element has a dot, and is therefore a domain
+	thirdParty = "…" // every import path that begins with a domain name, that is, whose first element has a dot
 )
 
 var rules = []rule{

@@ -10,8 +10,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// metrics returns the sum of each metric in a log for each of its sets of dimensions, as
-// CloudWatch would compute it. For a metric in milliseconds, it returns the number of values.
+// metrics reads the metrics in a log. Like CloudWatch, it computes one sum for each
+// metric and set of dimensions. For a metric in milliseconds, it returns the number of values.
 func metrics(t *testing.T, log string) map[string]float64 {
 	t.Helper()
 	sums := map[string]float64{}

@@ -61,7 +61,7 @@ func (g *gatewayEvents) Invoke(ctx context.Context, payload []byte) ([]byte, err
 				// in the event of a function URL, the path is encoded
 				decoded: !strings.Contains(e.RequestContext.DomainName, ".lambda-url."),
 			}.sent()
-			e.RawQueryString, e.QueryStringParameters = "", nil // the API needs no query; a bad one causes an error
+			e.RawQueryString, e.QueryStringParameters = "", nil // unused; a malformed query would fail the event
 			return g.v2.ProxyWithContext(ctx, e)
 		})
 	case kind.HTTPMethod != "" && kind.RequestContext.ELB != nil:

@@ -209,8 +209,8 @@ func TestLambdaOtherEvents(t *testing.T) {
 	}
 }
 
-// Without Kafka, a like is answered 503 before the invocation's own deadline, the
-// list is still served, and the log line has the invocation's id.
+// Without Kafka, a like is answered 503 before the invocation's own deadline, and the line that
+// logs this refusal has the invocation's id. The list of videos is still served.
 func TestLambdaWithoutKafka(t *testing.T) {
 	lambda := newRuntime(t)
 	p := start(t, lambda.environ("KAFKA_BROKERS=127.0.0.1:1", "COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s")...)

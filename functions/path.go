@@ -20,8 +20,8 @@ type place struct {
 }
 
 // sent returns the path as the client sent it, without stage and base path, so that
-// a video id does not depend on the kind of gateway. If a decoded path comes without
-// parameters, a slash within an id cannot be told apart from a slash between two segments.
+// a video id does not depend on the kind of gateway. There is one exception. If the path is decoded
+// and p.params is empty, a slash within an id is taken for a slash between two segments.
 func (p place) sent() string {
 	if p.decoded {
 		if path, ok := p.substituted(); ok {
@@ -38,9 +38,9 @@ func (p place) sent() string {
 	return u.EscapedPath() // returns RawPath unchanged if RawPath is validly encoded
 }
 
-// substituted returns the route with its parameters replaced by their encoded
-// values. ok is false if the route has no parameters, if a value is missing, or if
-// the route, filled in with the unencoded values, is not a suffix of the path.
+// substituted returns the route with its parameters replaced by their encoded values. The result
+// ok is false if the route has no parameters or a value is missing. It is also false if p.path
+// does not match, that is, does not end in the route with the unencoded values filled in.
 func (p place) substituted() (path string, ok bool) {
 	segments := strings.Split(p.route, "/")
 	plain := make([]string, len(segments))
@@ -62,7 +62,7 @@ func (p place) substituted() (path string, ok bool) {
 
 // tail returns the end of the path that matches the route. If there is no route, or
 // the path does not match it, tail returns the path without the stage. It does not strip a stage
-// called "videos", since a path without a stage may begin with the same segment.
+// called "videos", since the API's own paths also begin with /videos.
 func (p place) tail() string {
 	route, path := strings.Split(p.route, "/"), strings.Split(p.path, "/")
 	if p.route != "" && len(path) >= len(route) && ends(path, route) {

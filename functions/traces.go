@@ -12,8 +12,8 @@ import (
 const tracePatience = 500 * time.Millisecond
 
 // sendTraces returns a handler that answers as h does, and then sends the buffered
-// traces. Lambda delivers the answer only when the handler has returned, and may freeze
-// the instance right after that. A request is delayed only if there are traces to send.
+// traces. They cannot be sent later, because Lambda may freeze the instance as soon as the handler
+// has returned. Lambda holds the answer back until then, so a request with traces is delayed.
 func sendTraces(h http.Handler, t *trace.Tracer) http.Handler {
 	if t == nil {
 		return h

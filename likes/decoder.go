@@ -113,7 +113,7 @@ func (s *scanner) window() int {
 	return 0
 }
 
-// text skips the rest of a string, and returns it without the quote at its end.
+// text skips the rest of a JSON string, and returns the skipped bytes without the closing quote.
 func (s *scanner) text() []byte {
 	end := bytes.IndexByte(s.rest, '"')
 	if end < 0 {
@@ -135,8 +135,8 @@ func (s *scanner) video() VideoID {
 }
 
 func (s *scanner) time(last *stamp) time.Time {
-	// Nearly every record has the same time here as the record before it, and comparing the two texts is
-	// faster than searching for the quote at the end.
+	// In nearly every record, this time equals the cached time from the previous record. So compare with the
+	// cached text first, which is faster than searching for the closing quote.
 	if n := last.n; n > 0 && len(s.rest) > n && s.rest[n] == '"' && string(s.rest[:n]) == string(last.text[:n]) {
 		s.rest = s.rest[n+1:]
 		return last.at

@@ -15,8 +15,8 @@ import (
 //	 "window_start":"2026-11-22T10:04:00Z","window_end":"2026-11-22T10:05:00Z",
 //	 "late":0,"total":3456}
 //
-// The original programs, which this counter replaces, write the first three members, in this
-// order. Readers that were written for those programs ignore the other members. If likes were taken
+// This counter replaces an older system, whose records have only the first three members, in this
+// order. Readers that were written for that system ignore the other members. If likes were taken
 // back, a last member, "unlikes", follows.
 type Final struct {
 	Type  string    `json:"type"` // a Window's Name
@@ -59,7 +59,7 @@ const ErasedUntil = "erased-until"
 
 // RunningCounts is the value of a record in the running-counts topic: the
 // counts of a video in the windows that are open, and its total. These numbers are
-// absolute values, so repeating a record does no harm, and the newest record
+// not increments, so repeating a record does no harm, and the newest record
 // replaces all earlier ones. The key is the video id; records are ordered
 // within a partition.
 //
@@ -71,7 +71,7 @@ type RunningCounts struct {
 	Total int64 // as in a Final
 	// Windows holds the windows that contain the newest pane, in the order of the
 	// package's variable [Windows]. Once a window's End has passed, readers must take its
-	// count as 0: no record is written to reset it.
+	// count as 0, because no record is written to reset the count.
 	Windows [len(Windows)]WindowCount
 	// AsOf is when the record was written, by the processor's clock.
 	AsOf time.Time

@@ -18,8 +18,8 @@ type Topics struct {
 	Resize       string               // internal: exists while "counter resize" runs
 }
 
-// DefaultTopics returns the default names. A topic that existed in the original
-// programs, which this counter replaces, keeps its name.
+// DefaultTopics returns the default names. This counter replaces an older system, and
+// the topics that already existed in that system keep their names.
 func DefaultTopics() Topics {
 	return Topics{
 		Ingestion:    "video_clicks_ingestion",

@@ -92,7 +92,7 @@ func TestParseAddressableID(t *testing.T) {
 	}
 }
 
-// The API runs both checks for each like, so they must not allocate.
+// The API calls CheckVideoID and CheckAddressableID for each like, so these functions must not allocate.
 func TestCheckVideoIDAllocatesNothing(t *testing.T) {
 	for _, id := range []string{"93f98662-8907-4f43-bb4c-280501481046", strings.Repeat("é", 64)} {
 		text := []byte(id)

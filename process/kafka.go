@@ -36,8 +36,8 @@ func (debugLog) Level() kgo.LogLevel { return kgo.LogLevelInfo }
 
 // clientMetrics holds one set of metrics for all clients of the process. A processor has
 // a client per task and creates a new one whenever the task restarts. A label
-// per client would add a time series at each restart. And kprom normally registers its
-// collectors per client, so their values would start again from zero.
+// per client would add a time series at each restart. Moreover, kprom normally registers new
+// collectors for each client, so the metrics would start from zero whenever a task restarts.
 type clientMetrics struct {
 	*kprom.Metrics
 	once sync.Once

@@ -51,8 +51,8 @@ func ContainerMemory(root string) (int64, bool) {
 		default:
 			continue
 		}
-		// The limits of a group's parents apply, too. There is a second reason to walk
-		// up to the root: in some containers, /proc/self/cgroup shows the path that the
+		// Walk up to the root, for two reasons. First, the limits of a group's parents also
+		// apply to the group. Second, in some containers, /proc/self/cgroup shows the path that the
 		// group has on the host, but the group's files are mounted at the root.
 		for group := path.Clean("/" + parts[2]); ; group = path.Dir(group) {
 			read(path.Join(folder, group, limit))

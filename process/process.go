@@ -74,7 +74,8 @@ func (p *Process) AdminAddr() string {
 
 // Opened logs the address at which health and metrics are served. From then on, the process is ready
 // whenever all its parts are ready. A [Program]'s Run calls Opened once it has added the parts' checks and
-// opened everything that can fail. That way, a failed start prints only its error, and not this address.
+// opened everything that can fail. That way, a program that fails to start prints only its error,
+// and does not log the address of health and metrics.
 func (p *Process) Opened() {
 	p.starting.Remove()
 	p.Log.Info("health and metrics", "url", "http://"+p.AdminAddr()+"/metrics")

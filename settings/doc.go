@@ -1,7 +1,6 @@
-// Package settings defines every setting of every program: its name, the names
-// that it had in the original programs, its meaning, its default and the values
-// that are accepted. It reads the settings from the environment, once, at the start of a
-// process.
+// Package settings defines every setting of every program: its name, the names that it had in
+// the Python programs that this project replaces, its meaning, its default and the values that
+// are accepted. It reads the settings from the environment, once, at the start of a process.
 //
 // Only this package needs to know where a value came from. Programs call [Load] and
 // fill the Configs of the packages that they start; those packages read no environment

@@ -15,8 +15,8 @@ import (
 	"unicode/utf8"
 )
 
-// kind describes the accepted values of a setting, in words and as a function
-// that checks and stores a value. Both are made from the same bounds, so that the
+// kind describes the accepted values of a setting, in words and as a function that checks
+// and stores a value. The words and the function are made from the same bounds, so that the
 // documentation matches the check.
 type kind struct {
 	accepts string
@@ -96,8 +96,8 @@ func oneOf(store func(*Settings, string), values ...string) kind {
 	}
 }
 
-// level accepts the names of slog's log levels. It also accepts the names of Python's log levels, because the original
-// programs were written in Python.
+// level accepts the names of slog's log levels. It also accepts the names of Python's log levels, because this project
+// replaces programs that were written in Python.
 func level(field func(*Settings) *slog.Level) kind {
 	names := map[string]slog.Level{
 		"debug": slog.LevelDebug, "info": slog.LevelInfo, "warn": slog.LevelWarn, "warning": slog.LevelWarn,

@@ -14,10 +14,10 @@ const prefix = "COUNTER_"
 // Load reads the settings from environ, which has the format of os.Environ. If a name
 // occurs more than once, its last value counts. Load reads nothing else.
 //
-// The error joins all faults, one line each: values that are not accepted, and
-// unknown names that begin with COUNTER_. If there are no such faults, Load
-// checks whether the values fit together, and the error lists the conflicts.
-// After an error, the caller must not use the settings, but may log the notes.
+// The error joins all faults, one line each: values that are not accepted, and unknown names
+// that begin with COUNTER_. If there are no such faults, Load checks whether the values fit
+// together, and the error lists the conflicts. After an error, the caller must not use the
+// settings, but may log the returned notes (see [Note]).
 func Load(environ []string) (Settings, []Note, error) {
 	l := loader{env: parse(environ), known: map[string]bool{}}
 	for _, row := range table() {

@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	secretPatience = 2 * time.Second // how long readSecret keeps trying while AWS's extension starts
+	secretPatience = 2 * time.Second // how long readSecret retries after errNotStarted
 	secretPause    = 20 * time.Millisecond
 	maxSecret      = 256 << 10 // limit of a response, in bytes; AWS allows 64 KiB for the secret itself
 )

@@ -63,7 +63,7 @@ type Settings struct {
 
 	APIDeadline    time.Duration // longest time from a request to its answer; shorter than Grace
 	APIOrigins     []string      // origins that CORS allows, besides the API's own host; "*" alone allows all
-	APIStages      []string      // optional path prefixes
+	APIStages      []string      // names, such as "dev", with which the path of a request may begin
 	APIInFlight    int           // how many likes may wait for Kafka in one process; further likes get status 429
 	APIConnections int           // the most open connections of one API process
 	APIPerAddress  int           // the most open connections from one address; 0 sets no bound

@@ -98,7 +98,7 @@ func processRows() []setting {
 
 func topicRows() []setting {
 	const (
-		suffixed = 249 - len("-changelog") // limit for a topic whose name is extended to name an internal topic
+		suffixed = 249 - len("-changelog") // leaves room for the suffix that forms an internal topic's name
 		longest  = 249
 	)
 	return []setting{

@@ -12,7 +12,8 @@ import (
 // The samplers behave as OpenTelemetry specifies. Without a collector, no trace is recorded.
 func TestTracer(t *testing.T) {
 	const endpoint, context = "OTEL_EXPORTER_OTLP_ENDPOINT=http://127.0.0.1:9", "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-"
-	// decisions holds whether a trace is recorded if the client sends no trace context, a sampled or an unsampled one.
+	// decisions holds whether a trace is recorded in each of three cases: the client sends no trace context, a sampled
+	// context, or an unsampled context.
 	type decisions struct{ None, Sampled, Unsampled bool }
 	for _, tc := range []struct {
 		env  []string

@@ -16,9 +16,9 @@ import (
 type interference struct {
 	name string
 	do   func(w *world, rng random)
-	// rebuilds is true if the interference causes a topic to be rebuilt from other topics, or
-	// erases videos. Then a like may be in the repartition topic twice, or may move to a
-	// different pane. So the judge recounts only the ingestion topic.
+	// rebuilds is true if the interference causes a topic to be rebuilt from other topics, or erases
+	// videos. Then a like may be in the repartition topic twice, or may move to a different pane. The
+	// repartition topic then no longer matches the counts, so the judge recounts only the ingestion topic.
 	rebuilds bool
 }
 
@@ -36,7 +36,7 @@ var interferences = []interference{
 	{"elect-unclean", (*world).electUnclean, true},
 	{"resize", (*world).resize, true},
 	{"erase", (*world).erase, true},
-	{alterTopics, (*world).alterTopics, false}, // must stay last: see randomPlan
+	{alterTopics, (*world).alterTopics, false}, // must stay last, since randomPlan picks the last entry separately
 }
 
 const alterTopics = "alter-topics"
@@ -70,8 +70,9 @@ func (w *world) interfere(name string) {
 	for end := time.Now().Add(mended); time.Now().Before(end); time.Sleep(time.Second) {
 		w.revive()
 	}
-	// A processor requests missing likes again after 10, 20 and 40 seconds. On a slow
-	// network, perhaps only the last request succeeds, so the limit grows with the network's delay.
+	// If a chain has a gap, COUNT asks PARTITION to send the missing likes again, and repeats this request after pauses
+	// of 10, 20 and 40 seconds. On a slow network, perhaps only the last request succeeds. So the time limit for
+	// becoming ready grows with the network's delay.
 	w.waitUntilReady(resumed+10*w.plan.slack(), name)
 }
 

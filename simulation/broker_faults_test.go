@@ -14,8 +14,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// refuse makes the broker answer some requests with an error. With the last three errors in
-// the list, the broker still carries out the request; with the other errors, it does not.
+// refuse makes the broker answer some requests with an error. For the last three entries of the list below, the broker
+// carries out the request despite the error; for the other entries, it does not.
 func (w *world) refuse(rng random) {
 	f := pick(rng, []kfake.Fault{
 		{Keys: []kmsg.Key{kmsg.EndTxn}, Err: kerr.UnknownServerError},

@@ -235,8 +235,8 @@ func TestChangelogIsBounded(t *testing.T) {
 			before := w.observer.snapshot().topic(w.topics.Changelog)
 			w.cluster.Compact()
 			after := w.records(w.topics.Changelog)
-			// Compaction leaves the newest record of each video, of the position and of the barrier.
-			// It also leaves the last batch, which is never compacted.
+			// Compaction leaves the newest record of each video, of the position and of the barrier. It also leaves the
+			// last record batch, which is never compacted.
 			if len(before) < 400 || after > 5+2+4 {
 				w.addViolation("compaction left %d of %d changelog records, want at most 11 of at least 400", after, len(before))
 			}

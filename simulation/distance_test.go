@@ -7,10 +7,10 @@ import (
 	"time"
 )
 
-// nearLatency is the highest latency at which a wire delays only one frame at a time, so that
-// the delays of a connection's frames add up. With a higher latency, the connection would then carry only
-// about one frame a second. So a wire with a higher latency has many frames under way at the same
-// time, as a long cable does.
+// nearLatency separates two ways in which a wire delays frames. Up to this latency, a wire
+// delays one frame at a time, so the delays of a connection's frames add up. With a latency
+// of a second, that method would let only about one frame a second through. So above
+// nearLatency, a wire has many frames under way at the same time, as a long cable does.
 const nearLatency = 200 * time.Millisecond
 
 // distance raises the latency in some worlds whose network is already slow, so that messages take up to a second.

@@ -123,7 +123,7 @@
 //	    Final counts (I4) do not wait for running counts
 //
 // If processors have to rebuild a topic from the other topics, the new records differ from the
-// lost ones. Then I5 compares the final counts only with the ingestion topic, and leaves
+// lost ones. In such a world, I5 compares the final counts only with the ingestion topic, and leaves
 // out the likes that Kafka lost before they were summed.
 //
 // A running count never exceeds the number of likes sent, and decreases only if likes are taken
@@ -161,8 +161,8 @@
 // last lines of the story. Then smaller worlds are tried for the time that
 // -shrink allows (by default two minutes). These worlds have fewer hosts, partitions, videos and
 // likes, or a shorter period of faults, or they leave out some kinds of fault or individual strikes. The
-// smallest world that still fails is reported in full, with a legend. Its plan
-// file can be edited and run again:
+// smallest world that still fails is reported in full, with a legend of the story's words. That world's plan file can
+// be edited and run again:
 //
 //	go test ./simulation -run TestPlan -v -plan /tmp/simulation-seed-42.plan
 package simulation

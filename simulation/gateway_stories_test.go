@@ -213,7 +213,8 @@ func TestMutationsOfGateways(t *testing.T) {
 			return []string{event}
 		}), "matches no committed record"},
 		{"a lagging gateway sends only the newest window", behind(), changesEvents(func(_ []string, event string) []string {
-			// Drop a count that the gateway sends together with the next window's count.
+			// Drop the final counts of one window. The gateway is cut off when that window closes, and sends these
+			// counts only when it catches up.
 			if strings.Contains(event, `_1",`) && strings.Contains(event, `:20Z","window_end"`) {
 				return nil
 			}

@@ -61,7 +61,7 @@ func (h *health) Set(part string, err error) {
 // caller holds mu.
 func (h *health) check(part string, u unready) {
 	w := h.l.h.w
-	brief := brief + 5*w.plan.slack() // a slow network takes longer to work off a backlog
+	brief := brief + 5*w.plan.slack() // on a slow network, a processor needs longer to catch up
 	if calm := w.calmSince.Load(); calm != nil && time.Since(*calm) > brief && time.Since(u.since) > brief && !h.l.isStopping() {
 		w.addViolation("I9: %s is not ready although nothing is wrong: %s: %s", h.l.h.name, part, u.why)
 	}

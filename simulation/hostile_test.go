@@ -94,8 +94,9 @@ func (d knowsHostile) Decompress(src []byte, codec kgo.CompressionCodecType) ([]
 	return d.Decompressor.Decompress(src, codec)
 }
 
-// spoilBatches finds the batches in a response that kfake would have refused to store in their hostile form.
-// It makes them hostile now, by calling their function spoil.
+// spoilBatches makes batches hostile on their way to a processor. kfake would refuse to store some kinds of hostile
+// batch, so these batches are written in a valid form. spoilBatches finds them in a response, and calls their function
+// spoil.
 func spoilBatches(response []byte) {
 	for _, b := range hostileBatches() {
 		for from := 0; b.spoil != nil; {
@@ -104,7 +105,8 @@ func spoilBatches(response []byte) {
 				break
 			}
 			from += at + len(b.records)
-			// A dead letter contains these bytes too, but it is never matched here: no processor reads dead letters.
+			// The bytes b.records also occur in the batch's dead letter. But no processor fetches dead letters, so a
+			// match in the response is always the batch itself.
 			b.spoil(response[from-len(b.records)-batchHeader : from])
 		}
 	}

@@ -57,7 +57,7 @@ func (j *judge) ingestion(finals map[span]count) {
 	}
 	for win, f := range finals {
 		if strings.HasPrefix(win.video, "comet-") {
-			continue // these videos get likes from the future, which are counted at the processor's current time
+			continue // likes of "comet-" videos have future timestamps, and count at the processor's current time
 		}
 		var n uint64
 		if t := all[win.video]; t != nil {

@@ -11,16 +11,17 @@ import (
 )
 
 // mischief adds hostile batches to every second plan, and changes of partition leaders to every third plan.
-// A plan in which the broker's clock is wrong gets no hostile batches. The reason is that processors fetch the
-// records near a hostile batch with raw Fetch requests. These requests bypass the hook [skewed], so the records'
-// timestamps would not be shifted.
+// A plan in which the broker's clock is wrong gets no hostile batches. Processors fetch the records near a hostile
+// batch with raw Fetch requests, which bypass [skewed], the hook that simulates the wrong clock. In such a plan, the
+// timestamps of these records would therefore lack the clock's error.
 func (p *plan) mischief(r random) {
 	if p.seed%2 == 0 && p.skew == 0 {
 		p.hostileEvery = pick(r, []time.Duration{3 * time.Second, 10 * time.Second})
 	}
 	if p.seed%3 == 0 {
 		p.moveEvery = pick(r, []time.Duration{time.Second, 5 * time.Second})
-		// Clients look for a new leader without a pause. With no latency, this would keep fake time from moving.
+		// Clients look for a new leader without a pause. Fake time moves only while all goroutines wait, so each
+		// request must take some time.
 		p.latency = max(p.latency, time.Millisecond)
 	}
 }

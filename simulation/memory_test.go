@@ -17,8 +17,8 @@ const (
 	fetchMemory = 1 << 20
 	// videoMemory is enough for all videos of a world. tightMemory is enough for about 130 videos.
 	videoMemory, tightMemory = 1 << 20, 12 << 10
-	// tightSums limits the number of sums in a batch while memory is tight, because a
-	// task checks its memory only after a whole batch.
+	// tightSums limits the number of sums in a batch while memory is tight. A task checks its memory only after a whole
+	// batch, so a large batch would take the task far beyond its limit.
 	tightSums = 8
 )
 
@@ -52,9 +52,9 @@ func (r memoryMetric) Register(c prometheus.Collector) error {
 	return nil
 }
 
-// watchMemory checks I10 once a second, until the processor has ended. Videos and fetches may each
-// take twice their limit: a task can exceed its share of the limit by the size of its latest batch or fetch,
-// and that share shrinks when the processor gets more partitions.
+// watchMemory checks I10 once a second, until the processor has ended. Videos and fetches may each take twice their
+// limit, for two reasons. A task can exceed its share of a limit by the size of its latest batch or fetch. And when the
+// processor gets more partitions, a task's share can shrink below what the task already holds.
 func (l *life) watchMemory(metrics memoryMetric, most pipeline.Memory) {
 	w := l.h.w
 	limits := map[string]int64{"fetches": most.Fetches, "videos": int64(most.Videos)}

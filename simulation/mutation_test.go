@@ -176,7 +176,8 @@ func TestMutationReplayWithNewestWatermarks(t *testing.T) {
 			newest := w.newest()
 			p.At.Frontier = newest.Frontier
 			for i := range p.At.Ingestion {
-				// Change only the watermark. With a changed offset, the processor would notice a gap at once.
+				// Change only the watermark. If the field Next were changed too, the processor would notice a gap in
+				// the chain at once.
 				p.At.Ingestion[i].Watermark = newest.Ingestion[i].Watermark
 			}
 		}),

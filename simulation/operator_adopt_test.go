@@ -18,8 +18,8 @@ import (
 const mirrorID = "mirror"
 
 // adopt moves the counter to copies of its topics, as a fail-over to a mirrored cluster
-// does. After the move, the processors have no stores. In half of the cases, the copy lacks
-// the newest likes.
+// does. After the move, the processors have no stores. In half of the cases, the copy of the
+// ingestion topic lacks the newest likes.
 func (w *world) adopt(rng random) {
 	w.whileStopped(func() {
 		// Let only the mirroring program write. In a real fail-over, the copies are in
@@ -44,7 +44,7 @@ func (w *world) adopt(rng random) {
 		}
 		w.crowd.plain.PurgeTopicsFromClient(likes)
 		fault.Remove()
-		w.lostSums = true // the remaining topics are not copied
+		w.lostSums = true // the repartition topic and the other two topics below are deleted, not copied
 		for _, topic := range []string{w.topics.Repartition, w.topics.Positions, w.topics.Live} {
 			w.deleteTopic(topic)
 		}

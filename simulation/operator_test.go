@@ -140,7 +140,7 @@ func (w *world) erase(rng random) {
 		videos = append(videos, v)
 	}
 	w.crowd.mu.Unlock()
-	slices.Sort(videos) // the order of a map is random
+	slices.Sort(videos) // a seed must always pick the same videos, but the order of a map is random
 	videos = videos[:1+rng.IntN(len(videos))]
 	_ = w.operate(rng, fmt.Sprintf("erase %q", videos), func(ctx context.Context, f *fleet.Fleet, _ kgo.Opt) error {
 		return f.Erase(ctx, videos, func(fleet.Erasure) {})

@@ -208,7 +208,7 @@ type entry struct {
 	pane                  time.Duration
 	ingestion, ingestions int
 	from, to              int64    // places in the chain of the ingestion partition
-	watermark, base       int64    // base = to − ingestion offset
+	watermark, base       int64    // base is a record's place in the chain minus its ingestion offset
 	topic                 [16]byte // the id of the ingestion topic
 	deltas                []delta
 }

@@ -169,7 +169,8 @@ func randomPlan(seed uint64) plan {
 	}
 	if p.gateways == 0 && r.oneIn(3) {
 		p.latency = pick(r, []time.Duration{50 * time.Millisecond, 200 * time.Millisecond})
-		// A transaction may take a second, so a publication must need few transactions.
+		// With this latency, a transaction may take a second. Large chunks and long panes keep the number of
+		// transactions low, so that publishing does not fall behind.
 		p.chunkRecords, p.pane = 0, max(p.pane, 10*time.Second)
 	}
 	if p.gateways == 0 && r.oneIn(3) {
@@ -187,8 +188,8 @@ func randomPlan(seed uint64) plan {
 			// broker, does not add the skew to its answer, so the answer would be wrong.
 			p.skew = 0
 		}
-		// Clients ask for a missing topic again and again without a pause. Without latency,
-		// they would never wait, and fake time would stand still.
+		// An interference may delete a topic, and clients then ask for that topic again and again without
+		// a pause. Without latency, they would never wait, and fake time would stand still.
 		p.latency = max(p.latency, time.Millisecond)
 	} else if r.oneIn(2) {
 		p.holdUps = []string{pick(r, holdUpNames())}
@@ -197,7 +198,8 @@ func randomPlan(seed uint64) plan {
 		p.hostSkew = pick(r, []time.Duration{2 * time.Second, time.Minute})
 	}
 	if slices.Contains(p.interferences, "adopt") {
-		p.skew, p.hostSkew = 0, 0 // with a skew, the broker would give the copied records new timestamps
+		// The interference "adopt" copies records. With a skew, the broker would give the copies new timestamps.
+		p.skew, p.hostSkew = 0, 0
 	}
 	p.mischief(w.rand("mischief", 0))
 	p.standbys = pick(r, []int{0, 1, 1, 1, 2})

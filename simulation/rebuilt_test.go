@@ -45,9 +45,10 @@ func (j *judge) lost() map[string]likesSent {
 }
 
 // mayCountAgain reports whether a like may count twice because the counter has moved to a
-// copy of the ingestion topic. A like with a timestamp in the future is counted in the pane in which
-// it arrives. After the move, processors read all likes whose timestamps lie in unpublished panes,
-// so they may count this like a second time. docs/running.md warns of this case.
+// copy of the ingestion topic. A like with a timestamp in the future is counted in the pane
+// in which it arrives. That pane may be published while the pane of the timestamp is not.
+// After the move, processors read all likes whose timestamps lie in unpublished panes, so
+// they may count this like a second time. docs/running.md warns of this case.
 func (j *judge) mayCountAgain(r *seen) bool {
 	pane := j.w.plan.pane
 	return r.copied && !r.deleted && invalidReason(r) == "" && paneOf(r.Timestamp.UnixMilli(), pane) > paneOf(r.at.UnixMilli(), pane)

@@ -20,7 +20,7 @@ type shrinker struct {
 	fails func(plan) bool
 	// The function strikes returns how many strikes the last failing run had.
 	strikes func() int
-	// The function more reports whether the budget allows another run.
+	// The function in the field more reports whether the search may run another plan. This limit is the budget.
 	more func() bool
 }
 

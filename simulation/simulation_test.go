@@ -107,18 +107,18 @@ func TestPowerCut(t *testing.T) {
 }
 
 // The changelog is deleted while a processor starts, and another processor creates it
-// again. In an earlier version, the starting processor then wrote a position for the deleted
-// changelog into the new changelog. All processors mistook the new changelog for a copy, and
-// stopped.
+// again. In an earlier version, the starting processor then wrote into the new changelog a position
+// that held the topic id of the deleted changelog. Because the ids differed, all processors mistook
+// the new changelog for a copy of another topic, and stopped.
 func TestChangelogDeletedAtAStart(t *testing.T) {
 	race.SkipSlow(t)
 	t.Parallel()
 	runPlanFile(t, "testdata/changelog-deleted.plan")
 }
 
-// The changelog is deleted. In an earlier version, a processor that summed no likes then
-// used its own clock in place of the brokers' clock. Its own clock was wrong, so it
-// reported that it was not ready.
+// The changelog is deleted. After such a loss, an earlier version of the processor used its own clock
+// in place of the brokers' clock if it summed no likes. In this world, the processor's clock is wrong,
+// so that version reported that it was not ready.
 func TestClockKnownAfterALoss(t *testing.T) {
 	race.SkipSlow(t)
 	t.Parallel()

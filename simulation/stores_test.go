@@ -15,13 +15,15 @@ import (
 // the other processors have kept. Those processors must have stopped before the call.
 func (w *world) compareStores() {
 	if w.rebuilt {
-		return // there is no recount of the repartition topic to compare with
+		// The comparison needs the totals from a recount of the repartition topic. After processors have
+		// rebuilt a lost topic, that recount is not reliable.
+		return
 	}
 	kept := w.newestStores()
 	w.newHosts(1)
 	fresh := w.hosts[len(w.hosts)-1]
 	fresh.start()
-	time.Sleep(12*time.Second + w.plan.farStart()) // let it join both groups and restore its stores
+	time.Sleep(12*time.Second + w.plan.farStart()) // let it join the groups of both stages and restore its stores
 	fresh.stop()
 	o := recountRepartition(w.observer.snapshot(), w.topics.Repartition, w.plan.pane)
 	for p := range w.plan.repartitionPartitions {

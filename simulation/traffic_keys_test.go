@@ -65,8 +65,8 @@ const staleMetadata = 15 * time.Second
 // answered the like with 200, and the second map if the like's outcome is unknown. A like is normally
 // added only once, because it counts at most once, however often it was sent. But processors may
 // forget the key if the ingestion topic gained a partition or lost records while the like was being
-// sent. The like may then count one more time, so addKeyed adds it to the second map for each such
-// event. The caller holds mu.
+// sent. Each such event may make the like count one more time, so addKeyed also adds the like to the
+// second map once per event. The caller holds mu.
 func (c *crowd) addKeyed(acked, unknown map[string]likesSent) {
 	add := func(to map[string]likesSent, l *keyedLike) {
 		sent := to[l.video]

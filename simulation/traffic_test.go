@@ -138,7 +138,7 @@ func (c *crowd) account(video string, n int64, acked bool) {
 	c.last = time.Now()
 }
 
-// liked reports whether the time since the end of the crowd's last attempt to send a like is less than d.
+// liked reports whether the crowd's last attempt to send a like ended less than the duration d ago.
 func (w *world) liked(d time.Duration) bool {
 	w.crowd.mu.Lock()
 	defer w.crowd.mu.Unlock()

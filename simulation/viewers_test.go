@@ -147,7 +147,7 @@ func (v *viewer) register(one *visit) {
 	v.mu.Unlock()
 	one.writing.Lock()
 	defer one.writing.Unlock()
-	_ = one.client.Emit("register_room", map[string]any{"rooms": list}) // a failure also ends [viewer.listen]
+	_ = one.client.Emit("register_room", map[string]any{"rooms": list}) // if it fails, the next read fails too
 }
 
 // pause makes the viewer stop reading for the duration d.

@@ -224,7 +224,9 @@ func (r *visitJudge) checkRoom(s stay, name seriesName, l *series, ready time.Ti
 		}
 		r.j.w.counters.add("values that viewers got in time")
 		if !value.visible.After(there) || due.After(value.end.Add(finalsEach*r.j.w.plan.pane)) {
-			continue // a newer value is enough; this is true of every running count, because its value.end is zero
+			// The viewer may get a newer value in place of this one. Every running count takes this
+			// branch, because its value.end is zero.
+			continue
 		}
 		if received[0].index != i {
 			r.j.addViolation("I7: %s never got %s of %q for this window, although it got a newer count: %s",
@@ -245,8 +247,9 @@ func (r *visitJudge) leftAt(s stay) time.Time {
 }
 
 // latest returns the deadline by which a value must reach the viewer: two seconds after the
-// value is due. A trouble that begins before the deadline postpones the deadline until two
-// seconds after the trouble's end.
+// value is due. A trouble is a period in which the gateway has a fault or the viewer does not read.
+// If a trouble begins before the deadline, the deadline moves to two seconds after the trouble's end,
+// but never to an earlier time.
 func (r *visitJudge) latest(due time.Time) time.Time {
 	until := due.Add(upToDate)
 	for _, t := range r.bad {

@@ -75,7 +75,7 @@ func (f *frame) from(part string) bool { return strings.HasSuffix(f.client, "-"+
 
 // trigger waits for a matching request, and then fires once. By default, the request's connection
 // is cut afterwards. If the field trigger.stays is true, the connection stays open and the request is still
-// delivered. If the wire hangs, that delivery waits until the wire resumes.
+// delivered. If the wire hangs (see [wire.hang]), that delivery waits until the wire resumes.
 type trigger struct {
 	match func(f *frame) bool // called for each request, in order
 	after bool                // whether the trigger fires when the response passes, instead of the request

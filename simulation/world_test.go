@@ -48,11 +48,11 @@ type world struct {
 	rebuilt  bool  // an administrator has made processors rebuild a topic; see interference.rebuilds
 	lostSums bool  // the repartition topic was deleted, or has lost its newest records
 	forgot   bool  // records with idempotency keys may be deleted or lost
-	copied   bool  // the topics are copies, and processors must refuse them
+	copied   bool  // the topics have been replaced by copies, which processors must refuse to use
 	logStart int64 // the log start offset of repartition partition 0 when the world ends
 
 	crowd     crowd
-	healed    atomic.Bool               // the faults have ended: the group sends no false assignments, and nothing is scarce
+	healed    atomic.Bool               // the faults, such as false assignments and scarce resources, have ended
 	calmSince atomic.Pointer[time.Time] // all processors must be ready from this time on; nil turns the check off
 
 	gateways      []*gatewayHost
@@ -83,8 +83,8 @@ func newWorld(p plan) *world {
 		PartRecords: p.chunkRecords, Standbys: p.standbys,
 	}
 	if !w.losesChangelog() {
-		// Processors keep sums for only one pane. This tests tasks that start at an offset before which
-		// all records of the repartition topic have been deleted.
+		// Processors keep published sums only for the length of one pane, and then delete them from the
+		// repartition topic. This tests that a task can start after the older records of that topic are gone.
 		w.cfg.KeepSums = p.pane
 	}
 	if p.skew != 0 || p.hostSkew != 0 {

@@ -39,9 +39,9 @@ func main() {
 func run(ctx context.Context, p *process.Process) error {
 	s := p.Settings
 	cfg := stack.Config{Process: p, Show: func(ctx context.Context, at stack.Place) error {
-		// Show all counts that are written from now on, even before the stack is ready.
-		// If a window was already due when the program started, its counts may be published
-		// that early, and they must not be missed.
+		// Save the current time, and later show all counts that were written since then. If a
+		// window was already due when the program started, the processor may publish its counts
+		// before the other parts are ready, and these counts must not be missed.
 		from := show.Source{Brokers: at.Kafka, From: show.Since(time.Now())}
 		p.Log.Info("starting", "kafka", at.Kafka, "api", at.API, "data", s.DataDir)
 		select {

@@ -133,7 +133,7 @@ func await(t *testing.T, url, want string) []byte {
 // not restart it again and again. A processor that keeps its state in memory works even on a full
 // disk. The program standalone, in contrast, prints one line and exits.
 func TestStartOnFullDisk(t *testing.T) {
-	const reserve = 1 << 20 // in MiB; more than the free space, so the disk counts as full
+	const reserve = 1 << 20 // MiB that must stay free; the disk has less, so it counts as full
 	if free, err := disk.Free(t.TempDir()); err != nil {
 		t.Skip("the disk of temporary files cannot be measured:", err)
 	} else if free >= reserve<<20 {

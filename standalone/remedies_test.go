@@ -85,7 +85,8 @@ func (f *fleet) refuses(cmd *exec.Cmd, remedy string) {
 }
 
 // ask repeats a request until the answer contains the wanted text. It connects from the calling
-// goroutine, because that goroutine's thread may have its own network namespace. Every attempt
+// goroutine, because a test may have moved that goroutine's thread, and the programs that it starts,
+// into a separate network namespace, which other threads cannot reach. Every attempt
 // has the same idempotency key, so a like counts once, however often it is sent.
 func (f *fleet) ask(addr, request, key, want string) {
 	f.Helper()

@@ -36,7 +36,7 @@ export default defineConfig({
   base: './',
   build: {
     target: 'es2022',
-    // Keep the script in one file: on a phone, three more requests would cost more time than splitting saves.
+    // Keep the script in one file. Splitting it would take three more requests, and so be slower on a phone.
     modulePreload: false,
     rollupOptions: { input: ['index.html', 'generate.html', 'v/index.html'] },
     assetsInlineLimit: 0,

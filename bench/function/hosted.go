@@ -57,8 +57,8 @@ func answered(body io.Reader) error {
 	return nil
 }
 
-// hosted is a contestant that consists of the bootstrap and a minimal server of Lambda's
-// Runtime API (2018-06-01). The server has only the endpoints that the bootstrap needs.
+// hosted is a contestant that consists of the Lambda's executable (the bootstrap) and a minimal server of
+// Lambda's Runtime API (2018-06-01). The server has only the endpoints that the bootstrap needs.
 type hosted struct {
 	*process
 	server  *http.Server
@@ -167,7 +167,7 @@ func startProcess(dir string, environ []string, command ...string) (*process, er
 	p := &process{cmd: exec.Command(path, command[1:]...), gone: make(chan struct{})}
 	p.cmd.Dir, p.cmd.Env = dir, environ
 	p.cmd.Stdout, p.cmd.Stderr = &p.log, &p.log
-	p.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // so that killing the group also ends an emulator's child
+	p.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // so that end can also kill the program's children
 	if err := p.cmd.Start(); err != nil {
 		return nil, fmt.Errorf("start %s: %w", command[0], err)
 	}

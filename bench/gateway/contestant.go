@@ -64,8 +64,8 @@ func start(ctx context.Context, o options, who string, k *counter) (*contestant,
 }
 
 // startOurs starts the gateway, which reads what the processor writes. With
-// -hostile, the gateway has its default limits, with one exception: all viewers
-// share an address, so the limit of clients per address is raised to the number of viewers if necessary.
+// -hostile, the gateway has its default limits, except for the limit of clients per address.
+// All viewers share an address, so that limit is raised to the number of viewers if necessary.
 func (c *contestant) startOurs(ctx context.Context, o options, k *counter) error {
 	const share = 1000 // the gateway's default limit of clients per address
 	perAddress, clients := 0, o.viewers+100

@@ -33,8 +33,8 @@ type counter struct {
 }
 
 // startCounter starts a processor and waits until it is ready. The reference server handles only
-// running counts, so a fair comparison must avoid final counts. The pane is therefore set to an hour,
-// and hardly ever closes during a run.
+// running counts, so the comparison is fair only if our gateway gets no final counts either. The pane is
+// therefore set to an hour, so that a window hardly ever closes during a run.
 func startCounter(ctx context.Context, o options, who string) (k *counter, err error) {
 	prefix := fmt.Sprintf("bench-gateway-%d-%s-", os.Getpid(), who)
 	k = &counter{topics: likes.Topics{

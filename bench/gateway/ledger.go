@@ -15,7 +15,7 @@ import (
 )
 
 // ledger sends random likes to the ingestion topic, and records when each like was
-// acknowledged. For each contestant, it sends the same likes at the same rate. All
+// acknowledged. Every contestant gets the same likes at the same rate. All
 // likes of a video are in one partition, so a total of n means that the video's
 // first n likes have been counted.
 type ledger struct {

@@ -9,8 +9,8 @@
 // The command compares the gateway with the reference server, which offers the same rooms
 // but uses the reference implementation of Socket.IO in JavaScript. To keep the comparison fair,
 // each of these two contestants is a process of its own, and the operating system
-// reports its CPU and memory. The programs that count likes and play the viewers are
-// the same for both, and everything runs on one machine. The reference server has one
+// reports its CPU and memory. Both contestants are measured with the same processor
+// and the same simulated viewers, on one machine. The reference server has one
 // advantage: it gets its records over a pipe, and need not talk to Kafka.
 //
 // With -hostile, all kinds of hostile clients attack our gateway at once. The

@@ -50,7 +50,7 @@ func (t *tally) at(q float64) float64 {
 
 // pollEvery is the reading thread's pause between polls. If the thread waited for events instead, each
 // event would wake it, and the contestant that sends the event would spend CPU time on that
-// wake-up. Viewers on other machines do not take CPU time from a server in this way.
+// wake-up. That would distort the result, because real viewers run on other machines and cause no such cost.
 const pollEvery = 5 * time.Millisecond
 
 // connectViewers connects the viewers, fifty at a time.

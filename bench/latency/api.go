@@ -109,8 +109,9 @@ type contestant struct {
 // batchLikes is the number of likes in a batch, which is the most that the API accepts.
 const batchLikes = 500
 
-// acknowledgements compares the API with a plain producer and with the server of serveConstant. Each
-// client sends a request, waits for its answer, and sends the next.
+// acknowledgements measures how long it takes until a like is acknowledged. It compares the
+// API with a plain producer, and with an HTTP server that only returns a constant response.
+// Each client sends a request, waits for its answer, and sends the next.
 func acknowledgements(ctx context.Context, o options, url string, pid int) error {
 	producer, err := newProducer(o.broker)
 	if err != nil {

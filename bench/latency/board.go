@@ -12,7 +12,8 @@ import (
 	"distributed-counter/bench/program"
 )
 
-// board holds the probes. A probe's video gets no likes from elsewhere, and gets its
+// board holds the probes. A probe measures how long it takes until likes appear in a running count.
+// Each probe has a video of its own, which gets no likes from elsewhere, and gets its
 // next likes only after the earlier ones were counted. The board therefore knows which
 // total the video will have once the likes in flight are counted.
 type board struct {

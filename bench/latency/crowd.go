@@ -68,7 +68,8 @@ func (c *crowd) see(r *kgo.Record, at time.Time) error {
 			c.silence = append(c.silence, silence{at, at.Sub(last)})
 		}
 		c.lastLive[r.Partition] = at
-		// A processor that is short of memory counts in several passes, and may repeat a running count.
+		// Note only the first running count of each video. A processor that is short of memory counts in
+		// several passes, and may publish a running count twice.
 		if ours && !c.running[string(r.Key)] {
 			c.running[string(r.Key)] = true
 			c.announced.add(at)

@@ -24,8 +24,8 @@ const probeVideos = 5000
 // lastWithin bounds the wait for the last probes.
 const lastWithin = 2 * time.Minute
 
-// runningCounts sends likes at a steady rate. Some of the likes are probes. The function reads the
-// committed running counts, and prints how long the likes took to be acknowledged, and
+// runningCounts sends likes at a steady rate. Some of the likes are probes (see [board]).
+// The function reads the committed running counts. It prints how long the likes took to be acknowledged, and
 // how long the probes then took to appear in a running count.
 func runningCounts(ctx context.Context, o options, url string) error {
 	ctx, fail := context.WithCancelCause(ctx)

@@ -28,7 +28,7 @@ func choosePane(earliest time.Time) (pane time.Duration, start time.Time) {
 // startWithin is the time that the processor gets for its start, before the warm-up.
 const startWithin = 5 * time.Second
 
-// The background load, which is sent in addition to the likes of the crowd's videos.
+// These constants describe the background load, which [publication] sends besides the likes of the many videos.
 const (
 	othersRate = 1000 // likes per second
 	probeRate  = 50   // ordinary probes per second, and also busy probes per second
@@ -41,9 +41,9 @@ const (
 // publishedWithin bounds the time until everything is published.
 const publishedWithin = 15 * time.Minute
 
-// publication sends one like for each of many videos, all within one pane. That pane is the
-// ninth of a ten-pane window, so that its windows of five and ten panes close just one pane later.
-// Probes are sent until all final and running counts of the many videos are published.
+// publication sends one like for each of many videos, all within one pane. That pane is the ninth of
+// a ten-pane window. Its windows of five and ten panes then close just one pane later, which keeps
+// the run short. Probes are sent until all final and running counts of the many videos are published.
 func publication(ctx context.Context, o options) error {
 	producer, err := newProducer(o.broker)
 	if err != nil {

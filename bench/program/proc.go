@@ -34,8 +34,8 @@ func Resident(pid int) int64 { return status(pid, "VmRSS") }
 
 // Peak returns the most resident memory in bytes that a process has had, or 0
 // if that number cannot be read. Peak must be called before the process ends. The system
-// also reports a peak for an ended process, but that peak is of no use here: it includes the memory
-// that the parent process had at the fork.
+// also reports a peak for an ended process, but that number can be too high: it includes the memory
+// that the benchmark itself had when it forked the process.
 func Peak(pid int) int64 { return status(pid, "VmHWM") }
 
 // status reads the named field of /proc/PID/status, and converts it from kilobytes to bytes.

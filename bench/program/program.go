@@ -149,7 +149,7 @@ func (p *Program) Stop() (Usage, error) {
 	if errors.Is(err, os.ErrProcessDone) {
 		err = nil // p.err reports how the process ended
 	}
-	kill := time.AfterFunc(stopWithin, func() { _ = p.cmd.Process.Kill() }) // it may have ended just now
+	kill := time.AfterFunc(stopWithin, func() { _ = p.cmd.Process.Kill() }) // fails if the process has ended
 	defer kill.Stop()
 	<-p.ended
 	if err = errors.Join(err, p.err); err != nil {

@@ -34,9 +34,9 @@ const windowsPerLike = 3
 // countedWithin bounds the time until everything is published.
 const countedWithin = 10 * time.Minute
 
-// fill makes a processor count one like of each video, and returns once the
-// last final count is published. It sends all likes before it starts the processor.
-// If the likes arrived while a processor ran, some would be late. Those likes would be
+// fill makes a processor count one like of each video, and returns once the last final count
+// is published. It sends all likes before it starts the processor. A running processor would
+// close the likes' panes too early, so some likes would be late. Those likes would be
 // counted in a current window, whose counts would become final only minutes later.
 func (c *counter) fill(ctx context.Context) error {
 	if err := c.createIngestion(ctx); err != nil {
@@ -52,8 +52,8 @@ func (c *counter) fill(ctx context.Context) error {
 	})
 }
 
-// createIngestion creates the ingestion topic. If a processor were started to create it, that
-// processor might advance the watermark to the present, and all likes would be late.
+// createIngestion creates the ingestion topic, instead of leaving that to a processor. A processor that finds the
+// topic empty might advance the watermark to the present. The likes are an hour old, so all would then be late.
 func (c *counter) createIngestion(ctx context.Context) error {
 	cl, err := kgo.NewClient(kgo.SeedBrokers(c.broker))
 	if err != nil {

@@ -46,8 +46,8 @@ type options struct {
 }
 
 func run(ctx context.Context, o options) error {
-	// The least number of videos per partition, on average. The benchmark reads the restores from the
-	// log, and the processor logs a partition's restore only if it has more than 10,000 records.
+	// The benchmark learns from the processor's log how many records were restored. The processor logs a
+	// restore only if it has more than 10,000 records, so each partition needs well over 10,000 videos.
 	const fewest = 20_000
 	if flag.NArg() > 0 || o.parts < 1 || o.videos < fewest*o.parts || o.runs < 1 {
 		return fmt.Errorf("usage: restore [flags], with -partitions and -runs at least 1, and -videos at least %d per partition; see -h", fewest)

@@ -148,7 +148,7 @@ func (f *fleet) killCoordinator(ctx context.Context) (undo func() error, err err
 	if err != nil {
 		return nil, err
 	}
-	folder := os.Getenv("KAFKA_DATA") // the folder's name must match the one in deploy/kafka/start.sh
+	folder := os.Getenv("KAFKA_DATA") // each broker's folder is named as in deploy/kafka/start.sh
 	if node > 1 {
 		folder += fmt.Sprintf("-%d", node)
 	}

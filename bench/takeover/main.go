@@ -4,12 +4,13 @@
 // ends, freezes or is cut off, when all processors are restarted, or when a broker
 // dies. `make bench-takeover` starts a broker and runs this command.
 //
-// Each pair of an ingestion partition and a repartition partition has a video of its
-// own, which gets likes all the time. So a standstill is noticed, no matter which
+// For each pair of an ingestion partition and a repartition partition, the command keeps sending
+// likes to one video whose likes pass through both partitions. If either partition stands still, so
+// does that video's running count. So a standstill is noticed, no matter which
 // partitions the affected processor had. A silence is a time in which a reader of committed records
 // gets no running count of one such video. A trial measures the longest silence. A silence of a few
-// tenths of a second is normal, since running counts come at intervals. The reader also finds
-// out which final counts came late.
+// tenths of a second is normal, since running counts come at intervals. The command also counts
+// the windows whose final counts came late.
 package main
 
 import (
@@ -131,8 +132,8 @@ func measure(ctx context.Context, f *fleet, events []string) error {
 				return err
 			}
 			s.begin()
-			// A processor that is started here must keep running after measure returns.
-			// So pass ctx, not the context named counting, which ends with measure.
+			// If strike or undo starts a processor, that processor must keep running after measure returns.
+			// So pass ctx. The context named counting is canceled when measure returns.
 			undo, err := f.strike(ctx, event)
 			if err == nil {
 				err = sleep(counting, f.watch)

@@ -2,7 +2,7 @@
 // second it counts without error, and how much CPU and memory it needs. `make bench`
 // starts a broker and runs this command.
 //
-// The programs that are compared are called contestants. To keep runs fair, the topic is
+// The programs that are compared are called contestants. To keep runs fair, the ingestion topic is
 // filled before the measurement begins. The contestants take turns, and all get the same
 // likes. Each runs in a process of its own, whose CPU and memory the operating system reports.
 // The expected output is computed beforehand, and every row (final count) must agree with it.
@@ -90,7 +90,7 @@ func run(ctx context.Context, o options) error {
 
 // warmUp runs our processor and discards the results. A broker that has just started spends
 // some seconds of CPU time on just-in-time compilation. Without a warm-up, that work would
-// slow down the first contestant, and a fast contestant would suffer more than a slow one.
+// slow down the first contestant. The shorter that contestant's run, the more its result would be distorted.
 func warmUp(ctx context.Context, o options) error {
 	o.likes, o.audit = min(o.likes, 2_000_000), ""
 	w, err := newWorkload(strings.Split(o.work, ",")[0], o)

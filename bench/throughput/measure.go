@@ -15,6 +15,7 @@ import (
 )
 
 // result holds the measurements of one run of one contestant, or the medians of several runs.
+// A row is a final count that the contestant has published.
 type result struct {
 	who       string
 	likes     int

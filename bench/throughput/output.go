@@ -38,7 +38,7 @@ type output struct {
 // await waits for the final counts, and returns the instant at which the last one became
 // visible to a reader of committed records. It reads the counts only after the topics have
 // stopped growing, since reading millions of rows would take CPU from the measured process.
-// The script that measures other programs also reads their output only at the end.
+// This is fair to other stream processors: their output, too, is read only at the end of a run.
 func (n output) await(ctx context.Context, o options) (instant, error) {
 	ctx, cancel := context.WithTimeout(ctx, giveUp)
 	defer cancel()

@@ -7,16 +7,16 @@ import (
 	"time"
 )
 
-// rows collects the rows of an output. There are millions of them, so it
-// searches for the fields that it needs instead of decoding JSON.
+// rows collects the final counts (rows) that a run has published. There are millions of them, so
+// [rows.add] searches for the fields that it needs instead of decoding JSON.
 type rows struct {
 	answer
 	starts map[string]time.Time // the few distinct starts of windows, by their text
 }
 
-// add adds a row. The row must be JSON without spaces between its tokens, and its id must need no escaping.
-// Every workload has such ids. If a field is missing, add returns an error. A wrong value is
-// detected later, when r.answer is compared with the expected answer.
+// add adds a row. The row must be JSON without spaces between its tokens. Its video id must contain
+// no escaped characters; that holds for the ids of all workloads. If a field is missing, add returns
+// an error. A wrong value is detected later, when r.answer is compared with the expected answer.
 func (r *rows) add(value []byte) error {
 	length, ok := field(value, `"type":"`, '"')
 	minutes := minutesOf(length)

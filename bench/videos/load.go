@@ -47,7 +47,7 @@ func newPublisher(o options) (*publisher, error) {
 
 // videoID returns the id of video i. The ids are scrambled, because real ids do not arrive in sorted order either.
 func videoID(i int) likes.VideoID {
-	const odd = 2654435761 // multiplication by an odd number is a permutation
+	const odd = 2654435761 // multiplying by an odd number maps different uint32 values to different results
 	return likes.VideoID(fmt.Sprintf("%08x-8907-4f43-bb4c-%012d", uint32(i)*odd, i))
 }
 
@@ -66,7 +66,7 @@ func (p *publisher) record(i int, total int64) *kgo.Record {
 }
 
 // fill creates the topics and publishes counts of all videos. It skips the videos whose counts an
-// earlier run has published. It estimates how many those are from the number of records in the topic.
+// earlier run has published. It estimates the number of these videos from the topic's end offsets.
 func (p *publisher) fill(ctx context.Context, videos int) error {
 	admin := kadm.NewClient(p.client)
 	for _, topic := range append(p.topics.Aggregations[:], p.topics.Live) {

@@ -4,8 +4,8 @@
 // `make bench-videos` starts a broker and runs this command.
 //
 // No processor runs: the command itself writes the running counts of the videos. A busy machine distorts the response
-// times. In that case, look at the CPU time of the gateway, and compare the response times for counts with the
-// baseline in the row "no counts".
+// times. In that case, look at the CPU time of the gateway. Also compare the response times with those in the row
+// "no counts", which is for requests that need no counts.
 package main
 
 import (

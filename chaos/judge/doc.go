@@ -1,7 +1,7 @@
 // Package judge follows a running counter through its topics and decides
 // whether it counted every like exactly once. It reads the committed records of
 // each partition in order, as they appear. It also reads the log of the API's answers.
-// It recounts everything twice, once from the repartition topic and once from the
+// The judge recounts everything twice, once from the repartition topic and once from the
 // likes themselves, and compares both results with what was published.
 //
 // These are the invariants, in terms of records:
@@ -65,7 +65,7 @@ type Config struct {
 	Pane                  time.Duration
 	Grace                 time.Duration
 	Idle                  time.Duration // COUNTER_IDLE_AFTER
-	Slack                 time.Duration // a window must be final within this time after its end plus Grace plus Idle
+	Slack                 time.Duration // a window must be final at most Grace + Idle + Slack after its end
 	IngestionPartitions   int
 	RepartitionPartitions int
 }

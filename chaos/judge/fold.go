@@ -28,7 +28,7 @@ type partitionFold struct {
 	counted map[cell]record.Count // all likes, each filed under the pane in which it was counted
 
 	windows map[key]struct{} // the windows that have likes
-	last    int64            // the first pane after the end of all these windows
+	last    int64            // the first pane after the end of the latest window that has likes
 }
 
 // step is a move of the frontier, and the timestamp of the record that caused it.

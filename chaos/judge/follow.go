@@ -30,7 +30,7 @@ func Follow(ctx context.Context, brokers []string, topics Topics, add func(*kgo.
 		kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{}),
 		kgo.FetchMaxWait(100*time.Millisecond),
 		kgo.MetadataMinAge(100*time.Millisecond),
-		kgo.KeepControlRecords(), // transaction markers take offsets, so the next offset depends on them
+		kgo.KeepControlRecords(), // transaction markers occupy offsets, so Follow needs them to know the next offset
 		kgo.MaxDecompressBatchBytes(maxBatch),
 	)
 	if err != nil {
@@ -79,8 +79,8 @@ func Follow(ctx context.Context, brokers []string, topics Topics, add func(*kgo.
 	}
 }
 
-// maxBatch is the size of the largest batch that processors read, in bytes once it is
-// decompressed.
+// maxBatch is the decompressed size, in bytes, of the largest Kafka record batch that
+// processors read.
 const maxBatch = 16 << 20
 
 // unreadable keeps track of the batches of likes that cannot be read, and of the offset after each.
@@ -109,7 +109,7 @@ func (u *unreadable) see(r *kgo.Record, dead string) {
 	}
 }
 
-// passOver lets the client continue after the unreadable batches that it has reached.
+// passOver makes the Kafka client skip the unreadable batches that the client has reached.
 func (u *unreadable) passOver(cl *kgo.Client) {
 	for p, batches := range u.after {
 		from := u.next[p]

@@ -120,9 +120,9 @@ func (l *Ledger) sums() string {
 }
 
 // times checks I4. In these tests, event time never runs ahead of the clock, so no window
-// may become final before the clock has passed the window's end plus the grace. A
-// final record must also not be older than the repartition record that made its
-// window due.
+// may become final before the clock has passed the window's end plus the grace. Nor may
+// a final record be written before the repartition record that moved the frontier past
+// the window's end.
 func (l *Ledger) times(calm time.Time) string {
 	inTime, slowest := 0, time.Duration(0)
 	bound := l.cfg.Grace + l.cfg.Idle + l.cfg.Slack

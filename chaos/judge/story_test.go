@@ -55,7 +55,7 @@ func newStory() *story {
 	s.add(names.Repartition, 300, "", batch(0, 2, 100, 0, 2))
 	s.add(names.Repartition, 1200, "", batch(2, 3, 1000, 1, 1))
 	s.add(names.Repartition, 2200, "", batch(3, 4, 2000, 0, 0))
-	s.add(names.Repartition, 2300, "", batch(4, 5, 2100, 1, 1)) // late: pane 2 is the frontier
+	s.add(names.Repartition, 2300, "", batch(4, 5, 2100, 1, 1)) // a like in pane 1; late, as pane 1 has closed
 	for _, at := range []int64{3, 5, 10} {
 		s.add(names.Repartition, at*1000+200, "", batch(5, 5, at*1000, 0, 0))
 	}
@@ -84,8 +84,8 @@ func (s *story) add(topic string, at int64, key, value string) *kgo.Record {
 	return r
 }
 
-// final adds a final record. The arguments are the index of the record's window, the time at
-// which the record was written, the window's first pane, and the counts.
+// final adds a final record. The arguments are the index of the record's topic in Topics.Finals, the time at
+// which the record was written, the first pane of the record's window, and the counts.
 func (s *story) final(window int, at, first int64, count, late, total int) *kgo.Record {
 	names, panes := [...]string{"1min", "5min", "10min"}, [...]int64{1, 5, 10}
 	start := func(p int64) string { return time.UnixMilli(p * pane.Milliseconds()).UTC().Format(time.RFC3339Nano) }

@@ -136,7 +136,7 @@ func (s *story) unreadable(batch string) {
 	names := judge.DefaultTopics()
 	s.drop(s.find(names.Ingestion, 3))
 	behind := s.find(names.Ingestion, 3)
-	s.drop(behind) // the record after the bad batch is read only once the dead letter has come
+	s.drop(behind) // move the next like to the end: Follow reads it only after the batch's dead letter
 	s.records = append(s.records, behind)
 	letter := s.find(names.Dead, 0)
 	letter.Value = []byte(batch)

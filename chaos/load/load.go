@@ -45,7 +45,7 @@ const MaxConnections = 64
 // for a delay of at most maxBehind; after a longer delay, it sends fewer likes than the rate calls for.
 const maxBehind = 100 * time.Millisecond
 
-// requestTimeout exceeds the deadlines of the API in all tests.
+// requestTimeout is how long a Load waits for one answer. In all tests, the API's own deadline is shorter.
 const requestTimeout = 5 * time.Second
 
 const (
@@ -183,7 +183,7 @@ func (l *Load) try(video, key string) int {
 	body, err := io.ReadAll(io.LimitReader(resp.Body, 1<<16))
 	switch {
 	case resp.StatusCode == http.StatusOK && (err != nil || !strings.Contains(string(body), video)):
-		return unknown // the API may have counted a like of another video
+		return unknown // the answer does not name this video, so the API may have stored a like for another one
 	case resp.StatusCode == http.StatusOK:
 		l.acknowledge(time.Now())
 		return acknowledged

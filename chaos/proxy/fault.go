@@ -74,7 +74,7 @@ func (p *Proxy) Remove(f *Fault) {
 // owner is the current owner of a transactional id.
 type owner struct {
 	client string
-	now    writer // the producer id and epoch at the fencing; each later transaction raises the epoch
+	now    writer // the producer id and epoch that this owner got when it took over; later its epoch may be higher
 	past   map[int64]bool
 	since  time.Time
 	fences int
@@ -91,8 +91,8 @@ type Fence struct {
 
 // Fence returns the last fencing of a transactional id, or a zero Fence if
 // there was none. Longer ids that begin with the given one and a slash count as the
-// same id. This is needed for the test with a deliberately broken processor, which
-// avoids fencing by appending a new suffix to the id for each owner.
+// same id. One test needs this rule: it runs a deliberately broken processor in which
+// each owner appends a new suffix to the id, and so fences nobody.
 func (p *Proxy) Fence(id string) Fence {
 	p.mu.Lock()
 	defer p.mu.Unlock()

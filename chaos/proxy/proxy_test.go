@@ -39,7 +39,7 @@ func network(t *testing.T) (*proxy.Proxy, string) {
 	return p, addr
 }
 
-// producer returns a producer of the transactional id that connects to the proxy,
+// producer returns a transactional producer. The producer always connects to the proxy,
 // whatever address the broker advertises.
 func producer(t *testing.T, addr, name string) *kgo.Client {
 	t.Helper()

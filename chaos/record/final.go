@@ -55,7 +55,7 @@ func (r *rest) quoted(prefix string) []byte {
 }
 
 func (r *rest) time(prefix string) (t time.Time) {
-	err := t.UnmarshalText(r.quoted(prefix)) // as in encoding/json, so that both parsers accept the same times
+	err := t.UnmarshalText(r.quoted(prefix)) // encoding/json parses times this way, and parseUsual must agree with it
 	r.usual = r.usual && err == nil
 	return t
 }

@@ -21,7 +21,7 @@ type Batch struct {
 	Last                bool  // true in a commit's last batch; the next three fields are set only in that batch
 	Watermark           int64 // ms since the epoch; the grace is already subtracted
 	IngestionTopic      TopicID
-	Base                int64 // To − Base is the ingestion offset after the commit
+	Base                int64 // To − Base is the first ingestion offset that the commit does not cover
 	Deltas              []Delta
 }
 
@@ -125,7 +125,7 @@ type Position struct {
 	Cursor    string // the last published video of that pane; "" if none
 	Replay    int64  // a repartition offset; no record before it holds unpublished likes
 
-	// Frontier and Ingestion describe the state just before the record at the offset Replay was folded.
+	// Frontier and Ingestion hold the values that they had just before COUNT read the record at the offset Replay.
 	Frontier  int64 // the first open pane; Never if it was not known
 	Ingestion []IngestionProgress
 }

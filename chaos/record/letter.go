@@ -26,7 +26,7 @@ type Letter struct {
 func ParseLetter(r *kgo.Record) (Letter, error) {
 	header := make(map[string]string)
 	for _, h := range r.Headers {
-		header[h.Key] = string(h.Value) // the processor's own headers come last, and so take precedence
+		header[h.Key] = string(h.Value) // the processor's headers come after the original record's, and override them
 	}
 	number := func(name string, bits int) int64 {
 		n, err := strconv.ParseInt(header[name], 10, bits)

@@ -36,7 +36,7 @@ func TestParseBatch(t *testing.T) {
 		t.Errorf("batch (-want +got):\n%s", diff)
 	}
 	for i := range value {
-		// A batch may end after its head (45 bytes) or after a pane (58 bytes), so
+		// A batch may end after its header (45 bytes) or after a pane (58 bytes), so
 		// these two prefixes are valid.
 		if _, err := record.ParseBatch(value[:i]); i != 45 && i != 58 && !errors.Is(err, record.ErrMalformed) {
 			t.Errorf("the first %d bytes: error %v, want %v", i, err, record.ErrMalformed)
@@ -194,8 +194,8 @@ func TestKeys(t *testing.T) {
 		{3, "cat", "", false},
 		{3, "cat", "", false},
 		{12, "cat", "b", false},
-		{12, "cat", "a", true}, // the newest earlier record is at 12 s, so keys from 2 s on are remembered
-		{30, "dog", "a", true}, // the newest earlier record is still at 12 s
+		{12, "cat", "a", true}, // the previous record is at 12 s, and this key was seen only 10 s before that
+		{30, "dog", "a", true}, // expiry is measured from the previous record (12 s), not from this one
 		{30, "cat", "a", false},
 		{30, "a\nb", "a", false},
 		{30, "a\nb", "a", false}, // this record is not a like, so it is not a repeat

@@ -24,8 +24,8 @@ type Config struct {
 	// records. A zero time sets no bound.
 	Since, Until time.Time
 	// Videos is how many videos to hold in memory; a million takes about 400 MB. If there
-	// are more videos, only half of them are audited, or a quarter, and so on. Fewer videos
-	// are also audited if more than 2 * Videos idempotency keys must be remembered at once.
+	// are more videos, only half of them are audited, or a quarter, and so on. The audit leaves
+	// out videos in the same way if it would have to remember more than 2 * Videos idempotency keys at once.
 	Videos int
 	// Progress, if set, is called now and then with the number of records read so far,
 	// and the total number to read.

@@ -70,8 +70,8 @@ func (c *cut) bounds(ingestion int32) (low, high int64) {
 	return low, high
 }
 
-// cutAttempts is the maximum number of calls of cutPartition for one partition. An attempt fails if the
-// fleet deletes records that the attempt still needs. The fleet deletes records once per pane.
+// cutAttempts is the maximum number of calls of cutPartition for one partition. Once per pane, processors
+// delete old records of the repartition topic. A call fails if it still needed one of these records.
 const cutAttempts = 10
 
 func (a *auditor) cut(ctx context.Context) (*cut, error) {
@@ -108,8 +108,8 @@ func (a *auditor) cutPartition(ctx context.Context, c *cut, partition int) error
 	if err != nil {
 		return err
 	}
-	// The end offset is read after the position, so that all records that the position
-	// covers lie before that offset.
+	// List the repartition topic's offsets only after reading the position. Then the listed
+	// range includes all records that the position covers.
 	repartition, err := a.used(ctx, a.cfg.Topics.Repartition)
 	if err != nil {
 		return err

@@ -15,9 +15,9 @@
 // called the cut. Likes that come after the cut are ignored. The cut has three steps:
 //
 //  1. The newest position of each repartition partition states which panes are
-//     published. Their final counts were committed no later than the position was.
-//  2. The records of the repartition topic are folded by the documented rule, from
-//     the position's replay offset on. Folding yields the open likes, which are summed
+//     published. The final counts of these panes were committed with the position, or before it.
+//  2. The audit reads the repartition topic from the position's replay offset on, and assigns
+//     each like to a pane, as a processor would. This yields the open likes, which are summed
 //     but not yet published. It also yields the ingestion offset up to which likes are summed.
 //  3. Every like before that offset is now either in a final count that the
 //     position covers, or open. Final counts beyond the position are skipped.
@@ -32,7 +32,8 @@
 //
 // If producers set the times of likes, a time may be ahead of the processors' clocks.
 // Such a like is counted in the pane that is current for the processors, which may be
-// earlier than the like's own pane. So each video then has one balance for all panes.
+// earlier than the like's own pane. The audit cannot know in which pane that was. So if
+// producers set the times, it keeps only one balance per video, for all panes together.
 // If a like's time is just after the beginning or the end of the audited time, the like
 // may have been counted on either side of that boundary. The audit accepts both outcomes.
 //

@@ -11,7 +11,8 @@ import (
 	"distributed-counter/counter/reader"
 )
 
-// Inspection holds the counts of a video in each stage.
+// Inspection holds the counts of a video at each stage of their path through Kafka: the repartition
+// topic, the changelog, the final counts and the running counts.
 type Inspection struct {
 	Video string `json:"video"`
 	// Partition is the number of the repartition partition that owns the video.

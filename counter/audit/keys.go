@@ -15,8 +15,9 @@ type keys struct {
 	seen   map[keyHash]int64
 }
 
-// keyHash holds the hashes of a video and of a key. The video's hash is the one that the ledger
-// uses. So when the ledger stops balancing a video, the keys of that video can be found and forgotten.
+// keyHash holds the hashes of a video and of a key. The ledger uses the same hash of a video to decide
+// whether it balances the video. So a keyHash alone shows whether its video is still balanced. If not, the
+// key can be forgotten.
 type keyHash struct{ video, key uint64 }
 
 const (
@@ -29,8 +30,8 @@ const (
 
 // repeats reports whether a record repeats an earlier one, and so was not counted
 // again. The parameter "likes" is the number of likes in the record. Call repeats for
-// all records of a partition, in order. It knows only the keys of videos that the
-// ledger balances. If there are too many keys, the ledger balances fewer videos.
+// all records of a partition, in order. It remembers only the keys of videos that the
+// ledger balances. If there are too many keys, it makes the ledger balance fewer videos.
 func (r *recount) repeats(rec *kgo.Record, likes int64) (repeats bool) {
 	k, at := &r.keys[rec.Partition], rec.Timestamp.UnixMilli()
 	for _, h := range rec.Headers {

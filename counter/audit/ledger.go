@@ -164,9 +164,9 @@ func (l *ledger) like(id []byte, earliest, pane, n int64) {
 	switch {
 	case !ok:
 	case n < 0:
-		// An unlike is assigned to the span if the earliest pane in which it can have been counted is
-		// in the span. A wrong assignment causes no false finding: [ledger.settle] accepts both unlikes
-		// that come from before the span, and unlikes that were subtracted after the span.
+		// Assume that an unlike was counted in the earliest possible pane. If it was really counted later,
+		// it may have crossed the beginning or the end of the span. That causes no false finding, because
+		// [ledger.settle] allows for both cases.
 		if before {
 			l.state[v].unlikes -= n
 		}
@@ -252,7 +252,7 @@ func (l *ledger) add(video uint32, pane, likes int64) {
 
 // window changes the balance of a window of several panes. The final count of each pane
 // is added to the balance, and the window's own final count is subtracted from it.
-// So the balance is zero only once all of these records were seen.
+// So the balance is zero only after the ledger has seen all these final counts.
 func (l *ledger) window(c cell, change func(*balance)) {
 	b := l.open[c]
 	change(&b)

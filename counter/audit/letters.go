@@ -61,8 +61,8 @@ func (l *letters) passedOver() []reader.Range {
 	return l.batches
 }
 
-// unreadable takes in a batch that the audit has failed to read. The audit skips every batch
-// that has a dead letter. So if this batch is in the ingestion topic, its dead letter is missing.
+// unreadable takes in a batch that the audit has failed to read. The audit does not try to read a batch
+// that has a dead letter, so this batch has none. If the batch is in the ingestion topic, it should have one.
 func (r *recount) unreadable(batch *reader.UnreadableError) {
 	if batch.Topic == r.plan.ingestion[0].Topic && batch.From < r.low[batch.Partition] {
 		r.ledger.sums.PassedOver += batch.To - batch.From

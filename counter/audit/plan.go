@@ -106,8 +106,8 @@ func (a *auditor) kept(ctx context.Context, c *cut, p *plan) error {
 			at += a.cfg.Keys.Milliseconds()
 		}
 		if f, err := record.ParseFinal(records[len(records)-1].Value); err == nil && r.Topic != a.cfg.Topics.Ingestion {
-			// Use the window's end, not the record's timestamp: partitions publish the same pane at slightly
-			// different times.
+			// For a final count, use the end of its window. The record's timestamp is not a reliable guide to the
+			// pane, because partitions publish the same pane at slightly different times.
 			at = f.End.UnixMilli()
 		}
 		p.begin(record.Pane(at, c.pane.Milliseconds()) + 1)

@@ -19,7 +19,7 @@ type recount struct {
 	cut    *cut
 	plan   *plan
 	ledger *ledger
-	low    []int64 // by ingestion partition: the likes before this offset are accounted for
+	low    []int64 // by ingestion partition: the processors have handled all likes before this offset
 	dead   []letters
 
 	keys     []keys // by ingestion partition
@@ -182,7 +182,7 @@ func (r *recount) final(rec *kgo.Record, window int) (int64, error) {
 	}
 	f, err := record.ParseFinal(rec.Value)
 	if err != nil {
-		r.ledger.sums.Foreign++ // if a processor wrote this record, the audit reports the record's likes as missing
+		r.ledger.sums.Foreign++ // if this is a damaged final count, the audit reports its likes as missing
 		return math.MinInt64, nil
 	}
 	first := record.Pane(f.Start.UnixMilli(), r.cut.pane.Milliseconds())

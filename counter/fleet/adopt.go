@@ -26,7 +26,7 @@ type Adoption struct {
 	// Likes is how many records of the ingestion topic are read again.
 	Likes int64 `json:"likes"`
 	// Restamped is true if the timestamp of each copied like is the time of copying, not the original
-	// time. In that case, likes near the time in From may be counted twice, or not at all.
+	// time. In that case, likes that came at about [Adoption.From] may be counted twice, or not at all.
 	Restamped bool `json:"restamped"`
 
 	records []*kgo.Record
@@ -150,7 +150,8 @@ func (f *Fleet) planAdoption(
 			},
 			// The chain begins again at 1. A chain that began at 0 would mean that no earlier like was counted.
 			Next: next, Base: 1 - next, Epoch: window.NoEpoch, Known: true,
-			Newest: since.UnixMilli() - 1, Keys: next, // a like may repeat the idempotency key of any earlier like
+			// Keys reaches back to offset 0, because a like that is read again may be a duplicate of any earlier like.
+			Newest: since.UnixMilli() - 1, Keys: next,
 		}
 		progress := window.IngestionProgress{Known: true, Next: ingestion.Chain(), Origin: ingestion.Origin()}
 		at.Ingestion = append(at.Ingestion, progress)

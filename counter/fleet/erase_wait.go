@@ -93,8 +93,8 @@ func (f *Fleet) awaitPublished(ctx context.Context, partition int32, soFar *like
 			return nil, errIncomplete
 		case pos != nil && soFar.published(pos):
 			return pos, nil
-		// Wait for the length of two panes, not one. One commit can have likes of two panes. The offsets
-		// that [likesSoFar.published] compares move past such a commit only when both panes are published.
+		// The timeout allows for two panes, because one commit can have likes of two panes. The offsets
+		// in the position advance past such a commit only when both panes are published.
 		case time.Since(began) > 2*pane+f.cfg.Grace+f.cfg.IdleAfter+overdueAfter:
 			return nil, errOverdue
 		}

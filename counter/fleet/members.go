@@ -47,10 +47,10 @@ func (s *sight) member(stage *stage, m kadm.DescribedGroupMember) {
 	}
 	slices.Sort(*leads)
 	for _, partition := range *leads {
-		// The process that works on a partition commits its address with the
-		// offset.
+		// The process that works on a partition puts its admin address into the metadata
+		// of the partition's committed offset.
 		if addr, ok := strings.CutPrefix(stage.committed[partition].Metadata, "admin="); ok {
-			addr, _, _ = strings.Cut(addr, " ") // drop the topic's identity, which follows the address
+			addr, _, _ = strings.Cut(addr, " ") // the rest of the metadata identifies the topic
 			if at := adminAddr(addr, host); at.addr != "" && !slices.Contains(p.admin, at) {
 				p.admin = append(p.admin, at)
 			}

@@ -77,7 +77,7 @@ func (f *Fleet) misfitsOf(
 	differences, err := topic.Differences(configs)
 	for _, d := range differences {
 		if d.Key == "min.insync.replicas" && detail.Partitions.NumReplicas() < want.Replication {
-			continue // do not advise this setting: with too few copies, it could stop all writes
+			continue // do not advise raising this setting while the topic has too few replicas: writes could stop
 		}
 		what := fmt.Sprintf("topic %s has %s=%s, expected %s", topic.Name, d.Key, d.Have, d.Want)
 		if d.Dangerous {

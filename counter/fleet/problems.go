@@ -123,7 +123,7 @@ func (s *sight) memberProblems(add adder) {
 		return
 	}
 	if len(s.Processors) == 0 {
-		add("start processors: each like is then counted in its own minute", "no processor is running: likes are kept in Kafka, and nothing is counted")
+		add("start processors: each like is then counted in the minute in which it arrived", "no processor is running: likes are kept in Kafka, and nothing is counted")
 		return
 	}
 	for _, stage := range s.stages {
@@ -154,7 +154,7 @@ func (s *sight) transactionProblems(add adder) {
 		if t.Timeout > 0 {
 			ends = fmt.Sprintf("; the broker ends it at %s", clock(t.Since.Add(t.Timeout)))
 		}
-		add("counter transactions --abort", "%s: a transaction has been open for %v, and nothing after it is counted: %s%s",
+		add("counter transactions --abort", "%s: a transaction has been open for %v, and blocks the counting of later records in %s%s",
 			t.Owner(), s.At.Sub(t.Since).Round(time.Second), t.Places(), ends)
 	}
 }

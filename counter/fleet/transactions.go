@@ -66,7 +66,7 @@ func (f *Fleet) Transactions(ctx context.Context) ([]Transaction, error) {
 }
 
 // producers returns the producers of the given partitions. The request can fail while a partition
-// moves to another broker, so producers retries the request for a few seconds.
+// moves to another broker, so this method retries the request for a few seconds.
 func (f *Fleet) producers(ctx context.Context, of kadm.TopicsSet) (kadm.DescribedProducersTopics, error) {
 	const describeWithin, pause = 3 * time.Second, 250 * time.Millisecond
 	for began := time.Now(); ; {
@@ -131,8 +131,8 @@ func add(open map[int64]*Transaction, p kadm.DescribedProducer) {
 		open[p.ProducerID] = t
 	}
 	t.Epoch, t.coordinatorEpoch = p.ProducerEpoch, max(t.coordinatorEpoch, p.CoordinatorEpoch)
-	// The time of the last write is only an estimate. [Fleet.identify] replaces it with
-	// the start of the transaction, if the coordinator reports the start.
+	// Use the time of the producer's last write as an estimate of when the transaction began.
+	// [Fleet.identify] replaces the estimate if the coordinator reports the true start.
 	if last := time.UnixMilli(p.LastTimestamp); t.Since.IsZero() || last.Before(t.Since) {
 		t.Since = last
 	}

@@ -70,7 +70,7 @@ func Open(kafka []kgo.Opt, brokers []string, r Range) *Reader {
 		kgo.ClientID("distributed-counter-operator"),
 		kgo.ConsumeResetOffset(kgo.NoResetOffset()),
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()),
-		kgo.KeepControlRecords(), // otherwise the reader could miss the end of the range
+		kgo.KeepControlRecords(), // the range may end with a transaction marker, which the reader must see
 		kgo.FetchMaxBytes(fetchBytes), kgo.FetchMaxPartitionBytes(fetchBytes),
 		kgo.FetchMaxWait(500 * time.Millisecond),
 		kgo.MaxDecompressBatchBytes(batchBytes),

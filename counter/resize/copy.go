@@ -33,7 +33,8 @@ func (r *Resizer) copy(ctx context.Context, p *Plan, l *lock) error {
 	j := &journal{Begun: Begun{From: p.From, To: p.To, At: time.Now().UTC().Truncate(time.Second), By: r.cfg.User},
 		Topics: topics}
 	copied := topic{
-		MaxBatch:   1 << 20, // at least 1 MiB: a copied topic may hold records larger than its current limit
+		// Allow at least 1 MiB, because an old topic may hold records from before its size limit was lowered.
+		MaxBatch:   1 << 20,
 		Partitions: r.size(j), Copies: topics[t.Changelog].Copies,
 		Settings: map[string]string{"cleanup.policy": "delete", "retention.ms": "-1", "retention.bytes": "-1"},
 	}
@@ -73,8 +74,8 @@ func (r *Resizer) copy(ctx context.Context, p *Plan, l *lock) error {
 	return l.mark(ctx, completeKey)
 }
 
-// fence ends the transactions that stopped processors have left open, and takes their
-// transactional ids.
+// fence takes over the transactional ids of the processors. Doing so ends any transaction
+// that a processor left open when it stopped.
 func (r *Resizer) fence(ctx context.Context, partitions int) error {
 	listed, err := r.admin.ListTopics(ctx, r.cfg.Topics.Positions)
 	if err != nil {
@@ -143,7 +144,9 @@ func (r *Resizer) copyTopics(ctx context.Context, j *journal, w *writer) (ends [
 		return nil, err
 	}
 	for i := range ingestion {
-		gone := ingestion[i].From != ingestion[0].From // the ingestion topic was created again with fewer partitions
+		// Ingestion partition i is gone if the ingestion topic was created again with fewer partitions.
+		// The position of such a partition still has the id of the deleted topic.
+		gone := ingestion[i].From != ingestion[0].From
 		if !gone && ingestion[i].To != j.Topics[t.Repartition].ID {
 			return nil, fmt.Errorf("topic %s was created anew, and ingestion partition %d has not been read since: %s", t.Repartition, i, settle)
 		}

@@ -31,7 +31,8 @@ func (c rottingConn) Read(b []byte) (int, error) {
 }
 
 // A resize refuses to copy a damaged changelog, because the counts in the damaged batch would be lost
-// when the old changelog is deleted. After either remedy, the resize succeeds and no counts are lost.
+// when the old changelog is deleted. The error names two remedies. After either of them, the resize
+// succeeds and no counts are lost.
 func TestDamagedChangelog(t *testing.T) {
 	race.SkipSlow(t)
 	for remedy, follow := range map[string]func(*counter){

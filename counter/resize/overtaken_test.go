@@ -170,7 +170,7 @@ func TestSuspendedBeforeItWrites(t *testing.T) {
 				}
 				c.partitions = 2
 				stop = c.start()
-				c.like(5 * time.Second) // keep this short, or the client of the first command would give up by itself
+				c.like(5 * time.Second) // only briefly, so that the first command's requests do not time out meanwhile
 				close(s.resume)
 				if err := <-first; err == nil {
 					t.Error("the suspended command returned no error")
@@ -183,8 +183,8 @@ func TestSuspendedBeforeItWrites(t *testing.T) {
 	}
 }
 
-// checkPositions checks that the positions never go back to an earlier repartition topic
-// once they have named a newer topic.
+// checkPositions reads the positions of PARTITION's tasks. Each position holds the id of the repartition
+// topic, and each resize changes that id. The test fails if an old id appears again after a newer one.
 func (c *counter) checkPositions() {
 	admin, topic := kadm.NewClient(c.cl), c.cfg.Topics.Positions
 	starts, err := admin.ListStartOffsets(c.Context(), topic)

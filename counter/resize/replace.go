@@ -71,7 +71,7 @@ func (r *Resizer) fill(ctx context.Context, j *journal, n int, w *writer) ([]par
 	if err != nil {
 		return nil, err
 	}
-	if r.done == 0 { // an earlier command made the copy
+	if r.done == 0 { // an earlier command made the copy, so the number of records to read is not set yet
 		for _, part := range from {
 			r.expect(part.To)
 		}
@@ -88,8 +88,8 @@ func (r *Resizer) fill(ctx context.Context, j *journal, n int, w *writer) ([]par
 		p := &parts[q]
 		err := r.readAll(ctx, part(t.Changelog, q), func(rec *kgo.Record) error {
 			if p.changelog(rec); !isVideo(rec) {
-				// If another program wrote this record under a video's key, a processor has since written
-				// a newer record for that video. So nothing is lost by skipping the record.
+				// Skipping this record loses no counts, even if another program wrote it under a video's key.
+				// The copy is marked as complete only if a valid record for that video follows.
 				return nil
 			}
 			return to(t.Changelog, rec)

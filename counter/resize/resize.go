@@ -118,8 +118,8 @@ func (r *Resizer) Run(ctx context.Context, p *Plan) error {
 	return nil
 }
 
-// undo deletes the copy after copying has failed, and returns the error of that
-// failure. If another command has taken the lock, undo keeps the copy, because that
+// undo deletes the copy after copying has failed, and returns the error of that failure.
+// If another "counter resize" command has taken the lock, undo keeps the copy, because that
 // command may depend on the copy.
 func (r *Resizer) undo(ctx context.Context, l *lock, why error) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), openPatience+deletePatience)

@@ -36,8 +36,8 @@ const (
 	writerRecords = 50_000
 	// maxBatch is the maximum size of a batch of records, in bytes. Processors use the same limit.
 	maxBatch = 1_000_000
-	// deliveryTimeout bounds how long Kafka may take to store a record. It is long
-	// because Kafka first has to write the end of the client's previous transaction.
+	// deliveryTimeout bounds how long Kafka may take to store a record. It is long because Kafka first
+	// has to write the end marker of the client's previous transaction, which can be slow; see openPatience.
 	deliveryTimeout = openPatience
 )
 
@@ -64,8 +64,8 @@ func (r *Resizer) newWriter(ctx context.Context, l *lock, topics map[string]topi
 	if err != nil {
 		return nil, err
 	}
-	// Writing the mark proves that this command still holds the lock. Any command that
-	// takes the lock later also fences this writer.
+	// Write a mark into the journal. The write succeeds only if this command still holds the lock.
+	// If another command takes the lock after this point, that command also fences this writer.
 	if err := l.mark(ctx, writeKey); err != nil {
 		cl.Close()
 		return nil, err

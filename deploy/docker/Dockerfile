@@ -2,7 +2,7 @@
 # (The build needs BuildKit, to cache what was compiled, and to compile for another --platform without emulation.)
 # Targets: processor, functions (the API), gateway (with the page), counter (for operators), standalone (everything in
 # one process). VERSION and COMMIT become labels; --version and likes_build_info report them, too.
-# For releases, deploy/image makes the same images without Docker: it reads the stage "base" and all later stages.
+# For releases, the program deploy/image makes these images without Docker, from the stage "base" and the later stages.
 #
 # An image has three things: one statically linked program, the certificates of public authorities, and /sbom.cdx.json,
 # which lists the program's components. There is no shell.

@@ -3,8 +3,8 @@
 #
 #   BROKERS     1 (docker-compose.yml) or 3 (deploy/docker/three.yml); by default, as many as the running fleet has
 #
-# It adds what a compose file cannot know: the version and commit of the images, and whether the network main-net was
-# created by hand. Compose must not touch a network that was created by hand.
+# The script sets variables that a compose file cannot compute: the version and commit of the images, and whether
+# somebody has created the network main-net by hand. Compose must use such a network as it is, and never remove it.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . deploy/docker/fleet.sh

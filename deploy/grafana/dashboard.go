@@ -116,7 +116,7 @@ func (p panel) encode() object {
 	}
 	defaults := object{"unit": p.unit, "min": 0, "thresholds": object{"mode": "absolute", "steps": p.steps()}}
 	if p.unit == "locale" {
-		defaults["decimals"] = 0 // Prometheus estimates a counter's growth, which yields fractions
+		defaults["decimals"] = 0 // show whole numbers, although Prometheus's estimates of counts have fractions
 	}
 	if p.empty != "" {
 		defaults["noValue"] = p.empty

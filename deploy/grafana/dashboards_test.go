@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// Grafana gets the committed files, so these files must match what the Go code generates.
+// Grafana loads the JSON files that are checked in, so these files must match what the Go code generates.
 func TestDashboardsAreWritten(t *testing.T) {
 	for name, d := range dashboards {
 		want, err := d.encode()

@@ -22,8 +22,8 @@ func ourDockerfile(t *testing.T) string {
 	return string(text)
 }
 
-// This test fails if the Dockerfile uses something that this command does not support. Otherwise the problem would
-// show only when a release is made.
+// This test fails if the Dockerfile uses something that this command does not support. Without this test, such a
+// problem would show only when a release is made.
 func TestEachProgramHasAStage(t *testing.T) {
 	for _, name := range []string{"functions", "gateway", "counter", "processor", "standalone"} {
 		s, err := readStage(ourDockerfile(t), name, map[string]string{"VERSION": "v1.2.3"})

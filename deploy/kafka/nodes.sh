@@ -22,8 +22,9 @@ nodes_running() {
   printf '%d\n' $count
 }
 
-# nodes_of_data prints the number of brokers that wrote the data, or BROKERS if there is no data. It fails if BROKERS
-# differs from that number, because data cannot be reused with another number of brokers.
+# nodes_of_data prints the number of brokers that wrote the data in the folders on this machine. If there is no data, it
+# prints $BROKERS (default 1). It fails if the data was written by a number of brokers other than $BROKERS, because the
+# data cannot be reused then.
 nodes_of_data() {
   local have=${BROKERS:-1}
   if [ -e "$(folder 2)/topics" ] || [ -e "$(folder 3)/topics" ]; then have=3; elif [ -e "$(folder 1)/topics" ]; then have=1; fi
@@ -58,7 +59,7 @@ settings_of() {
     # Only the programs create topics, with the right settings. A mistyped name must not create a topic.
     auto.create.topics.enable=false
   )
-  # Three brokers are in three zones. A client that names its zone reads from the broker there.
+  # Three brokers are in three zones. A client that names its zone reads from the broker in that zone.
   [ "$copies" = 1 ] ||
     settings+=("broker.rack=zone-$1" replica.selector.class=org.apache.kafka.common.replica.RackAwareReplicaSelector)
 }
@@ -112,7 +113,8 @@ fetched() {
   done
 }
 
-# fetch_jars creates dist/kafka/… atomically, since two tests may need it at the same time.
+# fetch_jars downloads Kafka's jars into the folder $jars, unless that folder exists. It creates the folder atomically,
+# since two tests may call fetch_jars at the same time.
 fetch_jars() {
   [ ! -e "$jars" ] || return 0
   say "fetching Kafka $version (45 MB) with Maven, once"

@@ -5,7 +5,7 @@
 #   RUNNER            docker, host (Kafka's own jars, fetched by Maven, on this machine's Java), or auto (default):
 #                     auto chooses docker if Docker and compose work and the image is available, and host otherwise
 #   KAFKA_VERSION     4.1.1 or newer (the default is in nodes.sh); an older version cannot use the data of a newer one
-#   BROKERS           1, or 3 to survive the loss of a broker; the default is the previous number, or 1 at first
+#   BROKERS           1, or 3 to survive the loss of a broker; by default as many as last time, or 1 at the first start
 #   KAFKA_PORT        the port on 127.0.0.1 (9094); three brokers also use the next two ports
 #   KAFKA_HEAP        limit of each broker's Java heap (1g)
 #   KAFKA_WAIT        seconds to wait for the start (120)

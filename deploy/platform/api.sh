@@ -1,7 +1,9 @@
 # shellcheck shell=bash
-# This file has the checks of the API's entry points, except for the load test. deploy/test-platform.sh sources it.
+# This file has the checks of the API's entry points, such as the API's container and the Lambda under AWS SAM. The load
+# test is not in this file. deploy/test-platform.sh sources this file.
 
-# invoke_events gives each recorded event to sam local invoke, and logs its like for the judge.
+# invoke_events runs "sam local invoke" with each Lambda event in functions/events. Each event is a request for one
+# like, which invoke_events logs as acknowledged, so that the judge expects it in the counts.
 invoke_events() {
   local event sam=sam
   command -v sam >/dev/null || sam=dist/sam/bin/sam
@@ -30,7 +32,8 @@ healthy() {
   [[ $(docker inspect --format '{{json .State}}' "${ids[@]}") != *'"Status":"unhealthy"'* ]]
 }
 
-# outage URL… halts the broker. The entry points have to refuse likes at once, and to take likes again afterwards.
+# outage URL… pauses the broker, and checks that the API at each URL begins to refuse likes without waiting for Kafka.
+# It then resumes the broker, and checks that each API takes likes again.
 outage() {
   local url pid waiting=()
   compose pause kafka

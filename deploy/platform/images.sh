@@ -3,7 +3,7 @@
 
 programs=(processor functions gateway counter)
 declare -A largest=([processor]=40 [functions]=25 [gateway]=25 [counter]=25) # MB, unpacked
-# Components that a scanner can find only in the bill of materials.
+# For each program, a component that the image's bill of materials must list. A scanner cannot find it in any other way.
 declare -A contains=([processor]=pkg:deb/debian/rocksdb@ [gateway]=pkg:npm/react@)
 
 version=development commit=unknown # outside a git repository
@@ -57,8 +57,8 @@ build_images() {
   done
 }
 
-# emulated PROGRAM [FLAG…] [-- ARGUMENT…] runs an image of the other architecture in the fleet's network. Each FLAG is
-# passed to docker run.
+# emulated PROGRAM [FLAG…] [-- ARGUMENT…] runs an image in the fleet's network. The image is built for $other, the
+# architecture that the Docker engine does not have. Each FLAG is passed to docker run.
 emulated() {
   local program=$1 flags=() command=()
   shift

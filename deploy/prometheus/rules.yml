@@ -3,11 +3,12 @@
 # wait until morning. The thresholds assume that COUNTER_PANE is one minute, which is the default.
 # Prometheus must scrape at least once a minute, as it does by default.
 #
-# increase() misses the value that a counter already had at the first scrape. But a processor may find some problems
-# right at its start. The alerts for these problems therefore add "or (X > 0 unless X offset 1h)" to catch that value.
+# increase() misses the value that a counter already had at the first scrape. That value matters, because a processor
+# may find and count some problems right at its start. The alerts for these problems therefore add
+# "or (X > 0 unless X offset 1h)", which fires if the counter X is above 0 and did not exist an hour ago.
 #
-# "absent(X) unless absent_over_time(X[1d])" is true only for a day after the last X is gone. So it pages nobody if X
-# never existed. For example, an API that runs as a Lambda function has no metrics in Prometheus.
+# "absent(X) unless absent_over_time(X[1d])" is true only for a day after the metric X has disappeared. So it pages
+# nobody if X never existed. For example, an API that runs as a Lambda function has no metrics in Prometheus.
 #
 # To load the alerts, add this to the configuration of Prometheus:
 #

@@ -71,8 +71,8 @@ func goModules(program string) ([]component, error) {
 // debianFile returns the source package of a .deb file.
 func debianFile(file string) ([]component, error) { return debianSource("dpkg-deb", file) }
 
-// debianSource asks dpkg-deb or dpkg-query for the source of a package. Debian tracks
-// vulnerabilities by source package.
+// debianSource asks dpkg-deb or dpkg-query for the source package of pkg. The bill of materials lists
+// source packages, because Debian tracks vulnerabilities by source package.
 func debianSource(tool, pkg string) ([]component, error) {
 	const format = "--showformat=${source:Package} ${source:Version}"
 	cmd := exec.CommandContext(context.Background(), tool, "--show", format, pkg)

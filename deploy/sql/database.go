@@ -32,7 +32,7 @@ func open(url string) (*database, error) {
 	case filepath.Ext(url) == ".duckdb":
 		client = []string{"duckdb", "-bail", "-list", "-noheader", url}
 	default:
-		// A write waits up to ten seconds for other programs that read the database.
+		// With this timeout, a write waits up to ten seconds while other programs are reading the database.
 		client = []string{"sqlite3", "-cmd", ".timeout 10000", "-bail", "-list", "-noheader", url}
 	}
 	if _, err := exec.LookPath(client[0]); err != nil {

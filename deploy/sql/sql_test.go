@@ -23,7 +23,7 @@ import (
 const allCounts = "SELECT video, size, likes, unlikes, total FROM likes ORDER BY window_start, video, size;"
 
 // Every committed count is in the database once, even after a restart, and even if the database has lost its
-// offsets before the restart. Videos that were erased are gone.
+// offsets before the restart. The counts of an erased video are deleted from the database.
 func TestCountsAreCopiedOnce(t *testing.T) {
 	for name, start := range map[string]func(*testing.T) string{
 		"sqlite":   func(t *testing.T) string { return inFile(t, "sqlite3", "likes.db") },
@@ -142,8 +142,8 @@ func TestUnreadableRecordStopsTheCopy(t *testing.T) {
 	}
 }
 
-// If the database's URL or its client is missing, the error names the remedy. Once the program has both, it copies
-// the counts.
+// If the database's URL or its client is missing, the error names the remedy. Once the URL is set and the client is
+// installed, the program copies the counts.
 func TestRemedies(t *testing.T) {
 	if _, err := open(""); err == nil || !strings.Contains(err.Error(), "set DATABASE_URL") {
 		t.Errorf("open without a URL: %v, want an error with the remedy", err)

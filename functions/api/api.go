@@ -192,8 +192,8 @@ func allows(methods, method string) bool {
 }
 
 // resource returns the resource that a URL's path names. The path is split before it is decoded, so
-// that an id may contain an encoded slash. Paths are not cleaned, because cleaning would need a
-// redirect, and a redirect turns a POST into a GET.
+// that an id may contain an encoded slash. Unlike [http.ServeMux], the API does not redirect a path
+// such as /a//b to its clean form, because a client may follow a redirect with a GET instead of a POST.
 func (a *API) resource(u *url.URL) resource {
 	segments := strings.Split(strings.TrimPrefix(u.EscapedPath(), "/"), "/")
 	if a.stages[segments[0]] {

@@ -282,7 +282,9 @@ func TestBatchNeedsRoom(t *testing.T) {
 		time.Sleep(100 * time.Millisecond)
 		for _, tc := range []struct{ likes, code int }{
 			{3, http.StatusTooManyRequests}, {4, http.StatusRequestEntityTooLarge},
-			{2, http.StatusOK}, // this case comes last: while it waits for Kafka, the first like gets its answer
+			// This case must come last. While its batch waits for Kafka, the like for video a is confirmed,
+			// and after that the API has room for 3 likes again.
+			{2, http.StatusOK},
 		} {
 			if got := serve(w.api, request("POST", "/likes", batchOf(tc.likes))); got.Code != tc.code {
 				t.Errorf("a batch of %d likes while the API has room for only 2: %d %s, want %d",

@@ -21,12 +21,12 @@ var requestHeaders = []string{
 // of the listed origins, and pages from the API's own host, on any port. Clients
 // that are not browsers ignore these headers.
 //
-// Even if all origins are allowed, the answer names the request's origin instead of "*", and allows
-// credentials. Otherwise browsers would block navigator.sendBeacon and requests that set
-// withCredentials, since both always send credentials. Allowing credentials is safe
-// because the API reads no cookies or other credentials, and answers all clients
-// alike. If a proxy in front of the API authenticates users by cookies, operators should list the
-// allowed origins instead of using "*".
+// Even if all origins are allowed, the answer names the request's origin instead of "*", and
+// allows credentials. The reason is that navigator.sendBeacon and requests that set
+// withCredentials always send credentials, and browsers do not accept "*" for such requests.
+// Allowing credentials is safe because the API reads no cookies or other credentials, and
+// answers all clients alike. If a proxy in front of the API authenticates users by cookies,
+// operators should list the allowed origins instead of using "*".
 type cors struct {
 	all     bool
 	origins map[string]bool
@@ -59,9 +59,11 @@ func (c cors) allow(h http.Header, r *http.Request) {
 }
 
 // sameHost reports whether a page's origin is on the host to which the page sent the
-// request. The gateway serves our page on another port of that host, under any of the host's
-// names and addresses. This rule does not help an attacker who makes a domain resolve to
-// this machine. That attacker could already use a page on the API's own port: such a page
+// request. Such origins are allowed because the gateway serves our page on another port of the API's host,
+// under any of the host's names and addresses.
+//
+// An attacker who makes a domain resolve to this machine (DNS rebinding) gains nothing from this rule.
+// Even without the rule, the attacker could serve a page from that domain with the API's port number. Such a page
 // has the same origin as the API, so browsers always allow its requests.
 func sameHost(origin, host string) bool {
 	page, err := url.Parse(origin)

@@ -47,7 +47,7 @@ func TestPreflightAndOrigins(t *testing.T) {
 		}
 		w := serve(a, r)
 		h := w.Header()
-		credentials := "" // the origin "*" allows no credentials
+		credentials := "" // an answer that names no origin, or only "*", must not allow credentials
 		if tc.origins != "" && tc.origins != "*" {
 			credentials = "true"
 		}

@@ -17,7 +17,8 @@
 //	405  the resource does not take this method; the header Allow lists the methods that it takes
 //	413  the body has more than 64 KiB (for a single like, whose body is ignored) or 256 KiB (for a batch);
 //	     or a batch has more likes than COUNTER_API_IN_FLIGHT
-//	429  more likes than COUNTER_API_IN_FLIGHT would wait for Kafka, or too many batches come at once
+//	429  the request would raise the number of likes that are waiting for Kafka above COUNTER_API_IN_FLIGHT;
+//	     or too many batches come at once
 //	503  Kafka did not confirm the like by the deadline, or refused it; or Kafka has stored no like for a
 //	     while, so the API refuses this like at once; or the API is shutting down
 //

@@ -145,11 +145,11 @@ func parseID(escaped string) (likes.VideoID, error) {
 var errLikeTooLarge = error(problem{status: http.StatusRequestEntityTooLarge,
 	detail: fmt.Sprintf("the body of a like is ignored: send none, or at most %d bytes", maxBody)})
 
-// readBody reads and discards a body of up to [maxBody] bytes, since a connection can
-// be reused only once a request has been read completely. The content type is ignored,
-// because navigator.sendBeacon can send any type, and some tools send a type without a
-// body. Requiring a type would not stop other sites from making their visitors' browsers send
-// likes, because browsers send forms and plain text to other origins without a preflight.
+// readBody reads and discards a body of up to [maxBody] bytes, since a connection can be reused
+// only once a request has been read completely. The content type is ignored, because
+// navigator.sendBeacon can send any type, and some tools send a type without a body. Checking the
+// type would not protect against cross-site request forgery: for sendBeacon, the API would still
+// accept forms and plain text, and browsers send these types to other origins without a preflight.
 func readBody(w http.ResponseWriter, r *http.Request) error {
 	if r.ContentLength > maxBody {
 		return errLikeTooLarge

@@ -16,11 +16,11 @@ import (
 // instance of the Lambda. So after a few failures in a row, likes are refused at once.
 // Only a few requests, called probes, are still sent to Kafka, to find out whether it stores likes
 // again. The breaker does not check Kafka in the background, since Lambda freezes a process between
-// requests.
+// requests. Instead, before it lets probes through, it checks whether any broker answers.
 const (
 	// failuresInRow is the number of failed requests in a row after which the API refuses requests
 	// at once. The API does not begin to refuse requests if it stored a like less than
-	// Config.Deadline/2 ago. In that case, the failures may come from a single partition that has no leader.
+	// Config.Deadline/2 ago, because then the failures may come from a single partition that has no leader.
 	failuresInRow = 3
 	// mostProbes is the greatest number of probes in flight at the same time. Several are allowed,
 	// since a single probe might hit the only partition without a leader.
@@ -29,8 +29,9 @@ const (
 	probePause = time.Second
 	// forgetAfter is how long the breaker remembers the last failure. After that time, requests are
 	// sent normally again. This matters for a Lambda that was frozen: Kafka may have recovered
-	// meanwhile, but the Lambda's old connections may be dead. A check over these connections would
-	// fail, and the breaker would refuse a like that Kafka could have stored.
+	// meanwhile, but the Lambda's old connections may be dead. If the breaker still remembered the
+	// failure, it would find that no broker answers on these connections, and would refuse a like that Kafka
+	// could have stored.
 	forgetAfter = 10 * time.Second
 )
 
@@ -59,7 +60,8 @@ func (p *producer) admit() (leave func(), err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	pause := time.Since(p.outage.failed)
-	if p.closed || pause >= forgetAfter && p.probes == 0 { // a probe may take longer than forgetAfter
+	// A probe may take longer than forgetAfter, so the last failure is forgotten only if no probe is in flight.
+	if p.closed || pause >= forgetAfter && p.probes == 0 {
 		return func() {}, nil
 	}
 	if p.probes == mostProbes || pause < probePause || p.reaching {
@@ -75,8 +77,8 @@ func (p *producer) admit() (leave func(), err error) {
 }
 
 // tryReach checks whether any broker answers, and records the result. Only one HTTP request at a time runs
-// this check. A slow broker would answer concurrent checks one after the other, so the later ones would
-// time out. The caller holds the mutex; tryReach releases it during the check.
+// this check, because a slow broker would answer concurrent checks one after the other, and the later checks
+// would time out. The caller holds the mutex; tryReach releases it during the check.
 func (p *producer) tryReach() error {
 	client := p.client
 	p.reaching = true

@@ -121,7 +121,8 @@ func TestOutageIsCheapAndEnds(t *testing.T) {
 	}
 }
 
-// In an outage, only probes wait until their deadline, even if the deadline is long.
+// In an outage, the API sends only a few likes to Kafka, as probes. Only these likes wait until their
+// deadline, even if the deadline is long.
 func TestOutageWithALongDeadline(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const long = 25 * time.Second

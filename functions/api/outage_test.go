@@ -35,7 +35,7 @@ func TestKafkaGoesAndComesBack(t *testing.T) {
 		for range 20 {
 			got, took := w.like("refused")
 			unavailable(t, got, took, "Kafka has stored no likes for a while, and the like is not stored: wait a second, then send it again")
-			if took != 0 { // if connections are refused, even a probe does not wait
+			if took != 0 { // no like waits, since attempts to connect to the closed broker fail at once
 				t.Errorf("a like waited %s in an outage, want an answer at once", took)
 			}
 			time.Sleep(300 * time.Millisecond)
@@ -120,8 +120,8 @@ func TestClientThatKeepsFailingIsReplaced(t *testing.T) {
 	})
 }
 
-// If the Kafka client is replaced while likes wait in it, the answers to these likes do not state
-// that the server is shutting down.
+// If the Kafka client is replaced while likes wait in it, these likes fail because their client is closed.
+// Their answers must name Kafka as the cause, and must not claim that the server is shutting down.
 func TestLikeOfAReplacedClient(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, nil)

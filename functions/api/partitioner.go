@@ -10,8 +10,8 @@ import (
 
 // partitioner sends all records with the same idempotency key to one partition, since
 // processors find duplicates within a partition only. Records without a key go to the partition
-// with the fewest waiting records. So new likes without a key avoid a partition that has no
-// leader, because waiting records pile up for such a partition.
+// with the fewest waiting records. If a partition has no leader, its waiting records pile up,
+// so new likes without a key go to the other partitions.
 type partitioner struct{}
 
 // ForTopic implements [kgo.Partitioner].

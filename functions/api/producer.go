@@ -75,7 +75,7 @@ func newProducer(cfg Config, m *metrics) (*producer, error) {
 // 'start' is when the like arrived. Likes that are sent within the same 64th of Config.Deadline
 // share one context, so that they need only one timer. A like gets a context of its own if it has
 // less time left than the shared context allows. That is the case for a probe that has already
-// waited for a broker, and for a like in a Lambda invocation that is about to time out.
+// spent time in [producer.tryReach], and for a like in a Lambda invocation that is about to time out.
 func (p *producer) begin(
 	ctx context.Context, start time.Time,
 ) (life context.Context, stop func(), client *kgo.Client, err error) {

@@ -19,8 +19,8 @@ type failure struct {
 // order of their indexes. Kafka may have stored a returned record nevertheless,
 // because its confirmation may have been lost.
 //
-// A canceled request does not cancel the produced records, since the Kafka client
-// would fail the whole batch, with the likes of other viewers in it. When the deadline
+// A canceled request does not cancel its records. If it did, the Kafka client would fail the whole
+// record batch, which also holds the likes of other viewers. However, when the deadline
 // of one like expires, the Kafka client does fail the likes that are queued behind it
 // in its partition. So in an outage a like may be refused before its own deadline.
 func (p *producer) send(ctx context.Context, records []*kgo.Record) []failure {
@@ -42,7 +42,7 @@ func (p *producer) send(ctx context.Context, records []*kgo.Record) []failure {
 	}
 	failed := wait(ctx, life, done, len(records))
 	if len(failed) > 0 && errors.Is(ctx.Err(), context.Canceled) {
-		return failed // the client went away, which is not a failure of Kafka
+		return failed // the HTTP client went away, which is not a failure of Kafka
 	}
 	p.metrics.produce.Observe(time.Since(start).Seconds())
 	if len(failed) < len(records) {

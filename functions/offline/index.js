@@ -47,8 +47,9 @@ module.exports = class Offline {
       fn.handler = `${path.relative(serviceDir, path.join(__dirname, 'handler'))}.handle`;
       delete fn.package;
     }
-    // By default serverless-offline runs handlers in threads, and kills these threads at the end. Then a bootstrap that
-    // waits for an event would lose its connection, and log two lines about that, before it gets SIGTERM.
+    // Make serverless-offline run the handlers in its main thread. By default it runs them in other threads, which
+    // it kills when it stops. A bootstrap that waits for an event would then lose its connection to the Runtime API,
+    // and log two lines about that, before it gets SIGTERM.
     service.custom ??= {};
     service.custom['serverless-offline'] = { ...service.custom['serverless-offline'], useInProcess: true };
   }

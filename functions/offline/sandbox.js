@@ -11,8 +11,8 @@ const { spawn } = require('node:child_process');
 const MOST = 6 * 1024 * 1024; // the maximum size of an answer in bytes, as on Lambda
 const GRACE = 250; // ms from a deadline to SIGKILL; the delay lets serverless-offline answer 504 first
 const PATIENCE = 5000; // ms from SIGTERM to SIGKILL, in which the bootstrap finishes its likes
-// This shell command ends the bootstrap if serverless-offline is killed. The command waits on a pipe, which closes when
-// serverless-offline dies.
+// A watcher process runs this shell command to end the bootstrap if serverless-offline is killed. The command waits on
+// a pipe, which closes when serverless-offline dies.
 const WATCH = 'read -r _; kill -TERM "$0" && sleep 5 && kill -KILL "$0"';
 const UNTOUCHED = Symbol('the bootstrap ended before it took the event');
 
@@ -29,7 +29,7 @@ class Sandbox {
   // invoke passes an event to the bootstrap and returns its answer. Calls of invoke must not overlap. The argument
   // 'call' is {id, arn, milliseconds}; the bootstrap is killed if it does not answer within call.milliseconds.
   async invoke(event, call) {
-    // The existing bootstrap may be about to exit. Then a new one gets the event.
+    // Try twice: the existing bootstrap may exit before it takes the event, and then a new bootstrap gets the event.
     for (let tries = 0; tries < 2; tries++) {
       if (!this.#life?.alive) this.#life = await Life.begin(this.#program, this.#environment);
       const answer = await this.#life.take(event, call);
@@ -94,11 +94,11 @@ class Life {
     if (pid === undefined) return; // it did not start
     const watcher = spawn('sh', ['-c', WATCH, String(pid)], { stdio: ['pipe', 'ignore', 'ignore'], detached: true });
     watcher.once('error', (e) => this.#over(`sh: ${e.message}`));
-    watcher.stdin.on('error', () => {}); // the watcher was killed when the bootstrap exited
+    watcher.stdin.on('error', () => {}); // ignore errors: the watcher is killed when the bootstrap exits
     this.#child.once('exit', () => watcher.kill('SIGKILL'));
   }
 
-  // #hand passes the waiting event, if there is one, to the bootstrap if the bootstrap has asked for an event.
+  // #hand passes an event to the bootstrap. It does nothing unless an event is waiting and the bootstrap asks for one.
   #hand() {
     const { event, call, deadline, taken } = this.#invocation ?? { taken: true };
     if (taken || !this.#next) return;

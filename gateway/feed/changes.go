@@ -28,8 +28,8 @@ func (c *change) video() likes.VideoID {
 }
 
 // recentPanes is the number of panes for which a window is considered recent after its end.
-// The margin is needed because a processor that was down for some minutes publishes the
-// windows of all these minutes at once, and viewers must get each window.
+// Viewers get the final count of every recent window. The number is large enough that they miss none
+// when a processor was down for some minutes, and then publishes the windows of all these minutes at once.
 const recentPanes = 10
 
 // Recent reports whether the window of a final count ended within the last ten
@@ -84,7 +84,7 @@ func (n *changes) take() []change {
 func (f *Feed) passOn() {
 	for _, c := range f.changes.take() {
 		clients := 0
-		f.values.hold(c.video(), func() { // the video's lock ensures the order of calls that Audience documents
+		f.values.hold(c.video(), func() { // lock the video, to keep the order described at type Audience
 			if c.window == runningCounts {
 				clients = f.cfg.Audience.Running(c.running)
 			} else {

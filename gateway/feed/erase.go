@@ -12,9 +12,9 @@ import (
 	"distributed-counter/likes"
 )
 
-// erasures remembers the videos that an operator has erased. Kafka keeps their older
-// final counts for a while, and topics are not read in the order in which they were
-// written. So the feed may read a final count after the tombstone that has erased it.
+// erasures remembers the videos that an operator has erased, so that the feed can ignore their old
+// final counts. Kafka keeps these counts for a while, and the feed reads each partition at its own
+// pace. So the feed may read a final count after the tombstone that has erased that count.
 // There is one entry for each erased video, under a hash of the id.
 type erasures struct {
 	seed  maphash.Seed

@@ -22,8 +22,9 @@ import (
 // every recent final count (see [Feed.Recent]), and the newest of the older final counts for each window length.
 //
 // While Running or Final is called for a video, the counts of this video do not change, and no
-// [Feed.View] of it runs. So the audience never sends older counts from a view after newer
-// counts from a change. The methods must not block, and must not call the feed for this video.
+// [Feed.View] of it runs. So if the audience sends counts to a client from within [Feed.View], these
+// counts are never older than those that it has already sent from Running or Final.
+// Running and Final must not block, and must not call the feed for this video.
 type Audience interface {
 	// Running receives the running counts and the total of a video. It returns the number of clients to which it
 	// sends these counts.
@@ -135,7 +136,8 @@ func (noHealth) NotReady(string) {}
 
 const (
 	restartPause = time.Second // the wait before a failed Kafka client is replaced
-	logAgain     = time.Minute // the same error is logged again only if the session lasted this long
+	// A repeated error is logged again only if the attempt to read ran at least this long before it failed.
+	logAgain = time.Minute
 )
 
 // Run reads until ctx is done, and then returns nil. After an error of Kafka, Run waits,
@@ -165,9 +167,9 @@ func (f *Feed) Run(ctx context.Context) error {
 	return nil
 }
 
-// sameFailure returns a text that is equal for failures of the same kind. For an
-// error from Kafka, the text is Kafka's message, which omits the partition that
-// happened to fail first. For any other error, it is the error's whole text.
+// sameFailure returns a text that is equal for failures of the same kind. For an error from
+// Kafka, the text is only Kafka's message. The partition is left out, since it may differ from
+// one attempt to the next. For any other error, sameFailure returns the error's whole text.
 func sameFailure(err error) string {
 	if answer := (*kerr.Error)(nil); errors.As(err, &answer) {
 		return answer.Message

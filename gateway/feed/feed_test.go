@@ -113,7 +113,7 @@ func TestFinalCountsOfThirtyPanes(t *testing.T) {
 	})
 }
 
-// Counts that are published between two requests for offsets are not missed.
+// At its start, a feed sends several requests for offsets. It does not miss counts that are published between them.
 func TestPublishedDuringTheStart(t *testing.T) {
 	asked := 0
 	for at := 1; at == 1 || at <= asked; at++ {

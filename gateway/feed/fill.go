@@ -17,9 +17,9 @@ import (
 // fillPause is the time between two attempts to fill the history.
 const fillPause = 5 * time.Second
 
-// past describes the final counts that lie before the offsets at which the feed's
-// main reader begins. These counts are called "the past". A second reader adds them
-// to the history in the background, after the feed has caught up.
+// past describes the older final counts, which the feed's main reader (the one that passes changes on)
+// skips because they lie before its first offsets. These counts are called "the past". A second reader
+// adds them to the history in the background, after the feed has caught up.
 type past struct {
 	begin time.Time           // the feed's main reader gets the counts of all windows that end after this time
 	from  offsets             // the offsets at which the main reader begins; the past ends there
@@ -101,7 +101,7 @@ func (f *Feed) readPast(ctx context.Context) error {
 			if s := p.left[partition{topic, n}]; s != nil && !errors.As(err, &lost) {
 				failed = fmt.Errorf("read %s/%d: %w", topic, n, err)
 				if batch, _ := unreadable.Find(ctx, client, topic, n, s.next); batch != nil {
-					s.next = batch.End // for the next attempt
+					s.next = batch.End // the next attempt skips the unreadable record batch
 				}
 			}
 		})

@@ -31,9 +31,9 @@ const (
 	// its offsets twice a second.
 	staleAfter = 3500 * time.Millisecond
 	// settle is the longest time that a like takes to pass through all stages of a healthy system.
-	// The feed checks that each stage has reached the end offsets that the stage's input had at a
-	// certain instant. A like that was still in an earlier stage at that instant lies beyond those
-	// offsets, and may not be in the counts yet. So the feed subtracts settle from that instant.
+	// The feed notes the end offsets of all topics at one instant, and waits until their readers have
+	// reached these offsets. A like that was still on its way at that instant enters the later topics beyond
+	// these offsets, so it may not be in the counts yet. State.AsOf is therefore that instant minus settle.
 	settle = time.Second
 	// silentAfter is how long Kafka may fail to answer before it is considered away.
 	silentAfter = 2 * time.Second
@@ -106,8 +106,8 @@ func (f *freshness) add(l sample) {
 	if l.repartition != nil {
 		confirmed = earlier(confirmed, f.grown)
 	}
-	// A processor that starts again may commit earlier offsets. The counts that were
-	// complete before are still complete.
+	// Never move f.confirmed back. A restarted processor may commit lower offsets than before,
+	// but the counts that were already complete stay complete.
 	if confirmed.After(f.confirmed) {
 		f.confirmed = confirmed
 	}
@@ -161,9 +161,9 @@ func earlier(a, b time.Time) time.Time {
 }
 
 const (
-	// maxPoints bounds the points of a tracker, however long its reader stands still.
-	// Beyond this bound, each new point displaces the point whose neighbors are closest
-	// together. The oldest point and the few newest points are never dropped.
+	// A tracker keeps points, each of which holds the end offsets at one instant. maxPoints bounds their
+	// number, however long the tracker's reader stands still. Beyond this bound, the tracker drops the point
+	// whose neighbors are closest together in time. The oldest point and the few newest points are never dropped.
 	maxPoints = 64
 	newest    = 8
 )

@@ -53,7 +53,7 @@ func TestFreshness(t *testing.T) {
 		}},
 		{"no likes, all is well", []step{
 			{at: 0, look: whole(7, 7, 10, 10, 5, 5), asOf: unknown, reason: GatewayBehind}, // repartition has not grown yet
-			{at: 500, look: whole(7, 7, 13, 10, 5, 5), asOf: -1_000, reason: ""},           // COUNT has reached the end as of 0 ms
+			{at: 500, look: whole(7, 7, 13, 10, 5, 5), asOf: -1_000, reason: ""},           // COUNT has read all input up to 0 ms
 			{at: 1_000, look: whole(7, 7, 13, 13, 5, 5), asOf: -500, reason: ""},
 			{at: 1_500, look: whole(7, 7, 16, 16, 5, 5), asOf: 500, reason: ""},
 			{at: 5_000, asOf: 500, reason: ""},

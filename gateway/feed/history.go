@@ -57,7 +57,7 @@ type history struct {
 	size    int                                 // estimated bytes of all rows, including those in the store
 	unsaved int                                 // rows in memory
 	filled  int64                               // the counts of all windows since this instant have been read, in ms
-	done    bool                                // the past has been read, so the field 'filled' is final
+	done    bool                                // no older counts will be read, so the field 'filled' is final
 	dropped [len(likes.Windows)]int64           // windows that begin before this instant were dropped; in ms
 }
 

@@ -5,7 +5,7 @@ import "distributed-counter/likes"
 // savedHistory describes the rows of a history in a store.
 type savedHistory struct {
 	Filled  int64                     `json:"filled"`
-	Done    bool                      `json:"done"` // the past has been read
+	Done    bool                      `json:"done"` // no older counts will be read from Kafka
 	Dropped [len(likes.Windows)]int64 `json:"dropped"`
 	Periods []savedPeriod             `json:"periods"`
 }
@@ -59,8 +59,8 @@ func (h *history) saved(written bool) {
 	h.saving = nil
 }
 
-// clearDropped deletes the rows of dropped periods from the store, if more periods
-// were dropped between the two given saves. A crash may have undone an earlier
+// clearDropped deletes the rows of dropped periods from the store. The arguments describe the history at
+// two saves; if no period was dropped between them, nothing is deleted. A crash may have undone an earlier
 // deletion, so the deleted range always begins with period 0.
 func (h *history) clearDropped(before, now *savedHistory) error {
 	for i := range likes.Windows {
@@ -88,7 +88,7 @@ func (h *history) resume(s *savedHistory) {
 }
 
 // isFull reports whether too many rows are unsaved. While that is the case, the
-// feed pauses its reading of the past.
+// feed stops reading the final counts of past windows from Kafka.
 func (h *history) isFull() bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()

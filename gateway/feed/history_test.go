@@ -81,7 +81,7 @@ func (w *world) publishHours(hours int) {
 	}
 }
 
-// At its start, a feed reads the past from Kafka. From then on, it adds newly
+// At its start, a feed reads the final counts of past windows from Kafka. From then on, it adds newly
 // published final counts to the history.
 func TestHistoryIsReadFromKafka(t *testing.T) {
 	inWorld(t, func(w *world) {

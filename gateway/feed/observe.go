@@ -43,7 +43,7 @@ func (f *Feed) staleness() time.Duration {
 	return time.Since(f.created)
 }
 
-// observe takes samples until ctx is done.
+// observe takes samples of Kafka's offsets until ctx is done. The samples show how fresh the counts are.
 func (f *Feed) observe(ctx context.Context, kafka *kadm.Client) {
 	var since time.Time // when the offsets of the processors became hidden
 	logged := false
@@ -233,7 +233,7 @@ func (f *Feed) reportState(before, now State) {
 		return
 	}
 	log := f.cfg.Log.With("as_of", now.AsOf.UTC())
-	if before.Reason == KafkaAway && !before.AsOf.IsZero() { // with a zero AsOf, the outage was not logged
+	if before.Reason == KafkaAway && !before.AsOf.IsZero() { // only if the start of the outage was logged
 		log.Info("Kafka answers again")
 	}
 	switch {

@@ -42,7 +42,7 @@ func (f *Feed) updateProgress(until map[partition]int64) error {
 	select {
 	case <-f.ready:
 	default:
-		close(f.ready) // before CaughtUp, as Ready promises
+		close(f.ready) // Feed.Ready promises that this happens before CaughtUp is called
 	}
 	f.cfg.Audience.CaughtUp()
 	f.cfg.Health.Ready()

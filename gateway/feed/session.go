@@ -62,8 +62,8 @@ func (f *Feed) options() []kgo.Opt {
 		// removed the next record. Reading some records twice does no harm.
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
 		kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{}),
-		// Keep fetches short. If the client resolves the offset of one partition later
-		// than the others, that partition has to wait until the current fetch has ended.
+		// Keep fetches short. The client may find the start offset of a partition while a fetch for
+		// other partitions is already running. It cannot read that partition until this fetch has ended.
 		kgo.FetchMaxWait(fetchWait),
 		kgo.FetchMaxBytes(fetchBytes),
 		kgo.FetchMaxPartitionBytes(fetchPartitionBytes),

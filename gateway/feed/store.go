@@ -168,8 +168,8 @@ func (f *Feed) resume(p plan) (bool, error) {
 	if next == nil {
 		return false, f.clearStore()
 	}
-	// If the history is switched off, delete any history on disk. That history would
-	// get no new counts, and a feed that is started later would not notice the gap.
+	// If the history is switched off, delete any history on disk, because it gets no new counts from now on.
+	// If the old data stayed and the history were switched on again, the feed would not notice the gap in the data.
 	if f.cfg.HistoryBytes == 0 {
 		if err := f.cfg.Store.Clear([]byte{historyKey}, []byte{historyKey + 1}); err != nil {
 			return false, fmt.Errorf("clear the history on disk: %w", err)
@@ -236,14 +236,14 @@ func (b *board) restore(saved [2]savedRanking) {
 // exceed the time that the feed needs to read all tombstones of the erasure.
 const keepErasures = 10 * time.Minute
 
-// awayErasures holds the videos whose tombstones have been read lately. Kafka soon deletes
-// the tombstone of the running counts. A feed that was not running while that tombstone
-// existed never reads it, and would keep the erased counts. But the tombstones of the final
-// counts stay. If the feed finds only these tombstones for a video, it has missed an erasure.
+// awayErasures holds the videos whose tombstones have been read lately. The feed uses it to detect an
+// erasure that it has missed while it was stopped. An erasure writes one tombstone for a video's running
+// counts, and others for its final counts. Kafka soon deletes the tombstone of the running counts, but keeps the
+// others. So if the feed finds only tombstones of final counts, its store may still hold erased running counts.
 type awayErasures map[likes.VideoID]erasedCounts
 
-// erasedCounts holds the newest instants up to which tombstones have erased the counts of a video, in milliseconds
-// since the epoch. All tombstones of an erasure have the same instant.
+// erasedCounts holds the cutoff times of a video's tombstones, in milliseconds since the epoch. A tombstone erases
+// the counts up to its cutoff. Only the latest cutoffs are kept. All tombstones of an erasure have the same cutoff.
 type erasedCounts struct {
 	Running int64 `json:"running"`
 	Final   int64 `json:"final"`

@@ -103,7 +103,7 @@ func (m *model) start(store Store) *Feed {
 	return f
 }
 
-// adopt makes a plan and passes it to the feed m.stored, as a session does at its start.
+// adopt makes a plan and passes it to the feed m.stored, as Feed.session does at its start.
 func (m *model) adopt() {
 	p := plan{layout: make(layout), starts: make(offsets), from: make(offsets), until: maps.Clone(m.ends)}
 	for at := range m.ends {
@@ -222,7 +222,7 @@ func (m *model) crash() {
 	m.adopt()
 }
 
-// catchUp lets the feed m.stored read everything, as sessions do.
+// catchUp lets the feed m.stored read everything. Like Feed.Run, it begins again after errBeginAgain.
 func (m *model) catchUp() {
 	for range 3 {
 		for _, topic := range m.stored.topics() {

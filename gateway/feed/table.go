@@ -24,8 +24,8 @@ type table struct {
 	store   Store        // nil: everything stays in memory
 	unsaved int          // videos in memory
 	saved   atomic.Int64 // videos in the store
-	// written is a filter of all videos that the store may have. It is set only while
-	// an empty store is being filled. Without the filter, filling would spend most of
+	// written is a Bloom filter of all videos that the store may have. It is set only while
+	// the feed fills an empty store from Kafka. Without the filter, the feed would spend most of
 	// its time looking up videos that the store does not have.
 	written *filter
 }

@@ -34,8 +34,8 @@ type topicLayout struct {
 	partitions int
 }
 
-// errBeginAgain ends a session whose plan no longer holds: the id of a topic or its
-// number of partitions has changed, or the saved counts have turned out to be outdated.
+// errBeginAgain makes the feed start reading again with a new Kafka client. It means that the id of a topic
+// or its number of partitions has changed, or that the saved counts have turned out to be outdated.
 var errBeginAgain = errors.New("reading begins again")
 
 func (f *Feed) topics() []string {
@@ -47,7 +47,7 @@ func (f *Feed) listTopics(ctx context.Context, kafka *kadm.Client) (layout, erro
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	listed, err := kafka.ListTopics(ctx, f.topics()...)
-	if errors.Is(err, kerr.TopicAuthorizationFailed) { // the response does not name the topic
+	if errors.Is(err, kerr.TopicAuthorizationFailed) { // ask for each topic alone, to name the forbidden one
 		for _, name := range f.topics() {
 			if _, err := kafka.ListTopics(ctx, name); err != nil {
 				return nil, fmt.Errorf("list topic %s: %w", name, err)
@@ -122,7 +122,8 @@ func (f *Feed) tryPlan(ctx context.Context, kafka *kadm.Client) (plan, error) {
 		list   func(context.Context, ...string) (kadm.ListedOffsets, error)
 		topics []string
 	}{
-		// Request the end offsets first, so that records published between these requests are read as changes.
+		// Request the end offsets first. A record that is published between these requests then lies beyond them,
+		// so the feed treats it as a new change, not as part of catching up.
 		{p.until, kafka.ListCommittedOffsets, f.topics()},
 		{p.starts, kafka.ListStartOffsets, f.topics()},
 		{p.from, func(ctx context.Context, topics ...string) (kadm.ListedOffsets, error) {

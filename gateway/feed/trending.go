@@ -12,7 +12,7 @@ import (
 // MaxTrending is the maximum length of a ranking.
 const MaxTrending = 100
 
-// maxKept is the number of videos that a board keeps. A board keeps more videos than it shows,
+// maxKept is the number of videos that the feed keeps for each ranking. It keeps more videos than it shows,
 // because unlikes can push a video out of the ranking. One of the spare videos then moves up. The
 // shown ranking is exact unless more than MaxTrending videos drop out of it within one window.
 const maxKept = 2 * MaxTrending
@@ -89,7 +89,9 @@ func (k *Ranking) update(r Ranked) {
 	}
 	behind := k.more && (len(k.Videos) == 0 || rank(r, k.Videos[len(k.Videos)-1]) > 0)
 	if behind && r.Unlikes == 0 {
-		return // the common case; without unlikes the video cannot have fallen, so it is not in the list
+		// This is the common case: r ranks below the whole list. Without unlikes, the video's count
+		// was never higher than it is now, so the list has no older entry that would have to be removed.
+		return
 	}
 	if i := slices.IndexFunc(k.Videos, func(o Ranked) bool { return o.Video == r.Video }); i >= 0 {
 		if r.records() < k.Videos[i].records() {

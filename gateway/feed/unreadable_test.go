@@ -41,8 +41,8 @@ func TestUnreadableBatchOfAnotherEpoch(t *testing.T) {
 			t.Fatal(err)
 		}
 		w.unreadable(topic)
-		// The gateway starts only now. While a new epoch has no batch, kfake does not know where the
-		// previous epoch ends, and the client would report a loss.
+		// Start the gateway only after the new epoch has a batch. Until then, kfake does not know where the
+		// previous epoch ends, so the gateway's Kafka client would wrongly report that records were lost.
 		_, stop := w.feed()
 		time.Sleep(5 * time.Second)
 		stop()

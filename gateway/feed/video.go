@@ -16,8 +16,9 @@ type Video struct {
 	Finals [len(likes.Windows)]likes.Final
 }
 
-// Total returns the number of likes that the video ever got, minus its unlikes. It prefers the total in the
-// running counts, because that total is at least as new as the total in a final count written at the same time.
+// Total returns the number of likes that the video ever got, minus its unlikes. It takes this number from the
+// running counts, because a final count that was written at the same time never has a newer total.
+// If there are no running counts, Total uses the newest final count.
 func (v *Video) Total() int64 {
 	if v.Live.Video != "" {
 		return v.Live.Total

@@ -12,8 +12,8 @@ import (
 	"time"
 )
 
-// Run asks the peers for their names whenever a request needs a lookup. When ctx is done it ends all
-// tunnels, waits for them, and returns nil. It must be called once.
+// Run performs lookups on demand: in a lookup, it asks all peers for their names. When ctx is done, Run ends
+// all tunnels of forwarded WebSockets, waits for them, and returns nil. It must be called once.
 func (r *Replicas) Run(ctx context.Context) error {
 	defer r.running.Wait()
 	defer r.transport.CloseIdleConnections()

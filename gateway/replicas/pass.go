@@ -37,7 +37,7 @@ func (r *Replicas) pass(w http.ResponseWriter, req *http.Request, addr string) e
 		h[name] = values
 	}
 	// The deadline also applies to what net/http writes after this function has returned.
-	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(writeTimeout)) // works for TCP
+	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(writeTimeout)) // cannot fail for TCP
 	w.WriteHeader(resp.StatusCode)
 	_, _ = io.Copy(w, resp.Body) // after an error, the client sees a response that is too short
 	return nil

@@ -50,7 +50,7 @@ func TestNotForwarded(t *testing.T) {
 }
 
 // A client that leaves while its request is being forwarded does not make the gateway forget the
-// other gateway. Otherwise the requests of all other clients would wait for a lookup.
+// replica to which the request goes. Otherwise later requests for that replica would wait for a lookup.
 func TestLeavingClient(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.name("b", "b")

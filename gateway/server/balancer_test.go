@@ -143,7 +143,7 @@ func TestBalancedUpgrade(t *testing.T) {
 	if f.count(1, "likes_gateway_forwards") == 1 {
 		away = 1
 	}
-	f.stop[away]() // returns only when the tunnel has ended
+	f.stop[away]() // returns only when the replica has stopped forwarding the WebSocket
 	if text, err := c.ReadText(); err == nil {
 		t.Errorf("read %q from a replica that has stopped, want an error", text)
 	}
@@ -167,7 +167,7 @@ func TestBalancedUnknownSessions(t *testing.T) {
 			unknown(sid[:min(9, len(sid))], &poller{f: f, sid: sid})
 		}
 	}
-	for range 4 { // a WebSocket for an unknown session is refused, and the refusal ends the tunnel
+	for range 4 { // a WebSocket for an unknown session is refused, and then it is no longer forwarded
 		conn, err := net.Dial("tcp", f.host)
 		if err != nil {
 			t.Fatal(err)

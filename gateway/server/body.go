@@ -8,8 +8,8 @@ import (
 )
 
 // A client must send at least bodyPiece bytes of a request body in each bodyTimeout. Without this rule, a client
-// that sends a byte a second could keep its connection forever. The client could do so even if the handler ignored
-// the body, because net/http reads the body before it sends the response.
+// that sends a byte a second could keep its connection forever. A handler cannot prevent that by ignoring the body,
+// because net/http itself reads the body before it sends the response.
 const (
 	bodyTimeout = 10 * time.Second
 	bodyPiece   = 64 << 10

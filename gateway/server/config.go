@@ -49,7 +49,7 @@ type Config struct {
 
 	MaxRooms int // how many videos a client can register for; the default is 200
 	// MaxClients bounds the number of clients that are connected at once; the default is 20,000.
-	// Connections that are not WebSockets have a bound of their own, which is twice as high.
+	// Connections that are not WebSockets have a separate bound: twice MaxClients.
 	MaxClients int
 	// MaxPerAddress bounds the number of clients that share an IPv4 address or an IPv6 /64 network.
 	// For connections that are not WebSockets, the bound is twice MaxPerAddress. If

@@ -55,9 +55,9 @@ type connection struct {
 type connectionKey struct{}
 
 // newConnections returns connections that are bounded as cfg describes. Connections from a peer carry the
-// requests of many clients, so the bound per address does not apply to them. Behind a proxy that sends the
-// client's address in a header, all connections come from the proxy, so the proxy itself
-// must bound the connections of each client.
+// requests of many clients, so the bound per address does not apply to them. If cfg.AddressHeader is set, all
+// connections come from a proxy. The bound per address is then turned off, and the proxy itself must bound the
+// connections of each client.
 func newConnections(cfg Config, isPeer func(host string) bool) *connections {
 	c := &connections{most: connectionsPerClient * cfg.MaxClients, perAddress: connectionsPerClient * cfg.MaxPerAddress,
 		isPeer: isPeer,

@@ -9,9 +9,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// If a client registers while the gateway is still reading Kafka, it gets no counts until
-// the gateway has caught up. The counts that are read first are old, and may be lower than
-// those that the client already has from another gateway.
+// If a client registers while the gateway is still reading Kafka, it gets no counts until the
+// gateway has caught up. The gateway holds back the counts that it reads first, because they
+// are old, and may be lower than the counts that the client already has from another gateway.
 func TestNoOldCountsWhileReading(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()

@@ -58,9 +58,9 @@ func (f freshness) lasting() freshness {
 	return f
 }
 
-// moment returns the instant that decides which windows are current. Normally that is
-// the present time, but while counts are stale it is AsOf. Otherwise a stale response
-// would show 0 likes for a new window whose likes the gateway has not seen yet.
+// moment returns the instant that decides which windows are current. Normally that is the
+// present time, but while counts are stale it is AsOf. With the present time, a stale
+// response would show 0 likes for a new window whose likes the gateway has not seen yet.
 func moment(s feed.State) time.Time {
 	if s.Stale && !s.AsOf.IsZero() {
 		return s.AsOf

@@ -29,7 +29,7 @@ func (g *gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	// request on the connection sets a new deadline.
 	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(answerTimeout))
 	if r.ContentLength != 0 {
-		w.Header().Set("Connection", "close") // no resource uses the body, so net/http need not read it
+		w.Header().Set("Connection", "close") // keeps net/http from reading the body, which no resource uses
 	}
 	begin := time.Now()
 	answer := &recorder{ResponseWriter: w, code: http.StatusOK}

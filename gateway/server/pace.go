@@ -6,9 +6,9 @@ import (
 	"distributed-counter/gateway/socketio"
 )
 
-// The cost of a client's events is measured in time. Once a client has used up its credit, each further event
-// delays the client by the cost of that event. The cost of an event is about a hundred times as high as the time
-// that the gateway needs to handle the event.
+// The cost of a client's events is measured in time. Costs add up to a debt, which shrinks as time passes. Once the
+// debt exceeds the constant credit, each further event delays the client by the cost of that event. The cost of an
+// event is about a hundred times as high as the time that the gateway needs to handle the event.
 const (
 	costOfRoom = int64(5 * time.Millisecond)
 	costOfByte = int64(2 * time.Microsecond)
@@ -21,8 +21,8 @@ const (
 // There are two bounds. If the client sends too many bytes, the gateway stops reading from
 // it for a while. If the client registers too many rooms, the gateway goes on reading, but
 // applies the newest list of rooms only after a delay, and discards older lists that still
-// wait. If the gateway stopped reading in this case, it would be slow to notice that the
-// client has left, because the client's close packet comes after all of its events.
+// wait. The gateway goes on reading so that it notices at once when the client leaves: the
+// client's close packet can be read only after all of its events.
 type pace struct {
 	read, sent debt          // read: cost of the bytes from the client; sent: cost of the counts sent to it
 	waiting    *registration // nil if no registration is waiting

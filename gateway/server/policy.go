@@ -15,8 +15,8 @@ var plainHost = regexp.MustCompile(`^[A-Za-z0-9._\-]+(:[0-9]+)?$`)
 var ipv6Host = regexp.MustCompile(`^\[[0-9A-Fa-f:.]+\](:[0-9]+)?$`)
 
 // servePage answers with a file of the page, and sets the Content-Security-Policy header. The page can send
-// thousands of likes, so other sites must not show it in a frame, where they could make a visitor click its
-// buttons.
+// thousands of likes, so the policy forbids other sites to show the page in a frame. With a frame, such a site could
+// trick a visitor into clicking the page's buttons.
 func (g *gateway) servePage(w http.ResponseWriter, r *http.Request) error {
 	if id, is := videoOf(r.URL.EscapedPath()); is {
 		if _, err := pathID(id); err != nil {
@@ -40,7 +40,7 @@ func (g *gateway) policy(r *http.Request) string {
 	return strings.Join([]string{
 		"default-src 'none'",
 		"script-src 'self'",
-		"worker-src 'self'", // the like generator runs its timer in a worker, which goes on while the page is hidden
+		"worker-src 'self'", // the like generator's timer is in a worker, so that it runs while the page is hidden
 		"style-src 'self'",
 		"font-src 'self'",
 		"img-src 'self'",

@@ -140,9 +140,9 @@ func referencePage(writing, reading []shownRequest, channels []reference.Channel
 	return append(p, "</main></body></html>\n"...)
 }
 
-// markup is HTML. The gateway does not use html/template, because that package calls methods by names that the
-// linker cannot know. The linker would therefore keep all methods of all types, and the program would be a fifth
-// larger.
+// markup is HTML. The gateway does not use html/template, because that package calls methods through reflection. The
+// linker could then not know which methods are unused. It would keep all methods of all types, and the program would be
+// a fifth larger.
 type markup []byte
 
 // add escapes the texts for HTML, inserts them into the format, and appends the result.

@@ -17,8 +17,8 @@ import (
 // record of the topic for running counts.
 const liveEvent = "live_counts"
 
-// rooms sends counts to clients. It has a room for each video. Rankings have rooms, too, which the type named
-// trends manages. The type rooms implements the Handler of the Socket.IO server and the Audience of the feed.
+// rooms sends counts to clients. It has a room for each video. The rooms for rankings are managed by a separate type,
+// [trends]. The type rooms implements the Handler of the Socket.IO server and the Audience of the feed.
 //
 // No client misses the newest counts. A client enters its rooms first. Then the gateway sends it the current
 // counts of each video, and the feed cannot change that video's counts while they are being sent. So each change
@@ -127,8 +127,8 @@ func (r *rooms) parse(args []json.RawMessage) ([]string, error) {
 }
 
 // register moves a client into exactly the listed rooms and sends the client the current counts. While the feed
-// is still reading old counts, register sends no counts, because a client that comes from another gateway may have
-// seen newer counts, and its totals would fall. Instead, [rooms.CaughtUp] sends the current counts later.
+// is still reading old counts, register sends no counts; [rooms.CaughtUp] sends the current counts later. The reason is
+// that a client may have seen newer counts at another gateway, and old counts would make its totals fall.
 func (r *rooms) register(s *socketio.Socket, list []string) {
 	r.turn <- struct{}{}
 	defer func() { <-r.turn }()

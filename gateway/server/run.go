@@ -111,13 +111,14 @@ func (g *gateway) stateChanged() {
 }
 
 // engine returns the configuration of the Engine.IO server. A client's queue can hold the current counts of all rooms
-// that the client can register for in one burst. So a client is dropped only if it does not read for a long time.
+// that the client can register for in one burst. So such a burst cannot overflow the queue, and a client is dropped
+// only if it does not read for a long time.
 func (c *Config) engine() engineio.Config {
 	const (
 		spare      = 256 // messages without counts
 		countBytes = 512 // the average size of a message with counts, if the video id has the maximum length
 	)
-	rooms := c.MaxRooms + int(int64(credit)/costOfRoom) // as many as the credit pays for, plus one more full list
+	rooms := c.MaxRooms + int(int64(credit)/costOfRoom) // the largest burst that [pace] lets through
 	messages := rooms*(1+len(c.EventNames)) + spare
 	return engineio.Config{
 		MaxPayload:    c.MaxPayload,
@@ -163,7 +164,7 @@ func clientOf(address string) string {
 func (g *gateway) serve(ctx context.Context) error {
 	server := &http.Server{
 		Handler:           g,
-		ReadHeaderTimeout: 5 * time.Second, // ReadTimeout would end polls, so limitBody sets deadlines for bodies
+		ReadHeaderTimeout: 5 * time.Second, // no ReadTimeout: it would cut off long polls; see limitBody
 		IdleTimeout:       2 * time.Minute,
 		MaxHeaderBytes:    16 << 10,
 		ErrorLog:          slog.NewLogLogger(g.cfg.Log.Handler(), slog.LevelDebug),

@@ -97,7 +97,8 @@ func (q trendingQuery) answer(f *feed.Feed) trendingAnswer {
 	return answer
 }
 
-// lasting returns the answer without the parts that can change while the rankings stay the same.
+// lasting returns the answer without as_of, which keeps moving even if the rankings do not change. A stale answer keeps
+// its as_of.
 func (a trendingAnswer) lasting() trendingAnswer {
 	a.freshness = a.freshness.lasting()
 	return a

@@ -32,7 +32,7 @@ type trends struct {
 // followedRanking is the newest response to a query that clients follow.
 type followedRanking struct {
 	answer  trendingAnswer
-	lasting []byte            // the last answer that was sent, as JSON from [trendingAnswer.lasting]; nil at first
+	lasting []byte            // JSON of the last answer sent, without as_of if it was fresh; nil at first
 	message *socketio.Message // the answer as an event; nil until a client needs it
 }
 

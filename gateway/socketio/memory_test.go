@@ -16,7 +16,7 @@ import (
 )
 
 // idleBytes is the most memory that an idle client may take. It includes the memory of the client's
-// side of the connection, which is in the test's process too.
+// side of the connection, because the test runs the client and the server in one process.
 const idleBytes = 20 << 10
 
 // roomy is a handler that puts each client into the room "all".

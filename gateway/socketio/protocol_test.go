@@ -172,7 +172,7 @@ func TestDisconnect(t *testing.T) {
 		w.read(client, `42["message-back","to the main namespace"]`)
 		w.noted("connect / ", "connect /custom ", "disconnect /custom client namespace disconnect", "event / message")
 
-		// An event that was under way when the client left is not an error.
+		// An event for a namespace that the client has just left is not an error.
 		w.send(client, `42/custom,["message"]`, "40/custom,")
 		if got, _ := client.ReadText(); !strings.HasPrefix(got, "40/custom,{") {
 			w.Errorf("got %s, want the answer to the second CONNECT", got)

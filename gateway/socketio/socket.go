@@ -95,7 +95,7 @@ func (s *Socket) send(m *engineio.Message) {
 	s.mu.Unlock()
 }
 
-// enter confirms the CONNECT and sends the messages that were held until then.
+// enter answers the client's CONNECT packet, and then sends the messages that were held while Handler.Connect ran.
 func (s *Socket) enter() {
 	data, err := marshal(map[string]string{"sid": s.id})
 	if err != nil {

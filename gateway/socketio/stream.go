@@ -14,7 +14,7 @@ import (
 //	event: live_counts
 //	data: {"video_uid":"cat",…}
 //
-// The Handler is called as for any other client, except that its method Event is never called,
+// The Handler is called as for a Socket.IO client, except that its method Event is never called,
 // since the client sends nothing. After Handler.Connect, ServeEvents calls entered(socket),
 // which may move the socket into rooms. ServeEvents returns when the client or the server has
 // ended the connection. If ServeEvents returns an error, it has refused the client and written

@@ -140,7 +140,7 @@ func (w *world) enter() *sockettest.Client {
 	return c
 }
 
-// socket returns the socket of the i-th CONNECT.
+// socket returns the socket that was passed to the i-th call of app.Connect.
 func (w *world) socket(i int) *socketio.Socket {
 	synctest.Wait()
 	w.app.mu.Lock()

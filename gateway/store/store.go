@@ -23,7 +23,7 @@ import (
 )
 
 // flushEvery is the time between two flushes. Once this time has passed, the next change starts a flush. A flush
-// saves the changes that so far exist only in memory. It thus limits how much must be read again after a crash.
+// saves the changes that so far exist only in memory, so that they need not be read from Kafka again after a crash.
 const flushEvery = time.Minute
 
 // ErrFull is returned by Open and Write while there is too little space on the disk.
@@ -35,7 +35,7 @@ const closeTimeout = 10 * time.Second
 // maxMemTable bounds the memory for changes between two flushes. Pebble refuses a size of 4 GiB or more.
 const maxMemTable = 256 << 20
 
-// errRefused is returned by Write while Pebble's attempts to write files fail. Without this error, Write would
+// errRefused is returned by Write as long as Pebble cannot write its files. Without this error, Write would
 // wait in Pebble until the disk accepts files again, and the gateway would be blocked for that time.
 var errRefused = errors.New("files cannot be written to the disk; the log has the reason")
 
@@ -252,8 +252,8 @@ func (s *Store) flush() error {
 	}
 }
 
-// end ends the process, because the database is damaged. The next start reads all counts from Kafka. If the
-// gateway kept running, it would show wrong counts.
+// end marks the database as damaged and ends the process, because a gateway that kept running would show wrong
+// counts. At the next start, the gateway finds the mark, deletes the database and reads all counts from Kafka.
 func (s *Store) end(why string) {
 	if f, err := s.cfg.fs.Create(s.damaged(), vfs.WriteCategoryUnspecified); err == nil {
 		_ = errors.Join(f.Sync(), f.Close())

@@ -180,7 +180,7 @@ func TestDiskThatRefusesFiles(t *testing.T) {
 	refuse := &atomic.Bool{}
 	fs := errorfs.Wrap(vfs.NewMem(), errorfs.InjectorFunc(func(op errorfs.Op) error {
 		if refuse.Load() && op.Kind == errorfs.OpCreate {
-			time.Sleep(time.Millisecond) // Pebble tries again at once
+			time.Sleep(time.Millisecond) // slows down Pebble, which would otherwise retry without a pause
 			return errors.New("read-only file system")
 		}
 		return nil

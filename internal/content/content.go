@@ -37,7 +37,7 @@ func New(contentType, cacheControl string, body []byte) *Content {
 }
 
 // NewWeak is like New, but gives the content a weak tag. The tag is a hash of the last
-// argument, which is the part of the body that matters to clients. Bodies with the
+// argument, in which the caller passes the part of the body that matters to clients. Bodies with the
 // same weak tag are equivalent, but may differ in their bytes.
 func NewWeak(contentType, cacheControl string, body, tagged []byte) *Content {
 	c := New(contentType, cacheControl, body)

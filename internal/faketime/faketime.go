@@ -26,7 +26,7 @@ import (
 func Main(m *testing.M) {
 	if tagged {
 		if race.Enabled {
-			// The detector can crash if two threads fire fake timers at the same instant
+			// The race detector can crash if two threads fire fake timers at the same instant
 			// (https://go.dev/issue/78156). So use only one thread; the detector still finds races.
 			runtime.GOMAXPROCS(1)
 		}
@@ -53,7 +53,8 @@ func runTagged(ctx context.Context) (code int, err error) {
 		args = append(args, "-race")
 	}
 	if mode := testing.CoverMode(); mode != "" {
-		args = append(args, "-covermode", mode) // or the binary would refuse the flags that go test -cover passes
+		// A binary that is built without coverage would refuse the flags that go test -cover passes to it.
+		args = append(args, "-covermode", mode)
 	}
 	if out, err := exec.CommandContext(ctx, "go", append(args, ".")...).CombinedOutput(); err != nil {
 		return 0, fmt.Errorf("build the tests with -tags synctests: %w\n%s", err, out)

@@ -6,7 +6,7 @@ import "testing"
 // SkipSlow skips a test if the race detector is on. It is for tests that the detector
 // makes five to ten times slower: those in which hours of fake time pass, and those
 // that run many cases. The command "make test" runs these tests once more without the
-// detector. For the tests of package simulation, "make simulate" does that instead.
+// detector. The slow tests of package simulation are an exception: "make simulate" runs them.
 func SkipSlow(t *testing.T) {
 	t.Helper()
 	if Enabled {

@@ -22,7 +22,8 @@ const (
 )
 
 // Reserved reports whether a batch is intact and has attributes that Kafka does not define. The
-// batch must be complete. Reserved reports false for a control batch, since only brokers write control batches.
+// batch must be complete. Reserved reports false for a control batch: only brokers write control batches, and
+// brokers are trusted to set valid attributes.
 func Reserved(batch []byte) bool {
 	attributes := binary.BigEndian.Uint16(batch[attributesAt:])
 	return attributes&reservedBits != 0 && attributes&controlBit == 0 && batch[magicAt] == 2 && Intact(batch)
@@ -31,9 +32,10 @@ func Reserved(batch []byte) bool {
 // StopAtReserved returns the options of a client that connects as cl does, but cannot read a batch for which
 // [Reserved] reports true. Pass these options to kgo.NewClient after all others.
 //
-// A franz-go client ignores reserved attributes, and does not show them to its caller. So the options wrap each
-// connection, and the wrapper gives each such batch an unknown codec before the client sees the batch. The client
-// then fails at that batch, and the caller can fetch the unchanged batch with cl.
+// A franz-go client ignores reserved attributes, and does not show them to its caller. It does, however, fail at a
+// batch with an unknown compression codec. So the options wrap each connection, and the wrapper gives an unknown
+// codec to each batch that has reserved attributes. When the new client fails at such a batch, the caller can fetch
+// the unchanged batch with cl.
 func StopAtReserved(cl *kgo.Client) []kgo.Opt {
 	dial := cl.OptValue(kgo.Dialer).(func(context.Context, string, string) (net.Conn, error))
 	return []kgo.Opt{

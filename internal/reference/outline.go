@@ -33,11 +33,11 @@ type Message struct {
 	Example    string // an example of its payload, as JSON; "" if there is none
 }
 
-// Requests returns the requests that the API answers, in the order of the document. The caller must not
+// Requests returns the requests that the API answers, in the order of api.json. The caller must not
 // change them.
 func Requests() []Request { return requests() }
 
-// Channels returns the connections and topics, in the order of the document. The caller must not change
+// Channels returns the connections and topics, in the order of events.json. The caller must not change
 // them.
 func Channels() []Channel { return channels() }
 

@@ -7,7 +7,7 @@ import (
 )
 
 // Page is a text that is updated in place on a terminal. In a file or a pipe,
-// each version follows the one before.
+// each new version of the text is written below the previous version.
 type Page struct {
 	to     io.Writer
 	getenv func(string) string

@@ -67,7 +67,7 @@ func Fit(text string, width int) string {
 	return b.String() + strings.Repeat(" ", max(0, width-used))
 }
 
-// Cut splits a text into lines of at most the given width, so that a command can be
+// Cut splits a text into lines of at most the given width, so that all of the text can be
 // read even on a narrow terminal. A character that exceeds the width gets a line of its own.
 func Cut(text string, width int) []string {
 	var lines []string

@@ -15,7 +15,7 @@ const (
 	StateHeader = "tracestate"
 )
 
-// Context is a place in a recorded trace. It holds the id of the trace, and the id of the span
+// Context identifies a point in a recorded trace. It holds the id of the trace, and the id of the span
 // that will be the parent of the next span.
 type Context struct {
 	trace [16]byte

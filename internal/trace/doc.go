@@ -14,7 +14,7 @@
 //	}
 //
 // Recording a span never waits for the collector. Finished spans are queued in memory, and
-// one goroutine sends them once a second. Only a Lambda has to wait for the collector, by
-// calling [Tracer.Flush]. Spans that do not fit into the queue are dropped, and counted in
-// likes_trace_spans_dropped_total.
+// one goroutine sends them once a second. A Lambda may be frozen as soon as it has answered, so it
+// must first call [Tracer.Flush], which does wait for the collector. Spans that do not fit into the
+// queue are dropped, and counted in likes_trace_spans_dropped_total.
 package trace

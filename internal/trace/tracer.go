@@ -29,8 +29,8 @@ type Config struct {
 }
 
 const (
-	// maxWaiting is the maximum number of spans that wait to be sent. It therefore also limits the
-	// number of spans that are sent per second. A full queue takes about 2 MB.
+	// maxWaiting is the maximum number of spans that wait to be sent. The queue is sent once a second, so
+	// maxWaiting also limits the number of spans that are sent per second. A full queue takes about 2 MB.
 	maxWaiting = 4096
 	// sendEvery is the time between two requests to the collector.
 	sendEvery = time.Second

@@ -1,4 +1,4 @@
-// Package unreadable finds the way past batches of records that nobody can read. Such a batch is damaged,
+// Package unreadable helps a reader to skip batches of records that nobody can read. Such a batch is damaged,
 // or is not compressed in the way that its header states, or is too large once it is decompressed.
 //
 // A Kafka client stops forever at such a batch, and does not report where the batch
@@ -68,8 +68,8 @@ func Find(ctx context.Context, cl *kgo.Client, topic string, partition int32, ne
 	return describe(got, next, listed[topic].Partitions[partition].LeaderEpoch), nil
 }
 
-// describe returns the first batch of an answer, or nil if the answer has none. The argument next is
-// the offset that was fetched. If the header states an impossible end, the batch ends at next+1.
+// describe returns the first batch of a fetch response, or nil if the response has none. The argument next is
+// the offset that was fetched. If the batch's header states an impossible end, describe sets Batch.End to next+1.
 func describe(got *kmsg.FetchResponseTopicPartition, next int64, leaderEpoch int32) *Batch {
 	const epochAt, lastAt, header = 12, 23, 61
 	raw := got.RecordBatches

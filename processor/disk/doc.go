@@ -4,8 +4,8 @@
 // Callers need not care how free space is measured, or how much of it is
 // enough. RocksDB cannot be trusted with a full disk: in Debian's build of RocksDB, an
 // assertion fails when a store is opened on a full disk. That ends the process,
-// and after a few such starts, the store would count as damaged. So a [Guard]
-// keeps a reserve. While less space than this reserve is free, no store is
+// and after a few such crashes, the store would count as damaged. So a [Guard]
+// keeps a reserve of free space. While less space than this reserve is free, no store is
 // opened and no write batch is applied. The reserve leaves room for open stores to
 // flush what they have in memory. Nothing is lost: what was not applied can
 // still be read from Kafka.

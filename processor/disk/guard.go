@@ -36,11 +36,11 @@ const (
 	// refusalHolds is how long a disk counts as full after a write has failed for lack of
 	// space although the disk seemed to have space. That can happen on a disk with quotas.
 	refusalHolds = 5 * time.Second
-	// calm is the length of a trial period that begins when a full disk has space again. If the disk fills
-	// up during that period, it counts as full for at least minHold. Each time that this happens again,
-	// the wait doubles, up to maxHold. Without the wait, stores could be opened and closed again and
-	// again: opening them fills the disk, closing them frees the space, and each round
-	// costs a restore and two log lines.
+	// calm is the length of a trial period that begins when a full disk has space again. If the disk
+	// fills up during that period, it counts as full for at least minHold, even if space is freed sooner.
+	// This minimum time doubles, up to maxHold, whenever the disk fills up in the next trial period as
+	// well. Without such a minimum time, stores could be opened and closed again and again: opening them
+	// fills the disk, closing them frees the space, and each round costs a restore and two log lines.
 	calm    = 2 * time.Minute
 	minHold = 2 * time.Second
 	maxHold = time.Minute
@@ -59,7 +59,7 @@ type Guard struct {
 	cleared time.Time     // when the disk last stopped being full
 	hold    time.Duration // the minimum time for which the disk counts as full once it has become full
 	refusal error         // error of the last write that failed for lack of space
-	until   time.Time     // the refused write makes the disk count as full until this time
+	until   time.Time     // after such a failed write, the disk counts as full until this time
 	blind   bool          // the warning that free space cannot be measured has been logged
 }
 
@@ -92,9 +92,9 @@ func (g *Guard) Run(ctx context.Context) {
 	}
 }
 
-// Err looks at the disk and returns nil if there is space to write. Otherwise
-// the error wraps [state.ErrNoSpace] and states in one line what to do. A
-// disk that is full counts as full until 1.25 times the reserve is free. Without this
+// Err looks at the disk and returns nil if there is space to write. Otherwise the error
+// wraps [state.ErrNoSpace] and states in one line what to do. A disk that has become full
+// counts as full until the free space reaches 1.25 times Config.Reserve. Without this
 // margin, opening a store could fill the disk again at once.
 func (g *Guard) Err() error {
 	g.mu.Lock()
@@ -176,8 +176,8 @@ func (g *Guard) set(full error) {
 // note examines err, the result of a write to a store, and returns it unchanged. The
 // second argument is how often the disk had become full before the store was opened. If the
 // write failed for lack of space although the disk seems to have space, note makes the disk
-// count as full for a while. If the disk became full after the store was opened, the store
-// may only be repeating an error from that time, so note ignores the error.
+// count as full for a while. But note does not do so if the disk has been full at any time since the
+// store was opened, because the store may then just be repeating an old error.
 func (g *Guard) note(err error, times int) error {
 	if errors.Is(err, state.ErrNoSpace) && g.Err() == nil && g.timesFull() == times {
 		g.mu.Lock()

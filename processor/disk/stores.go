@@ -55,7 +55,7 @@ func (s store) Wipe() error { return s.guard.note(s.Store.Wipe(), s.times) }
 
 func (s store) Close() error {
 	if s.guard.Err() != nil {
-		s.Discard() // flushing the buffered changes might exhaust the reserve; the changelog has them too
+		s.Discard() // a flush might use up the last free space, and the changelog also has the buffered changes
 	}
 	return s.guard.note(s.Store.Close(), s.times)
 }

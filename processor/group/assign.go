@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Copy is a grade for a member's copy of a partition's state. It applies to partitions that
+// Copy rates how up to date a group member's copy of a partition's state is. It applies to partitions that
 // the member does not lead. A greater value means a better copy.
 type Copy byte
 
@@ -18,8 +18,9 @@ const (
 
 // toFollow returns how much a copy is worth when a member is chosen to follow a
 // partition. In this choice, a copy that is catching up ([Behind]) is worth more than
-// an idle one ([Kept]). Otherwise successive assignments could alternate between the
-// two members, and neither copy would ever become current.
+// an idle one ([Kept]). Otherwise an assignment would replace the follower by a member with an
+// idle copy. That would turn the replaced follower's copy into an idle one, so the next assignment
+// could switch back, and neither copy would ever become current.
 func (c Copy) toFollow() int {
 	switch c {
 	case Behind:
@@ -40,12 +41,12 @@ type Followed struct {
 // candidate is a member, as seen by the member that assigns the partitions.
 type candidate struct {
 	owned      []int32
-	generation int32 // the generation in which the member got the partitions that it owns
+	generation int32 // the generation of the consumer group in which the member got its partitions
 	follows    bool  // whether the member can follow partitions
 	copies     map[int32]Copy
 }
 
-// duties are what a member has to do, ordered by partition.
+// duties holds the partitions that a member has to lead and to follow. Both lists are ordered by partition.
 type duties struct {
 	leads   []int32
 	follows []Followed

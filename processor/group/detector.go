@@ -5,11 +5,11 @@ import "time"
 const (
 	// removalInterval is the shortest time between two removals by this process.
 	removalInterval = time.Second
-	// trustFor is how long a process is trusted after it was removed and has joined
-	// again. The removal was a mistake: the process was alive, and only its connections were bad.
-	// A trusted process is removed again only if there are more signs of its death than there were at its
-	// last removal. (There are two signs: a closed connection and a refused one.) For the same
-	// period, the process that asked for the removal applies this stricter rule to all its peers.
+	// trustFor is how long a process is trusted after it was removed and has joined again. Its return shows
+	// that the removal was a mistake: the process was alive, and only its connections were bad. A trusted
+	// process is removed again only if there are more signs of its death than there were at its last
+	// removal. (There are two signs: a closed connection and a refused one.) During trustFor, the process
+	// that asked for the mistaken removal also needs more signs than before to remove any other peer.
 	trustFor = time.Minute
 	// maxDelay is the longest normal delay of a heartbeat. A longer delay suggests that this process
 	// lacks CPU time. Peers on the same machine may then be too slow to send their heartbeats. So
@@ -68,7 +68,8 @@ func (d *detector) update(now time.Time, group string, members []Member) {
 		if id, known := p.before[group]; known && id != m.MemberID {
 			signs := p.signs
 			if p.returned.covers(now, signs) {
-				// The peer has already come back to another group. Keep the number of signs that was noted then.
+				// The peer's return was already noted when the peer rejoined another group. Keep the number of
+				// signs of death that was noted then.
 				signs = p.returned.signs
 			}
 			p.returned, p.signs = mistake{now, signs}, 0

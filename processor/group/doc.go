@@ -1,14 +1,14 @@
 // Package group assigns the partitions of a group to its members. It also notices within two seconds
 // when a member dies, and then makes Kafka give that member's partitions to the others at once.
 //
-// Kafka notices that a member is dead only when the member's session has timed
-// out: after six seconds by default (COUNTER_SESSION_TIMEOUT). A takeover need not
-// wait for the timeout, since a fence decides which process may write. So
-// processors watch each other. Each processor has a TCP connection to every other one; in a
-// group of more than 32, it connects to only four. Each connection carries a heartbeat five
-// times a second. When a connection breaks and cannot be opened again, the process at its
-// other end counts as dead. The processor that notices this asks Kafka to remove
-// the dead member. Then all remaining members join the group again.
+// Kafka notices that a member is dead only when the member's session has timed out: after
+// six seconds by default (COUNTER_SESSION_TIMEOUT). A takeover need not wait for the
+// timeout: the new leader of a partition fences the old one, which can then commit nothing.
+// To notice a death sooner, processors watch each other. Each processor has a TCP connection
+// to every other one; in a group of more than 32, it connects to only four. Each connection
+// carries a heartbeat five times a second. When a connection breaks and cannot be opened
+// again, the process at its other end counts as dead. The processor that notices this asks
+// Kafka to remove the dead member. Then all remaining members join the group again.
 //
 // Callers need not care how processes learn each other's addresses, how they talk, or when
 // silence means death. If a living process is mistaken for dead, its partitions are taken

@@ -114,8 +114,8 @@ func (f *fleet) after(d time.Duration) []string {
 	return all
 }
 
-// removals is the log handler of a process. The log shows the fleet which
-// members the process removes.
+// removals is the log handler of a process. When the process logs that it removes a member,
+// the handler makes the fleet carry out that removal.
 type removals struct {
 	f    *fleet
 	name string
@@ -173,7 +173,7 @@ func TestDeadProcessesAreRemoved(t *testing.T) {
 
 // On a bad network, processes suspect others that are alive. But few are removed. For a while
 // after a removed process has come back, a second removal requires more signs of death than the
-// first one did. The process that made the mistake applies this stricter rule to all its peers.
+// first one did. The process that asked for the first removal applies this stricter rule to all its peers.
 func TestFalseSuspicionsAreFew(t *testing.T) {
 	for _, tt := range []struct {
 		name   string

@@ -16,7 +16,7 @@ import (
 const redialInterval = time.Second
 
 const (
-	// maxNotices is the greatest number of notices that can wait to be sent to one peer.
+	// maxNotices is the greatest number of notices (see [notice]) that can wait to be sent to one peer.
 	maxNotices = 8
 	// warnAfter is the time without a connection to a new peer after which this
 	// process logs a warning. It is longer than the default session timeout, so a

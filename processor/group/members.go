@@ -53,7 +53,7 @@ func neighbors(sorted []Member, of ID) []Member {
 	return near
 }
 
-// The following two encodings are the user data of Kafka's consumer protocol.
+// The following two encodings are sent in the user data fields of Kafka's consumer protocol.
 // Each text has its length in front, in two bytes. All numbers are big-endian.
 // Numbers in parentheses are lengths in bytes.
 //

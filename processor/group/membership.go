@@ -71,7 +71,7 @@ func (m *Membership) Use(cl *kgo.Client) {
 }
 
 // joins notes that the member is about to join the group again, and informs
-// the others. Kafka would inform them only at their next heartbeat, which would delay
+// the other members. Kafka would inform them only at their next heartbeat, which would delay
 // the move of partitions by up to a second.
 func (m *Membership) joins(generation int32) {
 	m.mu.Lock()
@@ -134,7 +134,7 @@ func (m *Membership) behind(generation int32) bool {
 	defer m.mu.Unlock()
 	if m.joining {
 		// The notice may be newer than the assignment that this member is waiting for.
-		// So the method joined looks at the notice again when that assignment has arrived.
+		// So keep the notice's generation: [Membership.joined] checks it when that assignment has arrived.
 		m.missed = max(m.missed, generation)
 		return false
 	}

@@ -165,9 +165,9 @@ func TestPartitionsOfTheDeadAreTakenOver(t *testing.T) {
 	t.Logf("taken over after %v", time.Since(killed))
 }
 
-// A member that leaves by itself informs the others with a notice and, when its
-// process ends, also with a goodbye. The others do not take it for dead. (In this
-// test, Kafka does not inform them.)
+// A member that leaves by itself sends a notice to the other members. When its process ends,
+// it also sends them a goodbye message. The other members do not take it for dead. (In this
+// test, Kafka does not inform them that the member has left.)
 func TestMemberThatLeavesIsNotRemoved(t *testing.T) {
 	for name, ends := range map[string]bool{"the process goes on": false, "the process ends": true} {
 		t.Run(name, func(t *testing.T) {

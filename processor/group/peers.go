@@ -109,8 +109,8 @@ func (p *Peers) Join(group string) *Membership {
 	return m
 }
 
-// Close ends all connections. The peers conclude that this process has left
-// its groups, so the caller must leave the groups first.
+// Close sends a goodbye message to the peers, and ends all connections. The peers conclude from the
+// goodbye that this process has left its groups, so the caller must leave the groups first.
 func (p *Peers) Close() {
 	p.mu.Lock()
 	p.closed = true
@@ -248,8 +248,8 @@ func (p *Peers) remove(ctx context.Context, id ID) {
 			err := m.remove(ctx, memberID)
 			switch {
 			case err == nil:
-				// Join again only if the dead peer is still listed: another process may have
-				// removed it too, and the group may have rebalanced already.
+				// Join again only if the latest assignment still lists the dead peer. Another process may
+				// have removed the peer first, and the group may have rebalanced already.
 				if p.memberships(id)[m] == memberID {
 					m.Rejoin()
 				}

@@ -48,9 +48,9 @@ func (l *batchLimits) outdated() bool {
 }
 
 // learn takes the limits from the topics' configurations. If a topic has refused a
-// batch since the last call, learn takes its configured limit only if that is lower
+// batch since the last call, learn takes the topic's configured limit only if this limit is lower
 // than the limit before the refusal. A configured limit that is not lower may be out of date:
-// the broker that returned it may not know of the change yet.
+// the broker that returned it may not know yet that somebody has lowered the limit.
 func (l *batchLimits) learn(configs kadm.ResourceConfigs) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

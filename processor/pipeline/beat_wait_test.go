@@ -13,7 +13,7 @@ import (
 	"distributed-counter/likes"
 )
 
-// Under a steady stream of likes, a typical like waits half an interval in total, not half an
+// Under a steady stream of likes, a typical like waits half a commit interval in total, not half an
 // interval in each stage. Under fake time, work takes no time, so the test measures only waiting.
 func TestALikeWaitsOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// A change of the brokers' clock is accepted at once. The exception is a jump ahead. It is
+// A processor accepts a change of the brokers' clock at once, unless the clock jumps ahead. Such a jump is
 // accepted only after a while, because it advances watermarks, and a watermark cannot be taken back.
 func TestBrokerClock(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -203,8 +203,8 @@ const (
 	// abandonAfter is how long a clean stop waits for Kafka. Then all requests fail, so
 	// that tasks have time to close their stores, even if brokers hang.
 	abandonAfter = stopTimeout - handOverTimeout
-	// lastCommitTimeout takes the place of commitTimeout during a hand-over. Otherwise a
-	// task could still wait for its last transaction when a clean stop has to be over.
+	// lastCommitTimeout takes the place of commitTimeout during a hand-over. With the longer
+	// commitTimeout, a task could still be waiting for its last transaction when stopTimeout expires.
 	lastCommitTimeout = stopTimeout - 2*handOverTimeout
 	// sessionTimeout is the shortest session timeout that brokers accept by default.
 	sessionTimeout    = 6 * time.Second
@@ -220,8 +220,9 @@ const (
 	// publication, unless Config.PartRecords sets a lower limit.
 	partRecords = 25_000
 	// keepSums is how long the repartition topic keeps a record, at least, unless
-	// Config.KeepSums is set. It is longer than unusedStoreAfter. So if a task begins with
-	// a store that a running processor has kept, the topic still has all records that the task needs.
+	// Config.KeepSums is set. It is longer than unusedStoreAfter, the time after which a running
+	// processor deletes an unused store. So if a task begins with a store that is not yet deleted,
+	// the topic still has all records that the task needs to replay.
 	keepSums = time.Hour
 	// maxDuePanes is the number of due panes at which COUNT stops folding until it has
 	// published some of them. So a backlog of hours waits in Kafka, not in memory. A new leader

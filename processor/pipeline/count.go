@@ -31,8 +31,8 @@ func (w *worker) count(ctx context.Context, base *task) (err error) {
 			err = errors.Join(err, w.cfg.Stores.Destroy(int(t.partition)))
 		}
 	}()
-	// Until the repartition topic has been replayed to its end, running counts
-	// would be lower than those already published.
+	// Until the repartition topic has been replayed to its end, running counts would be lower
+	// than those already published. So note the end now, and send none before it is reached.
 	announceFrom, err := t.offset(ctx, atStable, w.cfg.Topics.Repartition)
 	if err != nil {
 		return err
@@ -88,7 +88,7 @@ type countRun struct {
 func (c *countRun) lead(ctx context.Context) error {
 	c.limitVideos()
 	c.subscribe()
-	defer func() { c.batches.close() }() // nextPart may have replaced c.batches by then
+	defer func() { c.batches.close() }() // in a closure, because nextPart may replace c.batches
 	c.fetchedAt = time.Now()
 	tick := time.NewTicker(c.w.cfg.LiveInterval)
 	defer tick.Stop()
@@ -210,8 +210,8 @@ func (c *countRun) fold() error {
 		if err := c.passBatch(topic, f.unreadable); err != nil {
 			return err
 		}
-		// Count the skipped batch as progress. It may be the last one for a while, and the task would otherwise
-		// seem stuck.
+		// Count the skipped batch as progress. Otherwise the task would seem stuck until another batch
+		// arrives, which may take a while.
 		c.folded = f.unreadable.next
 		c.advance(f.unreadable.first)
 	}
@@ -313,7 +313,7 @@ func (c *countRun) announce(ctx context.Context) error {
 // due.
 func (c *countRun) publish(ctx context.Context) error {
 	if c.folded < c.runningFrom && !c.full() {
-		return nil // a publication includes running counts, which would still be too low
+		return nil // a publication includes running counts, which are too low until the replay has ended
 	}
 	chunk, err := c.counter.Plan(c.store, min(cmp.Or(c.w.cfg.PartRecords, partRecords), c.room()))
 	if err != nil || chunk == nil {

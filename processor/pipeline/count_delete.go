@@ -9,8 +9,8 @@ import (
 // Kafka can lose the end of the changelog. If the partition then moves to a processor that
 // has an older store or no store, the new task begins at an earlier position. It folds likes
 // that were already published. If it folds the same records as before, each late like gets
-// into the same pane as before, and so into exactly one final count. Therefore the
-// repartition topic keeps each record for a while after its likes were published.
+// into the same pane as before, and so into exactly one final count. To let such a task fold the same
+// records, the repartition topic keeps each record for a while after its likes were published.
 
 // tidy deletes old records of the repartition partition that no replay needs any more,
 // at most once per pane length. It deletes only up to the replay offset that it noted at

@@ -26,8 +26,8 @@ func (t *countTask) checkEpoch(ctx context.Context, head *state.Head) error {
 	if err != nil || end < 0 || end >= head.Changelog {
 		return err
 	}
-	// The store's epoch may just be out of date: if the partition got a new leader right
-	// before a task wrote the store's last record, the task knew only the previous epoch.
+	// The store's epoch ends before the store's last record, but that need not mean a loss. If the partition
+	// got a new leader right before a task wrote this record, the task noted the previous epoch in the store.
 	// In that case the record is still in the changelog, so look for it.
 	same, err := t.hasPosition(ctx, head)
 	if err != nil || same {

@@ -26,7 +26,8 @@ func (t *countTask) writeFirstPosition(ctx context.Context, r *leadership) error
 		return err
 	}
 	if first != nil && first.From != 0 {
-		// The topic was created again, or "counter resize" has filled it.
+		// The first batch does not begin its chain, so earlier likes are not in the repartition topic.
+		// Either the topic was created again, or "counter resize" has filled it.
 		return t.noPosition(noStore)
 	}
 	r.position = window.Position{

@@ -91,7 +91,7 @@ func TestOutdatedStoreCompletesNoChangelog(t *testing.T) {
 
 // outdatedStore is a case of [TestOutdatedStoreCompletesNoChangelog].
 type outdatedStore struct {
-	lose     func(*storage) // loses records of the changelog and of the repartition topic
+	lose     func(*storage) // makes the changelog and the repartition topic lose records
 	hasStore bool           // the first processor to start still has its old store
 }
 
@@ -137,9 +137,10 @@ func (s *storage) expireLikes() {
 	}
 }
 
-// The changelog is deleted, and each of two processors has only one partition's store. Each must
-// finish rewriting its partition before it exits for lack of the other store. Otherwise the
-// two processors would take turns exiting forever, and the changelog would never be complete.
+// The changelog is deleted, and each of two processors has only one partition's store. A
+// processor exits if it gets the partition whose store it lacks. But it must first finish
+// rewriting the changelog from the store that it has. Otherwise the two processors would
+// take turns exiting forever, and the changelog would never be complete.
 func TestSplitStoresCompleteTheChangelog(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {

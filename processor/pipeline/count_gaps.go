@@ -11,15 +11,15 @@ import (
 
 // A batch that does not continue the chain of its ingestion partition shows that
 // Kafka has lost records. It has lost either earlier batches or positions of the PARTITION
-// task. If positions are lost, the task repeats likes that it has already sent.
+// task. If positions are lost, that task sends likes that it has already sent.
 // In both cases, COUNT skips the batch and asks the PARTITION task to resume at the
 // end of the chain in the repartition partition. The PARTITION task then sends any
 // missing likes again.
 
 const (
 	// gapPatience is how long a chain must have been broken before the PARTITION task is
-	// asked to resume. The wait avoids needless requests after a restart, when the batches that mend
-	// the chain follow at once.
+	// asked to resume. The wait avoids needless requests after a restart: COUNT may then replay
+	// an old gap, and the batches that mend the chain may already be in the repartition topic.
 	gapPatience = 2 * time.Second
 	// askAgain is the pause between the first two requests to resume. The pause doubles after
 	// each request, up to askMost. A fixed pause could be too short: each request interrupts

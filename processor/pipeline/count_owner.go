@@ -69,7 +69,7 @@ func (t *countTask) checkOwner(pos *window.Position, faults storeFaults) error {
 
 // checkReplay checks that Kafka still has all likes that came after the position of an outdated
 // store. If some are gone, checkReplay returns an error that ends the process. If the task went on, the totals
-// would lack these likes, and a newer store that has them would be wiped.
+// would lack these likes, and a processor whose newer store still has them would later wipe that store.
 func (t *countTask) checkReplay(ctx context.Context, pos *window.Position) error {
 	topics := t.w.cfg.Topics
 	first, end, err := t.w.bounds(ctx, topics.Repartition, t.partition)

@@ -2,8 +2,8 @@ package pipeline
 
 import "github.com/twmb/franz-go/pkg/kgo"
 
-// subscribe starts to read the repartition partition at the offset where the counter
-// begins.
+// subscribe starts to read the repartition partition at the first offset that the counter
+// has to fold.
 func (c *countRun) subscribe() {
 	c.batches = c.w.reader.subscribe(c.w.cfg.Topics.Repartition, c.partition, kgo.NewOffset().At(c.counter.Next()))
 }

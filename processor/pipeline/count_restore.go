@@ -80,7 +80,7 @@ func (t *countTask) restore(ctx context.Context) (*leadership, error) {
 		t.differs = nil
 		return r, nil
 	}
-	// If the error ends the process, an empty store is deleted. Otherwise it could later be
+	// If the error ends the process, an empty store is deleted, so that the store cannot later be
 	// mistaken for a copy of the counts.
 	stop := (*stopError)(nil)
 	empty := errors.As(err, &stop) && isEmpty(r.store)
@@ -120,7 +120,7 @@ func (t *countTask) openStore() (state.Store, state.Head, error) {
 	if err != nil {
 		return nil, head, fmt.Errorf("open store: %w", err)
 	}
-	t.w.markPartitions() // must follow Open, which fails if the disk is too full to write to
+	t.w.markPartitions() // writes a file, so it must follow Open, which fails if the disk is too full
 	return store, head, nil
 }
 
@@ -209,10 +209,9 @@ func (t *countTask) follow(ctx context.Context, r *leadership, head *state.Head)
 
 // newFollower returns a Follower for the changelog, whose end offset is end.
 //
-// If there is much to read, newFollower first finds out from the last position
-// which panes the store will keep. Otherwise a restore from nothing
-// would write the last ten panes of every video that was ever liked, and delete most of
-// these rows at the end.
+// If there is much to read, newFollower first finds out from the changelog's last position
+// which panes the store will keep. Otherwise a restore from nothing would write the last ten
+// panes of every video that was ever liked, and delete most of these rows at the end.
 func (t *countTask) newFollower(
 	ctx context.Context, r *leadership, head *state.Head, end int64,
 ) (*state.Follower, error) {

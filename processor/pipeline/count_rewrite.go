@@ -16,8 +16,8 @@ import (
 )
 
 // errStoreDiffers is the error for a store that does not fit the changelog: the
-// changelog has lost its end, or was deleted and created again. A store is
-// written only after a commit, so everything in it was committed.
+// changelog has lost its end, or was deleted and created again. A store is written only after
+// a commit, so any counts that only the store has were once committed, and Kafka has lost them.
 var errStoreDiffers = errors.New("the store and the changelog differ")
 
 // fits returns errStoreDiffers if a position in the changelog shows that the store was not
@@ -100,8 +100,8 @@ func (t *countTask) reconcile(ctx context.Context, r *leadership, head state.Hea
 		return err
 	}
 	if found && last.Incomplete() && behind(&head.Position, &last) {
-		// The changelog has counts from a newer store, including videos that this store lacks. A
-		// replay from this store's position would count their likes again.
+		// An unfinished rewrite has filled the changelog from a newer store, which had videos that this
+		// store lacks. A replay from this store's position would count the likes of these videos again.
 		return t.unfinishedRewrite()
 	}
 	if !found || last.Incomplete() {
@@ -121,8 +121,9 @@ func (t *countTask) reconcile(ctx context.Context, r *leadership, head state.Hea
 }
 
 // awaitRewrites waits until no task of this process is reconciling its store with the changelog. A task calls
-// awaitRewrites before it ends the process. Otherwise the changelog might never be complete again: in a
-// fleet, each processor may have the store of one partition, and lack the store of another.
+// awaitRewrites before it ends the process. In a fleet, each processor may have the store of one partition,
+// and exit because it lacks the store of another. If these exits interrupted the rewrites of the changelog,
+// the changelog might never be complete again.
 func (w *worker) awaitRewrites(ctx context.Context) {
 	const interval = 100 * time.Millisecond
 	for w.rewrites.Load() > 0 && sleep(ctx, interval) {

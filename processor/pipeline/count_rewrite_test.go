@@ -77,7 +77,7 @@ func TestChangelogRewrittenOverASlowLink(t *testing.T) {
 }
 
 // A processor stops while it rewrites a deleted changelog. A second processor
-// has an older store, which lacks videos that are in the changelog by now. If
+// has an older store, which lacks videos that the first processor has already rewritten. If
 // the second processor completed the changelog, the likes of these videos
 // would be counted a second time. So the second processor exits with an error that offers two
 // remedies, and the test tries both.

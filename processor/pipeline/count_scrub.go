@@ -23,7 +23,7 @@ const (
 	scrubRest = time.Hour
 	// scrubBytes is how much a scrub asks for at once. The broker still sends at least one whole batch.
 	scrubBytes = 64 << 10
-	// After each response, all scrubs of the process pause for scrubPause, plus
+	// After each response from a broker, all scrubs of the process pause for scrubPause, plus
 	// scrubRecordPause for each record in the response.
 	scrubPause       = time.Second
 	scrubRecordPause = time.Millisecond

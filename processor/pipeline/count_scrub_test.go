@@ -42,10 +42,10 @@ func (s *storage) rot(video string) (undo func()) {
 	return flip
 }
 
-// replaceUnnoticed replaces the counts of a video in the changelog, and restarts the
-// processor. Before it stops, the processor publishes once more, while all reads of the changelog fail.
-// So the processor does not see the new record, but its store's offset in the changelog moves past it.
-// The next restore begins at that offset, and does not read the record either.
+// replaceUnnoticed replaces the counts of a video in the changelog, and restarts the processor.
+// Before it stops, the processor publishes once more, while all reads of the changelog fail. So
+// the processor does not see the record that replaces the counts, but its store notes a later
+// changelog offset. The next restore begins at that offset, and does not read the record either.
 func (s *storage) replaceUnnoticed(video, value string) {
 	s.t.Helper()
 	topic := s.cfg.Topics.Changelog

@@ -66,7 +66,7 @@ func (s *storeUse) find(partitions []int) {
 // get its partitions back. If it still has their stores then, it need not restore them.
 //
 // A store is deleted only if another processor has published counts of its partition since the
-// store was last used. A processor that has not published may be held up by a damaged changelog,
+// store was last used. If the partition's new leader has not published, a damaged changelog may be holding it up,
 // and then this store may be the only copy of the totals.
 func (w *worker) deleteUnused(ctx context.Context, joined bool) {
 	expired := w.stores.expired(joined)

@@ -44,9 +44,9 @@ func TestPartOfAnotherChangelog(t *testing.T) {
 	})
 }
 
-// A processor with an old store was stopped while it caught up: the store has newer counts
-// than its position shows. Then the changelog loses its end. The changelog must not be
-// completed from that store, since a replay from the store's position would add the newer likes again.
+// A processor was stopped while it brought an old store up to date, so the store has newer counts
+// than its position shows. Then the changelog loses its end. The processor must not use that store to rewrite
+// the lost end. A replay from the store's position would count the newer likes a second time.
 func TestPartOfALostChangelog(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 
 // turnSize bounds the size of a COUNT task's transactions while the task is not in a backlog. Running counts
 // wait for the transaction under way, so that transaction must be short even on a narrow link. A smaller
-// transaction does not make the round trips to the broker shorter, so turnSize subtracts them from the
-// duration that it measures.
+// transaction does not make the round trips to the broker shorter, so turnSize subtracts the time of
+// these round trips from the measured duration of a transaction.
 type turnSize struct {
 	bytes     int           // the limit; 0 means firstTurn
 	roundTrip time.Duration // average duration of a small request

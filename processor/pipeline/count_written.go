@@ -13,8 +13,8 @@ import (
 )
 
 // Final counts are committed together with a position in the changelog. Kafka can
-// lose that position and keep the final counts. Then the task counts the same likes
-// again, since the changelog needs the totals. But it does not write the final counts a
+// lose that position and keep the final counts. To rebuild the totals in the changelog, the task then
+// recounts the likes of these final counts. But it does not write the final counts a
 // second time. The last records of the aggregation topics show which final counts exist.
 //
 // A changelog partition can lose its end only when another broker becomes its leader. The leader
@@ -23,7 +23,7 @@ import (
 // differs from the store, or if that partition got a new leader after the last position was written.
 
 // checkEnd handles a changelog partition that got a new leader after its last position was written.
-// If the changelog has lost later positions, checkEnd writes the position again,
+// If the changelog has lost later positions, checkEnd writes the last remaining position again,
 // now with a note of which final counts are already in their topics.
 func (t *countTask) checkEnd(ctx context.Context, r *leadership, head *state.Head) error {
 	r.position = head.Position

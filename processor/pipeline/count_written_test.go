@@ -13,16 +13,16 @@ import (
 	"distributed-counter/likes"
 )
 
-// The changelog loses its last records, and no store has all of them. The likes in these records
-// are counted again for the totals. But no window gets a second final count, even
+// The changelog loses its last records, and no store has all of them. To rebuild the totals, the
+// processor recounts the likes whose counts were in the lost records. But no window gets a second final count, even
 // if the processor is stopped during the recount.
 func TestFinalCountsWrittenOnce(t *testing.T) {
 	race.SkipSlow(t)
 	for name, tt := range map[string]struct {
-		before  int  // panes that are published before the first store is put aside
-		after   int  // panes that are published from then on, until the changelog loses records
+		before  int  // number of panes that are published before the processor gets a new store
+		after   int  // number of further panes that are published before the changelog loses records
 		batches int  // number of record batches that the changelog keeps
-		old     bool // whether the first store is put aside and reused; if not, no store survives the loss
+		old     bool // whether the processor gets its old store back after the loss; if not, it has no store
 	}{
 		"the changelog loses its end, and no store is left":         {0, 4, 20, false},
 		"the changelog loses its end, and an old store is left":     {2, 2, 35, true},

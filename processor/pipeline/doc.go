@@ -9,11 +9,10 @@
 // counted. Package pipeline reads the input, writes the counts, and finds out which
 // counts are committed.
 //
-// A task is the work on one partition in one stage: one goroutine and one
-// transactional producer. The group decides which process should run a task. The
-// transactional id decides which process can commit: only the process that fenced
-// this id last. The id is derived from the partition that holds the task's position.
-// This diagram shows the life of a task:
+// A task is the work on one partition in one stage: one goroutine and one transactional producer.
+// The group decides which process should run a task. The transactional id decides which process
+// can commit: only the process that fenced this id last. The id is derived from the Kafka
+// partition in which the task stores its position. This diagram shows the life of a task:
 //
 //	assigned ──► fence ──► barrier ──► restore ──► work ──┐
 //	               ▲                                      │ an error, or a commit
@@ -37,7 +36,7 @@
 //   - per process: [Run]; worker.watch, which lists end offsets once a second;
 //     watchTopics and watchIdentity, which look for topics that were changed or
 //     deleted; the reader, which polls for all tasks; a goroutine for each
-//     partition that is far behind, or that the reader's client cannot read at the
+//     partition whose task is far behind, or that the reader's client cannot read at the
 //     moment; up to maxJobs background jobs; the connections to other processors,
 //     in package group
 //   - per stage: member.run, which commits offsets, and the group callbacks of

@@ -172,7 +172,7 @@ func start(t *testing.T, cfg pipeline.Config) (stop func()) {
 }
 
 // In each second, 50 videos get likes, but each of three partitions may send only ten
-// running counts, and a transaction takes longer than LiveInterval.
+// running counts. In addition, a transaction takes longer than LiveInterval.
 // Still, every window closes on time, and running counts are sent throughout the test.
 func TestFinalCountsDoNotStarve(t *testing.T) {
 	race.SkipSlow(t)

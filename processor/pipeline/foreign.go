@@ -9,8 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// logForeign is the least time between two log lines about data that was passed
-// over, since there may be a lot of such data. The metric counts every occurrence.
+// logForeign is the least time between two log lines about data that was passed over, since there
+// may be a lot of such data. The metric likes_passed_over_total still counts every occurrence.
 const logForeign = time.Second
 
 // foreignData limits the log lines about data that was passed over.
@@ -78,9 +78,9 @@ func (t *task) passKey(rec *kgo.Record) {
 }
 
 // passBatch is like [task.passRecord], but for a record batch that cannot be read. If the
-// batch is intact, it is skipped, since no processor can have written it. A processor's intact batches
-// are always readable: they stay far below the limits for decompression, and their headers state
-// the right number of records.
+// batch is intact (its bytes have not changed since it was written), no processor can have
+// written it, so it is skipped. A processor's intact batches are always readable: they stay
+// far below the limits for decompression, and their headers state the right number of records.
 func (t *task) passBatch(topic string, b *unreadableBatch) error {
 	if !b.intact {
 		return t.damagedAt(topic, b.first, b.reason)

@@ -129,8 +129,8 @@ func (m *member) assigned(ctx context.Context, partitions []int32) {
 	m.follow(ctx, followed)
 }
 
-// serves reports whether a partition has a task. A partition that was added to the
-// repartition topic later stays empty, so it needs no task.
+// serves reports whether a partition needs a task. If the repartition topic has more partitions than
+// Config.LogPartitions, the extra partitions stay empty, so they need no task.
 func (m *member) serves(p int32) bool {
 	return m.stage.name != stageCount || int(p) < m.w.cfg.LogPartitions
 }
@@ -257,7 +257,8 @@ func (m *member) leave() {
 	if !alone {
 		m.commitLast(ctx, id, generation)
 		m.leaveGroup(ctx)
-		id, generation = "", -1 // a group without members accepts offsets from any client
+		// From now on, commit offsets as a client outside the group. Kafka accepts them if no member is left.
+		id, generation = "", -1
 	}
 	select {
 	case <-ended:

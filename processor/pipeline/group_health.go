@@ -166,7 +166,7 @@ func (m *member) watch(l *look) error {
 // password, the error is logged as a warning. If the error repeats, it is logged at debug level.
 // An unreachable broker causes no warning here, because other components log that problem.
 func (m *member) OnGroupManageError(err error) {
-	adopts := false // true if [worker.watchSession] will adopt another timeout and log the refusal
+	adopts := false // true if [worker.watchSession] will log this error and choose another session timeout
 	if errors.Is(err, kerr.InvalidSessionTimeout) {
 		err = withSessionRemedy(err)
 		if adopts = m.w.cfg.SessionTimeout == 0; adopts {

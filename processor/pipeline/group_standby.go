@@ -36,7 +36,7 @@ func (m *member) follow(ctx context.Context, followed []group.Followed) {
 	}
 }
 
-// copies returns, by partition, how good this process's copy of the stage's state is.
+// copies returns, by partition, how up to date this process's copy of the stage's state is.
 // The result is sent to the member that assigns the partitions.
 func (m *member) copies() map[int32]group.Copy {
 	copies := make(map[int32]group.Copy)

@@ -95,7 +95,7 @@ func (r *trial) like() {
 
 // held watches the processor's health while counting is held up. The processor must
 // stop being ready within the given time, and must not become ready again.
-// The named part of its health must show a reason.
+// The argument part names the entry of /readyz that must show a reason.
 func (r *trial) held(part string, within time.Duration) {
 	r.Helper()
 	changes, ready := 0, true

@@ -75,8 +75,8 @@ func holdUpOf(err error) holdUp {
 // remedyBrokers is the remedy if requests get no useful answer.
 const remedyBrokers = "look at the brokers: start those that are down, and check that enough copies are in sync"
 
-// openFor is the delay before an open transaction is reported. During this time, the partition's
-// last stable offset must have stood still, below the end offset. With the default
+// openFor is the delay before an open transaction is reported. The report is made only if the partition's
+// last stable offset has stood still for this long, and lies below the end offset. With the default
 // timeout, a processor's transaction has usually been committed or aborted by then.
 const openFor = transactionTimeout + 2*time.Second
 
@@ -116,7 +116,7 @@ func (h *holdUps) of(partition int32, topics ...string) (holdUp, bool) {
 	return holdUp{}, false
 }
 
-// update finds the hold-ups in the brokers' answers.
+// update finds the current hold-ups. It derives them from the offsets and errors that the brokers have reported in l.
 func (h *holdUps) update(ctx context.Context, admin *kadm.Client, l *look) {
 	found, open := make(map[topicPartition]holdUp), make(map[topicPartition]openTransaction)
 	for at := range h.known {

@@ -14,13 +14,13 @@ type Memory struct {
 	Fetches int64
 	// Fetch bounds the compressed size of the records that one fetch returns for one partition. The default is 1 MiB.
 	Fetch int32
-	// KeyFetch is the compressed size of a fetch when a partition's idempotency keys
+	// KeyFetch bounds the compressed size of a fetch when a partition's idempotency keys
 	// are read back from Kafka. The default is 1 MiB.
 	KeyFetch int32
-	// Transaction is the size of the keys and values that a task writes in one
+	// Transaction bounds the size of the keys and values that a task writes in one
 	// transaction. The default is 32 MiB.
 	Transaction int
-	// Sums is the number of sums that a task of PARTITION holds between two
+	// Sums bounds the number of sums that a task of PARTITION holds between two
 	// transactions. The default is [window.MaxSum].
 	Sums int
 	// Videos bounds the memory for videos with unpublished likes, in all tasks of

@@ -47,7 +47,7 @@ func (m *taskMetrics) follows(t *task, end int64) {
 	m.standby.WithLabelValues(t.stage.name, fmt.Sprint(t.partition)).Set(float64(max(end-t.standby.next.Load(), 0)))
 }
 
-// observe sets the gauges of a task from the brokers' answers. If the brokers do
+// observe sets the gauges of a task. The argument l holds the offsets that the brokers have reported. If the brokers do
 // not report the partition's end, the gauges m.lag and m.unstable keep their values.
 func (m *taskMetrics) observe(stage, topic string, t *task, l *look) {
 	p := fmt.Sprint(t.partition)

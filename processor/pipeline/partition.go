@@ -19,8 +19,8 @@ import (
 
 // partition runs one attempt of a PARTITION task. It finds the task's position, and reads
 // likes from there. Likes are summed in memory. A transaction is open only for as
-// long as it takes to write the sums and to commit them, because no reader of
-// committed records gets past an open transaction in the repartition topic.
+// long as it takes to write the sums and to commit them. It has to be short, because
+// COUNT cannot read past an open transaction in the repartition topic.
 func (w *worker) partition(ctx context.Context, base *task) error {
 	if base.partition >= w.ingestionPartitions.Load() {
 		return fmt.Errorf("topic %s has no partition %d yet: grant this user Alter on the topic, or add partitions to it", w.cfg.Topics.Positions, base.partition)
@@ -49,7 +49,8 @@ func (w *worker) partition(ctx context.Context, base *task) error {
 	if err := r.findKeys(ctx); err != nil {
 		return err
 	}
-	// The combiner is about to add the keys of uncommitted likes to these keys, so no later attempt may reuse them.
+	// r.standby.keys may refer to the set of idempotency keys that the combiner now uses. The combiner is about to add
+	// the keys of uncommitted likes to this set. Drop the reference, so that no later attempt reuses the set.
 	r.standby.keys = knownKeys{}
 	t.resume("reading likes", pos.Next)
 	if w.cfg.Dev && t.partition == 0 {
@@ -70,7 +71,8 @@ func (w *worker) partition(ctx context.Context, base *task) error {
 	}
 }
 
-// maxLeftOut bounds how many places a task leaves out of the chain. The number is random; see
+// maxLeftOut bounds how many places in the chain a task skips in its first commit. Each task
+// skips a random number of places, so that COUNT can distinguish the batches of different tasks; see
 // [window.IngestionPosition.Chain]. The bound is large enough that two tasks hardly ever
 // choose the same number, and small enough that a chain has room for 2³¹ tasks.
 const maxLeftOut = 1 << 32
@@ -254,7 +256,7 @@ const appendTime = 1
 // advanceWatermark lets the watermark follow the clock. r.caughtUpAt holds the partition's
 // end offset at some instant. Once the task has read up to that offset, the watermark
 // advances to that instant minus IdleAfter. An absence of new records alone does not prove
-// that no likes came, because the broker may be unreachable.
+// that no likes came: the broker may simply be unreachable.
 func (r *partitionRun) advanceWatermark() {
 	if r.caughtUpAt.clock.IsZero() || r.combiner.Next() < r.caughtUpAt.offset {
 		return

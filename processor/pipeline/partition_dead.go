@@ -20,7 +20,7 @@ const (
 // bytes unchanged, and has headers for the reason and the origin. The timestamp of the record is kept in
 // a header only: a broker may refuse a letter whose own timestamp is too old or too new. A record that was
 // compressed can be too large for any topic once it is decompressed. In that case, only the beginning of
-// its value is kept, because a letter that cannot be sent would hold up all likes behind it.
+// its value is kept. The whole letter could never be sent, and would hold up all likes behind it.
 func (r *partitionRun) addDeadLetter(rec *kgo.Record, reason error) {
 	r.addLetter(rec, reason, nil)
 }

@@ -89,8 +89,8 @@ func keyAndCount(rec *kgo.Record) (h likes.Headers, err error) {
 	return h, nil
 }
 
-// expectKeys passes the keys of the first window.MaxExpected records to the combiner before
-// these records are added. It returns the offset after the last of these records.
+// expectKeys announces to the combiner the idempotency keys of the records that are about to be added. It handles at
+// most window.MaxExpected records, and returns the offset after the last record that it has handled.
 func (r *partitionRun) expectKeys(records []*kgo.Record) int64 {
 	records = records[:min(len(records), window.MaxExpected)]
 	r.keys = r.keys[:0]

@@ -15,7 +15,7 @@ import (
 
 // keyReader extracts the idempotency keys from records that were already counted. It parses the batches of
 // Kafka's responses itself, without an allocation per record, so it needs only a fraction of the CPU
-// time that the client would need. It handles only simple batches, and stops at anything else, such as an
+// time that kgo.Client would need. It handles only simple batches, and stops at anything else, such as an
 // aborted transaction or a damaged batch. A [committedReader] then reads the batches at which it stopped.
 //
 // One goroutine fetches, one parses, and the caller's goroutine passes the keys
@@ -71,7 +71,7 @@ func (k *keyReader) read(ctx context.Context, progress func(at int64)) int64 {
 			}
 		}
 	}()
-	for found := range k.parsed { // the channel is closed once both goroutines have ended
+	for found := range k.parsed { // the channel is closed once fetching and parsing have ended
 		k.combiner.Remember(found.keys)
 		if found.after > at {
 			at = found.after

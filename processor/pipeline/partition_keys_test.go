@@ -22,8 +22,8 @@ func (s *storage) likeWithKey(key string) {
 	}
 }
 
-// A like that is sent again within COUNTER_DEDUPE_WINDOW counts once, even if a
-// processor was started in between. After that time, it counts as another like.
+// A like that is sent again within COUNTER_DEDUPE_WINDOW counts once, even if a processor was
+// started in between. If it is sent again after COUNTER_DEDUPE_WINDOW, it counts as a new like.
 func TestLikeSentAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStorage(t)
@@ -48,7 +48,7 @@ func TestLikeSentAgain(t *testing.T) {
 	})
 }
 
-// client returns a new client. As with s.cl, each record is written to the partition in the record's field Partition.
+// client returns a new client. Like s.cl, it writes each record to the partition that Record.Partition names.
 func (s *storage) client(opts ...kgo.Opt) *kgo.Client {
 	s.t.Helper()
 	cl, err := kgo.NewClient(append(opts, kgo.SeedBrokers(s.cfg.Brokers...), kgo.Dialer(s.net.DialContext), kgo.RecordPartitioner(kgo.ManualPartitioner()))...)

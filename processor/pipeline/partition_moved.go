@@ -48,8 +48,8 @@ func (r *partitionRun) outOfRange(ctx context.Context) error {
 		return fmt.Errorf("read %s/%d: offset %d was out of range, but is in range now", topic, r.partition, next)
 	}
 	// The broker does not know the leader epoch of the last record that was read. So it is unknown at which
-	// offset the partition begins to differ from what was read. That offset cannot be beyond the
-	// partition's end, so nothing is counted twice if reading continues at the end.
+	// offset the partition begins to differ from what was read. But every record that was counted and still
+	// exists lies before the partition's end, so nothing is counted twice if reading continues at the end.
 	r.move(next, end, window.NoEpoch)
 	return nil
 }

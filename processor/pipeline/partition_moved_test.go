@@ -11,8 +11,8 @@ import (
 	"distributed-counter/internal/race"
 )
 
-// Kafka loses the end of an ingestion partition, which then grows beyond the
-// offset up to which its likes were counted. The likes that took the lost offsets
+// Kafka loses the last records of an ingestion partition. New likes then make the partition
+// grow beyond the offset up to which it was counted. The new likes that took the lost offsets
 // are counted, and no like is counted twice, whether a processor runs meanwhile
 // or not.
 func TestIngestionTruncated(t *testing.T) {

@@ -125,7 +125,7 @@ func (t *partitionTask) checkPosition(
 // firstOffset returns the offset at which a task without a position begins. If another
 // program, such as the counter's predecessor, has committed an offset for the group, the
 // task begins at that offset. Otherwise it begins at the partition's start. An offset that a
-// processor has committed is ignored. An offset beyond the partition's end is also ignored,
+// processor has committed for the group is ignored. An offset beyond the partition's end is also ignored,
 // because it must belong to an earlier topic of the same name.
 func (t *partitionTask) firstOffset(ctx context.Context) (int64, error) {
 	topic := t.w.cfg.Topics.Ingestion

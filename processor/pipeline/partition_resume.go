@@ -14,9 +14,9 @@ import (
 // resumeFromBatches computes a new position for a task that has no valid one. There is no
 // valid position if the task starts for the first time, the topic of positions has lost the
 // position, the repartition topic was deleted, or COUNT has asked for likes that are
-// missing. For each repartition partition, resumeFromBatches finds out up to which ingestion record
-// it has received sums. The boolean result is false if no repartition partition shows any
-// progress. The offset at which counting originally began is passed in the parameter first.
+// missing. resumeFromBatches finds out up to which ingestion record each repartition partition
+// has received sums. The boolean result is false if no repartition partition shows any
+// progress. The argument named first is the offset at which counting originally began.
 func (t *partitionTask) resumeFromBatches(
 	ctx context.Context, id window.Identity, first int64,
 ) (window.IngestionPosition, []window.Resumption, bool, error) {

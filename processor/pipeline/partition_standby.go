@@ -7,9 +7,10 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// standBy follows the positions that the active task commits, and reads the idempotency keys of the likes up to the
-// latest position. It returns when this task has to lead. By then, the task lacks only the keys of about the last
-// second. If the positions show that no like has a key, the standby reads no likes. A standby writes nothing to Kafka.
+// standBy follows the positions that the active task commits, and reads the idempotency keys of
+// the likes up to the latest position. It returns when this task has to lead. By then, the task
+// has all keys except those of the likes that came in roughly the last second. If the positions
+// show that no like has a key, the standby reads no likes. A standby writes nothing to Kafka.
 func (t *partitionTask) standBy(ctx context.Context, sub *subscription, last *committedPosition) error {
 	end, err := t.offset(ctx, atEnd, sub.at.topic)
 	if err != nil {
@@ -136,8 +137,8 @@ func (r *partitionRun) continues(ctx context.Context, earlier window.IngestionPo
 	if earlier.Base == now.Base {
 		return true, nil
 	}
-	// The base changes if another task has become the active task, or if Kafka has lost records.
-	// Only the leader epoch of the earlier position can show whether records were lost.
+	// The bases differ. Either another task has become the active task, which is harmless, or Kafka has lost records.
+	// To find out whether records were lost, ask the broker where the leader epoch of the earlier position ends.
 	if earlier.Epoch == window.NoEpoch {
 		return false, nil
 	}

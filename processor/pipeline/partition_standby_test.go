@@ -118,8 +118,8 @@ func TestStandbyKnowsKeys(t *testing.T) {
 }
 
 // Kafka loses likes that a standby has read. The likes that took their offsets have different
-// keys, and the standby must find these keys. There is no pause after the loss, so the standby
-// sees no position with a lower offset than before. Only the leader epoch reveals the loss.
+// keys, and the standby must find these keys. The new likes are sent right after the loss, so the
+// offset in the committed positions never goes back. Only the leader epoch reveals the loss.
 func TestStandbyOfATruncatedPartition(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {

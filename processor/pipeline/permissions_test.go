@@ -132,7 +132,7 @@ func TestPermissions(t *testing.T) {
 				done := make(chan error, 1)
 				go func() { done <- pipeline.Run(ctx, cfg) }()
 				time.Sleep(15 * time.Second)
-				// The expected reason has to appear only once. Some attempts of a task fail
+				// It is enough if the expected reason appears once. Some attempts of a task fail
 				// with other errors, since kfake ends transactions in two steps.
 				said := false
 				reason := ""
@@ -155,7 +155,9 @@ func TestPermissions(t *testing.T) {
 				for line := range strings.Lines(log.all()) {
 					_, stage, task := strings.Cut(line, " stage=")
 					if strings.Contains(line, "AUTHORIZATION_FAILED") && (!task || tc.part == "" || strings.HasPrefix(stage, tc.part+" ")) {
-						got++ // the lines of the other stage are left out; its tasks may lack the permission, too
+						// Tasks of both stages may lack the permission. If tc.part is set, the
+						// line of a task is counted only if the task belongs to that stage.
+						got++
 					}
 				}
 				if got != tc.told {

@@ -29,8 +29,8 @@ func TestBothKindsOfCountsComeInTime(t *testing.T) {
 		{"more videos than LiveBudget allows", &link{request: time.Millisecond}, 20_000, 400, time.Second},
 		{"a network of 1 MB a second", &link{request: time.Millisecond, bytes: 1_000_000}, 4_000, 5000, time.Second},
 		{"the broker enforces a quota", &link{request: time.Millisecond, quota: 400_000}, 6_000, 5000, time.Second},
-		// A like passes through two transactions, so a limit of 1 s cannot be met. The like may also have to wait: for
-		// one earlier transaction in PARTITION, and for two in COUNT.
+		// In the next case, the delay must exceed 1 s, because a like passes through two transactions of 500 ms. The
+		// like may also have to wait for one earlier transaction in PARTITION, and for two in COUNT.
 		{"transactions of 500 ms", &link{commit: 500 * time.Millisecond}, 4_000, 5000, 3500 * time.Millisecond},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

@@ -44,10 +44,10 @@ type topicPartition struct {
 	partition int32
 }
 
-// newReader returns a reader of the given topics. Its client looks up the partitions' leaders in
-// advance. Otherwise, it would have to send an extra request to a broker before it first
-// reads from each topic. If a subscription changed during that request, the client would
-// repeat the request only after a second, which would delay the task.
+// newReader returns a reader of the given topics. Its client is given the topics now, so that it
+// looks up the partitions' leaders in advance. Otherwise, the client would look them up when a task
+// first subscribes to a topic. If any subscription changed during that lookup, the client would
+// wait a second before it repeated the lookup, and the task would be delayed.
 func newReader(single *kgo.Client, m Memory, topics []string, opts []kgo.Opt) (*reader, error) {
 	memory, err := newReaderMemory(m.Fetches)
 	if err != nil {

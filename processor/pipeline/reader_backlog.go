@@ -9,7 +9,8 @@ import (
 
 // The Kafka client allocates an object for each fetched record. The object is four times as large
 // as a like. In a backlog, these objects cost more than the counting itself. So a
-// partition that is far behind is read with single requests instead. The fetched
+// partition that is far behind is read with single requests instead: the processor sends
+// its own fetch requests, and bypasses the client's consumer (see the type requests). The fetched
 // batches stay encoded until the task takes them, and are then decoded into a few
 // reused records. All special cases are left to the client: compression, aborted
 // transactions, damaged batches, and all errors.
@@ -23,8 +24,8 @@ const (
 	backlogPause = time.Minute
 )
 
-// subscribeBriefly is like subscribe, but the records of a fetch are valid only until
-// the task takes the next fetch. The bytes of their keys and values stay valid.
+// subscribeBriefly is like subscribe, but the kgo.Record structs of a fetch may be reused once the
+// task takes the next fetch. The bytes of the records' keys and values stay valid.
 func (r *reader) subscribeBriefly(topic string, partition int32, from kgo.Offset) *subscription {
 	return r.open(topic, partition, from, true)
 }
@@ -88,7 +89,7 @@ func (s *subscription) fetchPlain(ctx context.Context, leader source, next int64
 func (s *subscription) decode() fetched {
 	records, err := s.decoder.next(s.at)
 	if err != nil {
-		s.leaveToClient() // takes effect in the task's next attempt
+		s.leaveToClient() // the error ends the task's attempt; the next attempt reads with the client
 	}
 	if s.decoder.more() || len(s.queue) > 0 {
 		s.signal()

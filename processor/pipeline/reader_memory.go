@@ -11,8 +11,9 @@ import (
 )
 
 // A broker accepts a batch of a few kilobytes even if it grows to gigabytes when it is decompressed. So a limit on the
-// size of a fetch does not bound memory, and the following limits are needed. A megabyte of likes takes 5 MiB of memory
-// if the video ids are UUIDs, and more if the ids are shorter.
+// size of a fetch does not bound memory, and the following limits are needed. Each parsed record has a fixed overhead,
+// so a megabyte of likes with UUIDs as video ids takes 5 MiB of memory. With shorter ids, a megabyte holds more
+// records, and takes even more memory.
 const (
 	// maxBatchMemory bounds the memory that one decompressed batch may take, in bytes. A larger batch is treated as
 	// unreadable.
@@ -31,9 +32,9 @@ const (
 // have processed their waiting batches.
 var errNoMemory = errors.New("too many batches wait for their tasks")
 
-// readerMemory counts the memory of all batches that no task has processed yet. Once this
-// amount reaches the limit, each partition with a waiting fetch is paused. A readerMemory is also
-// the reader's decompressor: at twice the limit, it refuses to decompress any batch.
+// readerMemory counts the memory of all batches that no task has processed yet. Once this amount reaches the
+// limit, the reader pauses each partition whose fetched records still wait for their task. A readerMemory is
+// also the reader's decompressor: at twice the limit, it refuses to decompress any batch.
 // Without this second limit, one small fetch could decompress to gigabytes before its partition is paused.
 type readerMemory struct {
 	inner kgo.Decompressor
@@ -95,7 +96,7 @@ func (m *readerMemory) add(size int64) {
 	m.fresh.Add(size)
 }
 
-// full reports whether partitions with waiting fetches must be paused.
+// full reports whether the batches that wait for their tasks have reached the limit.
 func (m *readerMemory) full() bool { return m.held.Load() >= m.most }
 
 // memoryOf returns how much memory the records of a batch take once they are parsed.
@@ -133,8 +134,8 @@ func headersOf(record []byte) int64 {
 	return min(max(next(), 0), int64(len(record))) // a header takes at least a byte
 }
 
-// claim returns how much memory was taken since the last claim. The caller must release this amount, in one or more
-// calls of [readerMemory.release].
+// claim returns how much memory new batches have taken since claim was last called.
+// The caller must release this amount, in one or more calls of [readerMemory.release].
 func (m *readerMemory) claim() int64 { return m.fresh.Swap(0) }
 
 func (m *readerMemory) release(size int64) {

@@ -20,8 +20,8 @@ type requests struct {
 	cl *kgo.Client
 	at topicPartition
 	// strict means that a batch with reserved attributes is treated as unreadable. It is set only for the ingestion
-	// topic. A later version of Kafka may use these attributes, and skipping such batches in an internal topic
-	// would lose counts.
+	// topic, not for internal topics. A later version of Kafka may use these attributes in valid batches. If such
+	// batches were skipped in an internal topic, counts would be lost.
 	strict bool
 }
 
@@ -101,8 +101,8 @@ func (r requests) fetch(
 	t := kmsg.NewFetchRequestTopic()
 	t.Topic, t.TopicID, t.Partitions = r.at.topic, from.topic, []kmsg.FetchRequestTopicPartition{p}
 	req := kmsg.NewPtrFetchRequest()
-	// Limit the size for the partition, not for the whole request: if a response reaches
-	// the request's limit, the embedded broker leaves out the list of aborted transactions.
+	// Only PartitionMaxBytes limits the size; MaxBytes is as high as possible. If a response
+	// reached MaxBytes, the embedded broker would leave out the list of aborted transactions.
 	req.MaxBytes, req.IsolationLevel, req.Topics = math.MaxInt32, 1, []kmsg.FetchRequestTopic{t}
 	answer, err := r.cl.Broker(from.broker).RetriableRequest(ctx, req)
 	if err != nil {

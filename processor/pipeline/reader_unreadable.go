@@ -59,8 +59,8 @@ const suspectAfter = 5 * time.Second
 
 // suspect makes the reader read a partition with single requests for a while. It is called when no
 // records arrive although the partition has unread records. That happens if a batch has fewer records
-// than its header states: the client requests the batch again forever, without an error. Rarely, the
-// client also forgets a partition that was added while another partition was being removed.
+// than its header states: the client requests the batch again forever, without an error. A second,
+// rare cause is that the client forgets a partition that was added while another one was being removed.
 func (s *subscription) suspect() {
 	s.r.mu.Lock()
 	defer s.r.mu.Unlock()
@@ -213,8 +213,8 @@ func reasonOf(err error) error {
 
 // firstBatch describes the first batch of a response. The parameter next is an offset in
 // this batch, and the parameter end is the partition's end offset. The header of the batch
-// may be damaged, too. So whatever the header states, the returned batch never extends into
-// the following batch, or beyond the end of the partition.
+// may be damaged, so firstBatch does not trust the offsets in it: the returned batch never
+// extends into the following batch, or beyond the end of the partition.
 func firstBatch(in []byte, next, end int64, leaderEpoch int32) *unreadableBatch {
 	const (
 		lengthAt, epochAt, lastAt, timestampAt = 8, 12, 23, 35

@@ -176,8 +176,9 @@ func TestUnreadableBatchesHoldNothingUp(t *testing.T) {
 }
 
 // If a batch has fewer records than its header states, the client repeats its request without an error
-// and without a pause. (Fake time would stand still, so this test runs in real time.) Such a batch
-// must not keep windows from closing, because the windows also hold the likes of other partitions.
+// and without a pause. Such a batch must not keep windows from closing, because the windows also hold
+// the likes of other partitions. This test runs in real time, because the fake clock of synctest would
+// not advance while the client is busy repeating its request.
 func TestBatchThatIsCutHoldsNoWindowUp(t *testing.T) {
 	race.SkipSlow(t)
 	t.Parallel()

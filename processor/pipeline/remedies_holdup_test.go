@@ -69,7 +69,8 @@ var holdUps = []struct {
 	{"data missing", "is damaged…delete the topic: the processors rebuild it", damaged(likes.DefaultTopics().Repartition)},
 	{"data missing", "is damaged…delete the topic: the processors rebuild it", damaged(likes.DefaultTopics().Positions)},
 	{"data missing", "is damaged…and only then delete the topic", func(r *repair) func() {
-		// The old store lacks the batch that will be damaged, so the processor has to read that batch.
+		// Put the current stores aside, let the processor count another like with new stores, and then put the
+		// old stores back. They lack the changelog batch that will be damaged, so the processor has to read it.
 		r.stop()
 		older := r.cfg.Stores
 		r.cfg.Stores = new(disks)
@@ -80,8 +81,8 @@ var holdUps = []struct {
 		return damaged(r.cfg.Topics.Changelog)(r)
 	}},
 	{"data missing", "start the version that wrote it", func(r *repair) func() {
-		// Instead of starting a later version, this case makes the record readable again. The tests of package
-		// standalone build a real later version.
+		// This case changes a record so that it seems to come from a later version. The remedy is to start that
+		// version, but the case undoes the change instead. The tests of package standalone build a real later version.
 		r.stop()
 		undo := r.changeBatch(r.cfg.Topics.Repartition, r.partitionOf("cat"), laterVersion(r.t))
 		r.start()

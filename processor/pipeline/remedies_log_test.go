@@ -173,7 +173,7 @@ func TestRemedyForAStuckTask(t *testing.T) {
 }
 
 // expire lets retention delete likes while the processor is stopped. The returned function raises the retention, and
-// stops the processor again for the same length of time.
+// repeats the steps: it sends likes while the processor is stopped. This time, no like may be lost.
 func (r *repair) expire(setting, low, high string) (follow func()) {
 	away := func(value string) {
 		r.alter(r.cfg.Topics.Ingestion, setting, value)

@@ -83,7 +83,8 @@ func TestRemedyForIncompleteChangelog(t *testing.T) {
 		}
 		store := s.cfg.Stores
 		s.cfg.Stores = new(disks)
-		// The first failed start leaves a partial store behind. The second start must not treat it as complete.
+		// Start the second processor twice. Its first start fails, and leaves a store with only some of the counts.
+		// Its second start must not treat that store as complete.
 		for range 2 {
 			s.start()
 			if err := <-s.ended; err == nil || !strings.Contains(err.Error(), "start that processor again with the same COUNTER_DATA_DIR") {

@@ -100,7 +100,9 @@ type worker struct {
 	peers               *group.Peers
 	host                group.Host // the host at which other processors reach this machine
 
-	scrubTurn chan struct{} // a lock; a scrub holds it while reading or pausing, so one rate limit covers all scrubs
+	// scrubTurn is a lock. A scrub holds it while it reads, and during the pause that limits its rate.
+	// No other scrub can read during that pause, so the rate limit applies to all scrubs together.
+	scrubTurn chan struct{}
 
 	sessionRefused chan struct{} // gets a value when a group refuses the default session timeout
 }
@@ -171,7 +173,7 @@ func (w *worker) work(ctx context.Context, abandon func()) error {
 		}
 	}
 	time.AfterFunc(abandonAfter, func() {
-		stopReading() // the reader would spin if it outlived its client
+		stopReading() // abandon disables the reader's client; polling that client would be a busy loop
 		abandon()
 	})
 	stopWatching()

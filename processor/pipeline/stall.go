@@ -12,12 +12,14 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// A task is judged by its results. It is not ready if its work is overdue by more than lateAfter, whatever the cause,
-// or if several attempts in a row have failed. The process exits only if a restart can help. Before the process exits,
-// three things must have been true for as long as exitAfter: the task had records to read; the brokers answered; and
-// the task had either no error, or an error that a restart may fix. Of the gap between two observations of the task,
-// at most maxUnseen counts toward exitAfter. A gap can be longer only because a broker was absent or the process was
-// halted, so a long gap does not show that the task is stuck.
+// A task is not ready if its work is overdue by more than lateAfter, whatever the cause, or if several attempts in
+// a row have failed. The process exits only if a restart can help: the task must have been stuck for exitAfter.
+// A task is stuck if it makes no progress while three things are true: it has records to read; the brokers answer;
+// and it has either no error, or an error that a restart may fix.
+//
+// The task is observed once a second. Each observation adds at most maxUnseen to the time for which the task has
+// been stuck. A longer gap between two observations means that a broker was absent or that the process was
+// halted, so such a gap does not show that the task is stuck.
 const (
 	lateAfter = 20 * time.Second
 	exitAfter = 60 * time.Second
@@ -36,7 +38,7 @@ type stallDetector struct {
 	known bool       // whether the field next was ever set
 	next  int64      // the next offset of the stage's topic to commit (in PARTITION) or to fold (in COUNT)
 
-	// done is the instant up to which all work that was due has been done. In PARTITION,
+	// done is an instant: the task has finished all work that was due by then. In PARTITION,
 	// all likes that the topic had at that instant are summed and committed. In COUNT,
 	// all batches that the topic had at that instant are folded, all windows that should
 	// have closed are published, and all running counts that were due are sent.
@@ -53,7 +55,7 @@ type stallDetector struct {
 
 	full     bool  // the task waits because it has no room for another idempotency key
 	parts    bool  // the task lacks memory for all videos, so it counts only some of them at a time
-	failures int   // number of attempts that have ended with an error since the last result
+	failures int   // number of attempts that have failed since the last result; see [stallDetector.result]
 	failed   error // the error of the last failed attempt; the next result clears it
 	results  bool  // there was a result since the last failure
 	settled  bool  // the task has recovered from repeated failures, and the recovery is not logged yet
@@ -125,8 +127,9 @@ func (d *stallDetector) hasResult() {
 }
 
 // upTo notes that the task has finished all work that was due before the given instant. It also notes
-// which ingestion partition the task waits for, if any. If the instant is at least settledAfter past the
-// end of the restore, the attempt counts as successful, as if [stallDetector.result] had been called.
+// which ingestion partition the task waits for, if any. If the time from the end of this attempt's restore
+// to the given instant is at least settledAfter, the attempt counts as successful, as if [stallDetector.result] had
+// been called.
 func (d *stallDetector) upTo(done time.Time, waits *upstream) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

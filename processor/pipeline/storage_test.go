@@ -35,8 +35,9 @@ type storage struct {
 	kafka   []kfake.Opt // more options of the cluster
 	login   []kgo.Opt   // how the test's own clients log in
 
-	// twice, if true, makes [storage.truncate] imitate two unclean leader elections in a row. The leader after the
-	// second election has no record of epoch 1, but it has more records of epoch 0 than the previous leader had.
+	// If twice is true, [storage.truncate] imitates two unclean leader elections in a row. The winner of the first
+	// election leads in epoch 1. The winner of the second election has no record of epoch 1, but it has more
+	// records of epoch 0 than the first winner had.
 	twice bool
 
 	stopProcessor context.CancelFunc // nil while no processor runs
@@ -52,8 +53,8 @@ func newStorageWith(t *testing.T, kafka []kfake.Opt, login ...kgo.Opt) *storage 
 	s.startKafka()
 	t.Cleanup(func() { s.cluster.Close() })
 	s.cfg = processor(t, s.cluster.ListenAddrs(), s.net)
-	// On a network without delay, fake time would stand still, since Kafka's client repeats its requests for a deleted
-	// topic without pausing.
+	// Delay each request by a millisecond. Kafka's client repeats its requests for a deleted topic without pausing.
+	// Without the delay, the client would always be busy, and synctest would never advance its fake clock.
 	s.cfg.Client = []kgo.Opt{kgo.Dialer((&link{VirtualNetwork: s.net, request: time.Millisecond}).dial)}
 	s.cfg.Pane = 10 * time.Second
 	s.cfg.Log = slog.New(slog.NewTextHandler(s.log, nil))

@@ -62,8 +62,8 @@ func (m *machine) DialContext(ctx context.Context, network, addr string) (net.Co
 	m.mu.Unlock()
 	if dead {
 		select {
-		case <-time.After(time.Second): // without a pause, fake time would stand still
-		case <-ctx.Done(): // the client is closed, and no goroutine may outlive the test
+		case <-time.After(time.Second): // a client that redials without a pause would stop synctest's clock
+		case <-ctx.Done(): // the client is closed: return at once, so that this goroutine does not outlive the test
 		}
 		return nil, errors.New("this process is dead")
 	}

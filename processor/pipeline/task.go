@@ -196,7 +196,7 @@ func (t *task) pause(ctx context.Context, d time.Duration) bool {
 func (t *task) resume(what string, from int64) {
 	level := slog.LevelInfo
 	if t.stall.resume(from) {
-		level = slog.LevelDebug // the last attempt failed, and this one may fail, too
+		level = slog.LevelDebug // the last attempt failed; a task that keeps failing must not flood the log
 	}
 	t.working.Store(true)
 	t.report()
@@ -223,9 +223,9 @@ var (
 // fence fences the task's transactional id, and commits a barrier to the partition that holds
 // the task's position. Tasks of both stages call fence before they lead. Once that partition
 // has been read up to the barrier, the task knows everything that earlier owners of the id
-// have committed there, and those owners can commit nothing more. Reading up to the
-// partition's end offset would be harder than reading up to a barrier, since control records
-// and compaction leave gaps in the offsets. The caller must close the returned producer.
+// have committed there, and those owners can commit nothing more. A barrier is used because a
+// reader is sure to receive it. The partition's end offset is harder to recognize, since control
+// records and compaction leave gaps in the offsets. The caller must close the returned producer.
 func (t *task) fence(ctx context.Context, topic string) (*producer, *kgo.Record, error) {
 	if t.w.limits.outdated() {
 		t.w.learnLimits(ctx)
@@ -246,8 +246,9 @@ func (t *task) fence(ctx context.Context, topic string) (*producer, *kgo.Record,
 }
 
 // stillOurs commits another barrier. A nil error means that the producer was not fenced, so no
-// successor has written anything yet. A task calls stillOurs before it concludes that missing
-// records are lost, because a successor may have published their likes and then deleted the records.
+// successor has written anything yet. A task that finds records missing calls stillOurs before it
+// concludes that they are lost. If there is a successor, the records may not be lost at all: the
+// successor may have published their likes, and then deleted the records.
 func (t *task) stillOurs(ctx context.Context, p *producer, topic string) error {
 	return p.commit(ctx, []*kgo.Record{{Topic: topic, Partition: t.partition, Key: barrierKey}})
 }

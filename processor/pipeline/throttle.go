@@ -36,7 +36,7 @@ const (
 
 // OnBrokerThrottle implements [kgo.HookBrokerThrottle]. A broker may ask for a pause of hours
 // if a large batch far exceeds the quota. But a producer waits only for commitTimeout, and then
-// begins again with a new connection. A longer pause is therefore recorded as commitTimeout.
+// begins again with a new connection. A pause is therefore recorded as lasting at most commitTimeout.
 func (h *throttle) OnBrokerThrottle(_ kgo.BrokerMetadata, pause time.Duration, _ bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

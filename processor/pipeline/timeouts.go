@@ -93,8 +93,8 @@ func (w *worker) findSession(ctx context.Context, members []*member) (timeout ti
 }
 
 // trySession returns nil if a group allows a session timeout. It asks to join under a member id that
-// the group has never given out, so the group does not change. Brokers check the timeout before they check the member
-// id, so their error shows whether they allow the timeout.
+// the group has never given out. The request therefore always fails, and the group does not change. Brokers check
+// the timeout before they check the member id, so the kind of error shows whether they allow the timeout.
 func (w *worker) trySession(ctx context.Context, group string, timeout time.Duration) error {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()

@@ -48,7 +48,9 @@ func (w *worker) checkSettings(specs []schema.Topic, configs kadm.ResourceConfig
 				continue
 			}
 			if _, few := w.fewCopies.Load(d.Topic.Name); few && d.Key == "min.insync.replicas" {
-				continue // with so few copies, raising the setting to the expected value would stop all writes
+				// Do not advise raising min.insync.replicas. This topic has too few copies, so the
+				// expected value could stop all writes to it.
+				continue
 			}
 			if !w.news(d.Topic.Name+" "+d.Key, d.Have) {
 				continue
@@ -123,8 +125,8 @@ func (w *worker) warnOfFewCopies(listed kadm.TopicDetails) {
 }
 
 // logIgnored logs the settings that have no effect because an existing topic keeps likes longer, or has more copies,
-// than these settings ask for. That does no harm. checkSettings warns of a retention that is too short, and
-// warnOfFewCopies warns of too few copies.
+// than these settings ask for. That does no harm. The opposite cases are handled elsewhere: checkSettings warns of a
+// retention that is too short, and warnOfFewCopies warns of too few copies.
 func (w *worker) logIgnored(listed kadm.TopicDetails, configs kadm.ResourceConfigs) {
 	topic := w.cfg.Topics.Ingestion
 	ignored := func(setting, topic string, value any) {

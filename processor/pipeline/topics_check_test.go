@@ -209,7 +209,7 @@ func TestTopicThatIsChangedWhileRunning(t *testing.T) {
 
 // Partitions that are added to the repartition topic cannot be removed. The processor leaves them empty and continues
 // to count, even after the next start. If Config.LogPartitions is raised to the new number of partitions, the processor
-// refuses to start, and its error names the right number.
+// refuses to start, and its error advises going back to the old number.
 func TestPartitionsThatWereAdded(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {

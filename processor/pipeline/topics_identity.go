@@ -72,9 +72,10 @@ func (w *worker) watchIdentity(ctx context.Context, fatal chan<- error) {
 	}
 }
 
-// checkCopy checks that a position was written for the changelog in which it was found. If it was not, all topics are
-// copies, for example in a mirrored cluster, and the offsets in positions are valid only for the original topics.
-// checkCopy then returns an error that ends the process.
+// checkCopy checks that a position was written for the changelog in which it was found. If
+// the position names another changelog, then all topics were copied from elsewhere, for
+// example by mirroring a cluster. The offsets in positions are valid only for the original
+// topics. In that case checkCopy returns an error that ends the process.
 func (w *worker) checkCopy(ctx context.Context, pos *window.Position) error {
 	topic := w.cfg.Topics.Changelog
 	if pos.To == w.ids[topic] {
@@ -88,7 +89,7 @@ func (w *worker) checkCopy(ctx context.Context, pos *window.Position) error {
 
 // checkReplaced returns a topicsReplaced error if a topic has been deleted and created again since this worker started.
 // A starting task calls checkReplaced before writing a position. Without this check, the position could have the id of
-// the deleted changelog, and the new changelog would then look like a copy.
+// the deleted changelog, and checkCopy would later mistake the new changelog for a copy of the deleted one.
 func (w *worker) checkReplaced(ctx context.Context, topic string) error {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()

@@ -226,8 +226,9 @@ func TestChainBroken(t *testing.T) {
 	}
 }
 
-// A task ignores an offset that a processor has committed for the consumer group. If a different program has committed
-// the offset, the task begins there, provided that the offset is not beyond the partition's end.
+// A task ignores an offset that a processor has committed for the consumer group. If a program other than a processor
+// has committed an offset for the group, the task begins at that offset, provided that it is not beyond the partition's
+// end.
 func TestFirstOffset(t *testing.T) {
 	for name, tt := range map[string]struct {
 		offset   int64

@@ -10,7 +10,7 @@ import (
 
 // checkResize checks whether "counter resize" is changing the number of partitions, or was interrupted while it did so.
 // In either case, checkResize returns an error that ends the process. Without this check, a processor would create the
-// topics that are missing, and begin all counts at zero.
+// topics that the resize has deleted, and begin all counts at zero.
 func (w *worker) checkResize(ctx context.Context) error {
 	topic := w.cfg.Topics.Resize
 	listed, err := w.admin.ListTopics(ctx, topic)

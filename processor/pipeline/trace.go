@@ -15,7 +15,7 @@ import (
 // cost, the number of traced likes is bounded. All other likes cost nothing.
 //
 // A batch of the repartition topic has two headers for each traced like: the like's trace
-// context, and then its video. The video is needed because the batch has sums of many videos.
+// context, and then its video. The header with the video is needed because the batch has sums of many videos.
 // A record with running counts is about one video, so it needs only the trace context.
 type tracedLikes struct {
 	tracer  *trace.Tracer // nil if no traces are recorded
@@ -47,7 +47,7 @@ func (t *tracedLikes) read(topic string, context, video []byte) {
 	if !recorded {
 		return
 	}
-	if len(t.waiting) == maxTraced { // drop the oldest like, because its running counts may never be sent
+	if len(t.waiting) == maxTraced { // drop the oldest trace; it may wait for running counts that are never sent
 		t.waiting = slices.Delete(t.waiting, 0, 1)
 	}
 	span := t.tracer.Start(parent, trace.Consumer, "process "+topic, slog.String("messaging.system", "kafka"),

@@ -17,10 +17,9 @@ type transactionSize struct {
 	record int // average size of a record, in bytes
 }
 
-// These constants bound the total size of a transaction's keys and values,
-// in bytes. A transaction that takes
-// longer than slowTransaction is too large. If a transaction reaches at least
-// half of the limit and takes less than quickTransaction, the limit doubles.
+// The first three constants are the initial, lowest and highest limit on the total size of a transaction's keys and
+// values, in bytes. If a transaction takes longer than slowTransaction, the limit is lowered. If a transaction reaches
+// at least half of the limit and takes less than quickTransaction, the limit doubles.
 const (
 	firstTransaction = 1 << 20
 	leastTransaction = 16 << 10

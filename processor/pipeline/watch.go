@@ -106,9 +106,9 @@ func (w *worker) watch(ctx context.Context, members []*member, fatal chan<- erro
 	}
 }
 
-// servePartitions handles partitions that were added to the ingestion topic. Their likes are summed once the topic of
-// positions has as many partitions as the ingestion topic. While the new partitions wait, they do not delay the old
-// ones.
+// servePartitions handles partitions that were added to the ingestion topic. Their likes are summed only after the
+// topic of positions has grown to as many partitions as the ingestion topic. Until then, counting in the old partitions
+// goes on without delay.
 func (w *worker) servePartitions(ctx context.Context, l *look, growth *reminder) {
 	want := partitions(l.ends, w.cfg.Topics.Ingestion)
 	if want <= int(w.ingestionPartitions.Load()) {

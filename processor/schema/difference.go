@@ -8,8 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 )
 
-// Difference is a setting of an existing topic whose value guarantees less than the value with which a processor would
-// create the topic.
+// Difference describes a setting in which an existing topic guarantees less than it would if a processor had created
+// it. An example is a shorter retention.
 type Difference struct {
 	Topic     *Topic
 	Key       string

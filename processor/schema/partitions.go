@@ -18,8 +18,8 @@ func (c *Config) CheckPartitions(count func(topic string) int, brokers []string)
 		if log == 0 {
 			there = t.Changelog
 		}
-		// The error does not suggest another name for the topic, because stores may still hold counts whose videos were
-		// assigned to partitions by the existing topic's number of partitions.
+		// Unlike the last error below, this one does not suggest switching to another topic. Stores may still hold
+		// counts, and a topic with a different number of partitions would send videos to the wrong stores.
 		return fmt.Errorf("topic %s has %d partitions, expected %d: set %s_PARTITIONS=%[2]d", there, max(log, changelog), n, RepartitionSetting)
 	}
 	for _, s := range c.All() {

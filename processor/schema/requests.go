@@ -15,7 +15,7 @@ import (
 // with a byte that no video id has, and compaction keeps the newest record of each key.
 var (
 	// ErasedKey is the key of a record that is written after the tombstones of erased videos. A store that was filled
-	// before this record may still have the erased videos, and must be emptied and restored.
+	// before this record was written may still have the erased videos, and must be emptied and restored.
 	ErasedKey = []byte{0, 'e'}
 	// AnnounceKey is the key of a request to publish the running counts of all videos.
 	AnnounceKey = []byte{0, 'a'}

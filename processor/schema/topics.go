@@ -37,8 +37,8 @@ const (
 	// It has room for a record of the largest size that the ingestion topic
 	// accepts by default, and for the headers with the reason.
 	MaxDead = 2 << 20
-	// MaxAhead is how far the time of a like may be ahead of the clock. A like
-	// that is further ahead is refused, or counted in a metric.
+	// MaxAhead is how far the time of a like may be ahead of the clock. If a like is further ahead, either the broker
+	// refuses it, or the processor reports it in a metric.
 	MaxAhead = 5 * time.Second
 )
 

@@ -25,11 +25,11 @@ const (
 	leastFetch, mostFetch             = 32 << 10, 1 << 20
 	mostKeyFetch                      = 4 << 20
 	leastTransaction, mostTransaction = 64 << 10, 32 << 20
-	leastSums, mostSums               = 1 << 10, 1 << 15 // above mostSums, each update misses the CPU cache
+	leastSums, mostSums               = 1 << 10, 1 << 15 // more sums would not fit into the CPU cache
 )
 
 // memory is how a processor divides its memory, in bytes. One process may own all
-// partitions, since the other processes may be gone. So the memory for each partition is
+// partitions, for example if the other processors have died. So the memory for each partition is
 // calculated as if this process owned all of them. The lists below show the parts, as
 // fractions of all memory. The first three parts are outside of Go's memory:
 //

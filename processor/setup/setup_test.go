@@ -55,8 +55,8 @@ func loggedConfig(t *testing.T, log io.Writer, environ ...string) (pipeline.Conf
 	return setup.Config(p, dir, guard), p.Health
 }
 
-// A field that is added to pipeline.Config, but not set by setup.Config, would be
-// zero in every process.
+// A field that is added to pipeline.Config, but not set by setup.Config, would be zero in every process. This test
+// finds such fields.
 func TestConfigLeavesNothingOut(t *testing.T) {
 	cfg, _ := config(t, "MODE=dev", "COUNTER_EVENT_TIME=create",
 		"COUNTER_SESSION_TIMEOUT=7s", "COUNTER_TRANSACTION_TIMEOUT=8s")

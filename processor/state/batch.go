@@ -37,8 +37,8 @@ type WriteBatch struct {
 	follows bool        // Put or Erase was called
 	scratch []byte      // a key and its value
 	block   blockWriter // published rows that are not in rep yet
-	// single holds the rows from Put that are not in rep yet, grouped by
-	// pane. A changelog has long runs of ascending ids, and RocksDB inserts a
+	// single holds the rows from Put that are not in rep yet, grouped by pane. Since a changelog
+	// has long runs of ascending ids, the grouping puts most keys in order. RocksDB inserts a
 	// key twice as fast if the key is adjacent to the previous one.
 	single  [16][]byte
 	singles uint32
@@ -77,11 +77,11 @@ func (b *WriteBatch) Size() int {
 	return n
 }
 
-// Publish stores the published state of a video, and its row in pane p. The video
-// must have likes or unlikes in that pane. Publish is for the active task, which
-// publishes the videos of a pane in ascending order of their ids, each once. So
-// the rows form blocks with disjoint ranges of ids. Readers of the pane rely on disjoint ranges.
-// Therefore no later call may write a row of this pane whose id lies within the range of a block.
+// Publish stores the published state of a video, and its row in pane p. The video must have
+// likes or unlikes in that pane. Publish is for the active task, which publishes the videos of a
+// pane in ascending order of their ids, each once. Publish packs consecutive rows into blocks,
+// and readers of the pane assume that the blocks' ranges of ids do not overlap. Therefore no
+// later call may write a row of this pane whose id lies within the range of a block.
 func (b *WriteBatch) Publish(id string, v *window.Video, p likes.Pane) {
 	b.video(id, v)
 	if len(b.block.key) > 0 && b.block.pane == p && id <= b.block.last {
@@ -191,7 +191,7 @@ func (b *WriteBatch) SetHead(h Head) {
 	b.head, b.keepPosition = &h, false
 }
 
-// SetChangelog is SetHead for a batch without a new position: the store keeps
+// SetChangelog is like SetHead, but for a batch without a new position: the store keeps
 // the position that it has.
 func (b *WriteBatch) SetChangelog(next int64, epoch int32) {
 	b.SetHead(Head{Changelog: next, Epoch: epoch})
@@ -251,9 +251,9 @@ const noRows likes.Pane = math.MaxInt64
 // that the argument oldest names. seal returns the encoded batch, and the store's
 // oldest pane afterwards.
 //
-// The deletion of old rows begins at that pane. If each batch with a position deleted everything
-// up to some pane, RocksDB would accumulate deleted ranges that all begin at the same key, and the cost of
-// each read would grow with the square of the number of ranges. So each deletion begins where the
+// When a batch deletes old rows, the deleted range begins at the pane in the argument oldest. If each batch with a
+// position deleted everything up to some pane, RocksDB would accumulate deleted ranges that all begin at the same key,
+// and the cost of each read would grow with the square of the number of ranges. So each deletion begins where the
 // previous one ended, and most batches have no deletion.
 func (b *WriteBatch) seal(oldest likes.Pane) ([]byte, likes.Pane) {
 	if b.head == nil {

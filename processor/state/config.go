@@ -19,10 +19,11 @@ type Config struct {
 	// Each open store has a buffer of its own: RocksDB can share one budget
 	// among stores, but the C interface of version 7.8 does not offer that.
 	WriteBufferBytes int
-	// WriteBackBytes is the size of the write-back buffer, a part of Go's memory that holds a store's recent
-	// publications. While a full buffer is written to RocksDB, new publications go into a second buffer of this size.
-	// The write needs memory for three more copies of the full buffer, but only one store writes at a time. By default,
-	// a store has no write-back buffer.
+	// WriteBackBytes is the size of the write-back buffer, a part of Go's memory that holds a
+	// store's recent publications. While a full buffer is written to RocksDB, new publications
+	// go into a second buffer of this size. Writing a full buffer takes additional memory of
+	// three times its size. A process needs this additional memory only once, because only one
+	// store writes at a time. By default, a store has no write-back buffer.
 	WriteBackBytes int
 }
 

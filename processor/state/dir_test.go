@@ -41,8 +41,8 @@ func TestDirKeepsStores(t *testing.T) {
 	}
 }
 
-// Only one process can use a directory. Any other process gets an error that names the lock's holder. A
-// lock belongs to an open file, not to a process, so this test needs no second process.
+// Only one process can use a directory. Any other process gets an error that names the lock's holder. A lock belongs to
+// an open file, not to a process, so this test can imitate a second process by opening the directory twice.
 func TestDirIsLocked(t *testing.T) {
 	path := t.TempDir()
 	first := openDir(t, path)

@@ -21,11 +21,11 @@
 // restores it from the changelog.
 //
 // Some corruption makes RocksDB abort the process instead of returning an error. Before each
-// opening, the files are searched for the known kinds of such corruption
-// (rocksdb_tables.go). To catch the other kinds, a store that was not closed cleanly is read
-// in full at the next start; an open marker (rocksdb_marker.go) shows how the store was
-// left. If the process ends during this check three times in a row, the store is treated as
-// damaged. So after a process is killed, its stores are read once, but need no restore.
+// opening, the files are searched for the known kinds of such corruption (rocksdb_tables.go). To
+// catch the other kinds, a store that was not closed cleanly is read in full at the next start;
+// an open marker (rocksdb_marker.go) shows how the store was left. If the process ends during
+// this check three times in a row, the store is treated as damaged. A process that is merely
+// killed leaves intact stores: the next start reads them once, and need not restore them.
 //
 // # Layout
 //
@@ -48,10 +48,10 @@
 // order is the order of the panes, including panes before 1970. The rows of a
 // pane are adjacent, ordered by the bytes of their ids.
 //
-// The active task publishes videos in that order and packs rows into blocks. A
-// [Follower] gets videos in the order of the changelog. It writes each row as a block of
-// its own, and skips the rows that an active task has already packed into this store.
-// So all ids in a block are less than the first id of the next block.
+// The active task publishes videos in that order and packs rows into blocks. A [Follower]
+// gets videos in the order of the changelog. It writes each row as a block of its own, and
+// skips the rows that an active task has already packed into this store. So blocks never
+// overlap: all ids in a block are less than the first id of the next block.
 //
 // The version under the key 'c' covers the whole layout. Every batch writes the version
 // again, so every store that is not empty has a version.

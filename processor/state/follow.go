@@ -10,10 +10,11 @@ import (
 
 // Follower brings a store up to date with a changelog. It applies many records per write batch.
 //
-// Until the last batch, the store keeps the position that it had. That position shows which rows were
-// published into the store and which may be missing. The Follower takes the missing rows from each video's
-// record, because compaction may have removed the video's earlier records. If a Follower is interrupted,
-// the next Follower finds the position unchanged, and so knows which rows may still be missing.
+// The store keeps its old position until the Follower applies its last batch. That position shows which rows were
+// published into the store and which may be missing. A video's record holds the counts of the video's recent panes. The
+// Follower writes all missing rows from that record, not only the newest row, because compaction may have removed the
+// video's earlier records. If a Follower is interrupted, the next Follower finds the position unchanged, and so knows
+// which rows may still be missing.
 //
 // End applies the last batch. A standby task calls End only when it takes over. Until then it calls [Follower.Read],
 // [Follower.Ends] and [Follower.Settle]. Once the standby has caught up, Settle gives the store
@@ -29,10 +30,10 @@ type Follower struct {
 	whole   bool // the last record in the batch is a position
 	applied int
 
-	// rows is the offset after the last record that is not a position; rowsEpoch is that record's
-	// leader epoch. A batch that keeps the store's old position writes this offset into the head.
-	// If the head held the offset just after a newer position's record, the store's old position
-	// would not match that record, and the store would seem to belong to another changelog.
+	// rows is the offset after the last record that is not a position; rowsEpoch is that record's leader epoch. A batch
+	// that keeps the store's old position writes this offset into the head. Such a batch must not write the offset that
+	// follows a newer position. Otherwise a starting task would find that this newer position differs from the store's
+	// position, and conclude that the store belongs to another changelog.
 	rows      int64
 	rowsEpoch int32
 
@@ -92,8 +93,9 @@ func (f *Follower) Position(pos window.Position, next int64, epoch int32) error 
 // including control records, and must do so before it adds the record.
 func (f *Follower) Read(offset int64, now time.Time) {
 	if offset != f.next {
-		// Compaction has removed records that later records replace. The store is incomplete until these later records
-		// are read. They may be far ahead, but any end offset requested from now on lies after them.
+		// A gap means that compaction has removed records, because newer records have the same keys. The store is
+		// incomplete until these newer records are read. They may be far ahead, but they exist already, so any end
+		// offset that is requested from now on lies after them.
 		f.missing, f.end = now, -1
 	}
 	f.next = offset + 1

@@ -20,8 +20,7 @@ const historyVideos = 10
 
 func historyID(i int) string { return fmt.Sprintf("video-%02d", i) }
 
-// historyLikes returns the likes of video i in pane n. In every third pane, a
-// video has no likes.
+// historyLikes returns the likes of video i in pane n. Each video has no likes in one pane out of three.
 func historyLikes(i, n int) uint64 { return uint64((i*7 + n) % 3 * (1 + n%50)) }
 
 // historyVideo returns the state of video i after batch n. Batches are numbered from 1.

@@ -75,7 +75,7 @@ func (o *overlay) putBlock(b block) {
 	blocks := o.panes[p]
 	i, found := slices.BinarySearchFunc(blocks, b, func(a, b block) int { return bytes.Compare(a.key, b.key) })
 	if i < len(blocks) {
-		blocks = slices.Clone(blocks) // open readers of the pane still use the old slice
+		blocks = slices.Clone(blocks) // readers of the pane may still use the old slice
 	}
 	if found {
 		o.rowBytes -= len(blocks[i].key) + len(blocks[i].value)

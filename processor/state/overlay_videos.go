@@ -17,7 +17,7 @@ type videoTable struct {
 	slots  []videoSlot // the length is a power of two; at most three quarters are in use
 	used   int
 	pages  [][]byte // memory for the entries; new entries are added to the last page
-	loaded uint32   // written by prefetch, so that the compiler does not drop its loads
+	loaded uint32   // prefetch stores a sum here, so that the compiler cannot remove its memory reads
 }
 
 // videoSlot is a slot of the hash table. The zero value is a free slot.

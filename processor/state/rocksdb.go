@@ -82,7 +82,7 @@ func (r *rocksStore) Wipe() error {
 	return nil
 }
 
-// Discard implements [Store]. It drops nothing, since RocksDB's write buffers are small.
+// Discard implements [Store]. It drops nothing: RocksDB's write buffers are small, so Close has little to write anyway.
 func (r *rocksStore) Discard() {}
 
 // Close implements [Store].

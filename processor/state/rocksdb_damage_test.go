@@ -125,7 +125,8 @@ func garble(random *rand.Rand, b *[]byte) string {
 }
 
 // brokenTail damages a table file in a way that only RocksDB itself finds. It alters the first block that RocksDB
-// parses, so that the block seems to hold a hash index. It then gives that block a correct checksum.
+// parses, so that the block seems to hold a hash index, which it does not have. It then gives that block a correct
+// checksum, so that checkTable does not notice the damage.
 func brokenTail(t *testing.T, dir string) {
 	t.Helper()
 	tables, err := filepath.Glob(filepath.Join(dir, "*.sst"))
@@ -168,8 +169,8 @@ const (
 	damagedExit = 9
 )
 
-// Damage that makes RocksDB abort does not abort every start: by the fifth
-// start, the store is reported as damaged instead of being opened.
+// If a store's damage makes RocksDB abort the process, that happens in at most four starts. By the fifth start, the
+// store is reported as damaged instead of being opened.
 func TestDamageAbortsFourStartsAtMost(t *testing.T) {
 	if dir := os.Getenv(startedDir); dir != "" {
 		_, err := use(newShared(t, small), dir)

@@ -21,7 +21,7 @@ import "time"
 // Go calls RocksDB from any thread. The GNU C library gives each thread one of up to eight
 // heaps per core. Freed memory stays in its heap, so threads that use another heap cannot
 // reuse it. As a result, a processor's memory kept growing for twenty minutes in a one-hour
-// soak test. The following settings limit that growth.
+// soak test. The following constants limit that growth.
 const (
 	// mapFrom is the size, in bytes, of the smallest allocation that is mapped
 	// separately, and returned to the kernel when it is freed. Examples are the blocks of a

@@ -21,11 +21,11 @@ import (
 //	checking  a check is under way, or the process ended during a check; the state
 //	          also shows whether this is the first, second or third check in a row
 //
-// A process may also be killed during a check, and that is not a sign of damage. So the check is
+// A process may end during a check merely because it is killed, even if the store is intact. So the check is
 // repeated, and the store counts as damaged only after mostChecks unfinished checks in a row.
 // Damaged files can therefore abort at most four processes: one during normal use, and three during
 // checks. The file is locked while the store is in use, because two processes that open one store
-// would overwrite each other's state. A state is one byte, so it is written entirely or not at all.
+// would overwrite each other's marker. A state is one byte, so it is written entirely or not at all.
 type openMarker struct{ file *os.File }
 
 const (

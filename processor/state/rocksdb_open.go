@@ -83,7 +83,8 @@ func (r *rocksStore) openMarked() error {
 // openChecked opens and reads a store that was not closed cleanly. Its
 // argument is the number of earlier checks in a row that did not finish.
 func (r *rocksStore) openChecked(before int) error {
-	// Check one store at a time: if RocksDB aborts the process, only that store is suspected.
+	// Check one store at a time. If RocksDB aborts the process, only one store's marker then shows an unfinished check,
+	// so the other stores are not treated as damaged.
 	r.shared.checking.Lock()
 	defer r.shared.checking.Unlock()
 	if err := r.marker.set(markerChecking + byte(before)); err != nil {

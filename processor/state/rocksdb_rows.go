@@ -72,7 +72,7 @@ func (r *rocksRows) Next() bool {
 	r.started = true
 	if !r.it.Valid() {
 		r.err = classify(r.it.Err())
-		r.free(nil) // one more step of the iterator would make RocksDB abort the process
+		r.free(nil) // prevents further steps: RocksDB aborts the process if an invalid iterator is moved
 		return false
 	}
 	r.err = r.block.begin(r.it.Key().Data(), r.it.Value().Data())

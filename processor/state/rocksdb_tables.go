@@ -45,12 +45,11 @@ const (
 
 var errTable = errors.New("broken table")
 
-// removeBrokenTables deletes those tables that RocksDB must not open,
-// and describes their defects in its first result. A deletion alone does not make
-// the store damaged: only RocksDB can decide which tables belong to the
-// store. If a deleted table was still being written at a crash, RocksDB
-// would have deleted it as well. If the table belonged to the store, RocksDB reports
-// it as missing.
+// removeBrokenTables deletes those tables that RocksDB must not open, and describes their
+// defects in its first result. removeBrokenTables does not report the store as damaged,
+// because only RocksDB knows whether the store needs a table. A table that was still being
+// written at a crash is not needed, and RocksDB itself would delete it. If a deleted table
+// is needed, RocksDB reports it as missing when it opens the store.
 func removeBrokenTables(dir string) (broken, err error) {
 	paths, err := filepath.Glob(filepath.Join(globQuote(dir), "*.sst"))
 	if err != nil {

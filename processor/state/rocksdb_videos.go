@@ -11,10 +11,10 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// Videos implements [window.Table]. The ids should be in ascending order. If most of a
-// store's videos are requested, Videos moves an iterator from key to key, because such a step
-// costs much less than a look-up. Otherwise it looks up each id. It chooses between stepping
-// and looking up according to the number of steps that it needed for the recent ids.
+// Videos implements [window.Table]. The ids should be in ascending order. If most of a store's videos
+// are requested, Videos moves an iterator from key to key, because such a step costs much less than a
+// look-up. Otherwise it looks up each id. To choose between the two ways, Videos counts the steps that
+// the iterator needs to reach each id, and switches to look-ups for a while if they are too many.
 func (r *rocksStore) Videos(ids []string, videos []window.Video) error {
 	if r.db == nil {
 		return fmt.Errorf("read videos: %w", errClosed)
@@ -44,9 +44,9 @@ type walk struct {
 	it     *grocksdb.Iterator // nil until the first seek
 	stands bool               // whether the iterator is positioned at the field key
 	key    []byte             // in C's memory; nil after the last key
-	// If maxSteps steps do not reach a key, the walk stops stepping for a while and looks up
-	// each video instead. The field pause is the length of the next such pause, in look-ups.
-	// The field resting is the number of look-ups that are left in the current pause.
+	// If maxSteps steps do not reach a key, the walk stops stepping for a while and looks up each
+	// video instead. Such a period is called a pause. The field pause is the number of look-ups in
+	// the next pause. The field resting is the number of look-ups that are left in the current pause.
 	pause, resting int
 }
 

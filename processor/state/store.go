@@ -44,9 +44,9 @@ type Head struct {
 	// Changelog is the offset after the last changelog record that the content
 	// includes. It is not negative.
 	Changelog int64
-	// Epoch is the leader epoch of that last record, or an earlier epoch. It shows whether the
-	// changelog has lost the record, even after another record has taken the same offset. Epoch
-	// is window.NoEpoch if it is unknown.
+	// Epoch is the leader epoch of that last record, or an earlier epoch. By comparing epochs, a
+	// reader can detect that the changelog has lost the record, even after another record has
+	// taken its offset. Epoch is window.NoEpoch if it is unknown.
 	Epoch int32
 }
 

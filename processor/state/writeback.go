@@ -14,8 +14,8 @@ import (
 // panes. Therefore, much of the published data never has to reach the disk.
 // The rest is written in the background, in large sorted batches.
 //
-// Each batch that is written to disk contains all changes up to its head. So a crash takes the store back to
-// the state after one of its batches, just as it would without a writeBack.
+// Each write to disk is atomic, and combines all batches that were applied since the previous write. So a crash takes
+// the store back to the state after one of the applied batches, just as it would without a writeBack.
 type writeBack struct {
 	disk  Store       // a background goroutine may call disk.Apply while the task reads from this store
 	limit int         // size at which the recent publications are written to disk, in bytes

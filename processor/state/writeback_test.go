@@ -189,7 +189,8 @@ func TestWriteBackReportsAFailedWrite(t *testing.T) {
 	})
 }
 
-// A store that is closed because its disk is nearly full must not use up the remaining space.
+// A store that is closed because its disk is nearly full must not use up the remaining space. So after Discard, Close
+// does not write the recent publications.
 func TestDiscardLeavesTheDiskAsItIs(t *testing.T) {
 	disk := behindWriteBack{memoryDisk{new(state.Disk)}, 64 << 20}
 	p := newPublisher()

@@ -11,8 +11,8 @@ import (
 // safe for concurrent use.
 //
 // Random ids use a small alphabet, but contain no repeated text. Only entropy coding makes
-// such text smaller. lz4 has no entropy coding, and zstd applies entropy coding to such text
-// only with the option WithAllLitEntropyCompression.
+// such text smaller. lz4 has no entropy coding, so NewZstd uses zstd. It sets the option
+// WithAllLitEntropyCompression, without which zstd would skip entropy coding for such text.
 func NewZstd() (kgo.Compressor, error) {
 	e, err := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithAllLitEntropyCompression(true),
 		zstd.WithWindowSize(64<<10), zstd.WithEncoderCRC(false)) // the batch has a checksum
@@ -27,8 +27,8 @@ func (z zstdCompressor) Compress(
 	return z.encoder.EncodeAll(src, dst.AvailableBuffer()), kgo.CodecZstd
 }
 
-// leastCompressed is the size of the smallest batch that is compressed, in bytes. Each
-// compressed batch has a fixed cost for the producer, the broker and every reader.
+// leastCompressed is the size of the smallest batch that is compressed, in bytes. Compressing a smaller batch does not
+// pay off, because each compressed batch has a fixed cost for the producer, the broker and every reader.
 const leastCompressed = 1 << 10
 
 // compress compresses the records, unless c is nil or compression would not pay off.

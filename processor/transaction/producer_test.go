@@ -207,8 +207,8 @@ func TestFenceEndsTheOldProducer(t *testing.T) {
 	})
 }
 
-// If one partition refuses its records, no partition gets any, and the producer is of no further use:
-// its next transaction would commit the records that the other partitions have already accepted.
+// If one partition refuses its records, nothing is committed in any partition, and all later commits of the producer
+// fail. Otherwise its next transaction would also commit the records that the other partitions have already accepted.
 func TestRefusalFailsTheWholeTransaction(t *testing.T) {
 	for _, refusal := range []*kerr.Error{kerr.MessageTooLarge, kerr.TopicAuthorizationFailed, kerr.NotEnoughReplicas} {
 		run(t, func(w *world) {
@@ -240,7 +240,7 @@ func TestDeletedTopicFailsTheTransaction(t *testing.T) {
 			if err != nil {
 				w.Fatal(err)
 			}
-			time.Sleep(time.Minute) // old brokers take writes by topic name, so only new metadata shows the change
+			time.Sleep(time.Minute) // until the metadata is refreshed; writes to old brokers have no topic id
 			err = w.commit(p, 1, 2)
 			if !errors.Is(err, kerr.UnknownTopicID) && !errors.Is(err, kerr.UnknownTopicOrPartition) ||
 				errors.Is(err, context.DeadlineExceeded) {

@@ -99,7 +99,8 @@ func FuzzRecords(f *testing.F) {
 }
 
 // BenchmarkCompress compresses data like that in the internal topics: random UUIDs, each followed by a small
-// number. At 5,000 likes a second, a batch of PARTITION is as large as the case with 40 videos.
+// number. At 5,000 likes a second, the stage PARTITION writes batches of the same size as the benchmark's batch with 40
+// videos.
 func BenchmarkCompress(b *testing.B) {
 	lz4, err1 := kgo.DefaultCompressor(kgo.Lz4Compression())
 	zstd, err2 := kgo.DefaultCompressor(kgo.ZstdCompression())

@@ -29,8 +29,9 @@ type progress struct{ error }
 
 func (p progress) Unwrap() error { return p.error }
 
-// retry calls the function try until a call succeeds or fails for good, or until ctx is done. If ctx
-// is done and the last try made no progress, the error also wraps the failure that was being retried.
+// retry calls the function try until a call succeeds or fails for good, or until ctx is done. If ctx is done, the
+// returned error also wraps the error that caused the last retry. That earlier error is left out if ctx interrupted a
+// try that had made progress.
 func retry(ctx context.Context, try func() error) error {
 	var before error
 	var unknownSince time.Time

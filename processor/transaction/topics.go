@@ -34,7 +34,8 @@ const topicsFor = 10 * time.Second
 // errReplaced is the error for a topic whose id has changed. What a task writes depends on
 // what it wrote earlier, and the new topic lacks those records. So the producer must not
 // write to the new topic. Before Kafka 4.1, a produce request identifies its topic by name,
-// not by id. With such old brokers, the producer notices the new id within topicsFor.
+// not by id. Such old brokers accept writes to the new topic, so the producer notices the
+// new id only when it next looks up the leaders, within topicsFor.
 var errReplaced = fmt.Errorf("the topic was deleted and created again: %w", kerr.UnknownTopicID)
 
 // locate makes sure that the leaders of the partitions are known.

@@ -10,9 +10,9 @@ import (
 	"distributed-counter/likes"
 )
 
-// Batch is the value of a record in the repartition topic: what one commit of
-// an ingestion partition adds to one repartition partition. A commit writes to
-// every repartition partition, so that all of them get its watermark. If a commit has more
+// Batch is the value of a record in the repartition topic: what one commit of an ingestion
+// partition adds to one repartition partition. A commit writes to every repartition partition,
+// so that each of them gets the watermark of the ingestion partition. If a commit has more
 // than [MaxBatch] bytes for one partition, it writes several batches to that partition.
 //
 // The batches of an ingestion partition form a chain: the first commit begins at 0, and
@@ -208,9 +208,9 @@ func (w *batchWriter) endPane() {
 	}
 }
 
-// finish returns all batches. The last one carries the watermark, which covers
-// the deltas of all of them. The watermark makes the head of the last batch longer, so
-// finish copies that batch's deltas behind a new head. This happens once per commit.
+// finish returns all batches. Only the last one carries the watermark, so COUNT folds all deltas before it sees the
+// watermark. The watermark makes the head of the last batch longer, so finish copies that batch's deltas behind a new
+// head. This happens once per commit.
 func (w *batchWriter) finish() [][]byte {
 	w.endPane()
 	last := w.head

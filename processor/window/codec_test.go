@@ -100,8 +100,8 @@ func TestGoldenBytes(t *testing.T) {
 	}
 }
 
-// A commit that is larger than a batch is split. The watermark travels in the
-// last batch only, after the deltas that it covers.
+// A commit that is larger than a batch is split. Only the last batch carries the watermark, so the frontier does not
+// move until all deltas of the commit are folded.
 func TestLargeCommitIsSplit(t *testing.T) {
 	s := window.NewCombiner(window.CombinerConfig{RepartitionPartitions: 1}, window.IngestionPosition{Identity: codecIdentity})
 	identity := codecIdentity

@@ -54,7 +54,7 @@ type Combiner struct {
 	cfg     CombinerConfig
 	pos     IngestionPosition // as of the last record added
 	flushed IngestionPosition // as of the last Flush
-	resume  []Resumption      // one for each repartition partition; nil once the resumption has ended
+	resume  []Resumption      // one per repartition partition (see the func Resume); nil once none is needed
 	newest  int64             // greatest event time of a record, in ms
 	keys    *keySet           // nil before the first key
 
@@ -212,9 +212,9 @@ func (c *Combiner) Move(topic TopicID, next int64, epoch int32) {
 	}
 	c.pos.Move(topic, next, epoch)
 	for i := range c.resume {
-		// The records after the move have a later epoch than the last record that was read. If a
-		// repartition partition has seen no epoch after that record's, it lacks all records after the
-		// move. Otherwise it may already have some of them, and ReadEpoch will find out which.
+		// The records after the move have a later epoch than the last record that was read. So a repartition partition
+		// lacks all these records unless it has received a record of such a later epoch. If it has received one,
+		// ReadEpoch will find out which records it still lacks.
 		if r := &c.resume[i]; r.Epoch <= last {
 			c.lacks(r)
 		}
@@ -250,9 +250,9 @@ func (c *Combiner) Dirty() bool { return c.pos != c.flushed }
 
 // Commit is what one transaction of PARTITION writes.
 type Commit struct {
-	// Batches holds the record values for each repartition partition, in the
-	// order in which they must be written: the last batch of each partition
-	// carries the watermark, which covers the deltas of all its batches.
+	// Batches holds the record values for each repartition partition, in the order in which they
+	// must be written: only the last batch of each partition carries the watermark, and COUNT
+	// must fold all deltas before it sees the watermark.
 	Batches [][][]byte
 	// Position is written last.
 	Position IngestionPosition

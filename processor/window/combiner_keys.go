@@ -52,19 +52,19 @@ func (c *Combiner) addKey(offset, eventTime int64, video, key []byte) error {
 // before the first Add. If KeysFrom equals Next, there are no such records.
 func (c *Combiner) KeysFrom() int64 { return max(c.keysFrom, c.flushed.Next-c.flushed.Keys) }
 
-// TakeKeys takes the idempotency keys of another Combiner. The other Combiner must
-// have the keys of all records with offsets below the argument next. It must have no key
-// of a record at or after this Combiner's position. After the call, only two uses of the other
-// Combiner are allowed: reading its position, and passing it to TakeKeys of a third Combiner.
+// TakeKeys takes the idempotency keys of another Combiner. The other Combiner must have the
+// keys of all records with offsets below the argument next. It must not have the key of any
+// record at or after the position of c. After the call, only two uses of the other Combiner
+// are allowed: reading its position, and passing it to TakeKeys of a third Combiner.
 func (c *Combiner) TakeKeys(from *Combiner, next int64) {
 	if c.flushed.Keys > 0 { // otherwise all keys are older than KeyConfig.Window
 		c.keys, c.keysFrom = from.keys, next
 	}
 }
 
-// KeysSince returns the event time, in milliseconds since the epoch, of the oldest keys
-// that can still be needed. The caller of Remember may skip all records before the first
-// one with this event time or a later one, even if they lie at or after the offset KeysFrom.
+// KeysSince returns the event time, in milliseconds since the epoch, of the oldest keys that
+// can still be needed. When the caller reads keys for Remember, it need not begin at the offset
+// KeysFrom. It may skip ahead to the first record whose event time is KeysSince or later.
 func (c *Combiner) KeysSince() int64 { return c.newest - c.cfg.Keys.Window.Milliseconds() }
 
 // An OldKey is the idempotency key of a record that was added before a Combiner's

@@ -35,7 +35,7 @@ func TestQuietPanesTakeNoMoreMemory(t *testing.T) {
 	runtime.KeepAlive(c)
 }
 
-// While likes are sent again, a combiner skips the likes that a repartition partition already has.
+// A combiner that resumes (see window.Resume) skips the likes that a repartition partition already has.
 // Skipped likes add no sums, but their videos take memory, so they must still make the combiner full.
 func TestSkippedVideosAreBounded(t *testing.T) {
 	const sums = 100

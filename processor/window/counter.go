@@ -20,15 +20,13 @@ var ErrForeign = errors.New("repartition topic does not fit")
 // earlier batches are missing, or the record repeats likes that were already folded.
 var ErrGap = fmt.Errorf("%w: this batch does not continue the chain", ErrForeign)
 
-// Counter is COUNT's core. It folds one partition of the repartition topic into
-// panes, and plans what to publish. It folds each record's deltas first, and
-// then the record's watermark, which may move the frontier. A like counts in
-// its own pane, unless that pane is before the frontier already. Then the like
-// is late, and counts in the frontier's pane. Kafka Streams and Flink would drop a
-// late like; here it counts in exactly one window of each length. Only records move
-// the frontier, so the pane of each like depends on the topic alone: a replay from
-// [Position.Replay], with the progress in [Position.At], puts every like
-// into the same pane as before.
+// Counter is COUNT's core. It folds one partition of the repartition topic into panes, and plans what
+// to publish. It folds each record's deltas first, and then the record's watermark, which may move the
+// frontier. A like counts in its own pane, unless that pane is before the frontier already. Then the
+// like is late, and counts in the frontier's pane. Kafka Streams and Flink would drop a late like;
+// here it counts in exactly one window of each length. Only records move the frontier, so the pane of
+// each like depends on the topic's contents alone, not on a clock. Therefore a replay from
+// [Position.Replay], with the progress in [Position.At], puts every like into the same pane as before.
 //
 // The active task and a standby task fold records in the same way. The active task also calls Plan,
 // writes the [Chunk], and calls Apply once the chunk is committed. A standby calls Follow with the
@@ -102,7 +100,8 @@ func (c *Counter) Slowest() (partition int, watermark time.Time) {
 	return partition, time.UnixMilli(marks[partition].Watermark)
 }
 
-// Due reports whether there is something to publish. If the due panes have no likes, that is only a new position.
+// Due reports whether there is something to publish. If the due panes have no likes, the publication consists only of a
+// new position.
 func (c *Counter) Due() bool { return c.progress.Frontier > c.pos.Published }
 
 // DuePanes returns the number of panes that are due and have unpublished likes.

@@ -177,8 +177,8 @@ func TestPlanWithoutRoomMakesProgress(t *testing.T) {
 	}
 }
 
-// A counter cannot go back to an earlier position: it has already
-// dropped the counts that were published after that position.
+// A counter cannot go back to an earlier position: it has already dropped the counts that were published between the
+// earlier position and its current one.
 func TestFollowRefusesToGoBack(t *testing.T) {
 	at := func(published likes.Pane, cursor string, replay int64) window.Position {
 		return window.Position{Identity: modelIdentity, Published: published, Cursor: cursor, Replay: replay}

@@ -35,7 +35,8 @@ const leastSlots = 1 << 10
 const denseSlots = 1 << 17
 
 // grownBy returns how many more bytes the index takes than an empty index. If a large index is about to grow,
-// grownBy returns its future size. So a counter is full before a doubled index exceeds the counter's limit.
+// grownBy returns its future size. The counter thus reports that it is full early, before the index doubles and exceeds
+// the counter's memory limit.
 func (x *index) grownBy() int {
 	n := len(x.slots)
 	if n >= denseSlots && x.used > n/16*11 {
@@ -91,7 +92,7 @@ func (x *index) remove(hash uint64, t *tally) {
 		free = (free + 1) & mask
 	}
 	for i := (free + 1) & mask; x.slots[i].t != nil; i = (i + 1) & mask {
-		// The search for a tally begins at its home slot. If the home slot lies after the
+		// The search for a tally begins at its home slot, which its hash selects. If the home slot lies after the
 		// free slot, that search never meets the free slot, so the tally stays where it is.
 		if home := x.slots[i].hash & mask; (i-home)&mask >= (i-free)&mask {
 			x.slots[free] = x.slots[i]

@@ -43,8 +43,8 @@ const NoEpoch int32 = -1
 // Kafka can also lose positions. Then a new task begins at a place in the chain that an
 // earlier task has already passed, and may put different likes at the same places. If a
 // batch of the new task began where a batch of the earlier one ended, COUNT would mistake
-// the batches of the two tasks for one chain. So the first commit of each task leaves out a
-// random number of places; see [CombinerConfig.LeaveOut].
+// the batches of the two tasks for one chain. To make such a match unlikely, the first
+// commit of each task leaves out a random number of places; see [CombinerConfig.LeaveOut].
 func (p *IngestionPosition) Chain() int64 { return p.Base + p.Next }
 
 // Move moves the position to another offset, in the same ingestion topic or in another one. All

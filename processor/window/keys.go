@@ -179,8 +179,8 @@ func (s *keySet) sliceOf(at, offset int64) *keySlice {
 // begin returns the start of the slice that contains the given event time.
 func (s *keySet) begin(at int64) int64 { return at - (at-earliest)%s.slice } // at is never below earliest
 
-// timeOf returns the event time whose low 32 bits are given. That time is neither after
-// s.newest nor more than two windows before s.newest, because advance has removed older keys.
+// timeOf returns the event time whose low 32 bits are given. These bits are enough, because a key's time lies within
+// the two windows that end at s.newest: advance removes all older keys.
 func (s *keySet) timeOf(low uint32) int64 { return s.newest - int64(uint32(s.newest)-low) }
 
 // advance moves the end of the window to a newer event time. When a new slice begins,
@@ -222,8 +222,8 @@ func (s *keySet) from(next int64) int64 {
 	return next
 }
 
-// keyTable is a hash table with linear probing. Nearly every key is new, and the
-// search for it ends at a free slot, usually in the first cache line that it reads. To keep searches
+// keyTable is a hash table with linear probing. Nearly every key that is looked up is not in the table yet, so its
+// search ends at a free slot, usually in the first cache line that it reads. To keep searches
 // that short, a slot holds all data of a key, and each rebuild leaves nearly half of the slots free.
 type keyTable struct {
 	slots []keySlot

@@ -83,7 +83,7 @@ func (w *keyWorld) restart() {
 		w.task.TakeKeys(w.standby, w.known)
 		w.takenOver++
 	}
-	w.standby = nil // the task may share the standby's key set now, and will add uncommitted keys to that set
+	w.standby = nil // unusable: the task may have taken its key set, and will add uncommitted keys to that set
 	end := w.task.Next()
 	if w.keepAborted {
 		end = max(end, next)

@@ -238,8 +238,9 @@ func (w *world) crash(m *member) {
 }
 
 // elect makes a follower fence the others and write a barrier. Once it has read the barrier, it leads.
-// A member that is itself fenced before it reads its barrier may find the barrier compacted away. Such
-// a member must not lead, because the videos that it has read may be newer than its position.
+// If another member is elected before then, compaction may remove the first member's barrier, since all barriers have
+// the same key. The first member must then not lead, because its store may hold counts that are newer than the last
+// position that it has read.
 func (w *world) elect(m *member) {
 	if m.role != follows {
 		return

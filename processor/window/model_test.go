@@ -39,7 +39,7 @@ import (
 //	               before the record at that offset
 //	running        running counts equal those of the oracle for the part of the
 //	               repartition topic that was folded, and at the end none is stale
-//	stores         a store that was kept equals one restored from nothing, and
+//	stores         each member's store equals one restored from the changelog, and
 //	               all counters print the same state (I5)
 //
 // In the model, a fence is a single step. Brokers and rebalances are tested in
@@ -95,7 +95,7 @@ func TestModelCatches(t *testing.T) {
 			const limit = 4000
 			for s := range int64(limit) {
 				w := runWorld(s, tt.mutation)
-				if len(w.errs) > 0 && !strings.HasPrefix(w.errs[0], "panic") { // noticed by the model, not by the core
+				if len(w.errs) > 0 && !strings.HasPrefix(w.errs[0], "panic") { // a panic is not a finding of the model
 					t.Logf("schedule %d: %s", s, w.errs[0])
 					return
 				}

@@ -125,7 +125,7 @@ func (w *world) apply(m *member) {
 	if !w.storeFirst {
 		m.store.put(chunk)
 	}
-	m.store.next = m.written // the records that the member has just written need not be read again
+	m.store.next = m.written // the member need not read back the changelog records that it has just written
 	m.counter.Apply(chunk)
 }
 

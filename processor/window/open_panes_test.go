@@ -63,8 +63,8 @@ func TestPlanDoesNotGrowWithDuePanes(t *testing.T) {
 		window.IngestionPosition{Identity: modelIdentity})
 	minute := modelIdentity.Pane.Milliseconds()
 	for p := range int64(panes) {
-		// Each addition of a count that has unlikes allocates memory, so the allocations show how many additions Plan
-		// makes.
+		// The test uses unlikes, because Plan allocates memory whenever it adds a count that has unlikes. So the
+		// allocated bytes show how many additions Plan makes.
 		if err := s.AddLikes(s.Next(), p*minute, []byte("cat"), &likes.Headers{Count: -1}); err != nil {
 			t.Fatal(err)
 		}

@@ -8,9 +8,9 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// oracle recounts the repartition topic with slices and loops. Instead of the sums in batches, it gets the likes from
-// which each commit of PARTITION was made, with their event times. It uses types of the package under test, but none of
-// that package's functions.
+// oracle recounts the repartition topic with slices and loops. It does not read the sums in batches. Instead, for each
+// commit of PARTITION, it gets the individual likes with their event times. It uses types of the package under test,
+// but none of that package's functions.
 type oracle struct {
 	paneMS int64
 	counts []counted         // in the order of the repartition topic

@@ -74,7 +74,7 @@ func (o *openPanes) oldest(number likes.Pane) *pane {
 type pane struct {
 	number likes.Pane
 	// from is the offset of the first record that has an unpublished count for this
-	// pane. That count may belong to a video that the counter does not hold. A
+	// pane. In a partial counter, that count may belong to a video outside the counter's part. A
 	// replay that begins at this offset finds all unpublished counts of the pane.
 	from int64
 	at   Progress // the progress before that record

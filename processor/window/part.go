@@ -67,10 +67,9 @@ func (c *Counter) Successor() *Counter {
 	return next
 }
 
-// split returns the id at which a smaller part should end. That part gets
-// about half of the videos that have unpublished likes and come after the
-// cursor. split returns false if a new part could not hold fewer videos
-// than the counter holds now.
+// split returns the last id of a new part that is smaller than the counter's current one. The
+// new part gets about half of the videos that have unpublished likes and come after the cursor.
+// split returns false if a new part could not hold fewer videos than the counter holds now.
 func (c *Counter) split() (last string, ok bool) {
 	var ids []string
 	for _, s := range c.videos.byID.slots {

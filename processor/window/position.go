@@ -14,7 +14,7 @@ import (
 const (
 	PositionKey = "\x00p" // in the changelog and in the topic of positions
 	BarrierKey  = "\x00b" // marks the end of what earlier owners can have written
-	ResumeKey   = "\x00r" // in the topic of positions: readers must not rely on positions before this record
+	ResumeKey   = "\x00r" // in the topic of PARTITION's positions: marks all earlier positions as unreliable
 )
 
 // TransactionalID returns the transactional id of the task that writes its position
@@ -37,10 +37,9 @@ type Identity struct {
 	To    TopicID       // in PARTITION the repartition topic, in COUNT the changelog
 }
 
-// Position is the committed progress of a COUNT task: how far it has published,
-// and where to begin reading the repartition topic to rebuild what is not
-// published. It is the last record of each transaction of a publication, and is
-// stored together with what was published.
+// Position is the committed progress of a COUNT task: how far it has published, and where to begin reading the
+// repartition topic to rebuild what is not published. A Position is the last record of each transaction of a
+// publication, and is stored together with what was published.
 type Position struct {
 	Identity
 	// All panes before Published are published; Never means none.
@@ -55,7 +54,8 @@ type Position struct {
 	At Progress
 	// Running is the id of the last topic of running counts that was known to be complete. A complete topic has a
 	// record for every video that has final counts. If the current topic of running counts has another id, the topic
-	// was created again. The new topic has no record for a video that has had no likes since then.
+	// was deleted and created again. The new topic may be incomplete, because it lacks the videos that have had no
+	// likes since it was created.
 	Running TopicID
 	// Written is set if Kafka has lost the positions after this one, but has kept some of the
 	// final counts that the lost positions covered. For each of [likes.Windows], Written names

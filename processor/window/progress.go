@@ -108,9 +108,9 @@ func (p *Progress) leaveGone(b *Batch) {
 	}
 }
 
-// expect handles ingestion partitions that were gone, but that exist again according to
-// the batch. It makes the frontier wait for these partitions, and notes that none of their
-// records in the batch's ingestion topic has been read yet.
+// expect handles ingestion partitions that were gone, but that exist again according to the
+// batch. It makes the frontier wait for these partitions. It also sets their Origin, so that
+// they continue at offset 0 of the ingestion topic that the batch names.
 func (p *Progress) expect(b *Batch) {
 	for i := range p.Ingestion[:b.IngestionPartitions] {
 		if m := &p.Ingestion[i]; m.Watermark == gone {

@@ -41,7 +41,7 @@ type ChunkPane struct {
 	Values []Value
 
 	own  []*tally // the tallies of Values
-	sent []uint16 // for each of Values, how many new likes Chunk.Running includes
+	sent []uint16 // for each of Values, how many of the video's likes are first reported in Chunk.Running
 }
 
 // Final is the final count of one video in the window likes.Windows[Window]
@@ -62,11 +62,10 @@ type Value struct {
 // Records returns the number of records in the chunk.
 func (p *Chunk) Records() int { return p.records + 1 }
 
-// Plan returns the next chunk to publish, or nil if no pane is due. The chunk has the
-// due panes in ascending order, and the videos of each pane in byte order. It ends
-// after about limit records, but has at least one video. If no due pane has anything to
-// publish, the chunk contains only a position. The table must have the state as of the
-// counter's position.
+// Plan returns the next chunk to publish, or nil if no pane is due. The chunk has the due panes in
+// ascending order, and the videos of each pane in byte order. It ends after about limit records,
+// but has at least one video. If no due pane has anything to publish, the chunk contains only a
+// position. The table must hold exactly the counts that are published as of the counter's position.
 //
 // All records of one video in one pane are in the same chunk.
 func (c *Counter) Plan(published Table, limit int) (*Chunk, error) {
@@ -113,7 +112,8 @@ func (c *Counter) planPane(chunk *Chunk, published Table, number likes.Pane, lim
 		chunk.endsPart = true
 		c.setPosition(chunk, number, end)
 	case c.part.limited || number+1 == c.progress.Frontier || chunk.Records() > limit:
-		// A part that began at a cursor lacks the ids up to that cursor, so it cannot publish the next pane.
+		// If a partial counter began at a cursor, it lacks the videos up to that cursor. The next pane may have likes
+		// of these videos, so this counter cannot publish that pane.
 		chunk.endsPart = c.part.after != ""
 		c.setPosition(chunk, number+1, "")
 	default:

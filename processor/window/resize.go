@@ -80,9 +80,9 @@ type Share struct {
 //   - maxBatch: the size at which a batch is split, in bytes; a value above [MaxBatch]
 //     means MaxBatch
 //
-// Every like stays in its pane, and is late only if it was late before. The chain
-// of each ingestion partition continues where it ended. The caller divides the
-// published counts.
+// Every like stays in its pane, and is late only if it was late before. The chain of each
+// ingestion partition continues where it ended. Resize does not handle the published counts;
+// the caller must divide them among the new partitions.
 func Resize(from []*Unpublished, ingestion []IngestionPosition, partitions int, to Identity, running TopicID,
 	maxBatch int) (*Resized, error) {
 	r := resize{to: to, limit: min(maxBatch, MaxBatch)}
@@ -118,8 +118,8 @@ type resize struct {
 	end   Progress // the progress after the last record
 	open  []open   // by new partition
 	// Every batch must name an ingestion partition. All new batches that contain likes name the same partition,
-	// the carrier. The more ingestion records a batch covers, the more likes it may hold. So the carrier is the
-	// partition with the most records between r.begin and r.end.
+	// the carrier. The more ingestion records a batch covers, the more likes it may hold. To need as few batches as
+	// possible, Resize chooses as the carrier the partition with the most records between r.begin and r.end.
 	carrier int
 }
 
@@ -174,8 +174,8 @@ func (r *resize) settle(from []*Unpublished) error {
 		}
 	}
 	if low != r.end.Frontier {
-		// The least watermark decides the frontier, so the new batches could not
-		// move the frontier to where it is now.
+		// The watermark of a newly added ingestion partition lies before the frontier. A new repartition partition
+		// would compute its frontier from that watermark, and so would not reach the frontier of the old partitions.
 		return fmt.Errorf("%w: a new ingestion partition is behind the others", ErrUnsettled)
 	}
 	return nil
@@ -209,8 +209,8 @@ func (r *resize) follows(ingestion []IngestionPosition) error {
 	return nil
 }
 
-// reportGone gives each ingestion partition that is gone an ordinary watermark, because a
-// batch cannot carry the constant [gone]. Later batches show again that the partition is gone.
+// reportGone gives each ingestion partition that is gone an ordinary watermark, because a batch cannot
+// carry the constant [gone]. When COUNT folds later batches, it detects again that the partition is gone.
 func (p *Progress) reportGone(pane time.Duration) {
 	for i := range p.Ingestion {
 		if m := &p.Ingestion[i]; m.Watermark == gone {

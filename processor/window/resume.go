@@ -30,8 +30,9 @@ type Resumption struct {
 // Some repartition partitions may be behind others. Then the task reads from the earliest place on, and
 // a [Combiner] with the returned resumptions sends each partition only the likes that the partition
 // lacks. If all partitions have the same progress, there are no resumptions. The returned position also
-// has the earliest of all leader epochs. So a Kafka client that begins to read at this position notices
-// if Kafka has lost ingestion records that any repartition partition has already received.
+// has the earliest of all leader epochs. A Kafka client that begins to read at this position checks that epoch with the
+// broker. So the client notices if Kafka has lost ingestion records that any repartition partition has already
+// received.
 func Resume(
 	id Identity, have []IngestionProgress, start int64, grace time.Duration,
 ) (IngestionPosition, []Resumption, bool) {
@@ -58,7 +59,7 @@ func Resume(
 		resume[q] = r
 	}
 	if pos.Known {
-		pos.Newest, pos.Keys = pos.Watermark, pos.Next // any earlier record may have a key that matters
+		pos.Newest, pos.Keys = pos.Watermark, pos.Next // the idempotency keys of all earlier records may be needed
 	} else {
 		pos.Watermark = 0 // the likes that are read again will set the watermark
 	}

@@ -35,7 +35,7 @@ type happened struct {
 	cut     int // the ingestion partition lost its last records
 	resumed int // a task had to send likes again
 	again   int // a new task began while its predecessor was still resending likes
-	moved   int // a task that was resending likes noticed that Kafka had lost records that had already been read
+	moved   int // while resending likes, a task noticed that Kafka had lost records before the task's position
 }
 
 // resumed is an ingestion partition, its task, and what the task has written.

@@ -20,12 +20,13 @@ type RunningCounts struct {
 	Counts [len(likes.Windows)]Count // indexed like likes.Windows
 }
 
-// TakeRunning returns the running counts of waiting videos, in the order of their ids. A video waits if its counts have
-// changed since they were last taken. The argument limit is the greatest number of videos to return. If more videos
-// wait, up to half of the limit goes to the videos with the most new likes. Up to a quarter goes to the videos that
-// began to wait most recently, so that a burst of many videos does not delay later likes. The rest goes to the videos
-// that have waited longest, so that no video waits forever. The table must have the state as of the counter's position.
-// The returned ids are valid until the next call of Fold.
+// TakeRunning returns the running counts of waiting videos, in the order of their ids. A video
+// waits if its counts have changed since they were last taken. The argument limit is the greatest
+// number of videos to return. If more videos wait, up to half of the limit goes to the videos with
+// the most new likes. Up to a quarter goes to the videos that began to wait most recently, so that
+// a burst of many videos does not delay later likes. The rest goes to the videos that have waited
+// longest, so that no video waits forever. The table must hold exactly the counts that are
+// published as of the counter's position. The returned ids are valid until the next call of Fold.
 //
 // The returned videos no longer wait. So if the transaction with their
 // counts is not known to have committed, the caller must drop the counter.
@@ -71,8 +72,8 @@ func (c *Counter) AllAnnounced(topic TopicID) { c.pos.Running = topic }
 // HasRunning reports whether TakeRunning may return anything.
 func (c *Counter) HasRunning() bool { return c.queues.any() }
 
-// lookUp returns the published state of each of the given videos. It reads the table only for videos that have no
-// valid copy of their state. The videos must be in the order of their ids. The result is valid until the next call
+// lookUp returns the published state of each of the given videos. It reads the table only for videos whose tally has no
+// up-to-date copy of that state. The videos must be in the order of their ids. The result is valid until the next call
 // of lookUp, Fold, Apply, Follow or Limit.
 func (c *Counter) lookUp(published Table, videos []*tally) ([]*Video, error) {
 	c.videos.prefetch(videos)
@@ -126,9 +127,9 @@ func rankOf(likes uint16) uint8 { return uint8(min(bits.Len16(likes), ranks)) }
 
 // runningQueues holds the videos that wait for their running counts to be taken, in one queue per
 // rank. A video enters the queue of rank 1 with its first new like. Whenever its rank rises, it also
-// enters the queue of the new rank. A video that was taken or has risen stays in its old queues and
-// is skipped there. So adding a like never requires a search through a queue. A video is never in
-// one queue twice, so the number of videos with unpublished likes bounds the length of each queue.
+// enters the queue of the new rank. If a video's running counts are taken or its rank rises, the video is not removed
+// from its old queues; pick skips it there later. So adding a like never requires a search through a queue. A video is
+// never in one queue twice, so the number of videos with unpublished likes bounds the length of each queue.
 type runningQueues struct {
 	queues [ranks]queue
 	// latest has the videos that began to wait most recently, with the newest at the end. Some may no longer
@@ -177,9 +178,9 @@ func (t *tally) sent(n uint16) {
 // allSent notes that running counts include all likes of a video.
 func (t *tally) allSent() { t.unsent, t.rank = 0, 0 }
 
-// maxUnsent is the value at which tally.unsent stops growing. Further likes do not show there, so a chunk notes at
-// most maxUnsent-1 likes as sent. The video then still waits after Apply, and no like is left out of its running
-// counts.
+// maxUnsent is the value at which tally.unsent stops growing. A like that is folded between Plan and Apply may
+// therefore leave tally.unsent unchanged. To allow for this, a chunk notes at most maxUnsent-1 likes as sent. A video
+// that has reached maxUnsent then still waits after Apply, so its next running counts include such a like.
 const maxUnsent = math.MaxUint16
 
 // minCompact is the length below which compacting a queue is not worth the

@@ -10,8 +10,8 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// A silent ingestion partition keeps panes open for hours. The memory of running
-// counts must not grow with that time.
+// A silent ingestion partition keeps panes open for hours. The queues of the videos that wait for running counts must
+// not keep growing during that time.
 func TestAnnouncementsAreBoundedByVideos(t *testing.T) {
 	race.SkipSlow(t)
 	c := window.NewCounter(window.Position{Identity: modelIdentity, Published: never, At: window.Progress{Frontier: never}})

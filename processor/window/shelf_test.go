@@ -47,7 +47,8 @@ func (s *shelf) Pane(p likes.Pane, after string) window.Rows {
 	return r
 }
 
-// shelfRows overwrites the id of a row at the next call of Next or Close, as the contract of Rows allows.
+// shelfRows implements window.Rows. It overwrites the id of a row at the next call of Next or Close, as that interface
+// allows. So tests fail if the counter keeps an id for too long.
 type shelfRows struct {
 	row  window.Row
 	rest []window.Row

@@ -30,7 +30,7 @@ type storyCombiner struct {
 type storyMember struct {
 	counter  *window.Counter
 	store    *shelf
-	followed int // the number of committed chunks that the member has taken in
+	followed int // the number of committed chunks that the member has written or followed
 }
 
 func newStory() *story { return &story{members: map[string]*storyMember{}} }
@@ -177,7 +177,7 @@ func (s *story) runMember(m *storyMember, words []string) (string, error) {
 	case "follow":
 		return s.follow(m, number(words, len(s.committed))), nil
 	case "crash":
-		if len(words) > 1 { // lost
+		if len(words) > 1 { // the command "crash lost" also loses the store
 			m.store = newShelf()
 			for _, chunk := range s.committed[:m.followed] {
 				m.store.put(chunk)

@@ -45,8 +45,8 @@ func (s *tallies) newTally() *tally {
 		s.free[n-1], s.free = nil, s.free[:n-1]
 		return t // t.queued is not reset, since the tally may still be in the queues for running counts
 	}
-	// Allocating many tallies at once would be faster. But tallies are forgotten in another order than they were
-	// created, so a few survivors would keep nearly all of that memory in use.
+	// Allocating many tallies at once would be faster. But tallies are not forgotten in the order of their creation,
+	// and one remaining tally would keep its whole block in memory. So hardly any block would be freed.
 	return new(tally)
 }
 

@@ -34,8 +34,8 @@ func (s *tallies) full() bool { return s.limit > 0 && s.memory() > s.limit }
 // roomy reports whether there is memory for more copies of published states.
 func (s *tallies) roomy() bool { return s.limit == 0 || s.memory() < s.limit/2 }
 
-// remember keeps a copy of a video's published state, which is valid during the given epoch. If the video has no
-// details yet, remember makes the copy only if there is room.
+// remember keeps a copy of a video's published state. The copy is valid while Counter.epoch equals the argument epoch.
+// If the video has no details yet, remember makes the copy only if there is room.
 func (s *tallies) remember(t *tally, published *Video, epoch uint64) {
 	if t.details == nil {
 		if !s.roomy() {

@@ -76,7 +76,8 @@ func TestForgottenVideosAreFreed(t *testing.T) {
 	runtime.KeepAlive([]any{c, ids, log, s})
 }
 
-// A tally keeps a pane in 32 bits, and the likes in 16. Other numbers must be counted exactly, too.
+// A tally keeps a pane's number in 32 bits, and the pane's likes in 16 bits. Counts must stay exact even if a number
+// does not fit into these bits.
 func TestNumbersThatATallyCannotHold(t *testing.T) {
 	const most = math.MaxUint16
 	for name, tt := range map[string]struct {

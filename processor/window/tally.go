@@ -16,7 +16,7 @@ type tally struct {
 	length uint8         // length of the id in the field short; 0 if the id is in the details
 	wide   bool          // the counts are in the details, and the field small is unused
 	idle   bool          // the tally is in tallies.idle
-	rank   uint8         // the highest queue in which the video waits, see runningQueues; 0 if it does not wait
+	rank   uint8         // highest rank of the runningQueues in which the video waits; 0 if it waits in none
 	queued uint16        // bit r is set if the tally is in the queue of rank r
 	unsent uint16        // likes and unlikes that no running count has included yet, up to maxUnsent
 

@@ -234,8 +234,8 @@ func TestMechanism(t *testing.T) {
 	}
 }
 
-// Before a session ends, the client renews it on the same connection, with the newest credentials. The client does so
-// some time before the end, as a safety margin. A session of one second is shorter than that margin, so the client
+// Before a SASL session ends, the client renews it on the same connection, with the newest credentials. The client does
+// so some time before the end, as a safety margin. A session of one second is shorter than that margin, so the client
 // renews such a session before each request.
 func TestSessionIsRenewed(t *testing.T) {
 	for _, tc := range []struct {
@@ -300,7 +300,7 @@ func TestRemediesForIAM(t *testing.T) {
 	for _, tc := range []struct {
 		remedy    string
 		wrong     []string // settings; an empty value removes the setting
-		tokenFile string   // EKS sets this with "IAM roles for service accounts", but not with Pod Identity
+		tokenFile string   // AWS_WEB_IDENTITY_TOKEN_FILE, which EKS sets for "IAM roles for service accounts"
 	}{
 		{"set COUNTER_KAFKA_TLS=on, too", []string{"COUNTER_KAFKA_TLS=", "COUNTER_KAFKA_TLS_CA="}, ""},
 		{"remove them", []string{"COUNTER_KAFKA_USER=x", "COUNTER_KAFKA_PASSWORD=x"}, ""},

@@ -170,8 +170,8 @@ type instance struct {
 
 func (b *Broker) start() error {
 	if err := restartTimeouts(b.cfg.Dir); err != nil {
-		// kfake's session file could not be rewritten, perhaps because the disk is full.
-		// Recover as after a crash: recoverData removes that file and ends all open
+		// restartTimeouts could not rewrite the file in which kfake saves open transactions, perhaps because
+		// the disk is full. Recover as after a crash: recoverData removes that file and ends all open
 		// transactions.
 		if failed := recoverData(b.cfg.Dir, b.decision); failed != nil {
 			return errors.Join(err, failed)
@@ -210,7 +210,7 @@ func (b *Broker) serve(opts ...kfake.Opt) (err error) {
 //
 // kfake passes each request to a control function, here [Broker.inspect]. If kfake is closed while
 // that function runs, kfake may save its state first and carry out the request afterward. The saved
-// state would then lack the request's effect. To prevent this, stop makes the control function refuse
+// state would then lack the request's effect. To prevent this, the method makes the control function refuse
 // all requests, and then sends a request of its own. kfake handles one request at a time, so all
 // earlier requests have finished once this request is refused.
 func (b *Broker) stop() (saved bool) {

@@ -24,7 +24,7 @@ type cleaner struct {
 	dir          string
 	segmentBytes int64
 	sizes        map[string]int64 // each partition's size after the last cleaning, by folder
-	sealed       map[string]bool  // segments that were complete at the last cleaning, and are not packed again
+	sealed       map[string]bool  // segments that were complete at the last cleaning, and need no more compression
 	seen         []*partition     // the partitions as they were when the current cleaning began
 }
 
@@ -108,8 +108,8 @@ func (c *cleaner) candidates(p *partition) (all [][]segment) {
 	if p.topic.compacted() && p.size() > c.sizes[p.dir] {
 		return [][]segment{p.segments}
 	}
-	// Pack (compress) only topics that have a retention time. If a topic has none, clients soon delete
-	// its records themselves, so packing them would be wasted work.
+	// Pack (compress) only topics that have a retention time. A topic without one, such as the repartition
+	// topic, has its records deleted soon by the processors, so packing them would be wasted work.
 	if _, bounded := p.topic.retention(); bounded {
 		for _, s := range p.segments[:len(p.segments)-1] {
 			if s.size >= c.segmentBytes && !c.sealed[p.topic.ID+s.path] {

@@ -11,10 +11,10 @@ import (
 // cleaner, offsets do not change, and a transaction keeps its marker as long as any of its
 // records is kept. compact reports whether there was anything to compact.
 //
-// Compaction may stop only at a boundary between batches at which no transaction was open. It stops at
-// the second-to-last such boundary. It must not continue to the last one, which can be the last stable
-// offset. Compaction could then remove the record or marker just before that offset, and
-// readers need this record or marker to see that they have reached the end.
+// Compaction may stop only at a boundary between two batches, and only if no transaction was open there.
+// It stops at the second-to-last such boundary, because the last one can be the last stable offset.
+// If compaction went that far, it could remove the record or marker just before the last stable offset.
+// Readers need this record or marker to see that they have reached the end.
 func compact(r *replacement, now time.Time) (worth bool, err error) {
 	tombstones := r.partition.topic.millis("delete.retention.ms", defaultTombstones)
 	s := survey{
@@ -114,8 +114,8 @@ func (s *survey) add(b *batch) {
 }
 
 // settle makes each committed record in s.pending the newest record of its key, and returns true.
-// While a transaction is open, settle does nothing and returns false. In that case, read_committed
-// consumers cannot see all pending records yet, so these records must not replace older ones.
+// While a transaction is open, settle does nothing and returns false. The reason is that read_committed
+// consumers cannot see some pending records yet, so these records must not replace older ones.
 func (s *survey) settle() bool {
 	if len(s.open) > 0 {
 		return false

@@ -8,7 +8,7 @@ import (
 )
 
 // listener accepts the connections of clients, and stays open while kfake restarts. A
-// client that connects during a restart waits for the next instance, and is not
+// client that connects during a restart waits until kfake runs again, and is not
 // refused.
 type listener struct {
 	inner  net.Listener

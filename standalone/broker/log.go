@@ -17,7 +17,7 @@ import (
 // therefore logs each kind of warning or error at most once per topic within [repeatAfter].
 type brokerLog struct {
 	log    *slog.Logger
-	errors atomic.Int64 // the number of errors, logged or not
+	errors atomic.Int64 // the number of errors, including those that were not logged
 
 	mu    sync.Mutex // guards kinds
 	kinds map[string]*repeated

@@ -63,9 +63,10 @@ func sizeOf(t *testing.T, path string) int64 {
 	return info.Size()
 }
 
-// A commit consists of a write of the decision, two writes per partition, and a write to
-// the producers file. Once the decision is written, the whole transaction must survive a kill,
-// whether the kill comes between two of the later writes or in the middle of one.
+// To commit, the broker first writes its decision to commit into a file. It then writes to
+// the segment and the index of each partition, and finally to kfake's file of producers.
+// Once the decision is written, the whole transaction must survive a kill, whether the kill
+// comes between two of the later writes or in the middle of one.
 func TestKillDuringCommit(t *testing.T) {
 	t.Parallel()
 	b := open(t, t.TempDir())
@@ -99,8 +100,8 @@ func TestKillDuringCommit(t *testing.T) {
 
 // If the process is killed before the decision is written, the whole transaction is
 // aborted. This holds even if the index has no entries for the transaction's batches. It also holds
-// for a client of an older Kafka version, which uses the same epoch as in its previous, committed
-// transaction.
+// for a client of an older Kafka version. Such a client keeps its epoch after a commit, so the decision
+// for its previous transaction must not be mistaken for a decision for the open one.
 func TestKillBeforeCommit(t *testing.T) {
 	t.Parallel()
 	for name, versions := range map[string]*kversion.Versions{"new client": kversion.Stable(), "old client": kversion.V3_7_0()} {

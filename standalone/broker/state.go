@@ -105,8 +105,8 @@ func fence(dir string, p producer, committed bool) error {
 	return appendFile(filepath.Join(dir, producersFile), append(entry, body...))
 }
 
-// updateSnapshot makes the snapshot of a partition describe its current segments, so that kfake accepts
-// the snapshot. If kfake ignored the snapshot, open transactions would not survive the restart.
+// updateSnapshot writes the current segments of a partition into its snapshot file. kfake ignores a snapshot
+// that does not match the segments, and open transactions would then not survive the restart of kfake.
 //
 // updateSnapshot also drops the aborted transactions below the offset abortedBelow from the snapshot,
 // since compaction has removed their records and markers. If such a transaction were still listed, a

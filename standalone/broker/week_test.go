@@ -56,8 +56,8 @@ func TestFastForward(t *testing.T) {
 			must(t, f.delete(f.topics.Repartition, p, f.logs[f.dirOf(f.topics.Repartition, p)].end))
 		}
 	}
-	// Final counts are kept for a week, so the data must stop growing after that. They are
-	// deleted only in whole segments, so the check allows for some growth.
+	// Final counts are kept for a week, so the data must stop growing after the first week. The check
+	// allows for some growth, because records are deleted only in whole segments.
 	if n := len(disk); n >= 9 && disk[n-1]-disk[n-2] > (disk[3]-disk[2])/2 {
 		t.Errorf("the data still grows after a week: %d bytes", disk)
 	}

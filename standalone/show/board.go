@@ -29,8 +29,8 @@ func (b *board) Update(l *likes.RunningCounts) {
 	v := b.videos[l.Video]
 	if v == nil {
 		v = new(video)
-		// If all likes of the video are in the longest window, the video is new: it had
-		// no likes before.
+		// If all likes of the video are in the longest window, treat the video as new. Add an
+		// earlier total of 0, so that the video's first likes are included in its likes per second.
 		if l.Windows[len(l.Windows)-1].Net() == l.Total {
 			v.speed.add(l.AsOf.Add(-time.Second), 0)
 		}

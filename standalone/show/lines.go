@@ -147,7 +147,7 @@ func (s *sums) Add(f *likes.Final, now time.Time) {
 	w.last = now
 }
 
-// Quiet removes and returns the windows to which no count was added after the given
+// Quiet removes and returns the sum of each window whose last count was added at or before the given
 // time. The window that ends earliest comes first.
 func (s *sums) Quiet(since time.Time) []sum {
 	var done []sum

@@ -80,8 +80,8 @@ func TestSums(t *testing.T) {
 	}
 }
 
-// End writes the lines that were kept. If earlier lines were dropped, it first writes a
-// line that reports this.
+// A Tail holds back the newest log lines, and writes them when its method End is called. If the Tail
+// has dropped older lines, End first writes a line that reports this.
 func TestTail(t *testing.T) {
 	var out bytes.Buffer
 	tail := show.NewTail(&out)

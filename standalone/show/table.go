@@ -24,8 +24,8 @@ type Table struct {
 	// Head returns the lines above the table. It is called for each update.
 	Head func() []string
 	// Log, if not nil, collects log lines, which would otherwise disturb the
-	// table. The newest lines are shown below the table. Before [Table.Run] returns, it writes
-	// all lines that Log has kept.
+	// table. The newest lines are shown below the table. All lines that the field Log has
+	// kept are written out before [Table.Run] returns.
 	Log *Tail
 }
 

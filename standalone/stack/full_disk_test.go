@@ -89,7 +89,8 @@ func surviveFullDisk(t *testing.T, s settings.Settings, free func(string) (uint6
 			case status == http.StatusServiceUnavailable:
 				refused++
 			case status == http.StatusOK && fills < 5:
-				// Closing the stores has freed some space, so the test fills the disk again.
+				// When the disk became full, the processor closed its stores. That freed enough space
+				// for the like to be accepted, so the test fills the disk again.
 				accepted++
 				fills++
 				setFull(true)

@@ -121,7 +121,8 @@ func startVictim(t *testing.T, dir string) (_ <-chan []byte, kill func()) {
 	out, err := cmd.StdoutPipe()
 	cmd.Stderr = cmd.Stdout
 	if err == nil {
-		_, err = cmd.StdinPipe() // so that the child process ends when the test's process does
+		// The child process runs until this pipe is closed, so it cannot outlive the test's process.
+		_, err = cmd.StdinPipe()
 	}
 	if err == nil {
 		err = cmd.Start()

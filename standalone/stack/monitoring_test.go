@@ -55,7 +55,7 @@ func TestMonitoring(t *testing.T) {
 // query is one of a panel's queries.
 type query struct {
 	Expr, LegendFormat string
-	empty              bool // no data is expected: the query has data only after a problem, or it looks back a week
+	empty              bool // whether no data is expected, because the query shows only problems or looks back a week
 }
 
 // The replacer fixed substitutes constants for Grafana's variables. It also removes "offset -1h",

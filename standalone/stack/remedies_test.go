@@ -23,7 +23,7 @@ type attempt struct {
 	*testing.T
 	dir      string
 	settings []string
-	kept     int64 // the number of likes that are still in the stores, but whose final counts are lost
+	kept     int64 // the number of likes that remain in the stores' totals after the broker's data is lost
 }
 
 func (a *attempt) set(setting string) { a.settings = append(a.settings, setting) }

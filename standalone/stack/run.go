@@ -124,7 +124,9 @@ func (c *Config) run(ctx context.Context, on *ports, kafka *broker.Broker, dir *
 		return err
 	}
 	counter := setup.Config(p, dir, guard)
-	counter.Hold = guard.Err // the broker writes to the same disk as the stores
+	// Counting must wait while the disk is full, even with stores in memory, because the embedded broker
+	// writes to that disk.
+	counter.Hold = guard.Err
 	gateway := gatewaysetup.Config(p)
 	gateway.Listener, gateway.Page = on.gateway, web.Page()
 	if rest, found := strings.CutPrefix(gateway.APIURL, ":0/"); found { // port 0: fill in the port that the system chose
@@ -142,7 +144,7 @@ func (c *Config) run(ctx context.Context, on *ports, kafka *broker.Broker, dir *
 	parts.Go(func() error { guard.Run(ctx); return nil })
 	parts.Go(func() error {
 		// Cleaning waits until the stack is ready. A cleaning closes all connections,
-		// which would make the start fail. After a long downtime, a cleaning could also delete
+		// so the parts could fail to start. After a long downtime, an early cleaning could also delete
 		// likes that the processor has not read yet.
 		select {
 		case <-ready:

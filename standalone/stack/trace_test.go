@@ -17,7 +17,7 @@ func TestLikeIsFollowedInATrace(t *testing.T) {
 	collector := tracetest.New(t)
 	place, stop := start(t, small(t, t.TempDir(),
 		"OTEL_EXPORTER_OTLP_ENDPOINT="+collector.URL, "OTEL_TRACES_SAMPLER=parentbased_always_off", "OTEL_SERVICE_NAME=likes"))
-	like(t, place, "cat") // its trace is not recorded
+	like(t, place, "cat") // this like has no traceparent header, so no trace is recorded for it
 	watch(t, "http://"+place.Page+"/videos/likes/stream?ids=cat")
 	const id, click = "0af7651916cd43dd8448eb211c80319c", "b7ad6b7169203331"
 	r, err := http.NewRequest(http.MethodPost, "http://"+place.API+"/videos/cat/likes", nil)

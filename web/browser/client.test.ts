@@ -12,7 +12,7 @@ const test = storiesWith(2)
 
 const example = readFileSync(new URL('../client/example.html', import.meta.url), 'utf8')
 
-/** Opens the example page, after filling in the gateway's address and the video ids from the argument here. */
+/** Opens the example page, after filling in the gateway's address and the video ids of the given Place. */
 async function visitExample(page: Page, here: Place): Promise<void> {
   let shown = 0
   const html = example.replaceAll('http://localhost:8000', here.origin).replace(/video="[^"]+"/g, () => `video="${here.ids[shown++]}"`)

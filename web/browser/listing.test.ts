@@ -41,6 +41,6 @@ test('five thousand videos as a table: in pages, and in the order of their likes
   expect(await page.locator('[aria-sort="descending"]').innerText()).toMatch(/In all/)
   await eventually(() => total(page, most)).toBe(3)
   expect(await axeFindings(page, '#videos')).toEqual([])
-  await page.reload() // the browser remembers the choice
+  await page.reload() // the browser remembers the chosen order
   await eventually(async () => (await shown(page)).slice(0, 2)).toEqual([most, some])
 })

@@ -38,7 +38,7 @@ test('a long plan scrolls inside its box, and the ledger shows no counted total 
   const box = await page.locator('.plan').boundingBox()
   expect(box!.height).toBeLessThan(844)
   await plan(page, Array.from({ length: videos }, () => [1, 0, 0, 0, 0, 0, 0, 0, 0, 0]))
-  // The last row's message is visible, above the sums.
+  // An invalid value in the last row causes an error message. This message is visible, above the sums.
   await cell(page, videos - 1, 9).fill('abc')
   const [around, word, sums] = await Promise.all(['.plan', '.word', '.plan-sums'].map((part) => page.locator(part).boundingBox()))
   expect(word!.y).toBeGreaterThan(around!.y)

@@ -18,7 +18,7 @@ describe('mistakes of the original page that must not return', () => {
     await page.goto(here.origin)
     await eventually(() => lamps(page)).toContain('No API, retrying')
     expect(await page.locator('main').innerText()).toContain('Likes, counted as they arrive')
-    // Other people's likes are shown, although the titles are unknown.
+    // The page shows other people's likes, although it cannot get the videos' titles from the API.
     await eventually(async () => {
       await here.like(first, 1) // every try sends a like: a window may end before the page asks for its ranking
       return page.locator('.card').count()
@@ -173,7 +173,7 @@ describe('mistakes of the original page that must not return', () => {
     // depend on the speed of the machine.
     await page.clock.pauseAt(Date.now() + 10_000)
     await send(page).click()
-    await page.clock.runFor(100) // the page first waits to see whether another tab starts at the same time
+    await page.clock.runFor(100) // before it sends, the page waits to see whether another tab also starts a plan
     await eventually(() => page.getByRole('button', { name: 'Stop' }).count()).toBe(1)
     for (const each of [5, 2]) {
       for (let eighth = 1; eighth <= 8; eighth++) {

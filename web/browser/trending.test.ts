@@ -16,7 +16,7 @@ test('if its window has no likes, the ranking uses a longer window, and then the
   await eventually(shown).toMatch(/in a longer window, \S+.* Faust rocks \d/)
   const allTime = /of all time; no recent likes Faust rocks 3 Stream processing made simple 1$/
   await eventually(shown).toMatch(allTime)
-  await page.reload() // a new visitor has seen no window with likes
+  await page.reload() // after a reload, the page remembers no earlier ranking, just as for a new visitor
   await eventually(shown).toMatch(allTime)
   await eventually(async () => {
     await here.like(here.ids[2]!, 1) // every try sends a like: a window may end before the page asks for its ranking

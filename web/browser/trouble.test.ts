@@ -46,7 +46,8 @@ test('the API is unreachable for part of a plan: the failures are shown, and all
   await plan(sender, [Array(10).fill(10), quiet, quiet])
   await send(sender).click()
   await eventually(() => ledger(sender, 'sent')).toBeGreaterThan(5)
-  // The route blocks only new requests. So a like that fails has certainly not reached the API.
+  // The following line blocks new requests, but does not interrupt those that are under way. So a like that fails
+  // has certainly not reached the API.
   await sender.route(`${here.apiUrl}/**`, (route) => route.abort('connectionrefused'))
   await eventually(() => sender.locator('.failures').innerText()).toMatch(/failed tr(y|ies)[^]*does not answer[^]*Try now/)
   const failed = async () => Number.parseInt(await sender.locator('.failures').innerText(), 10)
@@ -89,7 +90,7 @@ test('if the gateway hangs for several windows, the page later gets the final co
   const sender = await generator(page)
   await plan(sender, [Array(10).fill(4), quiet, quiet])
   await send(sender).click()
-  // The final counts of some windows become due while no page is connected.
+  // The gateway hangs for three panes, so some windows end while the page receives nothing.
   await eventually(() => total(page, first)).toBeGreaterThan(8)
   here.gateway.freeze()
   await page.waitForTimeout(3 * pane)

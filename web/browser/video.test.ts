@@ -60,7 +60,7 @@ test('the chart shows the likes of past windows, and works with the keyboard', a
   const chart = page.getByRole('slider', { name: 'Window' })
   await chart.focus()
   await eventually(async () => {
-    await page.keyboard.press('End') // the window with the likes may still be the chart's last one
+    await page.keyboard.press('End') // every try presses End: at first, the newest window may still hold the likes
     return chart.getAttribute('aria-valuetext')
   }).toMatch(/^0 likes, .*, not final$/)
   // The chart's data comes from the gateway, so the chart still shows the past likes after a reload.

@@ -61,7 +61,8 @@ export class Api {
    * The option `keepalive` lets the request arrive even if the viewer leaves the page.
    */
   async like({ id, key, back = false }: { id: string; key: string; back?: boolean }): Promise<Outcome> {
-    // A browser resolves these two ids as path segments, and would send the like to another address.
+    // In a URL, a browser reads "." and ".." as the current and the parent folder, so it would send the like to
+    // the wrong address.
     if (id === '.' || id === '..') {
       return { is: 'refused', why: `no browser can address a video whose id is “${id}”`, again: undefined }
     }
@@ -127,8 +128,8 @@ export class Api {
   }
 
   /**
-   * Finds out why a request failed: a browser reports the same error when there is no answer and when
-   * the page may not read the answer. Requests that fail together share one diagnosis.
+   * Finds out why a request failed. The browser's error does not show whether there was no answer, or whether
+   * the page was not allowed to read the answer. Requests that fail together share one diagnosis.
    */
   #whyNoAnswer(): Promise<Trouble> {
     this.#probe ??= this.#diagnose().finally(() => (this.#probe = undefined))
@@ -186,7 +187,7 @@ function retryAfter(header: string | null): number {
   return Number.isNaN(wait) ? 1000 : Math.min(Math.max(0, wait), longestAdvice)
 }
 
-/** Returns the detail of a problem (RFC 9457), or the status. */
+/** Returns the field `detail` of an error answer (RFC 9457). If it is missing, returns a text with the HTTP status. */
 async function detail(answer: Response): Promise<string> {
   const problem: unknown = await answer.json().catch(() => undefined)
   const sentence = (problem as { detail?: unknown } | undefined)?.detail

@@ -15,7 +15,9 @@ type Receiver = {
 /** How counts arrive, and what the gateway reports about them. */
 export type Way = { by: 'events' | 'requests'; feed: FeedState | undefined }
 
-const pollEvery = 1500 // milliseconds, plus up to 50 %: two polls fit into the timeout of a Pulse
+// The least time between two polls, in milliseconds; the Stream adds up to 50 % at random. Two such intervals are
+// shorter than the time after which a Pulse reports that the gateway is silent.
+const pollEvery = 1500
 const pushedIn = 1000 // milliseconds by which a working stream may lag behind the answer to a poll
 
 /**
@@ -104,7 +106,8 @@ export class Fallback extends Gateway {
     const ids = this.#ids
     if (!ids || this.#asking) return
     const waiting = this.#told.splice(0)
-    const streamed = this.#stream.works && waiting.length === 0 ? this.#streamed.length : 0 // the stream covers this many ids, from the first on
+    // `streamed` is the number of videos, at the start of `ids`, whose counts the stream is expected to deliver.
+    const streamed = this.#stream.works && waiting.length === 0 ? this.#streamed.length : 0
     const asked = Date.now()
     this.#asking = true
     const request = ids.length > 0 ? this.counts(ids) : this.trending({ limit: 1 }).then((state) => ({ ...state, videos: [] }))
@@ -118,7 +121,7 @@ export class Fallback extends Gateway {
       const feed = readFeedState(answer)
       this.#heard(feed && { ...feed, reason: this.#stream.works ? this.way.get()?.feed?.reason : undefined })
     } else if (this.#ids && (!this.#stream.works || waiting.length > 0)) {
-      this.#told.push(() => undefined) // the next poll requests all videos again
+      this.#told.push(() => undefined) // this dummy caller makes the next poll pass on the counts of all videos
       this.way.set(undefined)
     }
     for (const done of waiting) done(told)
@@ -150,8 +153,8 @@ export class Fallback extends Gateway {
       if (final) this.#final(final)
     }
     const running = Object.fromEntries(windowNames.map((name) => [name, windows[name].running]))
-    // The page estimates the gateway's clock from as_of, but an answer lacks the time at which its counts were written.
-    // Use the start of the current window instead: the gateway's clock has at least reached that time.
+    // The page estimates the gateway's clock from as_of, the time at which counts were written. The answer to a poll
+    // lacks that time. Use the start of the current window instead: the gateway's clock has at least reached it.
     const live = readLive({ video_uid: id, total, windows: running, as_of: windows['1min'].running.start })
     if (live) this.#running(live)
   }

@@ -68,5 +68,5 @@ export const shortTitle = ({ id, title }: { id: string; title: string }): string
 /** Quotes a title for use in a sentence, and isolates it so that its writing direction does not affect the sentence. */
 export const quoted = (title: string): string => `“\u2068${title}\u2069”`
 
-/** 1 like, 2 likes. */
+/** Formats a number of likes: 1 like, 2 likes. */
 export const likes = (n: number): string => `${number(n)} ${n === 1 ? 'like' : 'likes'}`

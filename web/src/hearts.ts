@@ -17,7 +17,8 @@ export type HeartRequest = { id: string; key: string; back: boolean }
 
 const untouched: Heart = { liked: false, answered: 0, since: undefined }
 const pause = { first: 1000, last: 30_000 } // milliseconds between attempts
-// Processors remember a key for ten minutes by default. A like that is repeated later could count twice.
+// For how many milliseconds a like may be sent again. Processors remember an idempotency key for ten minutes by
+// default, so a like that is repeated after ten minutes could count twice.
 export const remembered = 9 * 60_000
 const othersTurn = 5000 // milliseconds after which this tab also sends another tab's unanswered request
 
@@ -104,7 +105,7 @@ export class Hearts {
     for (let failures = 0; ; ) {
       const { liked, answered, since } = this.#heart(id)
       const counted = answered % 2 === 1
-      // A request that may have arrived must be answered first, even if the heart was pressed again.
+      // An unanswered request may have reached the API. So keep repeating it, even if a later press has undone it.
       if (since === undefined && liked === counted) break
       if (since !== undefined && Date.now() - since > remembered) {
         this.#changeAfter(answered, id, (heart) => ({ ...heart, answered: answered + 1, since: undefined }))

@@ -14,9 +14,10 @@ type Observation = {
 export type Bar = { rate: number | undefined; observed: boolean }
 
 /**
- * The likes of a video over a span of time, in bars. From the first observation on, an increase of the total goes to
- * the bar in which it was received. After a lost connection, the increase is spread evenly over the outage. Unlikes are
- * not shown. Likes before the first observation are estimated from the counts of the known windows.
+ * The likes of a video over a span of time, as the bars of a chart. Each call of `observe` reports the video's total.
+ * From the first observation on, an increase of the total is added to the current bar. After a lost connection, the
+ * increase is spread evenly over the outage. Unlikes are not shown. Likes before the first observation are estimated
+ * from the counts of the known windows.
  */
 export class History {
   readonly #bar: number // milliseconds

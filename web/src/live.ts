@@ -30,7 +30,10 @@ function reported(feed: FeedState | undefined, requested: boolean): Connection {
   return { is: 'stale', asOf: feed.asOf, why: reasons[feed.reason ?? ''] ?? 'The gateway’s counts are out of date.', hangs: false }
 }
 
-/** The state of a video. leftAt is when the page stopped watching it; it is cleared once current counts arrive. */
+/**
+ * The state of a video. New counts are first kept in `next`. To publish them means to copy them to the Store `counts`.
+ * `leftAt` is when the page stopped watching the video. This field is cleared once current counts arrive.
+ */
 type Watched = { counts: Store<Counts>; history: History; next: Counts; leftAt?: number | undefined }
 
 /** Receives every count as it arrives, not only the newest. */
@@ -48,7 +51,8 @@ const reconnect = { reconnectionDelay: 500, reconnectionDelayMax: 5000, timeout:
 /**
  * The counts, as the gateway pushes them. This class does not depend on what is drawn: components
  * observe a video's Store, and the method `watch` chooses the videos. If the connection is lost, the
- * class reconnects by itself, registers again, and receives what it missed. Meanwhile, a Fallback gets the counts.
+ * class reconnects by itself, rejoins the videos' rooms, and receives what it missed. Until then, a Fallback gets the
+ * counts.
  */
 export class LiveCounts {
   readonly connection = new Store<Connection>({ is: 'connecting' })
@@ -188,8 +192,8 @@ export class LiveCounts {
     const asked = socket.timeout(answerIn).emitWithAck('register_room', { rooms: watched })
     this.#registered = asked.then(
       () => {
-        // The gateway sends the current counts of the rooms before its answer. Show those counts before the connection
-        // becomes 'live'.
+        // The gateway sends the current counts of the rooms before it acknowledges register_room, so these counts have
+        // arrived. Show them before the connection becomes 'live'.
         this.#told(watched)
         this.pulse.heard()
         this.#lostAt = undefined
@@ -217,7 +221,7 @@ export class LiveCounts {
     this.#publish()
   }
 
-  /** Requests a sign of life. While counts are stale, the answer also updates their asOf. */
+  /** Requests a sign of life. While counts are stale, the answer also updates the time up to which they are correct. */
   #probe(): void {
     if (document.hidden || !this.#socket?.connected) return
     this.#socket.timeout(answerIn).emit('get_feed_state', (failure: Error | null, payload: unknown) => {
@@ -252,7 +256,7 @@ export class LiveCounts {
     if (this.#link.is !== 'live' || this.pulse.silentSince.get() !== undefined) {
       if (this.#socket) this.#fallsBack ??= setTimeout(() => this.#fallBack(), this.#link.is === 'live' ? 0 : fallBackAfter)
     } else if (this.#endFallback()) {
-      void this.#register() // the fallback may have overwritten the socket's counts with older ones
+      void this.#register() // request the counts again: the fallback may have replaced them with older ones
     }
     const next = this.#now()
     if (JSON.stringify(next) !== JSON.stringify(this.connection.get())) this.connection.set(next)
@@ -286,7 +290,7 @@ export class LiveCounts {
     if (way) return reported(way.feed, way.by === 'requests')
     if (this.#link.is === 'connecting') return this.#link
     if (this.#link.is === 'away') {
-      // The library's reasons, such as "xhr poll error", name a transport and not the cause.
+      // Do not show Socket.IO's own message, such as "xhr poll error": it names a transport and not the cause.
       const cause = navigator.onLine ? 'it is not running, or the network does not reach it' : 'this device is offline'
       return { is: 'away', asOf: this.#lostAt, why: `No connection to the gateway: ${cause}.`, hangs: true }
     }

@@ -18,7 +18,8 @@ export function Page() {
   const view = useStore(route.view)
   const before = useRef(view)
   useEffect(() => {
-    // The clicked link is gone, so move the focus to the start of the new view, for the keyboard and screen readers.
+    // A change of view removes the link that had the focus. So move the focus to the start of the new view, for users
+    // of the keyboard and of screen readers.
     if (before.current !== view) document.querySelector<HTMLElement>('h1[tabindex], #videos')?.focus({ preventScroll: true })
     before.current = view
   }, [view])

@@ -9,8 +9,9 @@ type Known = { counts: Counts; row: number; now: number; ms: number; connected: 
 
 /**
  * Returns the last n windows of one length, oldest first. The last of them is the current window.
- * The counts of past windows come from the history, and the count of the current window comes from the pushed counts.
- * The pushed counts are also used for the previous window, until the history includes that window.
+ * The counts of past windows come from the argument `history`. The count of the current window comes from the argument
+ * `counts`, which the gateway has pushed. If `history` does not include the previous window yet, the count of that
+ * window also comes from `counts`.
  */
 export function slots(n: number, history: History | undefined, { counts, row, ...at }: Known): Slot[] {
   const current = running(counts, row, at)

@@ -38,7 +38,7 @@ export class Route {
     try {
       return id ? { video: decodeURIComponent(id) } : 'list'
     } catch {
-      return 'list' // the gateway serves no such address
+      return 'list' // the id is malformed; the gateway does not serve the page at such an address
     }
   }
 }

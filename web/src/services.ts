@@ -24,7 +24,10 @@ export const many = 24
 const recallShown = (): number =>
   recall('local', 'shown', (n) => (Number.isInteger(n) ? (n as number) : undefined)) ?? firstShown
 
-/** The address of the list. The HTML names it in data-root, because a video's page has a deeper path. */
+/**
+ * Returns the address of the list of videos. It is taken from the HTML attribute data-root, because the current address
+ * may be a deeper one, such as that of a video's page.
+ */
 const root = (): string => new URL(document.documentElement.dataset['root'] ?? '.', document.baseURI).href
 
 /** The page's state and services. They exist outside of React's components. */
@@ -126,7 +129,8 @@ export class Services {
 
   #listed(): void {
     const listed = this.api.videos.get()
-    // The ranking is only a substitute for the API's list. Do not use it until a request for that list has failed.
+    // Without the API's list, the page lists the most liked videos. It does so only after a request for the API's list
+    // has failed.
     if (listed === undefined && this.api.health.get().is === 'connecting') return
     const list = this.trending.list.get()
     const liked = list && 'window' in list ? list.videos.map(({ id }) => ({ id, title: id })) : undefined

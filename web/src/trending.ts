@@ -12,8 +12,9 @@ export type AllTime = { videos: Ranked[]; among: number }
 /** The most liked videos, requested regularly while the page is visible. */
 export class Trending {
   /**
-   * The first ranking that has likes. The current and the previous window of the chosen length are tried first, then
-   * these two windows of each longer length, and finally the totals. The field `row` is the index of the chosen length.
+   * The ranking to show. It is the first of the following that has likes: the current or the previous window of the
+   * chosen length; the current or the previous window of each longer length; the totals.
+   * The field `row` is the index of the chosen length.
    * The list is undefined before the first answer.
    */
   readonly list = new Store<((Ranking | AllTime) & { row: number }) | undefined>(undefined)
@@ -23,7 +24,9 @@ export class Trending {
   readonly #gateway: () => Gateway
   #row = 0
   #turn = 0 // the number of the newest request; answers to older requests are ignored
-  #ranked: readonly Ranked[] = [] // the last ranking's videos; #totals ranks them even if the API does not list them
+  // The videos of the most recent ranking of a window. The method #totals includes them, even if they are not in the
+  // API's list.
+  #ranked: readonly Ranked[] = []
   #allTime: { list: AllTime; at: number } | undefined
   #timer: ReturnType<typeof setTimeout> | undefined
 

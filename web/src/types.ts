@@ -10,7 +10,10 @@ export type WindowName = (typeof windowNames)[number]
 /** A count of the half-open window [start, end), and how many likes were taken back in it. */
 export type Bounded = { start: number; end: number; count: number; unlikes?: number | undefined }
 
-/** Returns a window's likes minus its unlikes, but at least 0: an unlike can take back a like of an earlier window. */
+/**
+ * Returns a window's likes minus its unlikes, or 0 if that difference is negative. It can be negative because an unlike
+ * can take back a like of an earlier window.
+ */
 export const net = ({ count, unlikes = 0 }: Pick<Bounded, 'count' | 'unlikes'>): number => Math.max(0, count - unlikes)
 
 /** The running counts of a video: the value of a record in the running-counts topic. */

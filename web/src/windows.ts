@@ -27,8 +27,8 @@ export function windowAt(now: number, ms: number): { start: number; end: number 
 
 /**
  * Returns the running count of the current window. The gateway sends no message when a window ends. So if the last
- * known window has ended, the current window is assumed to have no likes. If the page is disconnected, the count of
- * such a window is undefined rather than 0.
+ * known window has ended, the current window is assumed to have no likes. But a disconnected page cannot assume that,
+ * so the count of the current window is then undefined rather than 0.
  */
 export function running(c: Counts, row: number, at: { now: number; ms: number; connected: boolean }) {
   const last = c.running[row]

@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from 'vitest'
 import { Fallback } from '../src/fallback'
 
-// The client's module reads the global `document` at import time, so the stub must exist before the imports run.
+// client/src/stream.ts reads the global `document` at import time, so this stub must exist before the imports run.
 const page = vi.hoisted(() => {
   const document = { hidden: false, addEventListener: vi.fn(), removeEventListener: vi.fn() }
   vi.stubGlobal('document', document)

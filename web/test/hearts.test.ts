@@ -150,7 +150,7 @@ test('when one tab gets the answer, the other tab clears its error message and s
   for (const tab of tabs) tab.start()
   counter.answers = () => away
   tabs[0].press('cat')
-  await vi.advanceTimersByTimeAsync(40_000) // by now, each pause lasts at least half a minute
+  await vi.advanceTimersByTimeAsync(40_000) // by now, each pause between attempts lasts at least half a minute
   expect(tabs.map((tab) => tab.troubles.get().has('cat'))).toEqual([true, true])
   counter.answers = () => counted
   tabs[1].retry()

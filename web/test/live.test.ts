@@ -40,7 +40,7 @@ test('likes that came while a video was not watched are spread over that time', 
   const rates = () => live.historyOf('a').until(Date.now() + 10_000).map((bar) => bar.rate)
   const away = async () => {
     await live.watch(['b'])
-    push('a', socket.total) // a message that was already on its way
+    push('a', socket.total) // these counts were already on their way when the page stopped watching `a`
     await vi.advanceTimersByTimeAsync(5 * minute)
   }
   await live.watch(['a', 'b'])

@@ -238,7 +238,7 @@ test.each([
 ])('if a window closes without a count while the page is $counts, its line in the ledger is $want', async ({ connected, want }) => {
   const w = world({ a: row(60) })
   if (connected) w.live.connection.set({ is: 'live' })
-  await vi.advanceTimersByTimeAsync(minute) // skip a window that began before the connection
+  await vi.advanceTimersByTimeAsync(minute) // wait for a window that begins after the page has connected
   w.run.start()
   await vi.advanceTimersByTimeAsync(2 * minute)
   const { counted, settled } = w.ledger.book.get().lines[0]![0]!

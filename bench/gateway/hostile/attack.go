@@ -16,13 +16,13 @@ import (
 // them.
 type Report struct {
 	Kind    string `json:"kind"`
-	Reason  string `json:"reason"`  // the label under which the gateway counts dropped clients
+	Reason  string `json:"reason"`  // the metric label under which the gateway counts these clients if it drops them
 	Clients int    `json:"clients"` // the maximum number of clients that are connected at once
 
 	Connected int         `json:"connected"`
 	Refused   map[int]int `json:"refused"` // by status
 	Failed    int         `json:"failed"`  // attempts to connect that failed without a refusal
-	Pieces    int         `json:"pieces"`  // how many times a client began to send the message kind.piece
+	Pieces    int         `json:"pieces"`  // how many times a client began to send its kind's repeated message
 	Dropped   int         `json:"dropped"` // clients that the gateway disconnected
 	Left      int         `json:"left"`    // clients that left by themselves, or when the attack ended
 }

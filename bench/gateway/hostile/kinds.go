@@ -11,7 +11,7 @@ import (
 // kind is one way to be hostile.
 type kind struct {
 	name   string
-	reason string // the label under which the gateway counts dropped clients; "" if no label applies
+	reason string // the metric label under which the gateway counts these clients if it drops them; "" if none
 	from   string // the address that the clients come from
 	// clients is the maximum number of clients that are connected at once. A client that was
 	// dropped or has left is replaced. The field connects limits the new connections per second.
@@ -48,15 +48,15 @@ const (
 const (
 	smallest = 4 << 10 // bytes of the receive buffer of a client that never reads
 	known    = 100     // the number of rooms that such a client registers first; their counts take 40 KB
-	// The constant again is how many times such a client registers those rooms. It is high enough for
-	// the answers to fill the kernel's buffers, but too low for the gateway to slow the client down.
+	// Such a client registers those rooms five times. Then the gateway's answers fill the kernel's buffers.
+	// With many more registrations, the gateway would slow the client down.
 	again      = 5
-	follows    = 20      // rooms that such a client stays in; at 200 likes/s on 100 videos, it gets 40 counts a second
+	follows    = 20      // rooms that such a client stays in; they yield 40 counts/s at 200 likes/s on 100 videos
 	longList   = 10_000  // rooms in one list
 	hugeFrame  = 2 << 20 // the payload size that the header of an oversize frame claims
 	bombBytes  = 8 << 20 // the size of a deflate bomb after decompression
-	onesAtOnce = 50      // frames of one byte in a piece
-	partsOnce  = 2_000   // fragments of one byte in a piece
+	onesAtOnce = 50      // the number of one-byte frames in one kind.piece
+	partsOnce  = 2_000   // the number of one-byte fragments in one kind.piece
 )
 
 // kinds returns all kinds of hostile clients. The function room is described at [Attack].

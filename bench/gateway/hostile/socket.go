@@ -14,15 +14,15 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// connectWithin bounds the time for connecting. A client then has the same amount of
-// time to upgrade to a WebSocket and to send its first bytes (see kind.hello).
+// connectWithin bounds the time for connecting. After connecting, a client has that much
+// time once more to upgrade to a WebSocket and to send its first bytes (see kind.hello).
 const connectWithin = 5 * time.Second
 
 // socket is a connection that the Go runtime does not watch.
 type socket struct {
 	fd    int
 	began time.Time
-	rest  []byte // the unsent rest of a piece
+	rest  []byte // the bytes of the message kind.piece that have not been sent yet
 	due   time.Time
 }
 
@@ -114,7 +114,8 @@ func (s *socket) push(piece []byte, due time.Time) (begun bool) {
 	if len(s.rest) == 0 {
 		s.rest, s.due, begun = piece, due, true
 	}
-	n, _ := unix.SendmsgN(s.fd, s.rest, nil, nil, unix.MSG_DONTWAIT|unix.MSG_NOSIGNAL) // epoll reports a closed socket
+	// The error can be ignored, because crowd.serve learns from epoll when the socket has been closed.
+	n, _ := unix.SendmsgN(s.fd, s.rest, nil, nil, unix.MSG_DONTWAIT|unix.MSG_NOSIGNAL)
 	s.rest = s.rest[max(n, 0):]
 	return begun
 }

@@ -20,7 +20,7 @@ spec:
           envFrom: [{configMapRef: {name: settings}}, {secretRef: {name: credentials, optional: true}}]
           env:
             - {name: COUNTER_DRAIN, value: 10s} # keep serving this long after SIGTERM, until all balancers have stopped sending requests
-            - {name: GOMEMLIMIT, valueFrom: {resourceFieldRef: {resource: requests.memory}}} # above the requested memory, garbage is collected more often
+            - {name: GOMEMLIMIT, valueFrom: {resourceFieldRef: {resource: requests.memory}}} # Go collects garbage more often as the API nears its requested memory
           ports: [{name: admin, containerPort: 9100}, {name: http, containerPort: 3000}]
           resources: {requests: {cpu: 250m, memory: 256Mi}, limits: {memory: 512Mi}}
           livenessProbe: {httpGet: {path: /livez, port: admin}, timeoutSeconds: 5}

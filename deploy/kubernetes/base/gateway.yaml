@@ -29,7 +29,7 @@ spec:
           readinessProbe: {httpGet: {path: /readyz, port: admin}, timeoutSeconds: 5, periodSeconds: 5}
           securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
           volumeMounts: [{name: data, mountPath: /data}]
-      volumes: [{name: data, emptyDir: {}}] # the volume holds only a copy; a new pod reads the counts from Kafka again
+      volumes: [{name: data, emptyDir: {}}] # holds only a copy of the counts; a new pod reads them from Kafka
 ---
 apiVersion: v1
 kind: Service

@@ -12,7 +12,9 @@ spec:
   template:
     metadata: {labels: {app.kubernetes.io/name: processor}}
     spec:
-      enableServiceLinks: false # otherwise a Service named counter would set COUNTER_PORT
+      # With service links, Kubernetes would set environment variables for each Service. For a Service named counter,
+      # they would look like settings: COUNTER_PORT, for example.
+      enableServiceLinks: false
       automountServiceAccountToken: false
       securityContext: {runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001, seccompProfile: {type: RuntimeDefault}}
       terminationGracePeriodSeconds: 30 # a clean stop takes about a second

@@ -4,5 +4,5 @@ kind: Component
 resources: [scaling.yaml]
 patches:
   - target: {kind: StatefulSet, name: processor}
-    patch: | # otherwise each kubectl apply would reset the number of replicas that KEDA chose
+    patch: | # without this patch, each kubectl apply would reset the number of replicas that KEDA chose
       - {op: remove, path: /spec/replicas}

@@ -11,7 +11,7 @@ spec:
         serverAddress: http://prometheus-operated.monitoring:9090
         query: sum(likes_lag_records)
         threshold: "100000" # records per processor, which is less than a second of work
-    - type: cpu # with the lag as its only trigger, KEDA would remove busy processors that keep up
+    - type: cpu # without this trigger, KEDA would see no lag while busy processors keep up, and would remove some
       metricType: Utilization
       metadata: {value: "70"}
   advanced:

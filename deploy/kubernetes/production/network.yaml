@@ -8,7 +8,7 @@ spec:
   ingress:
     - from: [{podSelector: *programs}]
     - from: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]
-      ports: [{port: admin}] # not public, because this port also serves profiles of the process
+      ports: [{port: admin}] # not public, because this port also serves Go's pprof profiles
   egress:
     - to: [{podSelector: *programs}]
     - ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]

@@ -18,8 +18,8 @@ func (s *Session) heartbeat() {
 	case s.stream: // a stream's client sends no pong; the ping keeps proxies from closing the connection
 		s.beat.Reset(s.server.cfg.PingInterval)
 	default:
-		// The timeout begins at the scheduled time of the ping, so that delays do not add
-		// up. But even if this process sends the ping late, the client gets at least half of the timeout.
+		// The wait for the pong is measured from the scheduled time of the ping, so a ping that is sent late does not
+		// extend the deadline. But the client always gets at least half of PingTimeout to answer.
 		timeout := s.server.cfg.PingTimeout
 		s.awaiting = true
 		s.due = s.due.Add(timeout)

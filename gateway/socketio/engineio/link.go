@@ -15,7 +15,7 @@ var errTooManyPackets = errors.New("too many packets")
 
 // link is a WebSocket. One goroutine reads from it, and at most one at a time writes to it.
 type link struct {
-	wire wire // this field comes first, so that the data that wire.try uses is in the link's first cache line
+	wire wire // comes first for speed: wire.try then touches only the first cache line of the link
 	ws   *websocket.Conn
 }
 
@@ -55,7 +55,7 @@ func (s *Server) openWebSocket(w http.ResponseWriter, r *http.Request) {
 	session.queue(session.handshake())
 	session.start(l, s.cfg.Open)
 	session.kick()
-	go func() { // saves memory: a new goroutine has a smaller stack than the one that serves the request
+	go func() { // read on a new goroutine to save memory: the request's goroutine has grown a larger stack
 		defer s.running.Done()
 		session.Close(session.read(l))
 	}()
@@ -136,13 +136,13 @@ func (s *Session) write(l *link) {
 		err := s.server.writeBatch(l, batch, s.server.cfg.WriteTimeout)
 		s.server.sent(batch)
 		if err != nil {
-			// Close the session before cutting the wire: otherwise the reader would fail first, and end the
-			// session with another reason. The field writing stays true, so that no other
-			// goroutine writes to l.
+			// Close the session before cutting the wire: otherwise Session.read would fail first, and its error, not
+			// the write error, would become the reason why the session ended. The field writing stays true, so that no
+			// other goroutine writes to l.
 			s.Close(writeReason(err))
 			l.wire.cut()
 			s.mu.Lock()
-			s.discard() // messages are still queued if the session was closed with ending.flush set
+			s.discard() // an orderly Close, as in a shutdown, keeps the queued messages; drop them now
 			s.mu.Unlock()
 			return
 		}

@@ -20,9 +20,9 @@ const deflate = "permessage-deflate"
 
 // negotiable returns the request without the extension offers that the WebSocket library would
 // answer wrongly. The library accepts any offer of permessage-deflate, ignores its parameters,
-// and always answers that neither side keeps its compression context between messages. For some parameters, a
-// client must fail the connection if the answer ignores them (RFC 7692, section 7.1). So negotiable removes the
-// offers that have such a parameter.
+// and always answers that neither side keeps its compression context between messages. But some parameters must be
+// confirmed in the answer, or else the client has to close the connection (RFC 7692, section 7.1). So negotiable
+// removes the offers that have such a parameter.
 func negotiable(r *http.Request) *http.Request {
 	offered := r.Header.Values(extensionsHeader)
 	if len(offered) == 0 {

@@ -75,9 +75,9 @@ type polled struct {
 	wake    <-chan struct{}
 }
 
-// await waits until the pending GET has an outcome, and answers it. The last argument
-// reports whether the GET came before any upgrade began. An upgrade ends such a GET at once.
-// A GET that comes during the upgrade waits for noopDelay, so that the upgrade can complete.
+// await waits until the pending GET has an outcome, and answers it. The argument early is true if the
+// GET came before any upgrade began. An upgrade ends such a GET at once, with a noop packet. A GET that
+// comes during an upgrade gets its noop only after noopDelay, which gives the upgrade time to complete.
 func (s *Session) await(w http.ResponseWriter, r *http.Request, early bool) {
 	var noop <-chan time.Time
 	due := early

@@ -112,7 +112,7 @@ func (s *Session) adopt(l *link) bool {
 	if !s.out.empty() {
 		s.deliver()
 	}
-	s.server.running.Done() // matches the Add in claim; the reading goroutine has its own Add and Done
+	s.server.running.Done() // matches the Add in claim; upgradeSession counts the goroutine that reads from l
 	return true
 }
 

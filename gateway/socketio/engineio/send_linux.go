@@ -8,8 +8,8 @@ import (
 )
 
 // sendNow writes as many bytes of p as the kernel accepts without waiting, and returns their
-// number. It returns 0 after an error. The system call takes only a few microseconds, so
-// sendNow does not notify Go's scheduler of it.
+// number. It returns 0 after an error. The system call takes only a few microseconds, so sendNow uses RawSyscall6,
+// which saves the cost of notifying Go's scheduler.
 func sendNow(fd int, p []byte) int {
 	n, _, failed := syscall.RawSyscall6(syscall.SYS_SENDTO,
 		uintptr(fd), uintptr(unsafe.Pointer(unsafe.SliceData(p))), uintptr(len(p)),

@@ -59,7 +59,7 @@ func New(cfg Config) *Server {
 	s.upgrader = websocket.Upgrader{
 		HandshakeTimeout:  s.cfg.WriteTimeout,
 		ReadBufferSize:    readBuffer,
-		WriteBufferPool:   new(sync.Pool), // a client holds a buffer only while a frame is made
+		WriteBufferPool:   new(sync.Pool), // a connection holds a write buffer only while it builds a frame
 		EnableCompression: true,
 		CheckOrigin:       func(*http.Request) bool { return true }, // allowOrigin has checked the origin
 		Error: func(w http.ResponseWriter, _ *http.Request, _ int, _ error) {
@@ -72,7 +72,8 @@ func New(cfg Config) *Server {
 // ServeHTTP serves polling requests and WebSockets. For a WebSocket, it returns at once.
 // For a polling GET, it returns at the latest when the next ping is sent.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	s.limitAnswer(w) // sets a write deadline for errors; Session.respond renews the deadline after a GET has waited
+	// Set a deadline for writing an error response. A GET may wait beyond it, so Session.respond sets a new deadline.
+	s.limitAnswer(w)
 	if sid := r.URL.Query().Get("sid"); s.foreign(sid) && s.cfg.Foreign(w, r, sid) {
 		return // allowOrigin is skipped, because the server that owns the session sets the CORS headers
 	}

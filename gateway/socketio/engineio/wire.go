@@ -15,8 +15,8 @@ const keepBytes = 2 * batchBytes
 
 // wire is the connection below a WebSocket. It can write in two ways. In the first, [wire.Write]
 // collects frames, and [wire.flush] writes them with one system call. That way, the WebSocket library
-// never waits for the network, and a slow client holds no compressor. In the second, [wire.try] writes
-// as much of a single frame as the kernel accepts without waiting.
+// never waits for the network, so it does not keep a compressor in use while a client reads slowly.
+// In the second way, [wire.try] writes as much of a single frame as the kernel accepts without waiting.
 //
 // The fields that [wire.try] needs come first, on one cache line, because cache misses limit how fast
 // a message is sent to 10,000 clients.
@@ -126,7 +126,7 @@ func (w *wire) flush(timeout time.Duration) error {
 	w.mu.Lock()
 	pending := w.pending
 	w.pending = nil
-	if w.last.IsZero() { // otherwise a client that reads slowly would get more time with each flush
+	if w.last.IsZero() { // a deadline from wire.end must not be extended, or each flush would give a client more time
 		w.Conn.SetWriteDeadline(time.Now().Add(timeout))
 	}
 	w.mu.Unlock()

@@ -162,7 +162,7 @@ func (w *world) poll() string {
 	return w.parseOpen(w.request("GET", polling, "").body).SID
 }
 
-// socket opens a WebSocket for the session sid, or for a new session if sid is "".
+// socket opens a WebSocket for the session with the given sid, or for a new session if sid is "".
 func (w *world) socket(sid string) *sockettest.Client {
 	w.Helper()
 	url := "ws://server/engine.io/?EIO=4&transport=websocket"

@@ -19,7 +19,7 @@ type Options struct {
 	URL string
 	// Dial opens the connection. By default it connects to the host of the URL.
 	Dial func(ctx context.Context, network, addr string) (net.Conn, error)
-	// Auth is the payload of the CONNECT. If Auth is nil, the CONNECT has no payload.
+	// Auth is the payload of the client's CONNECT packet. If Auth is nil, that packet has no payload.
 	Auth any
 	// Compress makes the client offer compression (permessage-deflate) to the server.
 	Compress bool

@@ -17,7 +17,7 @@ type Document struct {
 
 // New returns a Document for an OpenAPI or AsyncAPI document that encoding/json has decoded. It makes the
 // schemas strict: unless a schema sets additionalProperties, an object may have only the members that the schema
-// names. Clients must accept other members, since later versions may add some. A test, however, must
+// names. The published schemas allow additional members, since later versions may add some. A test, however, must
 // notice a member that the document does not describe.
 func New(document map[string]any) (*Document, error) {
 	closeObjects(document)

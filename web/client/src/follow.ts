@@ -77,7 +77,8 @@ export class Following {
       this.#streamed = new Set(this.#gateway.streamable(ids))
       this.#stream.open()
     }
-    void this.#poll((id, { likes }) => !known.has(id) || !likes) // needed because the stream omits videos without likes
+    // Request the counts of new videos and any unknown counts now, because the stream omits videos without likes.
+    void this.#poll((id, { likes }) => !known.has(id) || !likes)
   }
 
   #end(): void {
@@ -120,7 +121,10 @@ export class Following {
     for (const video of this.#videos.values()) if (video.likes) this.#change(video, { ...video.likes, stale })
   }
 
-  /** Updates the estimate of the gateway's clock. That clock has at least reached `asOf`, the time in a message. */
+  /**
+   * Updates the estimate of how far the gateway's clock is ahead. `asOf` is a time from a message of the gateway, so
+   * the gateway's clock must by now show that time or a later one.
+   */
   #learn(asOf: string): void {
     this.#ahead = Math.max(this.#ahead, Date.parse(asOf) - Date.now())
   }

@@ -51,8 +51,8 @@ export class Gateway {
 
   /**
    * `url` is the gateway's address, such as https://likes.example; without it, the page's own origin
-   * is used. `atOnce` is the maximum number of videos in one request. It must be given if
-   * COUNTER_GATEWAY_ROOMS is not 200 at the gateway.
+   * is used. `atOnce` is the maximum number of videos in one request. If the gateway's setting
+   * COUNTER_GATEWAY_ROOMS is not 200, pass the value of that setting as `atOnce`.
    */
   constructor(url: string | URL = '', atOnce = 200) {
     this.#url = String(url).replace(/\/+$/, '')

@@ -17,8 +17,9 @@ export class LikeCounter extends Gateway {
   readonly #trending = new Map<string, FollowingTrending>() // by the URL of the stream
 
   /**
-   * Calls the listener with a video's likes whenever they change. Likes that are already known are passed at once.
-   * Returns a function that unsubscribes. If the gateway cannot push the counts, the client polls every few seconds.
+   * Calls the listener with a video's likes whenever they change. If the client already knows the likes, it also
+   * calls the listener at once. Returns a function that unsubscribes.
+   * If the gateway cannot push the counts, the client polls every few seconds.
    * All videos that one LikeCounter follows share one connection.
    */
   follow(ids: readonly string[], changed: Listener): () => void {
@@ -26,9 +27,9 @@ export class LikeCounter extends Gateway {
   }
 
   /**
-   * Calls the listener with the rankings of the most liked videos whenever they change. Rankings that are already
-   * known are passed at once. Returns a function that unsubscribes. As in `follow`, the client polls if the gateway
-   * cannot push. All listeners of the same rankings share one connection.
+   * Calls the listener with the rankings of the most liked videos whenever they change. If the client already knows
+   * the rankings, it also calls the listener at once. Returns a function that unsubscribes. As in `follow`, the client
+   * polls if the gateway cannot push. All listeners of the same rankings share one connection.
    */
   followTrending(of: TrendingQuery, changed: TrendingListener): () => void {
     const url = this.trendingStream(of)

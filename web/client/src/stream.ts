@@ -25,7 +25,8 @@ const page = typeof document === 'undefined' ? undefined : document
 
 /**
  * Keeps a stream of server-sent events open, and lets its reader poll. While the page is hidden, the stream is
- * closed and polling stops, because over HTTP/1.1 all tabs of a browser share six connections to a server.
+ * closed and polling stops. This frees a connection for other tabs: over HTTP/1.1, all tabs of a browser share only
+ * six connections to a server.
  */
 export class Stream {
   /** Whether the stream has delivered an event since it connected. */

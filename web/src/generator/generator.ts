@@ -60,7 +60,7 @@ export class Generator {
       if (held.run === this.run.id) this.run.forget()
     })
     addEventListener('storage', (event) => {
-      // This tab is also a duplicate if another tab has just finished this run.
+      // If another tab has just finished a run with the id of this tab's run, then this tab is a copy of that tab.
       if (event.key === 'finished' && recall('local', 'finished', String) === this.run.id) this.run.forget()
     })
     addEventListener('pagehide', () => this.run.leave())
@@ -109,7 +109,7 @@ export class Generator {
     if (ids.length !== before.length || ids.some((id, i) => id !== before[i])) this.#page.followed.set(ids)
   }
 
-  /** Gives each listed video a row of the plan. A plan that is being sent stays as it is until the run is over. */
+  /** Gives each listed video a row of the plan. While a run is unfinished, no rows are added or removed. */
   #cover(): void {
     const { phase } = this.run.progress.get()
     const videos = this.#page.videos.get()

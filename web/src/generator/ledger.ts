@@ -63,7 +63,7 @@ export class Ledger {
     this.#now = now
     this.#tooMany = tooMany
     const look = () => {
-      // While the connection is stale, counts are only delayed. Counts are missed only if the connection is lost.
+      // The state 'stale' is treated as connected: counts then come late, but the page does not miss any.
       const { is } = live.connection.get()
       const connected = is === 'live' || is === 'stale'
       if (connected !== this.#completeSince < Number.MAX_SAFE_INTEGER) this.#completeSince = connected ? now() : Number.MAX_SAFE_INTEGER
@@ -91,7 +91,7 @@ export class Ledger {
     if (this.#before.has(id)) return
     const c = this.#live.newest(id)
     const windows = new Map(c.running.flatMap((w, row) => (w ? [[`${row} ${w.start}`, w.count] as const] : [])))
-    // A count that the gateway has left out of its snapshot is zero.
+    // `told` means that the gateway has sent the video's current counts. If it sent no total, the video has no likes.
     this.#before.set(id, { total: c.total ?? (c.told ? 0 : undefined), windows })
   }
 
@@ -171,7 +171,8 @@ export class Ledger {
       this.#dirty = undefined
       const book = this.#draw()
       this.book.set(book)
-      // No message announces that a window closed without likes, so check regularly.
+      // The gateway sends nothing when a window closes without likes. To notice such a window, update the ledger
+      // regularly while a window is open.
       const open = book.lines.some((row) => row.some((line) => !line.settled && this.#now() < line.end + 2 * closingTime))
       if (open) this.#later = setTimeout(() => this.#change(), lookEvery)
     }, drawEvery)

@@ -32,7 +32,10 @@ export function readCell(text: string): Cell {
 
 export type Pasted = { rows: number[][] } | { wrong: string }
 
-/** Parses numbers that were copied from a spreadsheet. A line without tabs may use commas, semicolons or spaces. */
+/**
+ * Parses numbers that were copied from a spreadsheet. In a line without tabs, the numbers may be separated by commas,
+ * semicolons or spaces.
+ */
 export function readPaste(text: string): Pasted {
   const lines = text.replace(/\r/g, '').replace(/\n+$/, '').split('\n')
   const rows: number[][] = []
@@ -63,7 +66,7 @@ export function due(row: Row, passed: number, phase: number): number {
   return whole === minutes ? likes : likes + Math.floor((row[whole] ?? 0) * (passed - whole) + phase)
 }
 
-/** A number that the user is typing. The sums already include it, but the plan does not. */
+/** A number that the user is typing. It is not saved in the plan yet, but the table's sums already include it. */
 export type Draft = { id: string; minute: number; value: number }
 
 /** Why a number was refused, and in which cell. */

@@ -12,12 +12,13 @@ import { Store } from '../store'
  */
 const atOnce = 5
 const publishEvery = 200 // milliseconds
-const keepEvery = 1000 // milliseconds; if the browser crashes, the likes since the last save are sent again
+// Milliseconds between two saves of the run. If the browser crashes, the likes since the last save are sent again.
+const keepEvery = 1000
 const pause = { first: 500, last: 10_000 } // milliseconds to wait after failures
 const rateOver = 5000 // the rate of likes is averaged over this many milliseconds
 const longestBeat = 2000 // one call of sendDue advances the plan by at most this many milliseconds
-// A browser that leaves a page may cancel requests before it fires pagehide. So a like without an answer counts as
-// failed only if the page is still open this many milliseconds later.
+// When the user leaves the page, the browser may cancel requests before it fires pagehide. That is not a failure. So a
+// like without an answer counts as failed only if the page is still open this many milliseconds later.
 const stillHere = 500
 
 export type RunConfig = {
@@ -130,8 +131,8 @@ export class Run {
     // The lower limit keeps the plan from going backward if the clock is set back. The upper limit prevents a burst of
     // likes after the computer has slept.
     const passed = Math.min(Math.max(0, now - this.#beatAt), longestBeat)
-    // Round to whole milliseconds. Otherwise, rounding errors would add up, and the sum could fall just short of the
-    // time at which a like is due.
+    // Round the plan's elapsed time to whole milliseconds. Otherwise, floating-point errors would add up, and the
+    // elapsed time could fall just short of the time at which a like is due.
     const minute = this.#c.minute()
     this.#p.passed = Math.min(minutes, Math.round(this.#p.passed * minute + passed) / minute)
     this.#beatAt = now
@@ -228,7 +229,7 @@ export class Run {
   }
 
   #landed(like: Pending, outcome: Outcome): void {
-    // A new run may have begun, to which this like does not belong.
+    // Ignore the outcome if the like belongs to an earlier run.
     if (!this.#flying.delete(like)) return
     if (outcome.is === 'counted') {
       this.#confirmed(like.id)

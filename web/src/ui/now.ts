@@ -4,8 +4,8 @@ import { Store } from '../store'
 
 /**
  * Returns the instant to which the counts on the page belong. While the counts are live, the instant follows the
- * clock in steps; while the counts are stale, the instant stands still. If the argument `seen` is false, the element is
- * off the screen, and the clock does not cause redraws.
+ * clock in steps; while the counts are stale, the instant stands still. A component that is off the screen passes false
+ * as the argument `seen`, so that the clock does not redraw it.
  */
 export function useCountsTime(seen: boolean): { at: number; frozen: boolean } {
   const { clock, live } = useServices()

@@ -45,7 +45,7 @@ export function PastChart({ id }: { id: string }) {
 
 /**
  * Requests the last n windows of a video. The request is repeated whenever a new final count arrives, and when the
- * gateway is back. The argument `newest` is the start of the last window with a final count.
+ * counts are live again after an outage. The argument `newest` is the start of the last window with a final count.
  */
 function useHistory(id: string, row: number, n: number, newest: number | undefined) {
   const services = useServices()

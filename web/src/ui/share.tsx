@@ -8,7 +8,7 @@ import { useServices } from '../services'
 /** Offers a link to a video's page, and ways to show the video's likes elsewhere. Each way has a live example. */
 export function Share({ id }: { id: string }) {
   const { route, address } = useServices()
-  // In Markdown, a parenthesis would end the address.
+  // Escape parentheses as well: the badge's address is used in Markdown, where a parenthesis would end the address.
   const segment = encodeURIComponent(id).replace(/\(/g, '%28').replace(/\)/g, '%29')
   const badge = address.of(`videos/${segment}/badge.svg`)
   const script = `<script type="module" src="${address.of('like-counter.js')}"></script>`
@@ -25,7 +25,7 @@ export function Share({ id }: { id: string }) {
       </Copyable>
       <Copyable name="Hook" text={`const [likes] = useLikes([${JSON.stringify(id)}])`}>
         for React, from web/client
-        {/* Use the element's LikeCounter, so that the hook and the element share a stream. */}
+        {/* Give the hook the same LikeCounter as the <like-counter> element above, so that they share a stream. */}
         <LikeCounterContext value={counterOf(gateway)}>
           <Hooked id={id} />
         </LikeCounterContext>
@@ -44,7 +44,7 @@ function Hooked({ id }: { id: string }) {
   return <output aria-live="off">{`${number(total)} ${total === 1 ? 'like' : 'likes'}`}</output>
 }
 
-/** A text with a button that copies it. The element's children describe the text. */
+/** A text with a button that copies it. The component's children describe the text. */
 function Copyable({ name, text, children }: { name: string; text: string; children: ReactNode }) {
   const { said } = useServices()
   const field = useRef<HTMLInputElement>(null)

@@ -28,7 +28,8 @@ export function Trending() {
   const running = ranking !== undefined && ranking.end > now
   const shownRow = ranking?.window ?? row
   // The counts that the gateway pushes are newer than the polled ranking. Use the pushed counts, so that the ranking
-  // never lags behind the cards. They belong to the current window, so ignore them if the ranking's window is over.
+  // never lags behind the cards. But if the ranking is that of a past window, ignore the pushed counts, because they
+  // belong to the current window.
   const pushedUntil = running ? now : Infinity
   const ranked = (list?.videos ?? [])
     .map((v) => ({ ...v, count: Math.max(v.count, pushed(live.newest(v.id), shownRow, pushedUntil)) }))

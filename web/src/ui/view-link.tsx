@@ -19,7 +19,7 @@ export function ViewLink({ to, className, children }: { to: View; className?: st
 
 /** A link to a video's page. */
 export function VideoLink({ id, children }: { id: string; children: ReactNode }) {
-  // A browser resolves these two ids as path segments, and would open another address.
+  // The ids "." and ".." get no link: in a URL, a browser reads them as the current and the parent folder.
   return id === '.' || id === '..' ? children : <ViewLink to={{ video: id }}>{children}</ViewLink>
 }
 
