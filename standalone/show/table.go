@@ -2,6 +2,7 @@ package show
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -36,6 +37,9 @@ const (
 	logStays       = 20 * time.Second
 	lastLines      = 11 // at most this many lines of the table stay on the terminal after Run returns
 )
+
+// The table assumes this size if the terminal reports a size of 0, as the terminals of some containers do.
+const usualWidth, usualHeight = 80, 24
 
 // Escape sequences.
 const (
@@ -79,6 +83,7 @@ func (t *Table) Run(ctx context.Context) error {
 	for {
 		width, height, err := term.GetSize(int(t.Terminal.Fd()))
 		if err == nil {
+			width, height = cmp.Or(width, usualWidth), cmp.Or(height, usualHeight)
 			mu.Lock()
 			// The terminal's last column stays empty. If a character were written there, the
 			// cursor would stay on that character, and clearLine would delete it.

@@ -103,7 +103,7 @@ func TestTable(t *testing.T) {
 	}
 	defer cluster.Close()
 	term := openTerminal(t)
-	term.resize(t, 80, 24)
+	term.resize(t, 0, 0) // the table assumes 80 columns and 24 lines
 	tail := show.NewTail(term.slave)
 	topics := likes.DefaultTopics()
 	ctx, stop := context.WithCancel(t.Context())
