@@ -123,7 +123,7 @@ fetch_jars() {
   new=$(mktemp -d "$jars.XXXXXX")
   mvn -B -f "$root/deploy/kafka/pom.xml" dependency:copy-dependencies -Dkafka.version=$version \
     -DincludeScope=runtime -DoutputDirectory="$new" 2>&1 | tee "$new/log" | fetched ||
-    { tail -15 "$new/log" >&2; rm -rf "$new"; die "Maven could not fetch Kafka: see above"; }
+    { tail -15 "$new/log" >&2; rm -rf "$new"; die "Maven could not fetch Kafka: see above. The cause may be a proxy, or a certificate that Java does not trust"; }
   chmod 755 "$new"
   [ -e "$jars" ] || mv "$new" "$jars"
   rm -rf "$new"
