@@ -95,9 +95,11 @@ func TestBacklogStaysWithinTheMemory(t *testing.T) {
 			counted := time.Since(began)
 			await("likes_final_counts_total", backlog.videos)
 			most := highWater(t, p.Process.Pid)
-			t.Logf("%d likes were counted after %v, and their counts were final after %v; "+
-				"likes_parts_total is %d; the peak memory use was %d MiB", backlog.likes,
-				counted.Round(time.Millisecond), time.Since(began).Round(time.Millisecond), value(t, admin, "likes_parts_total"), most)
+			t.Logf("%d likes were counted after %v, and their counts were final after %v; the peak memory use was %d MiB",
+				backlog.likes, counted.Round(time.Millisecond), time.Since(began).Round(time.Millisecond), most)
+			if n := value(t, admin, "likes_parts_total"); n > 0 {
+				t.Errorf("likes_parts_total is %d, want 0: all videos should fit into memory", n)
+			}
 			if most > memory {
 				t.Errorf("the processor took %d MiB, want at most %d", most, memory)
 			}
