@@ -64,6 +64,10 @@ func (t *tenant) read(topic string) (records []*kgo.Record) {
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	ends, err := t.admin.ListCommittedOffsets(ctx, topic)
+	for err != nil && ctx.Err() == nil { // a killed broker stays the leader until its session has timed out
+		time.Sleep(200 * time.Millisecond)
+		ends, err = t.admin.ListCommittedOffsets(ctx, topic)
+	}
 	if err != nil {
 		t.Fatalf("list the last stable offsets of %s: %v", topic, err)
 	}
