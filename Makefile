@@ -148,7 +148,7 @@ test-kafka-kills: deps ## kill a random processor or its machine KILLS times, an
 	$(GO) test ./chaos -run TestKills -count 1 -timeout 0 -v -args -kafka -kills $(KILLS)
 
 .PHONY: test-kafka-long
-test-kafka-long: deps ## test-kafka in full, on the oldest and the newest Kafka that are supported: two hours
+test-kafka-long: deps ## test-kafka in full, on the oldest and the newest Kafka that are supported; run it overnight
 	$(GO) test ./processor -count 1 -v -args -long
 	KAFKA_VERSION=4.1.1 $(GO) test ./chaos -count 1 -timeout 0 -v -args -kafka -long
 	KAFKA_VERSION= $(GO) test ./chaos -count 1 -timeout 0 -v -args -kafka -long

@@ -22,8 +22,7 @@ const (
 )
 
 // Reserved reports whether a batch is intact and has attributes that Kafka does not define. The
-// batch must be complete. Reserved reports false for a control batch: only brokers write control batches, and
-// brokers are trusted to set valid attributes.
+// batch must be complete. Reserved reports false for a control batch, which only brokers write.
 func Reserved(batch []byte) bool {
 	attributes := binary.BigEndian.Uint16(batch[attributesAt:])
 	return attributes&reservedBits != 0 && attributes&controlBit == 0 && batch[magicAt] == 2 && Intact(batch)
