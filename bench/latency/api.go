@@ -3,6 +3,8 @@ package main
 import (
 	"bytes"
 	"context"
+	"encoding/binary"
+	"encoding/hex"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -67,15 +69,28 @@ const (
 	ofTheMany
 )
 
-// ids returns n made-up video ids from the given set.
+// ids returns n made-up video ids from the given set. They are random UUIDs, except that the last
+// digit is the number of the set, and the eight digits before it are the id's index.
 func ids(of uint64, n int) []string {
 	random := rand.New(rand.NewPCG(1, of))
 	all := make([]string, n)
 	for i := range all {
-		all[i] = fmt.Sprintf("%08x-%04x-4%03x-8%03x-%012x",
-			random.Uint32(), random.UintN(1<<16), random.UintN(1<<12), random.UintN(1<<12), random.Uint64N(1<<48))
+		all[i] = fmt.Sprintf("%08x-%04x-4%03x-8%03x-%03x%08x%x",
+			random.Uint32(), random.UintN(1<<16), random.UintN(1<<12), random.UintN(1<<12), random.UintN(1<<12), i, of)
 	}
 	return all
+}
+
+// indexOf returns the index of an id that the function ids has made, and reports whether the id is from the given set.
+// The benchmark shares the CPU with the processor, and a map of a million ids would take as much CPU as the counting.
+func indexOf(id []byte, of uint64) (int, bool) {
+	const length = 36
+	var index [4]byte
+	if len(id) != length || uint64(id[length-1]-'0') != of {
+		return 0, false
+	}
+	_, err := hex.Decode(index[:], id[length-9:length-1])
+	return int(binary.BigEndian.Uint32(index[:])), err == nil
 }
 
 const ingestion = "video_clicks_ingestion"
@@ -90,6 +105,9 @@ func newProducer(broker string) (*kgo.Client, error) {
 		kgo.RequiredAcks(kgo.AllISRAcks()),
 		kgo.ProducerBatchCompression(kgo.NoCompression()),
 		kgo.ProducerLinger(0),
+		// Spread likes as the API does. The client's default leaves partitions without likes for seconds, and their
+		// watermarks would then delay every final count by COUNTER_IDLE_AFTER.
+		kgo.RecordPartitioner(kgo.LeastBackupPartitioner()),
 	)
 	if err != nil {
 		return nil, fmt.Errorf("create producer: %w", err)

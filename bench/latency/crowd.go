@@ -15,13 +15,11 @@ var finals = []string{"video_aggregations_1", "video_aggregations_5", "video_agg
 // crowd holds the many videos that each get one like in a run with the flag -pane.
 // It also holds statistics about these videos' records in the output topics.
 type crowd struct {
-	ids map[string]struct{} // never changes
-
 	mu        sync.Mutex // guards the fields below
 	rows      map[string]*rows
 	silence   []silence
 	announced rows
-	running   map[string]bool // the videos that have a running count
+	running   []bool // by index, whether a video has a running count
 	lastLive  map[int32]time.Time
 }
 
@@ -45,12 +43,8 @@ type silence struct {
 	took  time.Duration
 }
 
-func newCrowd(ids []string) *crowd {
-	c := &crowd{ids: make(map[string]struct{}), rows: make(map[string]*rows), lastLive: make(map[int32]time.Time)}
-	c.running = make(map[string]bool, len(ids))
-	for _, id := range ids {
-		c.ids[id] = struct{}{}
-	}
+func newCrowd(videos int) *crowd {
+	c := &crowd{rows: make(map[string]*rows), running: make([]bool, videos), lastLive: make(map[int32]time.Time)}
 	for _, topic := range finals {
 		c.rows[topic] = new(rows)
 	}
@@ -59,7 +53,7 @@ func newCrowd(ids []string) *crowd {
 
 // see notes a record of any output topic.
 func (c *crowd) see(r *kgo.Record, at time.Time) error {
-	_, ours := c.ids[string(r.Key)]
+	video, ours := indexOf(r.Key, ofTheMany)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch {
@@ -70,8 +64,8 @@ func (c *crowd) see(r *kgo.Record, at time.Time) error {
 		c.lastLive[r.Partition] = at
 		// Note only the first running count of each video. A processor that is short of memory counts in
 		// several passes, and may publish a running count twice.
-		if ours && !c.running[string(r.Key)] {
-			c.running[string(r.Key)] = true
+		if ours && !c.running[video] {
+			c.running[video] = true
 			c.announced.add(at)
 		}
 	case ours:
