@@ -42,7 +42,8 @@ func main() {
 		"run each processor (at most three) on a simulated machine; needs root on Linux, and deploy/bench.sh")
 	flag.DurationVar(&o.watch, "watch", 10*time.Second, "length of a trial; should exceed the group's session timeout")
 	flag.DurationVar(&o.settle, "settle", 8*time.Second,
-		"time for processors to get their partitions, before each trial and after each event is undone")
+		"time for processors to get their partitions after an event is undone")
+	flag.DurationVar(&o.warm, "warm", time.Minute, "time before the first trial, in which a new broker compiles its code")
 	flag.DurationVar(&o.cost, "cost", 0,
 		"instead of events, measure the CPU of active tasks, of standbys and of a spare processor, each for this long")
 	flag.StringVar(&o.peers, "peers", "", "folder with probes.sh, which measures Kafka Streams after kill -9")
@@ -62,6 +63,7 @@ type options struct {
 	hosts      bool
 	watch      time.Duration
 	settle     time.Duration
+	warm       time.Duration
 	cost       time.Duration
 	peers      string
 	peerTrials int
@@ -125,12 +127,12 @@ func measure(ctx context.Context, f *fleet, events []string) error {
 			return err
 		}
 	}
+	if err := sleep(counting, f.warm); err != nil {
+		return err
+	}
 	ended, back, late := make(map[string]program.Times), make(map[string]program.Times), make(map[string]int)
 	for trial := range f.trials {
 		for _, event := range events {
-			if err := sleep(counting, f.settle); err != nil {
-				return err
-			}
 			s.begin()
 			// If strike or undo starts a processor, that processor must keep running after measure returns.
 			// So pass ctx. The context named counting is canceled when measure returns.
