@@ -74,7 +74,12 @@ func TestOutdatedStoreCompletesNoChangelog(t *testing.T) {
 		s.truncate(s.cfg.Topics.Repartition, s.partitionOf("cat"), 0)
 		s.deleteTopic(s.cfg.Topics.Changelog)
 	}
+	cutLaterSums := func(s *storage) {
+		s.truncate(s.cfg.Topics.Repartition, s.partitionOf("cat"), 230) // keeps the records that the old store has seen
+		s.deleteTopic(s.cfg.Topics.Changelog)
+	}
 	for name, tt := range map[string]outdatedStore{
+		"the repartition topic has lost its end":                       {cutLaterSums, true},
 		"both topics are deleted":                                      {deleteBoth, true},
 		"the changelog has lost its end":                               {cut, true},
 		"the store is restored from a changelog that has lost its end": {cut, false},

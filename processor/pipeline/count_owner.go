@@ -2,11 +2,15 @@ package pipeline
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/likes"
 	"distributed-counter/processor/state"
@@ -72,8 +76,8 @@ func (t *countTask) checkOwner(pos *window.Position, faults storeFaults) error {
 // would lack these likes, and a processor whose newer store still has them would later wipe that store.
 func (t *countTask) checkReplay(ctx context.Context, pos *window.Position) error {
 	topics := t.w.cfg.Topics
-	first, end, err := t.w.bounds(ctx, topics.Repartition, t.partition)
-	if err != nil || pos.From == t.w.ids[topics.Repartition] && first <= pos.Replay && pos.Replay <= end {
+	reached, enough, err := t.replayable(ctx, pos)
+	if err != nil || enough {
 		return err
 	}
 	starts, err := t.w.startOffsets(ctx, topics.Ingestion)
@@ -82,8 +86,8 @@ func (t *countTask) checkReplay(ctx context.Context, pos *window.Position) error
 	}
 	for p, start := range starts[topics.Ingestion] {
 		next, same := int64(0), true
-		if int(p) < len(pos.At.Ingestion) && pos.At.Ingestion[p].Known {
-			at := pos.At.Ingestion[p]
+		if int(p) < len(reached.Ingestion) && reached.Ingestion[p].Known {
+			at := reached.Ingestion[p]
 			next, same = at.Next-at.Origin.Base, at.Origin.Topic == t.w.ids[topics.Ingestion]
 		}
 		if !same || next < start.Offset {
@@ -92,6 +96,37 @@ func (t *countTask) checkReplay(ctx context.Context, pos *window.Position) error
 		}
 	}
 	return nil
+}
+
+// replayable returns the progress that a replay from a position would reach with the records that the repartition
+// partition has now. It reports whether that is enough to count the likes of all final counts in pos.Written again.
+func (t *countTask) replayable(
+	ctx context.Context, pos *window.Position,
+) (reached window.Progress, enough bool, err error) {
+	topic, last := t.w.cfg.Topics.Repartition, likes.Never
+	reached = window.Progress{Ingestion: slices.Clone(pos.At.Ingestion), Frontier: pos.At.Frontier}
+	if pos.From != t.w.ids[topic] {
+		return reached, false, nil
+	}
+	for _, written := range pos.Written {
+		if written.Video != "" {
+			last = max(last, written.Pane)
+		}
+	}
+	errEnough := errors.New("no more records are needed")
+	err = t.w.readCommitted(ctx, topic, t.partition, pos.Replay, func(r *kgo.Record) error {
+		if b, err := window.ParseBatch(r.Value); err == nil && !r.Attrs.IsControl() && b.Topic == pos.From {
+			_ = reached.Fold(&b) // a batch that follows a gap changes nothing, as in a replay
+		}
+		if reached.Frontier > last {
+			return errEnough
+		}
+		return nil
+	})
+	if errors.Is(err, errEnough) {
+		return reached, true, nil
+	}
+	return reached, false, err
 }
 
 // markerPrefix returns the first part of the file name of a changelog's marker. A marker is an empty
