@@ -81,10 +81,14 @@ type plan struct {
 	from, until map[partition]int64
 }
 
+// patience is how long the feed waits for Kafka before it logs a warning. At the first start of a
+// system, the processors need a moment to create the topics.
+const patience = 3 * time.Second
+
 // plan waits until Kafka answers and the topics exist. If the feed has not begun to read
-// yet, plan logs one line about the wait. It fails only if ctx is done.
+// yet, plan logs one line about a long wait. It fails only if ctx is done.
 func (f *Feed) plan(ctx context.Context, kafka *kadm.Client) (plan, error) {
-	logged := false
+	began, logged := time.Now(), false
 	for backoff := firstBackoff; ; backoff = min(2*backoff, lastBackoff) {
 		p, err := f.tryPlan(ctx, kafka)
 		if err == nil {
@@ -94,7 +98,7 @@ func (f *Feed) plan(ctx context.Context, kafka *kadm.Client) (plan, error) {
 			return plan{}, ctx.Err()
 		}
 		f.failed(err)
-		if !logged && f.layout == nil {
+		if !logged && f.layout == nil && time.Since(began) >= patience {
 			logged = true
 			f.cfg.Log.Warn("waiting for Kafka", "brokers", f.cfg.Brokers, "err", err)
 		}
