@@ -157,6 +157,13 @@ func measure(ctx context.Context, f *fleet, events []string) error {
 			back[event], late[event] = append(back[event], longest), late[event]+windows
 			fmt.Fprintf(os.Stderr, "trial %d of %d, %s: longest silence %v; after undoing the event: %v\n",
 				trial+1, f.trials, event, silent.Round(time.Millisecond), longest.Round(time.Millisecond))
+			// Processors that have removed a living peer are more careful for a minute: see decision 19.
+			// Restart them, so that the next trial does not depend on this one.
+			if event == freeze || event == cut {
+				if err := f.restartAll(ctx); err != nil {
+					return err
+				}
+			}
 		}
 	}
 	fmt.Printf("%d processors, %d likes/s, %d trials of each event\n", f.processors, f.rate, f.trials)
