@@ -54,6 +54,7 @@ type Settings struct {
 	IdleAfter          time.Duration // how far the watermark of an idle partition stays behind the clock
 	CommitInterval     time.Duration // time between two transactions of the stage PARTITION
 	LiveInterval       time.Duration // time between two running counts of one video
+	ShortInterval      time.Duration // replaces the two intervals above while transactions are quick; 0 means never
 	LiveBudget         int           // the most running counts per second for one partition
 	EventTime          string        // the ingestion topic's timestamp type: "append" or "create"
 	IngestionRetention time.Duration // how long the ingestion topic keeps its records

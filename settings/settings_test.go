@@ -28,7 +28,8 @@ func TestDefaults(t *testing.T) {
 		DataDir:        "data",
 		Store:          "auto",
 		DiskReserveMiB: 128, Pane: time.Minute, Grace: 5 * time.Second, IdleAfter: 2 * time.Second,
-		CommitInterval: 100 * time.Millisecond, LiveInterval: 100 * time.Millisecond, LiveBudget: 5000,
+		CommitInterval: 100 * time.Millisecond, LiveInterval: 100 * time.Millisecond,
+		ShortInterval: 50 * time.Millisecond, LiveBudget: 5000,
 		EventTime: "append", IngestionRetention: 24 * time.Hour, DedupeWindow: 10 * time.Minute, DevInterval: 20 * time.Second,
 		APIDeadline: 4 * time.Second, APIOrigins: []string{"http://localhost:8000", "http://127.0.0.1:8000"},
 		APIStages: []string{"dev", "prod"}, APIInFlight: 4096, APIConnections: 20_000, APIPerAddress: 2000,
@@ -330,4 +331,22 @@ func FuzzLoad(f *testing.F) {
 			t.Errorf("%s=%q was accepted, but the settings do not fit together: %+v", name, value, s)
 		}
 	})
+}
+
+func TestShortIntervalFollowsOtherSettings(t *testing.T) {
+	for _, tt := range []struct {
+		env  []string
+		want time.Duration
+	}{
+		{[]string{"VIDEO_EVENTS_INGESTION_TOPIC_PARTITIONS=21"}, 50 * time.Millisecond},
+		{[]string{"VIDEO_EVENTS_INGESTION_TOPIC_PARTITIONS=22"}, 0},
+		{[]string{"COUNTER_COMMIT_INTERVAL=1s"}, 0},
+		{[]string{"COUNTER_LIVE_INTERVAL=1s"}, 0},
+		{[]string{"COUNTER_LIVE_INTERVAL=1s", "COUNTER_SHORT_INTERVAL=200ms"}, 200 * time.Millisecond},
+		{[]string{"COUNTER_SHORT_INTERVAL=0s"}, 0},
+	} {
+		if s, _, err := settings.Load(tt.env); err != nil || s.ShortInterval != tt.want {
+			t.Errorf("%v: a short interval of %v, error %v; want %v", tt.env, s.ShortInterval, err, tt.want)
+		}
+	}
 }

@@ -2,6 +2,16 @@ package settings
 
 import "time"
 
+// shortInterval returns the default of COUNTER_SHORT_INTERVAL. An operator who has chosen other intervals gets exactly
+// those. With many partitions, twice as many transactions would burden the brokers.
+func shortInterval(s *Settings) string {
+	const usual, mostPartitions = 100 * time.Millisecond, 24
+	if s.CommitInterval != usual || s.LiveInterval != usual || s.Partitions.Ingestion+s.Partitions.Log > mostPartitions {
+		return "0s"
+	}
+	return "50ms"
+}
+
 func timeRows() []setting {
 	return []setting{
 		row("COUNTER_PANE", "1m", "processor, gateway", "the length of the shortest window; the others are 5 and 10 times as long; a processor does not start on data that was counted with another length",
@@ -15,6 +25,9 @@ func timeRows() []setting {
 				5*time.Second)),
 		row("COUNTER_LIVE_INTERVAL", "100ms", processor, "the time between two running counts of a video that is liked all the time; running counts have the least delay if this equals COUNTER_COMMIT_INTERVAL",
 			duration(func(s *Settings) *time.Duration { return &s.LiveInterval }, 10*time.Millisecond, time.Minute)),
+		row("COUNTER_SHORT_INTERVAL", "", processor, "the interval that replaces COUNTER_COMMIT_INTERVAL and COUNTER_LIVE_INTERVAL while transactions take less than half of it. Counts then arrive sooner, but brokers get more transactions, and viewers of busy videos get more events; 0s switches it off, and it is always off with the embedded broker",
+			duration(func(s *Settings) *time.Duration { return &s.ShortInterval }, 0, 5*time.Second)).
+			follows("50ms; 0s if one of those two intervals is not 100ms, or if the ingestion topic and the repartition topic are set to more than 24 partitions together", shortInterval),
 		row("COUNTER_LIVE_BUDGET", "5000", processor, "the most running counts that are published per second for each repartition partition; if more are waiting, the busiest videos get up to half of this budget, the videos that began to wait most recently get up to a quarter, and the videos that have waited longest get the rest",
 			integer(func(s *Settings) *int { return &s.LiveBudget }, 1, 1_000_000)),
 		row("COUNTER_EVENT_TIME", "append", processor, "the kind of timestamp that likes get, if a processor creates the ingestion topic. With 'append', the broker sets the time when it stores a like. With 'create', the producer sets the time, which may be up to half of COUNTER_INGESTION_RETENTION in the past; this is for backfills by trusted producers",

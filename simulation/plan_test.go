@@ -16,6 +16,7 @@ type plan struct {
 	hosts, ingestionPartitions, repartitionPartitions int
 	standbys                                          int
 	videos                                            int
+	shortInterval                                     time.Duration
 	pane, grace, idle                                 time.Duration
 	chunkRecords, liveBudget                          int
 	chaos                                             time.Duration // how long faults strike
@@ -53,6 +54,7 @@ func (p *plan) fields() []planField {
 		{"pane", &p.pane, "length of a pane, the shortest window"},
 		{"grace", &p.grace, "how long a pane stays open after its end"},
 		{"idle", &p.idle, "how far the watermark of an idle partition trails the clock"},
+		{"short-interval", &p.shortInterval, "time between two transactions while they are quick; with 0s, it is always 100ms"},
 		{"chunk-records", &p.chunkRecords, "most records in one chunk; 0 means the processor's default limit"},
 		{"live-budget", &p.liveBudget, "running counts per second and partition, at most; 0 means 500"},
 		{"chaos", &p.chaos, "how long faults strike"},
@@ -205,6 +207,9 @@ func randomPlan(seed uint64) plan {
 	p.standbys = pick(r, []int{0, 1, 1, 1, 2})
 	p.distance(w.rand("distance", 0))
 	p.scarcity(w.rand("scarcity", 0))
+	if w.rand("tempo", 0).oneIn(4) {
+		p.shortInterval = 50 * time.Millisecond
+	}
 	plain := p.gateways == 0 && len(p.interferences) == 0 && len(p.holdUps) == 0 && p.latency < 50*time.Millisecond
 	if plain && w.rand(alterTopics, 0).oneIn(2) {
 		p.interferences = []string{alterTopics}

@@ -80,7 +80,7 @@ func newWorld(p plan) *world {
 		Pane: p.pane, Grace: p.grace, IdleAfter: p.idle,
 		CommitInterval: 100 * time.Millisecond, LiveInterval: 100 * time.Millisecond, LiveBudget: cmp.Or(p.liveBudget, liveBudget),
 		Keys:        window.KeyConfig{Window: time.Hour, Most: 1 << 20},
-		PartRecords: p.chunkRecords, Standbys: p.standbys,
+		PartRecords: p.chunkRecords, Standbys: p.standbys, ShortInterval: p.shortInterval,
 	}
 	if !w.losesChangelog() {
 		// Processors keep published sums only for the length of one pane, and then delete them from the

@@ -76,7 +76,11 @@ func TestOneLookAtTheClockAtATime(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer single.Close()
-		reader, err := newReader(single, Memory{Fetches: 1 << 20, Fetch: 1 << 16}, nil, []kgo.Opt{away})
+		memory, err := newReaderMemory(1 << 20)
+		if err != nil {
+			t.Fatal(err)
+		}
+		reader, err := newReader(single, memory, Memory{Fetches: 1 << 20, Fetch: 1 << 16}, nil, []kgo.Opt{away})
 		if err != nil {
 			t.Fatal(err)
 		}

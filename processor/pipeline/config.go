@@ -55,6 +55,7 @@ type Config struct {
 	IdleAfter      time.Duration // how far a watermark trails the clock once its partition has been read to the end
 	CommitInterval time.Duration // time between two transactions of PARTITION
 	LiveInterval   time.Duration // average time between two transactions with running counts
+	ShortInterval  time.Duration // replaces the two intervals above while transactions are quick; 0 means never
 	LiveBudget     int           // the most running counts that a partition may send per second
 
 	// SessionTimeout is the time without a heartbeat after which the group gives a
@@ -157,6 +158,7 @@ func (c *Config) validate() error {
 		{c.IdleAfter < 0, "a negative IdleAfter"},
 		{c.CommitInterval <= 0, "a commit interval that is not positive"},
 		{c.LiveInterval <= 0, "an interval of running counts that is not positive"},
+		{c.ShortInterval < 0, "a negative ShortInterval"},
 		{c.LiveBudget < 1, "a LiveBudget below 1"},
 		{c.SessionTimeout < 0, "a negative session timeout"},
 		{c.TransactionTimeout < 0, "a negative transaction timeout"},

@@ -37,13 +37,15 @@ func (w *worker) count(ctx context.Context, base *task) (err error) {
 	if err != nil {
 		return err
 	}
+	from := t.takeCounter(ctx, r, announceFrom)
 	c := &countRun{
 		countTask: t, leadership: r, gaps: make(gaps), senders: make(busySenders),
-		counter:     window.NewCounter(r.position),
+		counter: from.counter, folded: from.next,
 		runningFrom: announceFrom, announcedAt: time.Now(), deleteTo: r.position.Replay,
 		allowance: allowance{perSecond: w.cfg.LiveBudget}, traced: tracedLikes{tracer: w.cfg.Tracer},
 	}
-	t.resume("counting", r.position.Replay)
+	t.resume("counting", from.next)
+	c.subscribe(kgo.NewOffset().At(from.next).WithEpoch(from.epoch))
 	return c.lead(ctx)
 }
 
@@ -87,7 +89,6 @@ type countRun struct {
 
 func (c *countRun) lead(ctx context.Context) error {
 	c.limitVideos()
-	c.subscribe()
 	defer func() { c.batches.close() }() // in a closure, because nextPart may replace c.batches
 	c.fetchedAt = time.Now()
 	tick := time.NewTicker(c.w.cfg.LiveInterval)
@@ -344,7 +345,7 @@ func (c *countRun) finishTxn(ctx context.Context, err error) error {
 		return err
 	}
 	c.turn.done(c.producer.records.Size(), time.Since(c.txnBegan), c.producer.txn.RoundTrip())
-	c.w.metrics.committed(c.stage.name, time.Since(c.txnBegan))
+	c.committed(time.Since(c.txnBegan))
 	c.traced.committed()
 	if mended := c.repair.mended; mended != nil {
 		c.repair.mended = nil

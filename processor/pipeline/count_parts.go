@@ -2,17 +2,16 @@ package pipeline
 
 import "github.com/twmb/franz-go/pkg/kgo"
 
-// subscribe starts to read the repartition partition at the first offset that the counter
-// has to fold.
-func (c *countRun) subscribe() {
-	c.batches = c.w.reader.subscribe(c.w.cfg.Topics.Repartition, c.partition, kgo.NewOffset().At(c.counter.Next()))
+// subscribe starts to read the repartition partition.
+func (c *countRun) subscribe(from kgo.Offset) {
+	c.batches = c.w.reader.subscribe(c.w.cfg.Topics.Repartition, c.partition, from)
 }
 
 // limitVideos gives the counter its share of the memory for videos with
-// unpublished likes. All COUNT tasks of this process get the same share.
+// unpublished likes. All active COUNT tasks of this process get the same share.
 // limitVideos also records the counter's memory use, which a metric reports.
 func (c *countRun) limitVideos() {
-	c.videoBytes.Store(int64(c.counter.Memory()))
+	c.useMemory(c.counter.Memory())
 	c.counter.Limit(c.w.cfg.Memory.Videos / max(int(c.w.counting.Load()), 1))
 }
 
@@ -33,7 +32,7 @@ func (c *countRun) nextPart() {
 	c.runningFrom = max(c.runningFrom, c.folded)
 	c.batches.close()
 	c.counter, c.folded, c.rest = next, 0, fetched{}
-	c.subscribe()
+	c.subscribe(kgo.NewOffset().At(next.Next()))
 }
 
 // advance notes that the records from the given offset up to c.folded have been folded.

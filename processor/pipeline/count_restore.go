@@ -18,12 +18,13 @@ import (
 // the position, a producer that has fenced all earlier producers, and a store that is
 // up to date with the changelog.
 type leadership struct {
-	producer *producer
-	store    state.Store
-	position window.Position
-	repair   changelogRepair
-	announce bool  // an operator wants running counts of all videos
-	epoch    int32 // leader epoch of the changelog's last position
+	producer  *producer
+	store     state.Store
+	position  window.Position
+	headStart headStart // what the task has folded as a standby
+	repair    changelogRepair
+	announce  bool  // an operator wants running counts of all videos
+	epoch     int32 // leader epoch of the changelog's last position
 }
 
 // close closes the producer and the store. The store keeps its data for next

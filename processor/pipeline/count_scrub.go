@@ -137,7 +137,7 @@ func (s *scrub) step(ctx context.Context, leader source) error {
 // read checks the records of one response, and returns their number.
 func (s *scrub) read(ctx context.Context, leader source) (records int, err error) {
 	topic := s.requests.at.topic
-	memory := &readerMemory{inner: s.t.w.reader.memory.inner, most: scrubMemory}
+	memory := s.t.w.reader.memory.separate(scrubMemory)
 	f, after, err := s.requests.readStretch(ctx, leader, s.next, scrubBytes, memory)
 	switch {
 	case errors.Is(err, kerr.CorruptMessage):

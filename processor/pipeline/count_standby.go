@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"distributed-counter/likes"
 	"distributed-counter/processor/state"
 )
 
@@ -20,8 +21,9 @@ type standby struct {
 }
 
 // standBy applies each new record of the changelog to the store, until the task
-// has to lead. It reads only committed records, and writes nothing to Kafka. So it
-// cannot disturb the active task, and the store is never ahead of the changelog.
+// has to lead. Once the store is current, standBy also folds the repartition topic. It reads only
+// committed records, and writes nothing to Kafka. So it cannot disturb the active task, and the
+// store is never ahead of the changelog.
 func (t *countTask) standBy(
 	ctx context.Context, r *leadership, sub *subscription, head *state.Head, f *state.Follower,
 ) (err error) {
@@ -29,6 +31,12 @@ func (t *countTask) standBy(
 	readAt := began // when something was last read, or sub.suspect was last called
 	t.log.Info("following the changelog as a standby", "from", head.Changelog)
 	defer t.standby.current.Store(false)
+	folder := standbyFolder{countTask: t, headStart: &r.headStart, notBefore: likes.Never}
+	defer func() {
+		if folder.close(); err != nil {
+			folder.drop()
+		}
+	}()
 	for {
 		if err := t.hold(); err != nil {
 			return err // the caller closes the store, which stays closed until the disk has space
@@ -49,6 +57,9 @@ func (t *countTask) standBy(
 				readAt = time.Now()
 				sub.suspect()
 			}
+			folder.checkRoom()
+		case <-folder.ready():
+			folder.fold()
 		case <-sub.ready:
 			readAt = time.Now()
 			if err := t.applyChanges(r, sub, head, f); err != nil {
@@ -61,6 +72,9 @@ func (t *countTask) standBy(
 		}
 		if *head = settled; current && !t.standby.current.Swap(true) {
 			t.log.Info("the standby is current: it can lead at once")
+		}
+		if current {
+			folder.follow(head)
 		}
 	}
 }

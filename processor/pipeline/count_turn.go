@@ -52,11 +52,11 @@ func (c *countRun) room() int {
 	return min(records, max(c.turn.limit()/c.size.record, 1))
 }
 
-// untilRunning returns how long running counts have to wait. They wait for the next LiveInterval to
+// untilRunning returns how long running counts have to wait. They wait for the next interval to
 // begin, and then for the sums that are on their way. After a time without likes, running
 // counts do not wait at all.
 func (c *countRun) untilRunning() time.Duration {
-	now, interval := time.Now(), c.w.cfg.LiveInterval
+	now, interval := time.Now(), c.w.tempo.interval(c.w.cfg.LiveInterval)
 	if wait := nextBeat(c.takenAt, interval).Sub(now); wait > 0 {
 		return wait
 	}

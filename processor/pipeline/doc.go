@@ -26,17 +26,17 @@
 // A task that the group has assigned to this process leads: it is an active task,
 // in the terms of Kafka Streams. There are also standby tasks, for partitions that
 // other processes lead. In COUNT, a standby reads the changelog to keep its store up
-// to date. In PARTITION, it reads the active task's positions to keep its idempotency
-// keys up to date. A standby writes nothing to Kafka. When the group assigns the
-// partition to this process, the standby task becomes the active task, and begins with
-// the fence.
+// to date, and folds the repartition topic. In PARTITION, it reads the active task's positions
+// to keep its idempotency keys up to date. A standby writes nothing to Kafka. When the group
+// assigns the partition to this process, the standby task becomes the active task, and begins
+// with the fence.
 //
 // # Goroutines
 //
 //   - per process: [Run]; worker.watch, which lists end offsets once a second;
 //     watchTopics and watchIdentity, which look for topics that were changed or
-//     deleted; the reader, which polls for all tasks; a goroutine for each
-//     partition whose task is far behind, or that the reader's client cannot read at the
+//     deleted; two readers, which poll for all tasks; a goroutine for each
+//     partition whose task is far behind, or that a reader's client cannot read at the
 //     moment; up to maxJobs background jobs; the connections to other processors,
 //     in package group
 //   - per stage: member.run, which commits offsets, and the group callbacks of

@@ -37,16 +37,15 @@ func (m Memory) withDefaults() Memory {
 	return m
 }
 
+// useMemory notes how many bytes the task's videos take. It returns how many the videos of all tasks take.
+func (t *task) useMemory(bytes int) (all int) {
+	all = int(t.w.videoBytes.Add(int64(bytes - t.videoBytes)))
+	t.videoBytes = bytes
+	return all
+}
+
 // measureMemory updates the gauges of the memory that videos and fetched records take.
-func (w *worker) measureMemory(members []*member) {
-	var videos int64
-	for _, m := range members {
-		m.mu.Lock()
-		for _, r := range m.running {
-			videos += r.task.videoBytes.Load()
-		}
-		m.mu.Unlock()
-	}
-	w.metrics.memory.WithLabelValues("videos").Set(float64(videos))
+func (w *worker) measureMemory() {
+	w.metrics.memory.WithLabelValues("videos").Set(float64(w.videoBytes.Load()))
 	w.metrics.memory.WithLabelValues("fetches").Set(float64(w.reader.memory.held.Load()))
 }

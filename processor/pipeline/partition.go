@@ -34,6 +34,7 @@ func (w *worker) partition(ctx context.Context, base *task) error {
 	r := &partitionRun{
 		partitionTask: t,
 		producer:      producer,
+		clockAt:       time.Now(), // findPosition has compared the clocks
 		traced:        tracedLikes{tracer: w.cfg.Tracer},
 		combiner: window.NewCombiner(window.CombinerConfig{
 			IngestionPartition: int(t.partition), RepartitionPartitions: w.cfg.LogPartitions, Grace: w.cfg.Grace,
@@ -121,14 +122,14 @@ func (r *partitionRun) read(ctx context.Context) (err error) {
 	pos := r.combiner.Position()
 	// The epoch lets the client detect that the broker has lost records before this
 	// offset, even if new records have since taken the lost offsets.
-	r.sub = r.w.reader.subscribeBriefly(topic, r.partition, kgo.NewOffset().At(pos.Next).WithEpoch(pos.Epoch))
+	r.sub = r.w.likesReader.subscribeBriefly(topic, r.partition, kgo.NewOffset().At(pos.Next).WithEpoch(pos.Epoch))
 	defer r.sub.close()
 	r.rest, r.unreadable, r.fetchedAt, r.expected = nil, nil, time.Now(), 0
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for {
 		if r.txnDone == nil && (r.combiner.Dirty() || len(r.dead) > 0) {
-			if wait := time.Until(nextBeat(r.txnBegan, r.w.cfg.CommitInterval)); wait <= 0 || r.full() {
+			if wait := time.Until(nextBeat(r.txnBegan, r.w.commitInterval())); wait <= 0 || r.full() {
 				if err := r.hold(); err != nil {
 					return err
 				}
@@ -168,7 +169,7 @@ func (r *partitionRun) read(ctx context.Context) (err error) {
 				r.sub.suspect()
 			}
 		case <-timer.C:
-		case <-r.w.reader.done:
+		case <-r.w.likesReader.done:
 			return r.finish(ctx)
 		}
 	}
@@ -292,7 +293,7 @@ func (r *partitionRun) commit(ctx context.Context) {
 	go func() {
 		err := r.producer.end(ctx)
 		if err == nil {
-			r.w.metrics.committed(r.stage.name, time.Since(r.txnBegan))
+			r.committed(time.Since(r.txnBegan))
 		}
 		ending <- err
 	}()

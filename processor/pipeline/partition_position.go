@@ -49,13 +49,11 @@ func (t *partitionTask) findPosition(
 	ctx context.Context,
 ) (*producer, window.IngestionPosition, []window.Resumption, error) {
 	var last committedPosition
-	sub := t.w.reader.subscribe(t.w.cfg.Topics.Positions, t.partition, kgo.NewOffset().AtStart())
-	defer sub.close()
-	if !t.leads() {
-		if err := t.standBy(ctx, sub, &last); err != nil {
-			return nil, last.pos, nil, err
-		}
+	sub, err := t.standBy(ctx, &last)
+	if err != nil {
+		return nil, last.pos, nil, err
 	}
+	defer sub.close()
 	producer, barrier, err := t.fence(ctx, sub.at.topic)
 	if err != nil {
 		return nil, last.pos, nil, err

@@ -2,16 +2,43 @@ package pipeline
 
 import (
 	"context"
+	"errors"
 	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/processor/window"
 )
 
-// standBy follows the positions that the active task commits, and reads the idempotency keys of
+// standBy reads the topic of positions until the task has to lead. It returns the subscription, which the
+// caller must close.
+//
+// The active task deletes old positions, and may delete one that this task is about to read. That is no fault,
+// since only the last position matters. So standBy starts over, unless it has only just done so.
+func (t *partitionTask) standBy(ctx context.Context, last *committedPosition) (*subscription, error) {
+	for again := (time.Time{}); ; again = time.Now() {
+		sub := t.w.reader.subscribe(t.w.cfg.Topics.Positions, t.partition, kgo.NewOffset().AtStart())
+		if t.leads() {
+			return sub, nil
+		}
+		err := t.follow(ctx, sub, last)
+		if err == nil {
+			return sub, nil
+		}
+		sub.close()
+		if !errors.Is(err, kerr.OffsetOutOfRange) || time.Since(again) < againInterval {
+			return nil, err
+		}
+		*last = committedPosition{}
+	}
+}
+
+// follow follows the positions that the active task commits, and reads the idempotency keys of
 // the likes up to the latest position. It returns when this task has to lead. By then, the task
 // has all keys except those of the likes that came in roughly the last second. If the positions
 // show that no like has a key, the standby reads no likes. A standby writes nothing to Kafka.
-func (t *partitionTask) standBy(ctx context.Context, sub *subscription, last *committedPosition) error {
+func (t *partitionTask) follow(ctx context.Context, sub *subscription, last *committedPosition) error {
 	end, err := t.offset(ctx, atEnd, sub.at.topic)
 	if err != nil {
 		return err

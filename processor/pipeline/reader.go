@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -30,6 +32,8 @@ type reader struct {
 	around sync.WaitGroup // goroutines that run readAround or readBacklog
 	// ingestion is the name of the ingestion topic. It is set before the reader runs.
 	ingestion string
+	// beat returns the present commit interval. If it is set, the reader rests between two beats: see [pacer].
+	beat func() time.Duration
 	// leftToClient maps a partition to the last time that readBacklog could not read it.
 	leftToClient sync.Map
 
@@ -48,11 +52,7 @@ type topicPartition struct {
 // looks up the partitions' leaders in advance. Otherwise, the client would look them up when a task
 // first subscribes to a topic. If any subscription changed during that lookup, the client would
 // wait a second before it repeated the lookup, and the task would be delayed.
-func newReader(single *kgo.Client, m Memory, topics []string, opts []kgo.Opt) (*reader, error) {
-	memory, err := newReaderMemory(m.Fetches)
-	if err != nil {
-		return nil, err
-	}
+func newReader(single *kgo.Client, memory *readerMemory, m Memory, topics []string, opts []kgo.Opt) (*reader, error) {
 	none := make(map[string]map[int32]kgo.Offset, len(topics)) // tasks add their partitions as they start
 	for _, topic := range topics {
 		none[topic] = nil
@@ -95,6 +95,8 @@ func (r *reader) run(ctx context.Context) {
 	defer r.around.Wait() // runs last, since these goroutines may wait for r.done
 	defer close(r.done)
 	defer r.cl.Close()
+	var pace pacer
+	var restUntil time.Time
 	for ctx.Err() == nil {
 		poll, cancel := context.WithCancel(ctx)
 		r.mu.Lock()
@@ -104,41 +106,65 @@ func (r *reader) run(ctx context.Context) {
 		for _, f := range queue {
 			f(ctx)
 		}
+		if wait := time.Until(restUntil); wait > 0 && len(queue) == 0 {
+			sleep(poll, wait)
+		}
+		began := time.Now()
 		fetches := r.cl.PollFetches(poll)
 		cancel()
-		parts := 0
-		fetches.EachPartition(func(kgo.FetchTopicPartition) { parts++ })
-		memory := r.memory.claim()
-		share := memory / int64(max(parts, 1))
-		r.memory.release(memory - share*int64(parts))
-		full := false
-		fetches.EachPartition(func(p kgo.FetchTopicPartition) {
-			r.mu.Lock()
-			sub := r.subs[topicPartition{p.Topic, p.Partition}]
-			r.mu.Unlock()
-			f := fetched{records: p.Records, err: p.Err, memory: share}
-			if errors.Is(p.Err, errNoMemory) {
-				full, f.err = true, nil // the client fetches the refused batch again
-			}
-			if sub == nil {
-				r.memory.release(share)
-				return
-			}
-			if !unreadable(f.err) {
-				sub.push(f)
-				if !full && sub.farBehind(&p.FetchPartition) {
-					r.startAround(ctx, sub, sub.readBacklog)
-				}
-				return
-			}
-			f.err = nil
-			sub.push(f)
-			r.startAround(ctx, sub, sub.readAround)
-		})
-		if full {
+		if r.beat != nil {
+			now := time.Now()
+			restUntil = now.Add(pace.rest(fetches, began, now, r.beat()))
+		}
+		if full := r.deliver(ctx, fetches); full {
 			sleep(ctx, memoryPause)
 		}
 	}
+}
+
+// deliver passes the result of a poll to the subscriptions. It reports whether a batch was refused for lack of memory.
+func (r *reader) deliver(ctx context.Context, fetches kgo.Fetches) (full bool) {
+	// After a loss of records, the client goes back and fetches again by itself. A poll may return those new records
+	// before the error. They are dropped, since a task subscribes again after any error.
+	var lost []topicPartition
+	parts := 0
+	fetches.EachPartition(func(p kgo.FetchTopicPartition) {
+		parts++
+		if _, is := errors.AsType[*kgo.ErrDataLoss](p.Err); is {
+			lost = append(lost, topicPartition{p.Topic, p.Partition})
+		}
+	})
+	memory := r.memory.claim()
+	share := memory / int64(max(parts, 1))
+	r.memory.release(memory - share*int64(parts))
+	fetches.EachPartition(func(p kgo.FetchTopicPartition) {
+		at := topicPartition{p.Topic, p.Partition}
+		r.mu.Lock()
+		sub := r.subs[at]
+		r.mu.Unlock()
+		if slices.Contains(lost, at) {
+			p.Records = nil
+		}
+		f := fetched{records: p.Records, err: p.Err, memory: share}
+		if errors.Is(p.Err, errNoMemory) {
+			full, f.err = true, nil // the client fetches the refused batch again
+		}
+		if sub == nil {
+			r.memory.release(share)
+			return
+		}
+		if !unreadable(f.err) {
+			sub.push(f)
+			if !full && sub.farBehind(&p.FetchPartition) {
+				r.startAround(ctx, sub, sub.readBacklog)
+			}
+			return
+		}
+		f.err = nil
+		sub.push(f)
+		r.startAround(ctx, sub, sub.readAround)
+	})
+	return full
 }
 
 // between lets the polling goroutine call f between two polls. It returns when f

@@ -69,3 +69,28 @@ func watchHeap() (growth func() uint64) {
 	}()
 	return func() uint64 { return <-result }
 }
+
+// After an unreadable batch, a partition is read with single requests. If memory runs out meanwhile,
+// reading must go on as soon as the task has processed the records that took the memory.
+func TestMemoryRunsOutAfterAnUnreadableBatch(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const gzipCodec, batches, each = 1, 20, 50
+		s := newStorage(t)
+		s.cfg.Memory.Fetches = 16 << 10 // room for a few batches
+		s.createIngestion(3)
+		poison{gzipCodec, 3, []byte("no gzip")}.produce(t, s.cl, s.cfg.Topics.Ingestion, 0)
+		var records []byte
+		for i := range each {
+			records = append(records, record(i, "cat")...)
+		}
+		for range batches {
+			poison{gzipCodec, each, gzipped(records)}.produce(t, s.cl, s.cfg.Topics.Ingestion, 0)
+		}
+		s.start()
+		if n := counters(t, s.cfg)["likes_read_total"]; n != batches*each {
+			t.Errorf("%v likes were read within ten seconds, want %d", n, batches*each)
+		}
+		time.Sleep(time.Minute)
+		s.want("cat", batches*each)
+	})
+}

@@ -101,7 +101,7 @@ func (r *committedReader) read(ctx context.Context) (records []*kgo.Record, err 
 		}
 	}
 	r.size = min(max(2*r.size, minStretch), maxStretch)
-	memory := &readerMemory{inner: r.w.reader.memory.inner, most: readMemory}
+	memory := r.w.reader.memory.separate(readMemory)
 	f, after, err := r.requests.readStretch(ctx, r.leader, r.next, r.size, memory)
 	switch b, at := f.unreadable, r.requests.at; {
 	case b == nil:

@@ -38,9 +38,9 @@ var errNoMemory = errors.New("too many batches wait for their tasks")
 // Without this second limit, one small fetch could decompress to gigabytes before its partition is paused.
 type readerMemory struct {
 	inner kgo.Decompressor
-	most  int64        // the limit, in bytes
-	held  atomic.Int64 // bytes taken by batches that no task has processed yet
-	fresh atomic.Int64 // how many of those bytes were added since the last call of [readerMemory.claim]
+	most  int64         // the limit, in bytes
+	held  *atomic.Int64 // bytes taken by batches that no task has processed yet
+	fresh atomic.Int64  // how many of those bytes this value has added since the last call of [readerMemory.claim]
 }
 
 func newReaderMemory(most int64) (*readerMemory, error) {
@@ -50,7 +50,18 @@ func newReaderMemory(most int64) (*readerMemory, error) {
 		return nil, fmt.Errorf("create decompressor: %w", err)
 	}
 	defer cl.Close()
-	return &readerMemory{most: most, inner: cl.OptValue(kgo.WithDecompressor).(kgo.Decompressor)}, nil
+	inner := cl.OptValue(kgo.WithDecompressor).(kgo.Decompressor)
+	return &readerMemory{inner: inner, most: most, held: new(atomic.Int64)}, nil
+}
+
+// share returns a readerMemory for a second reader. The limit applies to both readers together.
+func (m *readerMemory) share() *readerMemory {
+	return &readerMemory{inner: m.inner, most: m.most, held: m.held}
+}
+
+// separate returns a readerMemory with the same decompressor, and with a limit of its own.
+func (m *readerMemory) separate(most int64) *readerMemory {
+	return &readerMemory{inner: m.inner, most: most, held: new(atomic.Int64)}
 }
 
 // Decompress implements [kgo.Decompressor].

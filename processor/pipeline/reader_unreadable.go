@@ -91,9 +91,11 @@ func (s *subscription) readAround(ctx context.Context) {
 		var f fetched
 		from := next
 		f, next, err = s.requests().readStretch(ctx, leader, next, size, s.r.memory)
+		f.memory = s.r.memory.claim() // do not leave this to the next poll, which may not return for a long time
 		switch {
 		case errors.Is(err, errNoMemory):
 			err = nil
+			s.r.memory.release(f.memory)
 			sleep(ctx, memoryPause)
 			continue
 		case err != nil:

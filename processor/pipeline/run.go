@@ -62,7 +62,9 @@ func run(ctx context.Context, cfg Config, m *metrics, clock *brokerClock) error 
 		w.cfg.Health.Set(part, errors.New("joining the group"))
 	}
 	if err := w.openTopics(ctx); err != nil || ctx.Err() != nil {
-		w.reader.cl.Close() // the reader has not been started, so it will not close its own client
+		// The readers have not been started, so they will not close their own clients.
+		w.reader.cl.Close()
+		w.likesReader.cl.Close()
 		if ctx.Err() != nil {
 			return nil
 		}
@@ -78,7 +80,9 @@ type worker struct {
 	metrics             *metrics
 	client              *kgo.Client // the client that the field admin wraps
 	admin               *kadm.Client
-	reader              *reader
+	reader              *reader // reads the topics that processors write
+	likesReader         *reader // reads the ingestion topic; a separate reader, since it rests between two beats
+	tempo               tempo
 	ids                 map[string]window.TopicID // by topic
 	ingestionPartitions atomic.Int32              // number of ingestion partitions that are summed
 	limits              batchLimits
@@ -89,6 +93,7 @@ type worker struct {
 	undeletableTopics   sync.Map // names of topics for which the missing permission Delete has been logged
 	stores              storeUse
 	counting            atomic.Int32 // number of repartition partitions that this process leads
+	videoBytes          atomic.Int64 // bytes that the videos of all COUNT tasks take
 	rewrites            atomic.Int32 // number of tasks that may be about to rewrite the changelog
 	progress            sharedProgress
 	clock               *brokerClock
@@ -116,8 +121,8 @@ func newWorker(cfg Config, m *metrics, clock *brokerClock) (*worker, error) {
 	}
 	w := &worker{cfg: &cfg, metrics: m, ids: make(map[string]window.TopicID), clock: clock, compressor: compressor}
 	w.scrubTurn, w.sessionRefused = make(chan struct{}, 1), make(chan struct{}, 1)
-	read := []string{cfg.Topics.Ingestion, cfg.Topics.Positions, cfg.Topics.Repartition, cfg.Topics.Changelog}
-	for _, topic := range read {
+	t := &cfg.Topics
+	for _, topic := range []string{t.Ingestion, t.Positions, t.Repartition, t.Changelog} {
 		m.passedOver.WithLabelValues(topic) // creates the series at 0, so that an alert sees the first increase
 	}
 	cl, err := kgo.NewClient(append(cfg.clientOptions("admin"), kgo.WithHooks(&w.host))...)
@@ -125,12 +130,34 @@ func newWorker(cfg Config, m *metrics, clock *brokerClock) (*worker, error) {
 		return nil, fmt.Errorf("create admin client: %w", err)
 	}
 	w.client, w.admin = cl, kadm.NewClient(cl)
-	if w.reader, err = newReader(w.client, cfg.Memory, read, cfg.clientOptions("reader")); err != nil {
+	w.tempo.short = cfg.ShortInterval
+	if err := w.newReaders(); err != nil {
 		w.admin.Close()
 		return nil, err
 	}
-	w.reader.ingestion = cfg.Topics.Ingestion
 	return w, nil
+}
+
+// newReaders creates the two readers. They share the memory for fetches.
+func (w *worker) newReaders() error {
+	cfg, topics := w.cfg, &w.cfg.Topics
+	memory, err := newReaderMemory(cfg.Memory.Fetches)
+	if err != nil {
+		return err
+	}
+	internal := []string{topics.Positions, topics.Repartition, topics.Changelog}
+	if w.reader, err = newReader(w.client, memory, cfg.Memory, internal, cfg.clientOptions("reader")); err != nil {
+		return err
+	}
+	w.likesReader, err = newReader(w.client, memory.share(), cfg.Memory, []string{topics.Ingestion},
+		cfg.clientOptions("reader"))
+	if err != nil {
+		w.reader.cl.Close()
+		return err
+	}
+	w.reader.ingestion, w.likesReader.ingestion = topics.Ingestion, topics.Ingestion
+	w.likesReader.beat = w.commitInterval
+	return nil
 }
 
 // work joins the groups, runs the tasks until ctx is done or a fatal error occurs, and leaves the groups. If stopping
@@ -141,6 +168,7 @@ func (w *worker) work(ctx context.Context, abandon func()) error {
 	defer running.Wait()
 	defer stopReading()
 	running.Go(func() { w.reader.run(live) })
+	running.Go(func() { w.likesReader.run(live) })
 
 	found, err := w.cfg.Stores.Partitions()
 	if err != nil {
@@ -173,7 +201,7 @@ func (w *worker) work(ctx context.Context, abandon func()) error {
 		}
 	}
 	time.AfterFunc(abandonAfter, func() {
-		stopReading() // abandon disables the reader's client; polling that client would be a busy loop
+		stopReading() // abandon disables the readers' clients; polling such a client would be a busy loop
 		abandon()
 	})
 	stopWatching()

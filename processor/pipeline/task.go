@@ -48,7 +48,7 @@ type task struct {
 	relieved atomic.Bool // the task has ended because another process took over
 
 	interruptedAt atomic.Int64 // when the last attempt failed, in Unix milliseconds
-	videoBytes    atomic.Int64 // bytes of memory that COUNT uses for videos with unpublished likes
+	videoBytes    int          // bytes of memory that COUNT uses for videos with unpublished likes
 
 	// differs is the reason why COUNT's store does not match the changelog. It
 	// is kept until the mismatch is repaired, because a later check could miss
@@ -111,7 +111,7 @@ func (t *task) run(ctx context.Context, ask func(context.Context) error) error {
 			err = t.stage.attempt(ctx, t)
 		}
 		t.working.Store(false)
-		t.videoBytes.Store(0)
+		t.useMemory(0)
 		if ctx.Err() != nil {
 			return nil
 		}

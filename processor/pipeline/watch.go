@@ -98,7 +98,7 @@ func (w *worker) watch(ctx context.Context, members []*member, fatal chan<- erro
 				}
 			}
 		}
-		w.measureMemory(members)
+		w.measureMemory()
 		w.deleteUnused(ctx, !slices.ContainsFunc(members, (*member).outside))
 		if !sleep(ctx, endsInterval) {
 			return

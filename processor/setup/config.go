@@ -65,6 +65,7 @@ func Config(p *process.Process, dir *state.Dir, guard *disk.Guard) pipeline.Conf
 		IdleAfter:      s.IdleAfter,
 		CommitInterval: s.CommitInterval,
 		LiveInterval:   s.LiveInterval,
+		ShortInterval:  s.ShortInterval,
 		LiveBudget:     s.LiveBudget,
 		Keys:           window.KeyConfig{Window: s.DedupeWindow, Most: memory.keys / window.KeyBytes},
 		Memory:         memory.pipeline,

@@ -88,11 +88,12 @@ func TestConfigPutsEachSettingInItsPlace(t *testing.T) {
 		"LIKES_10_MIN_AGGREGATION_TOPIC_PARTITIONS=15", "COUNTER_PANE=21s", "COUNTER_GRACE=22s",
 		"COUNTER_IDLE_AFTER=23s", "COUNTER_COMMIT_INTERVAL=240ms", "COUNTER_LIVE_INTERVAL=250ms",
 		"COUNTER_DEV_INTERVAL=26s", "COUNTER_INGESTION_RETENTION=27h", "COUNTER_LIVE_BUDGET=28",
-		"COUNTER_DEDUPE_WINDOW=29m", "COUNTER_DEDUPE_MIB=30")
+		"COUNTER_DEDUPE_WINDOW=29m", "COUNTER_DEDUPE_MIB=30", "COUNTER_SHORT_INTERVAL=31ms")
 	got := []any{cfg.Brokers[0], cfg.Group, cfg.Replication, cfg.IngestionPartitions, cfg.LogPartitions, cfg.OutputPartitions,
 		cfg.Pane.String(), cfg.Grace.String(), cfg.IdleAfter.String(), cfg.CommitInterval.String(), cfg.LiveInterval.String(),
-		cfg.DevInterval.String(), cfg.IngestionRetention.String(), cfg.LiveBudget, cfg.Keys.Window.String(), cfg.Keys.Most, cfg.Dev, cfg.CreateTime}
-	want := []any{"b:1", "g", 3, 11, 12, [3]int{13, 14, 15}, "21s", "22s", "23s", "240ms", "250ms", "26s", "27h0m0s", 28, "29m0s", 30 * 32768, false, false}
+		cfg.DevInterval.String(), cfg.IngestionRetention.String(), cfg.LiveBudget, cfg.Keys.Window.String(), cfg.Keys.Most, cfg.Dev, cfg.CreateTime,
+		cfg.ShortInterval.String()}
+	want := []any{"b:1", "g", 3, 11, 12, [3]int{13, 14, 15}, "21s", "22s", "23s", "240ms", "250ms", "26s", "27h0m0s", 28, "29m0s", 30 * 32768, false, false, "31ms"}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("config (-want +got):\n%s", diff)
 	}

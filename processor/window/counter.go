@@ -207,6 +207,20 @@ func (c *Counter) Apply(chunk *Chunk) {
 	c.recycle(chunk)
 }
 
+// Fits reports whether the counter, after a call of Follow with pos, holds the same counts as a replay
+// from pos. It returns false if the task that wrote pos has folded other records than this counter,
+// which is possible after Kafka has lost records. It also returns false if it cannot find that out.
+func (c *Counter) Fits(pos *Position) bool {
+	if pos.Identity != c.pos.Identity || pos.before(&c.pos) {
+		return false
+	}
+	if pos.Replay == c.pos.Replay && pos.At.equal(&c.pos.At) {
+		return true
+	}
+	offset, at := c.replayFrom(pos.Published)
+	return pos.Replay == offset && pos.At.equal(&at)
+}
+
 // Follow notes that the active task has committed pos, and drops the counts
 // that are published as of pos. If pos also covers likes that have not been folded yet,
 // Fold will skip those likes. Follow panics if pos is behind the last position, because the
@@ -214,11 +228,13 @@ func (c *Counter) Apply(chunk *Chunk) {
 func (c *Counter) Follow(pos Position) {
 	c.epoch++
 	c.publish(pos)
+	if pos.Cursor == "" {
+		c.queues.compact() // a standby takes no running counts, so its queues would keep published videos in memory
+	}
 }
 
 func (c *Counter) publish(pos Position) {
-	if pos.Published < c.pos.Published || pos.Published == c.pos.Published && pos.Cursor < c.pos.Cursor ||
-		pos.Replay < c.pos.Replay {
+	if pos.before(&c.pos) {
 		panic(fmt.Sprintf("window: position goes back from pane %s cursor %q replay %d to pane %s cursor %q replay %d",
 			name(c.pos.Published), c.pos.Cursor, c.pos.Replay, name(pos.Published), pos.Cursor, pos.Replay))
 	}

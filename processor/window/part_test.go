@@ -72,4 +72,7 @@ func TestLimitForgetsIdleVideos(t *testing.T) {
 	if c.Full() {
 		t.Error("the counter is full, but no video has unpublished likes")
 	}
+	if c.HasRunning() {
+		t.Error("the queue for running counts still holds videos, and keeps them in memory")
+	}
 }

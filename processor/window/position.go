@@ -93,6 +93,11 @@ func (p *Position) SkipFinals(win int, pane likes.Pane, video string) bool {
 // finished, the changelog lacks published counts.
 func (p *Position) Incomplete() bool { return p.To == TopicID{} }
 
+// before reports whether p has published less than q, or begins its replay earlier.
+func (p *Position) before(q *Position) bool {
+	return p.Published < q.Published || p.Published == q.Published && p.Cursor < q.Cursor || p.Replay < q.Replay
+}
+
 // covers reports whether the count of a video in a pane is published.
 func (p *Position) covers(pane likes.Pane, id []byte) bool {
 	return pane < p.Published || pane == p.Published && string(id) <= p.Cursor

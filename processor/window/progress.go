@@ -42,6 +42,10 @@ func (p Progress) clone() Progress {
 	return p
 }
 
+func (p *Progress) equal(q *Progress) bool {
+	return p.Frontier == q.Frontier && slices.Equal(p.Ingestion, q.Ingestion)
+}
+
 // Fold updates the progress as [Counter.Fold] does, but counts no likes. If the batch
 // does not continue its chain, Fold returns [ErrGap] and changes nothing.
 func (p *Progress) Fold(b *Batch) error {

@@ -192,11 +192,23 @@ func (q *queue) push(t *tally, rank uint8) {
 		return // the video is still in this queue from an earlier push
 	}
 	if len(q.tallies) >= max(q.compactAt, minCompact) {
-		q.tallies = slices.DeleteFunc(q.tallies, func(t *tally) bool { return !t.stayOrLeave(rank) })
-		q.compactAt = 2 * len(q.tallies)
+		q.compact(rank)
 	}
 	t.queued |= 1 << rank
 	q.tallies = append(q.tallies, t)
+}
+
+// compact removes the videos that no longer wait in the queue of a rank.
+func (q *queue) compact(rank uint8) {
+	q.tallies = slices.DeleteFunc(q.tallies, func(t *tally) bool { return !t.stayOrLeave(rank) })
+	q.compactAt = 2 * len(q.tallies)
+}
+
+// compact removes the videos that no longer wait from all queues.
+func (a *runningQueues) compact() {
+	for i := range a.queues {
+		a.queues[i].compact(uint8(i + 1))
+	}
 }
 
 // stayOrLeave reports whether a video still waits in the queue of a rank. The queue of rank 1 keeps

@@ -105,6 +105,7 @@ func useEmbedded(p *process.Process, b *broker.Broker) {
 			"name", "KAFKA_BROKERS", "brokers", s.Brokers)
 	}
 	s.Brokers, s.Replication = []string{b.Addr()}, 1
+	s.ShortInterval = 0 // the embedded broker holds the records of every transaction in memory
 	// The broker closes all connections during a cleaning. Without AlwaysRetryEOF, a client whose
 	// new connection is closed would assume that SASL is missing, and give up.
 	p.Kafka = append(slices.Clone(p.Observe), kgo.AlwaysRetryEOF())

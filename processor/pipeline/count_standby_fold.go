@@ -1,0 +1,132 @@
+package pipeline
+
+import (
+	"context"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/likes"
+	"distributed-counter/processor/state"
+	"distributed-counter/processor/window"
+)
+
+// A standby of COUNT folds the repartition topic as the active task does, so that it need not replay the unpublished
+// likes when it takes over. That only saves time. So the standby drops its counter whenever something is unusual,
+// and leaves the unusual case to the replay of the active task.
+
+// headStart is what a standby has folded.
+type headStart struct {
+	counter *window.Counter // nil if the standby has no counter
+	next    int64           // the offset after the last record that was read
+	epoch   int32           // leader epoch of that record
+}
+
+// standbyFolder keeps a standby's counter up to date.
+type standbyFolder struct {
+	*countTask
+	*headStart
+	batches   *subscription // nil if there is no counter
+	changelog int64         // changelog offset of the last head that was passed to the method follow
+	notBefore likes.Pane    // no new counter begins until all panes before this one are published
+}
+
+// ready returns a channel that is signaled when there is something to fold.
+func (f *standbyFolder) ready() <-chan struct{} {
+	if f.batches == nil {
+		return nil
+	}
+	return f.batches.ready
+}
+
+// follow moves the counter to the position of a store that is current. It begins a new counter
+// if there is none, or if the position does not fit.
+func (f *standbyFolder) follow(head *state.Head) {
+	if !head.HasPosition || head.Changelog == f.changelog {
+		return
+	}
+	f.changelog = head.Changelog
+	pos := head.Position
+	if f.counter != nil && f.counter.Fits(&pos) {
+		f.counter.Follow(pos)
+		return
+	}
+	f.drop()
+	backlog := pos.Published != likes.Never && f.w.behind((pos.Published + 1).Start(pos.Pane))
+	if backlog || pos.Cursor != "" || pos.Published < f.notBefore || pos.Identity != f.countIdentity() {
+		return
+	}
+	*f.headStart = headStart{counter: window.NewCounter(pos), next: pos.Replay, epoch: window.NoEpoch}
+	f.counter.Limit(f.w.standbyMemory())
+	f.batches = f.w.reader.subscribe(f.w.cfg.Topics.Repartition, f.partition, kgo.NewOffset().At(pos.Replay))
+}
+
+// fold folds the next fetch.
+func (f *standbyFolder) fold() {
+	fetch := f.batches.take()
+	usual := fetch.err == nil && fetch.unreadable == nil
+	for i := 0; usual && i < len(fetch.records); i++ {
+		rec := fetch.records[i]
+		f.next, f.epoch = rec.Offset+1, rec.LeaderEpoch
+		if !rec.Attrs.IsControl() {
+			_, err := f.counter.Fold(rec.Offset, rec.Value)
+			usual = err == nil && f.hasRoom()
+		}
+	}
+	f.batches.processed()
+	if !usual {
+		f.giveUp()
+	}
+}
+
+// checkRoom gives up the counter if the active tasks of this process need its memory.
+func (f *standbyFolder) checkRoom() {
+	if f.counter != nil && !f.hasRoom() {
+		f.giveUp()
+	}
+}
+
+// hasRoom reports whether the counter may grow.
+func (f *standbyFolder) hasRoom() bool {
+	all, most := f.useMemory(f.counter.Memory()), f.w.standbyMemory()
+	return (most == 0 || all <= most) && f.counter.DuePanes() < maxDuePanes
+}
+
+// giveUp drops the counter until the next pane is published. A new counter would fail in the same way before that.
+func (f *standbyFolder) giveUp() {
+	f.notBefore = f.counter.Position().Published + 1
+	f.log.Debug("the standby stops folding until the next pane is published", "offset", f.next)
+	f.drop()
+}
+
+func (f *standbyFolder) drop() {
+	f.close()
+	*f.headStart = headStart{}
+	f.useMemory(0)
+}
+
+// close stops reading, but keeps the counter.
+func (f *standbyFolder) close() {
+	if f.batches != nil {
+		f.batches.close()
+		f.batches = nil
+	}
+}
+
+// standbyMemory returns how much memory the videos of all tasks may take before standbys drop their counters, in
+// bytes. The rest is left for the growth of the active tasks. The result is 0 if there is no limit.
+func (w *worker) standbyMemory() int { return w.cfg.Memory.Videos / 4 * 3 }
+
+// takeCounter returns the counter with which a task begins to lead. That is the standby's counter only if a replay
+// would give the same result: the counter must fit the position, and Kafka must still have all folded records.
+// The argument stable is the last stable offset of the repartition partition.
+func (t *countTask) takeCounter(ctx context.Context, r *leadership, stable int64) headStart {
+	f := r.headStart
+	r.headStart = headStart{}
+	if f.counter != nil && f.epoch != window.NoEpoch && f.next <= stable && f.counter.Fits(&r.position) {
+		if end, err := t.epochEnd(ctx, t.w.cfg.Topics.Repartition, f.epoch); err == nil && f.next <= end {
+			f.counter.Follow(r.position)
+			return f
+		}
+	}
+	return headStart{counter: window.NewCounter(r.position), next: r.position.Replay, epoch: window.NoEpoch}
+}
