@@ -36,7 +36,7 @@ const (
 	silence = time.Second
 	// dialTimeout bounds the time until a new connection is open and the peer has
 	// sent its greeting.
-	dialTimeout = 500 * time.Millisecond
+	dialTimeout = 400 * time.Millisecond
 )
 
 var (
