@@ -81,7 +81,7 @@ func remedyOfBenchPane(c *checkout) {
 func remediesOfBenchTakeover(c *checkout) {
 	const (
 		refused = "deploy/go.sh go run ./bench/takeover " // needs no Kafka to refuse bad flags
-		bench   = `make bench-takeover BENCH="-processors 2 -rate 100 -trials 1 -settle 1s -watch 1s %s"`
+		bench   = `make bench-takeover BENCH="-processors 2 -rate 100 -trials 1 -warm 1s -settle 1s -watch 1s %s"`
 	)
 	c.prints(refused+"-cost 1s -hosts", "leave out -hosts")
 	c.reports(fmt.Sprintf(bench, "-cost 1s"), "BenchmarkCost")

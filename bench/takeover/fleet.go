@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"strings"
 	"syscall"
+	"time"
 
 	"distributed-counter/bench/program"
 )
@@ -106,11 +107,62 @@ func (f *fleet) restartAll(ctx context.Context) error {
 		if err := f.start(ctx, i); err != nil {
 			return err
 		}
-		if err := sleep(ctx, f.settle); err != nil {
+		if err := f.await(ctx); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// sharedWithin bounds the time until the processors share the partitions.
+const sharedWithin = time.Minute
+
+// await waits until the processors share the partitions, and then for f.settle. Without this wait, a trial
+// could strike a processor that has no partitions yet, and would measure nothing.
+func (f *fleet) await(ctx context.Context) error {
+	for began := time.Now(); time.Since(began) < sharedWithin; {
+		shared, err := f.shared(ctx)
+		if err != nil {
+			return err
+		} else if shared {
+			return sleep(ctx, f.settle)
+		}
+		if err := sleep(ctx, 100*time.Millisecond); err != nil {
+			return err
+		}
+	}
+	return fmt.Errorf("the processors did not share the partitions within %v", sharedWithin)
+}
+
+// shared reports whether as many processors as possible lead a partition in each stage.
+func (f *fleet) shared(ctx context.Context) (bool, error) {
+	leaders := make(map[string]int)
+	for _, p := range f.running {
+		metrics, err := p.Metrics(ctx)
+		if err != nil {
+			return false, err
+		}
+		for _, stage := range []string{"partition", "count"} {
+			for n := range partitions {
+				if _, leads := metrics[fmt.Sprintf(`likes_lag_records{partition="%d",stage=%q}`, n, stage)]; leads {
+					leaders[stage]++
+					break
+				}
+			}
+		}
+	}
+	return min(leaders["partition"], leaders["count"]) >= min(len(f.running), partitions), nil
+}
+
+// renew replaces all processors. Processors that have removed a living peer are more careful for a
+// minute (see decision 19), so without renew, one trial would change the result of the next.
+func (f *fleet) renew(ctx context.Context) error {
+	for i := range f.running {
+		if err := errors.Join(f.end(i), f.start(ctx, i)); err != nil {
+			return err
+		}
+	}
+	return f.await(ctx)
 }
 
 func ip(args ...string) error {

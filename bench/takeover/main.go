@@ -42,7 +42,7 @@ func main() {
 		"run each processor (at most three) on a simulated machine; needs root on Linux, and deploy/bench.sh")
 	flag.DurationVar(&o.watch, "watch", 10*time.Second, "length of a trial; should exceed the group's session timeout")
 	flag.DurationVar(&o.settle, "settle", 8*time.Second,
-		"time for processors to get their partitions after an event is undone")
+		"time to wait after an event is undone, once all processors have partitions again")
 	flag.DurationVar(&o.warm, "warm", time.Minute, "time before the first trial, in which a new broker compiles its code")
 	flag.DurationVar(&o.cost, "cost", 0,
 		"instead of events, measure the CPU of active tasks, of standbys and of a spare processor, each for this long")
@@ -127,7 +127,7 @@ func measure(ctx context.Context, f *fleet, events []string) error {
 			return err
 		}
 	}
-	if err := sleep(counting, f.warm); err != nil {
+	if err := errors.Join(sleep(counting, f.warm), f.await(counting)); err != nil {
 		return err
 	}
 	ended, back, late := make(map[string]program.Times), make(map[string]program.Times), make(map[string]int)
@@ -149,7 +149,7 @@ func measure(ctx context.Context, f *fleet, events []string) error {
 			if err := undo(); err != nil {
 				return err
 			}
-			if err := sleep(counting, f.settle); err != nil {
+			if err := f.await(counting); err != nil {
 				return err
 			}
 			silent := longest
@@ -157,10 +157,8 @@ func measure(ctx context.Context, f *fleet, events []string) error {
 			back[event], late[event] = append(back[event], longest), late[event]+windows
 			fmt.Fprintf(os.Stderr, "trial %d of %d, %s: longest silence %v; after undoing the event: %v\n",
 				trial+1, f.trials, event, silent.Round(time.Millisecond), longest.Round(time.Millisecond))
-			// Processors that have removed a living peer are more careful for a minute: see decision 19.
-			// Restart them, so that the next trial does not depend on this one.
 			if event == freeze || event == cut {
-				if err := f.restartAll(ctx); err != nil {
+				if err := f.renew(ctx); err != nil {
 					return err
 				}
 			}
