@@ -12,8 +12,8 @@ import (
 
 // mischief adds hostile batches to every second plan, and changes of partition leaders to every third plan.
 // A plan in which the broker's clock is wrong gets no hostile batches. Processors fetch the records near a hostile
-// batch with raw Fetch requests, which bypass [skewed], the hook that simulates the wrong clock. In such a plan, the
-// timestamps of these records would therefore lack the clock's error.
+// batch with raw Fetch requests, which bypass [skewed], the hook that simulates the wrong clock. These records would
+// keep their true timestamps while all others are shifted, so the simulated clock would be inconsistent.
 func (p *plan) mischief(r random) {
 	if p.seed%2 == 0 && p.skew == 0 {
 		p.hostileEvery = pick(r, []time.Duration{3 * time.Second, 10 * time.Second})

@@ -57,7 +57,7 @@ func parseRequest(frame []byte) (request, error) {
 	msg.SetVersion(r.version)
 	if msg.IsFlexible() {
 		if len(body) == 0 || body[0] != 0 {
-			return r, fmt.Errorf("%w: tags in a request's header", errFrame)
+			return r, fmt.Errorf("%w: the request's header has tagged fields, which this proxy does not support", errFrame)
 		}
 		body = body[1:]
 	}

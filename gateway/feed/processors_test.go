@@ -78,7 +78,7 @@ func TestOpenTransactionMakesCountsStale(t *testing.T) {
 		if err := stranger.EndTransaction(context.Background(), kgo.TryCommit); err != nil {
 			t.Fatal(err)
 		}
-		w.process(10*time.Second, 2) // the like and the end of the transaction
+		w.process(10*time.Second, 2) // offset 2: the like and the transaction's marker take one offset each
 		if s := f.State(); s.Stale {
 			t.Errorf("state %+v, want fresh after the transaction", s)
 		}

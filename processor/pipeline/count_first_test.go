@@ -18,7 +18,7 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// The topics of COUNT are deleted, and the ingestion topic has lost old likes. The first
+// The topics of COUNT are deleted. In most cases, the ingestion topic has also lost old likes. The first
 // processor to start has no store. It must exit. Otherwise it would begin all totals at 0,
 // and the processor that has the stores would later wipe them as outdated.
 func TestTotalsWaitForTheProcessorWithTheStore(t *testing.T) {
@@ -57,10 +57,10 @@ func TestTotalsWaitForTheProcessorWithTheStore(t *testing.T) {
 	}
 }
 
-// The topics of COUNT lose records, and the first processor to start has an old store. The likes that
-// are newer than this store have expired. The processor must exit with an error that names two
-// remedies. The test tries both.
-func TestOutdatedStoreCompletesNoChangelog(t *testing.T) {
+// The topics of COUNT lose records, and the first processor to start has an old store, or restores one
+// from the truncated changelog. The likes that are newer than this store have expired. The processor must exit
+// with an error that names two remedies. The test tries both.
+func TestProcessorWithOutdatedStoreExits(t *testing.T) {
 	race.SkipSlow(t)
 	deleteBoth := func(s *storage) {
 		s.deleteTopic(s.cfg.Topics.Changelog)
@@ -94,7 +94,7 @@ func TestOutdatedStoreCompletesNoChangelog(t *testing.T) {
 	}
 }
 
-// outdatedStore is a case of [TestOutdatedStoreCompletesNoChangelog].
+// outdatedStore is a case of [TestProcessorWithOutdatedStoreExits].
 type outdatedStore struct {
 	lose     func(*storage) // makes the changelog and the repartition topic lose records
 	hasStore bool           // the first processor to start still has its old store

@@ -81,7 +81,7 @@ func TestChangelogRewrittenOverASlowLink(t *testing.T) {
 // the second processor completed the changelog, the likes of these videos
 // would be counted a second time. So the second processor exits with an error that offers two
 // remedies, and the test tries both.
-func TestOlderStoreCompletesNoChangelog(t *testing.T) {
+func TestOlderStoreDoesNotFinishARewrite(t *testing.T) {
 	race.SkipSlow(t)
 	for name, lost := range map[string]bool{
 		"the first processor starts again": false, "the first processor's folder is lost": true,

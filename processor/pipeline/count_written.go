@@ -41,7 +41,7 @@ func (t *countTask) checkEnd(ctx context.Context, r *leadership, head *state.Hea
 
 // logWritten logs that [countTask.findWritten] has found final counts.
 func (t *countTask) logWritten() {
-	t.log.Error("Kafka has final counts that are newer than the changelog: their likes are counted again, and no final count is written twice; find out whether a broker lost its disk, or the changelog was deleted",
+	t.log.Error("the changelog lacks counts that were already published: they are rebuilt from the likes, and no final count is written twice; find out whether a broker lost its disk, or the changelog was deleted",
 		"topic", t.w.cfg.Topics.Changelog)
 }
 

@@ -11,7 +11,7 @@ const (
 	closeTimeout = time.Second            // the time allowed for writing the last frames of a session
 	linger       = time.Second            // how long a polling client can fetch the last packet of an ended session
 	noopDelay    = 100 * time.Millisecond // a GET that comes during an upgrade waits this long for the upgrade packet
-	batchBytes   = 64 << 10               // limit on the bytes of one write to a WebSocket, or of one response to a GET
+	batchBytes   = 64 << 10               // bytes of one write or one response to a GET; a larger message is sent alone
 	sendBuffer   = 64 << 10               // bytes that the kernel may hold for one WebSocket client
 	readBuffer   = 512                    // bytes of the read buffer of an idle WebSocket
 	freeBytes    = 4 << 10                // partly read messages up to this size do not count against MaxReadBytes
