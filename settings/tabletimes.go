@@ -6,7 +6,8 @@ import "time"
 // those. With many partitions, twice as many transactions would burden the brokers.
 func shortInterval(s *Settings) string {
 	const usual, mostPartitions = 100 * time.Millisecond, 24
-	if s.CommitInterval != usual || s.LiveInterval != usual || s.Partitions.Ingestion+s.Partitions.Log > mostPartitions {
+	chosen := s.CommitInterval != usual || s.LiveInterval != usual
+	if chosen || s.Partitions.Ingestion+s.Partitions.Log > mostPartitions {
 		return "0s"
 	}
 	return "50ms"
@@ -20,10 +21,10 @@ func timeRows() []setting {
 			duration(func(s *Settings) *time.Duration { return &s.Grace }, 0, time.Hour)),
 		row("COUNTER_IDLE_AFTER", "2s", processor, "how far the watermark of an idle ingestion partition stays behind the clock",
 			duration(func(s *Settings) *time.Duration { return &s.IdleAfter }, 100*time.Millisecond, 10*time.Minute)),
-		row("COUNTER_COMMIT_INTERVAL", "100ms", processor, "the time between two transactions that move likes from the ingestion topic to the repartition topic",
+		row("COUNTER_COMMIT_INTERVAL", "100ms", processor, "the time between two transactions that move likes from the ingestion topic to the repartition topic, unless COUNTER_SHORT_INTERVAL applies",
 			duration(func(s *Settings) *time.Duration { return &s.CommitInterval }, 10*time.Millisecond,
 				5*time.Second)),
-		row("COUNTER_LIVE_INTERVAL", "100ms", processor, "the time between two running counts of a video that is liked all the time; running counts have the least delay if this equals COUNTER_COMMIT_INTERVAL",
+		row("COUNTER_LIVE_INTERVAL", "100ms", processor, "the time between two running counts of a video that is liked all the time, unless COUNTER_SHORT_INTERVAL applies; running counts have the least delay if this equals COUNTER_COMMIT_INTERVAL",
 			duration(func(s *Settings) *time.Duration { return &s.LiveInterval }, 10*time.Millisecond, time.Minute)),
 		row("COUNTER_SHORT_INTERVAL", "", processor, "the interval that replaces COUNTER_COMMIT_INTERVAL and COUNTER_LIVE_INTERVAL while transactions take less than half of it. Counts then arrive sooner, but brokers get more transactions, and viewers of busy videos get more events; 0s switches it off, and it is always off with the embedded broker",
 			duration(func(s *Settings) *time.Duration { return &s.ShortInterval }, 0, 5*time.Second)).

@@ -43,7 +43,7 @@ func main() {
 	flag.IntVar(&o.videos, "videos", 100, "number of videos; viewer i watches video i modulo this number")
 	flag.IntVar(&o.rate, "rate", 1000,
 		"likes per second, each of a random video; a processor publishes a video's running counts "+
-			"at most ten times a second")
+			"at most twenty times a second")
 	flag.DurationVar(&o.span, "for", 30*time.Second, "how long to measure")
 	flag.BoolVar(&o.hostile, "hostile", false,
 		"measure only our gateway, without and with hostile clients; defaults: "+hostileViewers+" viewers and "+hostileRate+" likes/s")

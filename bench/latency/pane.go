@@ -52,7 +52,8 @@ func publication(ctx context.Context, o options) error {
 	defer producer.Close()
 	ctx, fail := context.WithCancelCause(ctx)
 	many := ids(ofTheMany, o.many)
-	c, single, busy := newCrowd(len(many)), newBoard(ids(ofProbes, probeVideos)), newBoard(ids(ofBusyProbes, probeVideos))
+	c := newCrowd(len(many))
+	single, busy := newBoard(ids(ofProbes, probeVideos)), newBoard(ids(ofBusyProbes, probeVideos))
 	var background sync.WaitGroup
 	defer background.Wait()
 	defer fail(nil)

@@ -48,4 +48,4 @@ var videos = dashboard{
 }
 
 // about is a note for panels. It explains why totals of metrics differ from the counts of videos.
-const about = "The totals on this page are approximate: after a restart, some likes are read again and count twice here, but not in the counts of videos."
+const about = "The totals on this page are approximate: after a restart, some likes are read again and count twice here. After a takeover, a few may be missing. The counts of videos are exact in both cases."

@@ -63,17 +63,17 @@ func (f *standbyFolder) follow(head *state.Head) {
 // fold folds the next fetch.
 func (f *standbyFolder) fold() {
 	fetch := f.batches.take()
-	usual := fetch.err == nil && fetch.unreadable == nil
-	for i := 0; usual && i < len(fetch.records); i++ {
+	ok := fetch.err == nil && fetch.unreadable == nil
+	for i := 0; ok && i < len(fetch.records); i++ {
 		rec := fetch.records[i]
 		f.next, f.epoch = rec.Offset+1, rec.LeaderEpoch
 		if !rec.Attrs.IsControl() {
 			_, err := f.counter.Fold(rec.Offset, rec.Value)
-			usual = err == nil && f.hasRoom()
+			ok = err == nil && f.hasRoom()
 		}
 	}
 	f.batches.processed()
-	if !usual {
+	if !ok {
 		f.giveUp()
 	}
 }
