@@ -48,11 +48,23 @@ func TestSequences(t *testing.T) {
 	for i := range atOnce {
 		order := acts()
 		random.Shuffle(len(order), func(i, j int) { order[i], order[j] = order[j], order[i] })
+		order = adoptEarly(order[:sequenceLength])
 		all.Go(func() {
-			t.Run(fmt.Sprintf("sequence-%d", i+1), func(t *testing.T) { runActs(newTenant(t, b, bin), order[:sequenceLength]...) })
+			t.Run(fmt.Sprintf("sequence-%d", i+1), func(t *testing.T) { runActs(newTenant(t, b, bin), order...) })
 		})
 	}
 	all.Wait()
+}
+
+// adoptEarly moves the act "adopt" before the first act that sends a bomb. "adopt" copies the
+// ingestion topic with an ordinary client, which cannot read past a bomb.
+func adoptEarly(order []act) []act {
+	bomb := slices.IndexFunc(order, func(a act) bool { return a.name == "bomb" || a.name == "many-bombs" })
+	adopt := slices.IndexFunc(order, func(a act) bool { return a.name == "adopt" })
+	if 0 <= bomb && bomb < adopt {
+		order[bomb], order[adopt] = order[adopt], order[bomb]
+	}
+	return order
 }
 
 // atOnce is the largest number of counters that share a broker at a time. The counters are mostly
