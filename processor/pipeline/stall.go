@@ -196,6 +196,12 @@ func (d *stallDetector) problem() error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	late := time.Since(d.done)
+	// A task that commits some of its work between two failures never fails twice in a row. So a late
+	// task also names a single failure.
+	failure := ""
+	if d.failed != nil && late > lateAfter {
+		failure = fmt.Sprintf("; its last attempt failed (%v)", d.failed)
+	}
 	switch {
 	case d.full:
 		return fmt.Errorf("waits: %w", window.ErrKeysFull)
@@ -204,13 +210,13 @@ func (d *stallDetector) problem() error {
 	case d.failures >= failsAfter:
 		return fmt.Errorf("begins again and again: %w", d.failed)
 	case d.restoredAt.IsZero() && (!d.worked || late > lateAfter):
-		return fmt.Errorf("is being restored%s", d.restoring)
+		return fmt.Errorf("is being restored%s%s", d.restoring, failure)
 	case late <= lateAfter:
 		return nil
 	case d.waits != nil:
-		return fmt.Errorf("is %v behind: it waits for %v", late.Round(time.Second), d.waits)
+		return fmt.Errorf("is %v behind: it waits for %v%s", late.Round(time.Second), d.waits, failure)
 	}
-	return fmt.Errorf("is %v behind%s", late.Round(time.Second), d.restoring)
+	return fmt.Errorf("is %v behind%s%s", late.Round(time.Second), d.restoring, failure)
 }
 
 // late reports whether the task's work is overdue by more than lateAfter.

@@ -3,6 +3,7 @@ package pipeline
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -95,6 +96,25 @@ func TestRestoreShowsItsProgress(t *testing.T) {
 		}
 		if records, rest := d.remaining(); records != 750 || rest != 30*time.Second {
 			t.Errorf("%d records and %v to go, want 750 and 30s", records, rest)
+		}
+	})
+}
+
+// A task publishes final counts, but may not write running counts. Each of its failures follows a result.
+func TestLateTaskNamesItsLastFailure(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := stallDetector{done: time.Now()}
+		for range 2 {
+			d.resume(5)
+			d.result()
+			time.Sleep(lateAfter)
+			d.interrupted(kerr.TopicAuthorizationFailed)
+		}
+		for _, when := range []string{"before", "after"} {
+			if got := fmt.Sprint(d.problem()); !strings.Contains(got, "TOPIC_AUTHORIZATION_FAILED") {
+				t.Errorf("%s the restore, the problem is %q, want it to name the failure", when, got)
+			}
+			d.resume(5)
 		}
 	})
 }
