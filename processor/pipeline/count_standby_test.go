@@ -2,7 +2,6 @@ package pipeline_test
 
 import (
 	"math"
-	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -37,19 +36,7 @@ func TestStandbyHasFoldedTheOpenPanes(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
 		p := newPair(t)
-		video, topic := p.videoOf(0), p.cluster.TopicInfo(p.cfg.Topics.Repartition).TopicID
-		var least atomic.Int64 // the least offset of partition 0 that was read
-		p.cluster.ControlKey(kmsg.Fetch.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
-			p.cluster.KeepControl()
-			for _, t := range r.(*kmsg.FetchRequest).Topics {
-				for _, f := range t.Partitions {
-					if t.TopicID == topic && f.Partition == 0 {
-						least.Store(min(least.Load(), f.FetchOffset))
-					}
-				}
-			}
-			return nil, nil, false
-		})
+		video, least := p.videoOf(0), p.leastFetched(p.cfg.Topics.Repartition)
 		sent := p.likeSteadily(video, 25*time.Second)
 		end := p.cluster.PartitionInfo(p.cfg.Topics.Repartition, 0).HighWatermark
 		sent += p.likeSteadily(video, time.Second)

@@ -72,25 +72,31 @@ func (p *pair) takeOver() {
 	p.wantLine(line, before+1)
 }
 
+// leastFetched watches the fetches of partition 0 of a topic. Each fetch of a lower offset lowers the returned
+// value to that offset. To begin a measurement, the caller sets the value to math.MaxInt64.
+func (p *pair) leastFetched(topic string) *atomic.Int64 {
+	least, id := new(atomic.Int64), p.cluster.TopicInfo(topic).TopicID
+	p.cluster.ControlKey(kmsg.Fetch.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		p.cluster.KeepControl()
+		for _, t := range r.(*kmsg.FetchRequest).Topics {
+			for _, f := range t.Partitions {
+				if t.TopicID == id && f.Partition == 0 {
+					least.Store(min(least.Load(), f.FetchOffset))
+				}
+			}
+		}
+		return nil, nil, false
+	})
+	return least
+}
+
 // A like that is sent again after a takeover counts once. The task that takes over does not reread the records that it
 // has read as a standby.
 func TestStandbyKnowsKeys(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
 		p := newPair(t)
-		topic := p.cluster.TopicInfo(p.cfg.Topics.Ingestion).TopicID
-		var least atomic.Int64 // the least offset of partition 0 that was read
-		p.cluster.ControlKey(kmsg.Fetch.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
-			p.cluster.KeepControl()
-			for _, t := range r.(*kmsg.FetchRequest).Topics {
-				for _, f := range t.Partitions {
-					if t.TopicID == topic && f.Partition == 0 {
-						least.Store(min(least.Load(), f.FetchOffset))
-					}
-				}
-			}
-			return nil, nil, false
-		})
+		least := p.leastFetched(p.cfg.Topics.Ingestion)
 		sent := 0
 		send := func(n int) {
 			for key := range sent + n {
