@@ -40,7 +40,7 @@ type readerMemory struct {
 	inner kgo.Decompressor
 	most  int64         // the limit, in bytes
 	held  *atomic.Int64 // bytes taken by batches that no task has processed yet
-	fresh atomic.Int64  // how many of those bytes this value has added since the last call of [readerMemory.claim]
+	fresh atomic.Int64  // this reader's part of those bytes, since the last call of [readerMemory.claim]
 }
 
 func newReaderMemory(most int64) (*readerMemory, error) {
