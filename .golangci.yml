@@ -8,7 +8,7 @@ linters:
     - staticcheck # finds real mistakes, and checks that names, doc comments and errors follow Go's conventions
     - unused # people waste time when they read and maintain unused code
     - errcheck # an ignored error can lose a like; write `_ =` where an error may be ignored
-    - errorlint # errors are wrapped, so == and type assertions miss them
+    - errorlint # == and type assertions do not find a wrapped error
     - bodyclose # a response occupies its connection until its body is closed
     - containedctx # a context in a struct outlives the call that it belongs to
     - noctx # a request without a context cannot be stopped
@@ -76,7 +76,7 @@ linters:
       require-specific: true
   exclusions:
     rules:
-      # A test may wait, send requests without a context and compare with a bare 200.
+      # A test may wait, send requests without a context, and write 200 instead of http.StatusOK.
       - path: _test\.go$
         linters: [noctx, lll, bodyclose, containedctx, forbidigo, errcheck, usestdlibvars]
       # Requests of benchmarks and of the judge may last until the process ends.

@@ -54,7 +54,7 @@ run: build ## count likes, and show them; open http://localhost:8000
 	@$(ENV) deploy/run.sh
 
 .PHONY: demo
-demo: build ## the same as "make run", but a minute lasts 2 seconds and likes are generated; starts from zero each time
+demo: build ## the same as "make run", but windows last 2, 10 and 20 seconds, and likes are generated; starts from zero each time
 	@$(ENV) deploy/run.sh demo
 
 .PHONY: watch
@@ -72,7 +72,7 @@ like: ## send a like for VIDEO, as curl would, and print the answer
 	@$(ENV) deploy/like.sh "$(strip $(VIDEO))"
 
 .PHONY: test
-test: deps ## all tests, race detector on; needs no broker; some twenty minutes the first time
+test: deps ## all tests, race detector on; needs no broker; about twenty minutes the first time
 	@deploy/go.sh deploy/test.sh $(PKG)
 
 ##@ On a real Kafka, in containers or as processes; programs run until they are stopped
@@ -89,7 +89,7 @@ stop-kafka: ## stop Kafka; its data stays
 	@$(ENV) deploy/kafka/stop.sh
 
 .PHONY: start-api start-producer
-start-api: ## the API on :3000, which produces likes (the old name, start-producer, works too)
+start-api: ## the API on :3000, which writes likes to Kafka (the old name, start-producer, works too)
 	@$(ON_HOST) { $(BUILD_PLAIN) ./functions; }
 	@$(START)/start.sh api
 start-producer: start-api
@@ -242,7 +242,7 @@ bench-gateway: build ## 10,000 viewers: memory, CPU and latency, compared with t
 	@deploy/bench-gateway.sh $(BENCH)
 
 .PHONY: bench-function
-bench-function: ## the Lambda's start time, memory, and time per like compared with a plain Kafka producer; also in SAM's emulator
+bench-function: ## the Lambda's start time, memory and time per like, compared with a plain Kafka producer; also run in SAM's emulator
 	@deploy/deps.sh go
 	@deploy/lambda.sh own
 	@$(GO) build -o dist/bench-function ./bench/function

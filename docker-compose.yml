@@ -17,8 +17,8 @@
 # docker compose commands. deploy/docker/three.yml is the same fleet with three brokers.
 name: distributed-counter
 
-# The restart policy is "unless-stopped", so that the containers start again after a reboot. With "on-failure" they
-# would not, because they end with status 0 when the Docker engine stops them at shutdown.
+# The restart policy is "unless-stopped", so that the containers start again after a reboot. The policy
+# "on-failure" would not restart them: they end with status 0 when the Docker engine stops them at shutdown.
 x-service: &service
   restart: unless-stopped
   logging: {driver: json-file, options: {max-size: 10m, max-file: "3"}}
@@ -49,7 +49,7 @@ x-gateway: &gateway
   environment:
     <<: *environment
     COUNTER_GATEWAY_ADDR: ":8000"
-    COUNTER_GATEWAY_PEERS: gateway-1:8000,gateway-2:8000 # so that a load balancer can be put in front
+    COUNTER_GATEWAY_PEERS: gateway-1:8000,gateway-2:8000 # lets the gateways run behind one load balancer
     COUNTER_PAGE_API: ":${API_PORT:-3000}/dev"
 
 x-monitoring: &monitoring
@@ -72,7 +72,7 @@ services:
     volumes: ["kafka:/var/lib/kafka/data"]
     tmpfs: [/etc/kafka/secrets, /mnt/shared/config] # without tmpfs, these empty folders would become anonymous volumes
     stop_grace_period: 60s
-    # As soon as one setting is given, the image ignores all its defaults, so this list has to be complete. The
+    # If any Kafka setting is given, the image ignores its own defaults, so this list has to be complete. The
     # settings match those in deploy/kafka/nodes.sh.
     environment:
       KAFKA_NODE_ID: 1
@@ -104,9 +104,9 @@ services:
       retries: 5
       start_period: 180s # for slow machines; Kafka is healthy as soon as it answers
 
-  # All replicas share one volume, and each takes the first folder in it that no other replica has locked. A restarted
-  # replica therefore finds a folder with state, and reads only the newer records from Kafka. The lock is released
-  # when the process ends for any reason.
+  # All replicas share one volume. Each replica locks the first free folder in that volume, and the lock is released
+  # when the process ends for any reason. A restarted replica therefore finds a free folder that already has state, and
+  # reads only the newer records from Kafka.
   processor:
     <<: *program
     image: distributed-counter/processor

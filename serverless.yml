@@ -9,7 +9,7 @@ service: distributed-counter
 # --param NAME=VALUE changes one of these parameters.
 params:
   default:
-    architecture: arm64 # x86_64 with make build-lambda ARCH=x86_64
+    architecture: arm64 # or x86_64, if the binary was built with "make build-lambda ARCH=x86_64"
     runtime: provided.al2 # AWS allows new functions on this runtime until January 31, 2027; the binary also runs on provided.al2023
     memorySize: 256 # MB; more memory also gives the function more CPU
     timeout: 10 # seconds; a like is answered after COUNTER_API_DEADLINE (4s) at the latest
@@ -21,8 +21,8 @@ params:
     # 300 connections per broker; with IAM, Amazon MSK accepts 3000 connections, and 100 new ones a second.
     # If a like takes 25 ms, 100 instances answer about 4000 likes a second.
     concurrency: 100
-    # How many requests the API accepts per second, and at one instant (burst). Further requests get status 429. Do not
-    # let more requests through than the instances allowed by "concurrency" can handle. Lambda would refuse the excess
+    # How many requests the API accepts per second, and at one instant (burst). Further requests get status 429. Keep
+    # these numbers within what the instances can handle (see "concurrency"). Otherwise Lambda would refuse the excess
     # requests, and the API would answer them with status 500.
     requestsPerSecond: 4000
     burst: 100
@@ -32,7 +32,7 @@ params:
     # serverless-offline uses the brokers in this machine's settings instead.
     kafkaBrokers: ""
     kafkaTls: "off"
-    kafkaTlsCa: "" # a PEM file, such as /opt/ca.pem from the layer below; needed if the brokers' CA is private
+    kafkaTlsCa: "" # a PEM file, such as /opt/ca.pem from kafkaTlsCaLayer; needed if the brokers' CA is private
     kafkaTlsCaLayer: "" # the ARN of a version of the Lambda layer that contains the file kafkaTlsCa
     kafkaSasl: none # plain, scram-sha-256, scram-sha-512 or aws-msk-iam; all of them need kafkaTls=on
     # For plain and scram-…: the ARN of a secret in Secrets Manager with the members

@@ -3,7 +3,7 @@
 #   make build-lambda                                 for this machine's architecture
 #   sam local start-api                               http://localhost:3001, without the stage in the path
 #   make build-lambda ARCH=arm64                      for AWS
-#   sam deploy --guided --stack-name likes            asks for each parameter; only the brokers have no default
+#   sam deploy --guided --stack-name likes            asks for each parameter; all but KafkaBrokers have defaults
 #
 # "make build-lambda" generates dist/videos.yaml from this file. sam runs and deploys that file (see samconfig.toml).
 AWSTemplateFormatVersion: "2010-09-09"
@@ -94,11 +94,12 @@ Parameters:
     MinValue: 0
     Description: >-
       How many instances of the function may run at the same time. They are reserved from the account's concurrency
-      limit. If that limit is 10, as in a new account, enter 0, which reserves none. Bounding the instances protects the brokers. Each
-      instance has its own Kafka client, with up to three connections to each broker: one to write, one for other
-      requests, and one to find the brokers at the start and after an outage. So 100 instances have at most 300
-      connections per broker. With IAM, a broker of Amazon MSK accepts 3000 connections, and 100 new ones a second. If a
-      like takes 25 ms, 100 instances answer about 4000 likes a second.
+      limit. If that limit is 10, as in a new account, enter 0 to reserve no instances. A bound on the instances
+      protects the brokers from too many connections. Each instance has its own Kafka client, with up to three
+      connections to each broker: one to write, one for other requests, and one to find the brokers at the start and
+      after an outage. So 100 instances have at most 300 connections per broker. With IAM, a broker of Amazon MSK
+      accepts 3000 connections, and 100 new ones a second. If a like takes 25 ms, 100 instances answer about
+      4000 likes a second.
   RequestsPerSecond:
     Type: Number
     Default: 4000
@@ -175,7 +176,7 @@ Conditions:
 
 Globals:
   Api:
-    # Without this, SAM creates a second stage, called Stage, which is public and not throttled.
+    # Without OpenApiVersion, SAM creates a second stage, called Stage, which is public and not throttled.
     OpenApiVersion: 3.0.1
 
 Resources:
@@ -414,7 +415,7 @@ Resources:
       ComparisonOperator: GreaterThanThreshold
       Period: 60
       EvaluationPeriods: 5
-      DatapointsToAlarm: 3 # so that the restart of a broker notifies nobody
+      DatapointsToAlarm: 3 # so that the brief errors during a broker's restart raise no alarm
       TreatMissingData: notBreaching
       AlarmActions: &notify [!Ref AlarmTopic]
       OKActions: *notify

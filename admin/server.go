@@ -53,7 +53,7 @@ func Serve(ctx context.Context, cfg Config) error {
 		IdleTimeout:       2 * time.Minute,
 		MaxHeaderBytes:    16 << 10,
 	}
-	cfg.Log.Info("health and metrics", "url", "http://"+cfg.Listener.Addr().String()+"/metrics")
+	cfg.Log.Info("serving health checks and metrics", "url", "http://"+cfg.Listener.Addr().String()+"/metrics")
 	failed := make(chan error, 1)
 	go func() { failed <- server.Serve(cfg.Listener) }()
 	select {

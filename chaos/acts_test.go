@@ -26,7 +26,7 @@ func acts() []act { return slices.Concat(administratorsActs, strangersActs, oper
 
 // TestAccidents shows that a counter survives every act, and that it survives
 // losses of data on its broker's disk. A counter here is one installation
-// (see tenant). Each case has a counter of its own; all cases share one broker.
+// of the system (see the type tenant). Each case has a counter of its own; all cases share one broker.
 func TestAccidents(t *testing.T) {
 	random := rand.New(rand.NewPCG(needKafka(t), 0))
 	bin := build(t, nil, "./processor", "./counter")
@@ -56,8 +56,9 @@ func TestSequences(t *testing.T) {
 	all.Wait()
 }
 
-// adoptEarly moves the act "adopt" before the first act that sends a bomb. "adopt" copies the
-// ingestion topic with an ordinary client, which cannot read past a bomb.
+// adoptEarly moves the act "adopt" before the first act that sends a bomb, which is a small record batch
+// that decompresses to a huge size. The act "adopt" copies the ingestion topic with an ordinary client,
+// which cannot read past a bomb.
 func adoptEarly(order []act) []act {
 	bomb := slices.IndexFunc(order, func(a act) bool { return a.name == "bomb" || a.name == "many-bombs" })
 	adopt := slices.IndexFunc(order, func(a act) bool { return a.name == "adopt" })
@@ -86,7 +87,7 @@ func testActs(t *testing.T, b *broker, bin string) {
 }
 
 // runActs runs some acts against a new counter, which counts likes before,
-// between and after them.
+// between and after the acts.
 func runActs(t *tenant, order ...act) {
 	t.begin()
 	for _, a := range order {

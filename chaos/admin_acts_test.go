@@ -92,8 +92,8 @@ func finalCountsDeleted(t *tenant) {
 	})
 }
 
-// finiteRetention gives the repartition topic so short a retention that Kafka could delete
-// sums of likes before their counts are published. The processor must refuse to start with it.
+// finiteRetention gives the repartition topic a very short retention. Kafka could then delete sums of
+// likes before their counts are published, so the processor must refuse to start.
 func finiteRetention(t *tenant) {
 	began := time.Now()
 	t.alter(t.topics.Repartition, "retention.ms", "40000")

@@ -34,6 +34,6 @@
 // The soak test (make soak) breaks nothing. It runs for a long time, and
 // measures everything that could grow.
 //
-// Mutants show that the tests can fail. They are programs with a deliberate mistake
-// in their sources. The tests run a mutant under the faults described above, and must find the mistake.
+// Mutants show that the tests can fail. A mutant is a program with a deliberate mistake
+// in its sources. The tests run a mutant under the faults described above, and must find the mistake.
 package chaos

@@ -126,7 +126,7 @@ func (w *world) stopOne() {
 	if err := p.terminate(15 * time.Second); err != nil {
 		w.Errorf("after SIGTERM processor-%d ended with %v\n%s", p.n, err, p.tail(20))
 	}
-	w.Logf("it ended after %v", time.Since(began).Round(time.Millisecond))
+	w.Logf("the processor ended %v after SIGTERM", time.Since(began).Round(time.Millisecond))
 	w.pause(time.Second, 2*time.Second)
 	p.start()
 }
@@ -151,7 +151,7 @@ func (w *world) zombie() {
 		return len(p.leads(partitionID))+len(p.leads(countID)) == 0
 	})
 	w.pause(time.Second, 2*time.Second)
-	w.Logf("the commit is delivered, then the processor gets SIGCONT")
+	w.Logf("delivering the frozen processor's commit to the broker, and then sending SIGCONT to the processor")
 	f.Release()
 	select {
 	case <-f.Ended():
@@ -179,7 +179,7 @@ func (w *world) suspect() {
 	p := w.pickOwner()
 	members := p.memberships()
 	if len(members) != 2 {
-		w.Errorf("the processor is a member of %v, want one member in each of 2 groups", members)
+		w.Errorf("the processor's group memberships are %v, want one in each of 2 groups", members)
 	}
 	w.Logf("wrongly declaring this processor dead: %v", p)
 	w.interrupt("removal", p)
@@ -225,7 +225,7 @@ func (w *world) loseCommits(lost, unheard proxy.Fault) {
 				case <-f.Ended():
 				case <-time.After(settleWithin):
 					if !w.mutant {
-						w.Errorf("%s was not fenced after its commit, or the answer to it, was lost", f.Hit())
+						w.Errorf("transactional id %s lost a commit request or its answer, but was not fenced", f.Hit())
 					}
 				}
 			}()

@@ -20,7 +20,7 @@ const reportEvery = 10
 func TestKills(t *testing.T) {
 	s := shortSetup(needKafka(t))
 	if *kills == 0 {
-		t.Skip("needs a number of kills: make test-kafka-kills")
+		t.Skip("this test needs a number in the flag -kills; run it with make test-kafka-kills")
 	}
 	s.bin = programs(t, nil)
 	w := newWorld(t, s)

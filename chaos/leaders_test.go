@@ -8,8 +8,9 @@ import (
 	"testing"
 )
 
-// TestMovedLeaders is a short form of TestLeaders that CI runs every time. It moves the Kafka leaders of
-// a counter's topics once, while likes are counted. The seed chooses the order of the topics, and the new leader.
+// TestMovedLeaders moves the Kafka leaders of a counter's topics once, while likes are counted. The seed
+// chooses the order of the topics, and the new leader. This test is a short form of TestLeaders, and runs in
+// every CI run.
 func TestMovedLeaders(t *testing.T) {
 	random := rand.New(rand.NewPCG(needKafka(t), 0))
 	brokers := startBrokers(t, workDir(t), false)
@@ -67,7 +68,8 @@ func moveLeaders(t *tenant, _ []*broker, ids []int32, topics []string) {
 // two of the given brokers hold the only replicas. The second broker is down while likes are counted.
 // Then the first broker is killed, and the second starts again and takes over.
 func electUnclean(t *tenant, brokers []*broker, ids []int32, topics []string) {
-	t.Logf("broker %d takes over %v from broker %d, and lacks their newest records", ids[1], topics, ids[0])
+	t.Logf("broker %d takes over the topics %v from broker %d, but lacks the newest records of these topics",
+		ids[1], topics, ids[0])
 	ahead, behind := brokers[ids[0]-1], brokers[ids[1]-1]
 	for _, topic := range topics {
 		t.assign(topic, ids[:2]...)

@@ -156,14 +156,14 @@ func (t *tenant) afterLostState() {
 }
 
 // afterLostStore deletes the store of the stopped processor, and then expects that counting goes on. The changelog
-// has lost records as well, so the processor can learn only from the final counts what it had published.
+// has lost records as well, so only the final counts can show the processor what it has already published.
 func (t *tenant) afterLostStore() {
 	t.loseStore()
 	t.afterLostState()
 }
 
 // afterLostTotals expects that counting goes on, and that the processor has written back all totals that the
-// changelog lost. To check the changelog, it deletes the processor's store, which forces a restore.
+// changelog lost. To check the changelog, afterLostTotals deletes the processor's store, which forces a restore.
 func (t *tenant) afterLostTotals() {
 	t.afterLostState()
 	t.stop()

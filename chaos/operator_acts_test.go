@@ -19,8 +19,8 @@ var operatorsActs = []act{
 	{"resize", resize},
 }
 
-// interrupted runs a command for operators, kills it after up to a second, and
-// then runs it again until it succeeds.
+// interrupted runs the operators' program "counter" with the given arguments, and kills it within a second.
+// It then repeats the command until the command succeeds.
 func (t *tenant) interrupted(args ...string) {
 	t.Helper()
 	args = append(args, "--yes")

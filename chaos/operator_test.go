@@ -11,15 +11,15 @@ import (
 	"time"
 )
 
-// Exit statuses of the command for operators.
+// Exit statuses of the operators' program "counter".
 const (
 	good    = 0
 	finding = 1 // the command worked, and found something wrong
 	unknown = 2 // the command could not find out whether something is wrong
 )
 
-// counter runs the command for operators with the settings of the processors,
-// and returns its exit status and what it printed.
+// counter runs the operators' program "counter", and returns the program's exit status and output.
+// The program gets the same settings as the processors.
 func (w *world) counter(args ...string) (status int, out, errOut string) {
 	w.Helper()
 	cmd := exec.CommandContext(w.Context(), filepath.Join(w.bin, "counter"), args...)

@@ -41,8 +41,8 @@ func (p *processor) start() {
 	})
 }
 
-// settings returns the settings that all processors and the command for operators
-// share, as environment variables.
+// settings returns the settings, as environment variables, that are the same for all processors
+// and for the operators' program "counter".
 func (w *world) settings() []string {
 	return append([]string{
 		"KAFKA_BROKERS=" + w.broker.client, "COUNTER_PANE=" + w.pane.String(), "COUNTER_GRACE=" + w.grace.String(),

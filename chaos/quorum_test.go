@@ -150,8 +150,8 @@ func TestDamagedReplica(t *testing.T) {
 	w.pane = 10 * time.Second // long enough to damage the sums before they are published
 	w.begin()
 	w.assign(w.topics.Repartition, 1, 2, 3) // the processor reads from the first broker, which is in its zone
-	// The sums must still be unpublished at the kill, because a restarted processor does not read
-	// published sums. So the test sends the likes early in a pane.
+	// A restarted processor reads only those sums in the repartition topic that are not published yet.
+	// So the test sends the likes early in a pane, and kills the processor before that pane is published.
 	time.Sleep(time.Until(time.Now().Truncate(w.pane).Add(w.pane)))
 	w.like(20)
 	w.awaitAllRunning()

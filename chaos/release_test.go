@@ -20,7 +20,8 @@ func needCommand(t *testing.T, what, command string) {
 	}
 }
 
-// recountWith runs the given build of the program standalone in an empty data folder, and checks that it counts a like.
+// recountWith runs the given build of the program "standalone", with an empty data folder.
+// It checks that the program counts a like.
 func (c *checkout) recountWith(standalone string) {
 	c.Helper()
 	settings := fmt.Sprintf("COUNTER_ADMIN_ADDR=127.0.0.1:0 COUNTER_DATA_DIR='%s' ", c.TempDir())
@@ -100,7 +101,7 @@ func TestRemedyOfTryFresh(t *testing.T) {
 	}
 	c.prints(user+"deploy/try-fresh.sh bookworm", "use sudo, or try deploy/try-fresh.sh pure")
 	if out := c.works(user + "deploy/try-fresh.sh pure"); !strings.Contains(out, "the count is kept") {
-		t.Errorf("the script has not recounted:\n%s", out)
+		t.Errorf("deploy/try-fresh.sh did not report that the count is kept:\n%s", out)
 	}
 }
 

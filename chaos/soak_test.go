@@ -44,8 +44,8 @@ func TestSoak(t *testing.T) {
 		t.Skip("this test needs a duration in the flag -soak; run it with make soak DURATION=1h")
 	}
 	s := shortSetup(testSeed(t))
-	// Use the default settings, except for the pane and those in soakStores. The judge allows final
-	// counts a generous extra delay (s.slack), because the machine may be busy.
+	// Use the default settings, except for the pane length and the settings in soakStores. The machine
+	// may be busy, so the judge tolerates a generous extra delay (s.slack) of final counts.
 	s.grace, s.deadline, s.slack = 5*time.Second, 4*time.Second, 10*time.Second
 	s.rate, s.videos, s.zipf = soakRate, soakVideos, soakZipf
 	s.judgeWithin, s.host, s.unobserved = 10*time.Minute, true, true
@@ -59,7 +59,7 @@ func TestSoak(t *testing.T) {
 	defer func() { // log and save the samples even if the test fails midway
 		t.Logf("after %v:\n%s", h.last(), h.table(*soakFor))
 		if err := os.WriteFile(filepath.Join(w.dir, "samples.csv"), h.csv(), 0o644); err != nil {
-			t.Errorf("keep the samples: %v", err)
+			t.Errorf("write samples.csv: %v", err)
 		}
 	}()
 	w.record(h, *soakFor)
@@ -70,7 +70,7 @@ func TestSoak(t *testing.T) {
 	}
 	w.mustBeExact()
 	for _, grown := range h.grown() {
-		t.Errorf("%s has grown", grown)
+		t.Errorf("%s has grown during the soak test, which suggests a leak", grown)
 	}
 }
 

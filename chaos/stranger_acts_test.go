@@ -68,8 +68,8 @@ func committedTransaction(t *tenant) {
 	t.awaitDead(1)
 }
 
-// openTransaction returns a function that leaves a transaction open in a topic, until the
-// command for operators aborts the transaction. While it is open, readers of committed records
+// openTransaction returns a function that leaves a transaction open in a topic, and later aborts it
+// with "counter transactions --abort". While the transaction is open, readers of committed records
 // cannot read past its first record.
 func openTransaction(in func(judge.Topics) string) func(t *tenant) {
 	return func(t *tenant) {

@@ -165,7 +165,8 @@ func (t *tenant) awaitCounts() {
 		}
 		t.checkRunning()
 		if time.Since(began) > patience {
-			t.Fatalf("%d of %d likes are not counted within %v, such as %s\n%s", len(missing), len(t.likes), patience, missing[0], t.processor.tail(8))
+			t.Fatalf("%d of %d likes were not counted within %v; one of them is for the video %s\n%s",
+				len(missing), len(t.likes), patience, missing[0], t.processor.tail(8))
 		}
 	}
 }

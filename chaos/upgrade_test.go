@@ -51,8 +51,8 @@ func buildRelease(t *testing.T, release string, programs ...string) string {
 
 // TestUpgrade begins with a fleet of the last release. Under load, it upgrades the
 // processes to this version one by one, and then downgrades them again. Each version must be able to
-// use the stores and the changelog that the other version has written. To test the changelog, one
-// processor loses its store in the upgrade and again in the downgrade, and must restore it.
+// use the stores and the changelog that the other version has written. One processor loses its store
+// in the upgrade and again in the downgrade, and must restore the store from the changelog.
 // The counts are checked by the judge, and by "counter audit" of each version.
 func TestUpgrade(t *testing.T) {
 	s := shortSetup(needLong(t))
@@ -96,8 +96,8 @@ func (w *world) replaceAPI() {
 	w.startAPI()
 }
 
-// TestBrokerUpgrade upgrades three brokers one after the other, from the oldest working
-// Kafka version to the newest. Then it raises the cluster's feature levels, which changes
+// TestBrokerUpgrade upgrades three brokers one after the other, from the Kafka version
+// oldestKafka to the newest version. Then it raises the cluster's feature levels, which changes
 // the transaction protocol. Meanwhile, two processors keep counting without a restart.
 func TestBrokerUpgrade(t *testing.T) {
 	needLong(t)

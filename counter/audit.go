@@ -23,7 +23,7 @@ counts, per video and window. Each acknowledged like must be either in a final c
 or still open, that is, not published yet. A like that was sent again with its
 idempotency key must count once. Each record that is not a like must have a dead
 letter, and totals must be the sums of the counts. If the likes get their timestamps
-from producers and not from Kafka, they are compared per video only, not per window.
+from producers and not from Kafka, the audit compares only per video, not per window.
 
 The audit may run while likes come in. It first reads the processors' progress, and
 then checks the final counts that must have been published up to that point. It

@@ -15,7 +15,7 @@ import (
 	"distributed-counter/likes"
 )
 
-// replace returns a change that increases a JSON member in the first final count of the video "cat".
+// replace returns a function for [tamper] that increases a JSON member in a final count of the video "cat".
 func replace(member string, by int) func(*kgo.Record) bool {
 	pattern := regexp.MustCompile(`"` + member + `":(\d+)`)
 	return func(r *kgo.Record) bool {

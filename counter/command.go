@@ -57,8 +57,8 @@ func run(ctx context.Context, args []string, c *console) int {
 	return exitUnknown
 }
 
-const rootHelp = `counter shows what the fleet does, proves its counts, and ends transactions that
-hold the fleet up.
+const rootHelp = `counter shows what the fleet is doing, verifies the counts, and ends transactions
+that block counting.
 
 It reads its settings from the environment, as the other programs do. KAFKA_BROKERS
 names the brokers (default localhost:9094); COUNTER_KAFKA_TLS and

@@ -22,11 +22,11 @@ They stay in the changelog and in the topic of running counts until Kafka compac
 those two topics. If an erased video gets new likes, its total starts from zero.
 
 The command erases whole minutes, up to and including the minute of the newest like.
-So it first waits until the counts of that minute are final. If it is interrupted,
-start it again. The API reads its list of videos from a file that you maintain:
-remove the video from that file, too.
+So it first waits until the counts of that minute are final. If the command is
+interrupted, run it again. The API reads its list of videos from a file that you
+maintain: remove the video from that file, too.
 
-It asks for a confirmation first, unless --yes is given.`,
+The command asks for a confirmation first, unless --yes is given.`,
 		Example: "  counter erase 93f98662-8907-4f43-bb4c-280501481046",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, videos []string) error {

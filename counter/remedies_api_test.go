@@ -34,7 +34,7 @@ type server struct {
 	deafUntil *atomic.Int64
 }
 
-// serve starts an API that lets at most inFlight likes wait for Kafka.
+// serve starts an API. The argument is the maximum number of likes that may be waiting for Kafka.
 func (s *site) serve(inFlight int) server {
 	deafUntil := new(atomic.Int64)
 	kafka := append(s.kafka(), kgo.Dialer(func(ctx context.Context, network, addr string) (net.Conn, error) {

@@ -10,15 +10,15 @@ func republishCommand(c *console) *cobra.Command {
 		Use:   "republish",
 		Short: "Write the running counts of all videos again",
 		Long: `Makes the processors write the running counts and the total of every video again.
-Use it if gateways or other readers have lost some running counts. All counts keep
-their values. With many videos, republishing takes a while, because it may use only
-half of each partition's COUNTER_LIVE_BUDGET, and videos with new likes come first.
+Use this command if gateways or other readers have lost some running counts. No
+count changes its value. With many videos, republishing takes a while: it is limited
+to half of each partition's COUNTER_LIVE_BUDGET, and videos with new likes come first.
 
 If no processor is running, the counts are written when the next processor starts.
 You do not need this command after the topic of running counts was deleted and
 created again: in that case, processors republish by themselves.
 
-It asks for a confirmation first, unless --yes is given.`,
+The command asks for a confirmation first, unless --yes is given.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			f, err := c.fleet()

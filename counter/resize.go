@@ -22,7 +22,7 @@ number limits how many processors can count at the same time. Totals, open windo
 and final counts stay as they are. The API still accepts likes during the resize.
 These likes are counted in their own minutes when the processors run again.
 
-Stop all processors first. They refuse to start until the resize has finished.
+Stop all processors first. During the resize, processors refuse to start.
 After the resize, set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS to the new number
 for every processor.
 
@@ -100,7 +100,7 @@ func resizePlan(p *resize.Plan) string {
 	}
 	for _, step := range p.Steps {
 		text += "\n  " + map[resize.Step]string{
-			resize.Drop:    "delete the copy that an interrupted command has left",
+			resize.Drop:    "delete the temporary copy of the topics that an interrupted resize has left",
 			resize.Copy:    "copy the repartition topic, its changelog and the running counts",
 			resize.Replace: "delete the repartition topic, its changelog and the running counts, create them again, fill them from the copy, and delete the copy",
 		}[step]

@@ -33,7 +33,7 @@ import (
 
 // site is a Kafka cluster with processors, all under fake time. Tests use it to try the remedies
 // that the commands, the API and the gateway print. The tests are in this package because they run
-// "counter audit", whose code no other package may import.
+// commands such as "counter audit", and other packages cannot import package main.
 type site struct {
 	*testing.T
 	net     kfake.VirtualNetwork
@@ -115,8 +115,8 @@ func (s *site) listen(network, addr string) (net.Listener, error) {
 	return localListener{l}, err
 }
 
-// localListener makes the broker report that its clients are on this machine. Only then
-// does "counter status" ask processors at a local address for their health.
+// localListener makes the broker report that its clients are on this machine. Otherwise
+// "counter status" would not request the health of a processor whose admin address is a loopback address.
 type localListener struct{ net.Listener }
 
 func (l localListener) Accept() (net.Conn, error) {
@@ -141,8 +141,8 @@ func (s *site) dial(ctx context.Context, network, addr string) (net.Conn, error)
 }
 
 // siteConn is a connection that breaks while [site.away] is true. Each read takes a millisecond.
-// Fake time advances only while all goroutines wait, and Kafka's client repeats some requests
-// without a pause. So without that delay, fake time would stand still.
+// That delay keeps fake time moving: fake time advances only while all goroutines wait, but Kafka's
+// client repeats some requests without a pause.
 type siteConn struct {
 	net.Conn
 	s *site

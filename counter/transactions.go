@@ -23,10 +23,10 @@ holds back all later records in its partitions: they cannot be read or counted y
 A processor's own transactions last for a fraction of a second.
 
 With --abort it ends the transactions that you name by transactional id or producer
-id. If you name none, it ends all transactions that have been open for too long: longer
-than a processor may keep one open. The records of an aborted transaction are dropped,
-and its producer gets an error at the next write. The command asks for a confirmation
-first, unless --yes is given.
+id. If you name none, it ends all transactions that have been open for too long, that
+is, beyond the processors' transaction timeout. The records of an aborted
+transaction are dropped, and its producer gets an error at the next write. The command
+asks for a confirmation first, unless --yes is given.
 
 Without --abort, the exit status is 1 if a transaction has been open for too long.`,
 		Example: "  counter transactions\n  counter transactions --abort report-importer",

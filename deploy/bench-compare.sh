@@ -3,9 +3,9 @@
 #   deploy/bench-compare.sh OLD WHAT ROUNDS [FLAGS…]
 # OLD is a commit. WHAT names the benchmark: throughput, latency, restore or gateway. FLAGS are passed to it.
 # The benchmark itself is always built from this checkout. It runs the old and the new programs in turn,
-# ROUNDS times. Each run gets a new Kafka. With WHAT=throughput, however, all runs share one Kafka, because a
-# broker uses more CPU just after its start, which would distort the results. The output of the runs is kept in
-# dist/compare/, and benchstat compares it.
+# ROUNDS times. Each run gets a new Kafka, except with WHAT=throughput. In that benchmark all runs share one Kafka,
+# because a newly started broker uses extra CPU and would distort the results. The output of the runs is kept in
+# dist/compare/, and benchstat compares the old results with the new ones.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . deploy/process.sh

@@ -28,7 +28,7 @@ broker_pid=()
 [ "$program" != bench ] || broker_pid=(-broker-pid "$pid")
 peers=()
 if [ "${PEERS:-}" = 1 ] && [[ $program == bench || $program == bench-takeover ]]; then
-  [ -x "${PEERS_DIR:-}/bench.sh" ] || { echo "PEERS=1 needs PEERS_DIR, the folder of the peers' bench.sh" >&2; exit 1; }
+  [ -x "${PEERS_DIR:-}/bench.sh" ] || { echo "PEERS=1 needs PEERS_DIR, the folder with the bench.sh for Kafka Streams" >&2; exit 1; }
   # The scripts in PEERS_DIR keep their builds in PEERS_TMP. They measure the broker's CPU time, and
   # expect the broker's pid in the file that is written here.
   export PEERS_TMP=${PEERS_TMP:-$root/dist/peers}

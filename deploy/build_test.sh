@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tests the scripts that decide how a machine builds, and what make prints:  deploy/build_test.sh
+# Tests the output of make, and the scripts that configure the build for a machine:  deploy/build_test.sh
 unset MAKEFLAGS MFLAGS MAKELEVEL # if these were inherited from make check, each make below would print its folder
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -40,7 +40,7 @@ compilers() {
   chmod +x "$dir/bin/gcc" "$dir/bin/g++"
 }
 
-# decide [NAME=VALUE…] prints the output of deps.sh on one line, and then the store that it chose.
+# decide [NAME=VALUE…] prints the output of deps.sh on one line, and then the store that deps.sh chose.
 decide() {
   (cd "$dir" && env -u CC -u CXX -u CGO_CFLAGS -u CGO_LDFLAGS -u CGO_ENABLED -u GOFLAGS -u STORE PATH="$dir/bin" "$@" deploy/deps.sh 2>&1) |
     tr '\n' ' ' || true

@@ -20,8 +20,8 @@ formatted() {
   [ -z "$files" ] || { say "gofmt -w is needed for:" "$files"; return 1; }
 }
 
-# The function tidy checks the committed go.mod. It ignores the variable GOFLAGS, in which deploy/go.sh
-# may have selected the generated file dist/go.mod instead.
+# The function tidy checks the committed go.mod. It ignores the environment variable GOFLAGS, because
+# deploy/go.sh may have set that variable to select the generated file dist/go.mod.
 tidy() {
   local flags
   flags=$(GOFLAGS='' go env GOFLAGS)
@@ -45,4 +45,4 @@ step building deploy/build_test.sh
 step starting deploy/start_test.sh
 step architecture go test ./docs/...
 [ ${#failed[@]} = 0 ] || die "make check: failed: ${failed[*]}"
-say "nothing found"
+say "all checks passed"

@@ -13,7 +13,7 @@ for file in data/run/*.pid; do
 done
 for file in data/*/kafka.pid; do
   RUN=${file%/*}
-  ! process_pid kafka >/dev/null || die "Kafka is running on $RUN: stop it with make stop-kafka, or wait until the measurement ends"
+  ! process_pid kafka >/dev/null || die "Kafka is running with its data in $RUN: stop it with make stop-kafka, or wait until the measurement ends"
 done
 for project in "${fleets[@]}"; do
   [ -z "$(fleet_containers "$project")" ] ||

@@ -68,6 +68,7 @@ case ${STORE:-memory} in
   *) die "STORE=$STORE: expected rocksdb or memory" ;;
 esac
 mkdir -p "$folder"
-# The tags select Go's own resolver and user lookup: the C library's versions would load shared libraries at run time.
+# The build tags make Go use its own code to look up hosts and users. The C library's code for these lookups
+# would load shared libraries at run time.
 GOOS=$system GOARCH=$architecture GOFLAGS='' \
   go build -buildvcs=false -trimpath -tags netgo,osusergo -ldflags "$link" -o "$folder/" "$@"

@@ -47,7 +47,7 @@ class Compose(unittest.TestCase):
         cls.files = {file: resolved(file) for file in REPLICAS}
 
     def services(self):
-        """Returns the services of all files, each with its file, its name and its definition."""
+        """Returns a tuple for each service in each file: a label for failure messages, the name and the definition."""
         return [
             (f"{file}: {name}", name, service)
             for file, config in self.files.items()
@@ -79,7 +79,7 @@ class Compose(unittest.TestCase):
                     self.assertTrue(size(service["mem_limit"]) and "GOMEMLIMIT" not in variables)
                     continue
                 heap = variables.get("GOMEMLIMIT") or variables["KAFKA_HEAP_OPTS"].split("-Xmx")[1]
-                self.assertLess(size(heap), size(service["mem_limit"]), "the heap leaves nothing for the rest of the process")
+                self.assertLess(size(heap), size(service["mem_limit"]), "the heap limit must be below the container's mem_limit")
 
     def test_no_volume_without_a_name(self):
         for where, name, service in self.services():

@@ -3,7 +3,7 @@
 # the script installs a missing toolchain or library if this user may install packages. Without a suitable
 # RocksDB, the programs are built without cgo and keep their state in memory. The script then prints the reason.
 #
-#   deploy/deps.sh go       only Go: the API and the gateway need no more
+#   deploy/deps.sh go       only Go, which is enough for the API and the gateway
 #   deploy/deps.sh          all that a build needs; writes what it found to dist/.store (the stamp), for deploy/go.sh
 #   deploy/deps.sh anew     like the previous line, but checks everything again even if dist/.store is up to date
 #   deploy/deps.sh clients  Node.js and Python, for third-party Socket.IO clients
@@ -40,7 +40,7 @@ at_least() {
   ((major > ${go_needed%%.*} || (major == ${go_needed%%.*} && minor >= ${go_needed#*.})))
 }
 
-# find_rocksdb finds the RocksDB that programs link with, or installs it where possible. It sets $found to
+# find_rocksdb finds the RocksDB library, or installs the library where possible. It sets $found to
 # the version, and $row to the version's row in the table of Go bindings. If it fails, it sets $why to the
 # reason, and $remedy to what to do.
 find_rocksdb() {
@@ -71,8 +71,8 @@ find_rocksdb() {
   row=$(rocksdb_row "$found") || { why="RocksDB is $found, but there are Go bindings only for $(rocksdb_versions)"; return 1; }
 }
 
-# use_rocksdb finds RocksDB, writes the stamp for it, and checks that a Go program links with it. If it
-# fails, it sets $why and $remedy, as find_rocksdb does.
+# use_rocksdb finds RocksDB, writes the stamp, and checks that a Go program links with RocksDB. On
+# failure, it sets $why and $remedy, as find_rocksdb does.
 use_rocksdb() {
   local tag modfile=""
   [ -z "$no_cgo" ] || { why="CGO_ENABLED is 0" remedy="unset it"; return 1; }
@@ -103,8 +103,8 @@ write_stamp() {
   mv $stamp.new $stamp
 }
 
-# up_to_date reports whether the stamp is still valid. It is valid if the settings, the files that it depends on
-# and the installed RocksDB are all unchanged. With STORE=memory, the installed RocksDB is ignored.
+# up_to_date reports whether the stamp is still valid. The stamp is valid if the settings, the files listed
+# below and the installed RocksDB are all unchanged. With STORE=memory, the installed RocksDB is ignored.
 up_to_date() {
   local file
   [ "$(sed -n 1p $stamp 2>/dev/null)" = "$(asked)" ] || return 1

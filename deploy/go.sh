@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Runs the go command, or a script that calls it, with the settings to compile for this machine's RocksDB:
 #   deploy/go.sh COMMAND…
-# It reads from dist/.store what deploy/deps.sh has found. There are three cases:
+# deploy/deps.sh looks for RocksDB, and writes its result to dist/.store. This script reads that file.
+# There are three cases:
 #   - The version of grocksdb in go.mod fits the installed RocksDB.
 #   - Another version of grocksdb is needed, and the go command selects it with -modfile.
 #   - State is kept in memory, and cgo is not needed.

@@ -20,7 +20,7 @@ from jsonschema import Draft202012Validator
 from kubernetes_resources import OVERLAYS, ROOT, built
 from referencing import Registry, Resource
 
-# The version of the package kubernetes-validate. The package has the schemas of Kubernetes up to the same version.
+# The version of the package kubernetes-validate. Version X of the package has the schemas of Kubernetes up to X.
 KUBERNETES = "1.37.0"
 OPERATORS = {
     "github.com/kedacore/keda/v2@v2.20.2": "config/crd/bases",

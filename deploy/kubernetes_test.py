@@ -50,7 +50,7 @@ def permissions():
     def names(text):
         """Returns the full names of the topics and groups in a text.
 
-        The text may abbreviate a name to a suffix such as `_5` or `-resize`. An earlier name supplies the beginning.
+        The text may abbreviate a name to a suffix such as `_5` or `-resize`. The prefix comes from an earlier name.
         """
         full = []
         for name in re.findall(r"`([^`]+)`", text):
@@ -157,7 +157,7 @@ class Overlays(unittest.TestCase):
     @each_pod
     def test_pods_are_restricted(self, resources, name, template):
         spec, program = template["spec"], container(template)
-        self.assertIs(spec["enableServiceLinks"], False, "a Service could set COUNTER_PORT")
+        self.assertIs(spec["enableServiceLinks"], False, "with service links, Kubernetes could set COUNTER_PORT")
         self.assertIs(spec["automountServiceAccountToken"], False)
         self.assertTrue(spec["securityContext"]["runAsNonRoot"])
         self.assertIn(str(spec["securityContext"]["runAsUser"]), (ROOT / "deploy/docker/Dockerfile").read_text())
@@ -220,7 +220,8 @@ class Overlays(unittest.TestCase):
         for template in pods(resources).values():
             self.assertTrue(matches(policy["podSelector"], template["metadata"]["labels"]))
             self.assertIn(port_of(environment(resources, template)["KAFKA_BROKERS"]), allowed)
-        # If these resources had the label part-of, Strimzi's pods would inherit it, and the policy would apply to them.
+        # These resources must not have the label part-of. Strimzi's pods would inherit the label, and the network
+        # policy would then apply to those pods.
         for each in of_kind(resources, "Kafka", "KafkaNodePool"):
             self.assertNotIn("app.kubernetes.io/part-of", each["metadata"].get("labels", {}))
 

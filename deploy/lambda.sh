@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Builds what Lambda runs: an executable called bootstrap, a zip with nothing else in it, and the template that
-# deploys it.
+# Builds the Lambda function: an executable called bootstrap, a zip that contains only this executable, and the
+# template that deploys the function.
 #
 #   deploy/lambda.sh ARCHITECTURE [FOLDER]
 #
@@ -9,9 +9,9 @@
 # copy of template.yaml that allows only the bootstrap's architecture. "sam local" and "sam deploy" use this copy (see
 # samconfig.toml).
 # The parts of template.yaml between "[versions" and "versions]" make SAM publish numbered versions of the function.
-# By default, the script leaves these parts out. With VERSIONS=on, it keeps them, and writes the time of the build into
-# them, so that SAM publishes a new version for each build. Without that time, SAM would publish a version only for new
-# code, and a deployment that changes only the template's parameters would have no effect on the function.
+# By default, the script leaves these parts out. With VERSIONS=on, it keeps them, and sets AutoPublishCodeSha256 to the
+# time of the build, so that SAM publishes a new version for each build. Otherwise SAM would publish a version only for
+# new code. A deployment that changes only the template's parameters would then have no effect on the function.
 # The command "bootstrap --version" prints the values that VERSION and COMMIT had during the build.
 # The same sources and the same Go yield the same bytes, in any folder.
 set -euo pipefail
@@ -29,7 +29,7 @@ esac
 folder=${2:-dist/videos}
 
 # The executable does not depend on this machine's C library, paths or git state. The build tag lambda.norpc
-# leaves out the protocol of a retired runtime.
+# leaves out the RPC protocol that only Lambda's retired go1.x runtime used.
 mkdir -p "$folder"
 CGO_ENABLED=0 GOOS=$system GOARCH=$goarch GOFLAGS='' \
   go build -buildvcs=false -tags lambda.norpc -trimpath \

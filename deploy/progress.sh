@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs go build -v, and shows the progress instead of the names of some 300 packages:
+# Runs go build -v, and shows a progress line instead of the list of about 300 packages that go build would print:
 #   deploy/progress.sh TITLE COMMAND…
 # The title is printed only if the build takes a while.
 # Everything else that the command prints, such as errors, goes to stderr unchanged.
@@ -9,7 +9,7 @@ shift
 terminal=""
 [ ! -t 1 ] || terminal=1
 
-# The function show COUNT WHAT prints the progress. On a terminal, it keeps rewriting one line. Otherwise it prints a
+# The call "show COUNT WHAT" prints the progress. On a terminal, it keeps rewriting one line. Otherwise it prints a
 # new line every ten seconds.
 show() {
   if [ -n "$terminal" ]; then

@@ -47,7 +47,7 @@ compile() {
   esac
 }
 
-# The function licenses prints the licenses of everything in the programs. It fails if a module has no license.
+# The function "licenses" prints the licenses of everything in the programs. It fails if a module has no license.
 licenses() {
   local module folder file found
   {
@@ -62,7 +62,7 @@ licenses() {
       found=1
       printf '== %s: %s\n\n%s\n\n' "$module" "${file##*/}" "$(cat "$file")"
     done
-    [ -n "$found" ] || { say "$module has no license" >&2; return 1; }
+    [ -n "$found" ] || { say "the Go module $module has no license file" >&2; return 1; }
   done
   printf '== The page\n\n%s\n\n' "$(cat web/dist/licences.txt)"
   [ "$store" = memory ] || for file in dist/static/amd64/usr/share/doc/*/copyright; do
@@ -82,7 +82,7 @@ pack() {
 image_files() {
   local root=$work/image/$1 built=$work/distributed-counter-$version-linux-$1 stage program parts
   mkdir -p "$root"/source/{empty/data,etc/ssl/certs} "$root/licenses"
-  # Do not use this machine's certificate bundle: its owner may have added certificate authorities.
+  # Do not use this machine's certificate bundle: the machine's owner may have added certificate authorities.
   (LC_ALL=C && cat "$authorities"/*.crt) >"$root/source/etc/ssl/certs/ca-certificates.crt"
   for stage in plain counting everything; do ln -s built "$root/$stage"; done
   for program in "${programs[@]#./}"; do
@@ -97,7 +97,7 @@ image_files() {
   cat "$work/licenses" <(printf '== ca-certificates\n\n') /usr/share/doc/ca-certificates/copyright >"$root/licenses/LICENSES-OF-OTHERS.txt"
 }
 
-# The function notes SECTION prints a section of CHANGELOG.md, such as 1.2.3 or Unreleased.
+# The call "notes SECTION" prints a section of CHANGELOG.md, such as 1.2.3 or Unreleased.
 notes() {
   awk -v version="$1" '/^## / { on = $2 == version; next } on' CHANGELOG.md | sed '/./,$!d'
 }

@@ -19,7 +19,8 @@ module.exports = async ({ resolveVariable }) => {
   const secret = await param('kafkaSecret');
   const subnets = list(await param('subnets'));
 
-  // By default, Lambda logs three lines per request, and these lines cost more than the request. WARN omits them.
+  // By default, Lambda logs three lines per request, and AWS charges more for these lines than for the request.
+  // The log level WARN omits them.
   const properties = { LoggingConfig: { LogFormat: 'JSON', SystemLogLevel: 'WARN' } };
   const Resources = { Refused: readable('DEFAULT_4XX', origin), Failed: readable('DEFAULT_5XX', origin) };
   if (concurrency > 0) properties.ReservedConcurrentExecutions = concurrency; // 0 would block all requests
@@ -60,7 +61,7 @@ const throttle = (rate, burst) => ({
   ThrottlingBurstLimit: burst,
 });
 
-// The function readable returns a resource that adds a CORS header to one kind of API Gateway's own errors, such as
+// The function "readable" returns a resource that adds a CORS header to one kind of API Gateway's own errors, such as
 // 4xx. Without the header, a web page could not distinguish these errors from a lost connection.
 const readable = (kind, origin) => ({
   Type: 'AWS::ApiGateway::GatewayResponse',

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# These functions find this machine's RocksDB and what its Go binding needs. Source this file after
+# These functions find this machine's RocksDB, and a Go binding (grocksdb) that fits it. Source this file after
 # process.sh, with the repository's root as the working directory.
 
 rocksdb_table=deploy/rocksdb.txt
@@ -55,9 +55,9 @@ rocksdb_modfile() {
 # rocksdb_in_go_mod prints the tag of grocksdb in go.mod.
 rocksdb_in_go_mod() { sed -n 's|.*github.com/linxGnu/grocksdb \(v[^ ]*\).*|\1|p' go.mod; }
 
-# rocksdb_fits reports whether a Go program links with the binding that deploy/go.sh would use. Linking can
-# fail, because the binding calls every function of the RocksDB that it was made for, and a newer RocksDB may lack
-# some of them. The compiled binding stays in Go's cache, so the later build does not compile it again.
+# rocksdb_fits reports whether a Go program links with the binding that deploy/go.sh would use. Each version of the
+# binding calls every function of one version of RocksDB. A newer RocksDB may lack some of these functions, and linking
+# then fails. The compiled binding stays in Go's cache, so the later build does not compile it again.
 rocksdb_fits() {
   mkdir -p dist/.binding # the leading dot keeps the pattern ./... from matching this folder
   printf 'package main\n\nimport _ "github.com/linxGnu/grocksdb"\n\nfunc main() {}\n' >dist/.binding/main.go

@@ -7,11 +7,11 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . deploy/process.sh
 
-# Refuse to start if the broker's port is in use, since another run may have it. Check this first, because a second
-# demo would otherwise delete the data of the running demo.
+# Refuse to start if the broker's port is in use, since this script may be running already. Check this first, because a
+# second demo would otherwise delete the data of the running demo.
 kafka=${COUNTER_KAFKA_ADDR:-localhost:9094}
 if tcp_answers 127.0.0.1 "${kafka##*:}"; then
-  die "$kafka is in use: is another make run going, a make demo, or make start-kafka? Stop that first, or set COUNTER_KAFKA_ADDR to another address"
+  die "$kafka is in use: is another make run going, or did you start make demo or make start-kafka? Stop that first, or set COUNTER_KAFKA_ADDR to another address"
 fi
 case ${1:-} in
   "") ;;

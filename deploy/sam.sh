@@ -17,7 +17,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 release=1.170.0 # the version of sam to fetch; it is pinned because the rules for checking templates vary by version
 
-# need_sam sets $sam to the installed sam if it has the version $release. Otherwise it uses a copy in dist/sam.
+# need_sam sets $sam to the installed sam if that sam has the version $release, and otherwise to a copy in dist/sam.
 need_sam() {
   sam=sam
   [ "$(sam --version 2>/dev/null)" != "SAM CLI, version $release" ] || return 0
@@ -57,7 +57,7 @@ network=${NETWORK:-main-net}
 port=${PORT:-3001}
 docker info >/dev/null 2>&1 || die "sam local needs Docker, but Docker does not answer: start it, or try make start-serverless"
 docker network inspect "$network" >/dev/null 2>&1 ||
-  die "there is no network $network: make start-kafka RUNNER=docker, or docker compose up, first"
+  die "there is no Docker network $network: make start-kafka RUNNER=docker, or docker compose up, first"
 [[ " $* " == *" --port "* ]] || ! tcp_answers 127.0.0.1 "$port" || die "port $port is in use: choose another, make start-sam PORT=3005"
 sam=sam
 command -v sam >/dev/null || need_sam

@@ -53,7 +53,7 @@ in_fleet() {
   if ((running < count)); then flags+=(--build); else count=$running; fi
   # If any Kafka broker is running, leave Kafka as it is: do not start a broker that is stopped.
   [ -z "$(fleet_containers "$project" kafka)" ] || flags+=(--no-deps)
-  deploy/docker/compose.sh --progress quiet up "${flags[@]}" --scale "$1=$count" "$1" || die "not started: see above and make logs"
+  deploy/docker/compose.sh --progress quiet up "${flags[@]}" --scale "$1=$count" "$1" || die "the containers of $1 did not start: see above and make logs"
   say "$1: ready, $count in containers; log: make logs"
 }
 
@@ -67,7 +67,8 @@ start() {
   while tcp_answers 127.0.0.1 $port; do port=$((port + 1)); done
   local fixed=${COUNTER_ADMIN_ADDR:-}
   local admin=${fixed:-localhost:$port} host=${fixed%:*}
-  # Refuse an admin address that is in use. The function await would mistake the program there for the new one.
+  # Refuse an admin address that is in use. Otherwise the function "await" would mistake the program that listens
+  # there for the new program.
   [ -z "$fixed" ] || ! tcp_answers "${host:-localhost}" "${fixed##*:}" ||
     die "$name is not started: COUNTER_ADMIN_ADDR=$fixed is in use: unset it, and each program gets an address of its own"
   local program=(env "COUNTER_DATA_DIR=$2" "COUNTER_ADMIN_ADDR=$admin" "$3")
@@ -83,7 +84,7 @@ await() {
     if ! process_pid "$1" >/dev/null; then
       tail -10 "$RUN/$1.log" >&2
       rm -f "$RUN/$1.pid"
-      die "$1 ended while it started: see above"
+      die "$1 exited during startup: see above"
     fi
     if ((SECONDS - begin >= wait)); then
       tail -10 "$RUN/$1.log" >&2
@@ -94,7 +95,7 @@ await() {
   say "$1 is ready; log: $RUN/$1.log; metrics: http://${host:-localhost}:${2##*:}/metrics"
 }
 
-# The function brokers prints each configured broker as HOST:PORT, followed by a space.
+# The function "brokers" prints each configured broker as HOST:PORT, followed by a space.
 brokers() {
   local list=${KAFKA_BROKERS:-${KAFKA_BROKER_URL:-localhost:$port}}
   list=${list//kafka:\/\//}

@@ -61,7 +61,7 @@ class Stack:
         return found
 
     def allowed(self):
-        """Returns a dict that maps each action that the function's role allows to the resources of that action."""
+        """Returns a dict that maps actions to resources, for each action that the function's role allows."""
         (role,) = self.of_type("AWS::IAM::Role")
         return {
             action: statement["Resource"]
@@ -220,7 +220,7 @@ class Template(unittest.TestCase):
                     self.assertEqual(Stack(built).of_type("AWS::Lambda::Alias"), [])
                     self.assertNotIn("GradualDeployment", parameters)
                 else:
-                    self.assertFalse("Sha256: newest" in built.read_text(), "a second build would not be published")
+                    self.assertFalse("Sha256: newest" in built.read_text(), "SAM would not publish a second build")
                     self.check_versions(built)
 
     def check_versions(self, built):

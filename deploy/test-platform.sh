@@ -82,7 +82,8 @@ door() {
   say "$1 answers at $2 after $((SECONDS - begin)) s"
 }
 
-# The last four video ids arrive unchanged only if each entry point decodes the URL's path exactly once.
+# The last four video ids have special characters. They arrive unchanged only if
+# each entry point decodes the URL's path exactly once.
 videos=(93f98662-8907-4f43-bb4c-280501481046 platform-a platform-b platform-c platform-d platform-e a+b 100% a%41 猫)
 declare -A encoded=([100%]=100%25 [a%41]=a%2541 [猫]=%E7%8C%AB)
 
@@ -116,11 +117,12 @@ beside() {
   docker run --rm --pid host --user 0 --entrypoint bash "${@:2}" "$(docker inspect --format '{{.Config.Image}}' "$broker")" -c "$1"
 }
 
-# The function volumes prints the names of all Docker volumes.
+# The function "volumes" prints the names of all Docker volumes.
 volumes() { docker volume ls --quiet | sort; }
 
 volumes >"$dir/volumes"
-deploy/check-platform.sh # also downloads sam; a later download could make the wait for sam's first answer time out
+# This step also downloads sam. If sam were downloaded later, the test could time out while it waits for sam to answer.
+deploy/check-platform.sh
 # These tests cover the Lambda's metrics, log, secret and ids. They also cover alerts, dashboards, traces, and reading
 # from a broker in the reader's own zone.
 CGO_ENABLED=0 go test ./functions ./settings ./docs ./deploy/grafana ./standalone/stack \
@@ -134,8 +136,8 @@ go build -o dist/judge ./chaos/judge/cmd/judge
 build_images
 compose up --detach --wait kafka || die "Kafka did not come up"
 
-# The judge must read all records, and processors delete repartition records that they no longer need. So the judge
-# starts before the processors.
+# The judge starts before the processors, because it must read every record before a processor can delete that record.
+# (Processors delete the repartition records that they no longer need.)
 # The judge reads its standard input from a named pipe. When all likes have been sent, the script closes the pipe, so
 # that the judge goes on to its verdict.
 mkfifo "$dir/end"
@@ -205,7 +207,7 @@ for video in "${videos[@]}"; do
     die "$video: the gateways show the totals $one and $two, want equal totals between $want and $most"
   fi
 done
-for port in "$GATEWAY_1_PORT" "$GATEWAY_2_PORT"; do curl -sf "http://localhost:$port/" | grep -qi '<!doctype html>' || die "no page at $port"; done
+for port in "$GATEWAY_1_PORT" "$GATEWAY_2_PORT"; do curl -sf "http://localhost:$port/" | grep -qi '<!doctype html>' || die "the gateway on port $port does not serve the web page"; done
 say "both gateways serve the page, and their totals match the acknowledged likes"
 
 outage "http://localhost:$API_PORT/dev" "http://localhost:$sam_port"
@@ -222,7 +224,8 @@ mapfile -t replicas < <(fleet_containers "$FLEET" processor)
 # The lock file in each processor's folder contains the id of the container that uses the folder.
 beside 'cat /data/*/lock' --volumes-from "${replicas[0]}" | cut -d ' ' -f 2 | sort >"$dir/folders"
 held=$(printf '%s\n' "${replicas[@]}" | sort | comm -12 - "$dir/folders" | wc -l)
-[ "$held" = 3 ] || die "three processors have $held folders: $(paste -sd' ' "$dir/folders")"
+[ "$held" = 3 ] ||
+  die "only $held of three processors have their own folder; the lock files contain: $(paste -sd' ' "$dir/folders")"
 say "after --scale, three processors are running, each with a folder of its own"
 
 count_emulated

@@ -24,7 +24,7 @@ fi
 RUN=$(mktemp -d)
 trap 'process_stop standalone 0 >/dev/null; rm -rf "$RUN"' EXIT
 patience=120 # seconds
-since=$(date -u +%FT%TZ) # has_finals asks for all windows since this time; the default is only the last 60
+since=$(date -u +%FT%TZ) # has_finals asks for all windows since this time, not only for the last 60 windows
 
 # eventually WHAT COMMAND… waits until a command succeeds.
 eventually() {

@@ -35,7 +35,7 @@ timed() {
 # This part runs on the fresh machine: deploy/try-fresh.sh inside WHERE BUNDLE FOLDER RESULTS API GATEWAY ADMIN KAFKA
 # (the last four arguments are ports).
 
-# The function begin starts "make run", and waits until the program is ready.
+# The function "begin" starts "make run", and waits until the program is ready.
 begin() {
   set -m # gives make its own process group, so that end_run can interrupt the whole group
   make run >"$folder/run.log" 2>&1 </dev/null &
@@ -97,9 +97,9 @@ inside() {
   [ "${PKG:-}" = - ] || timed "make test" make test
 }
 
-# From here on, the script runs on this machine.
+# The rest of the script runs on this machine, not on the fresh machine.
 
-# The function settings fills the array $carried with the settings that the fresh machine inherits, as NAME=VALUE.
+# The function "settings" fills the array $carried with the settings that the fresh machine inherits, as NAME=VALUE.
 settings() {
   local name
   carried=()
@@ -111,7 +111,7 @@ settings() {
   done
 }
 
-# The function ports finds four free ports, and puts them into the array $ports.
+# The function "ports" finds four free ports, and puts them into the array $ports.
 ports() {
   local port
   ports=()
@@ -228,4 +228,4 @@ awk -F '\t' 'NF == 3 {
       print ""
     }
   }' <<<"$table"
-[ -z "$failed" ] || die "failed:$failed"
+[ -z "$failed" ] || die "the test of a fresh machine failed on:$failed"

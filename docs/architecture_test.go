@@ -28,7 +28,7 @@ type pkg struct {
 	Name    string   // "main" for a program
 	Doc     string   // the first sentence of the package comment
 	Imports []string // what the package imports, not counting its tests
-	Tests   []string // what tests import
+	Tests   []string // what the package's tests import
 }
 
 // TestMap checks that the file map lists every package, and that every path in it
@@ -82,7 +82,7 @@ func TestFilesAndTypes(t *testing.T) {
 				}
 			}
 			if len(listed) == 0 {
-				t.Fatal("no files are listed")
+				t.Fatal("the table of this package in docs/architecture.md lists no files")
 			}
 			entries, err := os.ReadDir(path.Join(root, dir))
 			if err != nil {
@@ -91,7 +91,7 @@ func TestFilesAndTypes(t *testing.T) {
 			for _, e := range entries {
 				name := e.Name()
 				if path.Ext(name) == ".go" && !strings.HasSuffix(name, "_test.go") && name != "doc.go" && !slices.Contains(listed, name) {
-					t.Errorf("%s/%s is not in its table", dir, name)
+					t.Errorf("%s/%s is missing from the table of its package in docs/architecture.md", dir, name)
 				}
 			}
 		})
@@ -164,7 +164,7 @@ func TestNoRocksDB(t *testing.T) {
 			t.Fatalf("go list ./%s: %v", program, err)
 		}
 		if !strings.Contains(string(out), module+"/"+uses+"\n") {
-			t.Errorf("%s is linked without %s: this test checks the wrong program", program, uses)
+			t.Errorf("%s is linked without %s, the package that holds its store: update this test", program, uses)
 		}
 		if strings.Contains(string(out), "grocksdb") {
 			t.Errorf("%s is linked with grocksdb, which needs cgo\n%s", program, saysNoRocksDB)

@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// TestDecisions checks that all decisions have the same form, and that their
-// list is complete and correct.
+// TestDecisions checks that all decision records in docs/decisions have the same form, and that
+// the list in decisions/README.md is complete and correct.
 func TestDecisions(t *testing.T) {
 	list, err := os.ReadFile("decisions/README.md")
 	if err != nil {
@@ -17,7 +17,7 @@ func TestDecisions(t *testing.T) {
 	}
 	files, err := filepath.Glob("decisions/0*.md")
 	if err != nil || len(files) == 0 {
-		t.Fatalf("no decisions: %v", err)
+		t.Fatalf("found no decision records in docs/decisions: %v", err)
 	}
 	head := regexp.MustCompile(`^# (\d+)\. (.+)\n\n(\d+ \w+ \d{4})\. (Accepted|Superseded by .+)\.\n\n## Context\n`)
 	for _, file := range files {

@@ -91,8 +91,8 @@ func find(text, word string) int {
 // isLetter reports whether c can be part of an identifier in lower case.
 func isLetter(c byte) bool { return c == '_' || '0' <= c && c <= '9' || 'a' <= c && c <= 'z' }
 
-// TestGlossary checks the glossary against the code: the words that it defines
-// are in use, and those that it retires are gone.
+// TestGlossary checks the glossary against the code: the code must use every
+// word that the glossary defines, and must not use a retired word.
 func TestGlossary(t *testing.T) {
 	code := goText(t)
 	for _, w := range glossary(t, "") {

@@ -19,7 +19,7 @@ var otherImperative = regexp.MustCompile(`(^|[:;.?] |, (?:or |and |then )?|; the
 	`--param )`)
 
 // languages lists the kinds of files that contain messages. A kind is recognized by the suffix of the file name.
-// The first group of its pattern matches the part of a line that holds a message.
+// The first group of the kind's pattern matches the part of a line that holds a message.
 var languages = []struct {
 	suffixes []string
 	line     *regexp.Regexp

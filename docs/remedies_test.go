@@ -26,7 +26,7 @@ var imperative = regexp.MustCompile(`(^|[:;.?] |, (?:or |and |then )?)` +
 
 // notRemedies lists the beginnings of clauses that only look like remedies.
 var notRemedies = []string{
-	"send …", "let an aborted record", "open the page", "open transaction", "open for ",
+	"send …", "open the page", "open transaction", "open for ",
 	"make check: ", "make check-security: ", "make test-platform: ", "make test-platform needs", "make run printed",
 	"make start-kafka? ", "make without arguments", "make bench-compare OLD=<commit>", "restart policy", "open packet",
 	"use strict", "start - ", "Send likes'", "send likes: ", "wait for events:", "run %d: ", "wait for %d rows",
@@ -55,8 +55,8 @@ func remedies(imperative *regexp.Regexp, text string) (all []int) {
 	return all
 }
 
-// TestRemedies checks remedies.md against the Go code. Each remedy in a message has a row,
-// each row quotes exactly one message, and the tests that a row names exist.
+// TestRemedies checks remedies.md against the Go code. Each remedy in a message must have a row,
+// each row must quote exactly one message, and every test named in a row must exist.
 func TestRemedies(t *testing.T) {
 	all := make(map[string][]message)
 	for _, p := range packages(t) {
@@ -154,8 +154,8 @@ func checkTests(t *testing.T, page, dir, cell string) {
 	}
 }
 
-// messages returns a package's strings of more than one word. It omits the help texts of commands,
-// flags and metrics.
+// messages returns the strings in a package that have more than one word.
+// It omits the help texts of commands, flags and metrics.
 func messages(t *testing.T, dir string) (all []message) {
 	files, _ := filepath.Glob(path.Join(root, dir, "*.go"))
 	set := token.NewFileSet()
@@ -207,7 +207,7 @@ func isHelp(n ast.Node) bool {
 	return false
 }
 
-// The search finds the remedies of a message, and does not mistake the description of an attempt for a remedy.
+// The search finds the remedies of a message, and does not mistake the name of a failed action for a remedy.
 func TestRemediesAreFound(t *testing.T) {
 	for text, want := range map[string]int{
 		"read store: locked: stop it, or set COUNTER_DATA_DIR": 2,

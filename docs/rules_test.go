@@ -7,7 +7,7 @@ import (
 )
 
 // rule is a rule about imports. The name of a package or an import also stands
-// for all packages below it: "processor" includes "processor/window".
+// for all packages below that path: "processor" includes "processor/window".
 type rule struct {
 	text  string   // the rule's line in docs/architecture.md
 	in    []string // packages to which the rule applies; if the list is empty, the rule applies to every package

@@ -90,8 +90,8 @@ func TestLambdaOnArm64(t *testing.T) {
 }
 
 // Lambda freezes the process between invocations, sometimes for minutes. Meanwhile
-// the broker closes its connections, or a device on the way drops them without a
-// reset. The next like must be answered 200 nevertheless, and counted once.
+// the broker closes its connections, or a network device drops them without sending a TCP reset. The next like
+// must be answered 200 nevertheless, and counted once.
 func TestLambdaAfterAFreeze(t *testing.T) {
 	for _, tc := range []struct {
 		name string

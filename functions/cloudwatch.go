@@ -13,13 +13,13 @@ import (
 
 const (
 	mostValues = 100              // the most values of one metric that CloudWatch reads from a line
-	writeEvery = 10 * time.Second // time between two lines; a line is written sooner if it has mostValues values
+	writeEvery = 10 * time.Second // time between two log lines, unless mostValues values are collected sooner
 )
 
 // cloudWatch writes metrics to the log in the embedded metric format, so that AWS can
 // extract them from the log. It sums the likes of several requests, since a line per
-// request would cost more than the request itself. Unwritten sums are written with a later
-// request, or when Lambda ends the instance.
+// request would cost more than the request itself. The remaining sums are written during a later request, or
+// when Lambda ends the instance.
 type cloudWatch struct {
 	out      io.Writer
 	function string

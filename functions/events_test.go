@@ -38,7 +38,8 @@ func TestRecordedEvents(t *testing.T) {
 }
 
 // Depending on its target group, a load balancer uses either one value or a list of values per header.
-// It expects the same form in the answer, so the function answers in the form that the event uses.
+// The load balancer expects the same form in the answer, so the function answers in the form that the event
+// uses.
 // Pages that are served from the load balancer's host may use the API.
 func TestLoadBalancer(t *testing.T) {
 	lambda := newRuntime(t)

@@ -34,8 +34,8 @@ func newGatewayEvents(h http.Handler) *gatewayEvents {
 		emulated: os.Getenv("AWS_SAM_LOCAL") == "true"}
 }
 
-// Invoke answers one event. It returns an error only if the event is not a request of
-// a client: every request gets an answer.
+// Invoke answers one event. Every HTTP request gets an answer. Invoke returns an error only if the event is not
+// an HTTP request.
 func (g *gatewayEvents) Invoke(ctx context.Context, payload []byte) ([]byte, error) {
 	var kind struct {
 		Version        string `json:"version"`
@@ -81,7 +81,8 @@ func (g *gatewayEvents) Invoke(ctx context.Context, payload []byte) ([]byte, err
 			return g.v1.ProxyWithContext(ctx, e)
 		})
 	}
-	return nil, fmt.Errorf("event of version %q without a method: expected an event of API Gateway, a function URL or an Application Load Balancer", kind.Version)
+	return nil, fmt.Errorf("the Lambda event (version %q) has no HTTP method: "+
+		"expected an event from API Gateway, a function URL or an Application Load Balancer", kind.Version)
 }
 
 // answerBalancer answers a request that came through an Application Load Balancer. Its event

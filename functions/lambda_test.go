@@ -12,8 +12,8 @@ import (
 
 const cat = "93f98662-8907-4f43-bb4c-280501481046"
 
-// withPath returns a change that sets the path of an event and, unless stage is empty,
-// the stage of the gateway.
+// withPath returns a change, which is a function that modifies an event. This change sets the event's path. If
+// stage is not empty, the change also sets the stage of API Gateway.
 func withPath(path, stage string) func(map[string]any) {
 	return func(e map[string]any) {
 		context := e["requestContext"].(map[string]any)

@@ -73,6 +73,6 @@ func runLambda() error {
 // It logs a warning if that fails.
 func warm(ctx context.Context, a *api.API, log *slog.Logger) {
 	if err := a.Warm(ctx); err != nil {
-		log.Warn("cannot connect to Kafka: likes are refused until that works", "err", err)
+		log.Warn("cannot connect to Kafka: likes are refused until a connection succeeds", "err", err)
 	}
 }

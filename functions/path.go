@@ -20,8 +20,8 @@ type place struct {
 }
 
 // sent returns the path as the client sent it, without stage and base path, so that
-// a video id does not depend on the kind of gateway. There is one exception. If the path is decoded
-// and p.params is empty, a slash within an id is taken for a slash between two segments.
+// a video id does not depend on the kind of gateway. There is one exception. If the gateway has decoded the
+// path and p.params is empty, a slash within an id is mistaken for a separator between two segments.
 func (p place) sent() string {
 	if p.decoded {
 		if path, ok := p.substituted(); ok {
@@ -39,8 +39,8 @@ func (p place) sent() string {
 }
 
 // substituted returns the route with its parameters replaced by their encoded values. The result
-// ok is false if the route has no parameters or a value is missing. It is also false if p.path
-// does not match, that is, does not end in the route with the unencoded values filled in.
+// ok is false if the route has no parameters or a value is missing. As a check, substituted also fills the
+// route with the unencoded values; ok is false if p.path does not end in that text.
 func (p place) substituted() (path string, ok bool) {
 	segments := strings.Split(p.route, "/")
 	plain := make([]string, len(segments))
@@ -87,7 +87,8 @@ func ends(path, route []string) bool {
 }
 
 // parameter returns the name in a segment such as {id}. A segment such as {proxy+} is not treated
-// as a parameter. It matches any number of segments, so it does not show where the base path ends.
+// as a parameter. Such a segment matches any number of path segments, so it does not show where the base path
+// ends.
 func parameter(segment string) (name string, is bool) {
 	if !strings.HasPrefix(segment, "{") || !strings.HasSuffix(segment, "}") || strings.HasSuffix(segment, "+}") {
 		return "", false

@@ -9,8 +9,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// functionURL returns a change that turns an event into one of a function URL: its path
-// is encoded, and it has neither a route nor parameters.
+// functionURL returns a change, which is a function that modifies an event. This change makes the event look as
+// if it came from a Lambda function URL: the path is encoded, and there is neither a route nor parameters.
 func functionURL(path, stage string) func(map[string]any) {
 	return func(e map[string]any) {
 		withPath(path, stage)(e)
@@ -21,7 +21,7 @@ func functionURL(path, stage string) func(map[string]any) {
 	}
 }
 
-// routed returns a change that turns an event into one for a route with one parameter.
+// routed returns a change that gives an event a route with one parameter.
 func routed(path, stage, route, id string) func(map[string]any) {
 	return func(e map[string]any) {
 		withPath(path, stage)(e)
@@ -34,7 +34,7 @@ func routed(path, stage, route, id string) func(map[string]any) {
 	}
 }
 
-// balanced returns a change that sets the path of an event of a load balancer.
+// balanced returns a change that sets the path in a load balancer's event.
 func balanced(path string) func(map[string]any) {
 	return func(e map[string]any) { e["path"] = path }
 }

@@ -31,7 +31,7 @@ func TestServer(t *testing.T) {
 	p := startAs(t, []string{server}, "COUNTER_API_ADDR=127.0.0.1:0", "COUNTER_ADMIN_ADDR=127.0.0.1:0", "COUNTER_GRACE=40s", "COUNTER_API_DEADLINE=25s",
 		"KAFKA_BROKER_URL=kafka://"+kafka.ListenAddrs()[0], "AGGREGATION_TABLE_NAME_1_MIN=x")
 	url := "http://" + field(t, p.line("taking likes"), "addr")
-	metrics := field(t, p.line("health and metrics"), "url")
+	metrics := field(t, p.line("serving health checks and metrics"), "url")
 	p.line("AGGREGATION_TABLE_NAME_1_MIN") // the log must mention that this setting is ignored
 
 	post := func(id string) int {

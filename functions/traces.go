@@ -13,7 +13,8 @@ const tracePatience = 500 * time.Millisecond
 
 // sendTraces returns a handler that answers as h does, and then sends the buffered
 // traces. They cannot be sent later, because Lambda may freeze the instance as soon as the handler
-// has returned. Lambda holds the answer back until then, so a request with traces is delayed.
+// has returned. Lambda sends the answer only after the handler has returned, so sending traces delays the
+// answer.
 func sendTraces(h http.Handler, t *trace.Tracer) http.Handler {
 	if t == nil {
 		return h

@@ -1,8 +1,8 @@
 // Command gateway sends counts to viewers over Socket.IO as they change, answers requests for them
 // over HTTP, and serves the page. Any number of gateways can run; each holds all counts.
 //
-// On SIGINT or SIGTERM it closes the connections of its clients, so that they connect to another
-// gateway, and exits with status 0.
+// On SIGINT or SIGTERM, the gateway closes the connections of its clients and exits with status 0. The
+// clients then connect to another gateway.
 package main
 
 import (
@@ -52,7 +52,7 @@ func openStore(p *process.Process, cfg *server.Config) (closeStore func()) {
 	cfg.Store = s
 	return func() {
 		if err := s.Close(); err != nil {
-			p.Log.Warn("cannot close the counts on disk: the next start reads the unsaved counts from Kafka again",
+			p.Log.Warn("cannot close the store of counts: the next start reads the unsaved counts from Kafka again",
 				"err", err)
 		}
 	}

@@ -9,7 +9,7 @@ import (
 
 // Decoder parses the JSON of records. It returns the same results as [ParseFinal] and
 // [ParseRunningCounts], in a fraction of the time. It expects the form that an [Encoder] writes,
-// and calls those two functions for records in any other form. A Decoder caches the times that it
+// and calls those two functions for records in any other form. A Decoder caches the timestamps that it
 // parsed most recently, so that the bounds of a window are parsed once for all of its records.
 // The zero value is ready to use. It is not safe for concurrent use.
 type Decoder struct {

@@ -8,7 +8,7 @@ import (
 )
 
 // Encoder appends the JSON of records to a buffer, like [Final.Append] and [RunningCounts.Append].
-// It caches the text of the times that it wrote last, so that the bounds of a window are formatted
+// It caches the text of the timestamps that it wrote last, so that the bounds of a window are formatted
 // once for all of its records. The zero value is ready to use. It is not safe for concurrent use.
 type Encoder struct {
 	windows [len(Windows)]struct{ start, end stamp }

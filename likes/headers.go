@@ -10,9 +10,9 @@ import (
 // These are the headers that a record of the ingestion topic may have. The record's value is the
 // video id. Header names are compared byte by byte. Headers with other names do not affect any count.
 const (
-	// KeyHeader identifies the like, so that it counts once even if it is sent
+	// KeyHeader identifies the like, so that the like is counted once even if it is sent
 	// again. The key has 1 to [MaxKey] printable ASCII characters. All records with
-	// the same key must go to the same partition, or the like counts several times.
+	// the same key must go to the same partition, or else the like is counted several times.
 	// A producer that has no partitioning rule of its own should apply [Partition] to the key.
 	KeyHeader = "idempotency-key"
 	// CountHeader is the number of likes that the record stands for: an integer

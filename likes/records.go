@@ -17,7 +17,7 @@ import (
 //
 // This counter replaces an older system, whose records have only the first three members, in this
 // order. Readers that were written for that system ignore the other members. If likes were taken
-// back, a last member, "unlikes", follows.
+// back, the record ends with one more member, "unlikes".
 type Final struct {
 	Type  string    `json:"type"` // a Window's Name
 	Video VideoID   `json:"video_uid"`
@@ -58,7 +58,7 @@ func ParseFinal(value []byte) (Final, error) {
 const ErasedUntil = "erased-until"
 
 // RunningCounts is the value of a record in the running-counts topic: the
-// counts of a video in the windows that are open, and its total. These numbers are
+// video's counts in the open windows, and the video's total. These numbers are
 // not increments, so repeating a record does no harm, and the newest record
 // replaces all earlier ones. The key is the video id; records are ordered
 // within a partition.

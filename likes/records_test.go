@@ -88,7 +88,7 @@ func TestTimesAreUTC(t *testing.T) {
 	}
 }
 
-// An encoder writes what Append writes, whichever times it has cached.
+// An encoder writes the same bytes as Append, no matter which timestamps the encoder has cached.
 func TestEncoderWritesWhatAppendWrites(t *testing.T) {
 	var e likes.Encoder
 	for i, d := range []time.Duration{0, 0, time.Minute, 0, time.Hour, time.Millisecond} {

@@ -78,7 +78,7 @@ func printable(text []byte) bool {
 // videos. It refuses what [CheckVideoID] refuses, and also "." and "..". Browsers and
 // proxies resolve these two ids as relative path segments, even if they are percent-encoded,
 // so no request could name such a video. Records of the ingestion topic are checked with
-// [CheckVideoID] only, so likes with these ids are counted.
+// [CheckVideoID] only, so a like that is written straight to Kafka is counted even with such an id.
 func ParseAddressableID(text []byte) (VideoID, error) {
 	if err := CheckAddressableID(text); err != nil {
 		return "", err

@@ -72,7 +72,8 @@ func arguments(name string, args []string, w io.Writer) (done bool, err error) {
 	}
 	done, err = settings.Arguments(args, w)
 	if done && err == nil {
-		_, err = fmt.Fprintf(w, "\n%[1]s --version prints the version. %[1]s healthcheck reports whether the program that runs with these settings is ready.\n", name)
+		_, err = fmt.Fprintf(w, "\n%[1]s --version prints the version. "+
+			"%[1]s healthcheck asks the running program at COUNTER_ADMIN_ADDR whether it is ready.\n", name)
 	}
 	return done, err
 }

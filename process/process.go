@@ -78,7 +78,7 @@ func (p *Process) AdminAddr() string {
 // and does not log the address of health and metrics.
 func (p *Process) Opened() {
 	p.starting.Remove()
-	p.Log.Info("health and metrics", "url", "http://"+p.AdminAddr()+"/metrics")
+	p.Log.Info("serving health checks and metrics", "url", "http://"+p.AdminAddr()+"/metrics")
 }
 
 // Close closes what Start has opened. It is needed only if [Process.Run] is not called.
@@ -125,7 +125,8 @@ func (p *Process) drain(ctx context.Context) {
 	if p.Settings.Drain <= 0 {
 		return
 	}
-	p.Log.Info("draining: requests are still taken", "for", p.Settings.Drain)
+	p.Log.Info("draining: this process will stop after COUNTER_DRAIN, and serves requests until then",
+		"for", p.Settings.Drain)
 	select {
 	case <-time.After(p.Settings.Drain):
 	case <-ctx.Done():

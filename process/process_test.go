@@ -14,8 +14,8 @@ import (
 	"distributed-counter/settings"
 )
 
-// begin starts a process on a free port and runs the function work in it. Calling stop has
-// the effect of a signal, and the channel ended receives the result of Run.
+// begin starts a process on a free port and runs the given function in that process. Calling stop has
+// the same effect as SIGTERM. The returned channel receives the result of Run.
 func begin(t *testing.T, drain time.Duration, work func(context.Context) error) (url string, stop func(), ended <-chan error) {
 	t.Helper()
 	s, _, err := settings.Load([]string{"COUNTER_ADMIN_ADDR=127.0.0.1:0", "COUNTER_DRAIN=" + drain.String()})

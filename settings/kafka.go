@@ -79,19 +79,23 @@ func (s Settings) kafkaSASL() (sasl.Mechanism, error) {
 	anonymous := s.KafkaUser == "" && s.KafkaPassword == "" && s.KafkaSecret == ""
 	switch {
 	case s.KafkaSASL == "none" && !anonymous:
-		return nil, errors.New("COUNTER_KAFKA_SASL is none: set it to plain, scram-sha-256 or scram-sha-512 to use " + named)
+		return nil, errors.New("credentials for Kafka are given, but COUNTER_KAFKA_SASL is none: " +
+			"set it to plain, scram-sha-256 or scram-sha-512 to use " + named)
 	case s.KafkaSASL == "none":
 		return nil, nil
 	case s.KafkaSASL == "aws-msk-iam" && !anonymous:
-		return nil, errors.New("COUNTER_KAFKA_SASL is aws-msk-iam: it does not use " + named + ": remove them")
+		return nil, errors.New("COUNTER_KAFKA_SASL is aws-msk-iam, which uses none of COUNTER_KAFKA_USER, " +
+			"COUNTER_KAFKA_PASSWORD and COUNTER_KAFKA_SECRET: remove them")
 	case s.KafkaSASL == "aws-msk-iam" && !s.KafkaTLS:
-		return nil, errors.New("COUNTER_KAFKA_SASL is aws-msk-iam: set COUNTER_KAFKA_TLS=on, too")
+		return nil, errors.New("COUNTER_KAFKA_SASL is aws-msk-iam, which needs TLS: set COUNTER_KAFKA_TLS=on, too")
 	case s.KafkaSASL == "aws-msk-iam":
 		return iam.Mechanism()
 	case s.KafkaSecret != "" && s.KafkaUser+s.KafkaPassword != "":
-		return nil, errors.New("COUNTER_KAFKA_SECRET is set: remove COUNTER_KAFKA_USER and COUNTER_KAFKA_PASSWORD")
+		return nil, errors.New("the Kafka credentials are given twice, in COUNTER_KAFKA_SECRET and directly: " +
+			"remove COUNTER_KAFKA_USER and COUNTER_KAFKA_PASSWORD")
 	case s.KafkaSecret == "" && (s.KafkaUser == "" || s.KafkaPassword == ""):
-		return nil, fmt.Errorf("COUNTER_KAFKA_SASL is %s: set %s", s.KafkaSASL, named)
+		return nil, fmt.Errorf("the Kafka user or password is missing, although COUNTER_KAFKA_SASL is %s: set %s",
+			s.KafkaSASL, named)
 	}
 	if s.KafkaSASL == "plain" {
 		return plain.Plain(func(ctx context.Context) (plain.Auth, error) {

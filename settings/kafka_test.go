@@ -21,7 +21,7 @@ import (
 const user, password = "counter", "correct horse"
 
 // certificate returns a server's configuration with a certificate for 127.0.0.1,
-// and the file of the authority that a client must trust.
+// and the path of the CA certificate that a client must trust.
 func certificate(t *testing.T) (server *tls.Config, ca string) {
 	t.Helper()
 	s := httptest.NewTLSServer(nil) // started only to get its certificate

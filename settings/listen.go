@@ -19,5 +19,5 @@ func Listen(name, addr string) (net.Listener, error) {
 	case errors.Is(err, errNoRight):
 		return nil, fmt.Errorf("no permission to listen on %s: set %s to an address with a port of 1024 or higher", addr, name)
 	}
-	return nil, fmt.Errorf("listen on %s: expected an address of this machine in %s: %w", addr, name, err)
+	return nil, fmt.Errorf("listen on %s: expected %s to be an address of this machine: %w", addr, name, err)
 }

@@ -20,6 +20,6 @@ func TestErrorsOfListenNameTheSetting(t *testing.T) {
 	}
 	_, err = settings.Listen("COUNTER_API_ADDR", "192.0.2.1:0") // an address that no machine has
 	if err == nil || !strings.Contains(err.Error(), "COUNTER_API_ADDR") || strings.Contains(err.Error(), "\n") {
-		t.Errorf("Listen on a foreign address: %v, want one line that names the setting", err)
+		t.Errorf("Listen on an address that this machine does not have: %v, want one line that names the setting", err)
 	}
 }

@@ -197,7 +197,7 @@ func check(s *Settings) []error {
 	}
 	if s.DedupeWindow > s.IngestionRetention {
 		faults = append(faults, fmt.Errorf(
-			"COUNTER_DEDUPE_WINDOW is %q: expected at most COUNTER_INGESTION_RETENTION, which is %q: when a processor starts, it reads the keys again from the ingestion topic",
+			"COUNTER_DEDUPE_WINDOW is %q: expected at most COUNTER_INGESTION_RETENTION, which is %q: when a processor starts, it reads the idempotency keys again from the ingestion topic",
 			short(s.DedupeWindow), short(s.IngestionRetention)))
 	}
 	t := s.Topics
@@ -215,7 +215,7 @@ func check(s *Settings) []error {
 		// write a dot as an underscore.
 		key := strings.ReplaceAll(n.topic, ".", "_")
 		if other, taken := seen[key]; taken {
-			faults = append(faults, fmt.Errorf("%s is %q: expected a topic of its own, but %s has the same one (a dot counts as an underscore)", n.name, n.topic, other))
+			faults = append(faults, fmt.Errorf("%s is %q: expected a topic of its own, but %s is the same topic (Kafka treats a dot in a topic name like an underscore)", n.name, n.topic, other))
 		}
 		seen[key] = n.name
 	}

@@ -73,7 +73,7 @@ func requestSecret(ctx context.Context, id string) (c credentials, err error) {
 	request.Header.Set("X-Aws-Parameters-Secrets-Token", os.Getenv("AWS_SESSION_TOKEN"))
 	response, err := localClient.Do(request)
 	if err != nil {
-		return c, fmt.Errorf("%w: does the Lambda function have the extension's layer? %w", errNotStarted, err)
+		return c, fmt.Errorf("%w: does the Lambda function have the layer with this extension? %w", errNotStarted, err)
 	}
 	defer response.Body.Close()
 	text, err := io.ReadAll(io.LimitReader(response.Body, maxSecret))
@@ -83,7 +83,8 @@ func requestSecret(ctx context.Context, id string) (c credentials, err error) {
 	case response.StatusCode == http.StatusBadRequest && bytes.Contains(text, []byte("not ready")):
 		return c, errNotStarted
 	case response.StatusCode != http.StatusOK:
-		return c, fmt.Errorf("%s: %s: is the function's role allowed to read it?", response.Status, clip(string(text)))
+		return c, fmt.Errorf("AWS answered %s: %s: may the Lambda function's role read the secret?",
+			response.Status, clip(string(text)))
 	}
 	var answer struct{ SecretString string }
 	if err = json.Unmarshal(text, &answer); err == nil {
@@ -91,7 +92,7 @@ func requestSecret(ctx context.Context, id string) (c credentials, err error) {
 	}
 	if err != nil || c.Username == "" || c.Password == "" {
 		// Leave out err, because it may quote the secret.
-		return credentials{}, errors.New(`expected {"username":"…","password":"…"} in it`)
+		return credentials{}, errors.New(`expected {"username":"…","password":"…"} as the value of the secret`)
 	}
 	return c, nil
 }

@@ -84,7 +84,7 @@ func TestKafkaSecretErrors(t *testing.T) {
 	for _, tc := range []struct{ id, secret, want string }{
 		{secretID, `{"password":"hush"}`, `expected {"username"`},
 		{secretID, `hush`, `expected {"username"`},
-		{"another", ``, "is the function's role allowed to read it?"},
+		{"another", ``, "may the Lambda function's role read the secret?"},
 	} {
 		var secret atomic.Value
 		secret.Store(tc.secret)

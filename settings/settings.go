@@ -55,7 +55,7 @@ type Settings struct {
 	CommitInterval     time.Duration // time between two transactions of the stage PARTITION
 	LiveInterval       time.Duration // time between two running counts of one video
 	ShortInterval      time.Duration // replaces the two intervals above while transactions are quick; 0 means never
-	LiveBudget         int           // the most running counts per second for one partition
+	LiveBudget         int           // upper limit on running counts per second for one partition
 	EventTime          string        // the ingestion topic's timestamp type: "append" or "create"
 	IngestionRetention time.Duration // how long the ingestion topic keeps its records
 	DedupeWindow       time.Duration // how long an idempotency key is remembered
@@ -66,8 +66,8 @@ type Settings struct {
 	APIOrigins     []string      // origins that CORS allows, besides the API's own host; "*" alone allows all
 	APIStages      []string      // names, such as "dev", with which the path of a request may begin
 	APIInFlight    int           // how many likes may wait for Kafka in one process; further likes get status 429
-	APIConnections int           // the most open connections of one API process
-	APIPerAddress  int           // the most open connections from one address; 0 sets no bound
+	APIConnections int           // upper limit on the open connections of one API process
+	APIPerAddress  int           // upper limit on the open connections from one address; 0 sets no bound
 	VideosFile     string        // a JSON list of videos; empty: the built-in list
 
 	EventNames [len(likes.Windows)]string // the gateway's Socket.IO events for final counts, indexed like likes.Windows

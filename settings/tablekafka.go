@@ -14,7 +14,7 @@ func kafkaRows() []setting {
 		row("COUNTER_KAFKA_PASSWORD", "", kafkaClients, "the password for COUNTER_KAFKA_SASL; it is never logged",
 			text(func(s *Settings) *string { return &s.KafkaPassword }, 1024)).
 			hidden(),
-		row("COUNTER_KAFKA_SECRET", "", api, "a secret in AWS Secrets Manager with the fields username and password. A Lambda uses them instead of COUNTER_KAFKA_USER and COUNTER_KAFKA_PASSWORD. Each new connection to a broker uses their current values",
+		row("COUNTER_KAFKA_SECRET", "", api, "a secret in AWS Secrets Manager with the fields username and password. A Lambda uses these fields instead of COUNTER_KAFKA_USER and COUNTER_KAFKA_PASSWORD. Each new connection to a broker uses their current values",
 			text(func(s *Settings) *string { return &s.KafkaSecret }, 2048)),
 		row("COUNTER_KAFKA_RACK", "", "processor, gateway", "the zone of this process, spelled as in the brokers' setting broker.rack; the process reads from replicas in its zone if the brokers have a replica.selector.class that allows this",
 			text(func(s *Settings) *string { return &s.KafkaRack }, 255)),

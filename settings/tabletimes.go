@@ -2,8 +2,9 @@ package settings
 
 import "time"
 
-// shortInterval returns the default of COUNTER_SHORT_INTERVAL. An operator who has chosen other intervals gets exactly
-// those. With many partitions, twice as many transactions would burden the brokers.
+// shortInterval returns the default of COUNTER_SHORT_INTERVAL. The default is 0s, which means off, in two cases. If an
+// operator has changed the commit interval or the live interval, the operator's values must apply. And with many
+// partitions, a short interval would burden the brokers, because it doubles the number of transactions.
 func shortInterval(s *Settings) string {
 	const usual, mostPartitions = 100 * time.Millisecond, 24
 	chosen := s.CommitInterval != usual || s.LiveInterval != usual
@@ -26,26 +27,26 @@ func timeRows() []setting {
 				5*time.Second)),
 		row("COUNTER_LIVE_INTERVAL", "100ms", processor, "the time between two running counts of a video that is liked all the time, unless COUNTER_SHORT_INTERVAL applies; running counts have the least delay if this equals COUNTER_COMMIT_INTERVAL",
 			duration(func(s *Settings) *time.Duration { return &s.LiveInterval }, 10*time.Millisecond, time.Minute)),
-		row("COUNTER_SHORT_INTERVAL", "", processor, "the interval that replaces COUNTER_COMMIT_INTERVAL and COUNTER_LIVE_INTERVAL while transactions take less than half of it. Counts then arrive sooner, but brokers get more transactions, and viewers of busy videos get more events; 0s switches it off, and it is always off with the embedded broker",
+		row("COUNTER_SHORT_INTERVAL", "", processor, "the interval that replaces COUNTER_COMMIT_INTERVAL and COUNTER_LIVE_INTERVAL as long as a transaction takes less than half of this interval. Counts then arrive sooner, but brokers get more transactions, and viewers of busy videos get more events; 0s switches the short interval off; with the embedded broker, it is always off",
 			duration(func(s *Settings) *time.Duration { return &s.ShortInterval }, 0, 5*time.Second)).
-			follows("50ms; 0s if one of those two intervals is not 100ms, or if the ingestion topic and the repartition topic are set to more than 24 partitions together", shortInterval),
-		row("COUNTER_LIVE_BUDGET", "5000", processor, "the most running counts that are published per second for each repartition partition; if more are waiting, the busiest videos get up to half of this budget, the videos that began to wait most recently get up to a quarter, and the videos that have waited longest get the rest",
+			follows("50ms; 0s if COUNTER_COMMIT_INTERVAL or COUNTER_LIVE_INTERVAL is not 100ms, or if the ingestion topic and the repartition topic are set to more than 24 partitions together", shortInterval),
+		row("COUNTER_LIVE_BUDGET", "5000", processor, "the maximum number of running counts that are published per second for each repartition partition; if more are waiting, the busiest videos get up to half of this budget, the videos that began to wait most recently get up to a quarter, and the videos that have waited longest get the rest",
 			integer(func(s *Settings) *int { return &s.LiveBudget }, 1, 1_000_000)),
 		row("COUNTER_EVENT_TIME", "append", processor, "the kind of timestamp that likes get, if a processor creates the ingestion topic. With 'append', the broker sets the time when it stores a like. With 'create', the producer sets the time, which may be up to half of COUNTER_INGESTION_RETENTION in the past; this is for backfills by trusted producers",
 			oneOf(func(s *Settings, v string) { s.EventTime = v }, "append", "create")),
 		row("COUNTER_INGESTION_RETENTION", "24h", processor, "how long the ingestion topic keeps likes: if all processors are down for longer than this, likes are lost",
 			duration(func(s *Settings) *time.Duration { return &s.IngestionRetention }, time.Minute, 366*24*time.Hour)),
-		row("COUNTER_SESSION_TIMEOUT", "", processor, "how long a processor may be silent before others take its partitions over; brokers allow no less than their group.min.session.timeout.ms",
+		row("COUNTER_SESSION_TIMEOUT", "", processor, "how long a processor may be silent before others take its partitions over; the value must be at least the brokers' group.min.session.timeout.ms",
 			duration(func(s *Settings) *time.Duration { return &s.SessionTimeout }, 100*time.Millisecond,
 				30*time.Minute)).
 			follows("6s, or what the brokers allow", later),
-		row("COUNTER_TRANSACTION_TIMEOUT", "", processor, "how long a transaction may be open before a broker aborts it; brokers allow no more than their transaction.max.timeout.ms",
+		row("COUNTER_TRANSACTION_TIMEOUT", "", processor, "how long a transaction may be open before a broker aborts it; the value must be at most the brokers' transaction.max.timeout.ms",
 			duration(func(s *Settings) *time.Duration { return &s.TransactionTimeout }, 100*time.Millisecond,
 				15*time.Minute)).
 			follows("10s, or less if the brokers require it", later),
 		row("COUNTER_DEDUPE_WINDOW", "10m", processor, "how long the idempotency key of a like is remembered: a like that is sent again within this time counts once. The value must not exceed COUNTER_INGESTION_RETENTION, since each processor reads the keys again from the ingestion topic when it starts",
 			duration(func(s *Settings) *time.Duration { return &s.DedupeWindow }, 100*time.Millisecond, 24*time.Hour)),
-		row("COUNTER_DEDUPE_MIB", "", processor, "the most memory for the keys of one ingestion partition, at 32 bytes per key; when this memory is full, that partition is not counted until the setting is raised, because forgetting a key could count a like twice",
+		row("COUNTER_DEDUPE_MIB", "", processor, "the most memory for the idempotency keys of one ingestion partition, at 32 bytes per key; when this memory is full, that partition is not counted until the setting is raised, because forgetting a key could count a like twice",
 			integer(func(s *Settings) *int { return &s.DedupeMiB }, 1, 1<<16)).
 			follows("an eighth of COUNTER_MEMORY_MIB for all partitions", later),
 		row("COUNTER_DEV_INTERVAL", "20s", processor, "the time between two likes that a processor generates with MODE=dev",
@@ -71,7 +72,7 @@ func apiRows() []setting {
 			integer(func(s *Settings) *int { return &s.APIInFlight }, 1, 100_000)),
 		row("COUNTER_API_CONNECTIONS", "20000", api, "how many connections one API process keeps open at most; further connections are closed at once",
 			integer(func(s *Settings) *int { return &s.APIConnections }, 1, 1_000_000)),
-		row("COUNTER_API_CONNECTIONS_PER_ADDRESS", "2000", api, "how many connections may be open from one client address; further connections are closed at once; an IPv6 network of 64 bits counts as one address; 0 sets no bound; an API behind a balancer or proxy may need the value 0, since all its clients then have the same address",
+		row("COUNTER_API_CONNECTIONS_PER_ADDRESS", "2000", api, "how many connections may be open from one client address; further connections are closed at once; an IPv6 /64 network counts as one address; 0 sets no bound; an API behind a balancer or proxy may need the value 0, since all its clients then have the same address",
 			integer(func(s *Settings) *int { return &s.APIPerAddress }, 0, 1_000_000)),
 		row("COUNTER_VIDEOS_FILE", "", api, `the list of videos, a JSON file such as [{"unique_identifier":"…","title":"…"}]; without it, the list has three examples`,
 			text(func(s *Settings) *string { return &s.VideosFile }, 4096)),

@@ -11,7 +11,7 @@ func traceRows() []setting {
 	return []setting{
 		row("OTEL_EXPORTER_OTLP_ENDPOINT", "", kafkaClients, "the OpenTelemetry collector that takes traces, by OTLP over HTTP; without it, no traces are recorded",
 			collector(func(s *Settings) *string { return &s.Traces.Endpoint })),
-		row("OTEL_EXPORTER_OTLP_HEADERS", "", kafkaClients, "headers for the collector, such as a key; they are never logged",
+		row("OTEL_EXPORTER_OTLP_HEADERS", "", kafkaClients, "headers for the collector, such as an API key; they are never logged",
 			headers(func(s *Settings) *map[string]string { return &s.Traces.Headers })).
 			hidden(),
 		row("OTEL_SERVICE_NAME", "", kafkaClients, "the name of the program in traces",

@@ -51,8 +51,8 @@ func interferenceNames() []string {
 
 const (
 	// mended is the time that the processors are given to notice that a topic is gone,
-	// to create it, and to rebuild what was in it. It includes the time to join the
-	// group twice, and the time until every processor has noticed the deletion.
+	// to create it, and to rebuild what was in it. This time includes two joins of the
+	// consumer group, and the time until every processor has noticed the deletion.
 	mended = 45 * time.Second
 )
 
@@ -70,9 +70,9 @@ func (w *world) interfere(name string) {
 	for end := time.Now().Add(mended); time.Now().Before(end); time.Sleep(time.Second) {
 		w.revive()
 	}
-	// If a chain has a gap, COUNT asks PARTITION to send the missing likes again, and repeats this request after pauses
-	// of 10, 20 and 40 seconds. On a slow network, perhaps only the last request succeeds. So the time limit for
-	// becoming ready grows with the network's delay.
+	// If batches are missing from the repartition topic, COUNT asks PARTITION to send their likes again. COUNT repeats
+	// this request after pauses of 10, 20 and 40 seconds. On a slow network, perhaps only the last request succeeds.
+	// So the time limit for becoming ready grows with the network's delay.
 	w.waitUntilReady(resumed+10*w.plan.slack(), name)
 }
 

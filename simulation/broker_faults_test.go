@@ -219,7 +219,7 @@ func (w *world) heal() {
 			l.mu.Unlock()
 		}
 	}
-	time.Sleep(20 * time.Second) // hangs, slowness and outages end by themselves
+	time.Sleep(20 * time.Second) // wait until all hangs, delays and outages have ended by themselves
 	for _, h := range w.hosts {
 		h.stop() // the processor releases any partitions that a false assignment gave it
 	}

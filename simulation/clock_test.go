@@ -35,8 +35,8 @@ func (p *plan) clockOptions() []kgo.Opt {
 // brokerNow returns the time on the broker's clock.
 func (w *world) brokerNow() time.Time { return time.Now().Add(w.plan.skew) }
 
-// stampRecords makes the broker put its time into all records. kfake does that only if
-// the producer requests it, and then does not correct the checksum. So stampRecords
+// stampRecords makes the broker put its time into all records. kfake sets the time only if
+// the producer asks for that, and even then kfake does not correct the checksum. So stampRecords
 // puts the time and a new checksum into the request before kfake handles it.
 func (w *world) stampRecords() {
 	const crcAt, crcFrom, attributesAt, firstAt, lastAt, setByBroker = 17, 21, 22, 27, 35, 0x08

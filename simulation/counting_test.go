@@ -235,8 +235,8 @@ func TestChangelogIsBounded(t *testing.T) {
 			before := w.observer.snapshot().topic(w.topics.Changelog)
 			w.cluster.Compact()
 			after := w.records(w.topics.Changelog)
-			// Compaction leaves the newest record of each video, of the position and of the barrier. It also leaves the
-			// last record batch, which is never compacted.
+			// Compaction keeps the newest record of each key: one per video, one for the position and one for the
+			// barrier. It also keeps the last record batch, which is never compacted.
 			if len(before) < 400 || after > 5+2+4 {
 				w.addViolation("compaction left %d of %d changelog records, want at most 11 of at least 400", after, len(before))
 			}
@@ -294,9 +294,9 @@ func TestNoLogLinePerLike(t *testing.T) {
 	}.run(t)
 }
 
-// An active COUNT task is killed during a publication. Between the chunks of that publication, it
-// wrote running counts that include likes of the next pane. Its successor reads the repartition
-// topic one batch at a time, and must not write lower running counts before it has read these likes.
+// An active COUNT task is killed during a publication. Between the chunks of that publication, the task
+// wrote running counts that include likes of the next pane. The task's successor reads the repartition
+// topic one batch at a time, so at first it does not know these likes. It must not write lower running counts.
 func TestRunningCountsDoNotGoBack(t *testing.T) {
 	t.Parallel()
 	p := quiet()

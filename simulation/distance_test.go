@@ -14,8 +14,8 @@ import (
 const nearLatency = 200 * time.Millisecond
 
 // distance raises the latency in some worlds whose network is already slow, so that messages take up to a second.
-// It also makes faults rarer there, so that tasks have time to restart. Worlds with an administrator are left
-// as they are, since the administrator's commands would time out.
+// It also makes faults rarer there, so that tasks have time to restart. Worlds in which an administrator interferes
+// are left as they are, since the administrator's commands would time out with such a latency.
 func (p *plan) distance(r random) {
 	if p.latency >= 50*time.Millisecond && len(p.interferences) == 0 && r.oneIn(2) {
 		p.latency, p.chaos, p.faultEvery = time.Second, 4*time.Minute, 20*time.Second

@@ -11,7 +11,7 @@
 // a plain producer, and up to four processors, each with its own network and disks. Half of
 // these worlds also have two gateways and some viewers, which connect to any running gateway.
 // The disks (state.Disk) outlive a process. When a process is killed, its disks freeze at that
-// instant. They may also lose their last writes, lose everything, or be damaged. From then on,
+// instant. They may also lose their last writes, lose everything, or be damaged. After the kill,
 // the process can change nothing: its network is dead and its stores fail.
 //
 // # Words
@@ -19,9 +19,9 @@
 //	host      a machine on which processors (p1, p2, …) or gateways (g1, g2, …)
 //	          run one after the other; its disks outlive these processes
 //	life      one run of a process, from its start until it stops or is killed
-//	wire      the network between one process and the broker. It can be cut,
-//	          hang, delay messages, or lose a response after the broker has
-//	          handled the request
+//	wire      the network between one process and the broker. A wire can be cut.
+//	          It can also hang, delay messages, or lose a response after the broker
+//	          has handled the request
 //	frame     one request or response on a wire
 //	trigger   an action that runs when a certain request passes on a wire. For
 //	          example, it kills the process just before or after that request
@@ -51,7 +51,8 @@
 // # What goes wrong
 //
 //   - processors are killed between any two steps, and restart with the same, an
-//     older, an emptied or a damaged store; they are stopped, hang, join and leave
+//     older, an emptied or a damaged store
+//   - processors are stopped cleanly; they also hang, join the group and leave it
 //   - two processors own a partition at once, because one of them hung, because
 //     the group's leader sent a false assignment (the fault "lie"), or because a
 //     living owner was taken for dead (the fault "suspect")
@@ -61,8 +62,8 @@
 //     handled the request
 //   - the leaders of partitions move among three brokers
 //   - ingestion partitions are added; a processor reads slowly
-//   - gateways are stopped, killed or cut off, hang, or read slowly; viewers change
-//     their rooms, disconnect without notice, or stop reading for a while
+//   - gateways are stopped, killed or cut off; they also hang or read slowly
+//   - viewers change their rooms, disconnect without notice, or stop reading for a while
 //   - likes come late, in bursts, or with times in the future; some records are
 //     not likes at all; clients repeat a like that has an idempotency key until they get a
 //     200, and sometimes the 200 is lost on its way to the client
@@ -118,8 +119,8 @@
 //	I10 a processor uses at most twice the allowed memory for videos, and at most twice the
 //	    allowed memory for fetched records, according to its metric likes_memory_bytes
 //	I11 in calm times, a like appears in a running count within a second. Two things extend
-//	    this limit: the delays of the network, and the time that it takes to write
-//	    one running count per video at the rate that the processors' budget allows.
+//	    this limit: the delays of the network, and the time needed to write one running
+//	    count per video. (A budget limits how many running counts are written per second.)
 //	    Final counts (I4) do not wait for running counts
 //
 // If processors have to rebuild a topic from the other topics, the new records differ from the
@@ -149,8 +150,8 @@
 // at which time or request. Fake time moves only when every goroutine waits, so
 // events at different instants keep their order. Go's scheduler decides the order of events
 // at the same instant, so that order varies between runs of a seed; with GOMAXPROCS=1 it
-// varies very little. So if a seed has failed once, it will fail again, but perhaps not at
-// the first attempt: use -count 20.
+// varies very little. A seed that has failed once may therefore need several runs to fail
+// again: use -count 20.
 //
 //	go test ./simulation -run TestSimulation -seeds 1000
 //	go test ./simulation -run TestSimulation -seed 42 -v

@@ -105,7 +105,7 @@ func (w *world) restart(rng random) restart {
 	}
 }
 
-// A requests value describes one kind of request that a certain part of a processor sends.
+// The type requests describes one kind of request that a certain part of a processor sends.
 type requests struct {
 	name string
 	is   func(f *frame) bool

@@ -51,8 +51,8 @@ func (g *gatewayHost) likes(t *testing.T, video string) (answer struct {
 }
 
 // If counts stop arriving for any reason, viewers and clients of the read API learn of it
-// within five seconds. They also get the instant up to which the counts are complete. A
-// system that is idle or busy is not reported as stale.
+// within five seconds. They also get the instant up to which the counts are complete. The
+// counts of a healthy system are never reported as stale, whether the system is idle or busy.
 func TestStaleWithinFiveSeconds(t *testing.T) {
 	t.Parallel()
 	p := quiet()

@@ -249,8 +249,8 @@ func TestMutationsOfGateways(t *testing.T) {
 }
 
 // changesEvents returns a mutation that replaces each event of the first viewer by the
-// result of the given function. That function's first argument lists the events with running counts of
-// video-01 that this viewer has been sent so far, up to and including the current event.
+// result of the given function. That function's first argument lists the viewer's events so far, up to
+// and including the current event. The list has only the events with running counts of video-01.
 func changesEvents(change func(running []string, event string) []string) func(*world) {
 	return func(w *world) {
 		var running []string

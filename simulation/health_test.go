@@ -104,7 +104,7 @@ func (w *world) troubles() (all []string) {
 // counted for as long as it lasts.
 type holdUp struct {
 	name string
-	sign string // text that must appear in the reason that a processor reports
+	sign string // text that must appear in a processor's reason for not being ready
 	// begin starts the hold-up, and returns a function that ends it.
 	begin func(w *world) (end func())
 }
@@ -144,8 +144,8 @@ func (w *world) openTransaction(topic string) (abort func()) {
 }
 
 // leaderless leaves partition 0 of a topic without a leader, and returns a function that
-// restores the leader. Clients look for a new leader without a pause, which would keep fake time
-// from moving. So leaderless also delays each of the processors' messages by a millisecond.
+// restores the leader. Clients look for a new leader without a pause, but fake time moves only while
+// all goroutines wait. So leaderless also delays each of the processors' messages by a millisecond.
 func (w *world) leaderless(topic string) func() {
 	restore := w.allWires(
 		func(one *wire) { one.slow(func(*frame) time.Duration { return time.Millisecond }) },

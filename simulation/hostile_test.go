@@ -22,7 +22,7 @@ type hostileBatch struct {
 	codec   kgo.CompressionCodecType
 	offsets int    // the number of records according to the batch's header
 	records []byte // the bytes after the header, exactly as they are sent
-	reason  string // text that the header dead.reason of the batch's dead letter must contain
+	reason  string // the batch's dead letter must have this text in its header "dead.reason"
 	// spoil, if set, changes the batch on its way to a processor. The change cannot be made
 	// earlier, because kfake would refuse to store the changed batch.
 	spoil func(batch []byte)
@@ -95,8 +95,8 @@ func (d knowsHostile) Decompress(src []byte, codec kgo.CompressionCodecType) ([]
 }
 
 // spoilBatches makes batches hostile on their way to a processor. kfake would refuse to store some kinds of hostile
-// batch, so these batches are written in a valid form. spoilBatches finds them in a response, and calls their function
-// spoil.
+// batch, so these batches are written in a valid form. spoilBatches finds each such batch in a response, and changes it
+// with [hostileBatch.spoil].
 func spoilBatches(response []byte) {
 	for _, b := range hostileBatches() {
 		for from := 0; b.spoil != nil; {

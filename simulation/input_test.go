@@ -77,9 +77,9 @@ func (j *judge) onTime(win span) bool {
 	return t != nil && t.own[win.first] == t.counted[win.first]-t.late[win.first]
 }
 
-// invalidReason returns "" if a record is a like. Otherwise it returns text that the
-// header dead.reason of the record's dead letter must contain. The crowd sends only one kind of
-// malformed header: a count of 0.
+// invalidReason returns "" if a record is a like. Otherwise it returns a text that the record's
+// dead letter must have in its header "dead.reason". Among malformed headers, the function knows only
+// a count of 0, because the simulated clients send no other kind.
 func invalidReason(r *seen) string {
 	value := r.Value
 	switch {
@@ -178,12 +178,12 @@ func (j *judge) running() {
 			} `json:"windows"`
 		}
 		if err := json.Unmarshal(r.Value, &live); err != nil || live.Video != string(r.Key) {
-			j.addViolation("running counts %q with key %q: %v", r.Value, r.Key, err)
+			j.addViolation("the record of running counts %q is not valid JSON, or does not match its key %q: %v", r.Value, r.Key, err)
 			continue
 		}
 		t := j.oracle.videos[live.Video]
 		if t == nil {
-			j.addViolation("running counts of %q, which has no likes", live.Video)
+			j.addViolation("running counts were published for the video %q, which has no likes", live.Video)
 			continue
 		}
 		if live.Total < last[live.Video] && len(t.unlikes) == 0 {

@@ -19,7 +19,7 @@ type judge struct {
 	snapshot snapshot
 	oracle   *oracle
 	// calm is the instant since which all tasks have run without lag. The final counts of windows
-	// that end after this instant must not be delayed (I4). Zero means that this is not checked.
+	// that end after this instant must not be delayed (I4). If calm is zero, delays are not checked.
 	calm    time.Time
 	now     time.Time
 	erased  map[string]int64 // for each erased video, the first pane in which its likes are counted again

@@ -20,8 +20,8 @@ func (p *plan) mischief(r random) {
 	}
 	if p.seed%3 == 0 {
 		p.moveEvery = pick(r, []time.Duration{time.Second, 5 * time.Second})
-		// Clients look for a new leader without a pause. Fake time moves only while all goroutines wait, so each
-		// request must take some time.
+		// Clients look for a new leader without a pause, but fake time moves only while all goroutines wait.
+		// Unless each request takes some time, fake time would stand still.
 		p.latency = max(p.latency, time.Millisecond)
 	}
 }

@@ -23,7 +23,8 @@ const (
 )
 
 // memory returns the memory limits for a processor that starts now. The plan's tight limit applies only
-// while faults strike. Too little memory delays running counts, which would violate I11 in calm times.
+// while faults strike. The reason is that too little memory delays running counts, and after the faults
+// such a delay would violate the invariant I11 (see doc.go).
 func (w *world) memory() pipeline.Memory {
 	m := pipeline.Memory{Fetches: fetchMemory, Fetch: fetchMemory / 32, Videos: videoMemory}
 	if w.plan.memory > 0 && !w.healed.Load() {

@@ -7,8 +7,8 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// The ingestion topic is deleted and created again. In this mutant, the position of the
-// PARTITION task then still includes the offset that the task had reached in the old topic.
+// The ingestion topic is deleted and created again. In this mutant, the PARTITION task does not count
+// offsets from 0 again: its position still includes the offset that the task had reached in the old topic.
 func TestMutationOffsetOfTheOldTopic(t *testing.T) {
 	t.Parallel()
 	p := quiet()

@@ -166,7 +166,8 @@ func (w *world) newest() window.Progress {
 	return p
 }
 
-// In this mutant, a position holds the newest watermarks, instead of the watermarks as of its replay offset.
+// In this mutant, a position holds the newest watermarks. A correct position holds the watermarks that were
+// current at its replay offset.
 func TestMutationReplayWithNewestWatermarks(t *testing.T) {
 	t.Parallel()
 	mutant{

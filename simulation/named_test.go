@@ -53,7 +53,7 @@ func (w *world) pane(n, panes int64) int64 {
 	return p - modulo(p, panes)
 }
 
-// One batch contains a like, and a watermark that makes the like's pane due. Each
+// A single batch contains both a like and the watermark that makes the like's pane due. Each
 // subtest kills the process at a different step of the publication.
 func TestLikeInTheRecordThatMakesItsPaneDue(t *testing.T) {
 	t.Parallel()
@@ -146,8 +146,8 @@ func TestZombieBetweenTwoChunks(t *testing.T) {
 	zombie().run(t)
 }
 
-// A zombie's successor publishes counts, and then deletes old records from the repartition topic. These
-// include the records that the zombie would read next. No like is lost, and the process
+// A zombie's successor publishes counts, and then deletes old records from the repartition topic. The deleted
+// records include those that the zombie would read next. No like is lost, and the process
 // of the zombie does not end.
 func TestZombieWhoseRecordsAreDeleted(t *testing.T) {
 	t.Parallel()

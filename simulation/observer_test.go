@@ -47,7 +47,7 @@ type seen struct {
 	settled time.Time // when the outcome was known
 	topic   [16]byte  // the id of its topic if the topic was deleted; otherwise zero
 	deleted bool      // an administrator deleted the record before it was counted
-	cut     bool      // lost in a power cut, or left out when its topic was copied; it may have been counted
+	cut     bool      // the record was lost in a power cut, or left out of a copy; it may have been counted
 	copied  bool      // the record was copied into another cluster, to which the counter has moved
 
 	uncertain bool // the record may have been lost

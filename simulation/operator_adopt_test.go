@@ -44,7 +44,7 @@ func (w *world) adopt(rng random) {
 		}
 		w.crowd.plain.PurgeTopicsFromClient(likes)
 		fault.Remove()
-		w.lostSums = true // the repartition topic and the other two topics below are deleted, not copied
+		w.lostSums = true // the three topics below, including the repartition topic, are deleted, not copied
 		for _, topic := range []string{w.topics.Repartition, w.topics.Positions, w.topics.Live} {
 			w.deleteTopic(topic)
 		}
@@ -102,7 +102,7 @@ func (w *world) copyTopic(topic string, lacks func(n int) int) {
 		if lacks != nil {
 			copied[p] -= lacks(copied[p])
 		}
-		for _, aborted := range []bool{true, false} { // aborted records shift the offsets of the copied records
+		for _, aborted := range []bool{true, false} { // first abort some records, so that the copies get other offsets
 			records := make([]*kgo.Record, 0, copied[p])
 			for _, r := range originals[p][:copied[p]] {
 				records = append(records, &kgo.Record{

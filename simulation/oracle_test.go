@@ -10,10 +10,10 @@ import (
 )
 
 // oracle computes the expected counts from the bytes of the repartition topic. It uses plain
-// maps and none of the processor's code. A like counts in its own pane, unless the frontier had
-// already passed that pane when the like's record came. Then the like is late, and
-// counts in the frontier's pane. A pane is final once the frontier has passed it.
-// The frontier is the pane of the smallest watermark of all ingestion partitions.
+// maps and none of the processor's code. The frontier is the pane of the smallest watermark of all
+// ingestion partitions. A pane is final once the frontier has passed it. A like counts in its own pane,
+// unless that pane was already final when the like's record came. Then the like is late, and
+// counts in the frontier's pane.
 type oracle struct {
 	pane   time.Duration
 	videos map[string]*videoCounts

@@ -187,7 +187,7 @@ func randomPlan(seed uint64) plan {
 		p.interferences = []string{pick(r, interferenceNames()[:len(interferences)-1])}
 		if p.interferences[0] == "erase" {
 			// The interference "erase" asks Kafka for the time of the newest like. kfake, the simulated
-			// broker, does not add the skew to its answer, so the answer would be wrong.
+			// broker, would answer without the simulated error of its clock (the skew). So this world gets no skew.
 			p.skew = 0
 		}
 		// An interference may delete a topic, and clients then ask for that topic again and again without

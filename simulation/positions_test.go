@@ -60,7 +60,7 @@ func (j *judge) positions() {
 			p, err := decodePosition(r.Value)
 			switch {
 			case err != nil:
-				j.addViolation("position %x: %v", r.Value, err)
+				j.addViolation("cannot decode the position %x in the changelog: %v", r.Value, err)
 				continue
 			case p.replay < last.replay:
 				j.addViolation("the replay offset of partition %d goes back from %d to %d", partition, last.replay, p.replay)
@@ -68,7 +68,7 @@ func (j *judge) positions() {
 				j.addViolation("the position of partition %d goes back from %+v to %+v", partition, last, p)
 			}
 			if first, ok := likeOffsets.firstAfter(p); ok && first < p.replay {
-				j.addViolation("the replay offset of partition %d is %d, but the like at %d is not published: %+v", partition, p.replay, first, p)
+				j.addViolation("the replay offset of partition %d is %d, but the like at the earlier offset %d is not published; the position is %+v", partition, p.replay, first, p)
 			}
 			if p.cursor != "" {
 				j.w.counters.add("publications in chunks")

@@ -19,7 +19,7 @@ import (
 func (w *world) startCluster() {
 	opts := []kfake.Opt{kfake.Ports([]int{9092, 9093, 9094}[:w.plan.brokers()]...), kfake.ListenFn(w.net.Listen),
 		// Turn off kfake's log cleaner, because it can lose the newest value of a key. The broker that is
-		// embedded in the program standalone also turns this cleaner off.
+		// embedded in the program "standalone" also turns this cleaner off.
 		kfake.BrokerConfigs(map[string]string{"log.cleaner.backoff.ms": "999999999999"})}
 	if w.plan.losesEnds() {
 		if w.disk == "" {
@@ -63,8 +63,8 @@ func (w *world) electUnclean(rng random) {
 }
 
 // losesChangelog reports whether Kafka loses the changelog or its newest records in this world. In such
-// a world, the repartition topic keeps its newest records. If both topics lost records, late likes could
-// count twice or not at all, as README.md states.
+// a world, the repartition topic keeps its newest records. The simulation never lets both topics lose records,
+// because late likes could then count twice or not at all, as README.md states.
 func (w *world) losesChangelog() bool {
 	return slices.Contains(w.plan.interferences, "delete-changelog") ||
 		w.plan.losesEnds() && w.rand("changelog", 0).oneIn(2)

@@ -22,7 +22,7 @@ func (p *plan) slack() time.Duration {
 	return messages * p.latency
 }
 
-// runningRound is how long it takes, within the budget, to send a running count of every video.
+// runningRound is how long it takes to send a running count of every video, at the rate that the budget allows.
 func (p *plan) runningRound() time.Duration {
 	return time.Duration(p.videos) * time.Second / time.Duration(cmp.Or(p.liveBudget, liveBudget))
 }

@@ -46,7 +46,7 @@ func (j *judge) lost() map[string]likesSent {
 
 // mayCountAgain reports whether a like may count twice because the counter has moved to a
 // copy of the ingestion topic. A like with a timestamp in the future is counted in the pane
-// in which it arrives. That pane may be published while the pane of the timestamp is not.
+// in which it arrives. At the time of the move, that pane may be published, although the pane of the timestamp is not.
 // After the move, processors read all likes whose timestamps lie in unpublished panes, so
 // they may count this like a second time. docs/running.md warns of this case.
 func (j *judge) mayCountAgain(r *seen) bool {
@@ -147,7 +147,7 @@ func (j *judge) lastTotals() map[string]int64 {
 		if _, erased := schema.ErasedUntil(r.Record); erased {
 			live.Video = string(r.Key)
 		} else if err := json.Unmarshal(r.Value, &live); err != nil {
-			j.addViolation("running counts %q: %v", r.Value, err)
+			j.addViolation("cannot parse the running counts %q: %v", r.Value, err)
 			continue
 		}
 		if !r.at.Before(at[live.Video]) {

@@ -16,11 +16,11 @@ import (
 // shrinker looks for the smallest plan that still fails.
 type shrinker struct {
 	best plan
-	// The function fails runs a plan and reports whether the run fails.
+	// This function runs a plan and reports whether the run fails.
 	fails func(plan) bool
-	// The function strikes returns how many strikes the last failing run had.
+	// This function returns how many strikes the last failing run had.
 	strikes func() int
-	// The function in the field more reports whether the search may run another plan. This limit is the budget.
+	// This function sets the budget of the search: it reports whether another plan may be run.
 	more func() bool
 }
 
@@ -141,7 +141,7 @@ func runPlan(t *testing.T, p plan, prepare func(*world)) (verdict []string, w *w
 	return verdict, w
 }
 
-// shrinkSeed shrinks a plan that failed with the given verdict. The argument named more sets the budget:
+// shrinkSeed shrinks a plan that failed with the given verdict. The argument 'more' sets the budget:
 // shrinkSeed calls that function with the number of runs so far, and stops when it returns false.
 // shrinkSeed returns the smallest failing plan, together with that plan's verdict and world. The
 // world is nil if the original plan did not fail when it was run again.

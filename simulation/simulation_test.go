@@ -107,8 +107,8 @@ func TestPowerCut(t *testing.T) {
 }
 
 // The changelog is deleted while a processor starts, and another processor creates it
-// again. In an earlier version, the starting processor then wrote into the new changelog a position
-// that held the topic id of the deleted changelog. Because the ids differed, all processors mistook
+// again. In an earlier version, the starting processor then wrote a position into the new changelog.
+// That position held the topic id of the deleted changelog. Because the ids differed, all processors mistook
 // the new changelog for a copy of another topic, and stopped.
 func TestChangelogDeletedAtAStart(t *testing.T) {
 	race.SkipSlow(t)
@@ -116,9 +116,9 @@ func TestChangelogDeletedAtAStart(t *testing.T) {
 	runPlanFile(t, "testdata/changelog-deleted.plan")
 }
 
-// The changelog is deleted. After such a loss, an earlier version of the processor used its own clock
-// in place of the brokers' clock if it summed no likes. In this world, the processor's clock is wrong,
-// so that version reported that it was not ready.
+// The changelog is deleted. If an earlier version of the processor summed no likes after such a loss,
+// it used its own clock in place of the brokers' clock. In this world, the processor's clock is wrong.
+// The earlier version therefore reported that it was not ready.
 func TestClockKnownAfterALoss(t *testing.T) {
 	race.SkipSlow(t)
 	t.Parallel()

@@ -13,7 +13,7 @@ import (
 )
 
 // story is a world with a scripted course of events. The judge checks all
-// invariants. The field check, if set, is a function that tests what is specific to the story.
+// invariants. The field 'check', if set, is a function that tests what is specific to the story.
 type story struct {
 	plan   plan
 	script func(w *world)

@@ -101,7 +101,7 @@ func (c *crowd) putLikes(partition int32, video string, at time.Time, n int64) {
 }
 
 // produce sends a record, and gives up after four seconds. It uses a context for this limit.
-// The client's own delivery timeout would not do: that timeout is measured from the record's
+// The client's own delivery timeout is not suitable: that timeout is measured from the record's
 // timestamp, and the timestamp may be old.
 func (c *crowd) produce(r *kgo.Record) error {
 	ctx, cancel := context.WithTimeout(context.Background(), 4*time.Second)

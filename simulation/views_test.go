@@ -11,7 +11,7 @@ import (
 const upToDate = 2 * time.Second
 
 // finalsRecalled is the age of the oldest final counts that a gateway reads when it starts.
-// finalsEach is how long after a window's end a gateway must still deliver its final count,
+// finalsEach is how long after a window's end a gateway must still deliver that window's final count,
 // even if newer windows have closed. Both are numbers of panes.
 const (
 	finalsRecalled = 30
@@ -248,8 +248,8 @@ func (r *visitJudge) leftAt(s stay) time.Time {
 
 // latest returns the deadline by which a value must reach the viewer: two seconds after the
 // value is due. A trouble is a period in which the gateway has a fault or the viewer does not read.
-// If a trouble begins before the deadline, the deadline moves to two seconds after the trouble's end,
-// but never to an earlier time.
+// A trouble that begins before the deadline can postpone the deadline, to two seconds after the
+// trouble's end.
 func (r *visitJudge) latest(due time.Time) time.Time {
 	until := due.Add(upToDate)
 	for _, t := range r.bad {

@@ -32,7 +32,7 @@ type wire struct {
 	down     error         // the error that dial returns; nil while new connections are possible
 	resumed  chan struct{} // closed when the wire stops hanging; nil while it does not hang
 	delay    func(f *frame) time.Duration
-	usual    func(f *frame) time.Duration // the value of the field delay while the wire is not slowed down
+	usual    func(f *frame) time.Duration // the normal value of the field delay; see [wire.slow]
 	links    map[*link]bool
 	triggers []*trigger
 	pumping  sync.WaitGroup
@@ -88,7 +88,7 @@ type link struct {
 	w         *wire
 	near, far net.Conn // the connection to the process, and the connection to the broker
 	once      sync.Once
-	produces  sync.Map // versions of the Produce requests that wait for a response, by correlation id
+	produces  sync.Map // the version of each unanswered Produce request, by correlation id
 
 	mu    sync.Mutex         // guards fired
 	fired map[int32]*trigger // triggers that wait for a response, by correlation id

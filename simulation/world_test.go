@@ -40,7 +40,7 @@ type world struct {
 	mutate     func(*life, *frame) // changes requests in flight; for mutation tests
 	mutateErr  func(error) error   // changes what processors report about their health; for mutation tests
 	ownClock   bool                // processors use their own clock, not the broker's; for mutation tests
-	unbounded  bool                // processors have no limit for the memory of videos; for mutation tests
+	unbounded  bool                // processors keep any number of videos in memory; for mutation tests
 	verbose    func(string)
 	calm       time.Time      // windows that end after this time must be final promptly; zero turns the check off
 	finals     map[span]count // the final counts; set by the judge
@@ -52,7 +52,7 @@ type world struct {
 	logStart int64 // the log start offset of repartition partition 0 when the world ends
 
 	crowd     crowd
-	healed    atomic.Bool               // the faults, such as false assignments and scarce resources, have ended
+	healed    atomic.Bool               // whether the injected faults, such as a slow disk, have ended
 	calmSince atomic.Pointer[time.Time] // all processors must be ready from this time on; nil turns the check off
 
 	gateways      []*gatewayHost
@@ -251,7 +251,7 @@ func (l *logs) Handle(_ context.Context, r slog.Record) error {
 		return add(a)
 	})
 	line := b.String()
-	if r.Level >= slog.LevelWarn && strings.HasPrefix(l.name, "p") { // I9 is about processors
+	if r.Level >= slog.LevelWarn && strings.HasPrefix(l.name, "p") { // invariant I9 checks only processors' warnings
 		l.w.addWarning(source, line)
 	}
 	if r.Message == "task begins again" {
@@ -259,7 +259,7 @@ func (l *logs) Handle(_ context.Context, r slog.Record) error {
 	}
 	l.w.counters.add("log lines")
 	for _, sign := range []struct{ text, what string }{
-		{"restoring from nothing", "restores from nothing"},
+		{"rebuilding the store from the changelog", "restores from nothing"},
 		{"PRODUCER_FENCED", "tasks that were fenced"},
 		{"INVALID_PRODUCER_EPOCH", "tasks that were fenced"},
 		{"counting them in several parts", "counts in several parts"},

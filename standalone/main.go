@@ -39,9 +39,9 @@ func main() {
 func run(ctx context.Context, p *process.Process) error {
 	s := p.Settings
 	cfg := stack.Config{Process: p, Show: func(ctx context.Context, at stack.Place) error {
-		// Save the current time, and later show all counts that were written since then. If a
-		// window was already due when the program started, the processor may publish its counts
-		// before the other parts are ready, and these counts must not be missed.
+		// Save the current time, and later show all counts that were written since then. The processor
+		// may publish counts before the other parts are ready, for example for a window that ended
+		// while the program was not running. These counts must be shown, too.
 		from := show.Source{Brokers: at.Kafka, From: show.Since(time.Now())}
 		p.Log.Info("starting", "kafka", at.Kafka, "api", at.API, "data", s.DataDir)
 		select {

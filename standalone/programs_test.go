@@ -96,7 +96,7 @@ func run(t *testing.T, name string, cluster *kfake.Cluster, environ ...string) (
 	lines := bufio.NewScanner(stderr)
 	for lines.Scan() {
 		line := struct{ Msg, URL string }{}
-		if json.Unmarshal(lines.Bytes(), &line) == nil && line.Msg == "health and metrics" {
+		if json.Unmarshal(lines.Bytes(), &line) == nil && line.Msg == "serving health checks and metrics" {
 			go func() {
 				for lines.Scan() { // a full pipe would block the program
 				}

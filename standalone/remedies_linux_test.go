@@ -22,7 +22,7 @@ func TestRemedyForALowPort(t *testing.T) {
 	if err := enableLoopback(); err != nil {
 		t.Fatal(err)
 	}
-	// The programs that this thread starts do not get that privilege.
+	// Drop the privilege for ports below 1024, so that the programs that this thread starts do not get it.
 	if err := unix.Prctl(unix.PR_CAPBSET_DROP, unix.CAP_NET_BIND_SERVICE, 0, 0, 0); err != nil {
 		t.Fatal(err)
 	}

@@ -84,10 +84,12 @@ func (f *fleet) refuses(cmd *exec.Cmd, remedy string) {
 	}
 }
 
-// ask repeats a request until the answer contains the wanted text. It connects from the calling
-// goroutine, because a test may have moved that goroutine's thread, and the programs that it starts,
-// into a separate network namespace, which other threads cannot reach. Every attempt
-// has the same idempotency key, so a like counts once, however often it is sent.
+// ask repeats a request until the answer contains the wanted text. Every attempt has the same
+// idempotency key, so a like counts once, however often it is sent.
+//
+// ask connects from the calling goroutine, because a test may have moved that goroutine's thread into
+// a separate network namespace. The test's programs then run in that namespace, and other threads
+// cannot reach them.
 func (f *fleet) ask(addr, request, key, want string) {
 	f.Helper()
 	once := func() string {
@@ -150,8 +152,8 @@ func TestRemedyForTheLambdaBuild(t *testing.T) {
 	f.recount(1)
 }
 
-// A health check cannot find a program if COUNTER_ADMIN_ADDR leaves the choice of the port to the
-// system. The check succeeds when it is given the address on which the program listens.
+// The command "healthcheck" cannot find a running program if COUNTER_ADMIN_ADDR has port 0, which stands for
+// any free port. The command succeeds when it is given the address on which the program listens.
 func TestRemedyForAHealthcheck(t *testing.T) {
 	t.Parallel()
 	f := newFleet(t)

@@ -27,7 +27,7 @@ func TestPageIsWhole(t *testing.T) {
 		text := read(t, page)
 		links := regexp.MustCompile(`(?:src|href)="([^"]+)"`).FindAllStringSubmatch(text, -1)
 		if len(links) < 3 {
-			t.Fatalf("%s names %d files, want its icon, script and style:\n%s", page, len(links), text)
+			t.Fatalf("%s links to %d files, want at least 3 (icon, script, style sheet):\n%s", page, len(links), text)
 		}
 		for _, link := range links {
 			name, relative := strings.CutPrefix(link[1], root)

@@ -49,7 +49,7 @@ func answered(body io.Reader) error {
 		Message    string `json:"errorMessage"`
 	}
 	if err := json.NewDecoder(body).Decode(&a); err != nil {
-		return fmt.Errorf("read answer: %w", err)
+		return fmt.Errorf("read the Lambda's answer: %w", err)
 	}
 	if a.StatusCode != http.StatusOK {
 		return fmt.Errorf("a like was answered with status %d: %s%s", a.StatusCode, a.Body, a.Message)
@@ -57,8 +57,9 @@ func answered(body io.Reader) error {
 	return nil
 }
 
-// hosted is a contestant that consists of the Lambda's executable (the bootstrap) and a minimal server of
-// Lambda's Runtime API (2018-06-01). The server has only the endpoints that the bootstrap needs.
+// hosted is a contestant: one of the ways of storing a like that the benchmark compares. It consists of the
+// Lambda's executable (the bootstrap) and a minimal server of Lambda's Runtime API (2018-06-01). The server
+// has only the endpoints that the bootstrap needs.
 type hosted struct {
 	*process
 	server  *http.Server
@@ -73,7 +74,7 @@ type hosted struct {
 func beginHosted(_ context.Context, cfg config) (contestant, error) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
-		return nil, fmt.Errorf("listen for the bootstrap: %w", err)
+		return nil, fmt.Errorf("listen for requests from the Lambda's executable: %w", err)
 	}
 	h := &hosted{events: make(chan []byte), answers: make(chan error, 1), ended: make(chan struct{})}
 	mux := http.NewServeMux()
@@ -134,7 +135,7 @@ func (h *hosted) like(ctx context.Context) error {
 	case <-h.gone:
 		return h.why()
 	case <-ctx.Done():
-		return fmt.Errorf("the bootstrap did not request an event: %w", ctx.Err())
+		return fmt.Errorf("the Lambda's executable did not request an event: %w", ctx.Err())
 	}
 	select {
 	case err := <-h.answers:
@@ -142,7 +143,7 @@ func (h *hosted) like(ctx context.Context) error {
 	case <-h.gone:
 		return h.why()
 	case <-ctx.Done():
-		return fmt.Errorf("the bootstrap does not answer: %w", ctx.Err())
+		return fmt.Errorf("the Lambda's executable did not answer a like: %w", ctx.Err())
 	}
 }
 
@@ -172,13 +173,13 @@ func startProcess(dir string, environ []string, command ...string) (*process, er
 		return nil, fmt.Errorf("start %s: %w", command[0], err)
 	}
 	go func() {
-		_ = p.cmd.Wait() // its log shows how it ended
+		_ = p.cmd.Wait() // the process's log shows how it ended
 		close(p.gone)
 	}()
 	return p, nil
 }
 
-func (p *process) why() error { return fmt.Errorf("the process has ended: %s", p.log.String()) }
+func (p *process) why() error { return fmt.Errorf("the measured process ended early; its output: %s", p.log.String()) }
 
 func (p *process) pid() int { return p.cmd.Process.Pid }
 

@@ -4,9 +4,9 @@
 // like, the time of each further like, and its memory when idle. For comparison, the command measures
 // a plain producer on the same broker. It runs the Lambda's executable (the bootstrap) unchanged, and
 // serves Lambda's Runtime API for it. With -emulator, it also runs the bootstrap under SAM's emulator
-// of Lambda. It talks to the bootstrap as AWS does: through environment variables, and events in JSON.
+// of Lambda. The command talks to the bootstrap as AWS does: through environment variables and JSON events.
 //
-// It prints a table, and fails only if it cannot measure.
+// The command prints a table, and fails only if it cannot measure.
 package main
 
 import (

@@ -39,8 +39,8 @@ func (p producer) asked() time.Time { return time.Time{} }
 func (p producer) pid() int         { return 0 }
 func (p producer) end()             { p.client.Close() }
 
-// emulated is a bootstrap under SAM's emulator, aws-lambda-rie. SAM runs the
-// emulator in a container; here it runs as a plain process.
+// emulated is the Lambda's executable (the bootstrap) under SAM's emulator, aws-lambda-rie. SAM runs the
+// emulator in a container; here the emulator runs as a plain process.
 type emulated struct {
 	*process
 	url string

@@ -47,10 +47,10 @@ func (a *attacker) stop() (reports []hostile.Report, err error) {
 	}
 	_ = a.input.Close() // if the process has ended by itself, Wait returns the reason
 	if err := a.command.Wait(); err != nil {
-		return nil, fmt.Errorf("hostile clients: %w", err)
+		return nil, fmt.Errorf("the process of the hostile clients failed: %w", err)
 	}
 	if err := json.Unmarshal(a.output.Bytes(), &reports); err != nil {
-		return nil, fmt.Errorf("hostile clients' report: %w", err)
+		return nil, fmt.Errorf("parse the report of the hostile clients: %w", err)
 	}
 	return reports, nil
 }

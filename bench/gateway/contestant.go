@@ -18,7 +18,8 @@ import (
 	"distributed-counter/bench/program"
 )
 
-// contestant is a server that viewers connect to.
+// contestant is a server that viewers connect to: either our gateway, or the reference server, which uses
+// the JavaScript implementation of Socket.IO.
 type contestant struct {
 	addr  string
 	url   string
@@ -48,7 +49,7 @@ func start(ctx context.Context, o options, who string, k *counter) (*contestant,
 	case "reference":
 		err = c.startReference(o)
 	default:
-		err = errors.New("no such contestant: expected ours or reference")
+		err = errors.New("-who names an unknown server: expected ours or reference")
 	}
 	switch {
 	case err != nil:

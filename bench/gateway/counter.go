@@ -20,8 +20,8 @@ import (
 // partitions is the number of partitions of the ingestion topic and of the repartition topic.
 const partitions = 3
 
-// counter is the processor that counts the likes of one run. The contestant sends
-// the resulting counts to the viewers. Each run has its own topics.
+// counter is the processor that counts the likes of one run. The server under test (our gateway or
+// the reference server) sends the resulting counts to the viewers. Each run has its own topics.
 type counter struct {
 	env       []string // settings that the processor and our gateway share
 	topics    likes.Topics
@@ -74,8 +74,8 @@ func startCounter(ctx context.Context, o options, who string) (k *counter, err e
 	return k, err
 }
 
-// follow reads the running counts until ctx ends, counts them, and passes each
-// one to the function take, unless take is nil.
+// follow reads the records of running counts until ctx ends. It counts these records, and passes each
+// record's value to the function take, unless take is nil.
 func (k *counter) follow(ctx context.Context, o options, take func(value []byte)) error {
 	cl, err := kgo.NewClient(kgo.SeedBrokers(o.broker), kgo.ConsumeTopics(k.topics.Live),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), kgo.FetchIsolationLevel(kgo.ReadCommitted()))

@@ -103,11 +103,11 @@ func (s *hostileRun) measure(ctx context.Context) error {
 func judge(before, during, after *phase) (err error) {
 	for _, p := range []*phase{before, during, after} {
 		if p.dropped > 0 || len(p.latencies) != p.likes {
-			err = errors.Join(err, fmt.Errorf("%s the attack: %d viewers were dropped, %d of %d likes were seen",
+			err = errors.Join(err, fmt.Errorf("%s the attack, %d viewers were dropped, and viewers saw %d of %d likes",
 				p.name, p.dropped, len(p.latencies), p.likes))
 		}
 		if more := p.latencies.At(.99) - before.latencies.At(.99); more > maxAddedLatency {
-			err = errors.Join(err, fmt.Errorf("%s the attack: p99 latency is %v higher than before the attack",
+			err = errors.Join(err, fmt.Errorf("%s the attack, p99 latency was %v higher than before the attack",
 				p.name, more))
 		}
 	}
@@ -118,7 +118,7 @@ func judge(before, during, after *phase) (err error) {
 type phase struct {
 	name string
 	tally
-	likes    int // how many likes the viewers should see in all: likes sent times viewers per video
+	likes    int // how many likes the viewers should see in all: (likes sent) × (viewers per video)
 	dropped  int // viewers that were disconnected
 	took     time.Duration
 	cpu      time.Duration // CPU time of the gateway

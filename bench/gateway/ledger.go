@@ -15,7 +15,7 @@ import (
 )
 
 // ledger sends random likes to the ingestion topic, and records when each like was
-// acknowledged. Every contestant gets the same likes at the same rate. All
+// acknowledged. Every measured server gets the same likes at the same rate. All
 // likes of a video are in one partition, so a total of n means that the video's
 // first n likes have been counted.
 type ledger struct {
@@ -72,7 +72,7 @@ func (l *ledger) send(ctx context.Context, span time.Duration) (likes int, err e
 func (l *ledger) like(ctx context.Context, video int) error {
 	n := l.sent[video]
 	if n == len(l.acked[video]) {
-		return fmt.Errorf("send likes: video %d has more than %d likes", video, n)
+		return fmt.Errorf("send likes: video %d got more than the %d likes that the benchmark can track", video, n)
 	}
 	l.sent[video]++
 	acked := &l.acked[video][n]

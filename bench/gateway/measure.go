@@ -11,7 +11,7 @@ import (
 	"distributed-counter/bench/program"
 )
 
-// result holds what was measured in one contestant's run.
+// result holds what was measured in the run of one contestant (our gateway or the reference server).
 type result struct {
 	who       string
 	perViewer int64 // bytes of resident memory
@@ -20,7 +20,7 @@ type result struct {
 	took      time.Duration
 	tally
 	due     int // events that would arrive if each running count reached each of its viewers
-	likes   int // how many likes the viewers should see in all: likes sent times viewers per video
+	likes   int // how many likes the viewers should see in all: (likes sent) × (viewers per video)
 	dropped int // viewers that were disconnected
 }
 

@@ -21,7 +21,7 @@ import (
 
 // crowd holds all viewers. The viewers connect in the same way as any client. Then
 // one thread reads from all their sockets. It makes as few system calls as possible,
-// so that most of the machine's CPU time is left for the contestant.
+// so that most of the machine's CPU time is left for the server under test (the contestant).
 type crowd struct {
 	viewers   map[int32]*viewer // by file descriptor
 	poll      int               // the epoll instance
@@ -81,7 +81,7 @@ func connectViewers(ctx context.Context, o options, url string, l *ledger) (*cro
 		event := syscall.EpollEvent{Events: syscall.EPOLLIN, Fd: int32(v.fd)}
 		failed := syscall.EpollCtl(c.poll, syscall.EPOLL_CTL_ADD, int(event.Fd), &event)
 		if failed != nil && err == nil {
-			err = fmt.Errorf("watch a viewer: %w", failed)
+			err = fmt.Errorf("register a viewer's socket with epoll: %w", failed)
 		}
 	}
 	go c.read()

@@ -45,18 +45,18 @@ func (v *viewer) like(ctx context.Context, video string) error {
 func (v *viewer) post(ctx context.Context, path string, body []byte) error {
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, v.url+path, bytes.NewReader(body))
 	if err != nil {
-		return fmt.Errorf("like: %w", err)
+		return fmt.Errorf("post a like: %w", err)
 	}
 	resp, err := v.client.Do(req)
 	if err != nil {
-		return fmt.Errorf("like: %w", err)
+		return fmt.Errorf("post a like: %w", err)
 	}
 	defer resp.Body.Close()
 	if _, err := io.Copy(io.Discard, resp.Body); err != nil {
-		return fmt.Errorf("like: %w", err)
+		return fmt.Errorf("post a like: %w", err)
 	}
 	if resp.StatusCode != http.StatusOK {
-		return fmt.Errorf("like: got %s, want 200", resp.Status)
+		return fmt.Errorf("post a like: got status %s, want 200", resp.Status)
 	}
 	return nil
 }
@@ -82,7 +82,8 @@ func ids(of uint64, n int) []string {
 }
 
 // indexOf returns the index of an id that the function ids has made, and reports whether the id is from the given set.
-// The benchmark shares the CPU with the processor, and a map of a million ids would take as much CPU as the counting.
+// It reads the index from the id itself, because lookups in a map of a million ids would take as much CPU as the
+// processor's counting. The benchmark shares the CPU with the processor.
 func indexOf(id []byte, of uint64) (int, bool) {
 	const length = 36
 	var index [4]byte
@@ -105,8 +106,8 @@ func newProducer(broker string) (*kgo.Client, error) {
 		kgo.RequiredAcks(kgo.AllISRAcks()),
 		kgo.ProducerBatchCompression(kgo.NoCompression()),
 		kgo.ProducerLinger(0),
-		// Spread likes as the API does. The client's default leaves partitions without likes for seconds, and their
-		// watermarks would then delay every final count by COUNTER_IDLE_AFTER.
+		// Spread likes as the API does. The default partitioner would leave some partitions without likes for
+		// seconds. The watermarks of those partitions would then delay every final count by COUNTER_IDLE_AFTER.
 		kgo.RecordPartitioner(kgo.LeastBackupPartitioner()),
 	)
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 )
 
 // board holds the probes. A probe measures how long it takes until likes appear in a running count.
-// Each probe has a video of its own, which gets no likes from elsewhere, and gets its
+// Each probe has a video of its own, which gets no likes from elsewhere. That video gets its
 // next likes only after the earlier ones were counted. The board therefore knows which
 // total the video will have once the likes in flight are counted.
 type board struct {
@@ -55,7 +55,8 @@ func (b *board) take(likes int) (*probe, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if len(b.idle) == 0 {
-		return nil, fmt.Errorf("all %d probes still wait for their acknowledgement or their running count", len(b.videos))
+		return nil, fmt.Errorf("no video is free for a timed like: all %d await an acknowledgement or a running count",
+			len(b.videos))
 	}
 	p := b.idle[0]
 	b.idle = b.idle[1:]
@@ -82,7 +83,7 @@ func (b *board) see(r *kgo.Record, at time.Time) error {
 		Total uint64 `json:"total"`
 	}
 	if err := json.Unmarshal(r.Value, &counts); err != nil {
-		return fmt.Errorf("running count %q: %w", r.Value, err)
+		return fmt.Errorf("parse the running count %q: %w", r.Value, err)
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -116,7 +117,7 @@ func (b *board) wait(ctx context.Context, within time.Duration) error {
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
 		case time.Now().After(deadline):
-			return fmt.Errorf("%d probes have no running count after %v", missing, within)
+			return fmt.Errorf("the timed likes of %d videos are still in no running count after %v", missing, within)
 		}
 		time.Sleep(10 * time.Millisecond)
 	}

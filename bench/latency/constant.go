@@ -39,7 +39,7 @@ func startConstant(ctx context.Context) (*constant, error) {
 	cmd := exec.CommandContext(ctx, self, "-constant")
 	cmd.Stderr, cmd.ExtraFiles = os.Stderr, []*os.File{file}
 	if err := cmd.Start(); err != nil {
-		return nil, fmt.Errorf("start the constant handler: %w", err)
+		return nil, fmt.Errorf("start the HTTP server that returns a constant response: %w", err)
 	}
 	return &constant{"http://" + l.Addr().String(), cmd}, nil
 }

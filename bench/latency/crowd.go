@@ -113,7 +113,7 @@ func (c *crowd) wait(ctx context.Context, many int) error {
 		case missing == 0:
 			return nil
 		case time.Now().After(deadline):
-			return fmt.Errorf("%d records are missing after %v", missing, publishedWithin)
+			return fmt.Errorf("%d final or running counts are still not published after %v", missing, publishedWithin)
 		}
 		if err := sleep(ctx, 100*time.Millisecond); err != nil {
 			return err

@@ -14,11 +14,12 @@ import (
 const live = "video_likes_live"
 
 // maxInFlight bounds the number of likes that await an answer. At this bound, further
-// likes wait, and so the rate falls.
+// likes are held back, and so the rate falls.
 const maxInFlight = 512
 
-// probeVideos is the number of videos that are reserved for probes. Each probe in flight
-// needs a video of its own, so this number also bounds the probes in flight.
+// probeVideos is the number of videos that are reserved for probes. A probe is a like that is timed
+// until it appears in a running count. Each probe in flight needs a video of its own, so this
+// number also bounds the probes in flight.
 const probeVideos = 5000
 
 // lastWithin bounds the wait for the last probes.

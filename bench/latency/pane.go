@@ -14,7 +14,7 @@ const grace = 5 * time.Second
 
 // choosePane returns a pane length of about ten seconds, and the start of a pane that is the ninth in its
 // window of ten panes. It chooses the length so that this pane starts at most a second after the given instant.
-// With a fixed length, a run would have to wait up to ten panes for a ninth pane to start.
+// With a fixed length, a run would have to wait for up to ten pane lengths until a ninth pane starts.
 // See [publication] for why the pane must be the ninth.
 func choosePane(earliest time.Time) (pane time.Duration, start time.Time) {
 	at := earliest.UnixMilli()
@@ -28,7 +28,8 @@ func choosePane(earliest time.Time) (pane time.Duration, start time.Time) {
 // startWithin is the time that the processor gets for its start, before the warm-up.
 const startWithin = 5 * time.Second
 
-// These constants describe the background load, which [publication] sends besides the likes of the many videos.
+// These constants describe the background load, which [publication] sends while it fills one pane with many videos.
+// The load includes probes: likes that are timed until they appear in a running count.
 const (
 	othersRate = 1000 // likes per second
 	probeRate  = 50   // ordinary probes per second, and also busy probes per second
@@ -42,8 +43,8 @@ const (
 const publishedWithin = 15 * time.Minute
 
 // publication sends one like for each of many videos, all within one pane. That pane is the ninth of
-// a ten-pane window. Its windows of five and ten panes then close just one pane later, which keeps
-// the run short. Probes are sent until all final and running counts of the many videos are published.
+// a ten-pane window. So the five-pane and ten-pane windows that contain it close just one pane later, which
+// keeps the run short. Probes are sent until all final and running counts of the many videos are published.
 func publication(ctx context.Context, o options) error {
 	producer, err := newProducer(o.broker)
 	if err != nil {

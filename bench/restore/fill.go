@@ -20,8 +20,8 @@ import (
 // ingestion is the processor's default name of the ingestion topic.
 const ingestion = "video_clicks_ingestion"
 
-// The likes, one per video, have timestamps that begin about likesAgo before now, and
-// are spread over likesSpan. So all windows that contain these likes have already ended.
+// The benchmark sends one like per video. The timestamps of these likes begin about likesAgo before now,
+// and are spread over likesSpan. So all windows that contain these likes have already ended.
 const (
 	likesSpan = 10 * time.Minute
 	likesAgo  = time.Hour
@@ -167,7 +167,7 @@ func (r *result) read(log []byte, parts int) error {
 		}
 	}
 	if len(counting) != parts {
-		return fmt.Errorf("%d partitions have begun to count, expected %d", len(counting), parts)
+		return fmt.Errorf("the processor began to count in %d partitions, expected %d", len(counting), parts)
 	}
 	r.first, r.perSecond = math.MaxInt64, math.Inf(1)
 	for p, at := range counting {

@@ -47,7 +47,7 @@ type options struct {
 
 func run(ctx context.Context, o options) error {
 	// The benchmark learns from the processor's log how many records were restored. The processor logs a
-	// restore only if it has more than 10,000 records, so each partition needs well over 10,000 videos.
+	// restore only if it restored more than 10,000 records, so each partition needs well over 10,000 videos.
 	const fewest = 20_000
 	if flag.NArg() > 0 || o.parts < 1 || o.videos < fewest*o.parts || o.runs < 1 {
 		return fmt.Errorf("usage: restore [flags], with -partitions and -runs at least 1, and -videos at least %d per partition; see -h", fewest)
@@ -116,7 +116,7 @@ func (c *counter) restart(ctx context.Context, kept bool) (r result, err error) 
 		return r, fmt.Errorf("%w; the processor's log:\n%s", err, log)
 	}
 	if !kept && r.records < c.videos {
-		return r, fmt.Errorf("%d records were restored, expected at least %d", r.records, c.videos)
+		return r, fmt.Errorf("%d changelog records were restored, expected at least %d", r.records, c.videos)
 	}
 	return r, nil
 }

@@ -16,7 +16,8 @@ import (
 //
 // A processor runs both active and standby tasks, so the cost of standbys is the difference between
 // a fleet with standbys and a fleet without standbys. A spare processor is one without a partition.
-// To measure one, a third fleet has more processors than partitions; its least busy processor is spare.
+// To measure a spare processor, measureCost starts a third fleet, with more processors than partitions,
+// and takes the processor that uses the least CPU.
 func measureCost(ctx context.Context, o options, dir string) error {
 	without, err := coresOfFleet(ctx, o, dir, o.processors, 0)
 	if err != nil {

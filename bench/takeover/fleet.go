@@ -117,7 +117,7 @@ func (f *fleet) restartAll(ctx context.Context) error {
 // sharedWithin bounds the time until the processors share the partitions.
 const sharedWithin = time.Minute
 
-// await waits until the processors share the partitions, and then for f.settle. Without this wait, a trial
+// await waits until the processors share the partitions, and then sleeps for f.settle. Without await, a trial
 // could strike a processor that has no partitions yet, and would measure nothing.
 func (f *fleet) await(ctx context.Context) error {
 	for began := time.Now(); time.Since(began) < sharedWithin; {
@@ -131,7 +131,7 @@ func (f *fleet) await(ctx context.Context) error {
 			return err
 		}
 	}
-	return fmt.Errorf("the processors did not share the partitions within %v", sharedWithin)
+	return fmt.Errorf("the partitions were still not spread over the processors after %v", sharedWithin)
 }
 
 // shared reports whether as many processors as possible lead a partition in each stage.
@@ -154,8 +154,9 @@ func (f *fleet) shared(ctx context.Context) (bool, error) {
 	return min(leaders["partition"], leaders["count"]) >= min(len(f.running), partitions), nil
 }
 
-// renew replaces all processors. Processors that have removed a living peer are more careful for a
-// minute (see decision 19), so without renew, one trial would change the result of the next.
+// renew replaces all processors. A processor that has mistaken a frozen or cut-off peer for dead
+// needs stronger signs of death for the next minute (see decision 19). So without renew, one trial would
+// change the result of the next.
 func (f *fleet) renew(ctx context.Context) error {
 	for i := range f.running {
 		if err := errors.Join(f.end(i), f.start(ctx, i)); err != nil {

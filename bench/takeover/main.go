@@ -4,9 +4,9 @@
 // ends, freezes or is cut off, when all processors are restarted, or when a broker
 // dies. `make bench-takeover` starts a broker and runs this command.
 //
-// For each pair of an ingestion partition and a repartition partition, the command keeps sending
-// likes to one video whose likes pass through both partitions. If either partition stands still, so
-// does that video's running count. So a standstill is noticed, no matter which
+// For each pair of an ingestion partition and a repartition partition, the command picks one video,
+// and keeps sending that video's likes through these two partitions. If either partition stands still,
+// so does that video's running count. So a standstill is noticed, no matter which
 // partitions the affected processor had. A silence is a time in which a reader of committed records
 // gets no running count of one such video. A trial measures the longest silence. A silence of a few
 // tenths of a second is normal, since running counts come at intervals. The command also counts
@@ -43,7 +43,7 @@ func main() {
 	flag.DurationVar(&o.watch, "watch", 10*time.Second, "length of a trial; should exceed the group's session timeout")
 	flag.DurationVar(&o.settle, "settle", 8*time.Second,
 		"time to wait after an event is undone, once all processors have partitions again")
-	flag.DurationVar(&o.warm, "warm", time.Minute, "time before the first trial, in which a new broker compiles its code")
+	flag.DurationVar(&o.warm, "warm", time.Minute, "time before the first trial, in which a new broker's JVM warms up")
 	flag.DurationVar(&o.cost, "cost", 0,
 		"instead of events, measure the CPU of active tasks, of standbys and of a spare processor, each for this long")
 	flag.StringVar(&o.peers, "peers", "", "folder with probes.sh, which measures Kafka Streams after kill -9")

@@ -11,8 +11,8 @@ import (
 	"distributed-counter/bench/program"
 )
 
-// countInMaps counts the likes of a topic in maps. It is the contestant "ceiling",
-// and runs in a process of its own. It prints two numbers: the nanoseconds that
+// countInMaps counts the likes of a topic in maps. It is the baseline named "ceiling", which
+// stores and publishes nothing. It runs in a process of its own, and prints two numbers: the nanoseconds that
 // the counting took, and the peak memory of the process in bytes.
 func countInMaps(ctx context.Context, o options, topic string) error {
 	cl, err := kgo.NewClient(kgo.SeedBrokers(o.broker), kgo.ConsumeTopics(topic),

@@ -60,7 +60,8 @@ func (n output) await(ctx context.Context, o options) (instant, error) {
 	for {
 		select {
 		case <-ctx.Done():
-			return last, fmt.Errorf("wait for %d rows: %d were read, and the output's end offsets add up to %d: %w",
+			return last, fmt.Errorf(
+				"wait for %d rows of final counts: %d were read, and the topics' end offsets add up to %d: %w",
 				n.want.rows, got.rows, end, ctx.Err())
 		case <-tick.C:
 		}
@@ -85,7 +86,7 @@ func (n output) await(ctx context.Context, o options) (instant, error) {
 		}
 		if got.rows >= n.want.rows {
 			if got.answer != n.want {
-				return last, fmt.Errorf("the output is not exact: %+v, expected %+v", got.answer, n.want)
+				return last, fmt.Errorf("the final counts are not exact: got %+v, expected %+v", got.answer, n.want)
 			}
 			return last, nil
 		}

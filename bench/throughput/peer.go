@@ -12,9 +12,9 @@ import (
 	"time"
 )
 
-// peerRun is the last line that the script bench.sh prints, in JSON: the result of
-// another program, such as Kafka Streams. CPU time is measured from the moment the
-// program is ready, so it excludes the start of a JVM.
+// peerRun is the result of another stream processor, such as Kafka Streams. The script bench.sh
+// prints this result as JSON, in its last line. CPU time is measured from the moment when the stream
+// processor is ready, so the start of a JVM is excluded.
 type peerRun struct {
 	Ready     float64 `json:"start_to_ready_s"`
 	Count     float64 `json:"count_s"`

@@ -28,8 +28,8 @@ type like struct {
 	repeats bool   // true if the like was sent before with the same key, so that it must not be counted
 }
 
-// In a keyed workload, every retryEvery-th like repeats the like that was sent retryAfter
-// likes earlier.
+// In a workload with idempotency keys, one like in retryEvery is a retry. A retry repeats the
+// record that lies retryAfter places earlier in the sequence.
 const (
 	retryEvery = 20
 	retryAfter = 999

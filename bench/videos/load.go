@@ -24,7 +24,7 @@ const (
 	changes    = 1_000   // how many running counts are published per second while requests are sent
 	clients    = 16      // connections
 	partitions = 3       // of each topic
-	buffered   = 100_000 // the most records that wait to be sent
+	buffered   = 100_000 // the maximum number of records that wait to be sent
 	flushTime  = 10 * time.Second
 )
 
@@ -51,7 +51,7 @@ func videoID(i int) likes.VideoID {
 	return likes.VideoID(fmt.Sprintf("%08x-8907-4f43-bb4c-%012d", uint32(i)*odd, i))
 }
 
-// record returns the running counts of a video that has just got a like.
+// record returns a Kafka record with the running counts of video i, as if the video had just been liked.
 func (p *publisher) record(i int, total int64) *kgo.Record {
 	now, id := time.Now(), videoID(i)
 	l := likes.RunningCounts{Video: id, Total: total, AsOf: now.UTC()}

@@ -68,7 +68,8 @@ func (f *partitionFold) add(r *kgo.Record) (fresh int, err error) {
 	sum := uint64(0)
 	for _, d := range b.Deltas {
 		if f.cfg.owner(d.Video) != f.partition {
-			err = errors.Join(err, fmt.Errorf("%s belongs to repartition partition %d", d.Video, f.cfg.owner(d.Video)))
+			err = errors.Join(err, fmt.Errorf("video %s is in the wrong repartition partition, want partition %d",
+				d.Video, f.cfg.owner(d.Video)))
 		}
 		own, in := cell{d.Video, d.Pane}, cell{d.Video, max(d.Pane, f.frontier)}
 		n := f.own[own]
@@ -87,8 +88,8 @@ func (f *partitionFold) add(r *kgo.Record) (fresh int, err error) {
 		sum += d.Count.Likes + d.Count.Unlikes
 	}
 	if sum > 1_000_000*uint64(b.To-b.From) {
-		err = errors.Join(err, fmt.Errorf("%d likes from %d offsets, want at most a million per offset", sum,
-			b.To-b.From))
+		err = errors.Join(err, fmt.Errorf(
+			"the batch has %d likes from %d ingestion records, want at most a million per record", sum, b.To-b.From))
 	}
 	if b.Last {
 		f.advance(&b, r.Timestamp)

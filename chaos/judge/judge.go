@@ -116,7 +116,7 @@ func (l *Ledger) sums() string {
 				t.video, l.cfg.start(t.first).Format("15:04:05"), s[0], s[1], s[2])
 		}
 	}
-	return fmt.Sprintf("the three window lengths agree for %d pairs of a video and a ten-pane window", len(sums))
+	return fmt.Sprintf("%d counts of ten-pane windows agree with the counts of the shorter windows", len(sums))
 }
 
 // times checks I4. In these tests, event time never runs ahead of the clock, so no window
@@ -177,7 +177,7 @@ func (l *Ledger) deadLetters(a Answers) string {
 	}
 	summary := fmt.Sprintf("each of %d bad records has one dead letter with the same bytes", len(l.bad))
 	if n := len(l.passed); n > 0 {
-		summary += fmt.Sprintf("; %d batches that nobody can read", n)
+		summary += fmt.Sprintf("; %d unreadable batches were skipped", n)
 	}
 	return summary
 }

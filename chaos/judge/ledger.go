@@ -192,7 +192,8 @@ func (l *Ledger) addChangelog(r *kgo.Record) {
 		if p, err = record.ParsePublished(r.Value); err == nil {
 			if before, known := l.published[video]; known && (p.Newest <= before.Newest ||
 				p.Ever.Likes+p.Ever.Unlikes <= before.Ever.Likes+before.Ever.Unlikes) {
-				err = fmt.Errorf("%s went from %+v (newest pane %d) to %+v (newest pane %d), want both to grow",
+				err = fmt.Errorf("the total of video %s went from %+v (newest pane %d) to %+v (newest pane %d), "+
+					"want both the total and the newest pane to grow",
 					video, before.Ever, before.Newest, p.Ever, p.Newest)
 			}
 			l.published[video] = p

@@ -90,7 +90,7 @@ type Fence struct {
 }
 
 // Fence returns the last fencing of a transactional id, or a zero Fence if
-// there was none. Longer ids that begin with the given one and a slash count as the
+// there was none. Fence treats any id of the form id/suffix as the
 // same id. One test needs this rule: it runs a deliberately broken processor in which
 // each owner appends a new suffix to the id, and so fences nobody.
 func (p *Proxy) Fence(id string) Fence {

@@ -62,7 +62,7 @@ func parseRequest(frame []byte) (request, error) {
 		body = body[1:]
 	}
 	if err := msg.ReadFrom(body); err != nil {
-		return r, fmt.Errorf("request %d version %d: %w", r.key, r.version, err)
+		return r, fmt.Errorf("parse a Kafka request with API key %d, version %d: %w", r.key, r.version, err)
 	}
 	r.take(msg)
 	return r, nil

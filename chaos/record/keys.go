@@ -8,8 +8,8 @@ import (
 
 // Keys finds the repeats among the records of an ingestion partition. Repeats are
 // not counted. A record is a repeat if an earlier record has the same video and the
-// same idempotency key, and that key has not expired. A key expires once the partition's newest
-// record is more than Keys.Window newer than the last record with that key.
+// same idempotency key, and that key has not expired. A key expires once more than Keys.Window
+// lies between the last record with that key and the newest record of the partition.
 type Keys struct {
 	Window time.Duration
 

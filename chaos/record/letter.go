@@ -88,7 +88,7 @@ var smallDecompressor = sync.OnceValues(func() (kgo.Decompressor, error) {
 	defer cl.Close()
 	d, ok := cl.OptValue(kgo.WithDecompressor).(kgo.Decompressor)
 	if !ok {
-		return nil, errors.New("the client has no decompressor")
+		return nil, errors.New("create decompressor: the Kafka client does not provide one")
 	}
 	return d, nil
 })

@@ -101,7 +101,7 @@ func TestParseWhatProcessorsWrite(t *testing.T) {
 	}
 }
 
-// The ids of the default videos must always map to the same partitions, because clients rely on that.
+// A video id must always map to the same partition, because clients rely on that mapping.
 func TestPartition(t *testing.T) {
 	for id, want := range map[string]int{
 		"93f98662-8907-4f43-bb4c-280501481046": 2,

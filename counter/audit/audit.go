@@ -119,7 +119,7 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 
 // errReplaced is returned if the topics were replaced during an audit. The audit may have read a mixture of
 // old and new topics, so its findings would be false.
-var errReplaced = errors.New("the changelog was replaced meanwhile, for example by counter resize: try again")
+var errReplaced = errors.New("the changelog was replaced during the audit, for example by counter resize: try again")
 
 // changelogID returns the id that the changelog has now, or zero if there is no such topic.
 // It does not use the admin client, whose answer may be some seconds old.
@@ -142,8 +142,8 @@ func (a *auditor) run(ctx context.Context) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	// The cut c is a snapshot of the processors' progress. The method plan lists the end offsets of the
-	// topics only now, so that all records that the snapshot covers lie before those offsets.
+	// The cut c is a snapshot of the processors' progress. List the topics' end offsets only after taking
+	// the snapshot. Then all records that the snapshot covers lie before those offsets.
 	p, err := a.plan(ctx, c)
 	if err != nil {
 		return nil, err

@@ -27,12 +27,12 @@
 // The audit keeps a number, the balance, for each video and pane. For each like, it adds
 // one to the balance. For each final count, it subtracts the likes that were not late. The likes
 // that remain in a balance must have been counted in a later pane. So their number must equal
-// the number of late likes that the final counts report. A video is called balanced if
+// the number of late likes in the final counts. A video is called balanced if
 // the audit keeps balances for it.
 //
 // If producers set the times of likes, a time may be ahead of the processors' clocks.
 // Such a like is counted in the pane that is current for the processors, which may be
-// earlier than the like's own pane. The audit cannot know in which pane that was. So if
+// earlier than the like's own pane. The audit cannot know which pane was current. So if
 // producers set the times, it keeps only one balance per video, for all panes together.
 // If a like's time is just after the beginning or the end of the audited time, the like
 // may have been counted on either side of that boundary. The audit accepts both outcomes.

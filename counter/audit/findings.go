@@ -29,7 +29,7 @@ type Kind string
 const (
 	Lost           Kind = "lost"             // likes that were acknowledged, but are in no final count
 	TooMany        Kind = "too many"         // likes that are in a final count, but were never sent
-	LateTooMany    Kind = "late too many"    // likes that final counts report as late, but that were never sent
+	LateTooMany    Kind = "late too many"    // likes that are marked as late in a final count, but were never sent
 	NoRecord       Kind = "no record"        // likes and unlikes in a window that has no final count of its own
 	WindowOff      Kind = "window off"       // the sum of the counts of the window's panes, minus the window's count
 	TotalOff       Kind = "total off"        // the total, minus the sum of the final counts

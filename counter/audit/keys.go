@@ -15,9 +15,9 @@ type keys struct {
 	seen   map[keyHash]int64
 }
 
-// keyHash holds the hashes of a video and of a key. The ledger uses the same hash of a video to decide
-// whether it balances the video. So a keyHash alone shows whether its video is still balanced. If not, the
-// key can be forgotten.
+// keyHash holds the hashes of a video and of a key. If memory is short, the ledger audits ("balances") only
+// some videos, and chooses them by the same video hash. So a keyHash alone shows whether its video is still
+// balanced. If not, the key can be forgotten.
 type keyHash struct{ video, key uint64 }
 
 const (

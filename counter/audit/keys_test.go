@@ -69,7 +69,7 @@ func TestOldKeysAreForgotten(t *testing.T) {
 	}
 }
 
-// If there are too many keys within keyWindow, fewer videos are balanced, and repeated
+// If there are too many keys within keyWindow, fewer videos are audited, and repeated
 // likes of the remaining videos are still found.
 func TestBoundedKeys(t *testing.T) {
 	const limit = 100 // the maximum number of videos

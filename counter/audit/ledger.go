@@ -37,7 +37,7 @@ type ledger struct {
 	loose bool
 
 	seed  maphash.Seed
-	mask  uint64 // a video is not balanced if its hash has any of these bits set
+	mask  uint64 // a video is balanced (audited) only if its hash has none of these bits set
 	limit int    // the maximum number of videos; the limit for balances is twice this number
 	index map[string]uint32
 	names []string
@@ -57,7 +57,7 @@ type video struct {
 	late    int64 // late likes according to the final counts of the span
 	unlikes int64 // the unlikes in the ingestion topic, minus the unlikes in final counts
 	// outside is the number of likes of the span that may be in final counts outside the span.
-	// It includes the late likes that final counts after the span report. It also includes
+	// It includes the late likes in the final counts after the span. It also includes
 	// likes that may have been counted before the span, because their times were ahead of
 	// the processors' clocks.
 	outside int64

@@ -12,8 +12,8 @@ import (
 )
 
 // letters checks, for one ingestion partition, that every record is either a like or has
-// a dead letter. It does not remember the records that need a dead letter. Instead, each such
-// record adds to the fields "missing" and "offsets", and its dead letter subtracts the
+// a dead letter. The check does not keep a list of the records that need a dead letter. Instead, each such
+// record increases the fields "missing" and "offsets", and the record's dead letter decreases them by the
 // same amounts. So both fields must be zero in the end.
 type letters struct {
 	missing int64
@@ -61,8 +61,9 @@ func (l *letters) passedOver() []reader.Range {
 	return l.batches
 }
 
-// unreadable takes in a batch that the audit has failed to read. The audit does not try to read a batch
-// that has a dead letter, so this batch has none. If the batch is in the ingestion topic, it should have one.
+// unreadable takes in a batch that the audit has failed to read. This batch has no dead letter, because
+// the audit skips batches with dead letters. If the batch is in the ingestion topic and the processors
+// have already passed it, unreadable notes that a dead letter is missing.
 func (r *recount) unreadable(batch *reader.UnreadableError) {
 	if batch.Topic == r.plan.ingestion[0].Topic && batch.From < r.low[batch.Partition] {
 		r.ledger.sums.PassedOver += batch.To - batch.From

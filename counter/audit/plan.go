@@ -17,7 +17,7 @@ type plan struct {
 	panes          span
 	earlier, later bool // see the fields of the same names in ledger
 	ingestion      []reader.Range
-	waiting        int64 // the number of ingestion records that the audit leaves out because they come after the cut
+	waiting        int64 // the number of ingestion records left out because the processors have not reached them
 	finals         [len(windows)][]reader.Range
 	dead           []reader.Range
 }
@@ -93,7 +93,7 @@ func (a *auditor) kept(ctx context.Context, c *cut, p *plan) error {
 		}
 		first.Close()
 		if errors.Is(err, io.EOF) {
-			p.begin(record.Pane(time.Now().UnixMilli(), c.pane.Milliseconds())) // the range has no record any more
+			p.begin(record.Pane(time.Now().UnixMilli(), c.pane.Milliseconds())) // no record of the range is left
 			continue
 		}
 		if err != nil {
@@ -101,8 +101,9 @@ func (a *auditor) kept(ctx context.Context, c *cut, p *plan) error {
 		}
 		at := records[0].Timestamp.UnixMilli()
 		if r.Topic == a.cfg.Topics.Ingestion {
-			// Begin one dedupe window after the oldest remaining record. A like before that time may repeat
-			// the idempotency key of a deleted record, and the audit could not detect the repetition.
+			// Idempotency keys are remembered for the duration a.cfg.Keys. Begin that long after the oldest
+			// remaining record. An earlier like may repeat the key of a deleted record, and the audit
+			// could not detect the repetition.
 			at += a.cfg.Keys.Milliseconds()
 		}
 		if f, err := record.ParseFinal(records[len(records)-1].Value); err == nil && r.Topic != a.cfg.Topics.Ingestion {

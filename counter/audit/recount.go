@@ -14,7 +14,7 @@ import (
 	"distributed-counter/counter/reader"
 )
 
-// recount reads likes and final counts, and balances them.
+// recount reads the likes and the final counts, and compares them in a [ledger].
 type recount struct {
 	cut    *cut
 	plan   *plan
@@ -50,8 +50,8 @@ type stream struct {
 	clock   int64
 }
 
-// read takes in all records of the plan. Partitions take turns, so that the final
-// counts that include a like are read at about the same time as the like.
+// read takes in all records of the plan. It reads the partitions in turns, so that each like
+// and its final counts are read at about the same time.
 func (r *recount) read(ctx context.Context, cfg *Config) error {
 	var streams []*stream
 	defer func() {
@@ -186,7 +186,7 @@ func (r *recount) final(rec *kgo.Record, window int) (int64, error) {
 		return math.MinInt64, nil
 	}
 	first := record.Pane(f.Start.UnixMilli(), r.cut.pane.Milliseconds())
-	if r.cut.published(f.Video, first+windows[window].panes-1) { // skip final counts that are newer than the cut
+	if r.cut.published(f.Video, first+windows[window].panes-1) { // skip counts published after the snapshot r.cut
 		r.ledger.final(&f, window, first)
 	}
 	return f.End.UnixMilli(), nil

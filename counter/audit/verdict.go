@@ -2,8 +2,8 @@ package audit
 
 import "distributed-counter/chaos/record"
 
-// verdict settles all balances. The function "published" reports whether the final
-// counts of a video are published for a pane.
+// verdict turns the remaining differences between likes and final counts into findings. The
+// function "published" reports whether the final counts of a video are published for a pane.
 func (l *ledger) verdict(published func(video string, pane int64) bool) {
 	l.forgetErased()
 	missing := make(map[uint32]int64) // by video: likes that were not counted in their own panes
@@ -40,7 +40,7 @@ func (l *ledger) verdict(published func(video string, pane int64) bool) {
 func (l *ledger) settle(n uint32, missing int64) (lost int64) {
 	v := &l.state[n]
 	always := cell{video: n, first: record.Never}
-	ahead := min(max(v.late-missing, 0), v.ahead) // likes counted within the span although their times are after it
+	ahead := min(max(v.late-missing, 0), v.ahead) // likes counted in the audited span, but with times after its end
 	missing += ahead
 	l.sums.Counted -= ahead
 	switch early := v.late - missing; {
@@ -64,7 +64,7 @@ func (l *ledger) settle(n uint32, missing int64) (lost int64) {
 	return outside - v.outside
 }
 
-// forgetErased drops the balances of erased videos.
+// forgetErased removes erased videos from the ledger.
 func (l *ledger) forgetErased() {
 	l.sums.Erased = len(l.erased)
 	if len(l.erased) == 0 {

@@ -20,8 +20,8 @@ import (
 // Adoption is a plan to continue counting in copies of the topics, for example in a mirrored
 // cluster. A plan is needed because the copied likes do not keep their original offsets.
 type Adoption struct {
-	// From is the time from which counting continues. Processors read the likes since then again, but
-	// skip any like that is already in a final count. From is zero if nothing was ever published.
+	// From is the time from which counting continues. Processors reread the likes from that time on,
+	// but skip any like that is already in a final count. From is zero if nothing was ever published.
 	From time.Time `json:"from,omitzero"`
 	// Likes is how many records of the ingestion topic are read again.
 	Likes int64 `json:"likes"`
@@ -114,7 +114,7 @@ func (f *Fleet) planAdoption(
 ) (*Adoption, error) {
 	t := f.cfg.Topics
 	if have, want := len(listed[t.Positions].Partitions), len(listed[t.Ingestion].Partitions); have < want {
-		return nil, fmt.Errorf("%s has %d partitions, and %s has %d: start a processor, which adds what is missing, and try again", t.Positions, have, t.Ingestion, want)
+		return nil, fmt.Errorf("topic %s has only %d partitions, but needs as many as topic %s, which has %d: start a processor, which adds what is missing, and try again", t.Positions, have, t.Ingestion, want)
 	}
 	first := slices.MinFunc(positions, func(a, b *window.Position) int { return cmp.Compare(a.Published, b.Published) })
 	since := max(first.Published, 0).Start(first.Pane) // not f.cfg.Pane: processors may use another length
@@ -148,7 +148,8 @@ func (f *Fleet) planAdoption(
 				Group: f.cfg.Group, Pane: first.Pane,
 				From: window.TopicID(listed[t.Ingestion].ID), To: window.TopicID(listed[t.Repartition].ID),
 			},
-			// The chain begins again at 1. A chain that began at 0 would mean that no earlier like was counted.
+			// Base makes the chain of batches begin again at 1, not at 0. A chain that begins at 0 would tell
+			// processors that there are no earlier likes, but the copied totals include earlier likes.
 			Next: next, Base: 1 - next, Epoch: window.NoEpoch, Known: true,
 			// Keys reaches back to offset 0, because a like that is read again may be a duplicate of any earlier like.
 			Newest: since.UnixMilli() - 1, Keys: next,

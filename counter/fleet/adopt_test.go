@@ -170,7 +170,7 @@ func TestAdopt(t *testing.T) {
 		}
 		from.copy(to, topics.Changelog, 1) // the last transaction lacks its position
 		if err := to.run(time.Minute); err == nil || !strings.Contains(err.Error(), "counter adopt") {
-			t.Fatalf("a processor returned %v, want it to refuse the copied topics", err)
+			t.Fatalf("a processor returned %v, want an error that refuses the copied topics", err)
 		}
 		f, err := fleet.Open(fleet.Config{ // Pane deliberately differs from the processors' pane
 			Brokers: to.cfg.Brokers, Kafka: to.cfg.Client, Topics: topics, Group: "g", Pane: time.Hour,

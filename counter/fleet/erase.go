@@ -15,9 +15,9 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// Republish makes the owners of all repartition partitions write the running
-// counts of every video again. It returns the number of partitions whose owners
-// will do so.
+// Republish asks the processors to write the running counts of every video again.
+// It writes one request for each repartition partition, and returns the number of
+// requests that it has written.
 func (f *Fleet) Republish(ctx context.Context) (partitions int, err error) {
 	owners, err := f.owners(ctx)
 	if err != nil {
@@ -96,7 +96,7 @@ func (f *Fleet) Erase(ctx context.Context, videos []string, done func(Erasure)) 
 		}
 		if err := f.takeOver(ctx, p, func() ([]*kgo.Record, error) {
 			if pos, err = f.newestPosition(ctx, p); err == nil && pos == nil {
-				err = errors.New(`the changelog has no position: "counter status" shows the reason`)
+				err = errors.New(`the changelog has no record of what was published: "counter status" shows the reason`)
 			}
 			if err != nil {
 				return nil, fmt.Errorf("read the position again: %w", err)

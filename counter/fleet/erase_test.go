@@ -15,8 +15,8 @@ import (
 	"distributed-counter/internal/race"
 )
 
-// Videos are erased while they are liked. The command is killed at a random
-// moment, and run again. The totals of these videos start again from zero, and
+// Videos are erased while they keep getting likes. Erase is canceled at a random
+// moment, and called again. The totals of the erased videos start again from zero, and
 // the likes of all other videos are counted as if nothing had happened.
 func TestErase(t *testing.T) {
 	race.SkipSlow(t)
@@ -94,7 +94,7 @@ func testErase(t *testing.T, random *rand.Rand) {
 }
 
 // A producer with a wrong clock has sent a like whose time is an hour ahead. Such a like is
-// counted in the minute in which it came, so Erase must not wait an hour for the like's own minute.
+// counted in the minute in which it arrived, so Erase must not wait an hour for the minute in the timestamp.
 func TestEraseLikeFromTheFuture(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {

@@ -50,14 +50,14 @@ func (f *Fleet) likesSoFar(ctx context.Context) (*likesSoFar, error) {
 	return soFar, nil
 }
 
-// published reports whether the repartition partition with the position pos has published
-// final counts for its whole share of the likes that l describes.
+// published reports whether a repartition partition has published final counts for all of
+// its likes in l. The argument is the position of that partition.
 func (l *likesSoFar) published(pos *window.Position) bool {
 	if pos.Published > likes.PaneOf(l.newest.UnixMilli(), pos.Pane) {
 		return true
 	}
 	// If a producer's clock is wrong, the newest like may have a time in the future. Such
-	// a like counts in the pane in which it came, so compare offsets instead of times.
+	// a like is counted in the pane in which it arrived, so compare offsets instead of times.
 	published := true
 	l.ends.Each(func(end kadm.ListedOffset) {
 		if int(end.Partition) >= len(pos.At.Ingestion) {
@@ -71,8 +71,8 @@ func (l *likesSoFar) published(pos *window.Position) bool {
 }
 
 var (
-	errOverdue    = errors.New(`the likes of the last minute are not published in time: "counter status" shows the reason`)
-	errIncomplete = errors.New("the changelog is being written again: wait until a processor logs that it is complete")
+	errOverdue    = errors.New(`the newest likes were not published in time: "counter status" shows the reason`)
+	errIncomplete = errors.New("the changelog is being rebuilt: wait until a processor logs that it is complete")
 )
 
 // awaitPublished waits until a repartition partition has published the likes that soFar describes,

@@ -26,10 +26,10 @@ type Config struct {
 	Topics  likes.Topics
 	Group   string // the consumer group of PARTITION; COUNT uses the group Group + "-count"
 	// Pane, Grace and IdleAfter are the settings of the processors. They determine the
-	// time by which a window should be final. A window that is still open after that time is overdue.
+	// time by which a window should be final. A window is overdue if it is still open after that time.
 	Pane, Grace, IdleAfter time.Duration
-	// TransactionTimeout is the timeout that the processors use. A transaction that stays open
-	// for longer than this timeout belongs to another program.
+	// TransactionTimeout is the timeout that the processors use. If a transaction stays open
+	// for longer, it must belong to a program other than a processor.
 	TransactionTimeout time.Duration
 	// AdminPort is the port on which to request the health of a process that has not
 	// published its admin address. It is empty if there is no such port.
@@ -139,7 +139,7 @@ type sight struct {
 	*Status
 	cfg     *Config
 	details kadm.TopicDetails
-	// resizing is true while the topic of "counter resize" exists.
+	// resizing is true while the temporary topic of "counter resize" exists.
 	resizing bool
 	start    kadm.ListedOffsets
 	end      kadm.ListedOffsets // after the last record

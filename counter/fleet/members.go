@@ -17,8 +17,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 )
 
-// member adds a member of a group. A process is a member of both groups, under
-// client ids that differ only in their last part.
+// member adds a member of a consumer group to s.Processors. Each processor is a member of two
+// groups, one for each stage. Its two client ids differ only in their last part.
 func (s *sight) member(stage *stage, m kadm.DescribedGroupMember) {
 	host := strings.TrimPrefix(m.ClientHost, "/")
 	if alone, _, err := net.SplitHostPort(host); err == nil {
@@ -58,9 +58,9 @@ func (s *sight) member(stage *stage, m kadm.DescribedGroupMember) {
 	}
 }
 
-// adminAddr returns the address at which the process of a member serves its health. Normally that
-// is addr. If the host in addr is empty, a wildcard or a loopback address, adminAddr replaces
-// it with the second argument, the host that the brokers report for the member.
+// adminAddr returns the address at which a processor serves its health. Normally that is addr.
+// But the host part of addr may be empty, a wildcard or a loopback address. adminAddr then replaces
+// that part with the argument host, which is the processor's host as the brokers report it.
 func adminAddr(addr, host string) adminPlace {
 	own, port, err := net.SplitHostPort(addr)
 	if err != nil {

@@ -13,8 +13,8 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// Misfits compares the existing topics with the topics that the settings describe,
-// and returns each difference that matters, with its remedy. An operator has to apply
+// Misfits compares the existing topics with the topics that the settings describe.
+// It returns each important difference, together with a remedy. An operator has to apply
 // the remedy, because processors never change the settings of an existing topic.
 func (f *Fleet) Misfits(ctx context.Context, want *schema.Config) ([]Problem, error) {
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
@@ -104,7 +104,7 @@ func (f *Fleet) identityMisfits(ctx context.Context, listed kadm.TopicDetails) (
 	var misfits []Problem
 	if pos.Group != f.cfg.Group {
 		misfits = append(misfits, Problem{
-			fmt.Sprintf("group %s has counted here, but KAFKA_GROUP_ID_FOR_WORKER is %s; processors do not start", pos.Group, f.cfg.Group),
+			fmt.Sprintf("these topics were counted by consumer group %s, but KAFKA_GROUP_ID_FOR_WORKER is %s; processors do not start", pos.Group, f.cfg.Group),
 			"set KAFKA_GROUP_ID_FOR_WORKER=" + pos.Group,
 		})
 	}

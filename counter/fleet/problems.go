@@ -56,7 +56,7 @@ func (s *sight) diagnose() []Problem {
 	if s.resizing {
 		add("wait until it has finished; if it was interrupted, run it again to finish, "+
 			"or run it with the old number of partitions to go back",
-			"counter resize is moving the counts to other partitions, or was interrupted: no processor starts before it has finished")
+			"counter resize is moving the counts to other partitions, or was interrupted: processors refuse to start until the resize has finished")
 	} else {
 		s.topicProblems(add)
 		s.memberProblems(add)
@@ -167,7 +167,7 @@ func (s *sight) offsetProblems(add adder) {
 		}
 		if t.committed && t.next > t.end && t.end > 0 {
 			add("read the log of its processor, which states what to do",
-				"%s/%d ends at offset %d, but was read up to %d: it was recreated, or a broker has lost records",
+				"%s/%d ends at offset %d, but was read up to %d: the topic was recreated, or a broker has lost records",
 				stage.topic, t.Partition, t.end, t.next)
 		}
 		if t.committed && t.next < t.start && t.Stage == StagePartition {

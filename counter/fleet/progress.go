@@ -88,7 +88,7 @@ func (f *Fleet) newestWatermarks(ctx context.Context, s *sight) (map[int32]time.
 		}
 		r := reader.Range{Topic: topic, Partition: partition, From: max(start.Offset, end.Offset-tail), To: end.Offset}
 		err := reader.All(ctx, f.cfg.Kafka, f.cfg.Brokers, r, func(rec *kgo.Record) error {
-			// A malformed batch is ignored here, because the processor that reads it reports it.
+			// A malformed batch is ignored here, because the processors already report such batches.
 			if b, err := window.ParseBatch(rec.Value); err == nil && b.Last {
 				marks[int32(b.IngestionPartition)] = time.UnixMilli(b.Watermark)
 			}

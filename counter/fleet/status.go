@@ -34,9 +34,9 @@ type Processor struct {
 	Reasons []string `json:"reasons,omitempty"`
 
 	id string
-	// admin lists the addresses at which the process may serve its health. Some may
-	// belong to its predecessors: after a takeover, a partition's committed offset
-	// carries the predecessor's address until the process commits an offset of its own.
+	// admin lists the addresses at which the process may serve its health. The addresses come from the
+	// metadata of committed offsets. Some may be outdated: after a takeover, a partition's committed
+	// offset carries the previous owner's address until this process commits an offset of its own.
 	admin []adminPlace
 }
 

@@ -12,8 +12,8 @@ import (
 
 // Bounds of a takeover.
 const (
-	// takeovers is the maximum number of attempts. An attempt can fail because the fenced task
-	// starts again within a tenth of a second, and then fences the attempt's producer in turn.
+	// takeovers is the maximum number of attempts. Each attempt fences a processor's task. That task
+	// restarts within a tenth of a second and takes its transactional id back, so the attempt can fail.
 	takeovers      = 20
 	takeoverPause  = 250 * time.Millisecond
 	takeoverWithin = 10 * time.Second // bounds each attempt, from the moment at which the task is fenced
@@ -21,8 +21,8 @@ const (
 
 // takeOver writes records in one transaction. It uses the transactional id of the
 // COUNT task that owns a repartition partition. If the task is running, takeOver fences
-// it; the task then starts again, and reads these records. takeOver gets the records
-// from the given function, which it calls in each attempt, once the task is fenced.
+// it; the task then starts again, and reads these records. The given function supplies the
+// records. It is called in each attempt, after the task has been fenced.
 func (f *Fleet) takeOver(ctx context.Context, partition int32, records func() ([]*kgo.Record, error)) error {
 	id := fmt.Sprintf("%s/%d", f.cfg.Topics.Changelog, partition)
 	var err error

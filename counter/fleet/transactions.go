@@ -93,8 +93,8 @@ func (f *Fleet) producers(ctx context.Context, of kadm.TopicsSet) (kadm.Describe
 // transaction that has timed out.
 const abortsWithin = 5 * time.Second
 
-// TooLong reports whether a transaction has been open for longer than a
-// transaction of a processor may be.
+// TooLong reports whether a transaction has been open for longer than the processors'
+// transaction timeout plus [abortsWithin].
 func (f *Fleet) TooLong(t *Transaction) bool { return f.cfg.tooLong(t, time.Now()) }
 
 func (c *Config) tooLong(t *Transaction, now time.Time) bool {
@@ -184,8 +184,8 @@ func (f *Fleet) Abort(ctx context.Context, t *Transaction) error {
 		if err := f.Fence(ctx, t.ID); err != nil {
 			return err
 		}
-		// A coordinator that regards the transaction as complete writes no end marker.
-		// The transaction then stays open, and Abort has to write the marker itself.
+		// If the coordinator regards the transaction as already complete, it writes no end marker.
+		// The transaction then stays open in its partitions, and Abort has to write the marker itself.
 		if open, err := f.isOpen(ctx, t, topics); err != nil || !open {
 			return err
 		}

@@ -160,8 +160,8 @@ func (r *Reader) passOver(ctx context.Context, err error) error {
 		err = errors.Join(err, findErr)
 	}
 	if silent && ctx.Err() == nil {
-		return fmt.Errorf("read %s/%d: nothing came for %v after offset %d", r.r.Topic, r.r.Partition, patience,
-			r.next-1)
+		return fmt.Errorf("read %s/%d: waited %v for the record after offset %d, but Kafka sent none",
+			r.r.Topic, r.r.Partition, patience, r.next-1)
 	}
 	return fmt.Errorf("read %s/%d from offset %d: %w", r.r.Topic, r.r.Partition, r.next, err)
 }

@@ -20,7 +20,7 @@ const atOnce = 4
 
 // copy copies the repartition topic, its changelog and the running counts into one
 // separate topic, called "the copy". It leaves out the repartition records whose likes
-// are already published. Until its last record is written, the copy can be deleted without harm.
+// are already published. The copy can be deleted without harm until it is marked as complete.
 func (r *Resizer) copy(ctx context.Context, p *Plan, l *lock) error {
 	t := &r.cfg.Topics
 	topics, err := r.describe(ctx, t.Changelog, t.Repartition, t.Live)
@@ -145,10 +145,10 @@ func (r *Resizer) copyTopics(ctx context.Context, j *journal, w *writer) (ends [
 	}
 	for i := range ingestion {
 		// Ingestion partition i is gone if the ingestion topic was created again with fewer partitions.
-		// The position of such a partition still has the id of the deleted topic.
+		// The position of such a partition still has the id of the old ingestion topic.
 		gone := ingestion[i].From != ingestion[0].From
 		if !gone && ingestion[i].To != j.Topics[t.Repartition].ID {
-			return nil, fmt.Errorf("topic %s was created anew, and ingestion partition %d has not been read since: %s", t.Repartition, i, settle)
+			return nil, fmt.Errorf("topic %s was recreated, and ingestion partition %d has not been read since: %s", t.Repartition, i, settle)
 		}
 	}
 	_, err = divide(parts, ingestion, j.From, window.Identity{}, window.TopicID{}, window.MaxBatch)
@@ -217,7 +217,7 @@ func (r *Resizer) unchanged(ctx context.Context, ends []reader.Range) error {
 			now[was.Topic] = ranges
 		}
 		if is := now[was.Topic]; int(was.Partition) >= len(is) || is[was.Partition].To != was.To {
-			return fmt.Errorf("%s/%d has changed meanwhile: stop all processors, and try again", was.Topic, was.Partition)
+			return fmt.Errorf("the resize was copying the topics, but %s/%d has changed meanwhile: stop all processors, and try again", was.Topic, was.Partition)
 		}
 	}
 	members, err := r.members(ctx)

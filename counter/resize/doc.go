@@ -6,7 +6,7 @@
 //	copy ──► complete ──► delete, create, fill ──► delete the copy
 //	 │           │
 //	 │           └ From here on, the copy has everything. After an interruption,
-//	 │             the next command resumes here, with any number of partitions.
+//	 │             the next command resumes here, and may ask for any number of partitions.
 //	 └ While the copy is incomplete, the old topics are unchanged. After an
 //	   interruption, the next command deletes the copy and starts over.
 //

@@ -10,7 +10,8 @@ import (
 	"distributed-counter/counter/reader"
 )
 
-// journal is the first record of the copy. The records that follow it in its partition
+// journal describes a resize. It is the first record of "the copy", the temporary topic that holds the
+// data of the old topics during a resize. The records that follow the journal in its partition
 // are called marks. A mark has no value; its key is writeKey, completeKey, replaceKey or doneKey.
 type journal struct {
 	Begun

@@ -10,8 +10,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// lock is a transactional id. Only the command that took it last may change anything. A
-// command that has lost the lock finds out at its next write to the journal.
+// lock keeps two "counter resize" commands from working at the same time. The lock is a transactional
+// id: only the command that took the id last may change anything. If a command has lost the lock,
+// its next write to the [journal] fails.
 type lock struct {
 	cl    *kgo.Client
 	topic string
@@ -35,8 +36,8 @@ func (r *Resizer) lock(ctx context.Context) (*lock, error) {
 
 func (l *lock) close() { l.cl.Close() }
 
-// mark writes a key into the journal, unless another command has taken the lock
-// since. A command writes a mark before each step that requires the lock.
+// mark writes a key into the journal. It fails if another command has taken the lock
+// in the meantime. A command writes a mark before each step that requires the lock.
 func (l *lock) mark(ctx context.Context, key []byte) error { return l.write(ctx, key, nil) }
 
 // write writes a record into the journal.
@@ -47,9 +48,9 @@ func (l *lock) write(ctx context.Context, key, value []byte) error {
 	if err == nil {
 		return nil
 	}
-	// A command that is interrupted here writes one more mark, to delete its copy. So this
-	// transaction must end. If the outcome of the commit is unknown, the client cannot abort: it can only
-	// repeat the commit.
+	// End the failed transaction, so that the client can begin another one: an interrupted command
+	// still has to write a mark before it deletes its copy of the topics. If the outcome of the commit
+	// is unknown, the client cannot abort: it can only repeat the commit.
 	end := kgo.TryAbort
 	if errors.Is(err, errCommit) && (errors.Is(err, writing.Err()) || errors.Is(err, kerr.UnknownServerError)) {
 		end = kgo.TryCommit

@@ -21,8 +21,8 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// A command seems to hang after it has begun its copy, so a second command starts. The
-// first command is interrupted while the counts exist only in the second command's
+// A resize command seems to hang after it has begun to copy the topics, so an operator starts a second
+// command. The first command is interrupted while the counts exist only in the second command's
 // copy. The first command must not delete that copy.
 func TestInterruptedBesideAnother(t *testing.T) {
 	race.SkipSlow(t)
@@ -125,7 +125,7 @@ func TestCopyThatIsNotVisibleYet(t *testing.T) {
 	})
 }
 
-// A command is suspended while it deletes the topics, and another one does the work.
+// A command is suspended while it deletes the old topics, and a second command completes the resize.
 // When the first command resumes, it does not delete the new topics.
 func TestSuspendedWhileItDeletes(t *testing.T) {
 	race.SkipSlow(t)
@@ -149,8 +149,8 @@ func TestSuspendedWhileItDeletes(t *testing.T) {
 	})
 }
 
-// A command is suspended when it is about to write, as on a laptop that sleeps. A second command
-// does the work, and processors start counting again. When the first command resumes, it writes nothing.
+// A command is suspended when it is about to write, as if its laptop went to sleep. A second command
+// completes the resize, and processors start counting again. When the first command resumes, it writes nothing.
 func TestSuspendedBeforeItWrites(t *testing.T) {
 	race.SkipSlow(t)
 	// A command creates four producers, in this order: for the lock, for the copy, for the new topics,

@@ -53,7 +53,7 @@ func isVideo(rec *kgo.Record) bool {
 	return erased || err == nil
 }
 
-// begin is called after the last record of the changelog. It checks that the repartition
+// begin is called after the last record of the changelog has been read. It checks that the repartition
 // partition belongs to that changelog, and that the partition still has the unpublished likes.
 func (p *partition) begin(number int, repartition, changelog window.TopicID, has reader.Range) error {
 	why := ""
@@ -61,7 +61,7 @@ func (p *partition) begin(number int, repartition, changelog window.TopicID, has
 	case p.pos.Group == "":
 		why = "its changelog has no position"
 	case p.pos.From != repartition || p.pos.To != changelog:
-		why = "a topic was recreated, and no processor has counted there since"
+		why = "the repartition topic or the changelog was recreated, and no processor has counted in the new topic yet"
 	case p.pos.Replay < has.From || p.pos.Replay > has.To:
 		why = "Kafka has lost likes that are not published yet"
 	case len(p.replaced) > 0:
@@ -75,6 +75,6 @@ func (p *partition) begin(number int, repartition, changelog window.TopicID, has
 }
 
 // fold takes in a record of the repartition partition. Like a processor, it skips
-// any record that cannot be folded. If likes are missing as a result, [divide] later returns
-// an error, because this partition's progress then differs from the other partitions' progress.
+// any record that cannot be folded. If a skipped record held likes, this partition's progress will
+// differ from the progress of the other partitions. [divide] detects that difference and returns an error.
 func (p *partition) fold(rec *kgo.Record) { _ = p.rest.Fold(rec.Offset, rec.Value) }

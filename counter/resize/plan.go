@@ -14,7 +14,7 @@ type Step string
 
 // The steps, in their order.
 const (
-	Drop    Step = "drop"    // delete the copy that an interrupted command has left
+	Drop    Step = "drop"    // delete the copy of the topics that an interrupted resize has left
 	Copy    Step = "copy"    // copy the records of the topics
 	Replace Step = "replace" // create the topics again, fill them from the copy, and delete the copy
 )
@@ -55,7 +55,7 @@ type found struct {
 // plan decides what is to be done. Its error states why nothing can be done.
 func (f *found) plan(to int, topics *likes.Topics) (*Plan, error) {
 	if to < 1 || to > MaxPartitions {
-		return nil, fmt.Errorf("%d partitions: expected 1 to %d", to, MaxPartitions)
+		return nil, fmt.Errorf("cannot resize to %d partitions: expected 1 to %d", to, MaxPartitions)
 	}
 	if len(f.members) > 0 {
 		return nil, fmt.Errorf("%w: %s", errRunning, strings.Join(f.members, ", "))
@@ -87,5 +87,5 @@ func (f *found) plan(to int, topics *likes.Topics) (*Plan, error) {
 // errRunning is returned if the processors' groups still have members.
 var errRunning = errors.New("processors are running, or were killed less than COUNTER_SESSION_TIMEOUT ago: stop them all first")
 
-// settle is the advice in errors about topics that processors have to repair first.
+// settle is the remedy that an error gives if processors have to repair a topic before the resize.
 const settle = `start the processors, wait until "counter status" finds nothing wrong, stop them, and try again`

@@ -13,12 +13,12 @@ import (
 )
 
 // replace deletes the topics, creates them with another number of partitions, and
-// fills them from the copy, which must be complete. After an interruption at any
-// point, replace can be called again, because deleting the copy is its last step.
+// fills them from the copy that [Resizer.copy] has made. The copy must be complete. After an
+// interruption at any point, replace can be called again, because it deletes the copy last.
 func (r *Resizer) replace(ctx context.Context, p *Plan, l *lock) error {
 	j, complete, err := r.readJournal(ctx, l)
 	if err == nil && !complete {
-		err = fmt.Errorf("the copy in %s is not complete", r.cfg.Topics.Resize)
+		err = fmt.Errorf("cannot replace the old topics: their temporary copy in %s is incomplete", r.cfg.Topics.Resize)
 	}
 	if err != nil {
 		return err
@@ -89,7 +89,7 @@ func (r *Resizer) fill(ctx context.Context, j *journal, n int, w *writer) ([]par
 		err := r.readAll(ctx, part(t.Changelog, q), func(rec *kgo.Record) error {
 			if p.changelog(rec); !isVideo(rec) {
 				// Skipping this record loses no counts, even if another program wrote it under a video's key.
-				// The copy is marked as complete only if a valid record for that video follows.
+				// In that case a valid record for the video follows; [partition.begin] has checked that.
 				return nil
 			}
 			return to(t.Changelog, rec)
@@ -161,6 +161,6 @@ func (r *Resizer) goOn(ctx context.Context, l *lock, parts []partition, topics m
 	return last.flush()
 }
 
-// batchOverhead is an upper bound on the bytes that Kafka adds to a value when it
-// stores it as a batch of one record.
+// batchOverhead is an upper bound on the bytes that Kafka adds when it stores
+// a value as a batch of one record.
 const batchOverhead = 1 << 10

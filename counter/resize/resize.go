@@ -77,7 +77,7 @@ func (r *Resizer) plan(ctx context.Context, l *lock, partitions int) (*Plan, err
 }
 
 // errChanged is returned if the topics have changed since the plan was made, for example by another resize.
-var errChanged = errors.New("something has changed since the plan was made: run this again")
+var errChanged = errors.New("cannot resize, because the topics have changed since the plan was made: run this again")
 
 // Run carries out a plan. If copying fails, the error states that nothing has changed. If
 // replacing the topics fails, the error states how to finish or go back.
@@ -87,8 +87,8 @@ func (r *Resizer) Run(ctx context.Context, p *Plan) error {
 		return err
 	}
 	defer l.close()
-	// Plan again, now with the lock. The plan p may be outdated, and a topic that it would
-	// delete may by now hold the only copy of the counts.
+	// Plan again, now with the lock. The plan p may be outdated. Following an outdated plan
+	// could delete a topic that by now holds the only copy of the counts.
 	now, err := r.plan(ctx, l, p.To)
 	if err != nil {
 		return err
@@ -111,7 +111,7 @@ func (r *Resizer) Run(ctx context.Context, p *Plan) error {
 			}
 		case Replace:
 			if err := r.replace(ctx, p, l); err != nil {
-				return fmt.Errorf("%w: run this again to finish, or with --partitions %d to go back; no processor starts before that", err, p.From)
+				return fmt.Errorf("%w: run this again to finish, or with --partitions %d to go back; until then, processors refuse to start", err, p.From)
 			}
 		}
 	}
@@ -125,13 +125,13 @@ func (r *Resizer) undo(ctx context.Context, l *lock, why error) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), openPatience+deletePatience)
 	defer cancel()
 	if err := r.remove(ctx, l, doneKey, r.cfg.Topics.Resize); err != nil {
-		return fmt.Errorf("%w; the copy is left, and no processor starts before you run this again: %w", why, err)
+		return fmt.Errorf("%w; the temporary topic of the resize could not be deleted, so no processor starts before you run this again: %w", why, err)
 	}
 	return why
 }
 
 // look examines the topics, the groups and the copy. If an earlier command has just deleted
-// the copy, Kafka may still list it although it is gone. In that case, look tries once more.
+// the copy, Kafka may still list the deleted topic. Reading that topic then fails, and look tries once more.
 func (r *Resizer) look(ctx context.Context, l *lock) (*found, error) {
 	f, err := r.tryLook(ctx, l)
 	if errors.Is(err, kerr.UnknownTopicOrPartition) {

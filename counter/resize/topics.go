@@ -84,9 +84,9 @@ func (r *Resizer) createTopic(ctx context.Context, name string, t topic) (window
 }
 
 // remove deletes the named topics, some of which may be gone already. It first looks up their
-// topic ids, then writes a mark into the journal, and then deletes the topics by id, not by name.
-// The write succeeds only if no other command has taken the lock. So even a command that was
-// suspended for a long time deletes nothing that another command has created or needs.
+// topic ids. Then it writes a mark into the [journal], which fails if another command has taken the lock.
+// Finally it deletes the topics by id, not by name. So even if this command is suspended for a long
+// time, it cannot delete a newer topic of the same name that another command has created.
 //
 // If remove has no permission to delete the first topic, it deletes none. After deleting,
 // remove waits until Kafka no longer lists the topics. The wait matters for the temporary topic that
@@ -120,7 +120,7 @@ func (r *Resizer) remove(ctx context.Context, l *lock, mark []byte, names ...str
 			return nil
 		}
 		if time.Since(began) > deletePatience {
-			return fmt.Errorf("topic %s was deleted, and is still there after %v", left[0], deletePatience)
+			return fmt.Errorf("topic %s was deleted, but Kafka still lists it after %v", left[0], deletePatience)
 		}
 		select {
 		case <-time.After(50 * time.Millisecond):

@@ -65,7 +65,7 @@ func (r *Resizer) newWriter(ctx context.Context, l *lock, topics map[string]topi
 		return nil, err
 	}
 	// Write a mark into the journal. The write succeeds only if this command still holds the lock.
-	// If another command takes the lock after this point, that command also fences this writer.
+	// If another command takes the lock after this point, the other command also fences this writer.
 	if err := l.mark(ctx, writeKey); err != nil {
 		cl.Close()
 		return nil, err
@@ -135,7 +135,7 @@ func (w *writer) check() error {
 				continue // the journal is written by the lock's client, not by this writer
 			}
 			if has.To != written[int32(p)] {
-				return fmt.Errorf("%s/%d has %d offsets, expected %d: somebody else writes there: stop all processors and other commands, and try again", topic, p, has.To, written[int32(p)])
+				return fmt.Errorf("%s/%d ends at offset %d, expected %d: another program has written to this partition during the resize: stop all processors and other commands, and try again", topic, p, has.To, written[int32(p)])
 			}
 		}
 	}

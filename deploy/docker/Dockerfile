@@ -2,7 +2,8 @@
 # (The build needs BuildKit, to cache what was compiled, and to compile for another --platform without emulation.)
 # Targets: processor, functions (the API), gateway (with the page), counter (for operators), standalone (everything in
 # one process). VERSION and COMMIT become labels; --version and likes_build_info report them, too.
-# For releases, the program deploy/image makes these images without Docker, from the stage "base" and the later stages.
+# For releases, the program deploy/image makes these images without Docker. It follows the instructions in this file
+# from the stage "base" on.
 #
 # An image has three things: one statically linked program, the certificates of public authorities, and /sbom.cdx.json,
 # which lists the program's components. There is no shell.
@@ -68,7 +69,8 @@ EXPOSE 3000
 ENTRYPOINT ["functions"]
 
 FROM base AS gateway
-# Without a volume, /data is lost with the container. With no volume and a read-only file system, counts stay in memory.
+# Unless a volume is mounted at /data, the files there are lost with the container. If /data is read-only, the gateway
+# keeps its counts in memory.
 COPY --from=source --chown=10001:10001 /empty /
 ENV COUNTER_DRAIN=5s COUNTER_GATEWAY_DIR=/data
 COPY --from=plain /out/gateway /usr/local/bin/

@@ -41,7 +41,7 @@ fleet_stop() {
   docker stop "${ids[@]}" >/dev/null
   docker rm -v "${ids[@]}" >/dev/null
   for project in "${fleets[@]}"; do fleet_forget_network "$project"; done
-  say "$1: stopped, ${#ids[@]} in containers"
+  say "$1: stopped ${#ids[@]} container(s)"
 }
 
 # fleet_forget_network PROJECT removes the project's network if none of its containers is left.

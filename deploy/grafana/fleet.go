@@ -16,7 +16,7 @@ var fleet = dashboard{
 				text:  "Tasks that cannot count. Normal is 0. `counter status` names the cause and what to do. No like is lost meanwhile.",
 				lines: []line{{query: `sum(likes_held_up_tasks)`}}},
 			{title: "Oldest window", width: 3, kind: number, unit: "s", warn: 120, alarm: 180,
-				text:  "How long ago the oldest window without final counts began. Up to 70 s is normal. If it keeps growing, no window closes: `counter status` names the cause.",
+				text:  "How long ago the oldest window without final counts began. Up to 70 s is normal. If this time keeps growing, windows are not closing: `counter status` names the cause.",
 				lines: []line{{query: `max(likes_watermark_age_seconds{stage="count"})`}}},
 			{title: "Backlog", width: 3, kind: number, unit: "short",
 				text:  "Records that processors still have to read. If it grows for minutes, add processors, up to the number of partitions.",
@@ -25,10 +25,10 @@ var fleet = dashboard{
 				text:  "Requests per second whose likes Kafka did not confirm in time. Normal is 0. `counter status` names the topics with missing copies: bring their brokers back.",
 				lines: []line{{query: `sum(rate(likes_api_requests_total{code="503"}[5m])) or vector(0)`}}},
 			{title: "Age of counts", width: 3, kind: number, unit: "s", warn: 5, alarm: 30,
-				text:  "How old the counts are that viewers see, at the gateway that is furthest behind. Two or three seconds are normal. Otherwise `counter status` shows whether brokers or processors are away, or a backlog is being counted.",
+				text:  "The age of the counts at the gateway that is furthest behind. Two or three seconds are normal. If the age is higher, `counter status` shows whether brokers or processors are down, or a backlog is being counted.",
 				lines: []line{{query: `max(likes_gateway_staleness_seconds)`}}},
 			{title: "Free disk", width: 3, kind: number, unit: "bytes", warn: 5 << 30, alarm: 1 << 30,
-				text:  "The free space of the processor that has the least. Delete what is not needed before the disk is full: below `COUNTER_DISK_RESERVE_MIB`, counting waits.",
+				text:  "The free space of the processor that has the least. Delete what is not needed before the disk is full. Counting pauses while less than `COUNTER_DISK_RESERVE_MIB` is free.",
 				lines: []line{{query: `min(likes_disk_free_bytes)`}}},
 			{title: "Running", width: 6, kind: numbers, unit: "short", warn: 1, alarm: 0.5,
 				text: "Programs that Prometheus reaches. If one is missing, start it again: no count is lost.",
@@ -55,7 +55,7 @@ var fleet = dashboard{
 				text:  "\"What holds counting up\" in docs/running.md has a remedy for each cause. Counting goes on by itself when the cause ends.",
 				lines: []line{{name: "{{cause}}", color: "red", query: `sum by (cause) (likes_held_up_tasks) > 0`}}},
 			{title: "Watermark age", width: 8, unit: "s", alarm: 60,
-				text:  "For how long likes of an ingestion partition have not been summed. Less than five seconds are normal. No window can close until the oldest watermark advances: `counter status` shows which processor has that partition.",
+				text:  "For each ingestion partition, how far the summing of likes has fallen behind. Less than five seconds are normal. No window can close until the oldest watermark advances: `counter status` shows which processor has that partition.",
 				lines: []line{{name: "ingestion partition {{partition}}", query: `max by (partition) (likes_watermark_age_seconds{stage="partition"})`}}},
 			{title: "Oldest window", width: 8, unit: "s", alarm: 180,
 				text:  "For each repartition partition, how long ago its oldest open window began. A sawtooth between 10 and 70 seconds is normal. If a line keeps rising, open `/readyz` of that partition's processor: the check `count` names the ingestion partition that the task waits for.",
@@ -69,13 +69,13 @@ var fleet = dashboard{
 						query: `sum(rate(kafka_produce_records_total{topic="video_clicks_ingestion"}[$__rate_interval]))`},
 					{name: "summed", color: "orange", query: `sum(rate(likes_read_total[$__rate_interval]))`}}},
 			{title: "Backlog", width: 8, unit: "short",
-				text: "Records that each stage still has to read, and how many of them an open transaction hides. If a transaction stays open for minutes, `counter transactions` shows its producer, and `--abort` ends it.",
+				text: "Records that each stage still has to read. The orange line shows the records that are hidden by an open transaction. If a transaction stays open for minutes, `counter transactions` shows its producer, and `--abort` ends it.",
 				lines: []line{
 					{name: "likes to sum", color: "blue", query: `sum(likes_lag_records{stage="partition"})`},
 					{name: "sums to count", color: "purple", query: `sum(likes_lag_records{stage="count"})`},
 					{name: "behind a transaction", color: "orange", query: `sum(likes_unstable_records)`}}},
 			{title: "Delay of final counts", width: 8, unit: "s", alarm: 60,
-				text: "The time from the end of a window until its counts are final. Ten seconds or less are normal. `counter status --watch` shows whether a backlog is being counted; if not, Kafka is slow, or throttles.",
+				text: "The time from the end of a window until its counts are final. Ten seconds or less are normal. `counter status --watch` shows whether a backlog is being counted. If there is no backlog, Kafka is slow or is throttling the processors.",
 				lines: []line{
 					{name: "mean", color: "blue", query: `sum(rate(likes_final_count_delay_seconds_sum[5m])) / sum(rate(likes_final_count_delay_seconds_count[5m]))`},
 					{name: "99 of 100 are faster than", color: "purple", query: quantile(0.99, `likes_final_count_delay_seconds`, `5m`)}}},
@@ -95,7 +95,7 @@ var fleet = dashboard{
 		}},
 		{heading: "Gateways", height: 7, panels: []panel{
 			{title: "Age of counts", width: 8, unit: "s", alarm: 5,
-				text:  "Two or three seconds are normal. If the age rises at all gateways, processors or brokers are away, or a backlog is being counted. If it rises at only one gateway, that gateway cannot reach Kafka.",
+				text:  "Two or three seconds are normal. If the age rises at all gateways, processors or brokers are down, or a backlog is being counted. If it rises at only one gateway, that gateway cannot reach Kafka.",
 				lines: []line{{name: "{{instance}}", query: `max by (instance) (likes_gateway_staleness_seconds)`}}},
 			{title: "Viewers", width: 8, kind: areaChart, unit: "short",
 				text:  "Clients that follow counts, by Socket.IO or server-sent events. If their number drops at one gateway, read that gateway's log.",
@@ -111,7 +111,7 @@ var fleet = dashboard{
 				text:  "Answered requests, by resource: a request to `likes` has one like, and a request to `batch` has up to 500.",
 				lines: []line{{name: "{{resource}}", query: `sum by (resource) (rate(likes_api_requests_total[$__rate_interval]))`}}},
 			{title: "Refused per second", width: 8, kind: areaChart, unit: "short", empty: "Nothing is refused",
-				text: "503: Kafka does not confirm likes, see `counter status`. 429: more likes are waiting than `COUNTER_API_IN_FLIGHT` allows, so add APIs. Connections: one client, or all clients together, had too many connections open. The rest are mistakes of clients.",
+				text: "503: Kafka does not confirm likes, see `counter status`. 429: more likes are waiting than `COUNTER_API_IN_FLIGHT` allows, so add APIs. Connections: one client, or all clients together, had too many connections open. Mistakes: all other 4xx answers, which the clients have caused.",
 				lines: []line{
 					{name: "503", color: "red",
 						query: `sum(rate(likes_api_requests_total{code="503"}[$__rate_interval])) > 0`},
@@ -144,8 +144,8 @@ var fleet = dashboard{
 const ours = ` and on (instance, job) likes_build_info`
 
 // happened returns a query for how much a Prometheus counter has grown in the time shown. The
-// result includes the value that the metric already had at its first scrape. PromQL's
-// increase() alone would miss that part.
+// result includes the value that the metric already had at its first scrape, if that scrape
+// was in the time shown. PromQL's increase() alone would miss that value.
 func happened(metric string) string {
 	return `sum((` + metric + ` unless ` + metric + ` offset $__range) or increase(` + metric + `[$__range]))`
 }

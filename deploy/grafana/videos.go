@@ -34,18 +34,18 @@ var videos = dashboard{
 				text:  "Each bar is an hour; the last one is not over yet. " + about,
 				lines: []line{{color: "blue", query: `sum(increase(likes_counted_total[1h] offset -1h))`}}},
 			{title: "Viewers", width: 12, unit: "short",
-				text: "'viewers' is the number of open pages and apps that follow counts. 'videos' is the number of followed videos at the gateway that has the most of them.",
+				text: "'viewers' is the number of open pages and apps that follow counts. Each gateway counts the videos that its viewers follow; 'videos' is the highest of these numbers.",
 				lines: []line{
 					{name: "viewers", color: "blue", query: `sum(likes_gateway_clients)`},
 					{name: "videos", color: "purple", query: `max(likes_gateway_rooms)`}}},
 		}},
 		{height: 3, panels: []panel{
 			{title: "Which videos?", width: 24, kind: markdown,
-				text: "Metrics are about all videos together. The page of the gateway shows the most liked ones, `GET /videos/trending` lists them, " +
+				text: "Metrics are about all videos together. The page of the gateway shows the most liked videos, `GET /videos/trending` lists them, " +
 					"and `GET /videos/{id}/likes/history?format=csv` has the past of one video, for a spreadsheet. Those counts are exact."},
 		}},
 	},
 }
 
 // about is a note for panels. It explains why totals of metrics differ from the counts of videos.
-const about = "The totals on this page are approximate: after a restart, some likes are read again and count twice here. After a takeover, a few may be missing. The counts of videos are exact in both cases."
+const about = "The totals on this page are approximate: after a restart, some likes are read again and count twice here. After a takeover, a few likes may be missing here. The counts of videos are exact in both cases."

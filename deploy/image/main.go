@@ -1,7 +1,7 @@
 // Command image makes the container images of a release, without Docker. Each image is
 // an archive of an OCI layout, with all architectures. The output is reproducible.
 //
-// The Dockerfile stays the only description of the images: this command reads its last
+// The Dockerfile stays the only description of the images: this command reads the Dockerfile's last
 // stages, which only copy files and configure the image. For "COPY --from=STAGE", the command
 // takes the files from the folder ARCHITECTURE/STAGE. It also adds the files of the folder
 // ARCHITECTURE/licenses to each image. deploy/release.sh fills these folders.

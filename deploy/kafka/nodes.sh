@@ -22,9 +22,8 @@ nodes_running() {
   printf '%d\n' $count
 }
 
-# nodes_of_data prints the number of brokers that wrote the data in the folders on this machine. If there is no data, it
-# prints $BROKERS (default 1). It fails if the data was written by a number of brokers other than $BROKERS, because the
-# data cannot be reused then.
+# nodes_of_data prints how many brokers wrote the Kafka data on this machine. If there is no data, it prints $BROKERS
+# (default 1). It fails if $BROKERS is set to another number, because a cluster of another size cannot reuse the data.
 nodes_of_data() {
   local have=${BROKERS:-1}
   if [ -e "$(folder 2)/topics" ] || [ -e "$(folder 3)/topics" ]; then have=3; elif [ -e "$(folder 1)/topics" ]; then have=1; fi
@@ -56,7 +55,7 @@ settings_of() {
     transaction.state.log.num.partitions=4
     group.initial.rebalance.delay.ms=0
     num.partitions=3
-    # Only the programs create topics, with the right settings. A mistyped name must not create a topic.
+    # Our programs create the topics themselves, with the right settings. A mistyped name must not create a topic.
     auto.create.topics.enable=false
   )
   # Three brokers are in three zones. A client that names its zone reads from the broker in that zone.
@@ -101,7 +100,7 @@ need_java() {
   [ -e "$jars" ] || command -v mvn >/dev/null || die "Kafka needs Docker, or Maven to fetch its jars: $install"
 }
 
-# The function fetched reads Maven's output, and prints the progress every five seconds.
+# The function "fetched" reads Maven's output, and prints the progress every five seconds.
 fetched() {
   local line files=0 shown=$SECONDS
   while IFS= read -r line; do

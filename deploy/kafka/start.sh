@@ -14,7 +14,7 @@
 #   KAFKA_DATA        folder for data, log and pid (data/kafka); brokers 2 and 3 append -2 and -3 to this path
 #   KAFKA_CONTROLLER_PORT  the controller's port (KAFKA_PORT - 1); three brokers also use the two ports below it
 #
-# For tests, which have brokers of their own:
+# These variables are for tests, which start their own brokers:
 #   KAFKA_HOST        with RUNNER=host, the address at which the brokers listen (127.0.0.1)
 #   KAFKA_ADVERTISED_PORT  the port that the broker advertises to its clients (KAFKA_PORT), such as the port of a
 #                     proxy in front of the broker
@@ -62,9 +62,9 @@ in_fleet() {
   say "Kafka serves at $(addresses ${#services[@]}) after $SECONDS s; log: make logs; stop it with make stop-kafka"
 }
 
-# The function alone starts a broker in a test's own container, with the settings of a broker on the host. The broker
-# talks to itself over an internal listener, because the advertised address may belong to a test's proxy, and a
-# container cannot reach that proxy.
+# The function "alone" starts a broker in a test's own container, with the same settings that a broker on the host has.
+# The broker talks to itself over an internal listener, because the advertised address may belong to a test's proxy,
+# and a container cannot reach that proxy.
 alone() {
   local s name command
   settings_of 1 1
@@ -119,7 +119,7 @@ await() {
   local begin=$SECONDS
   RUN=$(folder "$1")
   until [[ $(cat "$RUN/kafka.log") == *"Kafka Server started"* ]] && tcp_answers "$host" $((port + $1 - 1)); do
-    process_pid kafka >/dev/null || { tail -15 "$RUN/kafka.log" >&2; die "Kafka ended while it started: see above"; }
+    process_pid kafka >/dev/null || { tail -15 "$RUN/kafka.log" >&2; die "Kafka exited during startup: see above"; }
     ((SECONDS - begin < wait)) || { tail -15 "$RUN/kafka.log" >&2; die "Kafka did not start within $wait s: see above"; }
     sleep 0.2
   done

@@ -5,7 +5,7 @@
 #   PATH=$PWD/deploy/kafka/bin:$PATH
 #   kafka-topics.sh --bootstrap-server localhost:9094 --list
 #
-#   KAFKA_VERSION  as for start.sh
+#   KAFKA_VERSION  the version of Kafka; see start.sh
 set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
 . "$root/deploy/process.sh"
@@ -19,7 +19,7 @@ case ${0##*/} in
   kafka-reassign-partitions.sh) class=reassign.ReassignPartitionsCommand ;;
   kafka-topics.sh) class=TopicCommand ;;
   kafka-transactions.sh) class=TransactionsCommand ;;
-  *) die "call one of: $(cd "$root/deploy/kafka/bin" && echo *)" ;;
+  *) die "tool.sh must be called through one of these links: $(cd "$root/deploy/kafka/bin" && echo *)" ;;
 esac
 need_java
 fetch_jars >&2

@@ -2,8 +2,8 @@
 # This file has the checks of the API's entry points, such as the API's container and the Lambda under AWS SAM. The load
 # test is not in this file. deploy/test-platform.sh sources this file.
 
-# invoke_events runs "sam local invoke" with each Lambda event in functions/events. Each event is a request for one
-# like, which invoke_events logs as acknowledged, so that the judge expects it in the counts.
+# invoke_events runs "sam local invoke" with each Lambda event in functions/events. Each event sends one like.
+# invoke_events logs that like as acknowledged, so that the judge (chaos/judge) expects the like in the counts.
 invoke_events() {
   local event sam=sam
   command -v sam >/dev/null || sam=dist/sam/bin/sam
@@ -11,20 +11,21 @@ invoke_events() {
     SAM_CLI_TELEMETRY=0 env -u KAFKA_BROKERS "$sam" local invoke --config-file "$PWD/samconfig.toml" \
       --template-file dist/sam-local/videos.yaml --docker-network "$NETWORK" --event "$event" >"$dir/invoked" 2>&1 3>&- ||
       die "sam local invoke failed for $event: $(cat "$dir/invoked")"
-    grep -qE '"statusCode": ?200' "$dir/invoked" || die "$event is not answered 200: $(cat "$dir/invoked")"
+    grep -qE '"statusCode": ?200' "$dir/invoked" ||
+      die "the Lambda did not answer $event with status 200: $(cat "$dir/invoked")"
     printf '%s acknowledged %s\n' "$(date +%s%3N)" "${videos[0]}" >>"$dir/answers.events"
   done
   say "sam local invoke: each event in functions/events got status 200"
 }
 
-# The function refuses reports whether the API at the URL $1 refuses a like without waiting for Kafka. It checks the
-# text of the answer, because the response time depends on the machine.
+# The function "refuses" reports whether the API at the URL $1 refuses a like without waiting for Kafka. It checks the
+# text of the answer instead of the response time, because that time depends on the machine.
 refuses() { [[ $(curl -s --max-time 15 -X POST "$1/videos/outage/likes") == *"Kafka has stored no likes for a while"* ]]; }
 
-# The function accepts sends a like to the API at the URL $1, and reports whether the like was stored.
+# The function "accepts" sends a like to the API at the URL $1, and reports whether the like was stored.
 accepts() { curl -sf --max-time 15 -o /dev/null -X POST "$1/videos/outage/likes"; }
 
-# The function healthy fails if any container of the fleet is unhealthy. A container that was paused stays unhealthy
+# The function "healthy" fails if any container of the fleet is unhealthy. A container that was paused stays unhealthy
 # until its next health check.
 healthy() {
   local ids

@@ -3,7 +3,8 @@
 
 programs=(processor functions gateway counter)
 declare -A largest=([processor]=40 [functions]=25 [gateway]=25 [counter]=25) # MB, unpacked
-# For each program, a component that the image's bill of materials must list. A scanner cannot find it in any other way.
+# These components must be listed in the bill of materials of the program's image, because a vulnerability scanner
+# cannot detect them in the executable.
 declare -A contains=([processor]=pkg:deb/debian/rocksdb@ [gateway]=pkg:npm/react@)
 
 version=development commit=unknown # outside a git repository
@@ -58,7 +59,7 @@ build_images() {
 }
 
 # emulated PROGRAM [FLAG…] [-- ARGUMENT…] runs an image in the fleet's network. The image is built for $other, the
-# architecture that the Docker engine does not have. Each FLAG is passed to docker run.
+# architecture that the Docker engine has to emulate. Each FLAG is passed to docker run.
 emulated() {
   local program=$1 flags=() command=()
   shift
@@ -77,8 +78,8 @@ remove_emulated() {
   for id in $(docker ps --all --quiet --filter "label=emulated=$FLEET"); do docker rm --force "$id" >/dev/null; done
 }
 
-# count_emulated replaces the fleet's programs with the images of the other architecture, and checks that they count a
-# like. It uses the Docker engine's emulator. If the engine has no emulator, it uses this machine's QEMU.
+# count_emulated replaces the fleet's programs with the images of the other architecture, and checks that these images
+# count a like. The images run in the Docker engine's emulator, or in this machine's QEMU if the engine has no emulator.
 count_emulated() {
   local qemu="" video=${videos[0]} want
   if ! emulated counter --rm -- --version >/dev/null 2>&1; then
@@ -97,7 +98,7 @@ count_emulated() {
   await "the API for $other takes no like" \
     curl -sf -o /dev/null -X POST -H 'Idempotency-Key: "emulated"' "http://localhost:$API_PORT/dev/videos/$video/likes"
   await "the gateway for $other does not show a total of $want" shows "$GATEWAY_1_PORT" "$video" "$want"
-  emulated counter --rm -- audit || die "counter audit for $other has findings"
+  emulated counter --rm -- audit || die "counter audit failed in the image for $other"
   remove_emulated
   say "in an emulator, the images for $other accepted a like, counted it in RocksDB, showed it and audited it"
 }

@@ -115,7 +115,7 @@ tests:
         exp_samples:
           - {labels: '{alertname="NoAPI"}', value: 1}
           - {labels: '{alertname="NoGateway"}', value: 1}
-      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 1500m, exp_samples: []} # after a day, the programs are assumed to be removed on purpose
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 1500m, exp_samples: []} # after a day, the alerts assume that the programs were removed on purpose
   - name: a processor starts after a long outage, and finds problems before the first scrape
     interval: 1m
     input_series:

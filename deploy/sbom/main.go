@@ -3,9 +3,9 @@
 //	sbom -version VERSION [-page web] [-installed PACKAGE] FILE…
 //
 // Each FILE is one of our programs, or a Debian package (.deb) whose libraries are linked
-// into them. Scanners find the Go modules of a program by themselves, but they miss static
-// libraries such as RocksDB, and the npm packages of the page. The output is identical
-// whenever the input files are identical.
+// into our programs. Vulnerability scanners find the Go modules of a program by themselves.
+// They need this list for static libraries such as RocksDB, and for the npm packages of the
+// web page. The output is identical whenever the input files are identical.
 package main
 
 import (
@@ -25,8 +25,8 @@ const product = "distributed-counter"
 
 func main() {
 	version := flag.String("version", "development", "the version of the programs")
-	page := flag.String("page", "", "the folder of the page, if the programs contain it")
-	installed := flag.String("installed", "", "a Debian package of this machine whose files are shipped")
+	page := flag.String("page", "", "the folder of the web page, if the programs contain the page")
+	installed := flag.String("installed", "", "an installed Debian package whose files are shipped with the programs")
 	flag.Parse()
 	if err := run(os.Stdout, *version, *page, *installed, flag.Args()); err != nil {
 		fmt.Fprintln(os.Stderr, "sbom:", err)

@@ -210,7 +210,7 @@ func (k *kafka) write(end kgo.TransactionEndTry, records ...*kgo.Record) {
 	}
 }
 
-// The method copies runs [follow] until the database has exactly the counts in the argument want.
+// The method "copies" runs [follow] until the database has exactly the wanted counts.
 func (k *kafka) copies(db *database, want [][]string) {
 	k.Helper()
 	ctx, cancel := context.WithCancel(k.Context())

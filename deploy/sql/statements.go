@@ -82,10 +82,10 @@ func statements(records []*kgo.Record, topics likes.Topics) (string, error) {
 	return b.String(), nil
 }
 
-// quote returns text as a SQL string literal. Video ids come from clients, but they have no control characters,
+// quote returns text as a SQL string literal. Video ids come from clients, but a valid id has no control characters,
 // so only quotes need escaping.
 func quote(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
 
-// timestamp returns an instant as a literal. All such literals have the same length, because SQLite keeps
-// and compares them as text.
+// timestamp returns an instant as a SQL literal. SQLite keeps and compares timestamps as text, so all these
+// literals must have the same length.
 func timestamp(t time.Time) string { return t.UTC().Format("'2006-01-02 15:04:05.000Z'") }

@@ -26,7 +26,7 @@ type Config struct {
 	// processor creates the topic; the API never does.
 	Topic string
 	// Deadline is how long Kafka may take to confirm a like, at least 10 ms; the
-	// default is 4 s. Deadline must be shorter than the processors' grace.
+	// default is 4 s. Deadline must be shorter than the processors' grace period.
 	Deadline time.Duration
 	// InFlight is the maximum number of likes that may be waiting for Kafka's confirmation; the default is 4096.
 	InFlight int
@@ -45,8 +45,8 @@ type Config struct {
 	// Videos is the list of videos; the default is [DefaultVideos].
 	Videos []Video
 	// Log receives a line when likes begin to fail, another when the API begins to refuse
-	// likes at once, and a third when likes are accepted again. Log also receives errors of the Kafka
-	// client and of the HTTP server. If nil, nothing is logged.
+	// likes without trying Kafka, and a third when likes are accepted again. Log also receives errors of
+	// the Kafka client and of the HTTP server. If nil, nothing is logged.
 	Log *slog.Logger
 	// Registerer registers the metrics. If nil, they are not registered.
 	Registerer prometheus.Registerer
@@ -106,10 +106,10 @@ func New(cfg Config) (*API, error) {
 		cfg.Log = slog.New(slog.DiscardHandler)
 	}
 	if cfg.Deadline < 10*time.Millisecond {
-		return nil, fmt.Errorf("deadline %s: expected at least 10ms", cfg.Deadline)
+		return nil, fmt.Errorf("the deadline for Kafka to confirm a like is %s: expected at least 10ms", cfg.Deadline)
 	}
 	if cfg.InFlight < 1 {
-		return nil, fmt.Errorf("in flight %d: expected at least 1 like", cfg.InFlight)
+		return nil, fmt.Errorf("the limit on likes in flight is %d: expected at least 1", cfg.InFlight)
 	}
 	videos, err := encodeVideos(cfg.Videos)
 	if err != nil {
@@ -136,7 +136,7 @@ func New(cfg Config) (*API, error) {
 }
 
 // Close waits until Kafka has confirmed the likes that were sent to it, but no longer than
-// [Config.Deadline]. Then it closes the Kafka client. Later likes are answered with 503; the list
+// [Config.Deadline]. Then it closes the Kafka client. After that, likes are answered with 503; the list
 // of videos is still served. Call Close after the server has shut down.
 func (a *API) Close() { a.producer.close() }
 
@@ -217,7 +217,9 @@ const countsHint = "; the counts of a video are read from the gateway, on port 8
 
 // errNoResource lists the resources, for clients that mistyped a path.
 var errNoResource = error(problem{status: http.StatusNotFound,
-	detail: "no such resource: use POST /videos/{id}/likes, DELETE /videos/{id}/likes, POST /likes or GET /videos/metadata, also below a stage such as /dev; write a slash within an id as %2F"})
+	detail: "no such resource: use POST /videos/{id}/likes, DELETE /videos/{id}/likes, " +
+		"POST /likes or GET /videos/metadata, optionally with a stage prefix such as /dev; " +
+		"write a slash within an id as %2F"})
 
 // asProblem returns the error of type problem that err wraps. If there is none, it returns a problem with status 500.
 func asProblem(err error) problem {
@@ -225,5 +227,5 @@ func asProblem(err error) problem {
 	if errors.As(err, &p) {
 		return p
 	}
-	return problem{status: http.StatusInternalServerError, detail: "this is a fault of the server"}
+	return problem{status: http.StatusInternalServerError, detail: "the API failed with an internal error"}
 }

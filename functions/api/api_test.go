@@ -119,7 +119,7 @@ func TestLongBodyWithoutLength(t *testing.T) {
 	}
 }
 
-// A like is answered with the video's id, which is also the value of its record.
+// The answer to a like contains the video's id. This id is also the value of the like's record.
 func TestLikes(t *testing.T) {
 	trace := "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"
 	for _, tc := range []struct {
@@ -322,7 +322,7 @@ func TestConfigIsChecked(t *testing.T) {
 		want string
 	}{
 		{"too short a deadline", api.Config{Deadline: 1}, "at least 10ms"},
-		{"a negative InFlight", api.Config{InFlight: -1}, "in flight -1"},
+		{"a negative InFlight", api.Config{InFlight: -1}, "in flight is -1"},
 		{"a list without videos", api.Config{Videos: []api.Video{}}, "0 videos"},
 		{"a repeated id", api.Config{Videos: []api.Video{{ID: "a", Title: "A"}, {ID: "a", Title: "B"}}},
 			"video 2 has the id of video 1"},
@@ -339,7 +339,7 @@ func TestConfigIsChecked(t *testing.T) {
 	}
 }
 
-// After Close the list of videos is still served, and likes are refused at once. Close
+// After Close, the list of videos is still served, and likes are refused at once. Close
 // may be called twice.
 func TestClosed(t *testing.T) {
 	kafka := broker(t)

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// Bounds of a batch.
+// Size limits of a batch, which is a request with several likes.
 const (
 	maxBatch     = 500       // likes
 	maxBatchBody = 256 << 10 // bytes; over twice the size of maxBatch likes with the longest ids and keys
@@ -18,8 +18,8 @@ const (
 )
 
 // serveBatch answers 200 once all likes of a batch are durable. If Kafka does not confirm
-// some of them, it answers 503 with their indexes. No like is sent to Kafka before all have
-// been checked.
+// some of them, it answers 503 with their indexes. It checks all likes before it sends any of
+// them to Kafka.
 func (a *API) serveBatch(w http.ResponseWriter, r *http.Request) error {
 	if len(r.Header["Idempotency-Key"]) > 0 {
 		return problem{status: http.StatusBadRequest,
@@ -102,7 +102,8 @@ func unconfirmed(failed []failure, n int) error {
 		}
 	}
 	if cause == "" {
-		p.detail = fmt.Sprintf("Kafka did not confirm %d of %d likes: %s; a like with a key counts once, one without a key may count twice",
+		p.detail = fmt.Sprintf("Kafka did not confirm %d of %d likes: %s; "+
+			"a like with a key is counted once, but a like without a key may be counted twice",
 			len(failed), n, which)
 	} else {
 		p.detail = fmt.Sprintf("%s, and %d of %d likes are not stored: %s%s", cause, len(failed), n, remedy, which)

@@ -19,7 +19,7 @@ const jsonSpace = " \t\r\n"
 func members(value []byte, f func(name string, value []byte) error) error {
 	value = bytes.TrimLeft(value, jsonSpace)
 	if value[0] != '{' {
-		return errors.New("not an object")
+		return errors.New("the JSON value is not an object")
 	}
 	var seen []string
 	for rest := bytes.TrimLeft(value[1:], jsonSpace); rest[0] != '}'; {
@@ -33,7 +33,7 @@ func members(value []byte, f func(name string, value []byte) error) error {
 		}
 		name := string(text)
 		if slices.Contains(seen, name) {
-			return fmt.Errorf("member %.40q appears twice", name)
+			return fmt.Errorf("the member %.40q appears twice in one JSON object", name)
 		}
 		seen = append(seen, name)
 		if err := f(name, member); err != nil {
@@ -47,7 +47,7 @@ func members(value []byte, f func(name string, value []byte) error) error {
 // elements calls f for each element of an array.
 func elements(value []byte, f func(i int, value []byte) error) error {
 	if value[0] != '[' {
-		return errors.New("not an array")
+		return errors.New("the JSON value is not an array")
 	}
 	rest := bytes.TrimLeft(value[1:], jsonSpace)
 	for i := 0; rest[0] != ']'; i++ {
@@ -89,7 +89,7 @@ func cutValue(text []byte) (value, rest []byte) {
 // parseString decodes a JSON string. If the string has no escapes, the result aliases the argument.
 func parseString(value []byte) ([]byte, error) {
 	if value[0] != '"' {
-		return nil, errors.New("not a string")
+		return nil, errors.New("the JSON value is not a string")
 	}
 	value = value[1 : len(value)-1]
 	if bytes.IndexByte(value, '\\') < 0 {
@@ -105,7 +105,7 @@ func parseString(value []byte) ([]byte, error) {
 		if value[i] == 'u' {
 			r, n := parseEscape(value[i-1:])
 			if r < 0 {
-				return nil, errors.New("half of a surrogate pair, which is not a character")
+				return nil, errors.New("the JSON string contains only half of a UTF-16 surrogate pair")
 			}
 			text = utf8.AppendRune(text, r)
 			i += n - 2

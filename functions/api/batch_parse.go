@@ -22,7 +22,7 @@ type itemError struct {
 	Detail string `json:"detail"`
 }
 
-// batchForm is appended to each error message about a body that is not a batch.
+// batchForm is appended to each error message about a request body that is not a batch of likes.
 const batchForm = `: send {"likes":[{"video":"cat","key":"k1","count":1},…]} with 1 to 500 likes; key and count may be left out`
 
 // parseBatch parses the body of a batch, and checks every item. Its error lists all
@@ -38,11 +38,11 @@ func parseBatch(body []byte) ([]batchItem, error) {
 	if err == nil {
 		err = members(body, func(name string, value []byte) error {
 			if name != "likes" {
-				return fmt.Errorf("unknown member %.40q", name)
+				return fmt.Errorf("the body has the unknown member %.40q", name)
 			}
 			return elements(value, func(i int, value []byte) error {
 				if i == maxBatch {
-					return fmt.Errorf("more than %d likes", maxBatch)
+					return fmt.Errorf("the batch has more than %d likes", maxBatch)
 				}
 				item, err := parseItem(value)
 				if err != nil {
@@ -57,10 +57,11 @@ func parseBatch(body []byte) ([]batchItem, error) {
 	case err != nil:
 		return nil, problem{status: http.StatusBadRequest, detail: err.Error() + batchForm}
 	case len(items) == 0:
-		return nil, problem{status: http.StatusBadRequest, detail: "no likes" + batchForm}
+		return nil, problem{status: http.StatusBadRequest, detail: "the batch has no likes" + batchForm}
 	case len(faults) > 0:
 		return nil, problem{status: http.StatusBadRequest, errors: faults,
-			detail: fmt.Sprintf("%d of %d likes are wrong, so none is stored: the member 'errors' has the index and the fault of each", len(faults), len(items))}
+			detail: fmt.Sprintf("%d of %d likes are invalid, so no like of the batch is stored: "+
+				"the member 'errors' lists each invalid like with its index and the reason", len(faults), len(items))}
 	}
 	return items, nil
 }
@@ -88,7 +89,7 @@ func parseItem(value []byte) (batchItem, error) {
 		case "count":
 			item.count, err = likes.ParseCount(value)
 		default:
-			err = errors.New("there is no such member")
+			err = errors.New("a like in a batch has no such member; its members are 'video', 'key' and 'count'")
 		}
 		if err != nil {
 			return fmt.Errorf("%.40q: %w", name, err)

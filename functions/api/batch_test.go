@@ -208,7 +208,7 @@ func TestUnconfirmedLikesOfABatch(t *testing.T) {
 	})
 }
 
-// Without Kafka no like of a batch is confirmed, and none is sent later.
+// If Kafka is down, no like of a batch is confirmed. The API does not send these likes when Kafka is back.
 func TestBatchWithoutKafka(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, nil)

@@ -34,7 +34,7 @@ func (p *producer) newClient() (*kgo.Client, error) {
 		kgo.ProducerLinger(0),
 		kgo.MaxVersions(oneInFlight()),
 		// After its deadline a like is not retried, even if it may have been sent:
-		// the API has answered with 503, and the HTTP client may send the like again.
+		// by then the API has answered with 503, and the HTTP client may send the like again.
 		kgo.AllowIdempotentProduceCancellation(),
 		// Leave room for twice Config.InFlight likes. A like that has missed its deadline no longer counts
 		// toward Config.InFlight, but may still be in the client's buffer.
@@ -66,11 +66,11 @@ func (p *producer) newClient() (*kgo.Client, error) {
 // versions, the client has up to five requests in flight.
 //
 // A broker handles the requests of a connection one after the other. So a like that is queued
-// behind five requests waits for six answers, including its own. Behind one request, it waits
-// for two answers. With five requests in flight, nearly all likes would miss their deadline
-// whenever a busy broker took a sixth of the deadline for each answer. When a like misses its
-// deadline, the client drops the like's batch, which leaves a gap in the sequence numbers. Kafka
-// may then refuse the later requests (OUT_OF_ORDER_SEQUENCE_NUMBER), or never answer them.
+// behind five requests waits for six answers, including its own. A like that is queued behind one request waits
+// for only two answers. With five requests in flight, nearly all likes would miss their deadline whenever a
+// busy broker took a sixth of the deadline for each answer. When a like misses its deadline, the client drops
+// the like's batch, which leaves a gap in the sequence numbers. Kafka may then refuse the later requests
+// (OUT_OF_ORDER_SEQUENCE_NUMBER), or never answer them.
 //
 // With one request at a time, batches are also fuller, so a fast broker stores more likes per
 // second: see docs/performance.md.

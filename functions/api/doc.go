@@ -8,7 +8,7 @@
 //	GET    [/{stage}]/videos/metadata    200 [{"unique_identifier":"…","title":"…"}]
 //	OPTIONS                              204, also as a CORS preflight
 //
-// Errors are problem details (RFC 9457) whose text states what to do:
+// An error is returned in the format of RFC 9457 (problem details). Its text states what to do:
 //
 //	400  the id is empty, longer than 128 bytes, not UTF-8, has control characters, or is "." or "..";
 //	     a malformed path or Idempotency-Key; a bad batch ("errors" has the index and the fault of
@@ -27,8 +27,8 @@
 // certainly not stored, the text states this.) Send each like with an Idempotency-Key
 // header, either as a quoted string (RFC 8941) or without quotes. A like that is sent again
 // with the same key counts once. Without a key it may count twice. Once the API has answered
-// a like with 503, it never sends that like to Kafka. For a batch, "unconfirmed" has the
-// indexes of the likes that are not confirmed; the others are stored.
+// a like with 503, it never sends that like to Kafka. In the 503 for a batch, the field "unconfirmed" has the
+// indexes of the likes that Kafka has not confirmed. The other likes of the batch are stored.
 //
 // An idempotency key identifies one like of one video. The processors remember the key for
 // COUNTER_DEDUPE_WINDOW, so duplicates are found across restarts and across all instances of the

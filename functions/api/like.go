@@ -16,8 +16,8 @@ import (
 )
 
 // maxBody is the greatest length of a like's body, in bytes. The body's content is ignored;
-// a body is accepted because some clients send one. For example, the page of the older program that
-// this project replaces sends "{}".
+// a body is accepted because some clients send one. For example, this project replaces an older program whose
+// web page sends "{}".
 const maxBody = 64 << 10
 
 const jsonType = "application/json; charset=utf-8"
@@ -65,7 +65,8 @@ func (a *API) send(r *http.Request, records []*kgo.Record) ([]failure, error) {
 	if !a.inFlight.take(n) {
 		a.count(0, slices.Repeat([]string{"busy"}, n), 0)
 		return nil, problem{status: http.StatusTooManyRequests,
-			detail: fmt.Sprintf("more than %d likes would wait for Kafka: send this again in a second", a.inFlight.most)}
+			detail: fmt.Sprintf("the API is busy; more than %d likes would wait for Kafka: send this again in a second",
+				a.inFlight.most)}
 	}
 	defer a.inFlight.give(n)
 	a.metrics.inFlight.Add(float64(n))
@@ -143,13 +144,14 @@ func parseID(escaped string) (likes.VideoID, error) {
 }
 
 var errLikeTooLarge = error(problem{status: http.StatusRequestEntityTooLarge,
-	detail: fmt.Sprintf("the body of a like is ignored: send none, or at most %d bytes", maxBody)})
+	detail: fmt.Sprintf("the request body is too large, and a like needs no body: send none, or at most %d bytes",
+		maxBody)})
 
 // readBody reads and discards a body of up to [maxBody] bytes, since a connection can be reused
 // only once a request has been read completely. The content type is ignored, because
-// navigator.sendBeacon can send any type, and some tools send a type without a body. Checking the
-// type would not protect against cross-site request forgery: for sendBeacon, the API would still
-// accept forms and plain text, and browsers send these types to other origins without a preflight.
+// navigator.sendBeacon can send any type, and some tools send a type without a body. Checking the type would
+// not protect against cross-site request forgery either. To support sendBeacon, the API would still have to
+// accept forms and plain text, and browsers send these two types to other origins without a preflight.
 func readBody(w http.ResponseWriter, r *http.Request) error {
 	if r.ContentLength > maxBody {
 		return errLikeTooLarge

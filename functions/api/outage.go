@@ -16,11 +16,11 @@ import (
 // instance of the Lambda. So after a few failures in a row, likes are refused at once.
 // Only a few requests, called probes, are still sent to Kafka, to find out whether it stores likes
 // again. The breaker does not check Kafka in the background, since Lambda freezes a process between
-// requests. Instead, before it lets probes through, it checks whether any broker answers.
+// requests. Instead, just before the breaker lets a probe through, it checks whether any broker answers.
 const (
 	// failuresInRow is the number of failed requests in a row after which the API refuses requests
-	// at once. The API does not begin to refuse requests if it stored a like less than
-	// Config.Deadline/2 ago, because then the failures may come from a single partition that has no leader.
+	// at once. There is one exception: if a like was stored less than Config.Deadline/2 ago, the API keeps
+	// sending requests to Kafka, because the failures may come from a single partition that has no leader.
 	failuresInRow = 3
 	// mostProbes is the greatest number of probes in flight at the same time. Several are allowed,
 	// since a single probe might hit the only partition without a leader.
@@ -29,14 +29,14 @@ const (
 	probePause = time.Second
 	// forgetAfter is how long the breaker remembers the last failure. After that time, requests are
 	// sent normally again. This matters for a Lambda that was frozen: Kafka may have recovered
-	// meanwhile, but the Lambda's old connections may be dead. If the breaker still remembered the
-	// failure, it would find that no broker answers on these connections, and would refuse a like that Kafka
-	// could have stored.
+	// meanwhile, but the Lambda's old connections may be dead. If the breaker still remembered the failure, it
+	// would check the brokers over these dead connections and get no answer. It would then refuse a like that
+	// Kafka could have stored.
 	forgetAfter = 10 * time.Second
 )
 
 // errOutage is the error of likes that are refused at once.
-var errOutage = errors.New("no like was stored recently")
+var errOutage = errors.New("refused at once because all recent attempts to store likes in Kafka failed")
 
 // outage describes a time in which all likes fail.
 type outage struct {
@@ -166,7 +166,8 @@ func (p *producer) observe(ctx context.Context, err error, refused int) {
 		t.failed, t.cause = now, err
 		if t.failures >= failuresInRow && now.Sub(t.stored) >= p.cfg.Deadline/2 &&
 			p.failing.CompareAndSwap(false, true) {
-			p.cfg.Log.LogAttrs(ctx, slog.LevelWarn, "likes are refused at once until Kafka stores one",
+			p.cfg.Log.LogAttrs(ctx, slog.LevelWarn,
+				"Kafka keeps failing: most likes are refused at once until Kafka stores a like again",
 				slog.Any("err", err))
 		}
 	}

@@ -52,9 +52,8 @@ func (w *world) crowd(d time.Duration) *tally {
 	return got
 }
 
-// In an outage of any kind nearly all likes are refused at once. At most two seconds after the
-// outage has ended, all likes are accepted again. Exactly the likes that were
-// answered 200 are stored.
+// In an outage of any kind, nearly all likes are refused at once. At most two seconds after the outage has
+// ended, all likes are accepted again. Exactly the likes that were answered 200 are stored.
 func TestOutageIsCheapAndEnds(t *testing.T) {
 	for _, tc := range []struct {
 		name  string
@@ -112,7 +111,9 @@ func TestOutageIsCheapAndEnds(t *testing.T) {
 				if got, want := stored(kafka), before.stored+first.stored+during.stored+after.stored; got != want {
 					t.Errorf("%d likes are stored, want the %d that were answered 200", got, want)
 				}
-				if lines := strings.Join(w.lines(), ", "); lines != "likes are refused, likes are refused at once until Kafka stores one, likes are accepted again" {
+				if lines := strings.Join(w.lines(), ", "); lines != "likes are refused, "+
+					"Kafka keeps failing: most likes are refused at once until Kafka stores a like again, "+
+					"likes are accepted again" {
 					t.Errorf("the log has the messages %s; want two about the outage's beginning and one about its end",
 						lines)
 				}

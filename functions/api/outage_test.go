@@ -84,9 +84,9 @@ func TestDeadHost(t *testing.T) {
 	})
 }
 
-// If a like has a key, its 503 answer recommends sending the like again with that key. The answer
-// never claims that the like is not stored: even if this request has stored nothing, an earlier
-// request may have stored the like.
+// If a like has an idempotency key, its 503 answer recommends sending the like again with that key. The answer
+// never claims that the like is not stored: even if this request has stored nothing, an earlier request may
+// have stored the like.
 func TestUnconfirmedLikeWithAKey(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, nil)
@@ -195,8 +195,8 @@ func TestConnectionThatDiedSilently(t *testing.T) {
 	})
 }
 
-// A request in a Lambda has a deadline of its own. If the request's deadline is earlier than the
-// like's deadline, the answer comes shortly before the request's deadline.
+// A request in a Lambda has a deadline of its own. If that deadline comes before Config.Deadline has passed,
+// the API answers shortly before the request's deadline.
 func TestDeadlineOfTheRequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, nil)

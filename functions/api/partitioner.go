@@ -28,8 +28,8 @@ type backupPartitioner interface {
 
 type topicPartitioner struct{ backupPartitioner }
 
-// RequiresConsistency implements [kgo.TopicPartitioner]. A record with a key waits for
-// its partition, even if the partition has no leader.
+// RequiresConsistency implements [kgo.TopicPartitioner]. A record with an idempotency key waits for its
+// partition, even if the partition has no leader.
 func (topicPartitioner) RequiresConsistency(r *kgo.Record) bool { return keyOf(r) != nil }
 
 // PartitionByBackup implements [kgo.TopicBackupPartitioner].

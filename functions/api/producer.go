@@ -16,7 +16,7 @@ import (
 
 // Errors of [producer.send] that do not come from the Kafka client.
 var (
-	errDeadline = errors.New("not confirmed by the deadline")
+	errDeadline = errors.New("the like was not confirmed by Kafka before its deadline")
 	errClosed   = errors.New("shutting down")
 )
 
@@ -72,10 +72,10 @@ func newProducer(cfg Config, m *metrics) (*producer, error) {
 }
 
 // begin returns the Kafka client for a like, and a context with the like's deadline. The argument
-// 'start' is when the like arrived. Likes that are sent within the same 64th of Config.Deadline
-// share one context, so that they need only one timer. A like gets a context of its own if it has
-// less time left than the shared context allows. That is the case for a probe that has already
-// spent time in [producer.tryReach], and for a like in a Lambda invocation that is about to time out.
+// 'start' is when the like arrived. Time is divided into rounds of Config.Deadline/64. Likes that are sent in
+// the same round share one context, so that they need only one timer. A like gets a context of its own if its
+// deadline is earlier than the shared context's deadline. That happens if the like has already spent time in
+// [producer.tryReach], or if its Lambda invocation is about to time out.
 func (p *producer) begin(
 	ctx context.Context, start time.Time,
 ) (life context.Context, stop func(), client *kgo.Client, err error) {

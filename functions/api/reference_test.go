@@ -57,7 +57,7 @@ func TestReference(t *testing.T) {
 		}
 		everything() // without Kafka
 		kafka := w.start(topic)
-		time.Sleep(time.Second) // until the API sends likes to Kafka again
+		time.Sleep(time.Second) // wait until the API sends likes to Kafka again
 		everything()
 		w.hang(kafka, time.Second)
 		var waiting sync.WaitGroup

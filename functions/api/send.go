@@ -16,13 +16,13 @@ type failure struct {
 }
 
 // send produces records and returns those that are not known to be durable, in the
-// order of their indexes. Kafka may have stored a returned record nevertheless,
-// because its confirmation may have been lost.
+// order of their indexes. Kafka may have stored such a record nevertheless, because Kafka's confirmation may
+// have been lost.
 //
-// A canceled request does not cancel its records. If it did, the Kafka client would fail the whole
-// record batch, which also holds the likes of other viewers. However, when the deadline
-// of one like expires, the Kafka client does fail the likes that are queued behind it
-// in its partition. So in an outage a like may be refused before its own deadline.
+// Canceling an HTTP request does not cancel its records. If a record were canceled, the Kafka client would fail
+// the whole record batch, which also holds the likes of other viewers. However, when the deadline of one like
+// expires, the Kafka client does fail the likes that are queued behind it in its partition. So in an outage a
+// like may be refused before its own deadline.
 func (p *producer) send(ctx context.Context, records []*kgo.Record) []failure {
 	start := time.Now()
 	leave, err := p.admit()

@@ -20,8 +20,8 @@ import (
 	"distributed-counter/likes"
 )
 
-// listen serves the world's API until the test ends. The function 'remote' returns the remote address
-// of each new connection.
+// listen serves w.api over HTTP until the test ends. The function 'remote' returns the remote address of each
+// new connection.
 func (w *world) listen(remote func() string) {
 	w.t.Helper()
 	l, err := w.net.Listen("tcp", "localhost:3000")

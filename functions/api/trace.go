@@ -35,8 +35,9 @@ func (a *API) traceRequest(r *http.Request, res resource) (*http.Request, *trace
 	return r.WithContext(context.WithValue(r.Context(), spanKey{}, span)), span
 }
 
-// traceLike puts the trace context of a request into the headers of its like, or of the first like
-// of a batch, so that the trace goes on in the topic. It starts the span for storing the likes.
+// traceLike puts the trace context of a request into the headers of a Kafka record, so that the processors can
+// continue the trace. In a batch, only the first record gets the trace context. traceLike also starts the span
+// for storing the likes.
 // Without a tracer, the record gets the client's trace context unchanged, and the span is nil.
 func (a *API) traceLike(r *http.Request, record *kgo.Record) (span *trace.Span) {
 	context := r.Header.Get(parentHeader)

@@ -76,7 +76,7 @@ func (f *freezable) Write(b []byte) (int, error) {
 	return f.Conn.Write(b)
 }
 
-// start starts Kafka, with or without the topic.
+// start starts Kafka with the given topics.
 func (w *world) start(topics ...string) *kfake.Cluster {
 	w.t.Helper()
 	c, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.Ports(9092), kfake.ListenFn(w.net.Listen),

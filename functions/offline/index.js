@@ -2,7 +2,8 @@
 
 // This is a plugin for serverless-offline. On its own, serverless-offline accepts
 // functions whose runtime is "provided.*", but cannot run them and answers 502. With this
-// plugin, such functions run as on Lambda: the real bootstrap gets its events from a Runtime API.
+// plugin, such functions run as on Lambda: the function's real executable (its bootstrap) gets its events from
+// a local imitation of Lambda's Runtime API.
 //
 // The plugin affects only `serverless offline`. Nothing that is packaged or deployed changes.
 

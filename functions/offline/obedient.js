@@ -1,7 +1,8 @@
 'use strict';
 
-// This module exports the source of a bootstrap for tests. The member "do" of each event selects what
-// the bootstrap does. If an event lacks that member, the last segment of the event's path selects the action.
+// This module exports the source of a bootstrap (a Lambda's executable) for tests. The member "do" of each
+// event selects what the bootstrap does. If an event lacks that member, the last segment of the event's path
+// selects the action.
 module.exports = `
   const api = 'http://' + process.env.AWS_LAMBDA_RUNTIME_API + '/2018-06-01/runtime/';
   const post = (where, body) => fetch(api + where, { method: 'POST', body });

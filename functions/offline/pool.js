@@ -1,7 +1,7 @@
 'use strict';
 
-// A Pool holds the sandboxes of a function. As on Lambda, each concurrent call has
-// its own sandbox, and idle sandboxes are ended after a while.
+// A Pool holds the sandboxes of a function; each sandbox runs one instance of the function. As on Lambda, each
+// concurrent call has its own sandbox, and idle sandboxes are ended after a while.
 
 const { Sandbox } = require('./sandbox');
 

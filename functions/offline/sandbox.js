@@ -1,9 +1,9 @@
 'use strict';
 
-// A Sandbox runs a bootstrap as Lambda does, and serves the Runtime API
-// (2018-06-01) from which the bootstrap gets events. One bootstrap serves many
-// invocations. If it exits, its current invocation fails, and the next invocation starts a new bootstrap. No bootstrap
-// keeps running after this program has ended, even if the program is killed.
+// A Sandbox runs a bootstrap (a function's executable) as Lambda does, and serves the Runtime API (2018-06-01)
+// from which the bootstrap gets events. One bootstrap serves many invocations. If the bootstrap exits, its
+// current invocation fails, and the next invocation starts a new bootstrap. No bootstrap keeps running after
+// this program has ended, even if the program is killed.
 
 const http = require('node:http');
 const { spawn } = require('node:child_process');
@@ -35,7 +35,7 @@ class Sandbox {
       const answer = await this.#life.take(event, call);
       if (answer !== UNTOUCHED) return answer;
     }
-    throw failure('Runtime.ExitError', 'the bootstrap ended before it took the event, twice');
+    throw failure('Runtime.ExitError', 'two bootstrap processes in a row exited before they fetched the Lambda event');
   }
 
   // end sends SIGTERM to the bootstrap and returns once it has exited. The bootstrap keeps its Runtime API until then.
@@ -162,7 +162,7 @@ class Life {
 
   #answer(text) {
     const value = text === '' ? null : parse(text);
-    if (value === undefined) this.#fail('Runtime.MalformedResponse', 'the answer is not JSON');
+    if (value === undefined) this.#fail('Runtime.MalformedResponse', 'the answer of the Lambda function is not JSON');
     else this.#settle(({ resolve }) => resolve(value));
   }
 

@@ -1,7 +1,7 @@
 // Package setup makes the API's Config from the settings.
 //
-// Callers need not know which setting becomes which field. The Lambda, the server and the
-// program standalone all run the API, and a setting must mean the same in each.
+// Callers need not know which setting becomes which field. Three programs run the API: the Lambda, the plain
+// server, and the command "standalone". A setting must mean the same in all three.
 package setup
 
 import (

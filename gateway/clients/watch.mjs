@@ -1,4 +1,4 @@
-// A viewer in JavaScript that uses only WebSocket, like the page of the original program.
+// A viewer in JavaScript that uses only WebSocket, like the web page of the program that this project replaces.
 //
 //   node watch.mjs client-4.5|client-newest URL EVENT ID...
 //

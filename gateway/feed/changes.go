@@ -10,8 +10,7 @@ import (
 // runningCounts is the value of change.window for running counts.
 const runningCounts = -1
 
-// change is what the audience receives in one call: running counts, or a final
-// count.
+// change is what the [Audience] receives in one call: running counts, or a final count.
 type change struct {
 	running likes.RunningCounts
 	final   likes.Final
@@ -28,13 +27,15 @@ func (c *change) video() likes.VideoID {
 }
 
 // recentPanes is the number of panes for which a window is considered recent after its end.
-// Viewers get the final count of every recent window. The number is large enough that they miss none
-// when a processor was down for some minutes, and then publishes the windows of all these minutes at once.
+// Viewers get the final count of every recent window. A processor that was down for some minutes publishes the
+// windows of all these minutes at once. recentPanes is large enough that viewers still get each of these final
+// counts.
 const recentPanes = 10
 
 // Recent reports whether the window of a final count ended within the last ten
 // panes. The audience receives each recent final count, even if several for the same video are read at once.
-// If older final counts are read at once, it receives only the newest for each video and window length.
+// If older final counts are read at once, the audience receives only the newest for each video and window
+// length.
 func (f *Feed) Recent(final likes.Final) bool {
 	return time.Since(final.End) <= recentPanes*f.cfg.Pane
 }

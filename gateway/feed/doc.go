@@ -18,13 +18,12 @@
 //
 // A video takes about 350 bytes: its last running counts and its last final count
 // per window. This size does not grow with time, and nothing is kept per client. A million
-// videos take 350 MB. Like the compacted topic, the feed keeps all videos that ever got a like.
+// videos take 350 MB. The feed keeps every video that ever got a like, just as the compacted topic does.
 //
-// With a [Store], only what has changed in the last second is in memory. Once a second
-// these changes are written to the store, in one step with the offsets up to which the
-// topics were read. After a restart, a feed goes on from these offsets. Even after a crash,
-// the counts in the store match its offsets. If the store does not match the topics
-// in Kafka, the feed clears the store.
+// With a [Store], only what has changed in the last second is in memory. Once a second, these changes are
+// written to the store atomically, together with the offsets up to which the topics were read. After a restart,
+// a feed goes on from these offsets. Even after a crash, the counts in the store match its offsets. If the
+// store does not match the topics in Kafka, the feed clears the store.
 //
 // The history, which holds the final counts of past windows, takes as much space as Config.HistoryBytes
 // allows. After the start, the feed reads past windows from Kafka in the background until that

@@ -22,8 +22,8 @@ import (
 // every recent final count (see [Feed.Recent]), and the newest of the older final counts for each window length.
 //
 // While Running or Final is called for a video, the counts of this video do not change, and no
-// [Feed.View] of it runs. So if the audience sends counts to a client from within [Feed.View], these
-// counts are never older than those that it has already sent from Running or Final.
+// [Feed.View] of it runs. So the audience can safely send counts to a client from within [Feed.View]: these
+// counts are never older than any counts that Running or Final has already sent.
 // Running and Final must not block, and must not call the feed for this video.
 type Audience interface {
 	// Running receives the running counts and the total of a video. It returns the number of clients to which it
@@ -106,10 +106,10 @@ type Feed struct {
 // New returns a Feed. It holds no counts until Run has read some.
 func New(cfg Config) (*Feed, error) {
 	if cfg.Audience == nil {
-		return nil, errors.New("feed: an audience is required")
+		return nil, errors.New("feed: Config.Audience must not be nil")
 	}
 	if cfg.Pane < time.Millisecond {
-		return nil, fmt.Errorf("feed: pane of %v, expected a millisecond or more", cfg.Pane)
+		return nil, fmt.Errorf("feed: Config.Pane is %v, expected a millisecond or more", cfg.Pane)
 	}
 	if cfg.Log == nil {
 		cfg.Log = slog.New(slog.DiscardHandler)

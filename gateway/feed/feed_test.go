@@ -57,8 +57,8 @@ func TestNothingIsLostInPacking(t *testing.T) {
 	}
 }
 
-// Counts published before the start are read without calling the audience. After that,
-// each change is passed on.
+// The feed does not call its Audience for counts that were published before the feed started. Once the feed has
+// read these counts, it passes each change on to the Audience.
 func TestChangesArePassedOnOnceCaughtUp(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()
@@ -113,7 +113,8 @@ func TestFinalCountsOfThirtyPanes(t *testing.T) {
 	})
 }
 
-// At its start, a feed sends several requests for offsets. It does not miss counts that are published between them.
+// At its start, a feed sends several requests for offsets. It does not miss counts that are published between
+// these requests.
 func TestPublishedDuringTheStart(t *testing.T) {
 	asked := 0
 	for at := 1; at == 1 || at <= asked; at++ {

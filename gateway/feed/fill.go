@@ -17,9 +17,9 @@ import (
 // fillPause is the time between two attempts to fill the history.
 const fillPause = 5 * time.Second
 
-// past describes the older final counts, which the feed's main reader (the one that passes changes on)
-// skips because they lie before its first offsets. These counts are called "the past". A second reader
-// adds them to the history in the background, after the feed has caught up.
+// past describes the older final counts. The feed's main reader, which passes changes on, begins at offsets
+// after these counts, so it never reads them. These counts are called "the past". A second reader adds the past
+// to the history in the background, after the feed has caught up.
 type past struct {
 	begin time.Time           // the feed's main reader gets the counts of all windows that end after this time
 	from  offsets             // the offsets at which the main reader begins; the past ends there

@@ -32,10 +32,11 @@ const (
 	staleAfter = 3500 * time.Millisecond
 	// settle is the longest time that a like takes to pass through all stages of a healthy system.
 	// The feed notes the end offsets of all topics at one instant, and waits until their readers have
-	// reached these offsets. A like that was still on its way at that instant enters the later topics beyond
-	// these offsets, so it may not be in the counts yet. State.AsOf is therefore that instant minus settle.
+	// reached these offsets. A like that was still between two stages at that instant is written to the next
+	// topic after the noted end offset. So the counts may not include that like yet. State.AsOf is therefore
+	// that instant minus settle.
 	settle = time.Second
-	// silentAfter is how long Kafka may fail to answer before it is considered away.
+	// silentAfter is how long Kafka may fail to answer before it is considered unreachable.
 	silentAfter = 2 * time.Second
 )
 
@@ -70,9 +71,9 @@ type sample struct {
 
 // freshness decides from a series of samples whether counts are fresh. It reads no
 // clock. It tracks how far three readers have come: PARTITION, COUNT, and the feed
-// itself. While no likes arrive, even a stopped processor has read all its input, so its offsets
-// would not reveal that it has stopped. But a running processor keeps writing watermarks to the
-// repartition topic. So if the gateway can see that topic, counts are fresh only while the topic grows.
+// itself. Offsets alone do not always reveal a stopped processor: while no likes arrive, such a processor has
+// no lag. But a running processor keeps writing watermarks to the repartition topic. So if the gateway can see
+// that topic, counts are fresh only while the topic grows.
 type freshness struct {
 	began     time.Time  // the time of the first sample
 	answered  time.Time  // the time of the last sample
@@ -161,9 +162,10 @@ func earlier(a, b time.Time) time.Time {
 }
 
 const (
-	// A tracker keeps points, each of which holds the end offsets at one instant. maxPoints bounds their
-	// number, however long the tracker's reader stands still. Beyond this bound, the tracker drops the point
-	// whose neighbors are closest together in time. The oldest point and the few newest points are never dropped.
+	// A tracker keeps points, each of which holds the end offsets at one instant. A point is kept until the
+	// tracked reader reaches its offsets, so points pile up while that reader stands still. maxPoints bounds
+	// the number of points. Beyond this bound, the tracker drops the point whose neighbors are closest together
+	// in time. The oldest point and the few newest points are never dropped.
 	maxPoints = 64
 	newest    = 8
 )

@@ -156,7 +156,8 @@ func TestFreshness(t *testing.T) {
 }
 
 // A tracker takes bounded memory even if its reader stands still for hours. Once the reader moves on, the tracker still
-// finds the instant that the reader has reached. The result may be too early by at most a twentieth of the standstill.
+// finds the instant that the reader has reached. The result may be too early, but by at most a twentieth of the
+// time for which the reader stood still.
 func TestTrackerIsBounded(t *testing.T) {
 	var c tracker
 	base := time.Unix(0, 0)

@@ -7,9 +7,9 @@ import (
 	"distributed-counter/likes"
 )
 
-// An erasure covers the likes up to an instant. If a window ends after that instant, its
-// final count is published after the erasure and contains only newer likes. So this count
-// stays in the history, even if the feed reads the tombstone after the count.
+// Erasing a video deletes its likes up to a given instant. If a window ends after that instant, its final count
+// is published after the erasure and contains only newer likes. So this count stays in the history, even if the
+// feed reads the tombstone after the count.
 func TestHistoryKeepsWhatCameAfterAnErasure(t *testing.T) {
 	const fiveMinutes = 1 // an index of likes.Windows
 	h := history{bound: 1 << 20, pane: time.Minute}

@@ -15,9 +15,9 @@ import (
 	"distributed-counter/likes"
 )
 
-// The feed reads random final counts, in any order and with repetitions. A history then has
-// exactly the counts of the requested video and time range. Counts may be missing because
-// memory is bounded, but only in windows before CompleteSince.
+// The feed reads random final counts, in any order and with repetitions. Feed.History then returns exactly the
+// counts of the requested video and time range. Counts may be missing because memory is bounded, but only in
+// windows before CompleteSince.
 func TestHistoryAgainstAModel(t *testing.T) {
 	start := time.Date(2026, 11, 22, 10, 0, 0, 0, time.UTC)
 	rapid.Check(t, func(rt *rapid.T) {

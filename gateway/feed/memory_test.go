@@ -43,8 +43,8 @@ func records(i int, start time.Time) []*kgo.Record {
 	return append(all, &kgo.Record{Topic: topics.Live, Value: l.Append(nil)})
 }
 
-// A video takes about as much memory as the package comment states. Its memory does
-// not grow when its counts change.
+// The counts of a video take about as much memory as the package comment states. This amount does not grow when
+// the counts change.
 func TestMemoryOfAVideo(t *testing.T) {
 	const (
 		videos = 5_000

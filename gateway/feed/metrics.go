@@ -22,7 +22,7 @@ func newMetrics(r prometheus.Registerer, f *Feed) (*metrics, error) {
 		}, []string{"kind"}),
 		foreign: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "likes_gateway_foreign_records_total",
-			Help: "Records that the gateway skipped because they are not counts.",
+			Help: "Records that the gateway skipped because they are not counts. An unreadable batch counts as one record.",
 		}),
 		age: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name: "likes_gateway_record_age_seconds", Help: "Time from a record's timestamp until its count was passed on to clients.",
@@ -42,7 +42,8 @@ func newMetrics(r prometheus.Registerer, f *Feed) (*metrics, error) {
 	})
 	staleness := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "likes_gateway_staleness_seconds",
-		Help: "Age of the instant up to which the counts are complete; while that is unknown, the time since the start.",
+		Help: "Time since the instant up to which the counts are complete. " +
+			"While that instant is unknown, the time since the gateway started.",
 	}, func() float64 { return f.staleness().Seconds() })
 	videos := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "likes_gateway_videos", Help: "Videos that have counts.",

@@ -8,7 +8,7 @@ import (
 // logProgress is the time between two log lines that report the progress of a slow start.
 const logProgress = 10 * time.Second
 
-// progress tracks the reading of the records that were published before the feed started.
+// progress tracks how far the feed has read the records that were published before its start.
 type progress struct {
 	records int64 // how many records had to be read in all
 	logged  time.Time
@@ -29,7 +29,8 @@ func (f *Feed) updateProgress(until map[partition]int64) error {
 		return nil
 	}
 	if f.saving.resumed && f.saving.away.missed() {
-		f.cfg.Log.Warn("a video was erased while this gateway was away: reading all counts from Kafka again")
+		f.cfg.Log.Warn("a video was erased while this gateway was not reading from Kafka, so the counts on disk " +
+			"may be outdated: reading all counts from Kafka again")
 		if err := f.clearStore(); err != nil {
 			return err
 		}

@@ -55,7 +55,7 @@ func (f *Feed) options() []kgo.Opt {
 		kgo.SeedBrokers(f.cfg.Brokers...),
 		kgo.ClientID("distributed-counter-gateway"),
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()),
-		// The last record of a partition is often the end of a transaction. Without that
+		// The last record of a partition is often the control record that ends a transaction. Without that
 		// record, the feed would not find out that it has read everything.
 		kgo.KeepControlRecords(),
 		// The client resets the offset only if retention or a loss of data has
@@ -122,14 +122,16 @@ func (f *Feed) poll(ctx context.Context, client *kgo.Client, until map[partition
 	}
 }
 
-// rewindAfterLoss handles the error with which the client reports that a partition has lost its end. The
-// client has already gone back to the first lost offset, and the feed does the same. Other errors are ignored.
+// rewindAfterLoss handles kgo.ErrDataLoss, which means that Kafka has lost the last records of a partition. The
+// Kafka client has already gone back to the first lost offset, and the feed does the same. Other errors are
+// ignored.
 func (f *Feed) rewindAfterLoss(topic string, n int32, err error) {
 	lost, ok := errors.AsType[*kgo.ErrDataLoss](err)
 	if !ok {
 		return
 	}
-	f.cfg.Log.Warn("Kafka has lost counts: reading the records that have replaced them", "err", err)
+	f.cfg.Log.Warn("Kafka has lost counts at the end of a partition: reading again from the first lost offset",
+		"err", err)
 	at := partition{topic, n}
 	f.mu.Lock()
 	f.next[at] = lost.ResetTo
@@ -152,7 +154,8 @@ func (f *Feed) pollOnce(ctx context.Context, client *kgo.Client) kgo.Fetches {
 }
 
 // passOver skips a partition's next batch of records if that batch cannot be read. It reports whether it skipped a
-// batch. No processor writes an unreadable batch. Without passOver, the client would stop at such a batch forever.
+// batch. Processors never write an unreadable batch, but another program might. Without passOver, the client
+// would stop at such a batch forever.
 func (f *Feed) passOver(ctx context.Context, client *kgo.Client, at partition) bool {
 	f.mu.Lock()
 	next, known := f.next[at]
@@ -165,8 +168,8 @@ func (f *Feed) passOver(ctx context.Context, client *kgo.Client, at partition) b
 		return false
 	}
 	f.metrics.foreign.Inc()
-	f.cfg.Log.Warn("skipped a batch that cannot be read", "topic", at.topic, "partition", at.n, "from", next,
-		"to", batch.End)
+	f.cfg.Log.Warn("skipped a batch of Kafka records that cannot be read", "topic", at.topic, "partition", at.n,
+		"from", next, "to", batch.End)
 	f.mu.Lock()
 	f.next[at] = batch.End
 	f.mu.Unlock()

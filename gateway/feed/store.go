@@ -14,8 +14,8 @@ import (
 type Store interface {
 	// Get returns the value of a key, or nil if there is none.
 	Get(key []byte) ([]byte, error)
-	// Write applies all rows at once. A crash may undo the last calls. If it undoes a
-	// call, it undoes all of that call's rows, and all later calls, too.
+	// Write applies all rows at once. A crash may undo the most recent calls of Write. A call is never undone
+	// in part. If a call is undone, all later calls are undone, too.
 	Write(rows []Row) error
 	// Clear deletes all rows whose keys lie in the range [begin, end). A crash may undo a Clear, like a Write.
 	Clear(begin, end []byte) error
@@ -162,7 +162,7 @@ func (f *Feed) resume(p plan) (bool, error) {
 			next, err = s.fits(f.cfg.Pane, p)
 		}
 		if err != nil {
-			f.cfg.Log.Warn("cannot go on from the counts on disk: reading all from Kafka again", "err", err)
+			f.cfg.Log.Warn("cannot resume from the counts on disk: reading all counts from Kafka again", "err", err)
 		}
 	}
 	if next == nil {
@@ -204,8 +204,8 @@ func (f *Feed) clearStore() error {
 // fits returns the offsets of the state, or an error if the state does not belong to these topics.
 func (s *savedState) fits(pane time.Duration, p plan) (offsets, error) {
 	if s.Format != storeFormat || s.Pane != pane {
-		return nil, fmt.Errorf("counts of format %d with panes of %v, expected %d and %v", s.Format, s.Pane,
-			storeFormat, pane)
+		return nil, fmt.Errorf("the counts on disk have format %d and panes of %v, expected format %d and panes of %v",
+			s.Format, s.Pane, storeFormat, pane)
 	}
 	next := make(offsets)
 	for name, topic := range p.layout {
@@ -215,7 +215,7 @@ func (s *savedState) fits(pane time.Duration, p plan) (offsets, error) {
 		for n, at := range s.Topics[name].Next {
 			here := partition{name, n}
 			if at < p.starts[here] || at > p.until[here] {
-				return nil, fmt.Errorf("%s/%d has the offsets from %d to %d, but the saved offset is %d",
+				return nil, fmt.Errorf("partition %s/%d has offsets %d to %d, but the offset saved on disk is %d",
 					name, n, p.starts[here], p.until[here], at)
 			}
 			next[here] = at
@@ -236,10 +236,11 @@ func (b *board) restore(saved [2]savedRanking) {
 // exceed the time that the feed needs to read all tombstones of the erasure.
 const keepErasures = 10 * time.Minute
 
-// awayErasures holds the videos whose tombstones have been read lately. The feed uses it to detect an
-// erasure that it has missed while it was stopped. An erasure writes one tombstone for a video's running
-// counts, and others for its final counts. Kafka soon deletes the tombstone of the running counts, but keeps the
-// others. So if the feed finds only tombstones of final counts, its store may still hold erased running counts.
+// awayErasures holds the videos whose tombstones have been read lately. With this map, the feed detects an
+// erasure that it missed while the gateway was stopped. An erasure writes one tombstone for a video's running
+// counts, and others for its final counts. Kafka soon deletes the tombstone of the running counts, but keeps
+// the others. So if the feed finds only tombstones of final counts, its store may still hold erased running
+// counts.
 type awayErasures map[likes.VideoID]erasedCounts
 
 // erasedCounts holds the cutoff times of a video's tombstones, in milliseconds since the epoch. A tombstone erases

@@ -65,8 +65,8 @@ func (nobody) Running(likes.RunningCounts) int { return 0 }
 func (nobody) Final(int, likes.Final)          {}
 func (nobody) CaughtUp()                       {}
 
-// model has a log of records per topic, and two feeds. The first keeps everything in memory
-// and reads each record at once. The second has a store, reads at its own pace, and crashes.
+// model has two feeds, and a log of records for each topic. The feed 'memory' keeps everything in memory
+// and reads each record at once. The feed 'stored' has a store, reads at its own pace, and crashes.
 type model struct {
 	*rapid.T
 	disk    *disk
@@ -271,7 +271,7 @@ func (m *model) compare() {
 }
 
 // Once a feed with a store has caught up, it has the same counts as a feed that keeps
-// everything in memory. This holds even if the feed crashes with records unread, its
+// everything in memory. This holds even if the feed with the store crashes with records unread, its
 // disk loses the last writes, and compaction deletes records before the restart.
 func TestStoreAgainstMemory(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
@@ -295,8 +295,8 @@ func TestStoreAgainstMemory(t *testing.T) {
 	})
 }
 
-// An old compacted topic has far more offsets than records. The size of a filter
-// is chosen from the number of offsets, so the size needs a limit.
+// The size of the feed's Bloom filter is chosen from the number of offsets to read. An old compacted topic has far
+// more offsets than records, so without a limit its filter would be needlessly large.
 func TestManyOffsetsNeedLittleMemory(t *testing.T) {
 	if n := 8 * len(newFilter(1<<50).bits); n > maxFilter+8 {
 		t.Errorf("a filter has %d bytes, want at most %d", n, maxFilter)

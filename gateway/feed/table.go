@@ -45,7 +45,7 @@ func (t *table) hash(id likes.VideoID) uint64 { return maphash.String(t.seed, st
 
 func (t *table) shard(hash uint64) *shard { return &t.shards[hash%shards] }
 
-// get returns the values of a video, which are empty if it has none. The caller holds the lock of its shard.
+// get returns the values of a video. They are empty if the video has no counts. The caller holds the lock of s.
 func (t *table) get(s *shard, id likes.VideoID) (*values, error) {
 	if v := s.videos[id]; v != nil {
 		return v, nil
@@ -71,7 +71,7 @@ type storeError struct{ error }
 func (e *storeError) Error() string { return "read counts from disk: " + e.error.Error() }
 func (e *storeError) Unwrap() error { return e.error }
 
-// view calls the function 'use' with the counts of a video. If they cannot be read, view returns the error instead.
+// view calls the function 'use' with the counts of a video. If the counts cannot be read, view returns an error.
 func (t *table) view(id likes.VideoID, use func(Video)) error {
 	s := t.shard(t.hash(id))
 	s.mu.Lock()

@@ -10,8 +10,8 @@ import (
 	"distributed-counter/likes"
 )
 
-// take keeps the counts of one record and, once the feed has caught up, adds them
-// to the changes for the audience. It returns an error only if the store fails.
+// take stores the counts of one record. Once the feed has caught up, take also adds the counts to the
+// changes that the Audience will receive. take returns an error only if the store fails.
 // After an error, it is safe to call take again with the same record.
 func (f *Feed) take(r *kgo.Record) error {
 	if r.Attrs.IsControl() {
@@ -34,8 +34,8 @@ func (f *Feed) take(r *kgo.Record) error {
 		}
 		f.metrics.foreign.Inc()
 		f.metrics.foreignOnce.Do(func() {
-			f.cfg.Log.Warn("skipped a record that is not a count; further ones are skipped without a log line", "topic", r.Topic,
-				"partition", r.Partition, "offset", r.Offset, "err", err)
+			f.cfg.Log.Warn("skipped a record that is not a count; further such records are skipped without a log line",
+				"topic", r.Topic, "partition", r.Partition, "offset", r.Offset, "err", err)
 		})
 		return nil
 	}
@@ -97,7 +97,7 @@ func (f *Feed) parseFinal(with *likes.Decoder, r *kgo.Record) (window int, final
 	}
 	window = slices.Index(f.cfg.Topics.Aggregations[:], r.Topic)
 	if window < 0 || final.Type != likes.Windows[window].Name {
-		return 0, final, fmt.Errorf("type %q does not belong in this topic", final.Type)
+		return 0, final, fmt.Errorf("a final count of the window type %q is in the wrong topic", final.Type)
 	}
 	return window, final, nil
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// recall is the number of panes whose final counts are read at the start, so that a
-// client gets the last final counts of each video that was liked in that time.
+// recall is the number of past panes whose final counts the feed reads when it starts. A client thus
+// gets the last final counts of each video that was liked during those panes.
 const recall = 30
 
 const (
@@ -36,7 +36,7 @@ type topicLayout struct {
 
 // errBeginAgain makes the feed start reading again with a new Kafka client. It means that the id of a topic
 // or its number of partitions has changed, or that the saved counts have turned out to be outdated.
-var errBeginAgain = errors.New("reading begins again")
+var errBeginAgain = errors.New("the gateway must begin again to read counts from Kafka")
 
 func (f *Feed) topics() []string {
 	return append([]string{f.cfg.Topics.Live}, f.cfg.Topics.Aggregations[:]...)
@@ -85,8 +85,8 @@ type plan struct {
 // system, the processors need a moment to create the topics.
 const patience = 3 * time.Second
 
-// plan waits until Kafka answers and the topics exist. If the feed has not begun to read
-// yet, plan logs one line about a long wait. It fails only if ctx is done.
+// plan waits until Kafka answers and the topics exist. If the wait is long and the feed has not begun to read
+// yet, plan logs one warning. plan fails only if ctx is done.
 func (f *Feed) plan(ctx context.Context, kafka *kadm.Client) (plan, error) {
 	began, logged := time.Now(), false
 	for backoff := firstBackoff; ; backoff = min(2*backoff, lastBackoff) {
@@ -126,8 +126,8 @@ func (f *Feed) tryPlan(ctx context.Context, kafka *kadm.Client) (plan, error) {
 		list   func(context.Context, ...string) (kadm.ListedOffsets, error)
 		topics []string
 	}{
-		// Request the end offsets first. A record that is published between these requests then lies beyond them,
-		// so the feed treats it as a new change, not as part of catching up.
+		// Request the end offsets first. If a record is published between the three requests, it then lies beyond
+		// the end offsets. So the feed treats the record as a new change, not as part of catching up.
 		{p.until, kafka.ListCommittedOffsets, f.topics()},
 		{p.starts, kafka.ListStartOffsets, f.topics()},
 		{p.from, func(ctx context.Context, topics ...string) (kadm.ListedOffsets, error) {

@@ -14,7 +14,7 @@ const MaxTrending = 100
 
 // maxKept is the number of videos that the feed keeps for each ranking. It keeps more videos than it shows,
 // because unlikes can push a video out of the ranking. One of the spare videos then moves up. The
-// shown ranking is exact unless more than MaxTrending videos drop out of it within one window.
+// ranking that is shown is exact unless more than MaxTrending videos drop out of it within one window.
 const maxKept = 2 * MaxTrending
 
 // Ranking lists the videos with the most likes in a window.
@@ -109,7 +109,8 @@ func (k *Ranking) update(r Ranked) {
 	}
 }
 
-// shown returns the videos of a board's ranking that callers of [Feed.Trending] get.
+// shown returns the part of a board's ranking that [Feed.Trending] hands out: at most MaxTrending videos, each with
+// more likes than unlikes.
 func (k *Ranking) shown() []Ranked {
 	n := min(len(k.Videos), MaxTrending)
 	for n > 0 && k.Videos[n-1].net() <= 0 {

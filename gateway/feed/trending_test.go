@@ -124,7 +124,7 @@ func TestTrendingOfTwoWindows(t *testing.T) {
 	})
 }
 
-// Late likes, such as those of a backfill, count in a window but not in its ranking.
+// Late likes, such as those of a backfill, are included in a window's count, but are ignored in the window's ranking.
 func TestLateLikesAreNoTrend(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()

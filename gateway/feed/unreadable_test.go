@@ -29,7 +29,7 @@ func TestUnreadableBatch(t *testing.T) {
 	})
 }
 
-// If a gateway stops after a batch that nobody can read, it resumes past that batch at its next
+// If a gateway skips an unreadable batch and is then stopped, the gateway resumes past that batch at its next
 // start. This holds even if the batch has a newer leader epoch than the records before it.
 func TestUnreadableBatchOfAnotherEpoch(t *testing.T) {
 	inWorld(t, func(w *world) {
@@ -61,7 +61,7 @@ func TestUnreadableBatchOfAnotherEpoch(t *testing.T) {
 	})
 }
 
-// unreadable writes a batch whose header states that it is compressed with gzip, although it is not.
+// unreadable writes a batch that is not compressed, but whose header claims gzip compression.
 func (w *world) unreadable(topic string) {
 	w.Helper()
 	const gzip = 1

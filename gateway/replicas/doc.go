@@ -4,8 +4,8 @@
 //
 //	client ──GET /socket.io/?sid=A…──► balancer ──► gateway B ──► gateway A
 //
-// Each gateway chooses a random name when it starts, and its session ids begin with that name. If a
-// request has the session id of another gateway, it is forwarded to that gateway.
+// Each gateway chooses a random name when it starts, and its session ids begin with that name. A request
+// with a session id of another gateway is forwarded to that gateway.
 // A polling request is forwarded as an HTTP request, and a WebSocket goes through
 // a tunnel. To find the address for an unknown name, a gateway requests /replica
 // from each peer that the operator has listed. Clients cannot make a gateway connect to any other

@@ -40,8 +40,8 @@ func (r *Replicas) end() {
 	r.stop()
 }
 
-// find returns the address of a replica, or "" if no peer has this name. For an unknown name it
-// waits for a lookup that begins after the call, because the replica may have started a moment ago.
+// find returns the address of a replica, or "" if no peer has this name. If the name is unknown, find waits for
+// a new lookup. A lookup that is already running is not enough, because the replica may have started a moment ago.
 func (r *Replicas) find(ctx context.Context, name string) string {
 	r.mu.Lock()
 	addr, next := r.known[name], r.next
@@ -132,8 +132,8 @@ func (r *Replicas) lookUp(ctx context.Context) {
 }
 
 // addresses returns the current addresses of all peers. While DNS does not answer,
-// it returns the last known addresses. Otherwise the gateway would not recognize its
-// peers, and would allow each of them only as many connections as a single client.
+// it returns the last known addresses. Without them, the gateway would not recognize its peers,
+// and would apply the connection limit for a single client to each peer.
 func (r *Replicas) addresses(ctx context.Context) []string {
 	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
@@ -171,9 +171,9 @@ func (r *Replicas) nameOf(ctx context.Context, addr string) (string, error) {
 	case err != nil:
 		return "", err
 	case resp.StatusCode != http.StatusOK:
-		return "", fmt.Errorf("status %d", resp.StatusCode)
+		return "", fmt.Errorf("GET /replica was answered with status %d", resp.StatusCode)
 	case len(name) != nameLength:
-		return "", errors.New("the answer is not the name of a gateway")
+		return "", errors.New("the answer to GET /replica is not the name of a gateway")
 	}
 	return string(name), nil
 }

@@ -65,7 +65,7 @@ type Replicas struct {
 	mu    sync.Mutex        // guards the fields below
 	known map[string]string // addresses of replicas, by name
 	hosts map[string]bool   // hosts of the peers at the last lookup
-	next  chan struct{}     // closed when the next lookup, which has not begun yet, ends
+	next  chan struct{}     // closed at the end of the next lookup that begins
 }
 
 // New returns a Replicas with a new name. It finds the other gateways only while Run runs.
@@ -133,7 +133,7 @@ func (r *Replicas) Forward(w http.ResponseWriter, req *http.Request, sid string)
 	defer r.forwards.Add(-1)
 	if r.forwards.Add(1) > int64(r.cfg.MaxForwards) {
 		w.Header().Set("Retry-After", "5")
-		http.Error(w, "too many requests for sessions of other replicas", http.StatusServiceUnavailable)
+		http.Error(w, "this gateway is forwarding too many requests to other gateways", http.StatusServiceUnavailable)
 		return true
 	}
 	r.total.Add(1)

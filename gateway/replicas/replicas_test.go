@@ -49,8 +49,8 @@ func TestNotForwarded(t *testing.T) {
 	})
 }
 
-// A client that leaves while its request is being forwarded does not make the gateway forget the
-// replica to which the request goes. Otherwise later requests for that replica would wait for a lookup.
+// If a client leaves while its request is being forwarded to a replica, the gateway still remembers the address
+// of that replica. Otherwise later requests for that replica would wait for a lookup.
 func TestLeavingClient(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.name("b", "b")

@@ -45,7 +45,7 @@ func writeProblem(w http.ResponseWriter, r *http.Request, err error) {
 
 // writeCounts answers with counts as JSON, or with 304 if the client already has them. The JSON of the
 // argument 'value' must end with the members as_of and stale, and their values must equal those in the
-// argument 'fresh'. While counts are fresh, as_of keeps moving even if the counts do not change, so
+// argument 'fresh'. Unless the counts are stale, as_of keeps moving even if the counts do not change, so
 // the entity tag leaves as_of out. Equal counts therefore have the same tag on every replica.
 func writeCounts(w http.ResponseWriter, r *http.Request, value any, fresh freshness) error {
 	body := encode(value) // encode the value only once: encoding takes a large part of a request's time

@@ -38,8 +38,8 @@ func (g *gateway) serveBadge(w http.ResponseWriter, r *http.Request, segment str
 const heart = "M12 20.5S3.5 15.2 3.5 9.3C3.5 6.3 5.7 4.5 8 4.5c1.7 0 3.2 1 4 2.6.8-1.6 2.3-2.6 4-2.6 " +
 	"2.3 0 4.5 1.8 4.5 4.8 0 5.9-8.5 11.2-8.5 11.2z"
 
-// badge returns a heart and a number as SVG, 20 pixels high like the badges of
-// other projects. The total is negative if the video has more unlikes than likes;
+// badge returns a heart and a number as SVG. The picture is 20 pixels high, the usual height
+// of badges. The total is negative if the video has more unlikes than likes;
 // the badge then shows 0. While counts are stale, the badge is gray,
 // its heart is hollow, and its text states how old the total is.
 func badge(total int64, fresh freshness) []byte {

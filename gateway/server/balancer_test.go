@@ -124,7 +124,7 @@ func TestBalancedPolling(t *testing.T) {
 	}
 }
 
-// A polling session can be upgraded by a WebSocket that the balancer gives to a
+// A polling session can be upgraded to a WebSocket, even if the balancer sends the WebSocket to a
 // replica that does not have the session.
 func TestBalancedUpgrade(t *testing.T) {
 	f := newFleet(t, 2)
@@ -167,7 +167,7 @@ func TestBalancedUnknownSessions(t *testing.T) {
 			unknown(sid[:min(9, len(sid))], &poller{f: f, sid: sid})
 		}
 	}
-	for range 4 { // a WebSocket for an unknown session is refused, and then it is no longer forwarded
+	for range 4 { // a WebSocket for an unknown session is refused, and its tunnel between the replicas ends
 		conn, err := net.Dial("tcp", f.host)
 		if err != nil {
 			t.Fatal(err)

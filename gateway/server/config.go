@@ -60,8 +60,8 @@ type Config struct {
 	// Store keeps the counts of videos that are not getting likes at the moment. If Store is nil, all counts stay
 	// in memory.
 	Store feed.Store
-	// AddressHeader names a header, such as X-Forwarded-For, whose last entry is the client's address as
-	// sent by a proxy in front of the gateway. The proxy must always set this header. If AddressHeader is
+	// AddressHeader names a header, such as X-Forwarded-For, that a proxy in front of the gateway must always
+	// set. The last entry of the header is taken as the client's address. If AddressHeader is
 	// empty, the address of the connection is used.
 	AddressHeader string
 
@@ -86,7 +86,7 @@ func (c Config) withDefaults() (Config, error) {
 	case len(c.Brokers) == 0:
 		return c, errors.New("gateway: a broker is required")
 	case c.Pane < time.Millisecond:
-		return c, fmt.Errorf("gateway: pane of %v, expected a millisecond or more", c.Pane)
+		return c, fmt.Errorf("gateway: a pane of %v is too short: expected a millisecond or more", c.Pane)
 	}
 	if c.Topics == (likes.Topics{}) {
 		c.Topics = likes.DefaultTopics()

@@ -31,7 +31,7 @@ type connections struct {
 	mu    sync.Mutex // guards the fields below, and the fields of every host and connection
 	open  map[net.Conn]*connection
 	hosts map[string]*host
-	idle  list.List // each *connection that waits for its next request, in the order in which they became idle
+	idle  list.List // each *connection that waits for its next request; the one that has waited longest comes first
 }
 
 // host is an address with open connections.

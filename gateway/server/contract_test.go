@@ -267,7 +267,7 @@ func TestEveryRecentWindowIsSent(t *testing.T) {
 		}
 		v := &viewer{Client: c, w: w}
 		v.register("cat")
-		time.Sleep(time.Second) // lets the registration finish; a count that arrived during it would be sent twice
+		time.Sleep(time.Second) // waits for the registration; a count that arrived meanwhile would be sent twice
 		var want []string
 		for i := range uint64(8) { // after an outage, a processor publishes the due panes one by one
 			f := w.finalEnding(time.Now().Add(-time.Duration(8-i)*pane), 0, "cat", i+1, i+1)

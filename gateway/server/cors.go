@@ -20,8 +20,8 @@ func newCORS(origins []string) cors {
 
 // allow sets the headers that let the requesting page read the response, even if the
 // response is an error. If all origins are allowed, the method sends the request's origin
-// instead of "*", because browsers refuse "*" for requests with credentials. Although the
-// gateway uses no credentials, requests may carry a cookie that a balancer has set.
+// instead of "*", because browsers refuse "*" for requests with credentials. The gateway itself
+// needs no credentials, but a request may carry a balancer's cookie, and a cookie counts as a credential.
 func (c cors) allow(h http.Header, r *http.Request) {
 	h.Add("Vary", "Origin") // a cache must not reuse the response for a different origin
 	origin := r.Header.Get("Origin")

@@ -29,7 +29,7 @@
 //
 // A client that only receives can use server-sent events instead. It gets the same events as a client
 // of Socket.IO that has registered the same videos. Rankings can be followed only with server-sent
-// events. A client gets at most two rankings a second and, if it is slow, only the newest.
+// events. A client gets at most two rankings a second. A slow client gets only the newest ranking.
 //
 // # Fresh and stale
 //
@@ -41,15 +41,15 @@
 //	"as_of":"2026-11-27T12:47:02.123Z","stale":false
 //
 // as_of is the instant up to which the counts are complete: they include every like before that
-// instant. The value is null if there is no such instant yet. While counts are fresh, as_of is a few
-// seconds ago and keeps moving. While counts are stale, as_of stands still, or is far behind
+// instant. The value is null if there is no such instant yet. While counts are fresh, as_of lies a few
+// seconds back and keeps moving. While counts are stale, as_of stands still, or is far behind
 // because processors are working through a backlog. A stale response has the windows that were open
 // at as_of, not the windows that are open now. Otherwise the response would show 0 likes for a new
 // window whose likes the gateway has not seen yet. While counts are fresh, the entity tag does not
 // depend on as_of. So a 304 means that the counts have not changed, although as_of may have advanced.
 //
 // The values of as_of and stale are also sent in the headers Counts-As-Of and Counts-Stale. For CSV and badges,
-// only the headers carry them. A 304 has the headers as well, so that a cache updates its stored copy of them.
+// only the headers carry the values. A 304 has the two headers as well, so that a cache updates its stored headers.
 //
 // The event feed_state also has the members as_of and stale. It is sent to each client that
 // connects, and to all clients after each change of the member "stale" or "reason":

@@ -10,8 +10,8 @@ import (
 )
 
 // If a client registers while the gateway is still reading Kafka, it gets no counts until the
-// gateway has caught up. The gateway holds back the counts that it reads first, because they
-// are old, and may be lower than the counts that the client already has from another gateway.
+// gateway has caught up. The counts that the gateway reads before then are old, and may be lower than
+// the counts that the client already has from another gateway.
 func TestNoOldCountsWhileReading(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()

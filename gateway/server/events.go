@@ -10,7 +10,7 @@ import (
 	"distributed-counter/likes"
 )
 
-// finalCount is the payload of a final count. The first two members, id and count, are
+// finalCount is the payload of an event with a final count. The first two members, id and count, are
 // the members that this project's predecessor sent.
 type finalCount struct {
 	ID    likes.VideoID `json:"id"`
@@ -44,8 +44,8 @@ func (r *rooms) running(l likes.RunningCounts) socketio.Message {
 
 func (r *rooms) final(window int, f likes.Final) socketio.Message {
 	// In a client's queue, a message replaces an older message with the same key and event name. The key contains
-	// the window length, because the settings may give two lengths the same event name, and their counts must not
-	// replace each other.
+	// the window length, because the settings may give two window lengths the same event name. A count of one
+	// length must not replace a count of the other length.
 	key := likes.Windows[window].Name + " " + string(f.Video)
 	if r.feed.Recent(f) { // in a client's queue, the count of a later window must not replace this count
 		key = strconv.FormatInt(f.Start.UnixMilli(), 36) + " " + key

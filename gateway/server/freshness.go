@@ -33,7 +33,7 @@ const (
 )
 
 // setHeaders sets the headers of a response with counts. In responses that are not JSON, such as CSV and pictures,
-// only these headers carry the freshness. A 304 has the headers, too, so that a cache updates its stored copy of them.
+// only these headers carry the freshness. A 304 has the headers, too, so that a cache updates its stored headers.
 func (f freshness) setHeaders(h http.Header) {
 	if f.AsOf != nil {
 		h.Set(asOfHeader, f.AsOf.String())
@@ -58,9 +58,9 @@ func (f freshness) lasting() freshness {
 	return f
 }
 
-// moment returns the instant that decides which windows are current. Normally that is the
-// present time, but while counts are stale it is AsOf. With the present time, a stale
-// response would show 0 likes for a new window whose likes the gateway has not seen yet.
+// moment returns the instant that decides which windows are current. Normally that instant is the
+// present time, but while counts are stale it is AsOf. If a stale response used the present time,
+// it would show 0 likes for a new window whose likes the gateway has not seen yet.
 func moment(s feed.State) time.Time {
 	if s.Stale && !s.AsOf.IsZero() {
 		return s.AsOf

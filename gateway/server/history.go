@@ -89,11 +89,12 @@ func (g *gateway) period(r *http.Request, window int, now time.Time) (from, to t
 		}
 	}
 	if !from.Before(to) {
-		return from, to, problem{http.StatusBadRequest, "the parameter from must be before the parameter to"}
+		return from, to, problem{http.StatusBadRequest, "the parameter 'from' must be before the parameter 'to'"}
 	}
 	if to.Sub(from) > feed.MaxHistory*length {
 		return from, to, problem{http.StatusBadRequest,
-			fmt.Sprintf("from and to are more than %d windows apart: request a shorter period, or longer windows", feed.MaxHistory)}
+			fmt.Sprintf("the parameters 'from' and 'to' are more than %d windows apart: "+
+				"request a shorter period, or longer windows", feed.MaxHistory)}
 	}
 	return from, to, nil
 }
@@ -103,7 +104,7 @@ func (g *gateway) period(r *http.Request, window int, now time.Time) (from, to t
 func instantOf(text string) (time.Time, error) {
 	at, err := time.Parse(time.RFC3339, text)
 	if err != nil || at.Year() < 1970 || at.Year() > 2200 {
-		return time.Time{}, fmt.Errorf("expected an instant such as 2026-11-27T12:00:00Z, from 1970 to 2200")
+		return time.Time{}, fmt.Errorf("expected an instant such as 2026-11-27T12:00:00Z, in the years 1970 to 2200")
 	}
 	return at, nil
 }

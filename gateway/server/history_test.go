@@ -47,7 +47,7 @@ func TestHistory(t *testing.T) {
 			{"?format=xml", "format: expected json or csv"},
 			{"?from=yesterday", "from: expected an instant such as"},
 			{"?to=9999-01-01T00:00:00Z", "to: expected an instant such as"},
-			{"?from=2026-11-27T12:00:00Z&to=2026-11-27T12:00:00Z", "from must be before the parameter to"},
+			{"?from=2026-11-27T12:00:00Z&to=2026-11-27T12:00:00Z", "'from' must be before the parameter 'to'"},
 			{"?from=2026-11-26T12:00:00Z&to=2026-11-27T13:01:00Z", "more than 1500 windows apart"},
 		} {
 			resp, body := g.get("GET", "/videos/cat/likes/history"+tc.query)

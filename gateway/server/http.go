@@ -92,8 +92,8 @@ func (g *gateway) serveNothing(_ http.ResponseWriter, r *http.Request) error {
 	}
 	return problem{http.StatusNotFound, "no such resource: there are " + strings.Join(paths, ", ") +
 		", explained at " + baseURL(r) + "/docs; " +
-		"a slash within an id is written %2F; likes and the list of videos are at the API, " +
-		"POST " + api + "/videos/{id}/likes and GET " + api + "/videos/metadata"}
+		"a slash within an id is written %2F; likes are sent to the API, POST " + api + "/videos/{id}/likes; " +
+		"the API also lists the videos, GET " + api + "/videos/metadata"}
 }
 
 // isClientFile reports whether the path names a file of the Socket.IO client: /socket.io/socket.io.js, one of its
@@ -105,7 +105,8 @@ func isClientFile(path string) bool {
 
 // serveNoClient returns a 404 that states where to get the Socket.IO client.
 func serveNoClient(http.ResponseWriter, *http.Request) error {
-	return problem{http.StatusNotFound, "the client is not served here: take dist/socket.io.min.js of the npm package socket.io-client, " +
+	return problem{http.StatusNotFound, "the gateway does not serve the Socket.IO client library: " +
+		"take dist/socket.io.min.js of the npm package socket.io-client, " +
 		"version 4, or https://cdn.socket.io/4.8.1/socket.io.min.js"}
 }
 

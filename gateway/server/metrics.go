@@ -85,7 +85,7 @@ func (s sessions) Collect(ch chan<- prometheus.Metric) {
 		value      float64
 	}{
 		{"clients", "Sessions of Socket.IO and of server-sent events.", prometheus.GaugeValue, float64(stats.Sessions)},
-		{"event_streams", "Sessions on server-sent events; they count as clients, too.", prometheus.GaugeValue,
+		{"event_streams", "Sessions that use server-sent events; they also count as clients.", prometheus.GaugeValue,
 			float64(stats.Streams)},
 		{"clients_pending", "Sessions that have not entered a namespace.", prometheus.GaugeValue,
 			float64(stats.Pending)},
@@ -107,7 +107,7 @@ func (s sessions) Collect(ch chan<- prometheus.Metric) {
 	for reason, n := range stats.Closed {
 		ch <- prometheus.MustNewConstMetric(closed, prometheus.CounterValue, float64(n), string(reason))
 	}
-	refused := desc("refused_total", "Requests of Socket.IO answered with an error.", "message")
+	refused := desc("refused_total", "Socket.IO requests that were answered with an error.", "message")
 	for message, n := range stats.Refused {
 		ch <- prometheus.MustNewConstMetric(refused, prometheus.CounterValue, float64(n), message)
 	}

@@ -6,9 +6,9 @@ import (
 	"distributed-counter/gateway/socketio"
 )
 
-// The cost of a client's events is measured in time. Costs add up to a debt, which shrinks as time passes. Once the
-// debt exceeds the constant credit, each further event delays the client by the cost of that event. The cost of an
-// event is about a hundred times as high as the time that the gateway needs to handle the event.
+// Each event from a client has a cost, which is a duration: about a hundred times the time that the gateway needs
+// to handle the event. A client's costs add up to a debt, which shrinks as time passes. Once the debt is larger
+// than the constant named credit, each further event delays the client by the cost of that event.
 const (
 	costOfRoom = int64(5 * time.Millisecond)
 	costOfByte = int64(2 * time.Microsecond)
@@ -48,7 +48,7 @@ func (d *debt) add(nanoseconds int64) {
 	d.paid = d.paid.Add(time.Duration(nanoseconds))
 }
 
-// wait returns how long it takes until the debt no longer exceeds the constant credit.
+// wait returns how long it takes until the debt has shrunk to the constant named credit.
 func (d *debt) wait() time.Duration { return time.Until(d.paid.Add(-credit)) }
 
 // take charges the client for the bytes that it has sent. It then waits until the client may send more, or until

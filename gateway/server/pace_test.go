@@ -46,7 +46,7 @@ func TestFloodThatLeaves(t *testing.T) {
 }
 
 // If a client sends several lists of rooms while it is slowed down, only the last list is applied, even if that
-// list is empty. Every list is acknowledged.
+// list is empty.
 func TestLastListHolds(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()

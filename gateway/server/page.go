@@ -41,7 +41,7 @@ func newPage(from fs.FS, generator bool) (*page, error) {
 			return err
 		}
 		if left -= int64(len(body)); left < 0 {
-			return fmt.Errorf("more than %d bytes", maxPage)
+			return fmt.Errorf("the files of the page together exceed %d bytes", maxPage)
 		}
 		if name != generatorFile || generator {
 			p.files[name] = newFile(name, body)

@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// plainHost matches a Host header that may be written into a policy: a name or an IPv4 address, with or
-// without a port. Any other value could inject directives into the policy.
+// plainHost matches a Host header that may be written into a Content-Security-Policy: a name or an IPv4 address,
+// with or without a port. Any other value could inject directives into the policy.
 var plainHost = regexp.MustCompile(`^[A-Za-z0-9._\-]+(:[0-9]+)?$`)
 
 // ipv6Host matches a Host header with an IPv6 address. Browsers ignore such addresses in a policy.

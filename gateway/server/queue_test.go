@@ -11,8 +11,8 @@ import (
 	"distributed-counter/likes"
 )
 
-// A client may register for other videos again and again, as fast as its pace allows. Even if the client needs a
-// few seconds to read the counts of all these videos, the gateway does not drop it.
+// A client may register one list of videos after another, as fast as the gateway's rate limit allows. Even if the
+// client needs a few seconds to read the counts of all these videos, the gateway does not drop the client.
 func TestQueueHasRoomForSeveralLists(t *testing.T) {
 	const lists, videos = 6, 200
 	inWorld(t, func(w *world) {

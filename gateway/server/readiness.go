@@ -14,8 +14,8 @@ type Health interface {
 }
 
 // readiness forwards the feed's readiness to a Health, and adds a note while the counts are stale.
-// The gateway stays ready even with stale counts: the other replicas are nearly always stale too, and
-// a restart would not help. readiness implements feed.Health.
+// The gateway stays ready even with stale counts: the other replicas then nearly always have stale counts too,
+// and a restart would not help. readiness implements feed.Health.
 type readiness struct {
 	health Health
 	state  func() feed.State // may lock the feed: the feed never holds its lock while it calls a readiness method

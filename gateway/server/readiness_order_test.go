@@ -7,8 +7,8 @@ import (
 	"distributed-counter/gateway/feed"
 )
 
-// A change of the feed's state does not make a gateway ready if the gateway has not yet read all counts or is
-// shutting down.
+// A gateway is not ready while it is still reading the counts, or while it is shutting down. A change of the feed's
+// state does not make such a gateway ready.
 func TestChangesMakeNothingReady(t *testing.T) {
 	health := new(admin.Health)
 	state := feed.State{}

@@ -45,7 +45,7 @@ func TestResponsesMatchTheReference(t *testing.T) {
 		if reference.OpenAPI != "3.1.0" || reference.Servers[0].URL != "http://gateway" || len(reference.Paths) < 5 {
 			t.Fatalf("got %.300s, want OpenAPI 3.1 of http://gateway with at least five paths", text)
 		}
-		// Check that each served path is described. The paths of the read API always are, because
+		// Check that each served path is described. The paths of the read API need no check, because
 		// one table is used both for routing and for generating the reference. The gateway's other
 		// paths are the cases of a switch in http.go.
 		for _, path := range inSource(t, "http.go", `case path == "([^"]+)"`) {

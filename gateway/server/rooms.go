@@ -20,8 +20,8 @@ const liveEvent = "live_counts"
 // rooms sends counts to clients. It has a room for each video. The rooms for rankings are managed by a separate type,
 // [trends]. The type rooms implements the Handler of the Socket.IO server and the Audience of the feed.
 //
-// No client misses the newest counts. A client enters its rooms first. Then the gateway sends it the current
-// counts of each video, and the feed cannot change that video's counts while they are being sent. So each change
+// No client misses the newest counts. A client enters its rooms first. Then the gateway sends the client the current
+// counts of each video. The feed cannot change a video's counts while they are being sent. So each change
 // is included in these counts, or is sent after them, or both.
 type rooms struct {
 	cfg     Config
@@ -108,7 +108,7 @@ func (r *rooms) parse(args []json.RawMessage) ([]string, error) {
 		Rooms *[]*string `json:"rooms"`
 	}
 	if err := json.Unmarshal(args[0], &payload); err != nil || payload.Rooms == nil {
-		return nil, fmt.Errorf("the payload has no list of strings under rooms: %s", form)
+		return nil, fmt.Errorf("the payload has no list of strings in the member 'rooms': %s", form)
 	}
 	if n := len(*payload.Rooms); n > r.cfg.MaxRooms {
 		return nil, fmt.Errorf("%d rooms: at most %d are allowed", n, r.cfg.MaxRooms)

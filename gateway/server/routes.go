@@ -96,7 +96,8 @@ var routes = []route{
 	{
 		path: "/videos/trending/stream", name: "trending_stream", serve: (*gateway).serveTrendingStream, stream: true,
 		summary: "A stream of server-sent events with the current rankings of videos, and then each change, " +
-			"at most twice a second. The events are 'feed_state' and 'trending', which carries the response to GET /videos/trending.",
+			"at most twice a second. The events are 'feed_state' and 'trending'. " +
+			"The event 'trending' carries the response to GET /videos/trending.",
 		query: trendingParameters,
 		other: "text/event-stream", sample: "event: trending\ndata: " + string(encode(exampleTrending)) + "\n\n",
 	},

@@ -110,9 +110,9 @@ func (g *gateway) stateChanged() {
 	}
 }
 
-// engine returns the configuration of the Engine.IO server. A client's queue can hold the current counts of all rooms
-// that the client can register for in one burst. So such a burst cannot overflow the queue, and a client is dropped
-// only if it does not read for a long time.
+// engine returns the configuration of the Engine.IO server. A client can register for many rooms in one burst, and
+// its queue is made large enough for the current counts of all these rooms. So such a burst cannot overflow the queue,
+// and a client is dropped only if it does not read for a long time.
 func (c *Config) engine() engineio.Config {
 	const (
 		spare      = 256 // messages without counts

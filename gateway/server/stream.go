@@ -28,7 +28,7 @@ func (g *gateway) serveStream(w http.ResponseWriter, r *http.Request, _ string) 
 }
 
 // stream answers with server-sent events until the client leaves. As soon as the client may enter rooms, stream
-// calls the function in its last argument.
+// calls the function 'entered'.
 func (g *gateway) stream(w http.ResponseWriter, r *http.Request, entered func(*socketio.Socket)) error {
 	if r.Method == http.MethodHead {
 		w.Header().Set("Content-Type", "text/event-stream")

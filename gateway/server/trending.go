@@ -97,8 +97,8 @@ func (q trendingQuery) answer(f *feed.Feed) trendingAnswer {
 	return answer
 }
 
-// lasting returns the answer without as_of, which keeps moving even if the rankings do not change. A stale answer keeps
-// its as_of.
+// lasting returns the answer for comparison with earlier answers. If the answer is fresh, lasting leaves out as_of,
+// which keeps moving even if the rankings do not change. A stale answer keeps its as_of.
 func (a trendingAnswer) lasting() trendingAnswer {
 	a.freshness = a.freshness.lasting()
 	return a

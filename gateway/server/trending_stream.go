@@ -17,7 +17,8 @@ const trendingEvent = "trending"
 // trendingPause is the interval at which the gateway checks whether the rankings have changed.
 const trendingPause = 500 * time.Millisecond
 
-// notVideo is the prefix of the name of each room that belongs to no video. No video id contains this character.
+// notVideo begins the names of the rooms for rankings. No video id contains this character, so these names cannot
+// collide with the names of the rooms for videos.
 const notVideo = "\x00"
 
 // trends sends rankings to the clients that follow them. Clients with the same query share a room and its

@@ -13,7 +13,7 @@ import (
 // These errors report that a client has violated the protocol.
 var (
 	errOrder      = errors.New("packet out of order")
-	errAttachment = errors.New("attachment without a packet that announces it")
+	errAttachment = errors.New("the client sent an attachment that no packet had announced")
 	errSize       = errors.New("the attachments of a packet exceed the maximum payload")
 )
 
@@ -38,7 +38,7 @@ func (c *connection) Receive(binary bool, data []byte) error {
 		return c.attachment(data)
 	}
 	if c.partial != nil {
-		return fmt.Errorf("%w: text instead of an attachment", errOrder)
+		return fmt.Errorf("%w: the client sent text while an attachment was expected", errOrder)
 	}
 	p, err := parsePacket(data)
 	if err != nil {
@@ -96,13 +96,13 @@ func (c *connection) handle(p *packet, attachments [][]byte) error {
 	s := c.socket(p.Namespace)
 	if p.Type == typeConnect {
 		if s != nil && !s.left() {
-			return fmt.Errorf("%w: second CONNECT", errOrder)
+			return fmt.Errorf("%w: the client sent a second CONNECT for the same namespace", errOrder)
 		}
 		c.connect(p)
 		return nil
 	}
 	if s == nil {
-		return fmt.Errorf("%w: the namespace has had no CONNECT", errOrder)
+		return fmt.Errorf("%w: the client used a namespace without sending CONNECT first", errOrder)
 	}
 	switch p.Type {
 	case typeDisconnect:
@@ -114,7 +114,7 @@ func (c *connection) handle(p *packet, attachments [][]byte) error {
 		_, err := p.values()
 		return err
 	}
-	return fmt.Errorf("%w: CONNECT_ERROR from a client", errOrder)
+	return fmt.Errorf("%w: the client sent CONNECT_ERROR, which only a server may send", errOrder)
 }
 
 // connect answers a CONNECT.
@@ -139,7 +139,7 @@ func (c *connection) connect(p *packet) {
 func (c *connection) refuse(namespace, message string) {
 	data, err := marshal(map[string]string{"message": message})
 	if err != nil {
-		panic("marshal of a string: " + err.Error())
+		panic("socketio: cannot encode the reason for a refusal as JSON: " + err.Error())
 	}
 	p := packet{Type: typeConnectError, Namespace: namespace, Data: data}
 	c.session.Send(p.message("", nil))

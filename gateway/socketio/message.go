@@ -42,7 +42,7 @@ func encode(namespace, event string, args []any) ([]engineio.Part, error) {
 }
 
 // latest returns the key by which a newer message finds the queued message that it replaces.
-// The arguments namespace and event must not contain NUL. If they did, two different events
+// The arguments namespace and event must not contain NUL, which is the separator. Otherwise two different events
 // could have the same key, and one event would replace the other.
 func latest(namespace, event, key string) string {
 	return namespace + "\x00" + event + "\x00" + key

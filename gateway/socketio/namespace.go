@@ -7,7 +7,7 @@ import (
 	"sync"
 )
 
-// Namespace is a part of the server that clients enter separately. Its methods may be
+// Namespace is a Socket.IO namespace. A client enters each namespace separately. The methods may be
 // called at any time and from any goroutine.
 type Namespace struct {
 	server  *Server

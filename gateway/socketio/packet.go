@@ -34,9 +34,9 @@ var (
 	errEmpty       = errors.New("empty packet")
 	errType        = errors.New("unknown packet type")
 	errAttachments = errors.New("bad number of attachments")
-	errNamespace   = errors.New("bad namespace")
+	errNamespace   = errors.New("the name of the namespace is too long")
 	errID          = errors.New("bad acknowledgement id")
-	errPayload     = errors.New("payload does not fit the packet type")
+	errPayload     = errors.New("the payload is not valid for this packet type")
 )
 
 // packet is one Socket.IO packet. It is sent inside an Engine.IO text message, and has

@@ -41,7 +41,7 @@ type Config struct {
 	Namespaces map[string]Handler
 }
 
-// Server serves Socket.IO under any path; clients expect /socket.io/. Use New.
+// Server serves Socket.IO under any path; clients expect /socket.io/. Create a Server with New.
 type Server struct {
 	engine     *engineio.Server
 	namespaces map[string]*Namespace

@@ -48,7 +48,7 @@ func newSocket(n *Namespace, c *connection) *Socket {
 // Send queues a message. It panics if the message belongs to another namespace.
 func (s *Socket) Send(m Message) {
 	if m.namespace != s.namespace {
-		panic("socketio: message of another namespace")
+		panic("socketio: cannot send a message to a socket of a different namespace")
 	}
 	s.send(m.engine)
 }
@@ -99,7 +99,7 @@ func (s *Socket) send(m *engineio.Message) {
 func (s *Socket) enter() {
 	data, err := marshal(map[string]string{"sid": s.id})
 	if err != nil {
-		panic("marshal of a string: " + err.Error())
+		panic("socketio: cannot encode the answer to CONNECT as JSON: " + err.Error())
 	}
 	p := packet{Type: typeConnect, Namespace: s.namespace.name, Data: data}
 	s.mu.Lock()

@@ -7,9 +7,9 @@ import (
 	"distributed-counter/gateway/socketio/engineio"
 )
 
-// ServeEvents serves a client that only receives. The client enters the namespace without the
+// ServeEvents serves a receive-only client. The client enters the namespace without the
 // Socket.IO protocol, and the events that are sent to its socket are written to the response as
-// server-sent events. The name of an event becomes its type, and the argument becomes its data:
+// server-sent events. The field "event" holds the event's name, and "data" holds its argument:
 //
 //	event: live_counts
 //	data: {"video_uid":"cat",…}

@@ -24,7 +24,7 @@ func TestServerSentEvents(t *testing.T) {
 	}
 }
 
-// A client that the application refuses gets no response from this package, and no session remains.
+// If the application refuses a client, this package writes no response, and no session remains.
 func TestRefusedStream(t *testing.T) {
 	inWorld(t, engineio.Config{}, func(w *world) {
 		refusal := errors.New("not now")

@@ -45,7 +45,7 @@ func TestRemedies(t *testing.T) {
 		cause  func(*Config) error
 		follow func(*Config)
 	}{
-		{"free space", fill, func(cfg *Config) { cfg.fs = vfs.Default }},
+		{"free up space", fill, func(cfg *Config) { cfg.fs = vfs.Default }},
 		{"set COUNTER_GATEWAY_DIR to a folder on another disk", fill, func(cfg *Config) { cfg.Dir = t.TempDir() }},
 		{"stop the gateway, and delete COUNTER_GATEWAY_DIR/counts", func(cfg *Config) error {
 			s, err := Open(*cfg)

@@ -27,7 +27,7 @@ import (
 const flushEvery = time.Minute
 
 // ErrFull is returned by Open and Write while there is too little space on the disk.
-var ErrFull = errors.New("the disk is full: free space, or set COUNTER_GATEWAY_DIR to a folder on another disk")
+var ErrFull = errors.New("the disk is full: free up space, or set COUNTER_GATEWAY_DIR to a folder on another disk")
 
 // closeTimeout is how long Close tries to write the changes that are only in memory.
 const closeTimeout = 10 * time.Second
@@ -39,8 +39,8 @@ const maxMemTable = 256 << 20
 // wait in Pebble until the disk accepts files again, and the gateway would be blocked for that time.
 var errRefused = errors.New("files cannot be written to the disk; the log has the reason")
 
-// refusedFor is how long Write keeps failing after the disk has last refused a file. Pebble retries at once after
-// each refusal. If this time passes without another refusal, a retry must therefore have succeeded.
+// refusedFor is how long Write keeps failing after Pebble has last failed to write a file. Pebble retries at once
+// after each failure. So if this time passes without another failure, a retry must have succeeded.
 const refusedFor = 5 * time.Second
 
 // errClosed is returned by Get, Write and Clear after Close.
@@ -108,7 +108,7 @@ func (s *Store) open() error {
 	} else if s.db, err = pebble.Open(dir, s.options()); err == nil {
 		return nil
 	}
-	s.cfg.Log.Warn("cannot use the counts on disk: reading all from Kafka again", "dir", dir, "err", err)
+	s.cfg.Log.Warn("cannot use the counts on disk: reading all counts from Kafka again", "dir", dir, "err", err)
 	if err := errors.Join(s.cfg.fs.RemoveAll(dir), s.cfg.fs.RemoveAll(s.damaged())); err != nil {
 		return err
 	}

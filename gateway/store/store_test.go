@@ -167,7 +167,7 @@ func TestDamagedAndLockedFolders(t *testing.T) {
 	if value, err := s.Get([]byte("cat")); value != nil || err != nil {
 		t.Errorf("after damage: got %q, %v, want an empty store", value, err)
 	}
-	if !strings.Contains(log.String(), "reading all from Kafka again") {
+	if !strings.Contains(log.String(), "reading all counts from Kafka again") {
 		t.Errorf("the log does not mention the damage: %s", &log)
 	}
 	if err := s.Close(); err != nil {

@@ -83,7 +83,7 @@ func (c *Content) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.Set("Content-Type", c.contentType)
 	h.Set("Content-Length", strconv.Itoa(len(body)))
 	w.WriteHeader(http.StatusOK)
-	if r.Method != http.MethodHead { // net/http would drop the body of an answer to HEAD, but a Lambda would not
+	if r.Method != http.MethodHead { // net/http would drop the body for HEAD by itself, but AWS Lambda would not
 		_, _ = w.Write(body) // an error means that the client is gone
 	}
 }

@@ -21,8 +21,8 @@ import (
 
 // Main runs a package's tests with the build tag "synctests", and exits. Call it from TestMain.
 //
-// The command "make test" sets the tag, but a plain go test does not. A test binary without the
-// tag builds a second binary with the tag, runs it, and passes all command-line arguments on to it.
+// The command "make test" sets the tag, but a plain "go test" does not. If the tag is not set, Main
+// builds a second test binary with the tag, and runs that binary with the same command-line arguments.
 func Main(m *testing.M) {
 	if tagged {
 		if race.Enabled {

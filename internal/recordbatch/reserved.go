@@ -28,8 +28,8 @@ func Reserved(batch []byte) bool {
 	return attributes&reservedBits != 0 && attributes&controlBit == 0 && batch[magicAt] == 2 && Intact(batch)
 }
 
-// StopAtReserved returns the options of a client that connects as cl does, but cannot read a batch for which
-// [Reserved] reports true. Pass these options to kgo.NewClient after all others.
+// StopAtReserved returns options for a new client. The new client connects in the same way as cl, but fails at any
+// batch for which [Reserved] reports true. Pass these options to kgo.NewClient after all other options.
 //
 // A franz-go client ignores reserved attributes, and does not show them to its caller. It does, however, fail at a
 // batch with an unknown compression codec. So the options wrap each connection, and the wrapper gives an unknown
@@ -53,7 +53,7 @@ func StopAtReserved(cl *kgo.Client) []kgo.Opt {
 // an unknown codec to each batch with reserved attributes.
 type markingConn struct {
 	net.Conn
-	fetches sync.Map // the version of each fetch that has no response yet, by correlation id
+	fetches sync.Map // the API version of each fetch request that has no response yet, by correlation id
 
 	size   [4]byte // the field that precedes each response
 	due    int     // the size of the response that comes next on Conn; 0 if a size field comes next

@@ -2,7 +2,7 @@
 // the counter. One describes the requests of the API (OpenAPI 3.1). The other describes the gateway's events and
 // the records in Kafka's topics (AsyncAPI 3.0, with a JSON Schema for each). The gateway serves both at /docs.
 //
-// The documents are written by hand. With package conform, the tests of each program check that the
+// The documents are written by hand. The tests of each program use the package "conform" to check that the
 // program sends and receives what the documents describe.
 package reference
 

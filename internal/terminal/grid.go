@@ -80,7 +80,7 @@ func (g *Grid) Lines(s Screen, indent int) []string {
 }
 
 // layout returns the indexes of the columns that fit into the given width. If
-// necessary, it narrows the column that has Cut set, by changing the slice widths.
+// necessary, it narrows the column that has Cut set, and stores the new width in the argument widths.
 func (g *Grid) layout(widths []int, width int) []int {
 	var shown []int
 	cut := -1

@@ -14,7 +14,7 @@
 //	}
 //
 // Recording a span never waits for the collector. Finished spans are queued in memory, and
-// one goroutine sends them once a second. A Lambda may be frozen as soon as it has answered, so it
-// must first call [Tracer.Flush], which does wait for the collector. Spans that do not fit into the
+// one goroutine sends them once a second. A Lambda may be frozen as soon as it has answered. Before it answers,
+// it must therefore call [Tracer.Flush], which does wait for the collector. Spans that do not fit into the
 // queue are dropped, and counted in likes_trace_spans_dropped_total.
 package trace

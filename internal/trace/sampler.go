@@ -12,8 +12,8 @@ type Sampler struct {
 	FollowParent bool
 }
 
-// records reports whether a trace is recorded. The first bool, sent, is true if the trace context came
-// with a request or a Kafka record. In that case, the second bool, sampled, is true if the sender records the trace.
+// records reports whether a trace is recorded. The argument sent is true if the trace context came
+// with a request or a Kafka record. In that case, the argument sampled is true if the sender records the trace.
 func (s Sampler) records(c Context, sent, sampled bool) bool {
 	if sent && s.FollowParent {
 		return sampled

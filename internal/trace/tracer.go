@@ -69,7 +69,7 @@ func New(cfg Config) (*Tracer, error) {
 		stopped: make(chan struct{}), sending: make(chan struct{}, 1),
 		dropped: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "likes_trace_spans_dropped_total",
-			Help: "Spans of traces that were not sent, because the collector refused them or too many were waiting.",
+			Help: "Spans of traces that were not sent, because the collector refused them or the queue was full.",
 		}),
 	}
 	if cfg.Metrics != nil {
@@ -199,9 +199,10 @@ func (t *Tracer) flush(ctx context.Context, pause time.Duration) {
 	}
 	t.failing = err != nil
 	if t.failing {
-		t.cfg.Log.Warn("cannot send traces; likes are counted as before", "url", t.cfg.URL, "err", err)
+		t.cfg.Log.Warn("cannot send traces to the collector; this does not affect the counting of likes",
+			"url", t.cfg.URL, "err", err)
 	} else {
-		t.cfg.Log.Info("traces are sent again", "url", t.cfg.URL)
+		t.cfg.Log.Info("the collector accepts traces again", "url", t.cfg.URL)
 	}
 }
 

@@ -58,7 +58,7 @@ func Find(ctx context.Context, cl *kgo.Client, topic string, partition int32, ne
 	got := &resp.Topics[0].Partitions[0]
 	decompressor, ok := cl.OptValue(kgo.WithDecompressor).(kgo.Decompressor)
 	if !ok {
-		return nil, errors.New("the client has no decompressor")
+		return nil, errors.New("cannot check the record batch: the Kafka client has no decompressor")
 	}
 	opts := kgo.ProcessFetchPartitionOpts{Offset: next, KeepControlRecords: true}
 	read, after := kgo.ProcessFetchPartition(opts, got, decompressor, nil)

@@ -38,8 +38,8 @@ const (
 	refusalHolds = 5 * time.Second
 	// calm is the length of a trial period that begins when a full disk has space again. If the disk
 	// fills up during that period, it counts as full for at least minHold, even if space is freed sooner.
-	// This minimum time doubles, up to maxHold, whenever the disk fills up in the next trial period as
-	// well. Without such a minimum time, stores could be opened and closed again and again: opening them
+	// This minimum time doubles, up to maxHold, for each further trial period in a row in which the disk fills
+	// up. Without such a minimum time, stores could be opened and closed again and again: opening them
 	// fills the disk, closing them frees the space, and each round costs a restore and two log lines.
 	calm    = 2 * time.Minute
 	minHold = 2 * time.Second

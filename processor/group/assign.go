@@ -18,9 +18,9 @@ const (
 
 // toFollow returns how much a copy is worth when a member is chosen to follow a
 // partition. In this choice, a copy that is catching up ([Behind]) is worth more than
-// an idle one ([Kept]). Otherwise an assignment would replace the follower by a member with an
-// idle copy. That would turn the replaced follower's copy into an idle one, so the next assignment
-// could switch back, and neither copy would ever become current.
+// an idle one ([Kept]). Otherwise an assignment would replace a follower that is catching up
+// with a member whose copy is idle. The replaced follower's copy would then become idle, so the next
+// assignment could switch back, and neither copy would ever become current.
 func (c Copy) toFollow() int {
 	switch c {
 	case Behind:
@@ -103,7 +103,7 @@ type assignment struct {
 
 	owner  []int // by partition: which member led it before this assignment
 	leader []int // by partition: which member leads it in this assignment
-	heir   []int // by partition: which member it moves to
+	heir   []int // by partition: which member the partition moves to
 	leads  []int // by member: how many partitions it will lead once all moves are complete
 
 	followed []int // by member: how many partitions it follows
@@ -154,8 +154,8 @@ func (a *assignment) copy(member, partition int) Copy {
 	return a.members[member].copies[int32(partition)]
 }
 
-// level evens out the load: it takes partitions from members that lead more than their
-// share, and gives them to members that lead fewer.
+// level evens out the load: it moves partitions from members that lead more than their
+// share to members that lead less than their share.
 func (a *assignment) level() {
 	share := a.shares()
 	for {

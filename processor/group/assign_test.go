@@ -75,7 +75,7 @@ func (g *simGroup) rebalance() (again bool) {
 			moves++
 			load[slices.Index(g.members, old)]++
 		case old == nil && g.standbys > 0:
-			// A member that cannot follow gets its share without a copy.
+			// A member that is unable to follow partitions may get a partition without having a copy of it.
 			for j, c := range candidates {
 				if c.copies[p] == Current && candidates[i].copies[p] != Current && candidates[i].follows {
 					g.t.Fatalf("partition %d has no leader and goes to member %d, which lacks a current copy, "+

@@ -13,7 +13,7 @@ const (
 	trustFor = time.Minute
 	// maxDelay is the longest normal delay of a heartbeat. A longer delay suggests that this process
 	// lacks CPU time. Peers on the same machine may then be too slow to send their heartbeats. So
-	// for the duration slowFor after such a delay, silence alone does not make a peer count as dead.
+	// after such a delay, silence alone does not make a peer count as dead until slowFor has passed.
 	maxDelay = 100 * time.Millisecond
 	slowFor  = 10 * time.Second
 )
@@ -172,6 +172,6 @@ func (d *detector) unreachable(began, now time.Time, id ID, vacant bool) bool {
 		return false
 	}
 	p.removed, d.removed = true, now
-	p.reached, p.lost = false, false // a living peer must be reached again before it can count as lost again
+	p.reached, p.lost = false, false // if the peer is alive, it is not suspected until it has been reached again
 	return true
 }

@@ -5,7 +5,7 @@
 // six seconds by default (COUNTER_SESSION_TIMEOUT). A takeover need not wait for the
 // timeout: the new leader of a partition fences the old one, which can then commit nothing.
 // To notice a death sooner, processors watch each other. Each processor has a TCP connection
-// to every other one; in a group of more than 32, it connects to only four. Each connection
+// to every other one; in a group of more than 32, each processor connects to only four others. Each connection
 // carries a heartbeat five times a second. When a connection breaks and cannot be opened
 // again, the process at its other end counts as dead. The processor that notices this asks
 // Kafka to remove the dead member. Then all remaining members join the group again.
@@ -27,6 +27,6 @@
 // A partition leaves a living member only when its next leader has a current copy. If the
 // next leader cannot follow partitions, the partition moves without such a copy.
 //
-// The detector has no clock and no I/O. Its caller reports what happened to the
-// connections, and the detector decides which process is dead.
+// The type detector decides which process is dead. It has no clock and no I/O: its
+// caller reports what happened to the connections.
 package group

@@ -18,9 +18,9 @@ const redialInterval = time.Second
 const (
 	// maxNotices is the greatest number of notices (see [notice]) that can wait to be sent to one peer.
 	maxNotices = 8
-	// warnAfter is the time without a connection to a new peer after which this
-	// process logs a warning. It is longer than the default session timeout, so a
-	// dead peer leaves the group before it can cause the warning.
+	// warnAfter is how long this process tries to connect to a new peer before it
+	// logs a warning. This time is longer than the default session timeout, so a
+	// dead peer is out of the group before it can cause the warning.
 	warnAfter = 15 * time.Second
 )
 

@@ -70,7 +70,7 @@ const version = 1
 // longest is the maximum length of a string, in bytes.
 const longest = 1 << 10
 
-var errEncoding = errors.New("not in a known encoding")
+var errEncoding = errors.New("the user data from another group member is not in a known encoding")
 
 // appendSelf appends the data that a member sends when it joins: its id and its address.
 func appendSelf(b []byte, id ID, addr string) []byte {
@@ -119,8 +119,8 @@ func parseFollowed(b []byte) (followed []Followed) {
 	return followed
 }
 
-// eachPartition reads a list in which each partition is followed by one byte, and calls
-// the function see for each entry. It returns false if b does not hold a complete list.
+// eachPartition reads a list whose entries consist of a partition number and one byte. It calls
+// the given function for each entry. It returns false if b does not hold a complete list.
 func eachPartition(b []byte, see func(partition int32, about byte)) bool {
 	const size = 4 + 1
 	if len(b) < 2 || len(b) < 2+size*int(binary.BigEndian.Uint16(b)) {
@@ -133,7 +133,7 @@ func eachPartition(b []byte, see func(partition int32, about byte)) bool {
 	return true
 }
 
-// appendMembers appends the list of the members that the receiver of an assignment has to watch.
+// appendMembers appends a list of members to an assignment. The assignment's receiver has to watch these members.
 func appendMembers(b []byte, members []Member) []byte {
 	b = binary.BigEndian.AppendUint16(append(b, version), uint16(len(members)))
 	for _, m := range members {

@@ -15,8 +15,8 @@ import (
 const (
 	// removalTimeout bounds the request that removes a dead member.
 	removalTimeout = 5 * time.Second
-	// mostRejoins bounds how often a member joins again within rejoinSpan because of
-	// a peer's notice. Beyond that limit, the member ignores notices and waits until
+	// A peer's notice (see [notice]) makes a member join the group again, but at most mostRejoins
+	// times within rejoinSpan. Beyond that limit, the member ignores notices and waits until
 	// Kafka reports the rebalance.
 	mostRejoins = 20
 	rejoinSpan  = 10 * time.Second
@@ -90,7 +90,7 @@ func (m *Membership) joined(members []Member, followed []Followed) {
 	m.mu.Unlock()
 	m.peers.update(m.group, members)
 	if missed >= 0 {
-		go m.follow(missed) // the client, which calls this method, may hold a lock that m.follow needs
+		go m.follow(missed) // in a goroutine: the Kafka client calls joined, and may hold a lock that m.follow needs
 	}
 }
 
@@ -119,8 +119,8 @@ func (m *Membership) Leave(ctx context.Context) error {
 	return nil
 }
 
-// follow joins the group again because a peer has sent a notice that it is joining or
-// leaving. The notice is ignored if its generation is older than this member's generation.
+// follow handles a peer's notice that the peer is joining or leaving: this member then joins the
+// group again. The notice is ignored if its generation is older than this member's generation.
 func (m *Membership) follow(generation int32) {
 	if m.behind(generation) {
 		m.Rejoin()

@@ -77,7 +77,7 @@ func Listen(cfg Config) *Peers {
 		l, err = p.network.Listen("tcp", net.JoinHostPort(host, port))
 	}
 	if err != nil {
-		p.log.Warn("cannot listen for other processors: if this process dies, they take over only after COUNTER_SESSION_TIMEOUT; "+
+		p.log.Warn("cannot listen for other processors: if this process dies, its partitions are taken over only after COUNTER_SESSION_TIMEOUT; "+
 			"set COUNTER_PEER_ADDR to a free address of this machine", "addr", cfg.Addr, "err", err)
 		return p
 	}
@@ -216,7 +216,7 @@ func (p *Peers) unreachable(began time.Time, l *link, err error) bool {
 	peer := p.detector.peers[l.peer]
 	if peer != nil && !peer.reached && now.Sub(l.since) > warnAfter && !p.warned {
 		p.warned = true
-		p.log.Warn("cannot connect to another processor: if no peer can reach it, its death is noticed only after COUNTER_SESSION_TIMEOUT; "+
+		p.log.Warn("cannot connect to another processor: if no peer can reach that processor and it dies, its partitions are taken over only after COUNTER_SESSION_TIMEOUT; "+
 			"open the port, or set COUNTER_PEER_ADDR on that processor", "addr", l.addr, "err", err)
 	}
 	return p.detector.unreachable(began, now, l.peer, isVacant(err))

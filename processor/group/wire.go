@@ -14,6 +14,8 @@ import (
 //
 //	"LIKE" | the highest version that the sender supports (1) | the sender's id (16)
 //
+// Numbers in parentheses are lengths in bytes.
+//
 // The accepting processor adds one byte to its greeting. The byte is 1 if the connecting processor is
 // known as a member of a shared group. Otherwise the byte is 0, and the accepting processor closes the
 // connection. Both processors use the lower of their two versions. Then messages follow,
@@ -86,7 +88,7 @@ func readGreeting(r io.Reader) (id ID, err error) {
 // process as a member of its groups.
 func greet(conn net.Conn, self, peer ID) error {
 	if _, err := conn.Write(greeting(self)); err != nil {
-		return fmt.Errorf("greet: %w", err)
+		return fmt.Errorf("send the greeting to another processor: %w", err)
 	}
 	id, err := readGreeting(conn)
 	if err != nil {

@@ -47,10 +47,10 @@ func (l *batchLimits) outdated() bool {
 	return l.refused
 }
 
-// learn takes the limits from the topics' configurations. If a topic has refused a
-// batch since the last call, learn takes the topic's configured limit only if this limit is lower
-// than the limit before the refusal. A configured limit that is not lower may be out of date:
-// the broker that returned it may not know yet that somebody has lowered the limit.
+// learn takes the limits from the topics' configurations. A refused batch suggests that somebody
+// has lowered a limit, but the broker that returned the configurations may not know the new value yet.
+// So if a batch was refused since the last call, learn takes a configured limit only if it
+// is lower than the limit before the refusal.
 func (l *batchLimits) learn(configs kadm.ResourceConfigs) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

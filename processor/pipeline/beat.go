@@ -4,16 +4,16 @@ import "time"
 
 // A like waits twice on its way to a running count: for a transaction of PARTITION, and for one of
 // COUNT. If each task kept its own pace, the like would wait half a commit interval each time, on average.
-// So all tasks follow the same beat: time is divided into intervals. In each interval, a task that has
-// no backlog begins one transaction with sums or running counts. Tasks of PARTITION that have likes
-// commit together, at the start of an interval. A task of COUNT commits as soon as the sums of these
-// PARTITION tasks have arrived.
+// To save one of these waits, all tasks follow the same beat: time is divided into intervals. In each
+// interval, a task that has no backlog begins one transaction with sums or running counts. All PARTITION tasks
+// with likes to send commit together, at the start of an interval. A COUNT task commits as soon as the sums of
+// these PARTITION tasks have arrived.
 //
 // Only speed depends on the beat. If the processors' clocks differ, a like
 // waits as long as it would without a beat.
 
 // beatOf returns the beginning of the interval that contains t. Like t, the result follows the
-// monotonic clock, so setting the system clock makes no wait longer.
+// monotonic clock, so setting the system clock cannot prolong a wait.
 func beatOf(t time.Time, interval time.Duration) time.Time {
 	return t.Add(-t.Sub(t.Truncate(interval)))
 }

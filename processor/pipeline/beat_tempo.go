@@ -7,7 +7,7 @@ import (
 
 // tempo chooses the interval of the beat. While transactions are quick, the brokers and this process have room
 // for more of them, so tasks use the short interval. Under load, transactions take longer, and tasks return to
-// the configured intervals. Its methods may be called by several goroutines.
+// the configured intervals. A tempo is safe for concurrent use.
 type tempo struct {
 	short time.Duration // Config.ShortInterval
 	usual atomic.Int64  // moving average of the duration of this process's transactions
@@ -16,7 +16,7 @@ type tempo struct {
 // committed notes how long a transaction took. If two calls overlap, one of them may have no effect.
 func (t *tempo) committed(took time.Duration) {
 	usual := time.Duration(t.usual.Load())
-	took = min(took, 2*t.short) // a single pause of a broker is not load
+	took = min(took, 2*t.short) // capped, so that a single pause of a broker is not mistaken for load
 	t.usual.Store(int64(usual + (took-usual)/16))
 }
 

@@ -50,7 +50,7 @@ func TestIntervalFollowsTheLoad(t *testing.T) {
 }
 
 // Under a steady stream, likes are fetched only shortly before each commit, and not as each of them arrives.
-// TestALikeWaitsOnce shows that they still reach that commit.
+// TestALikeWaitsOnce shows that the likes are still fetched in time for that commit.
 func TestLikesAreFetchedBeforeTheBeat(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cluster, cfg, network := clusterWith(t, nil, 9092)

@@ -47,7 +47,7 @@ func TestALikeWaitsOnce(t *testing.T) {
 		}
 		slices.Sort(waits)
 		if median := waits[n/2]; median > cfg.CommitInterval*3/4 {
-			t.Errorf("half of the likes have waited for %v or longer", median)
+			t.Errorf("the median wait of a like is %v, want at most three quarters of the commit interval", median)
 		}
 	})
 }

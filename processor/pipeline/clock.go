@@ -10,7 +10,7 @@ import (
 )
 
 // brokerClock converts between this machine's clock, "ours", and the brokers'
-// clock, which puts likes into their minutes. It compares the two by the
+// clock, which gives each like its timestamp. It compares the two clocks by the
 // timestamps that brokers give to our own records. Before the first comparison,
 // the clocks are taken to be equal.
 //
@@ -30,7 +30,7 @@ type brokerClock struct {
 }
 
 const (
-	// clockInterval is the least time between two looks of a task at the brokers' clock.
+	// clockInterval is the least time that a task waits before it compares the two clocks again.
 	clockInterval = 10 * time.Second
 	// believeAfter is how long a jump ahead must have lasted to be accepted.
 	believeAfter = 5 * time.Minute
@@ -41,7 +41,7 @@ const (
 )
 
 // at returns the earliest and the latest time that the brokers' clock can have
-// shown when ours showed t. The two differ if our clock was set, or if this
+// shown when ours showed t. These two times differ if our clock was set, or if this
 // machine slept: then it is uncertain how much time has passed, until the clocks
 // are compared again. known is false before the first comparison.
 func (c *brokerClock) at(t time.Time) (earliest, latest time.Time, known bool) {
@@ -75,7 +75,7 @@ func (c *brokerClock) toOurs(t time.Time) time.Time {
 }
 
 // learn takes stamp, the timestamp that a broker gave to a record, and two times
-// of our clock: one before the broker did that, and one after it. A timestamp
+// of our clock: one from before the broker stamped the record, and one from afterward. A timestamp
 // counts as a jump if it is ahead of the accepted time by more than the given
 // duration. learn returns how far, at least, our clock is ahead of the broker's;
 // the result is negative if our clock is behind.
@@ -115,7 +115,8 @@ func (w *worker) learnClock(log *slog.Logger, rec *kgo.Record, before, after tim
 	skew := w.clock.learn(rec.Timestamp, before, after, w.jump())
 	w.metrics.skew.Set(skew.Seconds())
 	if skew.Abs() > maxSkew && w.news("clock", time.Now().Truncate(time.Hour).String()) {
-		log.Warn("the clock of this machine differs from the broker's, which decides the minute of a like: synchronize them", "ahead", skew.Round(time.Millisecond))
+		log.Warn("the clock of this machine differs from the broker's clock, which gives likes their timestamps: synchronize them",
+			"ahead", skew.Round(time.Millisecond))
 	}
 }
 
@@ -125,9 +126,9 @@ func (w *worker) jump() time.Duration { return max(w.cfg.Grace, minJump) }
 
 // lookAtClock compares the clocks. It reads back a record that this task has
 // committed between two instants of our clock, because only the broker's copy has
-// the broker's timestamp. It does nothing while another look is under way: a look
-// may take longer than clockInterval, and a partition can have only one
-// subscription.
+// the broker's timestamp. lookAtClock does nothing while an earlier call is still running,
+// because a partition can have only one subscription. Calls can overlap, since a call may take
+// longer than clockInterval.
 func (r *partitionRun) lookAtClock(ctx context.Context, rec *kgo.Record, before, after time.Time) {
 	if !r.atClock.CompareAndSwap(false, true) {
 		return

@@ -153,7 +153,8 @@ func (c *Config) validate() error {
 		{c.LogPartitions < 1, "no repartition partitions"},
 		{c.Replication < 1, "replication below 1"},
 		{c.Standbys < 0, "a negative number of standbys"},
-		{c.Pane < time.Millisecond || c.Pane%time.Millisecond != 0, "a pane that is not whole milliseconds"},
+		{c.Pane < time.Millisecond || c.Pane%time.Millisecond != 0,
+			"Pane is not a positive whole number of milliseconds"},
 		{c.Grace < 0, "a negative grace"},
 		{c.IdleAfter < 0, "a negative IdleAfter"},
 		{c.CommitInterval <= 0, "a commit interval that is not positive"},
@@ -164,10 +165,10 @@ func (c *Config) validate() error {
 		{c.TransactionTimeout < 0, "a negative transaction timeout"},
 		{c.Keys.Window < time.Millisecond || c.Keys.Window > window.MaxKeyWindow,
 			fmt.Sprintf("a window for idempotency keys that is not between a millisecond and %v", window.MaxKeyWindow)},
-		{c.Keys.Most < 1, "no room for an idempotency key"},
+		{c.Keys.Most < 1, "Keys.Most, the limit on the number of idempotency keys, is below 1"},
 		{c.PartRecords < 0 || c.PartRecords > partRecords,
 			fmt.Sprintf("PartRecords is %d, expected 0 to %d", c.PartRecords, partRecords)},
-		{c.Dev && c.DevInterval <= 0, "a development interval that is not positive"},
+		{c.Dev && c.DevInterval <= 0, "Dev is set, but DevInterval is not positive"},
 		{c.Stores == nil, "no stores"},
 		{c.Log == nil, "no log"},
 		{c.Metrics == nil, "no metrics"},
@@ -227,9 +228,11 @@ const (
 	// the topic still has all records that the task needs to replay.
 	keepSums = time.Hour
 	// maxDuePanes is the number of due panes at which COUNT stops folding until it has
-	// published some of them. So a backlog of hours waits in Kafka, not in memory. A new leader
-	// publishes nothing until it has folded everything that its predecessor may have folded.
-	// Otherwise its running counts could be lower than those of its predecessor. Once maxDuePanes
+	// published some of them. So a backlog of hours waits in Kafka, not in memory.
+	//
+	// The limit also matters at a takeover. A partition's new leader publishes nothing until it has
+	// folded everything that its predecessor may have folded. Otherwise the new leader's running
+	// counts could be lower than those of its predecessor. Once maxDuePanes
 	// panes are due, the new leader has folded enough and may publish: its predecessor obeyed the
 	// same limit, and so cannot have folded beyond that point.
 	maxDuePanes = 3

@@ -32,7 +32,8 @@ func (w *worker) count(ctx context.Context, base *task) (err error) {
 		}
 	}()
 	// Until the repartition topic has been replayed to its end, running counts would be lower
-	// than those already published. So note the end now, and send none before it is reached.
+	// than those already published. So note the end offset now, and send no running counts until
+	// the replay has reached that offset.
 	announceFrom, err := t.offset(ctx, atStable, w.cfg.Topics.Repartition)
 	if err != nil {
 		return err
@@ -65,7 +66,7 @@ type countRun struct {
 	runningFrom int64     // running counts are sent only once everything before this offset is folded
 	inParts     bool      // the counter is partial, or was partial and has not caught up yet
 	takenAt     time.Time // when running counts were last taken from the counter
-	announcedAt time.Time // the last instant at which running counts were sent or there were none to send
+	announcedAt time.Time // when running counts were last sent, or when none were waiting to be sent
 	caughtUpAt  endOffset // the end offset that folding has to reach before caughtUpTo advances
 	caughtUpTo  time.Time // everything that was in the partition at this instant is folded
 	announced   bool      // running counts were sent more recently than a chunk, so a chunk has the next turn
@@ -263,7 +264,7 @@ func (c *countRun) deletedUnread(ctx context.Context) error {
 	if err := c.stillOurs(ctx, c.producer, c.w.cfg.Topics.Changelog); err != nil {
 		return fmt.Errorf("the repartition topic no longer has offset %d: %w", c.counter.Next(), err)
 	}
-	return fmt.Errorf("%s/%d no longer has offset %d, although the likes from there on are not published yet",
+	return fmt.Errorf("%s/%d no longer has offset %d, although the likes from that offset on are not published yet",
 		c.w.cfg.Topics.Repartition, c.partition, c.counter.Next())
 }
 

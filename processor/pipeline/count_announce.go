@@ -9,7 +9,7 @@ import (
 // not. It does so at an operator's request. It also does so after the topic of running counts
 // was created again, because gateways would otherwise show a total of 0 for a video until its
 // next like. Each call begins at most one transaction, with some of the videos. announceAll
-// uses at most half of the allowance, and leaves the rest to videos that are being liked.
+// uses at most half of the [allowance] for running counts, and leaves the rest to videos that are being liked.
 func (c *countRun) announceAll(ctx context.Context) error {
 	topic := c.w.ids[c.w.cfg.Topics.Live]
 	if c.counter.Position().Running == topic || c.folded < c.runningFrom || c.counter.Partial() {
@@ -21,7 +21,7 @@ func (c *countRun) announceAll(ctx context.Context) error {
 	}
 	page, err := c.store.List(c.allUpTo, limit)
 	if err != nil {
-		return fmt.Errorf("announce all videos: %w", err)
+		return fmt.Errorf("list the store's videos in order to send their running counts: %w", err)
 	}
 	if len(page) == 0 {
 		c.counter.AllAnnounced(topic)

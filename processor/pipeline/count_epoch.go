@@ -61,9 +61,9 @@ func (t *task) epochEnd(ctx context.Context, topic string, epoch int32) (int64, 
 }
 
 // hasPosition reports whether the changelog still has the last record that the store
-// has applied. The record at that offset counts only if its value equals the store's position.
+// has applied. The record at that offset is taken to be the same record only if its value equals the store's position.
 func (t *countTask) hasPosition(ctx context.Context, head *state.Head) (same bool, err error) {
-	errFirst := errors.New("only the first record is needed")
+	errFirst := errors.New("reading of the changelog stopped on purpose: only one record is needed")
 	err = t.w.readCommitted(ctx, t.w.cfg.Topics.Changelog, t.partition, head.Changelog-1, func(r *kgo.Record) error {
 		same = head.HasPosition && r.Offset == head.Changelog-1 && bytes.Equal(r.Value, head.Position.Append(nil))
 		return errFirst

@@ -54,7 +54,7 @@ func (t *countTask) writeFirstPosition(ctx context.Context, r *leadership) error
 // firstSums returns the first batch of the repartition partition, or nil if it has none.
 func (t *countTask) firstSums(ctx context.Context) (first *window.Batch, err error) {
 	topic := t.w.cfg.Topics.Repartition
-	errFound := errors.New("only the first batch is needed")
+	errFound := errors.New("reading of the repartition topic stopped on purpose: only the first batch is needed")
 	err = t.w.readCommitted(ctx, topic, t.partition, -1, func(r *kgo.Record) error {
 		b, err := window.ParseBatch(r.Value)
 		if r.Attrs.IsControl() || err != nil || b.Topic != t.w.ids[topic] {
@@ -70,8 +70,8 @@ func (t *countTask) firstSums(ctx context.Context) (first *window.Batch, err err
 }
 
 // hasAllLikes reports whether the ingestion topic is sure to have every like that was ever counted.
-// For that, all its partitions must begin at offset 0, and the topic of positions must have no position.
-// A position could mean that likes were counted from an earlier ingestion topic, which was then replaced.
+// For that, all its partitions must begin at offset 0, and no PARTITION task may have a stored position.
+// Such a position could mean that likes were counted from an earlier ingestion topic, which was then replaced.
 func (w *worker) hasAllLikes(ctx context.Context) (bool, error) {
 	topics := w.cfg.Topics
 	starts, err := w.startOffsets(ctx, topics.Ingestion, topics.Positions)

@@ -18,8 +18,8 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// The topics of COUNT are deleted. In most cases, the ingestion topic has also lost old likes. The first
-// processor to start has no store. It must exit. Otherwise it would begin all totals at 0,
+// The topics of COUNT are deleted. In most test cases, the ingestion topic has also lost old likes. The first
+// processor to start has no store, and must exit. Otherwise it would begin all totals at 0,
 // and the processor that has the stores would later wipe them as outdated.
 func TestTotalsWaitForTheProcessorWithTheStore(t *testing.T) {
 	race.SkipSlow(t)
@@ -216,7 +216,7 @@ func (d *splitStores) Destroy(p int) error {
 	return d.of(p).Destroy(p)
 }
 
-// A store that no task uses is deleted, but only once another processor publishes its partition.
+// An unused store is deleted, but only after another processor has published counts of the store's partition.
 func TestUnusedStoreWaitsForASuccessor(t *testing.T) {
 	race.SkipSlow(t)
 	for name, publishes := range map[string]bool{"the successor publishes": true, "the successor is held up": false} {

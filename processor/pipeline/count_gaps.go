@@ -9,9 +9,9 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// A batch that does not continue the chain of its ingestion partition shows that
-// Kafka has lost records. It has lost either earlier batches or positions of the PARTITION
-// task. If positions are lost, that task sends likes that it has already sent.
+// The batches made from one ingestion partition form a chain: each batch begins where the previous one ended.
+// A batch that breaks the chain shows that Kafka has lost records: either earlier batches, or positions of
+// the PARTITION task. If positions are lost, that task sends likes that it has already sent.
 // In both cases, COUNT skips the batch and asks the PARTITION task to resume at the
 // end of the chain in the repartition partition. The PARTITION task then sends any
 // missing likes again.
@@ -73,10 +73,11 @@ func (c *countRun) askForGaps(ctx context.Context) {
 			err := c.ask(ctx, ingestion)
 			switch {
 			case err == nil:
-				c.log.Error("Kafka has lost sums or positions of likes that were not published yet: these likes are read again, all counts are kept; look for a broker that lost its disk",
+				c.log.Error("Kafka has lost the sums of some unpublished likes, or the record of how far likes were read: these likes are read again, all counts are kept; look for a broker that lost its disk",
 					"topic", c.w.cfg.Topics.Repartition, "ingestion_partition", ingestion)
 			case ctx.Err() == nil:
-				c.log.Debug("cannot ask for likes that are missing", "ingestion_partition", ingestion, "err", err)
+				c.log.Debug("cannot ask the PARTITION task to send the missing likes again",
+					"ingestion_partition", ingestion, "err", err)
 			}
 		})
 	}

@@ -17,7 +17,7 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// storeFaults are the reasons why a store cannot be used to write the changelog's lost counts again.
+// storeFaults are the reasons why a store cannot be used to repair a changelog that has lost counts.
 type storeFaults struct {
 	// partial reports that the store was only partly brought up to date. Such a store was
 	// filled from an incomplete changelog, or has newer counts than its position shows.
@@ -54,8 +54,8 @@ func (t *countTask) inspect(ctx context.Context, store state.Store, pos *window.
 // partitions, and some totals would never be found. So checkOwner returns an error that ends the process.
 func (t *countTask) checkOwner(pos *window.Position, faults storeFaults) error {
 	cfg := t.w.cfg
-	// If the new number of partitions is a divisor of the old number, every video of a remaining store still
-	// belongs to that store's partition. Then only two things reveal the change: the stores of partitions
+	// If the new number of partitions is a divisor of the old number, the videos in the stores of the remaining
+	// partitions do not move. Then only two things reveal the change: the stores of partitions
 	// that no longer exist, and the marker file of the old changelog (see markerPrefix).
 	for _, p := range t.w.stores.all() {
 		if int(p) >= cfg.LogPartitions {
@@ -67,7 +67,7 @@ func (t *countTask) checkOwner(pos *window.Position, faults storeFaults) error {
 	if err != nil || !changed && !faults.foreign {
 		return err
 	}
-	return stopf("the store count-%d was filled when %s had another number of partitions than %d: stop all processors, delete the topics %[2]s and %[4]s, set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS to the previous number, and start them again",
+	return stopf("the store count-%d was filled when %s had a different number of partitions than the present %d: stop all processors, delete the topics %[2]s and %[4]s, set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS to the previous number, and start them again",
 		t.partition, cfg.Topics.Repartition, cfg.LogPartitions, cfg.Topics.Changelog)
 }
 
@@ -98,8 +98,8 @@ func (t *countTask) checkReplay(ctx context.Context, pos *window.Position) error
 	return nil
 }
 
-// replayable returns the progress that a replay from a position would reach with the records that the repartition
-// partition has now. It reports whether that is enough to count the likes of all final counts in pos.Written again.
+// replayable returns how far a replay from pos would get, given the current records of the repartition partition.
+// It also reports whether the replay would get far enough to rebuild all final counts in pos.Written.
 func (t *countTask) replayable(
 	ctx context.Context, pos *window.Position,
 ) (reached window.Progress, enough bool, err error) {
@@ -113,7 +113,7 @@ func (t *countTask) replayable(
 			last = max(last, written.Pane)
 		}
 	}
-	errEnough := errors.New("no more records are needed")
+	errEnough := errors.New("reading of the repartition topic stopped on purpose: no more records are needed")
 	err = t.w.readCommitted(ctx, topic, t.partition, pos.Replay, func(r *kgo.Record) error {
 		if b, err := window.ParseBatch(r.Value); err == nil && !r.Attrs.IsControl() && b.Topic == pos.From {
 			_ = reached.Fold(&b) // a batch that follows a gap changes nothing, as in a replay

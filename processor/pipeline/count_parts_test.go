@@ -14,7 +14,7 @@ import (
 	"distributed-counter/likes"
 )
 
-// The videos that are liked in one minute need several times the available memory. They are
+// So many videos are liked in one minute that their counts need several times the available memory. The videos are
 // counted in several parts, and each final count is published exactly once and on time. Meanwhile the
 // processor reports why running counts wait.
 func TestMoreVideosThanMemory(t *testing.T) {
@@ -61,7 +61,7 @@ func TestMoreVideosThanMemory(t *testing.T) {
 			})
 		}
 		if n := counters(t, cfg)["likes_parts_total"]; n < minutes {
-			t.Errorf("the topic was read again %v times, want at least %d; "+
+			t.Errorf("likes_parts_total is %v, want at least %d; "+
 				"the test has too few videos to fill the memory", n, minutes)
 		}
 		stop()
@@ -98,7 +98,7 @@ func TestPartWaitsForItsPane(t *testing.T) {
 		likeAll(t, cfg, cl, videos)
 		time.Sleep(2 * time.Minute)
 		if counters(t, cfg)["likes_parts_total"] == 0 {
-			t.Error("the topic was not read again; the test has too few videos to fill the memory")
+			t.Error("the videos were not counted in several parts; the test has too few videos to fill the memory")
 		}
 		time.Sleep(2 * time.Minute)
 		if n := counters(t, cfg)["likes_final_counts_total"]; n != videos {

@@ -42,9 +42,9 @@ func (r *changelogRepair) addAll(videos map[string]bool) {
 }
 
 // checkChangelog looks for foreign and for lost records in the changelog after a transaction.
-// The caller passes the last changelog record of the transaction, and the number of changelog
-// records in the transaction. The offset of that record should exceed the offset of the task's previous
-// record by that number, plus one for the marker that ended the previous transaction. A higher offset
+// The caller passes the last changelog record of the transaction, and the number n of changelog
+// records in the transaction. Since the task's previous transaction, the offset should have grown by n + 1:
+// the marker that ended the previous transaction also takes an offset. A higher offset
 // suggests foreign records, and a lower offset shows that records are lost.
 func (c *countRun) checkChangelog(ctx context.Context, last *kgo.Record, records int) error {
 	from := c.repair.written + 1

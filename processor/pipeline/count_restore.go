@@ -60,7 +60,7 @@ func (t *countTask) restore(ctx context.Context) (*leadership, error) {
 	if head.Changelog > 0 && !head.HasPosition && !t.restoring {
 		// Without a position, a store does not show from which changelog it was filled, and
 		// that changelog may have been deleted since.
-		t.log.Info("restoring from nothing: an earlier process did not finish restoring the store")
+		t.log.Info("rebuilding the store from the changelog: an earlier process left the store half restored")
 		head, err = state.Head{}, store.Wipe()
 	}
 	t.restoring = true
@@ -68,7 +68,7 @@ func (t *countTask) restore(ctx context.Context) (*leadership, error) {
 		err = t.follow(ctx, r, &head)
 	}
 	for errors.Is(err, errErased) {
-		t.log.Info("restoring from nothing: an operator has erased videos")
+		t.log.Info("rebuilding the store from the changelog: an operator has erased videos")
 		head = state.Head{}
 		if err = r.store.Wipe(); err == nil {
 			err = t.follow(ctx, r, &head)
@@ -112,7 +112,7 @@ func (t *countTask) openStore() (state.Store, state.Head, error) {
 		}
 	}
 	if damaged(err) {
-		t.log.Warn("restoring from nothing: the store is damaged, or of another version", "err", err)
+		t.log.Warn("rebuilding the store from the changelog: the old store is damaged, or has the format of another version", "err", err)
 		if err = t.w.cfg.Stores.Destroy(p); err == nil {
 			head = state.Head{}
 			store, err = t.w.cfg.Stores.Open(p)
@@ -121,7 +121,7 @@ func (t *countTask) openStore() (state.Store, state.Head, error) {
 	if err != nil {
 		return nil, head, fmt.Errorf("open store: %w", err)
 	}
-	t.w.markPartitions() // writes a file, so it must follow Open, which fails if the disk is too full
+	t.w.markPartitions() // this call writes a file, so it comes after Open has checked that the disk has space
 	return store, head, nil
 }
 
@@ -232,7 +232,7 @@ func (t *countTask) newFollower(
 }
 
 // see applies one changelog record to the store. It skips records that other programs wrote,
-// and records that the store already had before the restore.
+// and it skips records that the store already had before the restore.
 func (t *countTask) see(r *leadership, rec *kgo.Record, had *state.Head, f *state.Follower) error {
 	next := rec.Offset + 1
 	if string(rec.Key) == string(positionKey) {

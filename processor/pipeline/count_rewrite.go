@@ -82,7 +82,7 @@ func (t *countTask) reconcile(ctx context.Context, r *leadership, head state.Hea
 	}
 	if wipe {
 		done() // awaitRewrites need not wait for the restore that follows
-		t.log.Warn("restoring from nothing: the store does not fit the changelog", "err", why)
+		t.log.Warn("rebuilding the store from the changelog: the old store does not match the changelog", "err", why)
 		if err := r.store.Wipe(); err != nil {
 			return err
 		}
@@ -131,7 +131,7 @@ func (w *worker) awaitRewrites(ctx context.Context) {
 }
 
 // rewriteAll handles a changelog that has lost its newest records while this task was active.
-// The task has written more records since then, so no restore would notice the loss. Therefore
+// The task has appended more records after the loss, so a later restore would not notice the gap. Therefore
 // all videos are written again. rewriteAll always returns an error, so that the
 // task begins again.
 func (c *countRun) rewriteAll(ctx context.Context) error {
@@ -162,8 +162,8 @@ func (t *countTask) complete(ctx context.Context, r *leadership, head state.Head
 
 // rewrite copies videos from the store to the changelog. It copies every video that has counts
 // in the given pane or in a later one. Then it writes the store's position. If
-// the copy takes several transactions, all but the last one write an incomplete
-// position, so that no other processor starts from incomplete counts.
+// the copy takes several transactions, each transaction except the last writes a position that is marked as
+// incomplete, so that no other processor starts from incomplete counts.
 func (t *countTask) rewrite(
 	ctx context.Context, r *leadership, head state.Head, since likes.Pane,
 ) (written int, err error) {
@@ -227,7 +227,7 @@ func (t *countTask) rewrite(
 // unfinishedRewrite returns the error that ends the process if another processor began to rewrite
 // the changelog but did not finish, and this processor's store lacks some of the counts that are needed.
 func (t *countTask) unfinishedRewrite() error {
-	return stopf("%s/%d is incomplete because another processor did not finish rewriting it: start that processor again with the same COUNTER_DATA_DIR; if that folder is lost, stop all processors, delete the topic %[1]s, and start the processors again to rebuild the topic from the remaining stores; a partition of which no processor has a store then loses its totals",
+	return stopf("%s/%d is incomplete because another processor did not finish rewriting it: start that processor again with the same COUNTER_DATA_DIR; if that folder is lost, stop all processors, delete the topic %[1]s, and start the processors again to rebuild the topic from the remaining stores; if no processor has a store of some partition, the totals of that partition are then lost",
 		t.w.cfg.Topics.Changelog, t.partition)
 }
 

@@ -35,8 +35,8 @@ const (
 )
 
 // scrub slowly reads a partition of the changelog from its start to its end, again and again.
-// Without a scrub, old records would be read only when a store is rebuilt from nothing. By then, no store
-// might be left from which damaged records could be repaired. See decision 34 in docs/decisions.
+// Without a scrub, old records would be read only when a store is rebuilt from nothing. By then, there might
+// be no store left from which to repair damaged records. See decision 34 in docs/decisions.
 type scrub struct {
 	t        *task
 	requests requests
@@ -77,7 +77,7 @@ func (s *scrub) run(ctx context.Context) {
 			if !s.damaged {
 				s.damaged = true
 				s.t.w.metrics.damagedChangelogs.Inc()
-				s.t.log.Error("a restore would fail on the changelog: counting goes on, keep the stores until this is mended", "err", err)
+				s.t.log.Error("a restore would fail because part of the changelog cannot be read: counting goes on; keep the stores until the changelog is repaired", "err", err)
 			}
 		case errors.Is(err, kerr.OffsetOutOfRange):
 			s.next = -1

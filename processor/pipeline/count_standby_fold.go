@@ -10,9 +10,10 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// A standby of COUNT folds the repartition topic as the active task does, so that it need not replay the unpublished
-// likes when it takes over. That only saves time. So the standby drops its counter whenever something is unusual,
-// and leaves the unusual case to the replay of the active task.
+// A standby of COUNT folds the repartition topic into a counter, as the active task does. Then the standby need not
+// replay the unpublished likes when it takes over. This head start only saves time; no count depends on it. So the
+// standby simply drops its counter whenever something unusual happens. If it takes over without a counter, it
+// replays the likes.
 
 // headStart is what a standby has folded.
 type headStart struct {
@@ -38,8 +39,8 @@ func (f *standbyFolder) ready() <-chan struct{} {
 	return f.batches.ready
 }
 
-// follow moves the counter to the position of a store that is current. It begins a new counter
-// if there is none, or if the position does not fit.
+// follow moves the counter to the position of the store, which must be current. It begins a new counter
+// if there is none, or if the position does not fit the existing counter.
 func (f *standbyFolder) follow(head *state.Head) {
 	if !head.HasPosition || head.Changelog == f.changelog {
 		return
@@ -91,7 +92,8 @@ func (f *standbyFolder) hasRoom() bool {
 	return (most == 0 || all <= most) && f.counter.DuePanes() < maxDuePanes
 }
 
-// giveUp drops the counter until the next pane is published. A new counter would fail in the same way before that.
+// giveUp drops the counter. No new counter begins until the next pane is published, because an earlier
+// attempt would fold the same records, and fail in the same way.
 func (f *standbyFolder) giveUp() {
 	f.notBefore = f.counter.Position().Published + 1
 	f.log.Debug("the standby stops folding until the next pane is published", "offset", f.next)
@@ -112,8 +114,8 @@ func (f *standbyFolder) close() {
 	}
 }
 
-// standbyMemory returns how much memory the videos of all tasks may take before standbys drop their counters, in
-// bytes. The rest is left for the growth of the active tasks. The result is 0 if there is no limit.
+// standbyMemory returns a limit in bytes. If the videos of all tasks take more memory than this, standbys drop their
+// counters. The limit is below Memory.Videos, so that the active tasks have room to grow. 0 means no limit.
 func (w *worker) standbyMemory() int { return w.cfg.Memory.Videos / 4 * 3 }
 
 // takeCounter returns the counter with which a task begins to lead. That is the standby's counter only if a replay

@@ -66,8 +66,8 @@ func (s *storeUse) find(partitions []int) {
 // get its partitions back. If it still has their stores then, it need not restore them.
 //
 // A store is deleted only if another processor has published counts of its partition since the
-// store was last used. If the partition's new leader has not published, a damaged changelog may be holding it up,
-// and then this store may be the only copy of the totals.
+// store was last used. If the partition's new leader has published nothing, the reason may be a damaged
+// changelog. In that case, this store may be the only copy of the totals.
 func (w *worker) deleteUnused(ctx context.Context, joined bool) {
 	expired := w.stores.expired(joined)
 	if len(expired) == 0 {

@@ -13,7 +13,7 @@ import (
 )
 
 // Final counts are committed together with a position in the changelog. Kafka can
-// lose that position and keep the final counts. To rebuild the totals in the changelog, the task then
+// lose that position but keep the final counts. To rebuild the totals in the changelog, the task then
 // recounts the likes of these final counts. But it does not write the final counts a
 // second time. The last records of the aggregation topics show which final counts exist.
 //
@@ -45,8 +45,8 @@ func (t *countTask) logWritten() {
 		"topic", t.w.cfg.Topics.Changelog)
 }
 
-// findWritten looks in the aggregation topics for final counts that, according to the
-// position, have not been published yet. It records them in [window.Position.Written], and
+// findWritten looks for final counts that are already in the aggregation topics, although the
+// position shows them as unpublished. It records them in [window.Position.Written], and
 // reports whether there are any.
 func (t *countTask) findWritten(ctx context.Context, pos *window.Position) (bool, error) {
 	ahead := false

@@ -35,15 +35,15 @@
 //
 //   - per process: [Run]; worker.watch, which lists end offsets once a second;
 //     watchTopics and watchIdentity, which look for topics that were changed or
-//     deleted; two readers, which poll for all tasks; a goroutine for each
-//     partition whose task is far behind, or that a reader's client cannot read at the
-//     moment; up to maxJobs background jobs; the connections to other processors,
+//     deleted; two readers, which poll Kafka on behalf of all tasks; a goroutine for each
+//     partition whose task is far behind; a goroutine for each partition that a reader's client cannot read
+//     at the moment; up to maxJobs background jobs; the connections to other processors,
 //     in package group
 //   - per stage: member.run, which commits offsets, and the group callbacks of
 //     the client
 //   - per task: task.run; while a transaction is under way, a second goroutine
 //     that commits it; in COUNT, a goroutine that writes the store's write-back buffer
-//     to disk; in PARTITION, goroutines that read old idempotency keys, and
+//     to disk, and one that scrubs the changelog; in PARTITION, goroutines that read old idempotency keys, and
 //     now and then a short-lived one that looks at the brokers' clock; in
 //     development, a goroutine that creates likes
 //

@@ -32,7 +32,7 @@ type link struct {
 	hangs   atomic.Bool   // if true, nothing arrives any more, but connections stay open
 
 	mu   sync.Mutex // guards the rest
-	paid time.Time  // when everything sent so far would have been sent at the rate of the quota
+	paid time.Time  // when sending would end if all bytes so far were sent at the rate of the quota
 	free time.Time  // when everything sent so far has arrived
 }
 

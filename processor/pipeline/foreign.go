@@ -19,8 +19,8 @@ type foreignData struct {
 	logged time.Time  // when the last line was logged
 }
 
-// holdError is an error that stops the work on one partition only: data that a
-// processor wrote there is missing, or this processor cannot read it. The task
+// holdError is an error that stops the work on one partition only. It means that some of a
+// processor's data in that partition is missing, or that this processor cannot read the data. The task
 // tries again every holdPause, since an operator or another processor may fix the
 // cause. The text of the error states what to do.
 type holdError struct{ text string }
@@ -49,7 +49,7 @@ func (t *task) passRecord(rec *kgo.Record, reason error) error {
 	if ours(rec.Value) {
 		return t.unknownRecord(rec, reason)
 	}
-	t.w.passOver(t.log, rec.Topic, rec.Offset, len(rec.Value), fmt.Errorf("no processor wrote it: %w", reason))
+	t.w.passOver(t.log, rec.Topic, rec.Offset, len(rec.Value), fmt.Errorf("no processor wrote this record: %w", reason))
 	return nil
 }
 
@@ -77,15 +77,15 @@ func (t *task) passKey(rec *kgo.Record) {
 	t.w.passOver(t.log, rec.Topic, rec.Offset, len(rec.Value), fmt.Errorf("no processor writes the key %.20q", rec.Key))
 }
 
-// passBatch is like [task.passRecord], but for a record batch that cannot be read. If the
-// batch is intact (its bytes have not changed since it was written), no processor can have
-// written it, so it is skipped. A processor's intact batches are always readable: they stay
+// passBatch is like [task.passRecord], but for a record batch that cannot be read. A batch is intact
+// if its bytes have not changed since it was written. A processor's intact batches are always readable: they stay
 // far below the limits for decompression, and their headers state the right number of records.
+// So an intact batch that cannot be read must come from another program, and passBatch skips it.
 func (t *task) passBatch(topic string, b *unreadableBatch) error {
 	if !b.intact {
 		return t.damagedAt(topic, b.first, b.reason)
 	}
-	t.w.passOver(t.log, topic, b.first, len(b.bytes), fmt.Errorf("no processor wrote it: %w", b.reason))
+	t.w.passOver(t.log, topic, b.first, len(b.bytes), fmt.Errorf("no processor wrote this record batch: %w", b.reason))
 	return nil
 }
 

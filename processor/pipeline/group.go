@@ -106,7 +106,7 @@ func (w *worker) join(ctx context.Context, s *stage, fatal chan<- error) (*membe
 
 // assigned starts a task for each assigned partition, or makes the partition's standby
 // active. It is a group callback and does nothing slow. If an earlier task for the partition
-// is still running in this process, the new task waits for it in a goroutine of its own.
+// is still running in this process, the new task's goroutine waits until the earlier task has ended.
 func (m *member) assigned(ctx context.Context, partitions []int32) {
 	defer m.report()
 	followed := m.group.Followed()
@@ -221,7 +221,7 @@ func (m *member) outside() bool {
 func (m *member) ask(ctx context.Context) error {
 	id, generation := m.cl.GroupMetadata()
 	if id == "" || generation < 0 {
-		return errors.New("not in the group")
+		return errors.New("this processor is not a member of its consumer group at the moment")
 	}
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
@@ -229,7 +229,7 @@ func (m *member) ask(ctx context.Context) error {
 	req.Group, req.MemberID, req.Generation = m.stage.group, id, generation
 	resp, err := req.RequestWith(ctx, m.cl)
 	if err != nil {
-		return fmt.Errorf("ask group %s: %w", m.stage.group, err)
+		return fmt.Errorf("check that this processor is still a member of group %s: %w", m.stage.group, err)
 	}
 	return kerr.ErrorForCode(resp.ErrorCode)
 }

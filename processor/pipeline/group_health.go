@@ -30,7 +30,7 @@ func (m *member) report() {
 	m.warnIfOutside(unready)
 	for _, t := range m.tasksOf() {
 		if t.stall.settle() {
-			t.log.Info("at work again")
+			t.log.Info("the task has recovered from repeated failures, and works again")
 		}
 		trouble := t.stall.problem()
 		if trouble == nil {
@@ -63,8 +63,8 @@ func (m *member) report() {
 	m.w.cfg.Health.Note(m.stage.name, m.duties())
 }
 
-// explained reports whether the log already shows why t is held up. A task logs the errors of its failed attempts. That
-// is not always enough: such an error may not show the cause, and a task that waits for the group logs nothing.
+// explained reports whether the log already shows why t is held up. A task logs the errors of its failed attempts.
+// But these errors do not always show the cause, and a task that waits for the group logs nothing.
 func (m *member) explained(t *task, h holdUp) bool {
 	err := t.stall.failure()
 	if err == nil {

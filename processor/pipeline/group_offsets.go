@@ -80,8 +80,8 @@ func (m *member) commitAs(ctx context.Context, id string, generation int32, offs
 	return err
 }
 
-// run commits the offsets whenever they have changed. It commits unchanged offsets at intervals of offsetsAgain. It
-// returns when ctx is done.
+// run commits the offsets whenever they have changed. It also repeats the commit of unchanged offsets, once per
+// offsetsAgain. It returns when ctx is done.
 func (m *member) run(ctx context.Context) {
 	var last map[int32]int64 // the offsets that were committed last
 	var at time.Time         // when that was

@@ -79,8 +79,8 @@ func (m *member) watchStandbys(l *look) {
 	}
 }
 
-// askForPartitions joins the group again if this process has become able to lead a
-// partition that the group wants to move to it.
+// askForPartitions joins the group again if the group wants to move a partition to this process, and the process has
+// become able to lead that partition.
 func (m *member) askForPartitions() {
 	next := m.group.Followed()
 	m.mu.Lock()
@@ -98,8 +98,7 @@ func (m *member) askForPartitions() {
 	}
 }
 
-// duties returns a text for operators that lists the partitions that this process leads and follows. The caller
-// holds mu.
+// duties lists the partitions that this process leads and follows, as a text for operators. The caller holds mu.
 func (m *member) duties() string {
 	var leads, follows []string
 	for _, t := range m.tasksOf() {

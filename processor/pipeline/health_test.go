@@ -115,8 +115,8 @@ func (r *trial) held(part string, within time.Duration) {
 	}
 }
 
-// recovers checks that counting goes on by itself within ten seconds once the fault has
-// ended, and that the processor is ready soon after.
+// recovers checks that counting resumes by itself within ten seconds of the end of the fault, and that the
+// processor is ready soon after.
 func (r *trial) recovers() {
 	r.Helper()
 	before := counters(r.T, r.cfg)["likes_running_counts_total"]

@@ -75,9 +75,9 @@ func holdUpOf(err error) holdUp {
 // remedyBrokers is the remedy if requests get no useful answer.
 const remedyBrokers = "look at the brokers: start those that are down, and check that enough copies are in sync"
 
-// openFor is the delay before an open transaction is reported. The report is made only if the partition's
-// last stable offset has stood still for this long, and lies below the end offset. With the default
-// timeout, a processor's transaction has usually been committed or aborted by then.
+// openFor is the delay before an open transaction is reported. The report is made only if the partition's last stable
+// offset has stood still for this long, and lies below the end offset. The delay exceeds the default transaction
+// timeout, so a processor's own transaction usually ends before it is reported.
 const openFor = transactionTimeout + 2*time.Second
 
 // describeTimeout bounds the requests that find out whose transaction is open.
@@ -116,7 +116,8 @@ func (h *holdUps) of(partition int32, topics ...string) (holdUp, bool) {
 	return holdUp{}, false
 }
 
-// update finds the current hold-ups. It derives them from the offsets and errors that the brokers have reported in l.
+// update finds the current hold-ups. It derives them from the offsets and errors that the brokers have reported,
+// which the argument l holds.
 func (h *holdUps) update(ctx context.Context, admin *kadm.Client, l *look) {
 	found, open := make(map[topicPartition]holdUp), make(map[topicPartition]openTransaction)
 	for at := range h.known {

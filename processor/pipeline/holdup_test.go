@@ -21,7 +21,7 @@ import (
 	"distributed-counter/processor/state"
 )
 
-// Everything that holds counting up is named in /readyz, in the log, and in a metric.
+// Each cause that holds up counting is named in /readyz, in the log, and in a metric.
 func TestHoldUpsHaveNames(t *testing.T) {
 	race.SkipSlow(t)
 	topics := likes.DefaultTopics()
@@ -84,7 +84,7 @@ func TestHoldUpsHaveNames(t *testing.T) {
 					named = named || strings.Contains(r.health.of(tc.stage), tc.want) && held(t, r.cfg, tc.stage, tc.cause) > 0
 				}
 				if !named {
-					t.Errorf("%s in /readyz: %q, want %q; %v tasks in likes_held_up_tasks, want at least 1",
+					t.Errorf("stage %s: /readyz has %q, want %q\nlikes_held_up_tasks is %v, want at least 1",
 						tc.stage, r.health.of(tc.stage), tc.want, held(t, r.cfg, tc.stage, tc.cause))
 				}
 				if text := strings.ReplaceAll(r.log.all(), `\"`, `"`); tc.cause != "disk full" && !strings.Contains(text, tc.want) { // disk.Guard logs a full disk

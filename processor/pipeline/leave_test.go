@@ -98,8 +98,8 @@ func TestStopWhileBrokersHang(t *testing.T) {
 	}
 }
 
-// If topics are deleted, a processor starts its work again but keeps its metrics. The gauges of its old tasks must be
-// gone by then, since other processors may now lead the partitions of those tasks.
+// The gauges of a task must be deleted when the task stops. That matters if topics are deleted: a processor then
+// restarts its work but keeps its metrics, and other processors may get the partitions of its old tasks.
 func TestStoppedTasksHaveNoGauges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cfg, _ := broker(t)

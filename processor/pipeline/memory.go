@@ -8,9 +8,8 @@ import (
 
 // Memory bounds how much data a processor holds. Sizes are in bytes. If a field is zero, its default applies.
 type Memory struct {
-	// Fetches bounds the size of all records that have been fetched but that no task has processed yet.
-	// Once this bound is reached, records are fetched only for tasks that have no fetched records left to process.
-	// The default is 128 MiB.
+	// Fetches bounds the total size of the fetched records that wait for their tasks. Once this bound is reached,
+	// records are fetched only for tasks that have nothing left to process. The default is 128 MiB.
 	Fetches int64
 	// Fetch bounds the compressed size of the records that one fetch returns for one partition. The default is 1 MiB.
 	Fetch int32
@@ -37,7 +36,7 @@ func (m Memory) withDefaults() Memory {
 	return m
 }
 
-// useMemory notes how many bytes the task's videos take. It returns how many the videos of all tasks take.
+// useMemory notes how many bytes the task's videos take. It returns the total for all tasks, in bytes.
 func (t *task) useMemory(bytes int) (all int) {
 	all = int(t.w.videoBytes.Add(int64(bytes - t.videoBytes)))
 	t.videoBytes = bytes

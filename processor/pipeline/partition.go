@@ -17,10 +17,9 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// partition runs one attempt of a PARTITION task. It finds the task's position, and reads
-// likes from there. Likes are summed in memory. A transaction is open only for as
-// long as it takes to write the sums and to commit them. It has to be short, because
-// COUNT cannot read past an open transaction in the repartition topic.
+// partition runs one attempt of a PARTITION task. It finds the task's position, and reads likes from there. Likes are
+// summed in memory. A transaction is open only for as long as it takes to write the sums and to commit them. The
+// transaction has to be short, because COUNT cannot read past an open transaction in the repartition topic.
 func (w *worker) partition(ctx context.Context, base *task) error {
 	if base.partition >= w.ingestionPartitions.Load() {
 		return fmt.Errorf("topic %s has no partition %d yet: grant this user Alter on the topic, or add partitions to it", w.cfg.Topics.Positions, base.partition)
@@ -72,10 +71,10 @@ func (w *worker) partition(ctx context.Context, base *task) error {
 	}
 }
 
-// maxLeftOut bounds how many places in the chain a task skips in its first commit. Each task
-// skips a random number of places, so that COUNT can distinguish the batches of different tasks; see
-// [window.IngestionPosition.Chain]. The bound is large enough that two tasks hardly ever
-// choose the same number, and small enough that a chain has room for 2³¹ tasks.
+// maxLeftOut bounds how many places in the chain a task skips in its first commit. (The chain is the sequence of
+// batches made from one ingestion partition.) Each task skips a random number of places, so that COUNT can distinguish
+// the batches of different tasks; see [window.IngestionPosition.Chain]. The bound is large enough that two tasks hardly
+// ever choose the same number, and small enough that a chain has room for 2³¹ tasks.
 const maxLeftOut = 1 << 32
 
 // partitionTask is a task of PARTITION.
@@ -254,10 +253,9 @@ func (r *partitionRun) add() {
 // appendTime is the timestamp type of a record whose time the broker set.
 const appendTime = 1
 
-// advanceWatermark lets the watermark follow the clock. r.caughtUpAt holds the partition's
-// end offset at some instant. Once the task has read up to that offset, the watermark
-// advances to that instant minus IdleAfter. An absence of new records alone does not prove
-// that no likes came: the broker may simply be unreachable.
+// advanceWatermark lets the watermark follow the clock. r.caughtUpAt holds the partition's end offset at some instant.
+// Once the task has read up to that offset, the watermark advances to that instant minus IdleAfter. The end offset is
+// needed because a lack of new records does not prove that the partition is idle: the broker may simply be unreachable.
 func (r *partitionRun) advanceWatermark() {
 	if r.caughtUpAt.clock.IsZero() || r.combiner.Next() < r.caughtUpAt.offset {
 		return

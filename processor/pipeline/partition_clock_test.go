@@ -19,9 +19,9 @@ import (
 	"distributed-counter/processor/pipeline"
 )
 
-// appendTimes makes a cluster put its own time into records. kfake does this only if the producer requests it, so
-// appendTimes changes each produce request. kfake does not update the batch's checksum for the new time, so readers
-// must not verify checksums.
+// appendTimes makes a cluster stamp records with its own time. kfake does this only for batches with the flag
+// LogAppendTime, so appendTimes sets that flag in each produce request. kfake does not update the batch's checksum for
+// the new time, so readers must not verify checksums.
 func appendTimes(cluster *kfake.Cluster) {
 	cluster.ControlKey(int16(kmsg.Produce), func(r kmsg.Request) (kmsg.Response, error, bool) {
 		cluster.KeepControl()

@@ -16,11 +16,11 @@ const (
 	reasonBytes = 16 << 10
 )
 
-// addDeadLetter turns a record that is not a like into a dead letter. The letter contains the record's
-// bytes unchanged, and has headers for the reason and the origin. The timestamp of the record is kept in
-// a header only: a broker may refuse a letter whose own timestamp is too old or too new. A record that was
-// compressed can be too large for any topic once it is decompressed. In that case, only the beginning of
-// its value is kept. The whole letter could never be sent, and would hold up all likes behind it.
+// addDeadLetter turns a record that is not a like into a dead letter. The letter contains the record's bytes unchanged,
+// and has headers for the reason and the origin. The timestamp of the record is kept in a header only: a broker may
+// refuse a letter whose own timestamp is too old or too new. A record that was compressed can be too large for any
+// topic once it is decompressed. In that case, only the beginning of its value is kept. Otherwise the letter could
+// never be sent, and would hold up all later likes.
 func (r *partitionRun) addDeadLetter(rec *kgo.Record, reason error) {
 	r.addLetter(rec, reason, nil)
 }

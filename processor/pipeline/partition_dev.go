@@ -14,9 +14,9 @@ var devVideos = [...]string{
 	"69e7266c-753e-4ed3-b7fc-9035133a293f",
 }
 
-// createLikes creates one like for a random video every Config.DevInterval, until ctx is done.
-// Only the task of ingestion partition 0 calls it, so that a fleet creates no more likes than a single process does.
-// These likes go through the ingestion topic, just as real likes do.
+// createLikes creates one like for a random video every Config.DevInterval, until ctx is done. Only the task of
+// ingestion partition 0 calls createLikes, so the rate of likes does not grow with the number of processors. These
+// likes go through the ingestion topic, just as real likes do.
 func (t *partitionTask) createLikes(ctx context.Context) {
 	cl, err := kgo.NewClient(append(t.w.cfg.clientOptions("dev"), kgo.ProducerBatchCompression(kgo.NoCompression()))...)
 	if err != nil {

@@ -11,9 +11,9 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// readKeys finds the idempotency keys that must still be remembered after a start. It rereads
-// the records before the task's position, beginning with the oldest record whose key may
-// still be needed. It takes only the keys from these records, and does not count their likes.
+// readKeys restores the idempotency keys that a starting task must remember. It rereads the records before the task's
+// position, beginning with the oldest record whose key may still be needed. It takes only the keys from these records,
+// and does not count their likes.
 func (r *partitionRun) readKeys(ctx context.Context) error {
 	topic, from, next := r.w.cfg.Topics.Ingestion, r.combiner.KeysFrom(), r.combiner.Next()
 	if from == next {

@@ -13,10 +13,10 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// keyReader extracts the idempotency keys from records that were already counted. It parses the batches of
-// Kafka's responses itself, without an allocation per record, so it needs only a fraction of the CPU
-// time that kgo.Client would need. It handles only simple batches, and stops at anything else, such as an
-// aborted transaction or a damaged batch. A [committedReader] then reads the batches at which it stopped.
+// keyReader extracts the idempotency keys from records that were already counted. It parses the batches of Kafka's
+// responses itself, without an allocation per record, so it needs only a fraction of the CPU time that kgo.Client would
+// need. It handles only simple batches, and stops at anything else, such as an aborted transaction or a damaged batch.
+// A [committedReader] then reads the batches at which the keyReader stopped.
 //
 // One goroutine fetches, one parses, and the caller's goroutine passes the keys
 // to the combiner.
@@ -31,7 +31,7 @@ type keyReader struct {
 
 	hasher window.KeyHasher
 	parsed chan parsedKeys
-	found  parsedKeys      // keys that have not been sent on the channel parsed yet
+	found  parsedKeys      // keys that still have to be sent on the channel above
 	spare  []window.OldKey // the array that was sent last; the combiner may still be reading it
 }
 
@@ -102,9 +102,9 @@ func (k *keyReader) fetchAll(ctx context.Context, leader source, responses chan<
 	}
 }
 
-// take parses all whole batches of a response, and collects their keys in k.found. Whenever k.found is full, take sends
-// it. The caller must send the remaining keys. The result is the offset after the last batch that could be
-// parsed, or 0 if no batch could be parsed.
+// take parses all whole batches of a response, and collects their keys in k.found. Whenever k.found is full, take calls
+// [keyReader.send]. The caller must send the remaining keys. The result is the offset after the last batch that could
+// be parsed, or 0 if no batch could be parsed.
 func (k *keyReader) take(batches []byte) (after int64, err error) {
 	for {
 		raw, rest := recordbatch.Cut(batches)

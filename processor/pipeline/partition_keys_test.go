@@ -22,8 +22,8 @@ func (s *storage) likeWithKey(key string) {
 	}
 }
 
-// A like that is sent again within COUNTER_DEDUPE_WINDOW counts once, even if a processor was
-// started in between. If it is sent again after COUNTER_DEDUPE_WINDOW, it counts as a new like.
+// A like is counted once if it is sent again within COUNTER_DEDUPE_WINDOW, even if the processor was restarted in
+// between. If the like is sent again after COUNTER_DEDUPE_WINDOW, it counts as a new like.
 func TestLikeSentAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStorage(t)
@@ -154,8 +154,8 @@ func TestManyKeysAreReadAgain(t *testing.T) {
 	})
 }
 
-// Kafka may lose likes with keys after they were counted, and give their offsets
-// to new likes. The new likes are counted, too.
+// Kafka may lose likes that have idempotency keys and were already counted. It then gives the lost offsets to new
+// likes. The new likes are counted, too.
 func TestKeysOfATruncatedPartition(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStorage(t)

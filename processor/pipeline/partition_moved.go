@@ -34,7 +34,9 @@ func (r *partitionRun) outOfRange(ctx context.Context) error {
 		return err
 	}
 	if start > next {
-		r.log.Error("likes were deleted before they were counted: the processors were away or behind for longer than the topic keeps likes: raise its retention.ms or retention.bytes", "topic", topic, "from", next, "to", start)
+		r.log.Error("likes were deleted before they were counted, because the processors were down or too far behind; "+
+			"the ingestion topic must keep likes longer: raise its retention.ms or retention.bytes",
+			"topic", topic, "from", next, "to", start)
 		r.w.metrics.lost.Add(float64(start - next))
 		r.combiner.ReadEpoch(window.NoEpoch)
 		r.combiner.Skip(start - 1)
@@ -45,11 +47,12 @@ func (r *partitionRun) outOfRange(ctx context.Context) error {
 		return err
 	}
 	if end >= next {
-		return fmt.Errorf("read %s/%d: offset %d was out of range, but is in range now", topic, r.partition, next)
+		return fmt.Errorf("read %s/%d: the broker refused offset %d as out of range, "+
+			"but the offset is in range now", topic, r.partition, next)
 	}
-	// The broker does not know the leader epoch of the last record that was read. So it is unknown at which
-	// offset the partition begins to differ from what was read. But every record that was counted and still
-	// exists lies before the partition's end, so nothing is counted twice if reading continues at the end.
+	// The broker does not know the leader epoch of the last record that was read. So the task cannot find out at which
+	// offset the loss began. The task therefore continues at the partition's end. Nothing is counted twice that way,
+	// because no counted record lies after the end.
 	r.move(next, end, window.NoEpoch)
 	return nil
 }
@@ -78,7 +81,9 @@ func (t *partitionTask) continueInNewTopic(ctx context.Context, p *producer, pos
 	if err := p.commit(ctx, []*kgo.Record{t.positionRecord(*pos)}); err != nil {
 		return err
 	}
-	t.log.Error("the ingestion topic was deleted and created again: counting goes on at its start, all counts are kept; likes of the old topic that were not read yet are lost",
+	t.log.Error("the ingestion topic was deleted and created again: "+
+		"counting continues at the start of the new topic, and all counts are kept; "+
+		"unread likes in the old topic are lost",
 		"topic", topic, "read_up_to", from, "from", start)
 	return nil
 }

@@ -11,10 +11,9 @@ import (
 	"distributed-counter/internal/race"
 )
 
-// Kafka loses the last records of an ingestion partition. New likes then make the partition
-// grow beyond the offset up to which it was counted. The new likes that took the lost offsets
-// are counted, and no like is counted twice, whether a processor runs meanwhile
-// or not.
+// Kafka loses the last records of an ingestion partition. New likes then make the partition grow beyond the task's
+// position. The new likes that took the lost offsets are counted, and no like is counted twice, whether a
+// processor runs meanwhile or not.
 func TestIngestionTruncated(t *testing.T) {
 	for name, tt := range map[string]struct{ running, noLeader bool }{
 		"while the processor runs":          {running: true},
@@ -106,10 +105,10 @@ func TestIngestionCreatedAnew(t *testing.T) {
 	})
 }
 
-// The ingestion topic is deleted and created again while a processor runs. Then the topics
-// with positions and sums are deleted, too, and only the group's offsets in the old
-// ingestion topic are left. After a restart, the processor must not use these offsets,
-// whether the new topic has fewer records than the old one or more.
+// The ingestion topic is deleted and created again while a processor runs. Then the topic of positions and the
+// repartition topic are deleted, too. Only the group's committed offsets are left, and they refer to the old
+// ingestion topic. After a restart, the processor must not use these offsets, whether the new topic has fewer records
+// than the old one or more.
 func TestIngestionCreatedAnewWhileRunning(t *testing.T) {
 	race.SkipSlow(t)
 	for name, n := range map[string]int{"with fewer likes": 4, "with more likes": 14} {
@@ -152,9 +151,9 @@ func metric(t *testing.T, r *prometheus.Registry, name string) float64 {
 	return 0
 }
 
-// Kafka loses the last records of both the ingestion partition and the topic of positions.
-// So new likes get places in the chain that lost likes had before. The repartition
-// partitions, which lost nothing, must not mistake the new likes for the lost ones.
+// Kafka loses the last records of both the ingestion partition and the topic of positions. So new likes take the places
+// of lost likes in the chain (the sequence of batches made from the ingestion partition). The repartition partitions,
+// which lost nothing, must not mistake the new likes for the lost ones.
 func TestIngestionAndPositionsTruncated(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStorage(t)
@@ -178,8 +177,8 @@ func TestIngestionAndPositionsTruncated(t *testing.T) {
 	})
 }
 
-// Kafka loses the last records of the ingestion partition and of one repartition partition. Only
-// this repartition partition is sent its lost sums again. No other partition receives a sum twice.
+// Kafka loses the last records of the ingestion partition and of one repartition partition. The lost sums are sent
+// again, but only to this repartition partition. No other partition receives a sum twice.
 func TestIngestionAndSumsTruncated(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStorage(t)

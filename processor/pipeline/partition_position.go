@@ -112,7 +112,8 @@ func (t *partitionTask) checkPosition(
 		time.Since(began).Round(time.Millisecond)}
 	switch {
 	case found && !pos.Resuming:
-		t.log.Error("the repartition topic was deleted and created again: likes that were not published yet are read again, all counts are kept", attrs...)
+		t.log.Error("the repartition topic was deleted and created again: "+
+			"likes that were not published yet are read again, and all counts are kept", attrs...)
 	case !found && known:
 		t.log.Error("the topic of positions has lost a position: "+
 			"the position was rebuilt from the repartition topic, and all counts are kept", attrs...)
@@ -142,7 +143,8 @@ func (t *partitionTask) firstOffset(ctx context.Context) (int64, error) {
 		return start, nil
 	}
 	if o.At > end {
-		t.log.Warn("the offset that was committed for the group is beyond the partition's end, beginning at its start",
+		t.log.Warn("the group's committed offset is beyond the partition's end: "+
+			"counting begins at the partition's start",
 			"topic", topic, "group", t.w.cfg.Group, "offset", o.At, "end", end, "start", start)
 		return start, nil
 	}

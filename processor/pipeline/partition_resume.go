@@ -11,12 +11,11 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// resumeFromBatches computes a new position for a task that has no valid one. There is no
-// valid position if the task starts for the first time, the topic of positions has lost the
-// position, the repartition topic was deleted, or COUNT has asked for likes that are
-// missing. resumeFromBatches finds out up to which ingestion record each repartition partition
-// has received sums. The boolean result is false if no repartition partition shows any
-// progress. The argument named first is the offset at which counting originally began.
+// resumeFromBatches computes a new position for a task that has no valid one. There is no valid position if the task
+// starts for the first time, the topic of positions has lost the position, the repartition topic was deleted, or COUNT
+// has asked for missing likes. For each repartition partition, resumeFromBatches finds the last ingestion record whose
+// sums have arrived there. The boolean result is false if no repartition partition shows any progress. The argument
+// named first is the offset at which counting originally began.
 func (t *partitionTask) resumeFromBatches(
 	ctx context.Context, id window.Identity, first int64,
 ) (window.IngestionPosition, []window.Resumption, bool, error) {
@@ -27,8 +26,8 @@ func (t *partitionTask) resumeFromBatches(
 	have := make([]window.IngestionProgress, t.w.cfg.LogPartitions)
 	for q := range have {
 		if have[q], err = t.progressIn(ctx, int32(q), id.To); err != nil {
-			return window.IngestionPosition{}, nil, false, fmt.Errorf("find out what repartition partition %d has: %w",
-				q, err)
+			return window.IngestionPosition{}, nil, false, fmt.Errorf(
+				"find out which likes have reached partition %d of the repartition topic: %w", q, err)
 		}
 	}
 	pos, resume, known := window.Resume(id, have, max(start, first), t.w.cfg.Grace)
@@ -36,7 +35,7 @@ func (t *partitionTask) resumeFromBatches(
 	return pos, resume, known, nil
 }
 
-// progressIn returns how much of the chain of the task's ingestion partition has reached repartition partition q.
+// progressIn returns how far repartition partition q has received the batches of the task's ingestion partition.
 func (t *partitionTask) progressIn(
 	ctx context.Context, q int32, topic window.TopicID,
 ) (window.IngestionProgress, error) {

@@ -14,8 +14,9 @@ import (
 // standBy reads the topic of positions until the task has to lead. It returns the subscription, which the
 // caller must close.
 //
-// The active task deletes old positions, and may delete one that this task is about to read. That is no fault,
-// since only the last position matters. So standBy starts over, unless it has only just done so.
+// The active task deletes old positions, and may delete a position that this task is about to read. That is
+// harmless, since only the last position matters: standBy starts over. But if that happens twice within
+// againInterval, standBy returns the error.
 func (t *partitionTask) standBy(ctx context.Context, last *committedPosition) (*subscription, error) {
 	for again := (time.Time{}); ; again = time.Now() {
 		sub := t.w.reader.subscribe(t.w.cfg.Topics.Positions, t.partition, kgo.NewOffset().AtStart())
@@ -34,10 +35,10 @@ func (t *partitionTask) standBy(ctx context.Context, last *committedPosition) (*
 	}
 }
 
-// follow follows the positions that the active task commits, and reads the idempotency keys of
-// the likes up to the latest position. It returns when this task has to lead. By then, the task
-// has all keys except those of the likes that came in roughly the last second. If the positions
-// show that no like has a key, the standby reads no likes. A standby writes nothing to Kafka.
+// follow reads the positions that the active task commits, and the idempotency keys of the likes up to the latest
+// position. It returns when this task has to lead. By then, the task has all keys except those of the likes that
+// came in roughly the last second. If the positions show that no like has a key, the standby reads no likes. A
+// standby writes nothing to Kafka.
 func (t *partitionTask) follow(ctx context.Context, sub *subscription, last *committedPosition) error {
 	end, err := t.offset(ctx, atEnd, sub.at.topic)
 	if err != nil {
@@ -164,8 +165,9 @@ func (r *partitionRun) continues(ctx context.Context, earlier window.IngestionPo
 	if earlier.Base == now.Base {
 		return true, nil
 	}
-	// The bases differ. Either another task has become the active task, which is harmless, or Kafka has lost records.
-	// To find out whether records were lost, ask the broker where the leader epoch of the earlier position ends.
+	// The field Base differs between the two positions. It changes when another task becomes the active task, which is
+	// harmless, and when Kafka loses records. To find out whether records were lost, ask the broker where the leader
+	// epoch of the earlier position ends.
 	if earlier.Epoch == window.NoEpoch {
 		return false, nil
 	}

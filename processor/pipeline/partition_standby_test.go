@@ -72,8 +72,8 @@ func (p *pair) takeOver() {
 	p.wantLine(line, before+1)
 }
 
-// leastFetched watches the fetches of partition 0 of a topic. Each fetch of a lower offset lowers the returned
-// value to that offset. To begin a measurement, the caller sets the value to math.MaxInt64.
+// leastFetched watches the fetches of partition 0 of a topic. The returned variable holds the lowest offset that was
+// fetched. To begin a measurement, the caller sets the variable to math.MaxInt64.
 func (p *pair) leastFetched(topic string) *atomic.Int64 {
 	least, id := new(atomic.Int64), p.cluster.TopicInfo(topic).TopicID
 	p.cluster.ControlKey(kmsg.Fetch.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
@@ -90,8 +90,8 @@ func (p *pair) leastFetched(topic string) *atomic.Int64 {
 	return least
 }
 
-// A like that is sent again after a takeover counts once. The task that takes over does not reread the records that it
-// has read as a standby.
+// A like is counted once even if it is sent again after a takeover. The task that takes over does not reread the
+// records that it has read as a standby.
 func TestStandbyKnowsKeys(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {

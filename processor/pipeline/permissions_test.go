@@ -195,8 +195,8 @@ func TestGrowthThatIsNotAllowed(t *testing.T) {
 			t.Fatal(err)
 		}
 		time.Sleep(30 * time.Second)
-		if got := log.with("has grown"); got != 1 {
-			t.Errorf("%d log lines report that the ingestion topic has grown, want 1", got)
+		if got := log.with("cannot add partitions"); got != 1 {
+			t.Errorf("%d log lines report that partitions cannot be added, want 1", got)
 		}
 		grant(t, admin, missing)
 		time.Sleep(10 * time.Second)

@@ -67,9 +67,8 @@ func (w *worker) newProducer(ctx context.Context, stage, id string) (*producer, 
 // close closes the producer and abandons its open transaction.
 func (p *producer) close() { p.cl.Close() }
 
-// errNotCommitted is the error of a transaction that may not have committed: it was refused
-// or aborted, or its outcome is unknown. The caller must discard the producer, and all state
-// that assumes that the transaction has committed.
+// errNotCommitted is the error of a transaction that may not have committed: it was refused or aborted, or its outcome
+// is unknown. The caller must discard the producer, and all state that depends on the commit.
 var errNotCommitted = errors.New("transaction not committed")
 
 // begin returns an empty set of records for the next transaction. The caller adds records,

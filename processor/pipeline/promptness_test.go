@@ -15,8 +15,9 @@ import (
 	"distributed-counter/processor/pipeline"
 )
 
-// Many videos get a like in the last minute of a ten-minute window, so each video has three final counts. The final
-// counts must come in time. While they are published, the running counts of new likes must also come in time.
+// Many videos get a like in the last minute of a ten-minute window, so each video gets three final counts at once: one
+// for each window length. The final counts must come in time. While they are published, the running counts of new
+// likes must also come in time.
 func TestBothKindsOfCountsComeInTime(t *testing.T) {
 	race.SkipSlow(t)
 	for _, tt := range []struct {

@@ -32,7 +32,8 @@ type reader struct {
 	around sync.WaitGroup // goroutines that run readAround or readBacklog
 	// ingestion is the name of the ingestion topic. It is set before the reader runs.
 	ingestion string
-	// beat returns the present commit interval. If it is set, the reader rests between two beats: see [pacer].
+	// beat returns the present commit interval. If it is set, the reader pauses its polling between
+	// two commits: see [pacer].
 	beat func() time.Duration
 	// leftToClient maps a partition to the last time that readBacklog could not read it.
 	leftToClient sync.Map
@@ -124,8 +125,9 @@ func (r *reader) run(ctx context.Context) {
 
 // deliver passes the result of a poll to the subscriptions. It reports whether a batch was refused for lack of memory.
 func (r *reader) deliver(ctx context.Context, fetches kgo.Fetches) (full bool) {
-	// After a loss of records, the client goes back and fetches again by itself. A poll may return those new records
-	// before the error. They are dropped, since a task subscribes again after any error.
+	// If a partition has lost records, the client rewinds by itself, and fetches the records that replace the lost
+	// ones. A poll may return these new records before the ErrDataLoss. They are dropped here. The task gets them
+	// later, because it subscribes again after any error.
 	var lost []topicPartition
 	parts := 0
 	fetches.EachPartition(func(p kgo.FetchTopicPartition) {

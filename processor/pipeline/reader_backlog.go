@@ -7,12 +7,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// The Kafka client allocates an object for each fetched record. The object is four times as large
-// as a like. In a backlog, these objects cost more than the counting itself. So a
-// partition that is far behind is read with single requests instead: the processor sends
-// its own fetch requests, and bypasses the client's consumer (see the type requests). The fetched
-// batches stay encoded until the task takes them, and are then decoded into a few
-// reused records. All special cases are left to the client: compression, aborted
+// The Kafka client allocates an object for each fetched record. The object is four times as large as a like. While
+// a backlog is read, allocating these objects costs more than the counting itself. So a partition that is far
+// behind is read with single requests instead: the processor sends its own fetch requests, and bypasses the
+// client's consumer (see the type requests). The fetched batches stay encoded until the task takes them, and are
+// then decoded into a few reused records. All special cases are left to the client: compression, aborted
 // transactions, damaged batches, and all errors.
 
 const (

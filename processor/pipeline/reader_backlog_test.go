@@ -14,9 +14,9 @@ import (
 	"distributed-counter/internal/race"
 )
 
-// A backlog is read with single requests, which bypass the Kafka client's consumer. Each like
-// counts once, no matter what kind of batch is in the middle of the backlog. After the backlog,
-// the consumer reads the partition again, and a like that arrives then also counts once.
+// A backlog is read with single requests, which bypass the Kafka client's consumer. Each like is counted once, no
+// matter what kind of batch is in the middle of the backlog. After the backlog, the consumer reads the partition again,
+// and a later like is also counted once.
 func TestBacklog(t *testing.T) {
 	race.SkipSlow(t)
 	const half = 60_000

@@ -21,7 +21,8 @@ const (
 )
 
 // errNotSimple is the error for a response that only the client can decode.
-var errNotSimple = errors.New("only the Kafka client can decode this response")
+var errNotSimple = errors.New("the fetch response is not simple enough for the processor's own decoder: " +
+	"the Kafka client has to decode it")
 
 // parseBatch parses the header of a whole batch. It reports false if the batch is damaged, has
 // reserved attributes, or is in a format from before Kafka 0.11.

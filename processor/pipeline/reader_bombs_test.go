@@ -16,7 +16,7 @@ import (
 	"distributed-counter/processor/pipeline"
 )
 
-// One fetch holds many batches of a few kilobytes. Each is within the bound for a batch, but
+// One fetch holds many batches of a few kilobytes. Each batch is within the size limit after decompression, but
 // together they decompress to more than a gigabyte. The processor must not hold them all at once.
 func TestManySmallBombsFitIntoMemory(t *testing.T) {
 	race.SkipSlow(t)

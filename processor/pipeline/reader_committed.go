@@ -20,15 +20,14 @@ const (
 	readTimeout = 2 * transactionTimeout
 	// readPause is how long readCommitted waits before it repeats a request that returned no records.
 	readPause = 50 * time.Millisecond
-	// readMemory is a limit in bytes. The batches of each response are decompressed by a new [readerMemory] that has
-	// this limit.
+	// readMemory is the limit, in bytes, of the [readerMemory] that decompresses the batches of one response.
 	readMemory = 8 << 20
 )
 
-// readCommitted calls the callback for the committed records and the control records of a
-// partition, from the given offset to the partition's current end offset. An offset of
-// -1 stands for the partition's start. readCommitted sends single requests instead of subscribing:
-// a task may already subscribe to the partition, and the reader allows only one subscription per partition.
+// readCommitted calls the callback for the committed records and the control records of a partition, from the given
+// offset to the partition's current end offset. An offset of -1 stands for the partition's start. readCommitted sends
+// single requests instead of subscribing: a task may already have a subscription to the partition, and the reader
+// allows only one subscription per partition.
 //
 // It skips batches that cannot be read. But if it finds a damaged batch in an internal topic, it returns a [holdError],
 // since a processor may have written that batch.

@@ -30,17 +30,17 @@ const (
 
 // errNoMemory is returned for a batch that does not fit into memory now. The batch will be fetched again once the tasks
 // have processed their waiting batches.
-var errNoMemory = errors.New("too many batches wait for their tasks")
+var errNoMemory = errors.New("the memory for fetches is full of batches that no task has processed yet")
 
-// readerMemory counts the memory of all batches that no task has processed yet. Once this amount reaches the
-// limit, the reader pauses each partition whose fetched records still wait for their task. A readerMemory is
-// also the reader's decompressor: at twice the limit, it refuses to decompress any batch.
-// Without this second limit, one small fetch could decompress to gigabytes before its partition is paused.
+// readerMemory tracks the memory of all batches that no task has processed yet. Once this amount reaches the limit, the
+// reader pauses each partition whose fetched records still wait for their task. A readerMemory is also the reader's
+// decompressor: at twice the limit, it refuses to decompress any batch. Without this second limit, one small fetch
+// could decompress to gigabytes before its partition is paused.
 type readerMemory struct {
 	inner kgo.Decompressor
 	most  int64         // the limit, in bytes
 	held  *atomic.Int64 // bytes taken by batches that no task has processed yet
-	fresh atomic.Int64  // this reader's part of those bytes, since the last call of [readerMemory.claim]
+	fresh atomic.Int64  // bytes that this reader has added to the field held since the last [readerMemory.claim]
 }
 
 func newReaderMemory(most int64) (*readerMemory, error) {

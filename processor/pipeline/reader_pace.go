@@ -8,15 +8,17 @@ import (
 
 // A broker answers a waiting fetch as soon as one record arrives. Under a steady stream of likes, a reader would
 // therefore fetch about a thousand times a second, and these requests would cost more than the counting. But PARTITION
-// needs the likes only at its next beat. So the reader of likes rests until shortly before that beat.
+// needs the likes only at its next beat, which is the time of its next commit. So the reader of likes rests (does not
+// poll) until shortly before that beat.
 
 const (
-	// leadShare sets the part of a commit interval in which the reader never rests: the last 1/leadShare of it.
+	// leadShare ends each rest early: the reader never rests in the last 1/leadShare of a commit interval.
 	leadShare = 5
 	// mostRest bounds one rest. Without it, a long commit interval would make a task seem stuck.
 	mostRest = 100 * time.Millisecond
-	// behindFor is how long the reader stays awake after a poll that left records unread. Each broker answers
-	// separately, so a later poll may show nothing of the partition that is behind.
+	// behindFor is how long the reader stays awake after a poll that left records unread. The next poll alone
+	// cannot show that the reader has caught up: each broker answers separately, so that poll may not include the
+	// partition that is behind.
 	behindFor = time.Second
 )
 

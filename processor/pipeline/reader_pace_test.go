@@ -46,8 +46,8 @@ func TestReaderRests(t *testing.T) {
 	}
 }
 
-// If a partition loses records between two polls, the client returns the records that replace them before
-// it returns the error. A task must get the error first, or its offsets would go back without a warning.
+// If a partition loses records between two polls, the client first returns the records that replace the lost ones, and
+// only then the error. A task must get the error first, or its offsets would go back without a warning.
 func TestLossIsDeliveredBeforeLaterRecords(t *testing.T) {
 	memory, err := newReaderMemory(1 << 20)
 	if err != nil {

@@ -14,8 +14,8 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// A requests value reads a partition with single requests: it sends each fetch request itself,
-// and bypasses the client's consumer. It is used when the consumer cannot read the partition, or is too slow.
+// A requests value reads a partition with single requests: it sends each fetch request itself, and bypasses the
+// client's consumer. Single requests are used when the consumer cannot read the partition, or is too slow.
 type requests struct {
 	cl *kgo.Client
 	at topicPartition

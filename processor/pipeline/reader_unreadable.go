@@ -57,10 +57,10 @@ func (r *reader) startAround(ctx context.Context, s *subscription, read func(con
 // exist. After that time, the partition is read with single requests.
 const suspectAfter = 5 * time.Second
 
-// suspect makes the reader read a partition with single requests for a while. It is called when no
-// records arrive although the partition has unread records. That happens if a batch has fewer records
-// than its header states: the client requests the batch again forever, without an error. A second,
-// rare cause is that the client forgets a partition that was added while another one was being removed.
+// suspect makes the reader read a partition with single requests for a while. It is called when no records arrive
+// although the partition has unread records. That happens if a batch has fewer records than its header states: the
+// client requests the batch again forever, without an error. There is a second, rare cause: the client can forget a
+// partition that is added while another partition is being removed.
 func (s *subscription) suspect() {
 	s.r.mu.Lock()
 	defer s.r.mu.Unlock()
@@ -149,8 +149,8 @@ func (s *subscription) waitForTask(ctx context.Context, n int) bool {
 	}
 }
 
-// readStretch reads about as many bytes of a partition as the parameter size allows. It stops early at the first batch
-// that cannot be read. It returns the offset to continue at.
+// readStretch reads a partition with one request. The parameter size is the approximate limit in bytes. readStretch
+// stops early at the first batch that cannot be read. It returns the offset to continue at.
 func (r requests) readStretch(
 	ctx context.Context, from source, next int64, size int32, memory *readerMemory,
 ) (fetched, int64, error) {
@@ -199,7 +199,7 @@ func firstReserved(response []byte) int {
 var (
 	errBatchTooLarge = fmt.Errorf("the batch has more than %d MiB once decompressed, or its records take more than %d MiB of memory",
 		maxBatchInflated>>20, maxBatchMemory>>20)
-	errBatchCut      = errors.New("the batch's header states more records than there are")
+	errBatchCut      = errors.New("the batch has fewer records than its header states")
 	errBatchReserved = errors.New("the batch has unknown attributes")
 )
 

@@ -302,8 +302,8 @@ func TestUnreadableBatchesDelayNoStart(t *testing.T) {
 	})
 }
 
-// If the last batch of a repartition partition is unreadable, COUNT has nothing left to read. It is
-// not stuck, so the process must not exit.
+// If the last batch of a repartition partition is unreadable, COUNT skips it and has nothing left to read. COUNT is
+// then not stuck, so the process must not exit.
 func TestUnreadableLastBatchIsNoStall(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {

@@ -8,8 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// Likes take longer than the grace to arrive, so the metric of the alert LikesLate rises. With a
-// longer grace, such likes are on time. Each like is counted once.
+// Likes arrive after the grace period has ended, so the metric of the alert LikesLate rises. With a longer grace
+// period, such likes are on time. Each like is counted once.
 func TestRemedyForLateLikes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStorage(t)

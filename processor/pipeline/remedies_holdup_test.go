@@ -70,7 +70,8 @@ var holdUps = []struct {
 	{"data missing", "is damaged…delete the topic: the processors rebuild it", damaged(likes.DefaultTopics().Positions)},
 	{"data missing", "is damaged…and only then delete the topic", func(r *repair) func() {
 		// Put the current stores aside, let the processor count another like with new stores, and then put the
-		// old stores back. They lack the changelog batch that will be damaged, so the processor has to read it.
+		// old stores back. The old stores have not applied the changelog batch that will be damaged, so the
+		// processor has to read that batch.
 		r.stop()
 		older := r.cfg.Stores
 		r.cfg.Stores = new(disks)
@@ -119,7 +120,7 @@ var holdUps = []struct {
 
 // This test checks each row of the table of hold-ups in docs/running.md. It causes the hold-up and sends likes. It
 // waits until the metric names the cause, and until the log contains both the remedy and the line that the row quotes.
-// Then it follows the remedy, and recounts.
+// Then it follows the remedy, and checks that each like is counted once.
 func TestRemediesForHoldUps(t *testing.T) {
 	race.SkipSlow(t)
 	rows := holdUpRows(t)
@@ -237,8 +238,9 @@ func (r *repair) tooManyKeys() {
 	}
 }
 
-// tooManyVideos sends likes until the test ends. Each pane gets more videos than fit into a processor's memory. The
-// returned function calls follow, and checks that the processor then has enough memory.
+// tooManyVideos sends likes until the test ends. Each pane gets more videos than fit into a processor's
+// memory. The returned function applies the remedy by calling the argument follow, and checks that the
+// processor then has enough memory.
 func (r *repair) tooManyVideos(follow func()) func() {
 	const videos = 300
 	r.cfg.Memory.Videos = 3 * 5_000

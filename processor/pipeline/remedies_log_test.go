@@ -19,8 +19,8 @@ import (
 	"distributed-counter/internal/race"
 )
 
-// A processor logs a remedy and keeps running. The test follows the remedy, and recounts. After a
-// restart, the processor does not log the remedy again.
+// A processor logs a remedy and keeps running. The test follows the remedy, and checks that each like is counted once.
+// After a restart, the processor does not log the remedy again.
 func TestRemediesInTheLog(t *testing.T) {
 	race.SkipSlow(t)
 	for _, tc := range []struct {
@@ -87,8 +87,8 @@ func TestRemediesInTheLog(t *testing.T) {
 	}
 }
 
-// follow waits for a remedy in the log, calls the function do, and recounts. It checks that the next
-// start does not log the remedy again.
+// follow waits for a remedy in the log, applies the remedy by calling the last argument, and checks the counts. It
+// checks that the next start does not log the remedy again.
 func (r *repair) follow(remedy string, do func()) {
 	r.t.Helper()
 	r.like(2)

@@ -19,7 +19,7 @@ import (
 	"distributed-counter/processor/pipeline"
 )
 
-// repair extends the test fixture storage for tests that follow a remedy and then recount.
+// repair extends the fixture [storage] for tests that follow a remedy and then check the counts.
 type repair struct {
 	*storage
 	health *parts
@@ -126,8 +126,8 @@ func (r *repair) fault(key kmsg.Key, f kfake.Fault) (end func()) {
 	return r.cluster.Fault(f).Remove
 }
 
-// answer makes Kafka pass each request of a kind to the function respond, until the returned function is called. If
-// respond returns nil, Kafka answers as usual.
+// answer makes Kafka pass each request with the given API key to the function respond, until the returned function is
+// called. If respond returns nil, Kafka answers as usual.
 func (r *repair) answer(key kmsg.Key, respond func(kmsg.Request) kmsg.Response) (end func()) {
 	ended := make(chan struct{})
 	r.cluster.ControlKey(key.Int16(), func(req kmsg.Request) (kmsg.Response, error, bool) {
@@ -180,8 +180,8 @@ func (r *repair) changeBatch(topic string, partition int32, change func(batch []
 // flipBit damages a batch.
 func flipBit(batch []byte) { batch[len(batch)-2] ^= 1 }
 
-// laterVersion returns a function that gives the first record of a batch the encoding of
-// a version that does not exist yet.
+// laterVersion returns a function that changes the first record of a batch, so that the record seems to come from a
+// future version of the processor.
 func laterVersion(t *testing.T) func(batch []byte) {
 	const checksumAt, recordsAt = 17, 61
 	return func(batch []byte) {

@@ -145,8 +145,8 @@ func TestRemedyOfOwnTopics(t *testing.T) {
 	}
 }
 
-// Both topics of COUNT are deleted, and a processor creates them with fewer partitions. It
-// must not fill the new changelog from its stores, because videos now belong to other partitions.
+// The repartition topic and the changelog are deleted, and a processor creates them with fewer partitions. The
+// processor must not fill the new changelog from its stores, because videos now belong to other partitions.
 func TestRemedyForStoresOfOtherPartitions(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -177,9 +177,9 @@ type listedDisks struct {
 
 func (d listedDisks) Partitions() ([]int, error) { return d.partitions, nil }
 
-// Both topics of COUNT are deleted, and a processor creates them with one partition instead of three.
-// Each video in the store of partition 0 still belongs to that partition, so this store looks valid.
-// The processor must nevertheless refuse to start, or it would lose the totals in its other stores.
+// The repartition topic and the changelog are deleted, and a processor creates them with one partition instead of
+// three. Each video in the store of partition 0 still belongs to that partition, so this store looks valid. The
+// processor must nevertheless refuse to start, or it would lose the totals in its other stores.
 func TestRemedyForStoresOfPartitionsThatAreGone(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -214,8 +214,8 @@ func TestRemedyForStoresOfPartitionsThatAreGone(t *testing.T) {
 	})
 }
 
-// Another program writes a record that seems to come from a later version of the processor.
-// The record holds up its partition until the topic is deleted, as the log advises.
+// Another program writes a record that seems to come from a later version of the processor. The record holds up its
+// partition. The log advises deleting the topic, and that ends the hold-up.
 func TestRemedyForRecordOfNoVersion(t *testing.T) {
 	race.SkipSlow(t)
 	topics := likes.DefaultTopics()

@@ -81,7 +81,7 @@ type worker struct {
 	client              *kgo.Client // the client that the field admin wraps
 	admin               *kadm.Client
 	reader              *reader // reads the topics that processors write
-	likesReader         *reader // reads the ingestion topic; a separate reader, since it rests between two beats
+	likesReader         *reader // reads the ingestion topic; a separate reader, since it pauses between commits
 	tempo               tempo
 	ids                 map[string]window.TopicID // by topic
 	ingestionPartitions atomic.Int32              // number of ingestion partitions that are summed
@@ -105,8 +105,9 @@ type worker struct {
 	peers               *group.Peers
 	host                group.Host // the host at which other processors reach this machine
 
-	// scrubTurn is a lock. A scrub holds it while it reads, and during the pause that limits its rate.
-	// No other scrub can read during that pause, so the rate limit applies to all scrubs together.
+	// scrubTurn is a lock for scrubs (background checks of the changelog). A scrub holds the lock while reading,
+	// and during the pause that limits its rate. No other scrub can read during that pause, so the rate limit
+	// applies to all scrubs together.
 	scrubTurn chan struct{}
 
 	sessionRefused chan struct{} // gets a value when a group refuses the default session timeout

@@ -17,9 +17,9 @@ import (
 // A task is stuck if it makes no progress while three things are true: it has records to read; the brokers answer;
 // and it has either no error, or an error that a restart may fix.
 //
-// The task is observed once a second. Each observation adds at most maxUnseen to the time for which the task has
-// been stuck. A longer gap between two observations means that a broker was absent or that the process was
-// halted, so such a gap does not show that the task is stuck.
+// The task is observed once a second. Each observation adds at most maxUnseen to the time for which the task has been
+// stuck. A longer gap between two observations is not the task's fault: it means that a broker was unreachable or that
+// the process was suspended.
 const (
 	lateAfter = 20 * time.Second
 	exitAfter = 60 * time.Second
@@ -126,10 +126,9 @@ func (d *stallDetector) hasResult() {
 	d.failures, d.failed, d.results, d.stuck = 0, nil, true, 0
 }
 
-// upTo notes that the task has finished all work that was due before the given instant. It also notes
-// which ingestion partition the task waits for, if any. If the time from the end of this attempt's restore
-// to the given instant is at least settledAfter, the attempt counts as successful, as if [stallDetector.result] had
-// been called.
+// upTo notes that the task has finished all work that was due before the given instant. It also notes which ingestion
+// partition the task waits for, if any. The attempt counts as successful if the given instant is at least settledAfter
+// later than the end of the attempt's restore. In that case, upTo has the effect of [stallDetector.result].
 func (d *stallDetector) upTo(done time.Time, waits *upstream) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -196,8 +195,8 @@ func (d *stallDetector) problem() error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	late := time.Since(d.done)
-	// A task that commits some of its work between two failures never fails twice in a row. So a late
-	// task also names a single failure.
+	// A task may fail again and again, but commit some work between the failures. Its count of failures then never
+	// reaches failsAfter. So the report for a late task names the last failure, even if the count is only 1.
 	failure := ""
 	if d.failed != nil && late > lateAfter {
 		failure = fmt.Sprintf("; its last attempt failed (%v)", d.failed)

@@ -58,7 +58,8 @@ func TestExitOnlyWhereARestartHelps(t *testing.T) {
 	}
 }
 
-// A single failure between two results is not reported. Two failures in a row are reported until the task has a result.
+// A result is a successful commit. A single failure between two results is not reported. Two failures in a row are
+// reported until the task has a result.
 func TestFailuresInARow(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := stallDetector{done: time.Now()}
@@ -100,7 +101,8 @@ func TestRestoreShowsItsProgress(t *testing.T) {
 	})
 }
 
-// A task publishes final counts, but may not write running counts. Each of its failures follows a result.
+// A task publishes final counts, but lacks the permission to write running counts. So it commits some work before each
+// failure. Once the task is late, its problem must name the failure.
 func TestLateTaskNamesItsLastFailure(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := stallDetector{done: time.Now()}

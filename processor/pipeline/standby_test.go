@@ -80,9 +80,8 @@ func (f *fleet) end(t *testing.T, i int) {
 	}
 }
 
-// All processors are restarted, one after the other. The next leader of a partition
-// already has the partition's state, and a processor that comes back gets partitions only
-// once it has caught up. Running counts therefore pause only briefly.
+// All processors are restarted, one after the other. The next leader of a partition already has the partition's state,
+// and a processor that comes back gets partitions only once it has caught up. So the pause in running counts is short.
 func TestRollingRestart(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {

@@ -107,11 +107,10 @@ func (s *storage) stop() {
 	}
 }
 
-// truncate restarts Kafka after a crash in which a partition has lost its last
-// batches of records. The argument batches is the number of batches to keep. A negative
-// value counts from the end, so -2 removes the last two batches. If the batches that are
-// left would end within a transaction, the partition keeps the rest of the
-// transaction, too. The partition gets a new leader epoch, as in Kafka.
+// truncate restarts Kafka after a crash in which a partition has lost its last batches of records. The last argument is
+// the number of batches to keep. A negative value counts from the end, so -2 removes the last two batches. If the
+// batches that are left would end within a transaction, the partition keeps the rest of the transaction, too. The
+// partition gets a new leader epoch, as in Kafka.
 func (s *storage) truncate(topic string, partition int32, batches int) {
 	s.t.Helper()
 	s.cluster.Close()

@@ -87,9 +87,8 @@ func (m *machine) kill() {
 	}
 }
 
-// A processor is killed while likes come in. Running counts must not wait for the end of the
-// dead member's session, which takes six seconds. The test measures the pause in fake time,
-// so a busy machine does not matter.
+// A processor is killed while likes come in. Running counts must resume long before the dead processor's session times
+// out after six seconds. The test measures the pause in fake time, so a busy machine does not matter.
 func TestTakeoverNeedsNoSession(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {

@@ -50,9 +50,8 @@ type task struct {
 	interruptedAt atomic.Int64 // when the last attempt failed, in Unix milliseconds
 	videoBytes    int          // bytes of memory that COUNT uses for videos with unpublished likes
 
-	// differs is the reason why COUNT's store does not match the changelog. It
-	// is kept until the mismatch is repaired, because a later check could miss
-	// the mismatch: new records may take the offsets of the lost ones.
+	// differs is the reason why COUNT's store does not match the changelog. The reason is kept until the mismatch is
+	// repaired, because a later check could miss the mismatch: new records may take the offsets of the lost ones.
 	differs error
 
 	// restoring is true once this process has begun to restore COUNT's store. After an
@@ -98,9 +97,9 @@ func (e *stopError) Error() string { return e.text }
 func stopf(format string, args ...any) error { return &stopError{fmt.Sprintf(format, args...)} }
 
 // run works until ctx is done or another process has taken over; in both cases it returns nil. If an attempt fails and
-// trying again would change nothing, run returns the error. After any other interruption, the work starts over from the
-// state in Kafka: no cached offset is trusted. After the first interruption, the task begins again almost immediately.
-// After further interruptions, it begins again at most once per againInterval.
+// trying again would change nothing, run returns the error. After any other failure (an interruption), the work starts
+// over from the state in Kafka: no cached offset is trusted. After the first interruption, the task begins again almost
+// immediately. After further interruptions, it begins again at most once per againInterval.
 func (t *task) run(ctx context.Context, ask func(context.Context) error) error {
 	var logged time.Time
 	var again time.Time // when the task last began again
@@ -117,7 +116,7 @@ func (t *task) run(ctx context.Context, ask func(context.Context) error) error {
 		}
 		if t.yields.Load() {
 			t.relieved.Store(true)
-			t.log.Debug("another process has taken over", "err", err)
+			t.log.Debug("the task ends: another process has taken over its partition", "err", err)
 			return nil
 		}
 		if stop := (*stopError)(nil); errors.As(err, &stop) {
@@ -167,7 +166,7 @@ func (t *task) confirm(ctx context.Context, ask func(context.Context) error) boo
 		if err == nil {
 			return true
 		}
-		t.log.Debug("the group does not confirm the assignment", "err", err)
+		t.log.Debug("the group has not confirmed that this process is still a member: asking again", "err", err)
 		if !t.pause(ctx, backoff) {
 			return false
 		}
@@ -287,8 +286,8 @@ func (t *task) readOn(
 				}
 				return nil
 			case r.Offset > barrier.Offset:
-				return fmt.Errorf("got offset %d without the barrier at offset %d: %w", r.Offset, barrier.Offset,
-					errNotCommitted)
+				return fmt.Errorf("reached offset %d, but the barrier record that this task wrote at offset %d "+
+					"is missing: %w", r.Offset, barrier.Offset, errNotCommitted)
 			case r.Attrs.IsControl(), string(r.Key) == string(barrierKey):
 			default:
 				if err := see(r); err != nil {

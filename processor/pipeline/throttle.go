@@ -25,10 +25,10 @@ type pauses struct {
 	total time.Duration // the time spent in pauses; where pauses overlap, the time is added only once
 }
 
-// A quota holds up tasks if its pauses in the current and the previous throttleWindow add up
-// to at least throttleMatters. A client that is only a little above its quota is paused
-// often, but so briefly that the sum stays below that limit. A hold-up ends at the latest
-// when a whole throttleWindow has passed without a pause.
+// Brokers enforce a quota by making clients pause. The quota counts as a hold-up if the pauses in the current and the
+// previous throttleWindow add up to at least throttleMatters. A client that is only a little above its quota is paused
+// often, but so briefly that the sum stays below that limit. A hold-up ends at the latest when a whole throttleWindow
+// has passed without a pause.
 const (
 	throttleWindow  = 30 * time.Second
 	throttleMatters = 5 * time.Second

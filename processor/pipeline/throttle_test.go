@@ -13,8 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// A quota that pauses every request holds tasks up. A quota that has paused a
-// single request does not hold them up.
+// A quota is reported as a hold-up if it delays every request, but not if it has delayed only one request.
 func TestThrottlingIsAHoldUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := throttle{seconds: prometheus.NewCounter(prometheus.CounterOpts{Name: "x"})}

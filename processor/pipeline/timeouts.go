@@ -17,9 +17,9 @@ import (
 )
 
 // Brokers limit the timeouts of sessions and transactions. If they refuse a default timeout, the processor adopts a
-// timeout that they allow. It first tries the limit that it reads from a broker's settings. If that fails, for example
-// because it may not read these settings, it tries the values below (the steps) in order. The processor never replaces
-// a timeout that the operator has set.
+// timeout that they allow. The processor first reads the limit from a broker's settings, and tries that value. This can
+// fail, for example if the processor lacks the permission to read the settings. The processor then tries the values
+// below in order. The processor never replaces a timeout that the operator has set.
 var (
 	sessionSteps = []time.Duration{
 		10 * time.Second, 15 * time.Second, 20 * time.Second, 30 * time.Second, 45 * time.Second,

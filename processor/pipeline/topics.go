@@ -127,9 +127,8 @@ func (w *worker) describeTopics(ctx context.Context, specs []schema.Topic) (kadm
 	return configs, nil
 }
 
-// denied returns the error to report when a request about all topics has failed. If
-// a permission is missing, the response does not name the topic, so denied
-// repeats the request for each topic.
+// denied returns the error to report when a request about all topics has failed. If a permission is missing, the
+// response does not name the topic. To find that topic, this function repeats the request for each topic separately.
 func denied(ctx context.Context, what string, names []string, err error, ask func(name string) error) error {
 	if errors.Is(err, kerr.TopicAuthorizationFailed) {
 		for _, name := range names {

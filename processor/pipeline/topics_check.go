@@ -21,7 +21,10 @@ func (w *worker) checkPartitions(listed kadm.TopicDetails) error {
 	}
 	if have := count(w.cfg.Topics.Ingestion); have > w.cfg.IngestionPartitions &&
 		w.news("ingestion partitions", strconv.Itoa(have)) {
-		w.cfg.Log.Warn("COUNTER_MEMORY_MIB is divided among fewer partitions than the ingestion topic has, so the processor may take more memory: set VIDEO_EVENTS_INGESTION_TOPIC_PARTITIONS to the topic's number of partitions", "topic", w.cfg.Topics.Ingestion, "partitions", have, "setting", w.cfg.IngestionPartitions)
+		w.cfg.Log.Warn("the ingestion topic has more partitions than configured, "+
+			"so the processor may take more memory than COUNTER_MEMORY_MIB: "+
+			"set VIDEO_EVENTS_INGESTION_TOPIC_PARTITIONS to the topic's number of partitions",
+			"topic", w.cfg.Topics.Ingestion, "partitions", have, "setting", w.cfg.IngestionPartitions)
 	}
 	for _, topic := range []string{w.cfg.Topics.Repartition, w.cfg.Topics.Changelog} {
 		if have := count(topic); have > w.cfg.LogPartitions && w.news(topic+" partitions", strconv.Itoa(have)) {
@@ -60,7 +63,8 @@ func (w *worker) checkSettings(specs []schema.Topic, configs kadm.ResourceConfig
 			if ignored := d.Ignored(w.cfg.schema()); ignored != "" {
 				attrs = append(attrs, "ignored", ignored)
 			}
-			w.cfg.Log.Warn("an existing topic keeps a setting that is weaker than ours", attrs...)
+			w.cfg.Log.Warn("a setting of an existing topic is weaker than ours (the value for new topics); "+
+				"the processor does not change the setting", attrs...)
 		}
 	}
 	return errors.Join(dangerous...)
@@ -84,8 +88,8 @@ func (w *worker) news(key, value string) bool {
 }
 
 // watchTopics runs until ctx is done, and checks once a minute whether the settings of topics have changed. If a
-// setting is dangerous, the processor reports that it is not ready. It keeps working, since stopping would not change
-// the setting.
+// setting is dangerous, the processor reports that it is not ready. The processor keeps working, since stopping
+// would not change the setting.
 func (w *worker) watchTopics(ctx context.Context) {
 	specs := w.cfg.schema().All()
 	for sleep(ctx, topicsInterval) {
@@ -124,9 +128,9 @@ func (w *worker) warnOfFewCopies(listed kadm.TopicDetails) {
 	}
 }
 
-// logIgnored logs the settings that have no effect because an existing topic keeps likes longer, or has more copies,
-// than these settings ask for. That does no harm. The opposite cases are handled elsewhere: checkSettings warns of a
-// retention that is too short, and warnOfFewCopies warns of too few copies.
+// logIgnored logs each setting of the processor that an existing topic exceeds: the topic keeps likes longer, or has
+// more copies, than the setting asks for. The setting then has no effect, which does no harm. The opposite cases are
+// handled elsewhere: checkSettings warns of a retention that is too short, and warnOfFewCopies warns of too few copies.
 func (w *worker) logIgnored(listed kadm.TopicDetails, configs kadm.ResourceConfigs) {
 	topic := w.cfg.Topics.Ingestion
 	ignored := func(setting, topic string, value any) {
@@ -160,6 +164,7 @@ func (w *worker) warnOfOldTransactions(ctx context.Context) {
 			return
 		}
 	}
-	w.cfg.Log.Warn("brokers without transaction.version 2 (KIP-890) can, rarely, let an aborted record through: upgrade them to Kafka 4 if they are older, then run the command in mend",
+	w.cfg.Log.Warn("the brokers lack transaction.version 2 (KIP-890), so in rare cases they may commit a record "+
+		"of an aborted transaction: upgrade them to Kafka 4 if they are older, then run the command in the field mend",
 		"mend", "kafka-features.sh --bootstrap-server "+w.cfg.Brokers[0]+" upgrade --feature transaction.version=2")
 }

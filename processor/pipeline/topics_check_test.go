@@ -107,7 +107,7 @@ func TestLikesInASingleCopy(t *testing.T) {
 	})
 }
 
-// A processor divides its memory among as many partitions as its settings state. If the ingestion topic has more
+// A processor divides its memory by the configured number of partitions. If the ingestion topic has more
 // partitions, the processor may exceed its memory budget, and the log names the remedy.
 func TestMorePartitionsThanTheSetting(t *testing.T) {
 	for partitions, want := range map[int32]int{3: 0, 4: 1} {
@@ -284,8 +284,8 @@ func TestOneErrorNamesAllWrongTopics(t *testing.T) {
 	})
 }
 
-// If an existing topic keeps likes longer, or has more copies, than the processor's settings ask for, the log names the
-// settings that have no effect.
+// An existing topic may have a longer retention or more copies than the processor's settings ask for. These settings
+// then have no effect, and the log names them.
 func TestIgnoredSettingsAreNamed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, cfg, network := clusterWith(t, nil, 9092, 9093)

@@ -94,7 +94,7 @@ func TestTopicThatAPolicyRefuses(t *testing.T) {
 			t.Fatal(err)
 		}
 		if why := health.of("kafka"); !strings.Contains(why, "create topic video_aggregations_10: POLICY_VIOLATION") || !strings.Contains(why, "names begin with a team") || log.with("names begin with a team") != 1 {
-			t.Errorf("health of kafka is %q, want the topic and the reason there and in the log: %s", why, log.all())
+			t.Errorf("health of kafka is %q, want the topic and the reason (also in the log): %s", why, log.all())
 		}
 		listed, err := adminOf(t, cfg, network).ListTopics(t.Context())
 		if err != nil {
@@ -181,7 +181,7 @@ func TestTimeoutsThatBrokersRefuse(t *testing.T) {
 			go func() { done <- pipeline.Run(ctx, cfg) }()
 			time.Sleep(20 * time.Second)
 			if why := health.of("count"); mended && !health.ready() || !mended && !strings.Contains(why, "set COUNTER_TRANSACTION_TIMEOUT") {
-				t.Errorf("timeout accepted: %v, health problems: %v; want none if accepted, else the setting's name",
+				t.Errorf("valid timeout: %v, problems: %v; want a problem naming the setting only if invalid",
 					mended, health.bad)
 			}
 			stop()

@@ -25,7 +25,7 @@ const (
 type topicsReplaced struct{ topics []string }
 
 func (e *topicsReplaced) Error() string {
-	return "deleted while in use: " + strings.Join(e.topics, ", ")
+	return "these topics were deleted while the processor used them: " + strings.Join(e.topics, ", ")
 }
 
 // watchIdentity runs until ctx is done, and checks whether topics were deleted or "counter resize" has begun. In either
@@ -84,7 +84,7 @@ func (w *worker) checkCopy(ctx context.Context, pos *window.Position) error {
 	if err := w.checkReplaced(ctx, topic); err != nil {
 		return err
 	}
-	return stopf("%s is a copy of another topic, in which likes had other offsets: stop the copying and all processors, and run counter adopt before you start the processors again", topic)
+	return stopf("topic %s was copied from another topic, so the offsets that its records name are not valid here: stop the copying and all processors, and run counter adopt before you start the processors again", topic)
 }
 
 // checkReplaced returns a topicsReplaced error if a topic has been deleted and created again since this worker started.

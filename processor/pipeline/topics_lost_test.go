@@ -188,8 +188,8 @@ func TestChangelogTruncatedWhileFollowed(t *testing.T) {
 }
 
 // In one case, the repartition topic loses its newest records, which contain unpublished likes. In the other case, the
-// topic of positions loses its newest records, so the PARTITION task sends likes that the repartition topic has
-// already. In both cases, COUNT asks the PARTITION task to resume at the right offset.
+// topic of positions loses its newest records, so the PARTITION task sends some likes a second time. In both cases,
+// COUNT asks the PARTITION task to resume at the right offset.
 func TestChainBroken(t *testing.T) {
 	race.SkipSlow(t)
 	topics := likes.DefaultTopics()
@@ -226,9 +226,8 @@ func TestChainBroken(t *testing.T) {
 	}
 }
 
-// A task ignores an offset that a processor has committed for the consumer group. If a program other than a processor
-// has committed an offset for the group, the task begins at that offset, provided that it is not beyond the partition's
-// end.
+// A new task begins at the consumer group's committed offset if a program other than a processor has committed that
+// offset. The task ignores an offset that a processor has committed, and an offset beyond the partition's end.
 func TestFirstOffset(t *testing.T) {
 	for name, tt := range map[string]struct {
 		offset   int64

@@ -47,7 +47,7 @@ func (t *tracedLikes) read(topic string, context, video []byte) {
 	if !recorded {
 		return
 	}
-	if len(t.waiting) == maxTraced { // drop the oldest trace; it may wait for running counts that are never sent
+	if len(t.waiting) == maxTraced { // drop the oldest trace, which might otherwise wait forever
 		t.waiting = slices.Delete(t.waiting, 0, 1)
 	}
 	span := t.tracer.Start(parent, trace.Consumer, "process "+topic, slog.String("messaging.system", "kafka"),
@@ -80,10 +80,9 @@ func (t *tracedLikes) readBatch(r *kgo.Record) {
 	}
 }
 
-// writeBatches adds the headers of each traced like to a batch of the transaction. Of the batches
-// for the repartition partition that owns the video, it takes the last one that has room. If none
-// of them has room, the trace ends here. The last argument is the size of the largest batch that the topic
-// accepts, in bytes.
+// writeBatches adds the headers of each traced like to a batch of the transaction. It chooses the last batch that goes
+// to the video's repartition partition and has room for the headers. If there is no such batch, the trace ends here.
+// The last argument is the size of the largest batch that the topic accepts, in bytes.
 func (t *tracedLikes) writeBatches(batches []*kgo.Record, partitions, largest int) {
 	t.write(func(l *tracedLike) bool {
 		to := int32(likes.Partition([]byte(l.video), partitions))

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// On a link of any speed, transactions reach a size at which they commit in good time. Until then, a few of them may
-// fail, but each failed transaction is smaller than the previous one that failed.
+// On a link of any speed, transactions reach a size at which they commit in good time. Until then, a few transactions
+// may fail, but each failure happens at a smaller size than the previous failure.
 func TestTransactionSizeFitsTheLink(t *testing.T) {
 	for _, rate := range []int{20 << 10, 100 << 10, 1 << 20, 10 << 20, 1 << 30} { // bytes a second
 		var s transactionSize

@@ -28,9 +28,9 @@ func offsetOf(l kadm.ListedOffsets, topic string, partition int32) (int64, bool)
 	return o.Offset, ok && o.Err == nil
 }
 
-// lookTimeout is the base timeout of [worker.look], which extends it for slow brokers. The timeout
-// is short, since the watermarks of partitions without traffic advance only when a call of look
-// has returned. With a long timeout, one unreachable broker would delay all these watermarks.
+// lookTimeout is the base timeout of [worker.look]. That method extends the timeout for slow brokers. The base is
+// short, since the watermarks of partitions without traffic advance only after the method has returned. With a long
+// timeout, one unreachable broker would delay all these watermarks.
 const lookTimeout = 3 * time.Second
 
 // look requests the offsets from the brokers. It returns an error if no broker answers. The
@@ -121,7 +121,7 @@ func (w *worker) servePartitions(ctx context.Context, l *look, growth *reminder)
 		w.ingestionPartitions.Store(int32(want))
 		growth.over()
 	} else if ctx.Err() == nil && growth.due() {
-		w.cfg.Log.Warn("the ingestion topic has grown, and its new partitions wait for the topic of positions: grant this user Alter on that topic, or add partitions to it", "err", err)
+		w.cfg.Log.Warn("likes in new partitions of the ingestion topic are not counted yet, because the processor cannot add partitions to the topic of positions: grant this user Alter on that topic, or add partitions to it", "err", err)
 	}
 }
 

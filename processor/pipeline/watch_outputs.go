@@ -32,7 +32,8 @@ func (w *worker) watchOutputs(ctx context.Context) {
 				found = &holdUp{causeTransaction, txn.text}
 			}
 			if logged.due(at.topic) {
-				w.cfg.Log.Warn("readers get no new counts", "cause", causeTransaction, "err", txn.text)
+				w.cfg.Log.Warn("readers get no new counts, because a transaction is still open in an output topic",
+					"cause", causeTransaction, "err", txn.text)
 			}
 		}
 		if w.hidden.Store(found); found == nil {

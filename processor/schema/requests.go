@@ -10,9 +10,9 @@ import (
 )
 
 // These are the keys of the requests that operators write into a partition of the changelog.
-// A request is written with the transactional id of the task that owns the partition. Using
-// that id fences the task, so the task begins again and finds the request. The keys begin
-// with a byte that no video id has, and compaction keeps the newest record of each key.
+// A request is written with the transactional id of the task that owns the partition. Using that id fences the task.
+// The task then restarts, reads the changelog, and finds the request. The keys begin with a byte that no video id has,
+// and compaction keeps the newest record of each key.
 var (
 	// ErasedKey is the key of a record that is written after the tombstones of erased videos. A store that was filled
 	// before this record was written may still have the erased videos, and must be emptied and restored.
@@ -29,8 +29,8 @@ func Tombstone(video string, until time.Time) *kgo.Record {
 	}}
 }
 
-// NoCounts returns a tombstone that erases no likes. If another program has written a record into the changelog under
-// the key of a video that has no counts, this tombstone replaces that record.
+// NoCounts returns a tombstone that erases no likes. Its purpose is to replace a record that another program has
+// written into the changelog. It is used if that record's key names a video without counts.
 func NoCounts(video string) *kgo.Record { return Tombstone(video, time.UnixMilli(0)) }
 
 // IsNoCounts reports whether a record was made by [NoCounts].

@@ -49,8 +49,9 @@ const (
 
 	// keepMarks is the delete.retention.ms of the compacted topics. Each transaction ends with a marker in the topic.
 	// After compaction has removed the transaction's last record, the marker stays for delete.retention.ms, by default
-	// a day. The transactions that write running counts leave ten markers a second or more. Ten alone take 70 MB
-	// per partition in a day. No program of ours needs the markers or the deleted keys, so the time can be short.
+	// a day. The transactions that write running counts leave ten markers a second or more. Even at ten a second, the
+	// markers of one day take 70 MB per partition. No program of ours needs the markers or the deleted keys, so the
+	// time can be short.
 	keepMarks = 10 * time.Minute
 )
 

@@ -85,7 +85,7 @@ func (b *WriteBatch) Size() int {
 func (b *WriteBatch) Publish(id string, v *window.Video, p likes.Pane) {
 	b.video(id, v)
 	if len(b.block.key) > 0 && b.block.pane == p && id <= b.block.last {
-		panic(fmt.Sprintf("state: video %q published after %q", id, b.block.last))
+		panic(fmt.Sprintf("state: video %q was published after %q, but ids must ascend", id, b.block.last))
 	}
 	if !b.block.takes(p) {
 		b.endSingles() // rows from Put go first, so that a block replaces such a row if their keys are equal
@@ -97,10 +97,9 @@ func (b *WriteBatch) Publish(id string, v *window.Video, p likes.Pane) {
 
 // Put stores the published state of a video, and the video's rows in the given pane and in all later panes.
 // Each row becomes a block of its own. The video must have been published. Put is for a [Follower], whose
-// store may lack not only the video's newest row but also its earlier rows. The given pane must be later
-// than every pane in which Publish has already stored a row of the video. The caller may choose an even
-// later pane, to leave out the panes that the store no longer keeps. If the given pane is [likes.Never],
-// Put stores all rows.
+// store may lack not only the video's newest row but also its earlier rows. If Publish has already stored rows of the
+// video, the given pane must be later than the panes of these rows. The caller may also use this argument to leave out
+// the old panes that the store no longer keeps. If the given pane is [likes.Never], Put stores all rows.
 func (b *WriteBatch) Put(id string, v *window.Video, since likes.Pane) {
 	b.video(id, v)
 	b.follows = true
@@ -146,7 +145,7 @@ func (b *WriteBatch) delete(key []byte) {
 
 func (b *WriteBatch) video(id string, v *window.Video) {
 	if !v.Published() {
-		panic(fmt.Sprintf("state: put of video %q, which was never published", id))
+		panic(fmt.Sprintf("state: cannot add video %q to a write batch: the video has no published counts", id))
 	}
 	b.open()
 	b.videos++
@@ -186,7 +185,7 @@ func (b *WriteBatch) endSingles() {
 // change until the batch is applied.
 func (b *WriteBatch) SetHead(h Head) {
 	if h.Changelog < 0 {
-		panic(fmt.Sprintf("state: changelog offset %d", h.Changelog))
+		panic(fmt.Sprintf("state: SetHead was called with the negative changelog offset %d", h.Changelog))
 	}
 	b.head, b.keepPosition = &h, false
 }
@@ -247,9 +246,8 @@ func appendRecord(rep []byte, kind byte, key, value []byte) []byte {
 // noRows is the oldest pane of a store without rows.
 const noRows likes.Pane = math.MaxInt64
 
-// seal completes the batch for a store. The store must have no rows before the pane
-// that the argument oldest names. seal returns the encoded batch, and the store's
-// oldest pane afterwards.
+// seal completes the batch for a store. The argument oldest is the oldest pane in which the store may have rows. seal
+// returns the encoded batch, and the store's oldest pane afterwards.
 //
 // When a batch deletes old rows, the deleted range begins at the pane in the argument oldest. If each batch with a
 // position deleted everything up to some pane, RocksDB would accumulate deleted ranges that all begin at the same key,
@@ -257,7 +255,7 @@ const noRows likes.Pane = math.MaxInt64
 // previous one ended, and most batches have no deletion.
 func (b *WriteBatch) seal(oldest likes.Pane) ([]byte, likes.Pane) {
 	if b.head == nil {
-		panic("state: batch without a head")
+		panic("state: a write batch was applied without a call of SetHead or SetChangelog")
 	}
 	b.open()
 	b.endSingles()

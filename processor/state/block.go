@@ -29,7 +29,7 @@ func appendNextRow(dst []byte, id string, c window.Count, total int64) []byte {
 type blockWriter struct {
 	pane  likes.Pane
 	last  string // id of the last row
-	key   []byte // of the block; empty while there is none
+	key   []byte // key of the current block; empty if no block has been started
 	value []byte
 }
 
@@ -74,14 +74,13 @@ func (r *blockReader) more() bool { return len(r.rest) > 0 }
 func (r *blockReader) next() error {
 	id, rest, ok := cutBytes(r.rest)
 	if !ok || bytes.Compare(id, r.row.ID) <= 0 {
-		return fmt.Errorf("parse row after %q: %w", r.row.ID, ErrDamaged)
+		return fmt.Errorf("parse the stored row that follows video %q: %w", r.row.ID, ErrDamaged)
 	}
 	return r.parse(id, rest)
 }
 
-// skip begins a block, and stops at the last row whose id is not greater than
-// the given one. The first id of the block must not be greater, either. Another
-// call of next then reads the first row with a greater id.
+// skip reads a block from its start, and skips all rows with ids up to and including the given id. The block's first
+// row must be among the skipped rows. A call of the method next then reads the first row with a greater id.
 func (r *blockReader) skip(key, value []byte, after string) error {
 	if err := r.begin(key, value); err != nil {
 		return err
@@ -104,7 +103,7 @@ func (r *blockReader) parse(id, b []byte) error {
 	count, b, ok := window.CutCount(b)
 	total, n := binary.Varint(b)
 	if !ok || n <= 0 {
-		return fmt.Errorf("parse row of %q: %w", id, ErrDamaged)
+		return fmt.Errorf("parse the stored row of video %q: %w", id, ErrDamaged)
 	}
 	r.row.Count, r.row.Total, r.rest = count, total, b[n:]
 	return nil

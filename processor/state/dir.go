@@ -15,9 +15,8 @@ import (
 )
 
 // Dir is the data directory of a process. It holds the stores of the process's
-// repartition partitions, and locks them against other processes. It also has a
-// name, which identifies the process in the consumer group.
-// [OpenDir] opens it.
+// repartition partitions, and locks them against other processes. The directory also has a name, which identifies the
+// process in the consumer group. [OpenDir] opens a Dir. The directory contains:
 //
 //	lock        locked while the process runs; its text identifies that process
 //	member      the name of this directory as a member of the consumer group
@@ -100,7 +99,7 @@ func openDir(path string, c Config) (*Dir, error) {
 
 func unusable(path string, err error) error {
 	if errors.Is(err, syscall.ENOSPC) {
-		return fmt.Errorf("data directory %s is not usable, its disk is full: free space, "+
+		return fmt.Errorf("data directory %s is not usable, because its disk is full: free up space, "+
 			"or set COUNTER_DATA_DIR to a folder on another disk: %w", path, err)
 	}
 	return fmt.Errorf("data directory %s is not usable: set COUNTER_DATA_DIR to a folder that this user may write to: %w", path, err)
@@ -133,7 +132,7 @@ func (d *Dir) Open(partition int) (Store, error) {
 	return &dirStore{Store: s, closed: sync.OnceFunc(d.end)}, nil
 }
 
-// Interrupt stops calls of Open that are reading a store in full. Call it when the
+// Interrupt stops calls of Open that are reading a whole store to check it for damage. Call it when the
 // process is about to end. The interruption does not damage the store: the next
 // process reads the store again.
 func (d *Dir) Interrupt() { d.interrupt() }

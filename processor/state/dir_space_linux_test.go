@@ -49,7 +49,7 @@ func TestOpenDirOnFullDisk(t *testing.T) {
 	if err := d.Close(); err != nil {
 		t.Error(err)
 	}
-	if _, err := state.OpenDir(filepath.Join(disk, "new"), state.Config{}); err == nil || !strings.Contains(err.Error(), "its disk is full: free space") {
+	if _, err := state.OpenDir(filepath.Join(disk, "new"), state.Config{}); err == nil || !strings.Contains(err.Error(), "its disk is full: free up space") {
 		t.Errorf("open a new folder on a full disk: error %v, want one that names the full disk", err)
 	}
 }

@@ -82,7 +82,7 @@ func TestDirOfASharedParent(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	// If a folder fails to open for a reason other than its lock, OpenDir does not treat it as in use.
+	// OpenDir tries the next folder only if a folder is locked. It returns any other error at once.
 	blocked := filepath.Join(t.TempDir(), "file")
 	if err := os.WriteFile(blocked, nil, 0o644); err != nil {
 		t.Fatal(err)

@@ -12,9 +12,9 @@
 // Kafka is the write-ahead log, so RocksDB keeps none of its own. A write batch becomes visible at
 // once, either all of it or nothing. After a crash, the store is as it was after one of its batches,
 // though perhaps not the last one. The store's [Head] identifies that batch. All later changes are
-// read from the changelog again. The size of these changes is at most about twice [Config.WriteBufferBytes] plus
-// four times [Config.WriteBackBytes], because a store holds no more unwritten changes than that.
-// [Store.Close] writes everything, so a clean restart reads nothing again.
+// read from the changelog again. These are the changes that the store held only in memory. Their size is at most about
+// twice [Config.WriteBufferBytes] plus four times [Config.WriteBackBytes]. [Store.Close] writes everything, so a clean
+// restart reads nothing again.
 //
 // A store is only a copy of the changelog. If a store is damaged, or has a layout
 // that this program cannot read, it is reported as [ErrDamaged]; the caller destroys it and
@@ -48,7 +48,7 @@
 // order is the order of the panes, including panes before 1970. The rows of a
 // pane are adjacent, ordered by the bytes of their ids.
 //
-// The active task publishes videos in that order and packs rows into blocks. A [Follower]
+// The active task publishes videos in the order of their ids, and packs rows into blocks. A [Follower]
 // gets videos in the order of the changelog. It writes each row as a block of its own, and
 // skips the rows that an active task has already packed into this store. So blocks never
 // overlap: all ids in a block are less than the first id of the next block.

@@ -10,11 +10,11 @@ import (
 
 // Follower brings a store up to date with a changelog. It applies many records per write batch.
 //
-// The store keeps its old position until the Follower applies its last batch. That position shows which rows were
-// published into the store and which may be missing. A video's record holds the counts of the video's recent panes. The
-// Follower writes all missing rows from that record, not only the newest row, because compaction may have removed the
-// video's earlier records. If a Follower is interrupted, the next Follower finds the position unchanged, and so knows
-// which rows may still be missing.
+// The store keeps its old position until the Follower applies its last batch. The old position shows which rows the
+// store is sure to have, and which rows may be missing. A video's record holds the counts of the video's recent panes.
+// The Follower writes all missing rows from that record, not only the newest row, because compaction may have removed
+// the video's earlier records. If a Follower is interrupted, the next Follower finds the position unchanged, and so
+// knows which rows may still be missing.
 //
 // End applies the last batch. A standby task calls End only when it takes over. Until then it calls [Follower.Read],
 // [Follower.Ends] and [Follower.Settle]. Once the standby has caught up, Settle gives the store
@@ -31,9 +31,9 @@ type Follower struct {
 	applied int
 
 	// rows is the offset after the last record that is not a position; rowsEpoch is that record's leader epoch. A batch
-	// that keeps the store's old position writes this offset into the head. Such a batch must not write the offset that
-	// follows a newer position. Otherwise a starting task would find that this newer position differs from the store's
-	// position, and conclude that the store belongs to another changelog.
+	// that keeps the store's old position writes this offset into the head. Such a batch must not write the offset
+	// after a position record. Otherwise a starting task would compare that record with the store's old position, find
+	// that they differ, and conclude that the store belongs to another changelog.
 	rows      int64
 	rowsEpoch int32
 
@@ -112,8 +112,8 @@ func (f *Follower) Ends(end int64, asked time.Time) {
 // Settle reports whether the store is current. The store is current once the Follower has read up to
 // the end offset from [Follower.Ends]. Each gap that Read finds makes that end offset invalid, and
 // the caller must then ask the brokers for a new one. If the store is current and
-// the last record is a position, Settle applies all pending records. It returns the head from which a
-// later Follower would continue.
+// the last record is a position, Settle applies all pending records. Settle also returns the head from which a later
+// Follower would continue.
 func (f *Follower) Settle() (head Head, current bool, err error) {
 	if f.end < 0 || f.next < f.end {
 		return f.had, false, nil

@@ -153,9 +153,9 @@ func TestFollowerEqualsLeader(t *testing.T) {
 }
 
 // content returns everything that a counter may read of a store while pane upTo is being
-// published: that pane and the nine before it, which together make up the longest window. The
-// pane before these ten is left out, because a follower may lack its rows. Once a video is
-// published in pane upTo, the video's record no longer includes the count of that old pane.
+// published: that pane and the nine before it, which together make up the longest window. The pane before these ten is
+// left out, because a follower may lack the rows of that pane. Once a video is published in pane upTo, the video's
+// record no longer includes the count of that old pane.
 func content(t *rapid.T, s state.Store, upTo likes.Pane) string {
 	var out bytes.Buffer
 	head, _, err := s.Head()

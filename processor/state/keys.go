@@ -18,7 +18,7 @@ const (
 )
 
 // layoutVersion is the version of everything in a store, including its keys. versionWithoutEpoch
-// is the previous version. The only difference is that its head has no leader epoch.
+// is the previous version. The only difference is that the head has no leader epoch in the previous version.
 const (
 	layoutVersion       = 4
 	versionWithoutEpoch = 3
@@ -47,8 +47,7 @@ func afterPane(dst []byte, p likes.Pane) []byte {
 	return appendRowKey(dst, p+1, "")
 }
 
-// afterID appends the least key that a block of pane p can have if its
-// first id is greater than the given id.
+// afterID appends the least possible key for a block of pane p that begins after the given id.
 func afterID(dst []byte, p likes.Pane, id string) []byte {
 	return append(appendRowKey(dst, p, id), 0)
 }
@@ -86,7 +85,7 @@ func parseChangelog(value []byte) (offset int64, epoch int32, err error) {
 	}
 	version, rest := value[0], value[1:]
 	if version != layoutVersion && version != versionWithoutEpoch {
-		return 0, 0, fmt.Errorf("layout version %d, this program supports %d and %d: %w",
+		return 0, 0, fmt.Errorf("the store has layout version %d, but this program supports only %d and %d: %w",
 			version, versionWithoutEpoch, layoutVersion, ErrDamaged)
 	}
 	next, n := binary.Uvarint(rest)

@@ -11,9 +11,9 @@ import (
 )
 
 // lockFile locks a directory for this process through the file "lock" in it.
-// The operating system releases the lock however the process ends. For people,
-// the file names the process that holds the lock. The file is never deleted:
-// otherwise two processes could each lock a different file of the same name.
+// The operating system releases the lock no matter how the process ends. The text in the file shows people which
+// process holds the lock. The file is never deleted: otherwise two processes could each lock a different file of the
+// same name.
 func lockFile(dir string) (*os.File, error) {
 	f, err := os.OpenFile(filepath.Join(dir, "lock"), os.O_RDWR|os.O_CREATE, 0o644)
 	if err != nil {
@@ -26,7 +26,7 @@ func lockFile(dir string) (*os.File, error) {
 	case err != nil:
 		err = unusable(dir, err)
 	default:
-		// The text is for people only: a full disk must not prevent a start.
+		// Errors are ignored: the text is only for people, and a full disk must not prevent a start.
 		if f.Truncate(0) == nil {
 			_, _ = f.WriteAt([]byte(holderText()), 0)
 		}
@@ -54,8 +54,9 @@ func holderText() string {
 	return fmt.Sprintf("%d %s\n", os.Getpid(), host)
 }
 
-// holder returns " by process 1234", with the machine or container if it is not
-// this one, or " by another process" if the file names no process.
+// holder describes the process that holds the lock, as in " by process 1234". If that process runs on another machine
+// or in another container, the text includes its host name. If the file names no process, holder returns " by another
+// process".
 func holder(f *os.File) string {
 	text, err := io.ReadAll(io.LimitReader(f, 512))
 	number, host, _ := strings.Cut(strings.TrimSpace(string(text)), " ")

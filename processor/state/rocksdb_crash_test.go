@@ -181,8 +181,8 @@ func readFile(t *testing.T, path string) []byte {
 	return b
 }
 
-// A copy of an open store's directory, like a volume snapshot, opens as the store
-// was at an earlier time. In this test the copy is empty, since nothing was flushed yet.
+// A copy of an open store's directory, like a volume snapshot, can be opened, and holds an earlier state of the store.
+// In this test the copy is empty, since nothing was flushed yet.
 func TestCopyOfOpenStore(t *testing.T) {
 	shared := newShared(t, small)
 	dir, copied := t.TempDir(), t.TempDir()

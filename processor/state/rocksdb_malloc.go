@@ -23,10 +23,10 @@ import "time"
 // reuse it. As a result, a processor's memory kept growing for twenty minutes in a one-hour
 // soak test. The following constants limit that growth.
 const (
-	// mapFrom is the size, in bytes, of the smallest allocation that is mapped
-	// separately, and returned to the kernel when it is freed. Examples are the blocks of a
-	// memtable, and read-ahead buffers. The value equals the library's default, but must be set
-	// explicitly. Otherwise the library raises the threshold whenever a larger mapping is freed.
+	// mapFrom is a threshold in bytes. An allocation of at least this size is mapped separately, and returns to the
+	// kernel when it is freed. Examples are the blocks of a memtable, and read-ahead buffers. The value equals the
+	// library's default, but must be set explicitly. Otherwise the library raises the threshold whenever a larger
+	// mapping is freed.
 	mapFrom = 128 << 10
 	// giveBackEvery is how often free pages of all heaps are returned to the
 	// kernel. With a million videos in a store this takes less than a

@@ -70,7 +70,7 @@ func (r *rocksStore) openMarked() error {
 			err = r.open()
 		}
 	case checks == mostChecks:
-		err = fmt.Errorf("the last %d processes ended while they checked the store: %w", checks, ErrDamaged)
+		err = fmt.Errorf("%d processes in a row ended while checking the store for corruption: %w", checks, ErrDamaged)
 	default:
 		err = r.openChecked(checks)
 	}
@@ -129,7 +129,7 @@ func (r *rocksStore) open() error {
 	}
 	db, err := grocksdb.OpenDb(r.shared.options, r.dir)
 	if err = classify(err); err != nil && broken != nil {
-		return fmt.Errorf("%w, after deleting %w", err, broken)
+		return fmt.Errorf("%w; these broken table files were deleted before the store was opened: %w", err, broken)
 	} else if err != nil {
 		return err
 	}
@@ -152,7 +152,7 @@ func (r *rocksStore) checkEmpty() error {
 	defer it.Close()
 	it.SeekToFirst()
 	if it.Valid() {
-		return fmt.Errorf("the store has records, but no position: %w", ErrDamaged)
+		return fmt.Errorf("the store has data, but lacks the record with its changelog offset: %w", ErrDamaged)
 	}
 	return classify(it.Err())
 }

@@ -17,7 +17,7 @@ import (
 )
 
 // A store whose disk becomes full returns ErrNoSpace, not ErrDamaged. Once there is space,
-// the store can be opened again, and is in the state after one of its write batches.
+// the store can be opened again, and holds all write batches up to some point.
 func TestFullDiskIsNotDamage(t *testing.T) {
 	dir := t.TempDir()
 	if err := unix.Mount("tmpfs", dir, "tmpfs", 0, "size=12m"); errors.Is(err, unix.EPERM) {

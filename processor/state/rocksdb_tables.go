@@ -43,13 +43,13 @@ const (
 	maxMetaBlock = 1 << 20
 )
 
-var errTable = errors.New("broken table")
+var errTable = errors.New("broken RocksDB table file")
 
 // removeBrokenTables deletes those tables that RocksDB must not open, and describes their
 // defects in its first result. removeBrokenTables does not report the store as damaged,
 // because only RocksDB knows whether the store needs a table. A table that was still being
 // written at a crash is not needed, and RocksDB itself would delete it. If a deleted table
-// is needed, RocksDB reports it as missing when it opens the store.
+// is needed, opening the store fails with an error about the missing table.
 func removeBrokenTables(dir string) (broken, err error) {
 	paths, err := filepath.Glob(filepath.Join(globQuote(dir), "*.sst"))
 	if err != nil {
@@ -96,14 +96,14 @@ func checkTable(file io.ReaderAt, size int64) error {
 	version := binary.LittleEndian.Uint32(footer[footerVersion:])
 	magic := binary.LittleEndian.Uint64(footer[footerVersion+4:])
 	if footer[0] != checksumCRC || version != tableVersion || magic != tableMagic {
-		return fmt.Errorf("%w: checksum type %d, version %d, magic %x", errTable, footer[0], version, magic)
+		return fmt.Errorf("%w: wrong checksum type %d, version %d or magic %x", errTable, footer[0], version, magic)
 	}
 	metaindex, handles, ok := t.cutHandle(footer[1:footerVersion])
 	if !ok || metaindex.length > maxMetaBlock {
-		return fmt.Errorf("%w: footer %x", errTable, footer)
+		return fmt.Errorf("%w: malformed footer %x", errTable, footer)
 	}
 	if _, handles, ok = t.cutHandle(handles); !ok || len(bytes.TrimLeft(handles, "\x00")) > 0 {
-		return fmt.Errorf("%w: footer %x", errTable, footer)
+		return fmt.Errorf("%w: malformed footer %x", errTable, footer)
 	}
 	meta, err := t.block(metaindex)
 	if err != nil {
@@ -111,7 +111,7 @@ func checkTable(file io.ReaderAt, size int64) error {
 	}
 	properties, ok := t.find(meta, propertiesKey)
 	if !ok || properties.length > maxMetaBlock {
-		return fmt.Errorf("%w: metaindex %x", errTable, meta)
+		return fmt.Errorf("%w: the metaindex %x has no valid entry for the properties", errTable, meta)
 	}
 	if _, err := t.block(properties); err != nil {
 		return fmt.Errorf("properties: %w", err)

@@ -14,7 +14,7 @@ import (
 // Videos implements [window.Table]. The ids should be in ascending order. If most of a store's videos
 // are requested, Videos moves an iterator from key to key, because such a step costs much less than a
 // look-up. Otherwise it looks up each id. To choose between the two ways, Videos counts the steps that
-// the iterator needs to reach each id, and switches to look-ups for a while if they are too many.
+// the iterator needs to reach each id, and switches to look-ups for a while if there are too many steps.
 func (r *rocksStore) Videos(ids []string, videos []window.Video) error {
 	if r.db == nil {
 		return fmt.Errorf("read videos: %w", errClosed)

@@ -62,14 +62,13 @@ func (h Head) FirstKept() likes.Pane {
 
 var (
 	// ErrDamaged means that a store cannot be used: files are missing or
-	// corrupt, or have the layout of another version. Destroy it, then restore
-	// it.
+	// corrupt, or have the layout of another version. Destroy the store, then restore it from the changelog.
 	ErrDamaged = errors.New("damaged store")
 	// ErrInterrupted means that a store was not opened because the process is
 	// about to end. The store is not damaged.
-	ErrInterrupted = errors.New("interrupted, the process is ending")
+	ErrInterrupted = errors.New("interrupted because the process is ending")
 	// ErrLocked means that a store is already open, in this or another process.
-	// It may be free a moment later.
+	// The store may become available a moment later.
 	ErrLocked = errors.New("store is open elsewhere")
 	// ErrNoSpace means that the disk is full. The write did not happen. The
 	// store is not damaged, but must be closed, and opened again once there is

@@ -122,7 +122,7 @@ func openDisk(t *testing.T) state.Store {
 }
 
 // Before, during and after a write, a writeBack returns the same content as a plain
-// store. At any time, the disk is in the state after one of the batches, so a crash would be safe.
+// store. At any time, the disk holds all batches up to some point and none after that point, so a crash would be safe.
 func TestWriteBackHidesItsWrites(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		plain, disk := openDisk(t), slowStore{openDisk(t), make(chan error)}

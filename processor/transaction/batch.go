@@ -77,9 +77,9 @@ func (b *batch) seal(id identity, sequence int32) {
 }
 
 // buffers holds the memory of batches that are no longer needed: buffers[i] is a pool of
-// buffers of 2^i bytes. Buffers are reused because allocating one takes longer than filling
-// it: the kernel has to map the memory, and the runtime has to clear it. The garbage
-// collector empties the pools, so the memory of a large transaction is not kept forever.
+// buffers of 2^i bytes. Buffers are reused because allocating a buffer takes longer than filling it. New memory has to
+// be mapped by the kernel and cleared by the runtime. The garbage collector empties the pools, so the memory of a large
+// transaction is not kept forever.
 var buffers [bits.UintSize]sync.Pool
 
 // leastBuffer is the size of the smallest buffer, in bytes.

@@ -138,8 +138,7 @@ func (p *Producer) add(ctx context.Context, partitions []*Partition) error {
 	return p.ask(ctx, upTo{req, explicitAddPartitions}, func(r kmsg.Response) (refused error) {
 		for _, t := range r.(*kmsg.AddPartitionsToTxnResponse).Topics {
 			for _, part := range t.Partitions {
-				// If the broker refuses one partition, it marks the others as not
-				// attempted. Report the refused one.
+				// If the broker refuses one partition, it marks the others as not attempted. Report the refused one.
 				if part.ErrorCode != 0 && (refused == nil || errors.Is(refused, kerr.OperationNotAttempted)) {
 					refused = &WriteError{t.Topic, part.Partition, kerr.ErrorForCode(part.ErrorCode)}
 				}

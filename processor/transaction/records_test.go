@@ -99,8 +99,7 @@ func FuzzRecords(f *testing.F) {
 }
 
 // BenchmarkCompress compresses data like that in the internal topics: random UUIDs, each followed by a small
-// number. At 5,000 likes a second, the stage PARTITION writes batches of the same size as the benchmark's batch with 40
-// videos.
+// number. The case with 40 videos has the size of the batches that the stage PARTITION writes at 5,000 likes a second.
 func BenchmarkCompress(b *testing.B) {
 	lz4, err1 := kgo.DefaultCompressor(kgo.Lz4Compression())
 	zstd, err2 := kgo.DefaultCompressor(kgo.ZstdCompression())

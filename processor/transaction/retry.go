@@ -30,8 +30,8 @@ type progress struct{ error }
 func (p progress) Unwrap() error { return p.error }
 
 // retry calls the function try until a call succeeds or fails for good, or until ctx is done. If ctx is done, the
-// returned error also wraps the error that caused the last retry. That earlier error is left out if ctx interrupted a
-// try that had made progress.
+// result wraps both ctx's error and the error that caused the last retry. But if the interrupted try had made progress,
+// retry returns only the error of that try.
 func retry(ctx context.Context, try func() error) error {
 	var before error
 	var unknownSince time.Time

@@ -111,8 +111,8 @@ func (p *Producer) writeToLeaders(ctx context.Context, open []*Partition) error 
 	byBroker := make(map[int32][]*Partition, 1)
 	for _, part := range open {
 		l, _ := p.topics.leader(part)
-		// Keep the epoch of the first try. A new leader may confirm a batch that its predecessor
-		// stored, so the new leader's epoch could be later than the batch's true epoch.
+		// Keep the leader epoch of the first try. On a retry, a new leader may confirm a batch that the previous
+		// leader stored. The new leader's epoch would then be later than the batch's true epoch.
 		if !part.sent {
 			part.sent, part.epoch = true, l.epoch
 		}
@@ -201,7 +201,7 @@ type produceUpTo struct {
 
 func (r produceUpTo) MaxVersion() int16 { return r.version }
 
-var errNoAnswer = errors.New("the broker's response does not include the partition")
+var errNoAnswer = errors.New("the broker's response to a produce request does not include the partition")
 
 // confirm looks for a partition's answer in resp. If the write succeeded, confirm marks
 // the partition's next batch as written. Otherwise it returns the reason for the failure.

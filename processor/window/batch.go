@@ -18,7 +18,7 @@ import (
 // The batches of an ingestion partition form a chain: the first commit begins at 0, and
 // each later commit begins where the previous one ended. See [IngestionPosition.Chain].
 //
-// A batch names the repartition topic that it was written for. If that topic is
+// A batch contains the id of the repartition topic that it was written for. If that topic is
 // deleted and created again, a task that has not noticed this yet may still
 // write batches for the old topic. Such batches are not part of the chain, and COUNT skips them.
 //
@@ -209,8 +209,8 @@ func (w *batchWriter) endPane() {
 }
 
 // finish returns all batches. Only the last one carries the watermark, so COUNT folds all deltas before it sees the
-// watermark. The watermark makes the head of the last batch longer, so finish copies that batch's deltas behind a new
-// head. This happens once per commit.
+// watermark. The watermark makes the head of the last batch longer, so finish writes a new head and appends a copy
+// of that batch's deltas. This happens once per commit.
 func (w *batchWriter) finish() [][]byte {
 	w.endPane()
 	last := w.head

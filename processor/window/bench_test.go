@@ -45,7 +45,7 @@ func benchCombiner() *window.Combiner {
 }
 
 // BenchmarkCombinerAdd measures the cost of one like, including its share of a flush. The benchmark
-// flushes every 20,000 likes, because one commit interval has that many at 200,000 likes a second.
+// flushes every 20,000 likes, which is once per commit interval at a rate of 200,000 likes a second.
 func BenchmarkCombinerAdd(b *testing.B) {
 	likes := zipf(uuids(benchVideos), 1<<20)
 	s := benchCombiner()
@@ -240,7 +240,7 @@ func TestAddAllocatesNothing(t *testing.T) {
 	}
 }
 
-// BenchmarkAddKeyed measures the cost of one like with a key, while five million keys are remembered.
+// BenchmarkAddKeyed measures the cost of one like with an idempotency key, while five million keys are remembered.
 func BenchmarkAddKeyed(b *testing.B) {
 	const remembered = 5_000_000
 	ids := zipf(uuids(benchVideos), 1<<20)

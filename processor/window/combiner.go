@@ -183,7 +183,8 @@ func (c *Combiner) see(eventTime int64) int64 {
 // Skip advances past a record that cannot be a like, such as a control record.
 func (c *Combiner) Skip(offset int64) {
 	if offset < c.pos.Next {
-		panic(fmt.Sprintf("window: ingestion offset %d added after %d", offset, c.pos.Next-1))
+		panic(fmt.Sprintf("window: the record at ingestion offset %d is added out of order, after offset %d",
+			offset, c.pos.Next-1))
 	}
 	c.pos.Next = offset + 1
 }
@@ -212,9 +213,9 @@ func (c *Combiner) Move(topic TopicID, next int64, epoch int32) {
 	}
 	c.pos.Move(topic, next, epoch)
 	for i := range c.resume {
-		// The records after the move have a later epoch than the last record that was read. So a repartition partition
-		// lacks all these records unless it has received a record of such a later epoch. If it has received one,
-		// ReadEpoch will find out which records it still lacks.
+		// The records after the move have a later epoch than the last record that was read. If a repartition
+		// partition has received no record of such a later epoch, it lacks all records after the move. For any
+		// other partition, ReadEpoch will find out which records are missing.
 		if r := &c.resume[i]; r.Epoch <= last {
 			c.lacks(r)
 		}
@@ -236,8 +237,9 @@ func (c *Combiner) AdvanceWatermark(ms int64) {
 func (c *Combiner) Full() bool { return c.count >= c.most || c.crowded }
 
 // crowd updates the field crowded after a new pane or a new video. Each pane may allocate an
-// entry for every known video (see [column]), even if the pane has few likes. Without a bound,
-// a backlog of such panes would take several times the memory that is meant for the sums.
+// entry for every known video (see [column]), even if the pane has few likes. In a backlog with many panes, these
+// entries could take several times the memory that is meant for the sums. So crowd sets the field, which makes the
+// Combiner full, before that happens.
 func (c *Combiner) crowd() {
 	const usual, places = 8, 16 // usual number of panes; column entries that are allowed per sum
 	panes := len(c.sums)
@@ -260,8 +262,7 @@ type Commit struct {
 
 // Flush returns the sums of everything added since the last Flush, and the
 // position after it. The argument partitions is the current number of ingestion partitions.
-// There are no batches until there is a watermark, which the first Add or
-// AdvanceWatermark sets.
+// Flush returns no batches until the first call of Add or AdvanceWatermark has set a watermark.
 func (c *Combiner) Flush(partitions int) Commit {
 	if c.pos.Known {
 		c.pos.Newest, c.pos.Keys = c.newest, c.keysBack()

@@ -9,9 +9,10 @@ import (
 
 var (
 	// ErrRepeated is the error of AddLikes for a record that repeats an earlier one.
-	ErrRepeated = errors.New("repeats an earlier record")
+	ErrRepeated = errors.New("the like has the idempotency key of an earlier like")
 	// ErrKeysFull is the error of AddLikes if there is no room for a record's key. The Combiner
-	// does not forget another key to make room, because a like could then count twice.
+	// does not forget another key to make room, because a repeat of the like with the forgotten key would then be
+	// counted again.
 	ErrKeysFull = errors.New("no room for another idempotency key")
 )
 
@@ -48,14 +49,14 @@ func (c *Combiner) addKey(offset, eventTime int64, video, key []byte) error {
 
 // KeysFrom returns the offset of the first record whose key is needed to detect
 // repeats among the records at and after Next. If a Combiner continues at a position,
-// the caller must pass the keys of all records from KeysFrom up to Next to Remember,
-// before the first Add. If KeysFrom equals Next, there are no such records.
+// the caller must call Remember before the first Add, with the keys of all records from KeysFrom up to Next. If
+// KeysFrom equals Next, there are no such records.
 func (c *Combiner) KeysFrom() int64 { return max(c.keysFrom, c.flushed.Next-c.flushed.Keys) }
 
 // TakeKeys takes the idempotency keys of another Combiner. The other Combiner must have the
-// keys of all records with offsets below the argument next. It must not have the key of any
-// record at or after the position of c. After the call, only two uses of the other Combiner
-// are allowed: reading its position, and passing it to TakeKeys of a third Combiner.
+// keys of all records with offsets below the argument next. The other Combiner must not have the key of any record
+// at or after the position of c. After the call, only two uses of the other Combiner are allowed: reading its
+// position, and passing it to TakeKeys of a third Combiner.
 func (c *Combiner) TakeKeys(from *Combiner, next int64) {
 	if c.flushed.Keys > 0 { // otherwise all keys are older than KeyConfig.Window
 		c.keys, c.keysFrom = from.keys, next

@@ -91,7 +91,7 @@ func (k *knownVideos) forget() {
 	k.ids, k.list = k.ids[:0], k.list[:0]
 }
 
-// column holds one sum per video. A sum cannot overflow: that would take 2⁴⁴ records in
+// column holds one sum per video. A sum cannot overflow in practice, because an overflow would take 2⁴⁴ records in
 // one commit.
 type column struct {
 	sums    []uint64 // by the video's number

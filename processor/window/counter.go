@@ -13,7 +13,7 @@ import (
 // from the counter's, if it has more likes than can be counted, or if it does not continue its
 // chain (see [ErrGap]). A refused record leaves the counter unchanged. The caller may go on with
 // the next record: if the refused record had likes, a later Fold notices the gap in the chain.
-var ErrForeign = errors.New("repartition topic does not fit")
+var ErrForeign = errors.New("unexpected record in the repartition topic")
 
 // ErrGap wraps [ErrForeign] for a record that does not begin where the previous
 // record of its ingestion partition ended. (The first record must begin at 0.) Either
@@ -22,11 +22,11 @@ var ErrGap = fmt.Errorf("%w: this batch does not continue the chain", ErrForeign
 
 // Counter is COUNT's core. It folds one partition of the repartition topic into panes, and plans what
 // to publish. It folds each record's deltas first, and then the record's watermark, which may move the
-// frontier. A like counts in its own pane, unless that pane is before the frontier already. Then the
-// like is late, and counts in the frontier's pane. Kafka Streams and Flink would drop a late like;
-// here it counts in exactly one window of each length. Only records move the frontier, so the pane of
-// each like depends on the topic's contents alone, not on a clock. Therefore a replay from
-// [Position.Replay], with the progress in [Position.At], puts every like into the same pane as before.
+// frontier. A like counts in its own pane, unless that pane is before the frontier already. In that case the like
+// is late, and is counted in the first open pane. Kafka Streams and Flink would drop a late like; here it counts in
+// exactly one window of each length. Only records move the frontier, so the pane of each like depends on the
+// topic's contents alone, not on a clock. Therefore a replay from [Position.Replay], with the progress in
+// [Position.At], puts every like into the same pane as before.
 //
 // The active task and a standby task fold records in the same way. The active task also calls Plan,
 // writes the [Chunk], and calls Apply once the chunk is committed. A standby calls Follow with the
@@ -165,13 +165,15 @@ func (c *Counter) Fold(offset int64, value []byte) (FoldResult, error) {
 // check returns an error unless the batch may be folded next.
 func (c *Counter) check(offset int64, b *Batch) error {
 	if offset < c.next {
-		panic(fmt.Sprintf("window: repartition offset %d folded after %d", offset, c.next-1))
+		panic(fmt.Sprintf("window: the record at repartition offset %d is folded out of order, after offset %d",
+			offset, c.next-1))
 	}
 	if b.Pane != c.length {
-		return fmt.Errorf("%w: it has panes of %v, this processor counts in panes of %v", ErrForeign, b.Pane, c.length)
+		return fmt.Errorf("%w: the record has panes of %v, but this processor counts in panes of %v", ErrForeign, b.Pane, c.length)
 	}
 	if b.sum > maxLikes-c.folded {
-		return fmt.Errorf("%w: its %d likes and the %d before them are more than can be counted", ErrForeign, b.sum, c.folded)
+		return fmt.Errorf("%w: adding a batch of %d likes to the %d likes before it would overflow the count",
+			ErrForeign, b.sum, c.folded)
 	}
 	return c.progress.follows(b)
 }
@@ -208,8 +210,9 @@ func (c *Counter) Apply(chunk *Chunk) {
 }
 
 // Fits reports whether the counter, after a call of Follow with pos, holds the same counts as a replay
-// from pos. It returns false if the task that wrote pos has folded other records than this counter,
-// which is possible after Kafka has lost records. It also returns false if it cannot find that out.
+// from pos. Fits returns false if this counter and the task that wrote pos have folded different records, which is
+// possible after Kafka has lost records. Fits also returns false if it cannot tell whether the records were the
+// same.
 func (c *Counter) Fits(pos *Position) bool {
 	if pos.Identity != c.pos.Identity || pos.before(&c.pos) {
 		return false
@@ -229,7 +232,7 @@ func (c *Counter) Follow(pos Position) {
 	c.epoch++
 	c.publish(pos)
 	if pos.Cursor == "" {
-		c.queues.compact() // a standby takes no running counts, so its queues would keep published videos in memory
+		c.queues.compact() // a standby never calls TakeRunning, so published videos would otherwise stay in its queues
 	}
 }
 

@@ -61,8 +61,8 @@ func TestIngestionPartitionsGone(t *testing.T) {
 	report(2, 9, 3)
 	want(9, 3)
 	// The topic is created again. The third task notices first, and the other tasks still report
-	// only two partitions. Their batches are for a different topic than the third task's, so the counter wrongly takes
-	// the third partition for gone.
+	// only two partitions. The batches of those two tasks name a different ingestion topic than the batch of the
+	// third task. So the counter wrongly concludes that the third partition is gone.
 	tasks[2].Move(window.TopicID{10}, 0, window.NoEpoch)
 	report(2, 10, 3)
 	report(0, 11, 2)

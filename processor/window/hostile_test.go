@@ -14,7 +14,7 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// A producer may invent timestamps. For any timestamp, the like counts, its window
+// A producer may invent timestamps. Whatever the timestamp is, the like is counted, its window
 // can be encoded, and the watermark stays within the bounds of event times.
 func TestInventedTimestamps(t *testing.T) {
 	for _, tt := range []struct {

@@ -35,7 +35,7 @@ const leastSlots = 1 << 10
 const denseSlots = 1 << 17
 
 // grownBy returns how many more bytes the index takes than an empty index. If a large index is about to grow,
-// grownBy returns its future size. The counter thus reports that it is full early, before the index doubles and exceeds
+// grownBy returns its future size. So the counter can report that it is full before the index doubles and exceeds
 // the counter's memory limit.
 func (x *index) grownBy() int {
 	n := len(x.slots)

@@ -38,13 +38,13 @@ const NoEpoch int32 = -1
 // Chain returns the position's place in the chain of batches. An offset goes
 // back if Kafka loses records, or if the topic is deleted and created again.
 // The place in the chain never goes back, because Base grows by as much as the offset
-// falls. So COUNT can distinguish new likes from the likes that it already has.
+// falls. So COUNT can use the place to distinguish new likes from the likes that it already has.
 //
 // Kafka can also lose positions. Then a new task begins at a place in the chain that an
 // earlier task has already passed, and may put different likes at the same places. If a
 // batch of the new task began where a batch of the earlier one ended, COUNT would mistake
 // the batches of the two tasks for one chain. To make such a match unlikely, the first
-// commit of each task leaves out a random number of places; see [CombinerConfig.LeaveOut].
+// commit of each task advances the chain by a random number of extra places; see [CombinerConfig.LeaveOut].
 func (p *IngestionPosition) Chain() int64 { return p.Base + p.Next }
 
 // Move moves the position to another offset, in the same ingestion topic or in another one. All

@@ -26,8 +26,8 @@ const (
 
 // keySet is the set of idempotency keys that a Combiner remembers, each with its
 // video and the newest event time at which it was seen. A record is a duplicate if its key is
-// in the set and was seen within [KeyConfig.Window]. That window ends at the greatest event
-// time of all earlier records. So the decision depends only on the records of the ingestion
+// in the set and was seen within [KeyConfig.Window]. In this file, "the window" is that period of time, which ends
+// at the greatest event time of all earlier records. So the decision depends only on the records of the ingestion
 // partition, and a set that is rebuilt from these records leads to the same decisions.
 //
 // Keys are held as hashes of 104 bits in many small tables, so that growing a
@@ -40,9 +40,9 @@ type keySet struct {
 	hasher KeyHasher
 	tables [keyTables]keyTable
 	newest int64 // greatest event time so far, in ms
-	next   int64 // the event time at which the next slice begins
+	next   int64 // the event time at which the next keySlice begins
 	swept  int   // index of the table from which advance will next remove expired keys
-	keys   int   // number of keys in all slices
+	keys   int   // number of keys in all keySlice intervals
 	slices []keySlice
 
 	expected []expectedKey // in the order of their records
@@ -108,8 +108,7 @@ func (s *keySet) expect(next []RecordKey) {
 }
 
 // touch reads the slot where a hash belongs. With millions of keys, each such access
-// waits for memory. If the slots of many hashes are touched before they are used, the
-// CPU waits for all of them at the same time.
+// waits for memory. If the caller touches the slots of many hashes in advance, these waits overlap.
 func (s *keySet) touch(h keyHash) {
 	if t := &s.tables[h.table]; len(t.slots) > 0 {
 		s.waited += t.slots[t.home(h.high)].high // the compiler would omit a read whose result is unused
@@ -163,8 +162,8 @@ func (s *keySet) add(h keyHash, offset, at int64) {
 	s.keys++
 }
 
-// sliceOf returns the slice for the event time of the record at offset.
-// There are few slices, and the result is nearly always the last of them.
+// sliceOf returns the keySlice for the event time of the record at offset. A linear search is enough: s.slices is
+// short, and the result is nearly always its last element.
 func (s *keySet) sliceOf(at, offset int64) *keySlice {
 	for i := len(s.slices) - 1; i >= 0; i-- {
 		if slice := &s.slices[i]; uint64(at-slice.begin) < uint64(s.slice) {
@@ -176,16 +175,16 @@ func (s *keySet) sliceOf(at, offset int64) *keySlice {
 	return &s.slices[len(s.slices)-1]
 }
 
-// begin returns the start of the slice that contains the given event time.
+// begin returns the start of the keySlice that contains the given event time.
 func (s *keySet) begin(at int64) int64 { return at - (at-earliest)%s.slice } // at is never below earliest
 
-// timeOf returns the event time whose low 32 bits are given. These bits are enough, because a key's time lies within
-// the two windows that end at s.newest: advance removes all older keys.
+// timeOf returns the event time whose low 32 bits are given. These bits are enough, because a key's time is at most
+// two window lengths before s.newest. The method advance removes all older keys.
 func (s *keySet) timeOf(low uint32) int64 { return s.newest - int64(uint32(s.newest)-low) }
 
-// advance moves the end of the window to a newer event time. When a new slice begins,
-// advance forgets the slices that have left the window. It also sweeps some of the tables,
-// which means that it removes their expired keys. Each table is swept once per window.
+// advance moves the end of the window to a newer event time. When a new keySlice begins, advance forgets every
+// keySlice that has left the window. It also sweeps some of the tables, which means that it removes their expired
+// keys. Each table is swept once per window.
 func (s *keySet) advance(newest int64) {
 	if newest < s.next {
 		s.newest = max(s.newest, newest)

@@ -43,9 +43,9 @@ func repeats(records []keyRecord, n int, window int64) bool {
 
 const keyWindow = 1000 // ms
 
-// keyWorld is a combiner that adds the records of a partition, commits, aborts
-// and starts again. Whenever the combiner decides whether a record is a
-// duplicate, the decision is compared with the result of the function repeats.
+// keyWorld drives a combiner. The combiner adds the records of a partition, and at random it commits, or aborts and
+// starts again. Whenever the combiner decides whether a record is a duplicate, the decision is compared with the
+// result of the function repeats.
 type keyWorld struct {
 	keyMutation
 	rng       *rand.Rand

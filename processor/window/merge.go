@@ -7,9 +7,9 @@ import (
 	"distributed-counter/likes"
 )
 
-// merge iterates over videos in the order of their ids. It visits the videos of the pane
-// that is being published, and the videos of the earlier panes of each window that ends with
-// this pane. The videos of each pane form a sorted range, and up to ten ranges are merged.
+// merge iterates over videos in the order of their ids. It visits the videos of the pane that is being published.
+// If longer windows end with this pane, it also visits the videos of their earlier panes. The videos of each pane
+// form a sorted range, and up to ten ranges are merged.
 type merge struct {
 	c         *Counter
 	chunk     *Chunk
@@ -38,8 +38,8 @@ type earlierPane struct {
 	ok   bool
 }
 
-// lookup is the number of videos that are looked up in the table at once. It is
-// small enough that their tallies stay in the CPU's cache until they are published.
+// lookup is the number of videos that are looked up in the table at once. The number is small enough that the
+// tallies of these videos stay in the CPU's cache until the videos are published.
 const lookup = 256
 
 func (c *Counter) newMerge(chunk *Chunk, published Table, p likes.Pane, after string) *merge {

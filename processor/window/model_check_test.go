@@ -163,8 +163,8 @@ func (w *world) settle() {
 	}
 }
 
-// checkMembers checks that it makes no difference whether a store was kept or
-// restored, and whether the repartition topic or the changelog was read first.
+// checkMembers checks that all members end in the same state. It must not matter whether a member kept or restored
+// its store, or whether the member read the repartition topic or the changelog first.
 func (w *world) checkMembers(lead *member) {
 	fresh := &member{name: len(w.members), store: newShelf()}
 	for w.follow(fresh) {

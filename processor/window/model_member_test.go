@@ -239,8 +239,8 @@ func (w *world) crash(m *member) {
 
 // elect makes a follower fence the others and write a barrier. Once it has read the barrier, it leads.
 // If another member is elected before then, compaction may remove the first member's barrier, since all barriers have
-// the same key. The first member must then not lead, because its store may hold counts that are newer than the last
-// position that it has read.
+// the same key. The first member must then not lead: after compaction, its store may hold counts that are newer
+// than the store's position.
 func (w *world) elect(m *member) {
 	if m.role != follows {
 		return

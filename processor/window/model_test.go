@@ -35,7 +35,7 @@ import (
 //	               missing at the end (I1, I5); each 10-minute count equals the sum of its
 //	               ten 1-minute counts, and the sum of its two 5-minute counts (I2)
 //	position       the replay offset is at or before the first unpublished like
-//	               and never goes back; the progress in the position is the one
+//	               and never goes back; the position holds the progress as it was
 //	               before the record at that offset
 //	running        running counts equal those of the oracle for the part of the
 //	               repartition topic that was folded, and at the end none is stale

@@ -74,7 +74,7 @@ func (o *openPanes) oldest(number likes.Pane) *pane {
 type pane struct {
 	number likes.Pane
 	// from is the offset of the first record that has an unpublished count for this
-	// pane. In a partial counter, that count may belong to a video outside the counter's part. A
+	// pane. If the counter holds only a [part] of the videos, that count may belong to a video outside the part. A
 	// replay that begins at this offset finds all unpublished counts of the pane.
 	from int64
 	at   Progress // the progress before that record

@@ -53,14 +53,13 @@ type Position struct {
 	// At is the progress before the record at Replay was folded.
 	At Progress
 	// Running is the id of the last topic of running counts that was known to be complete. A complete topic has a
-	// record for every video that has final counts. If the current topic of running counts has another id, the topic
-	// was deleted and created again. The new topic may be incomplete, because it lacks the videos that have had no
-	// likes since it was created.
+	// record for every video that has final counts. If the id of the current topic of running counts differs from
+	// Running, the topic was deleted and created again. The new topic may be incomplete, because it lacks the
+	// videos that have had no likes since it was created.
 	Running TopicID
-	// Written is set if Kafka has lost the positions after this one, but has kept some of the
-	// final counts that the lost positions covered. For each of [likes.Windows], Written names
-	// the last final count in that window's topic. Publishing continues from this position, and
-	// skips the final counts that are in their topics already.
+	// Written is set if Kafka has lost later positions, but has kept some of the final counts that were published
+	// with those positions. For each of [likes.Windows], Written names the last final count in that window's topic.
+	// Publishing continues from this position, and skips the final counts that are in their topics already.
 	Written [len(likes.Windows)]LastFinal
 }
 
@@ -78,9 +77,9 @@ func (l *LastFinal) covers(pane likes.Pane, id string) bool {
 	return l.Video != "" && (pane < l.Pane || pane == l.Pane && id <= l.Video)
 }
 
-// SkipFinals notes the last final count that is already in the topic of likes.Windows[win]. The
-// arguments name its video and the last pane of its window. Publishing then skips that final count
-// and all earlier ones. SkipFinals returns false if the position already covered these final counts.
+// SkipFinals notes the last final count that is already in the topic of likes.Windows[win]. The arguments video and
+// pane identify that count; pane is the last pane of the window. Publishing then skips that final count and all
+// earlier ones. SkipFinals returns false if the position already covered these final counts.
 func (p *Position) SkipFinals(win int, pane likes.Pane, video string) bool {
 	if p.covers(pane, []byte(video)) || p.Written[win].covers(pane, video) {
 		return false

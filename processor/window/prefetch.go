@@ -6,7 +6,7 @@ import (
 	"distributed-counter/likes"
 )
 
-// With many videos, the first access to an index slot or to a part of a tally is a cache miss. The
+// With many videos, the first access to an index slot or to a part of a [tally] is a cache miss. The
 // counting code would wait for these misses one at a time. So the loops in this file load in advance what
 // that code will need. These loads do not depend on each other, so the CPU can overlap many of them. The
 // sum of the loaded values is saved in a field, since the compiler would otherwise remove the loads.

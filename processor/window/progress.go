@@ -29,9 +29,8 @@ type IngestionProgress struct {
 // of its progress is kept, because a partition that comes back continues its chain.
 const gone = math.MaxInt64
 
-// Progress holds everything that COUNT's decisions depend on: the progress of all ingestion
-// partitions, and the frontier that results from it. It is a value: once it is
-// part of a [Position] or of a pane, it is never changed in place.
+// Progress holds everything that COUNT's decisions depend on: the progress of all ingestion partitions, and the
+// resulting frontier. Once a Progress is part of a [Position] or of a pane, it is never changed in place.
 type Progress struct {
 	Ingestion []IngestionProgress // by ingestion partition
 	Frontier  likes.Pane          // first pane that is still open; [likes.Never] while it is not known
@@ -64,7 +63,7 @@ func (p *Progress) follows(b *Batch) error {
 		next = p.Ingestion[b.IngestionPartition].Next
 	}
 	if b.From != next {
-		return fmt.Errorf("%w: ingestion partition %d continues at %d, expected %d", ErrGap, b.IngestionPartition,
+		return fmt.Errorf("%w: the batch of ingestion partition %d begins at place %d, expected %d", ErrGap, b.IngestionPartition,
 			b.From, next)
 	}
 	return nil
@@ -95,11 +94,11 @@ func (p *Progress) merge(b *Batch) {
 	p.Frontier = max(p.Frontier, likes.PaneOf(low, b.Pane))
 }
 
-// leaveGone stops waiting for the ingestion partitions that no longer exist. Partitions
-// vanish if the ingestion topic is created again with fewer partitions, and they would then
-// hold back the frontier forever. One batch that reports fewer partitions than before does
-// not prove that any are gone: while a topic grows, a task may not know of the new
-// partitions yet. So leaveGone waits until each partition of the new topic has sent a batch.
+// leaveGone stops waiting for the ingestion partitions that no longer exist. Partitions vanish if the ingestion
+// topic is created again with fewer partitions. Without leaveGone, the vanished partitions would hold back the
+// frontier forever. One batch that reports fewer partitions than before does not prove that any are gone: while a
+// topic grows, a task may not know of the new partitions yet. So leaveGone waits until each partition of the new
+// topic has sent a batch.
 func (p *Progress) leaveGone(b *Batch) {
 	n := b.IngestionPartitions
 	for i, m := range p.Ingestion {

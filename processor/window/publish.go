@@ -41,7 +41,7 @@ type ChunkPane struct {
 	Values []Value
 
 	own  []*tally // the tallies of Values
-	sent []uint16 // for each of Values, how many of the video's likes are first reported in Chunk.Running
+	sent []uint16 // for each of Values, how many of the video's likes Chunk.Running reports for the first time
 }
 
 // Final is the final count of one video in the window likes.Windows[Window]
@@ -65,7 +65,9 @@ func (p *Chunk) Records() int { return p.records + 1 }
 // Plan returns the next chunk to publish, or nil if no pane is due. The chunk has the due panes in
 // ascending order, and the videos of each pane in byte order. It ends after about limit records,
 // but has at least one video. If no due pane has anything to publish, the chunk contains only a
-// position. The table must hold exactly the counts that are published as of the counter's position.
+// position.
+//
+// The argument published is the task's store. It must be up to date with the counter's position, and not ahead of it.
 //
 // All records of one video in one pane are in the same chunk.
 func (c *Counter) Plan(published Table, limit int) (*Chunk, error) {
@@ -134,9 +136,9 @@ func (c *Counter) setPosition(chunk *Chunk, published likes.Pane, cursor string)
 }
 
 // firstDue returns the first pane with something to publish, between a given pane and the
-// frontier. Such a pane has likes of its own, or is the last pane of a longer window that
-// has likes. firstDue skips any number of empty panes in one step. All panes before the
-// given one must be published, or planned in the given chunk.
+// frontier. Such a pane has likes of its own, or is the last pane of a window whose earlier panes have likes.
+// firstDue skips any number of empty panes in one step. All panes before the given one must be published, or
+// planned in the given chunk.
 func (c *Counter) firstDue(chunk *Chunk, published Table, from likes.Pane) (likes.Pane, bool, error) {
 	open := c.panes.byNumber[c.panes.search(from):]
 	p := from

@@ -12,7 +12,7 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// This version reads the bytes that each release has written. For each release, testdata has a folder with that
+// The current code can parse the bytes that each release has written. For each release, testdata has a folder with that
 // release's golden files. These files are never updated.
 func TestBytesOfEveryRelease(t *testing.T) {
 	releases, err := filepath.Glob("testdata/v[0-9]*")

@@ -11,7 +11,7 @@ import (
 )
 
 // ErrUnsettled means that [Resize] cannot divide the likes yet, because some
-// partitions are behind others. They catch up while processors run.
+// partitions are behind others. The lagging partitions catch up while processors run.
 var ErrUnsettled = errors.New("the unpublished likes cannot be divided yet")
 
 // Unpublished collects the unpublished likes of one repartition partition.
@@ -141,15 +141,18 @@ func (r *resize) settle(from []*Unpublished) error {
 		switch {
 		case c.pos.Written != ([len(likes.Windows)]LastFinal{}):
 			return fmt.Errorf("%w: Kafka has lost a part of the changelog of partition %d, "+
-				"which is now recounting likes that it had already published", ErrUnsettled, i)
+				"so the partition is now recounting likes that it had already published", ErrUnsettled, i)
 		case c.pos.Cursor != "":
-			return fmt.Errorf("%w: partition %d has published only some of the counts from %s", ErrUnsettled, i, r.clock(c.pos.Published))
+			return fmt.Errorf("%w: partition %d has published only some of the counts of the pane that begins at %s",
+				ErrUnsettled, i, r.clock(c.pos.Published))
 		case c.pos.Published != first.pos.Published:
-			return fmt.Errorf("%w: partition 0 has published the counts before %s, partition %d those before %s",
+			return fmt.Errorf("%w: partition 0 has published its counts up to %s, "+
+				"but partition %d has published its counts up to %s",
 				ErrUnsettled, r.clock(first.pos.Published), i, r.clock(c.pos.Published))
 		case !slices.Equal(c.progress.Ingestion, first.progress.Ingestion) ||
 			c.progress.Frontier != first.progress.Frontier:
-			return fmt.Errorf("%w: partitions 0 and %d have not received the same commits", ErrUnsettled, i)
+			return fmt.Errorf("%w: partitions 0 and %d of the repartition topic have not received the same commits",
+				ErrUnsettled, i)
 		}
 		_, at := c.replayFrom(c.pos.Published)
 		if i == 0 {
@@ -190,7 +193,7 @@ func (r *resize) clock(p likes.Pane) string {
 }
 
 // follows checks that PARTITION's tasks continue where the chains end. It ignores the positions of ingestion
-// partitions that no longer exist. It recognizes such a position because the position names an earlier ingestion topic.
+// partitions that no longer exist. Such a position can be recognized because it names an earlier ingestion topic.
 func (r *resize) follows(ingestion []IngestionPosition) error {
 	exist := r.end.partitions()
 	for n := len(ingestion); n > exist && ingestion[n-1].From != ingestion[0].From; n-- {
@@ -219,8 +222,8 @@ func (p *Progress) reportGone(pane time.Duration) {
 	}
 }
 
-// lower sets the frontier of p, and each of its watermarks and places in a chain, to the lesser of the values in p
-// and q.
+// lower sets p to the minimum of p and q. It takes the minimum separately for the frontier, for each watermark, and
+// for each place in a chain.
 func (p *Progress) lower(q *Progress) {
 	p.Frontier = min(p.Frontier, q.Frontier)
 	p.Ingestion = p.Ingestion[:min(len(p.Ingestion), len(q.Ingestion))]

@@ -14,9 +14,9 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// Two fleets get the same likes. One keeps a single repartition partition, and the other changes its number of
-// partitions now and then. Both fleets must end with the same final counts, the same numbers of late likes and the same
-// totals.
+// Two simulated fleets of processors get the same likes. One fleet keeps a single repartition partition, and the
+// other fleet changes its number of partitions now and then. Both fleets must end with the same final counts, the
+// same numbers of late likes and the same totals.
 func TestResizeChangesNoCount(t *testing.T) {
 	race.SkipSlow(t)
 	var resized, unsettled, late int

@@ -10,7 +10,7 @@ import (
 // no position that it can rely on.
 //
 // The repartition partition has an ingestion record if the record's offset is before From
-// and its leader epoch is not after Epoch. A record with a later epoch is new: it has taken
+// and its leader epoch is not after Epoch. A record before From with a later epoch is new: it has taken
 // the offset of an older record that Kafka has lost.
 type Resumption struct {
 	Next  int64 // place in the chain where the repartition partition's next batch has to begin
@@ -22,17 +22,17 @@ type Resumption struct {
 
 // Resume returns where a PARTITION task goes on if its position is lost, or belongs to a
 // repartition topic that no longer exists. have[q] is the progress of the ingestion partition after
-// the last batch in repartition partition q. If the batches of q are gone, have[q] is taken from the
-// position that q's COUNT task has committed. The argument id names the topics as they are now, and the
-// argument start is the ingestion partition's first offset. Resume returns false if no repartition
-// partition knows the ingestion partition, which means that the task starts for the first time.
+// the last batch in repartition partition q. If the batches of q are gone, have[q] is taken from the position that
+// q's COUNT task has committed. The argument id names the current topics, and the argument start is the ingestion
+// partition's first offset. Resume returns false if no repartition partition knows the ingestion partition, which
+// means that the task starts for the first time.
 //
 // Some repartition partitions may be behind others. Then the task reads from the earliest place on, and
 // a [Combiner] with the returned resumptions sends each partition only the likes that the partition
-// lacks. If all partitions have the same progress, there are no resumptions. The returned position also
-// has the earliest of all leader epochs. A Kafka client that begins to read at this position checks that epoch with the
-// broker. So the client notices if Kafka has lost ingestion records that any repartition partition has already
-// received.
+// lacks. If all partitions have the same progress, there are no resumptions. The returned position has the earliest
+// of the leader epochs that the partitions have reached. A Kafka client that begins to read at this position asks the
+// broker where that epoch ends. So the client notices if Kafka has lost ingestion records that any repartition
+// partition has already received.
 func Resume(
 	id Identity, have []IngestionProgress, start int64, grace time.Duration,
 ) (IngestionPosition, []Resumption, bool) {

@@ -12,9 +12,9 @@ import (
 )
 
 // Power cuts destroy some of the last records of an ingestion partition, of the topic of positions and of the
-// repartition partitions. COUNT asks for the likes that it lacks. In the end, each like that is still in the ingestion
-// partition is in its repartition partition exactly once. A like that the ingestion partition has lost is in its
-// repartition partition at most once.
+// repartition partitions. COUNT then asks PARTITION to resend the missing likes. In the end, each like that is
+// still in the ingestion partition is in its repartition partition exactly once. A like that the ingestion
+// partition has lost is in its repartition partition at most once.
 func TestResume(t *testing.T) {
 	var seen happened
 	for seed := range uint64(2000) {

@@ -25,8 +25,9 @@ type RunningCounts struct {
 // number of videos to return. If more videos wait, up to half of the limit goes to the videos with
 // the most new likes. Up to a quarter goes to the videos that began to wait most recently, so that
 // a burst of many videos does not delay later likes. The rest goes to the videos that have waited
-// longest, so that no video waits forever. The table must hold exactly the counts that are
-// published as of the counter's position. The returned ids are valid until the next call of Fold.
+// longest, so that no video waits forever. The returned ids are valid until the next call of Fold.
+//
+// The argument published is the task's store. It must be up to date with the counter's position, and not ahead of it.
 //
 // The returned videos no longer wait. So if the transaction with their
 // counts is not known to have committed, the caller must drop the counter.
@@ -65,7 +66,7 @@ func (c *Counter) Announce(published []Value) []RunningCounts {
 	return running
 }
 
-// AllAnnounced notes that a topic has running counts of every video with published counts.
+// AllAnnounced notes that the running counts of all videos in the store have been sent to a topic.
 // The next position will name that topic.
 func (c *Counter) AllAnnounced(topic TopicID) { c.pos.Running = topic }
 
@@ -119,8 +120,8 @@ func (c *Counter) running(id string, v *Video, open paneCounts) RunningCounts {
 	return r
 }
 
-// ranks is the number of queues, one for each rank. A video reaches rank r when it has at least 2^(r−1) new likes and
-// unlikes.
+// ranks is the number of queues, one for each rank. A rank measures how busy a waiting video is. A video reaches
+// rank r when it has at least 2^(r−1) new likes and unlikes.
 const ranks = 15
 
 func rankOf(likes uint16) uint8 { return uint8(min(bits.Len16(likes), ranks)) }
@@ -178,9 +179,11 @@ func (t *tally) sent(n uint16) {
 // allSent notes that running counts include all likes of a video.
 func (t *tally) allSent() { t.unsent, t.rank = 0, 0 }
 
-// maxUnsent is the value at which tally.unsent stops growing. A like that is folded between Plan and Apply may
-// therefore leave tally.unsent unchanged. To allow for this, a chunk notes at most maxUnsent-1 likes as sent. A video
-// that has reached maxUnsent then still waits after Apply, so its next running counts include such a like.
+// maxUnsent is the value at which tally.unsent stops growing.
+//
+// Once a chunk is committed, [Counter.Apply] subtracts the likes that the chunk has reported from tally.unsent. More
+// likes may have been folded during the commit. If tally.unsent was at its maximum, it does not show these likes,
+// and the video must keep waiting. So Apply subtracts at most maxUnsent-1.
 const maxUnsent = math.MaxUint16
 
 // minCompact is the length below which compacting a queue is not worth the

@@ -24,7 +24,7 @@ func TestAnnouncementsAreBoundedByVideos(t *testing.T) {
 		for i := range 14 {
 			id := wave
 			if i < 4 {
-				id = steady // always picked because it has waited longest, never because of its rank
+				id = steady // TakeRunning returns this video for its long wait, never for its number of likes
 			}
 			if err := s.Add(s.Next(), 1, id); err != nil {
 				t.Fatal(err)

@@ -13,7 +13,7 @@ import (
 
 var rewrite = flag.Bool("rewrite", false, "rewrite the outputs in testdata/*.txt and the golden bytes")
 
-// The files testdata/*.txt are stories. Each step has commands, then a line "----", then
+// The files testdata/*.txt are test scripts. Each step of a script has commands, then a line "----", then
 // the output of the commands, then an empty line. A line that begins with # is a comment.
 // Panes are a minute long, and the grace is 5 s. Times are hours, minutes and seconds after the Unix epoch. The flag
 // -rewrite replaces the outputs in the files with what the commands print now.
@@ -30,7 +30,8 @@ var rewrite = flag.Bool("rewrite", false, "rewrite the outputs in testdata/*.txt
 //	                                           there are, by default the highest S so far, plus one
 //	ingestion S abort                          flush, but abort the transaction, and start the combiner again
 //
-// These commands drive member M, which is A (the default), B or C. Each member has a counter and a store:
+// These commands drive member M, which is A (the default), B or C. A member stands for a processor, and has a
+// counter and a store:
 //
 //	[M] fold [N]              fold N records of the repartition topic, by default all
 //	[M] plan [limit=N]        plan a chunk, print it, and drop it

@@ -125,8 +125,8 @@ func (s *story) restart(p *storyCombiner, n int) {
 	}
 }
 
-// addLikes adds the likes that the given words describe. An example of such words is "cat@00:30 x2 dog@00:31 cat@00:32
-// x-1 dog@00:33 key=a".
+// addLikes adds the likes that the given words describe, such as
+// "cat@00:30 x2 dog@00:31 cat@00:32 x-1 dog@00:33 key=a". The comment of TestScripts explains the notation.
 func (p *storyCombiner) addLikes(words []string) (string, error) {
 	task, out := p.task, ""
 	for i, word := range words {

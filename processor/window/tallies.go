@@ -3,7 +3,7 @@ package window
 import "distributed-counter/likes"
 
 // maxIdle bounds the number of videos that a counter keeps although all of their likes are published. Such videos
-// will probably get more likes soon, and keeping them saves a look-up in the store.
+// are called idle. They will probably get more likes soon, and keeping them saves a look-up in the store.
 const maxIdle = 1 << 15
 
 // tallies holds a counter's videos: all videos that have unpublished likes, and some videos whose likes were
@@ -68,7 +68,7 @@ func (s *tallies) add(t *tally, p likes.Pane, c Count) (first bool) {
 	return first
 }
 
-// widen moves the counts of a tally to its details, unless they are there already.
+// widen moves the counts of a tally to the tally's [details], unless the counts are there already.
 func (s *tallies) widen(t *tally) {
 	if t.wide {
 		return

@@ -2,9 +2,9 @@ package window
 
 import "unsafe"
 
-// A counter spends its memory on two things. It needs the unpublished counts. It can do without the copies of
-// published states, since they only save look-ups in the store. So a counter makes such copies only while it uses
-// less than half of its memory, and drops all copies when it reaches its limit.
+// A counter spends its memory on two things: unpublished counts, and copies of the videos' published states. It
+// needs the counts. It can do without the copies, since they only save look-ups in the store. So a counter makes
+// such copies only while it uses less than half of its memory, and drops all copies when it reaches its limit.
 
 // These sizes are in bytes. They allow for the unused capacity of growing slices.
 const (
@@ -18,7 +18,8 @@ const (
 // memory returns how many bytes the videos and their counts take.
 func (s *tallies) memory() int { return s.byID.used*videoBytes + s.byID.grownBy() + s.extra }
 
-// setLimit sets the limit on the memory, in bytes. Idle videos get an eighth of it. The value 0 means no limit.
+// setLimit sets the limit on the memory, in bytes. The value 0 means no limit. Idle videos, which have no
+// unpublished likes, may take an eighth of the limit.
 func (s *tallies) setLimit(bytes int) {
 	s.limit, s.mostIdle = bytes, maxIdle
 	if bytes > 0 {
@@ -47,8 +48,8 @@ func (s *tallies) remember(t *tally, published *Video, epoch uint64) {
 	d.published, d.known = *published, epoch
 }
 
-// keepIfRoomy is called when a tally's details no longer hold any counts. It releases the details, unless there is
-// memory to spare or they hold the video's id.
+// keepIfRoomy is called when a tally's details no longer hold any counts. It keeps the details if there is memory
+// to spare, or if the details hold the video's id. Otherwise it releases them.
 func (s *tallies) keepIfRoomy(t *tally) {
 	if s.roomy() {
 		s.cached = true
@@ -84,7 +85,8 @@ func (s *tallies) detailsOf(t *tally) *details {
 	return t.details
 }
 
-// releaseDetails takes the details away from a tally, if it has any. The tally must not be wide.
+// releaseDetails takes the details away from a tally, if it has any. The details must hold no counts: t.wide must
+// be false.
 func (s *tallies) releaseDetails(t *tally) {
 	d := t.details
 	if d == nil {

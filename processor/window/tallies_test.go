@@ -14,7 +14,7 @@ import (
 )
 
 // A processor with 512 MiB and three partitions gives each counter 40 MiB. That is enough for a third of a million
-// videos, even if running counts have been taken meanwhile and have left copies of published states behind.
+// videos, even though TakeRunning makes the counter keep copies of the videos' published states.
 func TestThirdOfAMillionVideosFits(t *testing.T) {
 	race.SkipSlow(t)
 	const videos, limit = 345_000, 40 << 20
@@ -40,7 +40,8 @@ func TestThirdOfAMillionVideosFits(t *testing.T) {
 	runtime.KeepAlive(log)
 }
 
-// Each pane brings new videos, nearly as many as fit. Videos that the counter has forgotten must not stay in the heap.
+// Each pane brings new videos, nearly as many as fit into the counter's memory. Videos that the counter has
+// forgotten must not stay in the heap.
 func TestForgottenVideosAreFreed(t *testing.T) {
 	race.SkipSlow(t)
 	const videos, panes, limit = 80_000, 4, 10 << 20
@@ -106,7 +107,8 @@ func TestNumbersThatATallyCannotHold(t *testing.T) {
 	}
 }
 
-// A like that comes during a publication gets its running count, however many likes the publication has.
+// If a like comes during a publication, the next running counts include that like, even if the publication has
+// billions of likes.
 func TestLikeAfterBillionsGetsItsRunningCount(t *testing.T) {
 	const billions = 1 << 33
 	c, table := benchCounter(), newShelf()

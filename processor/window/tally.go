@@ -118,7 +118,7 @@ type paneCount struct {
 
 // search returns the number of counts before pane p, and reports whether p itself has a count.
 func (all paneCounts) search(p likes.Pane) (i int, found bool) {
-	if len(all) > 0 && all[0].pane < p { // rarely true, since the oldest pane is published first
+	if len(all) > 0 && all[0].pane < p { // rarely true: p is usually the oldest pane, which is published first
 		i = sort.Search(len(all), func(i int) bool { return all[i].pane >= p })
 	}
 	return i, i < len(all) && all[i].pane == p
@@ -152,5 +152,5 @@ func (all *paneCounts) dropOldest() {
 }
 
 // If a video has more than manyPanes counts, [paneCounts.dropOldest] removes the first count without moving the rest.
-// Counts are dropped one by one, and it would take long to move very many remaining counts at each drop.
+// Counts are dropped one by one, so moving all remaining counts at each drop would be slow for a long list.
 const manyPanes = 16

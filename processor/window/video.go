@@ -79,7 +79,8 @@ func (v *Video) Add(p likes.Pane, c Count) {
 		v.Newest = p
 	}
 	if p < v.Newest || c == (Count{}) || !v.fits(c) {
-		panic(fmt.Sprintf("window: count %v added to pane %d after pane %d", c, p, v.Newest))
+		panic(fmt.Sprintf("window: cannot add the count %v to pane %d of a video whose newest pane is %d: "+
+			"the count is zero or too large, or the pane is older than the newest pane", c, p, v.Newest))
 	}
 	if uint64(p)-uint64(v.Newest) >= likes.LongestWindow {
 		v.panes, v.rare = [likes.LongestWindow]uint64{}, nil
@@ -117,7 +118,7 @@ func slot(p likes.Pane) int {
 
 const videoVersion = 2
 
-var errCorrupt = errors.New("corrupt or foreign bytes")
+var errCorrupt = errors.New("the bytes are corrupt, or in a format that this program does not know")
 
 // Append appends the encoding of v to dst. The video must have been published.
 //

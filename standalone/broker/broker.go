@@ -47,8 +47,8 @@ type Broker struct {
 
 const (
 	defaultSegmentBytes = 8 << 20
-	// noCleaner turns off kfake's cleaner, by delaying it for longer than any process
-	// lives. That cleaner can lose data in two ways. It deletes the old value of a key even if
+	// noCleaner turns off kfake's cleaner: it is a delay between cleanings that no process
+	// outlives. That cleaner can lose data in two ways. It deletes the old value of a key even if
 	// the newer value is not committed yet. It also deletes old files before it writes new ones.
 	noCleaner = 100 * 365 * 24 * time.Hour
 )
@@ -118,7 +118,8 @@ func (b *Broker) Run(ctx context.Context, interval time.Duration) error {
 		case b.running == nil:
 			return fmt.Errorf("restart the embedded broker on %s: %w: start the program again", b.cfg.Dir, err)
 		case err != nil && ctx.Err() == nil:
-			b.cfg.Log.Warn("cannot clean the embedded broker's data: it grows until a later attempt succeeds", "err", err)
+			b.cfg.Log.Warn("cannot clean the embedded broker's data: the data grows until a later attempt succeeds",
+				"err", err)
 		}
 	}
 }
@@ -210,7 +211,7 @@ func (b *Broker) serve(opts ...kfake.Opt) (err error) {
 //
 // kfake passes each request to a control function, here [Broker.inspect]. If kfake is closed while
 // that function runs, kfake may save its state first and carry out the request afterward. The saved
-// state would then lack the request's effect. To prevent this, the method makes the control function refuse
+// state would then lack the request's effect. To prevent this, stop tells the control function to refuse
 // all requests, and then sends a request of its own. kfake handles one request at a time, so all
 // earlier requests have finished once this request is refused.
 func (b *Broker) stop() (saved bool) {

@@ -108,8 +108,8 @@ func (c *cleaner) candidates(p *partition) (all [][]segment) {
 	if p.topic.compacted() && p.size() > c.sizes[p.dir] {
 		return [][]segment{p.segments}
 	}
-	// Pack (compress) only topics that have a retention time. A topic without one, such as the repartition
-	// topic, has its records deleted soon by the processors, so packing them would be wasted work.
+	// Pack (compress) only topics that have a retention time. The repartition topic, for example, has none.
+	// The processors soon delete its records themselves, so packing these records would be wasted work.
 	if _, bounded := p.topic.retention(); bounded {
 		for _, s := range p.segments[:len(p.segments)-1] {
 			if s.size >= c.segmentBytes && !c.sealed[p.topic.ID+s.path] {

@@ -12,9 +12,9 @@ import (
 // records is kept. compact reports whether there was anything to compact.
 //
 // Compaction may stop only at a boundary between two batches, and only if no transaction was open there.
-// It stops at the second-to-last such boundary, because the last one can be the last stable offset.
-// If compaction went that far, it could remove the record or marker just before the last stable offset.
-// Readers need this record or marker to see that they have reached the end.
+// The final such boundary may be the partition's last stable offset. Readers need the record or marker
+// just before that offset to see that they have reached the end. To keep this record or marker,
+// compaction stops one boundary earlier.
 func compact(r *replacement, now time.Time) (worth bool, err error) {
 	tombstones := r.partition.topic.millis("delete.retention.ms", defaultTombstones)
 	s := survey{

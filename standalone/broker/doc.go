@@ -8,8 +8,8 @@
 // file, and aborts all other open transactions (recover.go).
 //
 // Second, the size of the data is bounded. kfake's own cleaner can lose committed records, so
-// it is turned off. Instead, this package deletes expired segments, compacts the compacted
-// topics, and compresses the other topics (clean.go). One round of this work is called a
+// it is turned off. Instead, this package deletes expired segments, compacts the topics
+// that are configured for compaction, and compresses other topics (clean.go). One round of this work is a
 // cleaning. A cleaning prepares new files while kfake runs, and then restarts kfake with these
 // files. Clients see their connections close, and repeat their requests.
 //

@@ -18,8 +18,8 @@ const decisionFile = "committing"
 //
 // The decision is written before kfake checks the request, so kfake may still refuse the commit.
 // That does no harm. kfake refuses a commit only if the producer has no open transaction with
-// the request's epoch. In that case, recovery finds no open transaction that matches the decision,
-// and commits nothing.
+// the request's epoch. So if the process is then killed, [recoverData] finds no open transaction
+// that matches the decision, and commits nothing.
 type decision struct {
 	file    *os.File
 	commits producer // noProducer if no commit is under way

@@ -100,8 +100,9 @@ func TestKillDuringCommit(t *testing.T) {
 
 // If the process is killed before the decision is written, the whole transaction is
 // aborted. This holds even if the index has no entries for the transaction's batches. It also holds
-// for a client of an older Kafka version. Such a client keeps its epoch after a commit, so the decision
-// for its previous transaction must not be mistaken for a decision for the open one.
+// for a client of an older Kafka version. Such a client keeps its epoch after a commit, so its open
+// transaction has the same producer id and epoch as its previous one. The broker must not apply the
+// earlier decision to the open transaction.
 func TestKillBeforeCommit(t *testing.T) {
 	t.Parallel()
 	for name, versions := range map[string]*kversion.Versions{"new client": kversion.Stable(), "old client": kversion.V3_7_0()} {

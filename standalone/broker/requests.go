@@ -42,7 +42,8 @@ func (b *Broker) inspect(in *instance, req kmsg.Request) (kmsg.Response, error) 
 		keepLast(in.cluster, req)
 	}
 	if err != nil {
-		in.log.Logf(kfake.LogLevelError, "cannot write the decision to commit: %v", err)
+		in.log.Logf(kfake.LogLevelError,
+			"cannot update the file that records which transaction is being committed: %v", err)
 	}
 	return nil, err
 }

@@ -52,7 +52,8 @@ func readTopics(dir string) ([]*topic, error) {
 		return nil, fmt.Errorf("read %s: %w", path, err)
 	}
 	if file.Version != formatVersion {
-		return nil, fmt.Errorf("read %s: its version is %d, not %d", path, file.Version, formatVersion)
+		return nil, fmt.Errorf("read %s: the file has format version %d, but the embedded broker reads only version %d",
+			path, file.Version, formatVersion)
 	}
 	return file.Topics, nil
 }
@@ -105,8 +106,8 @@ func fence(dir string, p producer, committed bool) error {
 	return appendFile(filepath.Join(dir, producersFile), append(entry, body...))
 }
 
-// updateSnapshot writes the current segments of a partition into its snapshot file. kfake ignores a snapshot
-// that does not match the segments, and open transactions would then not survive the restart of kfake.
+// updateSnapshot lists the current segments of a partition in its snapshot file. Otherwise kfake would ignore
+// the snapshot as outdated, and open transactions would not survive the restart of kfake.
 //
 // updateSnapshot also drops the aborted transactions below the offset abortedBelow from the snapshot,
 // since compaction has removed their records and markers. If such a transaction were still listed, a

@@ -26,8 +26,8 @@ const (
 )
 
 // TestFastForward measures the broker after it has received 100 likes a second for several
-// days. That would take too long in real time, so the test writes kfake's files itself, and uses a
-// simulated clock to clean them. At the end of each day, the test starts the broker on these files as if
+// days. Sending these likes in real time would take too long, so the test writes kfake's files itself, and
+// cleans them on a simulated clock. At the end of each day, the test starts the broker on these files as if
 // the broker had been killed, and then restarts the broker the way a cleaning does.
 //
 // The test writes every like and every final count. Sums, running counts and the

@@ -61,9 +61,9 @@ type video struct {
 	speed speed
 }
 
-// count returns a window's likes minus its unlikes at the given time, or 0 if that difference is
-// negative. Processors write no record to reset a count when its window ends, so this method
-// checks the time itself and returns 0 for a window that has ended.
+// count returns a window's likes minus its unlikes, or 0 if that difference is negative. It also
+// returns 0 if the window has ended by the given time. This check is needed because processors
+// write no record to reset a count when its window ends.
 func (v *video) count(window int, now time.Time) uint64 {
 	if w := v.Windows[window]; now.Before(w.End) {
 		return uint64(max(0, w.Net()))

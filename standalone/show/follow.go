@@ -33,12 +33,12 @@ type Event struct {
 	Time  time.Time // when the record was written
 	Live  *likes.RunningCounts
 	Final *likes.Final
-	Err   error // why the record has no counts; the message includes the record's offset
+	Err   error // why no counts could be read from the record; the message includes the record's offset
 }
 
-// Follow calls handle for each committed record until ctx ends, and then returns
-// nil. It waits for brokers and topics that do not exist yet, but fails if the
-// client's user may not read a topic. Follow calls handle on the caller's goroutine.
+// Follow passes each committed record to the function handle until ctx ends, and then returns nil.
+// Follow waits for brokers and topics that do not exist yet, but fails if the Kafka user has no
+// permission to read a topic. The function handle runs on the caller's goroutine.
 func Follow(ctx context.Context, from Source, topics likes.Topics, handle func(Event)) error {
 	cl, err := kgo.NewClient(append([]kgo.Opt{
 		kgo.SeedBrokers(from.Brokers...),
@@ -85,7 +85,7 @@ func event(r *kgo.Record, topics likes.Topics) Event {
 		f, e.Err = likes.ParseFinal(r.Value)
 		e.Final = &f
 	default:
-		e.Err = fmt.Errorf("not a topic of counts")
+		e.Err = fmt.Errorf("the record is from a topic that holds neither running counts nor final counts")
 	}
 	if e.Err != nil {
 		return Event{Time: e.Time, Err: fmt.Errorf("%s/%d offset %d: %w", r.Topic, r.Partition, r.Offset, e.Err)}

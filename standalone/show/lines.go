@@ -41,7 +41,7 @@ func Line(e Event) string {
 	return fmt.Sprintf("%s  %-5s  %s", at, "?", terminal.Plain(e.Err.Error()))
 }
 
-// takenBack returns the suffix of a count from which likes were taken back, such as the "-3" in "12-3".
+// takenBack formats a number of unlikes as a suffix for a count, such as the "-3" in "12-3".
 func takenBack(unlikes uint64) string {
 	if unlikes == 0 {
 		return ""

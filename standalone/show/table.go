@@ -25,14 +25,14 @@ type Table struct {
 	// Head returns the lines above the table. It is called for each update.
 	Head func() []string
 	// Log, if not nil, collects log lines, which would otherwise disturb the
-	// table. The newest lines are shown below the table. All lines that the field Log has
-	// kept are written out before [Table.Run] returns.
+	// table. The newest lines are shown below the table. Before [Table.Run] returns, it
+	// writes out all lines that Log has kept.
 	Log *Tail
 }
 
 const (
 	drawsPerSecond = 4
-	recentRunning  = 5000 // at startup, at most this many existing running counts are read per partition
+	recentRunning  = 5000 // at startup, Run reads at most this many earlier records per partition
 	logLines       = 3    // at most this many log lines are shown below the table
 	logStays       = 20 * time.Second
 	lastLines      = 11 // at most this many lines of the table stay on the terminal after Run returns

@@ -12,7 +12,7 @@ import (
 	"distributed-counter/standalone/stack"
 )
 
-// The type kept holds the state that a broker must keep for exact counts.
+// The struct "kept" holds the state that a broker must keep for exact counts.
 type kept struct {
 	ID          kadm.TopicID
 	Start, End  int64    // offsets

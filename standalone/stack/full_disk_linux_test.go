@@ -26,7 +26,7 @@ func TestRemediesForAFullDiskAtTheStart(t *testing.T) {
 	dir, setFull := smallDisk(t)
 	setFull(true)
 	a := &attempt{T: t, dir: filepath.Join(dir, "data"), settings: []string{"COUNTER_DISK_RESERVE_MIB=8"}}
-	a.refuses("free space, or set COUNTER_DATA_DIR to a folder on another disk")
+	a.refuses("free up space, or set COUNTER_DATA_DIR to a folder on another disk")
 	(&attempt{T: t, dir: t.TempDir()}).counts(1)
 	setFull(false)
 	a.counts(1)

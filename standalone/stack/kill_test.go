@@ -28,8 +28,8 @@ var (
 const smallSegments = 8 << 10
 
 // The process is killed again and again, while likes arrive and the broker cleans its
-// data. Clients repeat each like with its key until the like is acknowledged. In the end, each
-// like must be counted in exactly one window of each length.
+// data. Clients resend each like with the same idempotency key until the like is acknowledged. In the end,
+// each like must be counted in exactly one window of each length.
 func TestKill(t *testing.T) {
 	if *victim != "" {
 		runVictim(t)
@@ -112,9 +112,9 @@ func likeWithKey(api, id string, key uint64) bool {
 	return resp.StatusCode == 200
 }
 
-// startVictim starts a child process in which TestKill only runs a stack. It returns a channel that
-// gets a log line when the stack is ready, and another after each cleaning. The process's warnings go
-// to the test's log.
+// startVictim starts the test binary again, as a child process that only runs a stack. It returns a
+// channel that gets a log line when the stack is ready, and another line after each cleaning. The
+// child's warnings go to the test's log.
 func startVictim(t *testing.T, dir string) (_ <-chan []byte, kill func()) {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run", "^TestKill$", "-victim", dir)

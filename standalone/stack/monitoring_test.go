@@ -58,7 +58,7 @@ type query struct {
 	empty              bool // whether no data is expected, because the query shows only problems or looks back a week
 }
 
-// The replacer fixed substitutes constants for Grafana's variables. It also removes "offset -1h",
+// The variable "fixed" replaces Grafana's variables with constants. It also removes "offset -1h",
 // because that offset looks into the future, for which promtool has no data.
 var fixed = strings.NewReplacer("$__rate_interval", "1m", "$__range", "4m", " offset -1h", "")
 
@@ -102,7 +102,7 @@ type metrics struct {
 // selector matches a metric in a query, with its conditions.
 var selector = regexp.MustCompile(`\b((?:likes|kafka|process|go)_\w+)(?:\{([^}]*)\})?`)
 
-// gather returns the metrics as soon as each histogram in the queries has a value.
+// gather waits until each histogram that the queries use has a value, and then returns the metrics.
 func gather(t *testing.T, r *prometheus.Registry, queries []query) metrics {
 	t.Helper()
 	m := metrics{labels: make(map[string][]string), families: make(map[string]*dto.MetricFamily)}

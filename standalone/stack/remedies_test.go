@@ -90,7 +90,7 @@ func TestRemediesAtTheStart(t *testing.T) {
 	all.Wait()
 }
 
-// The method counts starts a stack, sends a like, and checks that the final counts add up to n.
+// The method "counts" starts a stack, sends a like, and checks that the final counts add up to n.
 func (a *attempt) counts(n uint64) {
 	a.Helper()
 	place, stop := start(a.T, small(a.T, a.dir, a.settings...))

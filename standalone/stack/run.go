@@ -101,11 +101,13 @@ func Run(ctx context.Context, cfg Config) (err error) {
 func useEmbedded(p *process.Process, b *broker.Broker) {
 	s := &p.Settings
 	if !s.BrokersAreEmbedded() {
-		p.Log.Warn("this setting is ignored, because all parts use the embedded broker",
+		p.Log.Warn("KAFKA_BROKERS is ignored, because this program always uses its embedded Kafka broker",
 			"name", "KAFKA_BROKERS", "brokers", s.Brokers)
 	}
 	s.Brokers, s.Replication = []string{b.Addr()}, 1
-	s.ShortInterval = 0 // the embedded broker holds the records of every transaction in memory
+	// Turn off the short commit interval. More transactions would write more records, and each of their
+	// batches costs memory in the embedded broker.
+	s.ShortInterval = 0
 	// The broker closes all connections during a cleaning. Without AlwaysRetryEOF, a client whose
 	// new connection is closed would assume that SASL is missing, and give up.
 	p.Kafka = append(slices.Clone(p.Observe), kgo.AlwaysRetryEOF())
@@ -144,9 +146,9 @@ func (c *Config) run(ctx context.Context, on *ports, kafka *broker.Broker, dir *
 	parts, ctx := errgroup.WithContext(ctx)
 	parts.Go(func() error { guard.Run(ctx); return nil })
 	parts.Go(func() error {
-		// Cleaning waits until the stack is ready. A cleaning closes all connections,
-		// so the parts could fail to start. After a long downtime, an early cleaning could also delete
-		// likes that the processor has not read yet.
+		// The broker begins to clean its data only once the stack is ready. A cleaning closes all
+		// connections, so an earlier cleaning could make the parts fail to start. After a long downtime,
+		// it could also delete likes that the processor has not read yet.
 		select {
 		case <-ready:
 			return kafka.Run(ctx, p.Settings.Pane)

@@ -100,7 +100,7 @@ func like(t *testing.T, at stack.Place, id string) {
 	}
 }
 
-// The type counts summarizes the records of the public topics.
+// The struct "counts" summarizes the records of the public topics.
 type counts struct {
 	live   map[likes.VideoID]int64 // the newest total among running counts
 	finals map[string]uint64       // each final count, by window and video
@@ -108,7 +108,7 @@ type counts struct {
 	totals map[likes.VideoID]int64 // the greatest total among final counts
 }
 
-// read reads the public topics from their beginning until the function enough returns true. A
+// read reads the public topics from their beginning until the callback "enough" returns true. A
 // second final count of the same video and window is an error.
 func read(t *testing.T, at stack.Place, enough func(*counts) bool) *counts {
 	t.Helper()
@@ -145,7 +145,7 @@ func read(t *testing.T, at stack.Place, enough func(*counts) bool) *counts {
 	return c
 }
 
-// The function all returns a condition for [read]. The condition holds once the video's final counts
+// The function "all" returns a condition for [read]. The condition holds once the video's final counts
 // add up to at least n for each type of window.
 func all(id string, n uint64) func(*counts) bool {
 	return func(c *counts) bool {

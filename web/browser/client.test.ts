@@ -6,7 +6,7 @@ import { eventually } from './sight'
 import { storiesWith } from './story'
 import type { Place } from './world'
 
-// These tests use the client in pages that have a different origin than the gateway.
+// These tests use the client library (web/client) in pages whose origin differs from the gateway's.
 
 const test = storiesWith(2)
 
@@ -31,7 +31,7 @@ test('the example page: its elements show new likes, and the most liked video is
   await here.like(second, 2)
   await eventually(() => shown(page, second)).toBe('2 likes')
   await eventually(async () => {
-    await here.like(second, 1) // every try sends a like, because each window starts a new ranking
+    await here.like(second, 1) // every try sends a like, because each window starts with an empty ranking
     return page.locator('#most').innerText()
   }).toContain(second)
 })

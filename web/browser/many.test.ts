@@ -42,8 +42,8 @@ test.sequential('two hundred videos, all of them liked at once: each is counted,
     const { work } = globalThis as unknown as { work: Work }
     return { ...work, seconds: (performance.now() - work.since) / 1000 }
   })
-  // In each second, the page draws ten times for the counts, five times for the clock (the test's windows are
-  // short), and a few times for everything else.
+  // In each second, the page redraws ten times for the counts, five times for the clock, and a few times for
+  // everything else. The clock ticks so often because the test's windows are short.
   expect(work.commits / work.seconds, 'redraws per second').toBeLessThan(25)
   expect(work.most, 'videos drawn at a time').toBeLessThanOrEqual(near + 20)
   expect(work.most, 'at least one video was drawn').toBeGreaterThan(0)

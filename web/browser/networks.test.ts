@@ -115,8 +115,8 @@ test('the page of a video that gets no likes stays live', async ({ here }) => {
   await page.route(/\/videos\/(likes|trending)/, (route) => route.abort()) // the page cannot fall back on polling
   await page.goto(`${here.origin}/v/${here.ids[0]!}`)
   await eventually(() => total(page, here.ids[0]!)).toBe(0)
-  // The page regularly asks the gateway whether the counts are stale. If the page did not take the answers as
-  // signs of life, it would give up on the connection before the fourth answer.
+  // The page regularly asks the gateway whether the counts are stale. The page must take each answer as a sign
+  // that the connection works. Otherwise it would give up on the connection before the fourth answer.
   await eventually(() => answers).toBeGreaterThan(3)
   await eventually(() => lamps(page)).toMatch(/^Live\s/)
 })

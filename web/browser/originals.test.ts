@@ -20,7 +20,7 @@ describe('mistakes of the original page that must not return', () => {
     expect(await page.locator('main').innerText()).toContain('Likes, counted as they arrive')
     // The page shows other people's likes, although it cannot get the videos' titles from the API.
     await eventually(async () => {
-      await here.like(first, 1) // every try sends a like: a window may end before the page asks for its ranking
+      await here.like(first, 1) // every try sends a like, because each window starts with an empty ranking
       return page.locator('.card').count()
     }).toBeGreaterThan(0)
     await eventually(() => total(page, first)).toBeGreaterThan(0)

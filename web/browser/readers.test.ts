@@ -52,7 +52,7 @@ test('a long right-to-left title is cut off at its end; a title that overrides t
   await ready(page)
   const ranked = page.locator('.trending-title', { hasText: long.slice(0, 20) })
   await eventually(async () => {
-    await here.like(here.ids[0]!, 5) // every try sends likes: a window may end before the page asks for its ranking
+    await here.like(here.ids[0]!, 5) // every try sends likes, because each window starts with an empty ranking
     return ranked.count()
   }).toBe(1)
   expect(await card(page, here.ids[1]!).locator('h3').textContent()).toBe('photogpj.exe')

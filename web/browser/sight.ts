@@ -94,8 +94,8 @@ export async function plan(page: Page, lines: number[][]): Promise<void> {
 }
 
 /**
- * Waits for the longest window to begin. Likes that are sent right afterward then all fall into the same window of
- * ten panes, and into the same window of five panes.
+ * Waits until a new window of ten panes begins. All likes that are sent right afterward fall into that window,
+ * and also into a single window of five panes.
  */
 export const earlyInWindows = () => eventually(() => Date.now() % (10 * pane)).toBeLessThan(pane)
 

@@ -2,8 +2,9 @@ import { test } from 'vitest'
 import { World, type Place, type MoreSettings } from './world'
 
 /**
- * Returns a `test` function that gives each test its own Place, with the given number of videos. The tests of a file
- * share one World. The tests may run concurrently, because each test has its own videos.
+ * Returns a `test` function that gives each test its own Place: an API, a gateway, and the given number of videos.
+ * The tests of a file share one World: a browser, Kafka and a processor. The tests may run concurrently, because
+ * each test has its own videos.
  */
 export const storiesWith = (videos: number, more?: MoreSettings) =>
   test.extend<{ world: World; here: Place }>({

@@ -1,8 +1,8 @@
 import { eventually, ready } from './sight'
 import { storiesWith } from './story'
 
-// The tests of one file share a World, and the gateway's ranking includes the videos of all these tests. This test
-// checks the ranking, so it has a file of its own.
+// The tests of one file share a Kafka broker, so the ranking of the most liked videos includes the videos of all
+// these tests. This test needs a ranking with only its own videos, so it has a file of its own.
 const test = storiesWith(3)
 
 test('if its window has no likes, the ranking uses a longer window, and then the totals of all time', async ({ here }) => {
@@ -19,7 +19,7 @@ test('if its window has no likes, the ranking uses a longer window, and then the
   await page.reload() // after a reload, the page remembers no earlier ranking, just as for a new visitor
   await eventually(shown).toMatch(allTime)
   await eventually(async () => {
-    await here.like(here.ids[2]!, 1) // every try sends a like: a window may end before the page asks for its ranking
+    await here.like(here.ids[2]!, 1) // every try sends a like, because each window starts with an empty ranking
     return shown()
   }).toMatch(/in the (last )?window.* How to create distributed counter \d+$/)
 })

@@ -109,7 +109,7 @@ test('while the gateway hangs, the page shows how old its counts are and stops i
   await eventually(() => lamps(page)).toMatch(asOf)
   // At first the page reports that the gateway does not answer, and later that it has no connection.
   expect(await page.locator('.trouble').innerText()).toMatch(/The gateway does not answer|No connection to the gateway/)
-  // An answer that was already on its way may still change the time that the page shows, so wait for it.
+  // An answer that the gateway sent before it froze may still change the time on the page. Wait for that answer.
   await page.waitForTimeout(pane)
   const top = page.locator('.now')
   const stands = await top.innerText()

@@ -3,7 +3,7 @@ import { recall, remember } from './storage'
 import { readVideos, type Video } from './types'
 import { Store } from './store'
 
-/** Whether the API accepts likes. `why` is the reason to show. It has no initial capital and no final period. */
+/** Whether the API accepts likes. `why` is the reason to show, without an initial capital or a final period. */
 export type Health =
   | { is: 'connecting' }
   | { is: 'ready' }
@@ -25,7 +25,7 @@ const likeTimeout = 10_000
 const listTimeout = 10_000
 const probeTimeout = 3000
 const listEvery = 30_000
-const longestAdvice = 60_000 // milliseconds; limits Retry-After, in which a proxy may ask for a wait of hours
+const longestAdvice = 60_000 // milliseconds; the limit for Retry-After, because a proxy may ask for a wait of hours
 const listRetry = { first: 1000, last: 10_000 }
 
 /**

@@ -3,9 +3,9 @@ import { windowAt } from './windows'
 
 /**
  * An estimate of the servers' time: windows roll over by the servers' clock, and the clock of a
- * viewer's computer may be minutes off. There are two sources: the Date header of an answer, exact
- * to a second plus the round trip, and the time in a running count, which cannot have
- * been written after it arrived.
+ * viewer's computer may be minutes off. The estimate has two sources. The first is the Date header of an HTTP answer,
+ * which is accurate to one second plus the round trip. The second is the time at which a running count was written:
+ * when the count arrives, the servers' clock must show at least that time.
  */
 export class Clock {
   #skew = 0 // milliseconds to add to this computer's clock
@@ -13,7 +13,7 @@ export class Clock {
   #shortest = 60_000
   #timer: ReturnType<typeof setTimeout> | undefined
 
-  /** Changes at each step of the servers' clock: on whole seconds, unless windows are short. */
+  /** The servers' time. It is updated on every whole second, or more often if the windows are short. */
   readonly tick = new Store(Date.now())
   /** The start of the current shortest window. Cards off screen are redrawn when it changes. */
   readonly roll = new Store(0)
@@ -21,8 +21,8 @@ export class Clock {
   readonly now = (): number => Date.now() + this.#skew
 
   /**
-   * Corrects the estimate by an answer's Date header. The parameter sent has the time of the
-   * request, and received has that of the answer, both by our clock.
+   * Corrects the estimate with an answer's Date header. `sent` is when the request was sent, and `received` is when the
+   * answer arrived. Both times come from this computer's clock.
    */
   learnDate(header: string | null, sent: number, received: number): void {
     const date = header === null ? Number.NaN : Date.parse(header)
@@ -32,14 +32,14 @@ export class Clock {
     this.#skew = Math.min(Math.max(this.#skew, least), most)
   }
 
-  /** Corrects the estimate by a running count that was written at asOf and arrived just now. */
+  /** Corrects the estimate with a running count that was written at asOf and arrived just now. */
   learnWritten(asOf: number): void {
     if (asOf > this.now()) this.#skew = asOf - Date.now()
   }
 
   /**
-   * Starts the clock. A step is a second or, if that is less, a tenth of the shortest window, but
-   * at least 100 milliseconds.
+   * Starts the clock. A step lasts a tenth of the shortest window, but at least 100 milliseconds and at most one
+   * second.
    */
   run(shortestWindow: number): void {
     this.#shortest = shortestWindow

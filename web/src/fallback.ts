@@ -8,7 +8,7 @@ import { readFeedState, readFinal, readLive, windowNames, type Config, type Feed
 type Receiver = {
   running: (live: Live) => void
   final: (final: Final) => void
-  /** Is called once the Fallback has passed the current counts of these videos to `running` and `final`. */
+  /** Is called after the Fallback has passed the current counts of these videos to `running` and `final`. */
   told: (ids: readonly string[]) => void
 }
 
@@ -21,9 +21,9 @@ const pollEvery = 1500
 const pushedIn = 1000 // milliseconds by which a working stream may lag behind the answer to a poll
 
 /**
- * Gets counts if Socket.IO is blocked. It uses a stream of server-sent events. If a proxy holds the events back, it
- * polls. A dead stream looks like a quiet one, so a Fallback always requests the counts as well, and compares the
- * answers with the events. A Fallback that was stopped cannot be used again.
+ * Gets counts if Socket.IO is blocked. It uses a stream of server-sent events. If a proxy holds the events back, the
+ * Fallback polls. A dead stream looks like a quiet one, so the Fallback polls even while the stream seems to work, and
+ * compares the answers with the events. A Fallback that was stopped cannot be used again.
  */
 export class Fallback extends Gateway {
   /** How counts arrive. It is undefined before the gateway's first answer, and while the gateway does not answer. */
@@ -35,7 +35,7 @@ export class Fallback extends Gateway {
   readonly #pulse = new Pulse()
   readonly #pushedAt = new Map<string, number>()
   readonly #totals = new Map<string, number>() // by video: the last total that was passed on
-  readonly #finalUntil = new Map<string, number>() // the end of the newest final count that was passed on
+  readonly #finalUntil = new Map<string, number>() // by video: the window end of the newest final count passed on
   #ids: readonly string[] | undefined = [] // undefined once stopped
   #streamed: readonly string[] = []
   #told: ((told: boolean) => void)[] = [] // callers of follow that wait for an answer
@@ -53,7 +53,7 @@ export class Fallback extends Gateway {
     this.#stream = new Stream({
       wanted: () => this.#ids !== undefined,
       begin: () => this.#begin(),
-      end: () => this.#ids && this.way.set(undefined), // a hidden page receives no counts
+      end: () => this.#ids && this.way.set(undefined), // hiding the page ends the stream and the polling
       // A stream of counts needs at least one video. If no video is followed, use the stream of rankings,
       // which also sends the event feed_state.
       url: () => (this.#streamed.length > 0 ? this.stream(this.#streamed) : this.trendingStream({ limit: 1 })),
@@ -101,7 +101,7 @@ export class Fallback extends Gateway {
     this.#receiver.final(final)
   }
 
-  /** Requests the counts. If no video is followed, a request still shows that the gateway answers. */
+  /** Requests the counts. If no video is followed, requests a ranking instead, to check that the gateway answers. */
   async #poll(): Promise<void> {
     const ids = this.#ids
     if (!ids || this.#asking) return

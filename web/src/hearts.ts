@@ -23,9 +23,10 @@ export const remembered = 9 * 60_000
 const othersTurn = 5000 // milliseconds after which this tab also sends another tab's unanswered request
 
 /**
- * The hearts of this browser. All tabs share the hearts, and they survive reloads. Each request has a key and is sent
- * until it is answered, but for nine minutes at most. The key consists of the browser's random name and the request's
- * number. All tabs therefore use the same key for a request, and the request counts once even if several tabs send it.
+ * The state of this browser's heart buttons. All tabs share this state, and it survives reloads. Each request has an
+ * idempotency key, and is repeated until it is answered, but for nine minutes at most. The key consists of the
+ * browser's random name and the request's number. All tabs therefore use the same key for a request, and the request
+ * counts once even if several tabs send it.
  */
 export class Hearts {
   readonly all = new Store<ReadonlyMap<string, Heart>>(recall('local', 'hearts', readHearts) ?? new Map())

@@ -51,12 +51,12 @@ const reconnect = { reconnectionDelay: 500, reconnectionDelayMax: 5000, timeout:
 /**
  * The counts, as the gateway pushes them. This class does not depend on what is drawn: components
  * observe a video's Store, and the method `watch` chooses the videos. If the connection is lost, the
- * class reconnects by itself, rejoins the videos' rooms, and receives what it missed. Until then, a Fallback gets the
- * counts.
+ * class reconnects by itself, rejoins the videos' rooms, and receives what it missed. While the socket is down, a
+ * Fallback gets the counts over HTTP.
  */
 export class LiveCounts {
   readonly connection = new Store<Connection>({ is: 'connecting' })
-  /** The gateway's signs of life over the socket. HTTP answers are ignored: they arrive even if the socket is dead. */
+  /** Tracks signs of life on the socket. It ignores HTTP answers, because they arrive even if the socket is dead. */
   readonly pulse = new Pulse()
   readonly #clock: Clock
   readonly #videos = new Map<string, Watched>()
@@ -93,7 +93,7 @@ export class LiveCounts {
     socket.on('connect', () => this.#register())
     socket.on('disconnect', (why) => {
       this.#away()
-      // A gateway that restarts disconnects its clients. In that case, the library does not reconnect by itself.
+      // When a gateway restarts, it disconnects its clients. In that case, Socket.IO does not reconnect by itself.
       if (why === 'io server disconnect') this.#again = setTimeout(() => socket.connect(), reconnect.reconnectionDelay)
     })
     socket.on('connect_error', () => {

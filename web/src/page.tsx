@@ -77,8 +77,8 @@ function List() {
 const Generator = lazy(() => import('./generator').catch(() => ({ default: NoGenerator })))
 
 /**
- * Stands in for the generator if its script does not load, for example because the gateway was upgraded after it
- * had sent this page.
+ * Stands in for the generator if the generator's script does not load. For example, the gateway may have been upgraded
+ * since it sent this page, and may no longer have the old script.
  */
 function NoGenerator() {
   const { route } = useServices()

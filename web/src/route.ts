@@ -1,6 +1,6 @@
 import { Store } from './store'
 
-/** What an address of the page shows: the list at {root}, a video at {root}v/{id}, the like generator at {root}generate. */
+/** What the page shows: the list (at {root}), a video (at {root}v/{id}), or the like generator (at {root}generate). */
 export type View = 'list' | 'generator' | { video: string }
 
 /** Keeps track of the view that belongs to the page's current address. */
@@ -24,7 +24,7 @@ export class Route {
     return this.#root + (view === 'generator' ? 'generate' : `v/${encodeURIComponent(view.video)}`)
   }
 
-  /** Shows another view. The browser's back button returns to the current view. */
+  /** Shows another view. The browser's back button then returns to the previous view. */
   go(view: View): void {
     history.pushState(null, '', this.of(view))
     this.view.set(view)

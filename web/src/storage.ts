@@ -1,5 +1,5 @@
-// Keeps values across reloads. If the browser forbids that or has no room, nothing is kept, and the
-// page works all the same.
+// Keeps values across reloads. If the browser's storage is disabled or full, nothing is kept, and the
+// page still works.
 
 export function recall<T>(store: 'local' | 'session', key: string, read: (value: unknown) => T | undefined): T | undefined {
   try {

@@ -3,7 +3,7 @@ import { newestRanking, readRankings, windowNames, type Ranked, type Trending as
 import { Store } from './store'
 
 const askEvery = 2000
-const totalsEvery = 60_000 // milliseconds; totals are ranked only while no window has likes, so they rarely change
+const totalsEvery = 60_000 // milliseconds; totals are used only while no new likes arrive, so they rarely change
 export const places = 6
 
 /** The videos with the highest totals. `among` is the number of videos that were compared. */
@@ -12,9 +12,9 @@ export type AllTime = { videos: Ranked[]; among: number }
 /** The most liked videos, requested regularly while the page is visible. */
 export class Trending {
   /**
-   * The ranking to show. It is the first of the following that has likes: the current or the previous window of the
-   * chosen length; the current or the previous window of each longer length; the totals.
-   * The field `row` is the index of the chosen length.
+   * The ranking to show. It is that of the current window of the chosen length, or, if that window has no likes, that
+   * of the previous window. If neither has likes, the longer window lengths are tried in the same way. If no window has
+   * likes, the videos are ranked by their totals. The field `row` is the index of the chosen length.
    * The list is undefined before the first answer.
    */
   readonly list = new Store<((Ranking | AllTime) & { row: number }) | undefined>(undefined)

@@ -6,7 +6,7 @@ export type Counts = {
   told: boolean
   total: number | undefined
   running: readonly (Bounded | undefined)[]
-  /** The last known counts of the windows before those in `running`. */
+  /** For each length, the last known count of the window before the one in `running`. */
   ended: readonly (Bounded | undefined)[]
   finals: readonly (Final | undefined)[]
 }
@@ -38,8 +38,8 @@ export function running(c: Counts, row: number, at: { now: number; ms: number; c
 }
 
 /**
- * Returns the window before the current one. It is settled once its final count is known; until
- * then it has the last known count. A window without likes gets no final count: it is settled once closingTime
+ * Returns the window before the current one. The window is settled once its final count is known; until then, its
+ * last known count is returned. A window without likes gets no final count. Such a window is settled once closingTime
  * has passed, because any final count would have arrived by then.
  */
 export function finished(c: Counts, row: number, at: { now: number; ms: number; connected: boolean }) {
@@ -62,5 +62,5 @@ export function runOn(c: Counts, running: readonly Bounded[]): Counts {
   return { ...c, running, ended }
 }
 
-/** How long after its end a window's final count may come: COUNTER_GRACE plus COUNTER_IDLE_AFTER, with a margin. */
+/** The longest time from a window's end to its final count: COUNTER_GRACE plus COUNTER_IDLE_AFTER, plus a margin. */
 export const closingTime = 10_000

@@ -21,7 +21,7 @@ test('a clock that is minutes off is corrected', () => {
   }
 })
 
-test('a count cannot have been written after it arrived', () => {
+test('if a count seems to have been written in the future, the clock moves forward to that time', () => {
   const clock = new Clock()
   clock.learnWritten(now - 5000)
   expect(clock.now()).toBe(now)
@@ -29,13 +29,13 @@ test('a count cannot have been written after it arrived', () => {
   expect(clock.now()).toBe(now + 5000)
 })
 
-test('it ticks on whole seconds, and ten times in a short window', async () => {
+test('the clock ticks on whole seconds, or ten times per window if the window is short', async () => {
   for (const [shortest, step] of [[60_000, 1000], [2000, 200]] as const) {
     const clock = new Clock()
     clock.run(shortest)
     await vi.advanceTimersByTimeAsync(3 * step)
     expect(clock.tick.get() % step).toBe(0)
-    expect(clock.roll.get(), 'the window that runs').toBe(Math.floor(clock.now() / shortest) * shortest)
+    expect(clock.roll.get(), 'the start of the current window').toBe(Math.floor(clock.now() / shortest) * shortest)
     clock.stop()
   }
 })

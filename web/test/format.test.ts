@@ -8,7 +8,7 @@ const minute = 60 * second
 const at = (h: number, m: number, s = 0, ms = 0) => new Date(2026, 10, 22, h, m, s, ms).getTime()
 const window = (start: number, ms: number) => bounds({ start, end: start + ms })
 
-test('bounds identify the window, whatever its length', () => {
+test('the formatted start and end identify a window of any length', () => {
   expect(window(at(10, 4), minute)).toBe('10:04–10:05')
   expect(window(at(10, 50), 10 * minute)).toBe('10:50–11:00')
   expect(window(at(10, 4, 6), 2 * second)).toBe('10:04:06–08')
@@ -24,7 +24,7 @@ test('window lengths and countdowns are shown in a suitable unit', () => {
   expect([42 * second, 425 * second, 4025 * second].map((ms) => left(ms, 0))).toEqual(['42 s', '7:05', '1:07:05'])
 })
 
-test('a column of the plan of likes is called a minute only if the column lasts exactly one minute', () => {
+test('a column of the generator’s plan is called a minute only if the column lasts exactly one minute', () => {
   expect([2 * second, minute, 5 * minute].map(part)).toEqual(['window', 'minute', 'window'])
 })
 

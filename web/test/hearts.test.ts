@@ -5,7 +5,7 @@ import { Hearts, remembered, type HeartRequest } from '../src/hearts'
 const counted: Outcome = { is: 'counted' }
 const away: Outcome = { is: 'unanswered', why: 'the API does not answer', again: 0 }
 
-/** Imitates a browser's storage, which its tabs share and which survives a reload. Tabs notice each change. */
+/** Imitates a browser's storage. All tabs share the storage, it survives a reload, and tabs notice each change. */
 function keeps(): void {
   const kept = new Map<string, string>()
   const tabs: ((event: object) => void)[] = []
@@ -30,7 +30,7 @@ class Counter {
   readonly send = async (request: HeartRequest): Promise<Outcome> => {
     const outcome = this.answers(this.requests.push(request))
     await new Promise((done) => setTimeout(done, 20))
-    // A request without an answer may or may not have arrived. In these tests, it has always arrived.
+    // A request without an answer may or may not have arrived. In these tests, such a request always arrives.
     if (outcome.is !== 'refused' && !this.#keys.has(request.key)) this.total += request.back ? -1 : 1
     this.#keys.add(request.key)
     return outcome

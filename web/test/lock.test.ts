@@ -21,7 +21,7 @@ async function take(...locks: RunLock[]): Promise<boolean[]> {
   return taken
 }
 
-/** Keeps the lock for that many seconds. */
+/** Renews the lock once a second, for the given number of seconds. */
 async function run(lock: RunLock, seconds: number): Promise<boolean> {
   let kept = true
   for (let s = 0; s < seconds; s++) {
@@ -42,7 +42,7 @@ test('one tab at a time has the lock, and the others see its progress', async ()
   expect(await take(two)).toEqual([true])
 })
 
-test('of tabs that start at the same time, one gets the lock', async () => {
+test('if several tabs start at the same time, exactly one gets the lock', async () => {
   const taken = await take(new RunLock(), new RunLock(), new RunLock())
   expect(taken.filter(Boolean)).toHaveLength(1)
 })
@@ -56,7 +56,7 @@ test('the lock of a crashed tab expires after five seconds', async () => {
   expect(await take(two)).toEqual([true])
 })
 
-test('a tab that slept while another took over stops, and does not take the lock back', async () => {
+test('if another tab took the lock while a tab slept, the woken tab does not take the lock back', async () => {
   const [one, two] = [new RunLock(), new RunLock()]
   await take(one)
   await vi.advanceTimersByTimeAsync(60_000)
@@ -67,7 +67,7 @@ test('a tab that slept while another took over stops, and does not take the lock
   expect(one.elsewhere.get()).toBeDefined()
 })
 
-test('an invalid lock, or one from a clock that was set back, locks nothing', async () => {
+test('a stored lock is ignored if it is invalid, or if it was written before the clock was set back', async () => {
   for (const text of [JSON.stringify({ tab: 'x', run: 'y', until: Date.now() + 3_600_000, sent: 0, all: 0 }), '{}', 'null', 'no JSON']) {
     localStorage.setItem('running', text)
     expect(await take(new RunLock()), text).toEqual([true])

@@ -57,7 +57,7 @@ test('the likes due at an instant do not depend on how often sendDue was called'
   }
 })
 
-test('minute i’s likes are sent in minute i, evenly, at most five at a time', async () => {
+test('likes are sent in their planned minute, at an even pace, and at most five at a time', async () => {
   const w = world({ a: row(60, 120), b: row(30, 0, 10) })
   const begun = Date.now()
   w.run.start()
@@ -186,7 +186,7 @@ test('a duplicated tab does not continue a run that the original tab has finishe
 test.each([
   { browser: 'fires pagehide first', tells: ['leaves', 'cancels'] },
   { browser: 'cancels requests first', tells: ['cancels', 'leaves'] },
-])('a page is left in mid-plan, in a browser that $browser: likes without an answer are sent again with their keys', async ({ tells }) => {
+])('if the user leaves and the browser $browser, unanswered likes are resent with their keys', async ({ tells }) => {
   keeps()
   const cancels: (() => void)[] = []
   const plan = new Plan()

@@ -12,8 +12,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Report counts what the clients of a kind did, and what the gateway did to
-// them.
+// Report counts what the hostile clients of one kind did, and what the gateway
+// did to them.
 type Report struct {
 	Kind    string `json:"kind"`
 	Reason  string `json:"reason"`  // the metric label under which the gateway counts these clients if it drops them
@@ -48,7 +48,7 @@ func Attack(ctx context.Context, to string, room func(i int) string) ([]Report, 
 	return reports, errors.Join(failed...)
 }
 
-// tick is the time between two rounds over the sockets of a kind.
+// tick is the interval at which all sockets of one kind of client are served.
 const tick = 50 * time.Millisecond
 
 // crowd holds the clients of one kind.
@@ -120,7 +120,7 @@ func (c *crowd) watch(s *socket) error {
 	// that the gateway has dropped the socket.
 	event := unix.EpollEvent{Events: unix.EPOLLRDHUP, Fd: int32(s.fd)}
 	if err := unix.EpollCtl(c.poll, unix.EPOLL_CTL_ADD, s.fd, &event); err != nil {
-		return fmt.Errorf("watch a socket: %w", err)
+		return fmt.Errorf("register a hostile client's socket with epoll: %w", err)
 	}
 	return nil
 }
@@ -132,7 +132,7 @@ func (c *crowd) serve() error {
 	for n := len(events); n == len(events); {
 		var err error
 		if n, err = unix.EpollWait(c.poll, events, 0); err != nil && err != unix.EINTR {
-			return fmt.Errorf("wait for events: %w", err)
+			return fmt.Errorf("wait for epoll events of the hostile clients: %w", err)
 		}
 		for _, e := range events[:max(n, 0)] {
 			c.end(e.Fd, &c.report.Dropped)

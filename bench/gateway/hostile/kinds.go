@@ -48,10 +48,10 @@ const (
 const (
 	smallest = 4 << 10 // bytes of the receive buffer of a client that never reads
 	known    = 100     // the number of rooms that such a client registers first; their counts take 40 KB
-	// Such a client registers those rooms five times. Then the gateway's answers fill the kernel's buffers.
-	// With many more registrations, the gateway would slow the client down.
+	// Such a client registers those rooms five times, so that the gateway's answers fill the kernel's buffers.
+	// The number is no higher because the gateway slows down a client that registers much more often.
 	again      = 5
-	follows    = 20      // rooms that such a client stays in; they yield 40 counts/s at 200 likes/s on 100 videos
+	follows    = 20      // rooms that such a client stays in
 	longList   = 10_000  // rooms in one list
 	hugeFrame  = 2 << 20 // the payload size that the header of an oversize frame claims
 	bombBytes  = 8 << 20 // the size of a deflate bomb after decompression

@@ -107,9 +107,9 @@ func detach(conn *net.TCPConn) (fd int, err error) {
 	return fd, errors.Join(outer, err)
 }
 
-// push sends as many bytes as the socket accepts without blocking. If the previous piece
-// was sent only in part, push continues with that piece. Otherwise it begins the given
-// piece. It reports whether it began the given piece.
+// push sends as many bytes of a message as the socket accepts without blocking. If the previous
+// message was sent only in part, push continues with that message. Otherwise it begins to send
+// the given piece as a new message. It reports whether it began a new message.
 func (s *socket) push(piece []byte, due time.Time) (begun bool) {
 	if len(s.rest) == 0 {
 		s.rest, s.due, begun = piece, due, true

@@ -2,7 +2,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata: {name: processor}
 spec:
-  replicas: 3 # one processor may fail; it does not help to run more replicas than there are partitions
+  replicas: 3 # so that one processor may fail; running more replicas than there are partitions does not help
   serviceName: processors
   podManagementPolicy: Parallel # no processor waits for another one
   persistentVolumeClaimRetentionPolicy:
@@ -12,8 +12,8 @@ spec:
   template:
     metadata: {labels: {app.kubernetes.io/name: processor}}
     spec:
-      # With service links, Kubernetes would set environment variables for each Service. For a Service named counter,
-      # they would look like settings: COUNTER_PORT, for example.
+      # With service links, Kubernetes would set environment variables for each Service. A Service named counter would
+      # yield variables such as COUNTER_PORT, which look like this project's settings.
       enableServiceLinks: false
       automountServiceAccountToken: false
       securityContext: {runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001, seccompProfile: {type: RuntimeDefault}}

@@ -10,8 +10,9 @@ spec:
       metadata:
         serverAddress: http://prometheus-operated.monitoring:9090
         query: sum(likes_lag_records)
-        threshold: "100000" # records per processor, which is less than a second of work
-    - type: cpu # without this trigger, KEDA would see no lag while busy processors keep up, and would remove some
+        threshold: "100000" # records per processor; a processor reads this many in less than a second
+    # Busy processors have no lag as long as they keep up. Without the CPU trigger, KEDA would remove some of them.
+    - type: cpu
       metricType: Utilization
       metadata: {value: "70"}
   advanced:

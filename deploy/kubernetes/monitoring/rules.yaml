@@ -18,7 +18,7 @@ spec:
           for: 1m
           labels: {severity: page}
           annotations:
-            summary: 'No processor reports metrics: likes are taken, but not counted'
+            summary: 'No processor reports metrics: likes are accepted, but not counted'
             remedy: 'Start the processors. If counter status shows that they are already running, then Prometheus cannot reach them.'
         - alert: NoAPI
           expr: absent(likes_api_in_flight) unless absent_over_time(likes_api_in_flight[1d])
@@ -61,7 +61,7 @@ spec:
           labels: {severity: ticket}
           annotations:
             summary: '{{ $labels.instance }} publishes final counts {{ $value | humanizeDuration }} after their windows have ended'
-            remedy: 'Run counter status --watch to see whether a backlog is being counted. If not, Kafka is slow or throttles.'
+            remedy: 'Run counter status --watch to see whether a backlog is being counted. If there is no backlog, Kafka is slow or is throttling the processors.'
         - alert: TransactionOpen
           expr: min_over_time(likes_unstable_records[5m]) > 0
           for: 1m
@@ -86,7 +86,7 @@ spec:
           expr: increase(likes_removed_peers_total[1h]) > 0
           labels: {severity: ticket}
           annotations:
-            summary: 'A processor did not answer, and others took its partitions over'
+            summary: 'A processor did not answer, and other processors took over its partitions'
             remedy: 'No count is lost. Look for crashes, an overloaded machine or a bad network.'
         - alert: LikesLate
           expr: increase(likes_late_total[1h]) > 0
@@ -105,13 +105,13 @@ spec:
           labels: {severity: ticket}
           annotations:
             summary: 'Kafka has lost {{ $value | humanize }} likes that were counted already'
-            remedy: 'A broker lost its disk, or an election was unclean. counter audit shows what does not add up since then.'
+            remedy: 'A broker lost its disk, or an election was unclean. counter audit shows which counts differ from the likes that remain in Kafka.'
         - alert: DeadLetters
           expr: increase(likes_dead_letters_total[1h]) > 0 or (likes_dead_letters_total > 0 unless likes_dead_letters_total offset 1h)
           labels: {severity: ticket}
           annotations:
             summary: 'A program writes records that are not likes into the ingestion topic'
-            remedy: 'Look into video_clicks_dead.'
+            remedy: 'The topic video_clicks_dead has these records, each with the reason why it was not counted.'
         - alert: DataPassedOver
           expr: increase(likes_passed_over_total[1h]) > 0 or (likes_passed_over_total > 0 unless likes_passed_over_total offset 1h)
           labels: {severity: ticket}
@@ -144,11 +144,11 @@ spec:
           labels: {severity: page}
           annotations:
             summary: '{{ $labels.instance }} cannot reach Kafka, and shows old counts'
-            remedy: 'Run counter status on the same machine: are the brokers away, or is the network to them down?'
+            remedy: 'Run counter status on the same machine: are the brokers down, or is the network to them broken?'
         - alert: GatewayStale
           expr: likes_gateway_staleness_seconds > 5
           for: 1m
           labels: {severity: ticket}
           annotations:
             summary: '{{ $labels.instance }} shows counts that are {{ $value | humanizeDuration }} old'
-            remedy: 'counter status shows whether brokers or processors are away, or a backlog is being counted.'
+            remedy: 'counter status shows whether brokers or processors are down, or a backlog is being counted.'

@@ -9,7 +9,7 @@
 //	         ServeHTTP
 //	GET, POST │      │ WebSocket, with or without sid
 //	          ▼      ▼
-//	     polling   probe ──► link      only one of them holds the session at a time
+//	     polling   probe ──► link      states of a session; probe: an upgrade is under way; link: a WebSocket
 //	          │      │         │
 //	          └──────┴────┬────┘
 //	      Receiver ◄── Session ◄── Send

@@ -15,7 +15,7 @@ import (
 	"distributed-counter/gateway/socketio/sockettest"
 )
 
-// dropped is a receiver that sends to a channel the reason why its session ended.
+// dropped is a receiver and a channel. When its session ends, it sends the reason on the channel.
 type dropped chan engineio.Reason
 
 func (d dropped) Receive(bool, []byte) error    { return nil }

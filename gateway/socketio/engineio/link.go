@@ -79,7 +79,7 @@ func (s *Session) read(l *link) Reason {
 		s.Send(webSocketPong(data))
 		return nil
 	})
-	l.ws.SetPongHandler(func(string) error { // the server sends no WebSocket pings, so it only limits the rate
+	l.ws.SetPongHandler(func(string) error { // only applies the rate limit: the server sends no WebSocket pings
 		if !s.allow() {
 			return errTooManyPackets
 		}
@@ -192,8 +192,8 @@ func (s *Server) writeBatch(l *link, batch []*Message, timeout time.Duration) er
 	return l.wire.flush(timeout)
 }
 
-// end sets a deadline for all remaining writes. If its argument is true, end instead cuts the connection at once.
-// It is called before [link.close].
+// end sets a deadline for all remaining writes. If abort is true, end instead cuts the connection at once.
+// Session.Close calls end before [link.close] runs.
 func (l *link) end(abort bool) {
 	if abort {
 		l.wire.cut()
@@ -209,7 +209,7 @@ func (l *link) close(reason Reason) {
 		_ = l.ws.WriteControl(websocket.CloseMessage, websocket.FormatCloseMessage(how.code, string(reason)),
 			time.Time{})
 		if l.wire.flush(closeTimeout) == nil {
-			_ = l.wire.Close() // in contrast to cut, Close lets the kernel deliver what was written
+			_ = l.wire.Close() // unlike wire.cut, Close lets the kernel deliver what was written
 			return
 		}
 	}

@@ -128,7 +128,7 @@ func (p *part) deflate(ws *websocket.Conn) error {
 	return ws.WritePreparedMessage(p.compressed.prepared)
 }
 
-// appendTo appends the message to the payload of a response to a GET.
+// appendTo appends the message to the response body of a polling GET.
 func (m *Message) appendTo(payload []byte) []byte {
 	for _, p := range m.parts {
 		switch p.kind {

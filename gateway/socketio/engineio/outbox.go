@@ -56,7 +56,7 @@ func (o *outbox) find(key string) int {
 	return -1
 }
 
-// note adds the last item to the index. It makes the index once the queue is long enough.
+// note adds the last item to the index. It creates the index when the queue grows beyond scanLimit.
 func (o *outbox) note(key string) {
 	if o.index == nil {
 		if len(o.items) <= scanLimit {

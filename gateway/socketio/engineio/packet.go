@@ -32,7 +32,7 @@ const binaryMark = 'b'
 var (
 	errEmptyPacket = errors.New("empty packet")
 	errPacketType  = errors.New("unknown packet type")
-	errNotText     = errors.New("text that is not UTF-8")
+	errNotText     = errors.New("the text packet is not valid UTF-8")
 )
 
 // packet is one Engine.IO packet. On the wire, it has one of these forms:

@@ -75,7 +75,7 @@ type polled struct {
 	wake    <-chan struct{}
 }
 
-// await waits until the pending GET has an outcome, and answers it. The argument early is true if the
+// await waits until the pending GET has an outcome, and answers the GET. The argument early is true if the
 // GET came before any upgrade began. An upgrade ends such a GET at once, with a noop packet. A GET that
 // comes during an upgrade gets its noop only after noopDelay, which gives the upgrade time to complete.
 func (s *Session) await(w http.ResponseWriter, r *http.Request, early bool) {
@@ -102,8 +102,8 @@ func (s *Session) await(w http.ResponseWriter, r *http.Request, early bool) {
 }
 
 // pollOnce returns the outcome of the pending GET. After any outcome other than pollWaits, the GET is no longer
-// pending, and the caller must answer it. The argument reports whether an upgrade may end the GET now; if it is
-// false, the outcome is never pollNoop.
+// pending, and the caller must answer it. An upgrade can end the GET, with the outcome pollNoop, only if the
+// argument due is true.
 func (s *Session) pollOnce(due bool) polled {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// probeWord is the data of a ping that begins an upgrade, and of its pong.
+// probeWord is the data of the ping that begins an upgrade. The pong that answers this ping has the same data.
 const probeWord = "probe"
 
 // upgradeSession moves a polling session to the WebSocket that the request opens:

@@ -1,7 +1,7 @@
 package engineio
 
-// leastShare is the number of bytes that may always be queued for a client, however much is
-// queued for others. The queue of a client that keeps reading stays below this size.
+// leastShare is the number of bytes that may always be queued for a client, no matter how much is
+// queued for other clients. The queue of a client that keeps reading stays below this size.
 const leastShare = 4 << 10
 
 // queue puts m into the session's queue. The caller holds mu.

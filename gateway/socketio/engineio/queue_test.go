@@ -152,7 +152,7 @@ func TestQueuesTogether(t *testing.T) {
 		send(0, 1)
 		w.endedWith(engineio.SlowClient)
 		if got := w.server.Stats().Queued; got != 71*message {
-			w.Errorf("%d bytes are queued, want %d, without the queue of the dropped client", got, 71*message)
+			w.Errorf("%d bytes are queued, want %d: the dropped client's queue must not count", got, 71*message)
 		}
 		send(1, 29) // there is room again
 		w.endedWith(engineio.SlowClient)

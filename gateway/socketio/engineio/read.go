@@ -10,8 +10,8 @@ import (
 // errTooBig reports that a message is too large. errBusy reports that the partly read messages of all clients
 // together take too much memory.
 var (
-	errTooBig = errors.New("more than the maximum payload")
-	errBusy   = errors.New("too many bytes of partly read messages")
+	errTooBig = errors.New("the client's message exceeds the maximum payload size")
+	errBusy   = errors.New("the partly read messages of all clients together exceed the memory limit")
 )
 
 // readBounded reads r to its end. It fails if r yields more than Config.MaxPayload bytes after decompression, or

@@ -35,7 +35,7 @@ func (s *Server) refuse(w http.ResponseWriter, f refusal) {
 	s.counters.refused(f.Message)
 	body, err := json.Marshal(f)
 	if err != nil {
-		panic("marshal of a struct of a number and a string: " + err.Error())
+		panic("engineio: cannot encode an error response as JSON: " + err.Error())
 	}
 	h := w.Header()
 	h.Set("Content-Type", "application/json")

@@ -36,7 +36,7 @@ type Server struct {
 
 	mu        sync.Mutex // guards what follows; no other lock is taken while it is held
 	closing   bool
-	sessions  map[string]*Session // by sid; a session may stay for a moment after its end, see Session.last
+	sessions  map[string]*Session // by sid; an ended session may stay here briefly, see Session.last
 	addresses map[string]int      // the number of sessions of each client address
 	live      int
 	pending   int // the number of live sessions that are not established
@@ -72,7 +72,7 @@ func New(cfg Config) *Server {
 // ServeHTTP serves polling requests and WebSockets. For a WebSocket, it returns at once.
 // For a polling GET, it returns at the latest when the next ping is sent.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	// Set a deadline for writing an error response. A GET may wait beyond it, so Session.respond sets a new deadline.
+	// This write deadline is for error responses. A polling GET may wait longer, so Session.respond sets a new one.
 	s.limitAnswer(w)
 	if sid := r.URL.Query().Get("sid"); s.foreign(sid) && s.cfg.Foreign(w, r, sid) {
 		return // allowOrigin is skipped, because the server that owns the session sets the CORS headers
@@ -132,7 +132,7 @@ func (s *Server) serveSession(w http.ResponseWriter, r *http.Request, sid string
 	}
 }
 
-// admit returns a new session, or a refusal if there are too many. The caller must start the
+// admit returns a new session, or a refusal if there are too many sessions. The caller must start the
 // session or release it.
 func (s *Server) admit(r *http.Request) (*Session, *refusal) {
 	var random [15]byte

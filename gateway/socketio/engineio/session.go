@@ -11,7 +11,7 @@ import (
 //
 // The fields that [Session.direct] needs come first, on one cache line. The comment on [wire] explains why.
 type Session struct {
-	mu      sync.Mutex // guards the fields s.link to s.out and s.stream to s.bucket; never held while waiting
+	mu      sync.Mutex // guards s.link through s.out, and s.stream through s.bucket; never held while waiting
 	server  *Server
 	link    *link // the WebSocket; nil while polling
 	writing bool  // a goroutine writes to the link
@@ -91,7 +91,7 @@ func (s *Session) handshake(upgrades ...string) *Message {
 		"maxPayload":   cfg.MaxPayload,
 	})
 	if err != nil {
-		panic("marshal of strings and numbers: " + err.Error())
+		panic("engineio: cannot encode the handshake as JSON: " + err.Error())
 	}
 	return control(typeOpen, string(data))
 }

@@ -17,7 +17,7 @@ type RefusedError struct {
 // Error implements error.
 func (e *RefusedError) Error() string { return e.Message }
 
-// ServeStream serves a session of a client that only receives. The messages are written to the
+// ServeStream serves the session of a receive-only client. The messages are written to the
 // response as server-sent events, until the session ends or the client closes the connection. The
 // session has the same limits as any other session, and is included in the statistics.
 //
@@ -53,8 +53,8 @@ func (s *Server) ServeStream(w http.ResponseWriter, r *http.Request, open func(*
 func (s *Session) writeEvents(w http.ResponseWriter, r *http.Request, appendEvent func(dst, text []byte) []byte) {
 	h := w.Header()
 	h.Set("Content-Type", "text/event-stream")
-	h.Set("Cache-Control", "no-store, no-transform") // a proxy that compresses would hold events back
-	h.Set("X-Accel-Buffering", "no")                 // the buffer of nginx would also hold events back
+	h.Set("Cache-Control", "no-store, no-transform") // a compressing proxy would delay the events
+	h.Set("X-Accel-Buffering", "no")                 // buffering in nginx would also delay the events
 	err := s.flushEvents(w, retry())
 	for err == nil {
 		s.mu.Lock()

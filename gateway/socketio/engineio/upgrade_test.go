@@ -113,7 +113,7 @@ func TestUpgrade(t *testing.T) {
 				w.Errorf("after the upgrade: got %q, want %q", got, want)
 			}
 		}
-		// The official test suite: "ignores HTTP requests with same sid after upgrade".
+		// Engine.IO's official test suite calls this case "ignores HTTP requests with same sid after upgrade".
 		if got := w.get(sid); got.status != 400 {
 			w.Errorf("a GET after the upgrade: got %d, want 400", got.status)
 		}

@@ -14,8 +14,8 @@ import (
 const keepBytes = 2 * batchBytes
 
 // wire is the connection below a WebSocket. It can write in two ways. In the first, [wire.Write]
-// collects frames, and [wire.flush] writes them with one system call. That way, the WebSocket library
-// never waits for the network, so it does not keep a compressor in use while a client reads slowly.
+// collects frames, and [wire.flush] writes them with one system call. The WebSocket library writes through
+// [wire.Write], and thus never waits for the network. So a slow client cannot tie up one of the library's compressors.
 // In the second way, [wire.try] writes as much of a single frame as the kernel accepts without waiting.
 //
 // The fields that [wire.try] needs come first, on one cache line, because cache misses limit how fast
@@ -86,8 +86,8 @@ func (w *wire) try(p []byte) int {
 	return n
 }
 
-// Close closes the connection. After that, the number of its descriptor may belong to another
-// connection, so [wire.try] must not use it.
+// Close closes the connection. The kernel may then give the same descriptor to another
+// connection, so Close first makes sure that [wire.try] no longer uses the descriptor.
 func (w *wire) Close() error {
 	w.mu.Lock()
 	w.fd = none

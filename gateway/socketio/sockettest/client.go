@@ -28,7 +28,7 @@ type Options struct {
 	ReadBuffer int
 }
 
-// Client is one WebSocket connection to the main namespace. It reads only when a method is called.
+// Client is one WebSocket connection to the main namespace. It reads only during calls of its methods.
 // After the client has connected, only Next and NextWithin answer pings. At most
 // one goroutine at a time may read from a Client, and at most one may write to it.
 type Client struct {

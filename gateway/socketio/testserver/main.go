@@ -25,9 +25,9 @@ import (
 	"distributed-counter/gateway/socketio/engineio"
 )
 
-// authDelay delays the "auth" event, so that it is not in one TCP segment with the answer to CONNECT. The suite's
-// WebSocket client delivers all frames of a segment at once, but the suite starts to wait for the second frame
-// only after it has handled the first. Without the delay, the suite would therefore miss the event.
+// authDelay delays the "auth" event, so that the event and the answer to CONNECT are in different TCP segments.
+// The test suite's WebSocket client delivers all frames of a segment at once. But the suite starts to wait for the
+// second frame only after it has handled the first. Without the delay, the suite would therefore miss the event.
 const authDelay = 5 * time.Millisecond
 
 func main() {

@@ -1,6 +1,6 @@
-// Package counttest checks that a processor with the given settings counts likes correctly. Tests of other packages use
-// it to check that counting works after they have applied the remedy that an error message suggests. Those tests need
-// not know how a processor is started, or how its counts are read.
+// Package counttest checks that a processor with the given settings counts likes correctly. Tests of other packages
+// first apply the remedy that an error message suggests, and then use this package to check that counting works. Those
+// tests need not know how a processor is started, or how its counts are read.
 package counttest
 
 import (

@@ -212,8 +212,7 @@ func (m *model) check(t *rapid.T) {
 	}
 }
 
-// compare compares two strings byte by byte. It uses no library function, so that
-// the order that the test expects of the store is explicit.
+// compare compares two strings byte by byte. It uses no library function, to make the expected order of ids explicit.
 func compare(a, b string) int {
 	for i := 0; i < len(a) && i < len(b); i++ {
 		if a[i] != b[i] {

@@ -45,7 +45,7 @@ export class Following {
   #known: ReadonlySet<string> = new Set() // the videos that were followed when the stream was opened
   #streamed: ReadonlySet<string> = new Set()
   #stale = false
-  #ahead = -Infinity // a low estimate of how many milliseconds the gateway's clock is ahead of this computer's
+  #ahead = -Infinity // a lower bound on how many milliseconds the gateway's clock is ahead of this computer's
   #rolls: ReturnType<typeof setTimeout> | undefined
 
   constructor(gateway: Source) {

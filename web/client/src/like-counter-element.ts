@@ -33,7 +33,7 @@ export class LikeCounterElement extends Element {
 
   connectedCallback(): void {
     if (!this.shadowRoot) {
-      const style = new CSSStyleSheet() // unlike a style element, this passes any Content-Security-Policy
+      const style = new CSSStyleSheet() // a Content-Security-Policy may block a <style>, but not this sheet
       style.replaceSync(look)
       const root = this.attachShadow({ mode: 'open' })
       root.adoptedStyleSheets = [style]

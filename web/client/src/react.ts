@@ -11,7 +11,7 @@ export const LikeCounterContext = createContext(new LikeCounter())
 export function useLikes(ids: readonly string[]): readonly (Likes | undefined)[] {
   const counter = useContext(LikeCounterContext)
   const [known, setKnown] = useState<ReadonlyMap<string, Likes>>(new Map())
-  const list = JSON.stringify(ids) // unlike the array, this string changes only when the ids change
+  const list = JSON.stringify(ids) // the array may be new in each render; this string changes only with the ids
   useEffect(
     () => counter.follow(JSON.parse(list) as string[], (likes) => setKnown((all) => new Map(all).set(likes.id, likes))),
     [counter, list],
@@ -26,7 +26,7 @@ export function useLikes(ids: readonly string[]): readonly (Likes | undefined)[]
 export function useTrending({ window, limit }: TrendingQuery = {}): Trending | undefined {
   const counter = useContext(LikeCounterContext)
   const [known, setKnown] = useState<{ of: string; trending: Trending }>()
-  const of = JSON.stringify({ window, limit }) // unlike an object, this string changes only when the query changes
+  const of = JSON.stringify({ window, limit }) // a string, because an object would be new in each render
   useEffect(
     () => counter.followTrending(JSON.parse(of) as TrendingQuery, (trending) => setKnown({ of, trending })),
     [counter, of],

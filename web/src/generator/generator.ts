@@ -117,8 +117,8 @@ export class Generator {
   }
 
   /**
-   * Writes numbers into the plan. During a run they apply from now on; past minutes stay as they
-   * were sent. Sets `note` if the effect is not obvious.
+   * Writes numbers into the plan. During a run, the new numbers apply to the current minute and to later minutes; past
+   * minutes do not change. Sets `note` if the effect is not obvious.
    */
   edit(...edits: readonly Edit[]): void {
     this.refusal.set(undefined)

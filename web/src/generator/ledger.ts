@@ -63,7 +63,7 @@ export class Ledger {
     this.#now = now
     this.#tooMany = tooMany
     const look = () => {
-      // The state 'stale' is treated as connected: counts then come late, but the page does not miss any.
+      // The state 'stale' is treated as connected: the counts then arrive late, but the page does not miss any.
       const { is } = live.connection.get()
       const connected = is === 'live' || is === 'stale'
       if (connected !== this.#completeSince < Number.MAX_SAFE_INTEGER) this.#completeSince = connected ? now() : Number.MAX_SAFE_INTEGER
@@ -86,7 +86,7 @@ export class Ledger {
     this.#change()
   }
 
-  /** Counts a video's likes from now on. A second call changes nothing. */
+  /** Starts to record a video's counted likes. A second call changes nothing. */
   follow(id: string): void {
     if (this.#before.has(id)) return
     const c = this.#live.newest(id)

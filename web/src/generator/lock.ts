@@ -6,17 +6,17 @@ const expiresAfter = 5000 // milliseconds after which the lock of a crashed tab 
 const settlesIn = 100 // milliseconds until tabs that write at the same time see the same value
 const key = 'running'
 
-/** A run that a tab sends, as other tabs see it. */
+/** The stored value of the lock: which tab holds it, for which run, until when, and the run's progress. */
 export type Held = { tab: string; run: string; until: number; sent: number; all: number }
 
 /**
- * Lets one tab of a browser at a time send a plan; the other tabs see that. The tab renews the lock
- * regularly, so that a crashed tab does not hold it for long.
+ * Lets only one tab of a browser send a plan at a time. The other tabs can see the sending tab's progress. The lock
+ * expires unless that tab renews it regularly, so a crashed tab does not hold the lock for long.
  */
 export class RunLock {
-  /** The run that another tab sends; undefined if none does. */
+  /** The lock, if another tab holds it; otherwise undefined. */
   readonly elsewhere = new Store<Held | undefined>(undefined)
-  readonly #tab = Math.random().toString(36).slice(2) // randomUUID exists only on HTTPS pages
+  readonly #tab = Math.random().toString(36).slice(2) // not randomUUID, which exists only on HTTPS pages
   #keptAt = 0
   #holds = false
 

@@ -40,8 +40,8 @@ export const PlanCell = memo(function PlanCell(p: Props) {
     p.drafts(undefined)
   }
   /**
-   * Draws a change immediately, and then selects the cell's text. It must not wait for the next frame: by then the
-   * focus may have left the cell, and selecting the text would move the focus back.
+   * Draws a change immediately, and then selects the cell's text. The selection must not wait for the next frame: by
+   * then the focus may have left the cell, and selecting the text would move the focus back.
    */
   const selectAfter = (what: () => void) => {
     flushSync(what)

@@ -19,7 +19,7 @@ export const idle: Progress = {
   phase: 'idle', passed: 0, due: 0, sent: 0, failed: 0, rate: 0, trouble: undefined, again: undefined,
 }
 
-/** Returns the minute that is being sent; earlier ones can no longer be edited. */
+/** Returns the minute of the plan whose likes are being sent. Earlier minutes can no longer be edited. */
 export function minuteOf({ phase, passed }: Progress): number {
   return phase === 'running' || phase === 'stopped' ? Math.min(Math.floor(passed), minutes) : 0
 }

@@ -1,4 +1,4 @@
-/** Milliseconds between two calls if no worker can be started. */
+/** Milliseconds between two calls of callOften's argument, if no Web Worker can be started. */
 const every = 50
 
 /**

@@ -4,8 +4,8 @@ import { useSelected } from '../hooks'
 import { useServices } from '../services'
 
 /**
- * Likes a video, once per browser; a second press takes the like back. If a request fails, the reason is shown below
- * the button.
+ * A button that likes a video, once per browser; a second press takes the like back. If a request fails, the reason is
+ * shown below the button.
  */
 export function LikeButton({ id, title }: { id: string; title: string }) {
   const { hearts } = useServices()

@@ -1,9 +1,9 @@
 import type { ReactNode } from 'react'
 
-// The fixed part of the page. The HTML files have the same text, so that a browser shows it
+// The fixed part of the page. The HTML files have the same text, so that a browser can show that text
 // before the script has loaded; a test compares the HTML files with these components.
 
-/** The line at the top. `root` is the address of the list. */
+/** The page's header. `root` is the address of the list of videos. */
 export function Top({ root = './', children }: { root?: string; children?: ReactNode }) {
   return (
     <header className="top">

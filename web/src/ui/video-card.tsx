@@ -39,7 +39,7 @@ export const VideoCard = memo(function VideoCard({ video, drawn, few }: Props) {
   )
 })
 
-/** Shows a card's numbers even off screen, for screen readers. The chart is drawn only while `seen` is true. */
+/** Draws a card's numbers even off screen, because screen readers need them. The chart is drawn only if `seen`. */
 function Numbers({ id, seen }: { id: string; seen: boolean }) {
   const { live } = useServices()
   const { counts, connected, total, fresh } = useCounts(id)

@@ -23,7 +23,7 @@ export function VideoLink({ id, children }: { id: string; children: ReactNode })
   return id === '.' || id === '..' ? children : <ViewLink to={{ video: id }}>{children}</ViewLink>
 }
 
-/** The way back to the list. */
+/** A link back to the list of videos. */
 export function Back() {
   return (
     <ViewLink to="list" className="back">
