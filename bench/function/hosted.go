@@ -179,7 +179,9 @@ func startProcess(dir string, environ []string, command ...string) (*process, er
 	return p, nil
 }
 
-func (p *process) why() error { return fmt.Errorf("the measured process ended early; its output: %s", p.log.String()) }
+func (p *process) why() error {
+	return fmt.Errorf("the measured process ended early; its output: %s", p.log.String())
+}
 
 func (p *process) pid() int { return p.cmd.Process.Pid }
 

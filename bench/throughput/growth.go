@@ -11,12 +11,12 @@ import (
 // size is one combination of videos and partitions that -growth measures.
 type size struct{ videos, parts int }
 
-// sizes returns two series of sizes. In the first, the number of videos grows, and the flag -partitions
-// sets the number of partitions. In the second, the number of partitions grows, and there are 100,000 videos.
+// sizes returns the sizes to measure. First the number of videos grows, and the flag -partitions sets the number of
+// partitions. Then the number of partitions grows, with 100,000 videos. In the last size, both numbers are large.
 func sizes(o options) []size {
 	return []size{
 		{10_000, o.parts}, {100_000, o.parts}, {1_000_000, o.parts}, {10_000_000, o.parts},
-		{100_000, 12}, {100_000, 48},
+		{100_000, 12}, {100_000, 48}, {10_000_000, 48},
 	}
 }
 
@@ -26,6 +26,10 @@ const growthHeader = "   videos   liked   partitions   rows per like   likes/s  
 // prints a line for each. The lines show whether the cost of a like depends only on the
 // number of final counts (rows) per like, or also on the number of videos or partitions.
 func measureGrowth(ctx context.Context, o options) error {
+	o.work = "zipf"
+	if err := warmUp(ctx, o); err != nil {
+		return err
+	}
 	fmt.Printf("zipf (s = 1.1), %d likes over %v, the median of %d runs\n%s\n", o.likes, o.span, o.runs, growthHeader)
 	for _, s := range sizes(o) {
 		sized := o

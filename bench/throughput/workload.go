@@ -18,6 +18,7 @@ type workload struct {
 	keyed  bool
 	start  time.Time // event time of the first like
 	span   time.Duration
+	answer answer // the result of expected, once that is computed
 }
 
 // like is a record of a workload.
@@ -139,9 +140,12 @@ func (a *answer) add(minutes int, start time.Time, id []byte, count uint64) {
 
 var seed = maphash.MakeSeed()
 
-// expected computes the answer, with a map per window.
+// expected returns the answer. The first call computes it, with a map per window.
 func (w *workload) expected() answer {
-	var a answer
+	if w.answer.rows > 0 {
+		return w.answer
+	}
+	a := &w.answer
 	for _, minutes := range windows {
 		length := time.Duration(minutes) * time.Minute
 		counts := make(map[string]uint64)
@@ -164,7 +168,7 @@ func (w *workload) expected() answer {
 		})
 		flush()
 	}
-	return a
+	return *a
 }
 
 func uuid(r *rand.Rand) []byte {
