@@ -18,7 +18,7 @@ import (
 // refuse input that producers should not send, or allow larger dead letters. Some managed clusters do not allow these
 // settings.
 var optionalSettings = []string{
-	"segment.bytes", "segment.ms", "min.cleanable.dirty.ratio", "delete.retention.ms",
+	"segment.bytes", "segment.ms", "min.cleanable.dirty.ratio", "min.compaction.lag.ms", "delete.retention.ms",
 	"message.timestamp.after.max.ms", "message.timestamp.before.max.ms", "max.message.bytes",
 }
 

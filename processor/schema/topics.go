@@ -53,6 +53,11 @@ const (
 	// markers of one day take 70 MB per partition. No program of ours needs the markers or the deleted keys, so the
 	// time can be short.
 	keepMarks = 10 * time.Minute
+
+	// compactAfter is the min.compaction.lag.ms of the compacted topics. Most of their records are written in a burst,
+	// when a pane is published. Without this delay, the brokers would start to compact during the burst, and slow
+	// the publication down. With the delay, they compact halfway between two publications.
+	compactAfter = 30 * time.Second
 )
 
 // All returns the topics that processors create, in the order of their creation.
@@ -88,12 +93,12 @@ func (c *Config) All() []Topic {
 			MayGrow: true, State: true, Settings: map[string]string{
 				"cleanup.policy": compact, "segment.bytes": size(64 << 20),
 				"min.cleanable.dirty.ratio": "0.3", "delete.retention.ms": ms(keepMarks),
-				"message.timestamp.type": "LogAppendTime"}},
+				"min.compaction.lag.ms": ms(compactAfter), "message.timestamp.type": "LogAppendTime"}},
 		{Name: t.Live, Setting: "VIDEO_LIKES_LIVE_TOPIC", Partitions: c.RepartitionPartitions, MayGrow: true,
 			Settings: map[string]string{
 				"cleanup.policy": compact, "min.cleanable.dirty.ratio": "0.1",
 				"segment.bytes": size(16 << 20), "segment.ms": ms(time.Minute),
-				"delete.retention.ms": ms(keepMarks)}},
+				"min.compaction.lag.ms": ms(compactAfter), "delete.retention.ms": ms(keepMarks)}},
 		{Name: t.Dead, Setting: "VIDEO_CLICKS_DEAD_TOPIC", Partitions: 1, MayGrow: true,
 			Settings: map[string]string{
 				"cleanup.policy": delete_, "retention.ms": ms(14 * 24 * time.Hour),
