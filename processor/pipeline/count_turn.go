@@ -20,7 +20,7 @@ const (
 	// firstTurn is the limit, in bytes, until a transaction has shown how fast the link is.
 	firstTurn = 64 << 10
 	// turnTime is the target time for sending the bytes of a transaction, if round trips to the broker are short.
-	turnTime = 125 * time.Millisecond
+	turnTime = 50 * time.Millisecond
 	// turnGrowth is the largest factor by which the size may grow from one transaction to the next.
 	turnGrowth = 8
 )
