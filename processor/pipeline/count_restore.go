@@ -130,7 +130,7 @@ func (t *countTask) openStore() (state.Store, state.Head, error) {
 // share storage blocks with the rows of other videos.
 var errErased = errors.New("videos were erased after the store was filled")
 
-// restoreBatch is the number of changelog records that are applied to the store
+// restoreBatch is the least number of changelog records that a restore applies to the store
 // at once, unless Config.PartRecords is smaller. It is also the number of videos
 // that are read from the store at once when the changelog is rewritten.
 const restoreBatch = 10_000
@@ -228,7 +228,7 @@ func (t *countTask) newFollower(
 		}
 		since = state.Head{Position: last, HasPosition: found}.FirstKept()
 	}
-	return state.Follow(r.store, *head, since, limit), nil
+	return state.Follow(r.store, *head, since, state.BatchSize{Records: limit, Bytes: t.w.cfg.Memory.Restore}), nil
 }
 
 // see applies one changelog record to the store. It skips records that other programs wrote,

@@ -82,6 +82,8 @@ func divide(s settings.Settings) memory {
 			Sums:        between(leastSums, total/16/sumBytes/ingestion, mostSums),
 		},
 	}
+	// A store's write-back buffers are empty during a restore, so the restore can use their memory.
+	m.pipeline.Restore = min(m.writeBack, mostWriteBuffer)
 	if n := s.StoreCacheMiB; n > 0 {
 		m.cache = n << 20
 	}

@@ -174,6 +174,9 @@ func (b *WriteBatch) endBlock() {
 func (b *WriteBatch) endSingles() {
 	for i, run := range b.single {
 		b.rep, b.single[i] = append(b.rep, run...), run[:0]
+		if cap(run) > 2*len(run) {
+			b.single[i] = nil // otherwise each run would keep the memory for a whole batch, as panes come and go
+		}
 	}
 	b.body, b.records, b.singles = len(b.rep), b.records+b.singles, 0
 }

@@ -24,29 +24,33 @@ func parseBatch(rep []byte) ([]change, error) {
 	rep = rep[batchHeader:]
 	changes := make([]change, 0, min(n, len(rep)/2))
 	for range n {
-		if len(rep) == 0 {
+		c, rest, ok := cutChange(rep)
+		if !ok {
 			return nil, errBatch
 		}
-		c := change{kind: rep[0]}
-		var ok bool
-		if c.key, rep, ok = cutBytes(rep[1:]); !ok {
-			return nil, errBatch
-		}
-		switch c.kind {
-		case recordDelete:
-		case recordPut, recordDeleteRange:
-			if c.value, rep, ok = cutBytes(rep); !ok {
-				return nil, errBatch
-			}
-		default:
-			return nil, errBatch
-		}
-		changes = append(changes, c)
+		changes, rep = append(changes, c), rest
 	}
 	if len(rep) > 0 {
 		return nil, errBatch
 	}
 	return changes, nil
+}
+
+// cutChange cuts one record off the front. It returns false if the record is malformed.
+func cutChange(rep []byte) (c change, rest []byte, ok bool) {
+	if len(rep) == 0 {
+		return change{}, nil, false
+	}
+	c.kind = rep[0]
+	c.key, rest, ok = cutBytes(rep[1:])
+	switch {
+	case !ok, c.kind == recordDelete:
+	case c.kind == recordPut, c.kind == recordDeleteRange:
+		c.value, rest, ok = cutBytes(rest)
+	default:
+		ok = false
+	}
+	return c, rest, ok
 }
 
 // cutBytes cuts a uvarint length, and that many bytes, off the front.

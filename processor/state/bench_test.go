@@ -166,7 +166,7 @@ func BenchmarkRestore(b *testing.B) {
 		before := heap()
 		for b.Loop() {
 			s := open(b)
-			follower := state.Follow(s, state.Head{}, 100, 10_000)
+			follower := state.Follow(s, state.Head{}, 100, state.BatchSize{Records: 10_000, Bytes: 5 << 20})
 			for i, id := range ids {
 				if err := follower.Video([]byte(id), &v, int64(i+1), 0); err != nil {
 					b.Fatal(err)

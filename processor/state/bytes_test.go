@@ -212,3 +212,20 @@ func TestBlock(t *testing.T) {
 		}
 	})
 }
+
+// A standby reuses one batch forever. The batch must not keep memory for each pane that it has held.
+func TestReusedBatchStaysSmall(t *testing.T) {
+	var b state.WriteBatch
+	for p := range likes.Pane(20) {
+		b.Reset()
+		var v window.Video
+		v.Add(p, window.Count{Likes: 1})
+		for _, id := range benchVideos(1000) {
+			b.Put(id, &v, p)
+		}
+		b.SetHead(state.Head{})
+		if size := len(state.Seal(&b, 0)); state.Capacity(&b) > 3*size {
+			t.Fatalf("pane %d: a batch of %d bytes holds %d bytes of memory", p, size, state.Capacity(&b))
+		}
+	}
+}

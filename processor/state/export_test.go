@@ -27,6 +27,17 @@ func ParseBatch(rep []byte) ([]Change, error) {
 	return all, err
 }
 
+// SortBatch returns the result of sortBatch as a slice.
+func SortBatch(rep []byte) (all []Change, ok bool) {
+	changes, ok := sortBatch(rep)
+	if ok {
+		for c := range changes {
+			all = append(all, Change{c.kind, string(c.key), string(c.value)})
+		}
+	}
+	return all, ok
+}
+
 func AppendChange(rep []byte, c Change) []byte {
 	return appendRecord(rep, c.Kind, []byte(c.Key), []byte(c.Value))
 }
@@ -66,3 +77,12 @@ var (
 	ReadHead      = readHead
 	ParseVideo    = parseVideo
 )
+
+// Capacity returns the memory that a batch holds for its changes, in bytes.
+func Capacity(b *WriteBatch) int {
+	n := cap(b.rep)
+	for _, run := range b.single {
+		n += cap(run)
+	}
+	return n
+}

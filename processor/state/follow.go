@@ -24,7 +24,7 @@ type Follower struct {
 	had     Head // head of the store at the beginning, or after Settle last applied records
 	head    Head // head after the records so far
 	since   likes.Pane
-	limit   int
+	size    BatchSize
 	batch   WriteBatch
 	pending int  // records in the batch
 	whole   bool // the last record in the batch is a position
@@ -42,12 +42,16 @@ type Follower struct {
 	end     int64     // the changelog's end offset, requested after the last gap was found; -1 if unknown
 }
 
-// Follow returns a Follower that continues from a store's head. It leaves out
-// the rows of panes that are older than the argument since; [likes.Never]
-// includes all panes. The argument limit is the number of records per write batch,
-// and must be at least 1.
-func Follow(s Store, head Head, since likes.Pane, limit int) *Follower {
-	return &Follower{store: s, had: head, head: head, since: since, limit: limit,
+// BatchSize is the size of a Follower's write batches. A batch is full once it has reached both bounds.
+type BatchSize struct {
+	Records int // at least 1
+	Bytes   int
+}
+
+// Follow returns a Follower that continues from a store's head. The Follower leaves out the rows of
+// panes that are older than the argument since. If since is [likes.Never], it writes the rows of all panes.
+func Follow(s Store, head Head, since likes.Pane, size BatchSize) *Follower {
+	return &Follower{store: s, had: head, head: head, since: since, size: size,
 		rows: head.Changelog, rowsEpoch: head.Epoch, next: head.Changelog, end: -1}
 }
 
@@ -144,7 +148,7 @@ func (f *Follower) End() (Head, int, error) {
 // called before a record is added, so that at least one record is left for the last
 // batch, which sets the position.
 func (f *Follower) room() error {
-	if f.pending == f.limit {
+	if f.pending >= f.size.Records && f.batch.Size() >= f.size.Bytes {
 		f.batch.SetChangelog(f.rows, f.rowsEpoch)
 		if err := f.apply(); err != nil {
 			return err

@@ -32,7 +32,7 @@ func (s *standby) begin(t *rapid.T) {
 	if err != nil {
 		t.Fatalf("head: %v", err)
 	}
-	s.f = state.Follow(s.store, head, likes.Never, rapid.IntRange(1, 5).Draw(t, "limit"))
+	s.f = state.Follow(s.store, head, likes.Never, drawBatchSize(t))
 	s.next, s.asked = int(head.Changelog), time.Time{}
 }
 

@@ -104,7 +104,7 @@ func (c *changelog) follow(t *rapid.T, s state.Store, stop int) {
 	if rapid.Bool().Draw(t, "the end is known") {
 		since = state.Head{HasPosition: true, Position: c.records[len(c.records)-1].position}.FirstKept()
 	}
-	f := state.Follow(s, head, since, rapid.IntRange(1, 5).Draw(t, "limit"))
+	f := state.Follow(s, head, since, drawBatchSize(t))
 	for i := head.Changelog; i < int64(len(c.records)) && err == nil; i++ {
 		switch r := &c.records[i]; {
 		case i == int64(stop):
@@ -174,4 +174,8 @@ func content(t *rapid.T, s state.Store, upTo likes.Pane) string {
 		}
 	}
 	return out.String()
+}
+
+func drawBatchSize(t *rapid.T) state.BatchSize {
+	return state.BatchSize{Records: rapid.IntRange(1, 5).Draw(t, "records"), Bytes: rapid.IntRange(0, 150).Draw(t, "bytes")}
 }

@@ -14,13 +14,14 @@ import (
 // rocksStore is a [Store] that RocksDB keeps in a directory. [rocksShared.Open] opens
 // it.
 type rocksStore struct {
-	shared *rocksShared
-	dir    string
-	marker *openMarker  // held while db is open
-	db     *grocksdb.DB // nil once closed
-	oldest likes.Pane   // the store has no rows in panes before this one
-	rows   map[*rocksRows]struct{}
-	key    []byte
+	shared  *rocksShared
+	dir     string
+	marker  *openMarker  // held while db is open
+	db      *grocksdb.DB // nil once closed
+	oldest  likes.Pane   // the store has no rows in panes before this one
+	hasHead bool         // false while the store is empty
+	rows    map[*rocksRows]struct{}
+	key     []byte
 }
 
 // release closes the store without flushing.
@@ -56,13 +57,23 @@ func (r *rocksStore) Apply(b *WriteBatch) error {
 	if r.db == nil {
 		return fmt.Errorf("apply write batch: %w", errClosed)
 	}
-	batch := grocksdb.WriteBatchFrom(rep)
-	defer batch.Destroy()
-	if err := classify(r.db.Write(r.shared.write, batch)); err != nil {
+	if err := r.write(rep); err != nil {
 		return fmt.Errorf("apply write batch of %d videos: %w", b.videos, err)
 	}
-	r.oldest = oldest
+	r.oldest, r.hasHead = oldest, true
 	return nil
+}
+
+// write applies a sealed batch.
+func (r *rocksStore) write(rep []byte) error {
+	if r.mayIngest(len(rep)) {
+		if changes, ok := sortBatch(rep); ok {
+			return r.ingest(changes)
+		}
+	}
+	batch := grocksdb.WriteBatchFrom(rep)
+	defer batch.Destroy()
+	return classify(r.db.Write(r.shared.write, batch))
 }
 
 // Wipe implements [Store].

@@ -51,6 +51,9 @@ func destroyStore(dir string) error {
 
 // destroy deletes the files of RocksDB.
 func destroy(dir string) error {
+	if err := removeIngested(dir); err != nil {
+		return err
+	}
 	o := grocksdb.NewDefaultOptions()
 	defer o.Destroy()
 	return classify(grocksdb.DestroyDb(dir, o))
@@ -123,6 +126,9 @@ func (r *rocksStore) readAll() error {
 }
 
 func (r *rocksStore) open() error {
+	if err := removeIngested(r.dir); err != nil {
+		return err
+	}
 	broken, err := removeBrokenTables(r.dir)
 	if err != nil {
 		return err
@@ -142,7 +148,7 @@ func (r *rocksStore) open() error {
 		r.release()
 		return err
 	}
-	r.oldest = oldestPane(ok)
+	r.oldest, r.hasHead = oldestPane(ok), ok
 	return nil
 }
 

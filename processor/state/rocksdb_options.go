@@ -38,6 +38,7 @@ type rocksShared struct {
 	checking    sync.Mutex  // held while a store is read in full
 	interrupted atomic.Bool // set when the process is about to end; stops readAll
 	writeBack   int         // Config.WriteBackBytes
+	ingestFrom  int         // size of the smallest batch that is ingested, in bytes
 	writing     sync.Mutex  // held while a writeBack writes to RocksDB
 
 	cache   *grocksdb.Cache
@@ -46,6 +47,8 @@ type rocksShared struct {
 	read    *grocksdb.ReadOptions
 	write   *grocksdb.WriteOptions
 	flush   *grocksdb.FlushOptions
+	ingest  *grocksdb.IngestExternalFileOptions
+	env     *grocksdb.EnvOptions
 
 	closed chan struct{}
 }
@@ -60,12 +63,14 @@ func newRocksShared(c Config) *rocksShared {
 		c.WriteBufferBytes = defaultWriteBuffer
 	}
 	s := &rocksShared{
-		cache: grocksdb.NewLRUCache(uint64(c.CacheBytes)),
-		read:  grocksdb.NewDefaultReadOptions(),
-		write: grocksdb.NewDefaultWriteOptions(),
-		flush: grocksdb.NewDefaultFlushOptions(),
+		cache:  grocksdb.NewLRUCache(uint64(c.CacheBytes)),
+		read:   grocksdb.NewDefaultReadOptions(),
+		write:  grocksdb.NewDefaultWriteOptions(),
+		flush:  grocksdb.NewDefaultFlushOptions(),
+		ingest: grocksdb.NewDefaultIngestExternalFileOptions(),
+		env:    grocksdb.NewDefaultEnvOptions(),
 
-		closed: make(chan struct{}), writeBack: c.WriteBackBytes,
+		closed: make(chan struct{}), writeBack: c.WriteBackBytes, ingestFrom: c.WriteBufferBytes / ingestShare,
 	}
 	keepSmall(s.closed)
 	s.write.DisableWAL(true)
@@ -83,6 +88,8 @@ func (s *rocksShared) Close() {
 	s.read.Destroy()
 	s.write.Destroy()
 	s.flush.Destroy()
+	s.ingest.Destroy()
+	s.env.Destroy()
 	s.cache.Destroy()
 }
 
@@ -112,6 +119,7 @@ func options(writeBuffer int) *grocksdb.Options {
 	// cost than a search.
 	o.SetMemTablePrefixBloomSizeRatio(memtableFilter)
 	o.SetMemtableWholeKeyFiltering(true)
+	o.SetLevel0SlowdownWritesTrigger(slowdownTables)
 	o.SetTargetFileSizeBase(fileBytes)
 	o.SetMaxBytesForLevelBase(levelBytes)
 	o.SetMaxOpenFiles(maxOpenFiles)

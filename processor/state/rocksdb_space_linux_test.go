@@ -19,6 +19,11 @@ import (
 // A store whose disk becomes full returns ErrNoSpace, not ErrDamaged. Once there is space,
 // the store can be opened again, and holds all write batches up to some point.
 func TestFullDiskIsNotDamage(t *testing.T) {
+	t.Run("written", func(t *testing.T) { fillDisk(t, false) })
+	t.Run("ingested", func(t *testing.T) { fillDisk(t, true) })
+}
+
+func fillDisk(t *testing.T, ingest bool) {
 	dir := t.TempDir()
 	if err := unix.Mount("tmpfs", dir, "tmpfs", 0, "size=12m"); errors.Is(err, unix.EPERM) {
 		t.Skip("only root may mount a small disk")
@@ -30,7 +35,11 @@ func TestFullDiskIsNotDamage(t *testing.T) {
 			t.Error(err)
 		}
 	}()
-	shared := state.NewShared(state.Config{WriteBufferBytes: 1 << 20})
+	config := state.Config{WriteBufferBytes: 1 << 20}
+	if ingest {
+		config = ingesting
+	}
+	shared := state.NewShared(config)
 	defer shared.Close()
 	store, err := shared.Open(filepath.Join(dir, "count-0"))
 	if err != nil {
@@ -66,7 +75,8 @@ func TestFullDiskIsNotDamage(t *testing.T) {
 	if !errors.Is(err, state.ErrNoSpace) || errors.Is(err, state.ErrDamaged) {
 		t.Errorf("apply on a full disk: %v, want ErrNoSpace", err)
 	}
-	if err := store.Close(); !errors.Is(err, state.ErrNoSpace) {
+	// After an ingestion, the memtable is empty, so Close may have nothing to write.
+	if err := store.Close(); !errors.Is(err, state.ErrNoSpace) && (!ingest || err != nil) {
 		t.Errorf("close on a full disk: %v, want ErrNoSpace", err)
 	}
 	if err := os.Remove(ballast); err != nil {

@@ -38,6 +38,12 @@ const (
 	blockTrailer  = 5
 	propertiesKey = "rocksdb.properties"
 
+	// sequenceKey is the end of the name of a property that only ingested tables have. The property's value, a
+	// sequence number, follows the name. The table is written with the value 0. When RocksDB 7.8 ingests
+	// the table, it overwrites the value, but does not update the checksum of the properties.
+	sequenceKey    = "global_seqno"
+	sequenceLength = 8
+
 	// maxMetaBlock is the largest accepted size of the metaindex and of the properties.
 	// In an intact table, each has a few thousand bytes at most.
 	maxMetaBlock = 1 << 20
@@ -143,11 +149,14 @@ func (t *table) cutHandle(b []byte) (h handle, rest []byte, ok bool) {
 	return handle{int64(offset), int64(length)}, b[n+m:], true
 }
 
-// block reads a block and verifies its checksum.
+// block reads a block and verifies its checksum. The checksum does not cover the value of [sequenceKey].
 func (t *table) block(h handle) ([]byte, error) {
 	b, err := t.read(h.offset, h.length+blockTrailer)
 	if err != nil {
 		return nil, err
+	}
+	if _, after, _ := bytes.Cut(b[:h.length], []byte(sequenceKey)); len(after) >= sequenceLength {
+		clear(after[:sequenceLength]) // RocksDB itself compares this number with its manifest
 	}
 	if got, want := blockChecksum(b[:h.length+1]), binary.LittleEndian.Uint32(b[h.length+1:]); got != want {
 		return nil, fmt.Errorf("%w: the block at %d has the checksum %x, expected %x", errTable, h.offset, got, want)

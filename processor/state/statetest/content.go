@@ -161,7 +161,7 @@ func testFollowerPut(t *testing.T, d Disk) {
 func testErase(t *testing.T, d Disk) {
 	s := open(t, d)
 	cat := video(count{3, 100}, count{21, 1}, count{25, 2}, count{30, 4})
-	f := state.Follow(s, state.Head{}, likes.Never, 2)
+	f := state.Follow(s, state.Head{}, likes.Never, state.BatchSize{Records: 2})
 	check := func(err error) {
 		t.Helper()
 		if err != nil {
