@@ -51,8 +51,8 @@ func mutations() []mutation {
 		{
 			name:  "no fence",
 			file:  "processor/pipeline/producer.go",
-			from:  `w.fenceID(ctx, cl, id)`,
-			to:    `w.fenceID(ctx, cl, fmt.Sprintf("%s/%d", id, time.Now().UnixNano()))`,
+			from:  `w.openProducer(ctx, cl, id)`,
+			to:    `w.openProducer(ctx, cl, fmt.Sprintf("%s/%d", id, time.Now().UnixNano()))`,
 			chaos: (*world).zombie,
 		},
 	}

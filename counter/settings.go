@@ -69,7 +69,7 @@ func (c *console) schema() *schema.Config {
 	s := &c.settings
 	return &schema.Config{
 		Topics: s.Topics, IngestionPartitions: s.Partitions.Ingestion,
-		RepartitionPartitions: s.Partitions.Log, OutputPartitions: s.Partitions.Aggregations,
+		RepartitionPartitions: s.Partitions.Repartition, OutputPartitions: s.Partitions.Aggregations,
 		Replication: s.Replication, IngestionRetention: s.IngestionRetention, CreateTime: s.EventTime == "create",
 	}
 }

@@ -174,7 +174,7 @@ func (s *site) processor() pipeline.Config {
 	}
 	return pipeline.Config{
 		Brokers: []string{"localhost:9092"}, Client: s.kafka(), Group: v.Group, Topics: v.Topics, Replication: 1,
-		IngestionPartitions: v.Partitions.Ingestion, LogPartitions: v.Partitions.Log, OutputPartitions: v.Partitions.Aggregations,
+		IngestionPartitions: v.Partitions.Ingestion, RepartitionPartitions: v.Partitions.Repartition, OutputPartitions: v.Partitions.Aggregations,
 		IngestionRetention: v.IngestionRetention, Pane: v.Pane, Grace: v.Grace, IdleAfter: v.IdleAfter,
 		CommitInterval: time.Second, LiveInterval: time.Second, LiveBudget: v.LiveBudget, // rare commits save CPU
 		Keys:   window.KeyConfig{Window: v.DedupeWindow, Most: 1 << 10},

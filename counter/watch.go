@@ -78,14 +78,14 @@ func (c *console) awaitKafka(ctx context.Context) bool {
 	}
 	defer cl.Close()
 	const often = 500 * time.Millisecond
-	for said := false; ; said = true {
+	for printed := false; ; printed = true {
 		ping, cancel := context.WithTimeout(ctx, 2*time.Second)
 		err := cl.Ping(ping)
 		cancel()
 		if err == nil || ctx.Err() != nil {
 			return ctx.Err() == nil
 		}
-		if !said {
+		if !printed {
 			fmt.Fprintf(c.err, "waiting for Kafka at %s (%v): start it, or set KAFKA_BROKERS\n", strings.Join(c.settings.Brokers, ", "), err)
 		}
 		select {

@@ -34,7 +34,7 @@ test_processors_beyond_n_are_named() {
   ended processor-1 processor-2
 }
 
-test_without_kafka_the_api_says_so() {
+test_without_kafka_the_api_names_the_cause() {
   machine lonely
   running api
   want "no Kafka" "$(script deploy/start.sh api)" "*no Kafka answers at 127.0.0.1:1 yet: likes are answered with 503 *"

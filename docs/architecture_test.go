@@ -123,18 +123,18 @@ func TestRulesBite(t *testing.T) {
 // TestPageHasTheRules checks that architecture.md quotes the text of every rule.
 func TestPageHasTheRules(t *testing.T) {
 	text := page(t)
-	said := []string{saysNoCgo, saysNoRocksDB, saysLambda, saysComment, saysRoot}
+	stated := []string{ruleNoCgo, ruleNoRocksDB, ruleLambda, ruleComment, ruleRoot}
 	for _, r := range rules {
-		said = append(said, r.text)
+		stated = append(stated, r.text)
 	}
-	for _, s := range said {
+	for _, s := range stated {
 		if !strings.Contains(text, "\n- "+s+"\n") {
 			t.Errorf("docs/architecture.md has no line %q", "- "+s)
 		}
 	}
 }
 
-const saysNoCgo = "`functions` and `counter` are linked without cgo."
+const ruleNoCgo = "`functions` and `counter` are linked without cgo."
 
 // TestNoCgo checks that functions and counter can run without a C library.
 // Outside the standard library, none of their dependencies may need cgo.
@@ -146,12 +146,12 @@ func TestNoCgo(t *testing.T) {
 		const format = `{{if and .CgoFiles (not .Standard)}}{{.ImportPath}}{{end}}`
 		out := goCommand(t, "list", "-deps", "-f", format, "./"+program)
 		for _, p := range strings.Fields(string(out)) {
-			t.Errorf("%s is linked with %s, which needs cgo\n%s", program, p, saysNoCgo)
+			t.Errorf("%s is linked with %s, which needs cgo\n%s", program, p, ruleNoCgo)
 		}
 	}
 }
 
-const saysNoRocksDB = "With `CGO_ENABLED=0`, `processor` and `standalone` are linked without cgo too: only files with the constraint `cgo` use RocksDB. `gateway` is always built with `CGO_ENABLED=0`, because Pebble would use C otherwise."
+const ruleNoRocksDB = "With `CGO_ENABLED=0`, `processor` and `standalone` are linked without cgo too: only files with the constraint `cgo` use RocksDB. `gateway` is always built with `CGO_ENABLED=0`, because Pebble would use C otherwise."
 
 // TestNoRocksDB checks that the programs that keep state do not link RocksDB
 // when they are built with CGO_ENABLED=0.
@@ -167,12 +167,12 @@ func TestNoRocksDB(t *testing.T) {
 			t.Errorf("%s is linked without %s, the package that holds its store: update this test", program, uses)
 		}
 		if strings.Contains(string(out), "grocksdb") {
-			t.Errorf("%s is linked with grocksdb, which needs cgo\n%s", program, saysNoRocksDB)
+			t.Errorf("%s is linked with grocksdb, which needs cgo\n%s", program, ruleNoRocksDB)
 		}
 	}
 }
 
-const saysLambda = "The Lambda build of `functions` is linked without `process`, so a cold start loads no admin server."
+const ruleLambda = "The Lambda build of `functions` is linked without `process`, so a cold start loads no admin server."
 
 func TestLambdaIsLinkedWithoutProcess(t *testing.T) {
 	deps := strings.Fields(string(goCommand(t, "list", "-deps", "-tags", "lambda.norpc", "./functions")))
@@ -181,22 +181,22 @@ func TestLambdaIsLinkedWithoutProcess(t *testing.T) {
 	}
 	for _, p := range []string{"process", "admin"} {
 		if slices.Contains(deps, module+"/"+p) {
-			t.Errorf("the Lambda is linked with %s\n%s", p, saysLambda)
+			t.Errorf("the Lambda is linked with %s\n%s", p, ruleLambda)
 		}
 	}
 }
 
-const saysComment = "Every package has a package comment."
+const ruleComment = "Every package has a package comment."
 
 func TestComments(t *testing.T) {
 	for _, p := range packages(t) {
 		if p.Doc == "" && p.Dir != "docs" {
-			t.Errorf("package %s has no comment\n%s", p.Dir, saysComment)
+			t.Errorf("package %s has no comment\n%s", p.Dir, ruleComment)
 		}
 	}
 }
 
-const saysRoot = "The root folder holds only what a newcomer looks for. Builds write to `dist/`, and running programs write to `data/`."
+const ruleRoot = "The root folder holds only what a newcomer looks for. Builds write to `dist/`, and running programs write to `data/`."
 
 // TestRoot checks that the root folder has no stray files, such as plans or reports.
 func TestRoot(t *testing.T) {
@@ -211,7 +211,7 @@ func TestRoot(t *testing.T) {
 	}
 	for _, e := range entries {
 		if !slices.Contains(allowed, e.Name()) && !strings.HasPrefix(e.Name(), ".") {
-			t.Errorf("%s does not belong in the root\n%s", e.Name(), saysRoot)
+			t.Errorf("%s does not belong in the root\n%s", e.Name(), ruleRoot)
 		}
 	}
 }

@@ -91,7 +91,7 @@ type Settings struct {
 // that has no field here, a processor derives the number from these fields.
 type Partitions struct {
 	Ingestion    int
-	Log          int // of the repartition topic
+	Repartition  int
 	Aggregations [len(likes.Windows)]int
 }
 

@@ -23,7 +23,7 @@ func TestDefaults(t *testing.T) {
 		LogLevel: slog.LevelInfo, LogFormat: "auto",
 		Brokers: []string{"localhost:9094"}, KafkaSASL: "none", Replication: 1, Group: "distirbuted-video-clicks-counter",
 		Topics:     likes.DefaultTopics(),
-		Partitions: settings.Partitions{Ingestion: 3, Log: 3, Aggregations: [3]int{1, 1, 1}},
+		Partitions: settings.Partitions{Ingestion: 3, Repartition: 3, Aggregations: [3]int{1, 1, 1}},
 		APIAddr:    ":3000", GatewayAddr: ":8000", AdminAddr: "localhost:0", KafkaAddr: "localhost:9094", PeerAddr: ":0", Standbys: 1,
 		DataDir:        "data",
 		Store:          "auto",

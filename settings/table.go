@@ -109,7 +109,7 @@ func topicRows() []setting {
 		row("VIDEO_EVENTS_REPARTITIONED_TOPIC_NAME", "video_clicks_partitioned", processor, "the repartition topic, with sums of likes by video; the published state is kept in <name>-changelog",
 			topic(func(s *Settings) *string { return &s.Topics.Repartition }, suffixed)),
 		row("VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS", "3", processor, "the number of partitions of the repartition topic; once the topic has data, use `counter resize` to change this number",
-			integer(func(s *Settings) *int { return &s.Partitions.Log }, 1, 1000)),
+			integer(func(s *Settings) *int { return &s.Partitions.Repartition }, 1, 1000)),
 		row("LIKES_1_MIN_AGGREGATION_TOPIC_NAME", "video_aggregations_1", "processor, gateway", "the topic of final counts of windows of one pane",
 			topic(func(s *Settings) *string { return &s.Topics.Aggregations[0] }, longest)),
 		row("LIKES_1_MIN_AGGREGATION_TOPIC_PARTITIONS", "1", processor, "the number of partitions of the topic for windows of one pane",

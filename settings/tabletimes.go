@@ -8,7 +8,7 @@ import "time"
 func shortInterval(s *Settings) string {
 	const usual, mostPartitions = 100 * time.Millisecond, 24
 	chosen := s.CommitInterval != usual || s.LiveInterval != usual
-	if chosen || s.Partitions.Ingestion+s.Partitions.Log > mostPartitions {
+	if chosen || s.Partitions.Ingestion+s.Partitions.Repartition > mostPartitions {
 		return "0s"
 	}
 	return "50ms"

@@ -122,7 +122,7 @@ func (w *world) tryResize(rng random, to int) error {
 // useLogPartitions sets the number of repartition partitions for all processors that
 // start from now on.
 func (w *world) useLogPartitions(n int) {
-	w.cfg.LogPartitions, w.plan.repartitionPartitions = n, n
+	w.cfg.RepartitionPartitions, w.plan.repartitionPartitions = n, n
 	for _, h := range w.hosts {
 		for p := range n {
 			if h.disks[p] == nil {

@@ -75,7 +75,7 @@ func newWorld(p plan) *world {
 	w.startCluster()
 	w.cfg = pipeline.Config{
 		Brokers: w.cluster.ListenAddrs(), Group: "simulation", Topics: w.topics,
-		IngestionPartitions: p.ingestionPartitions, LogPartitions: p.repartitionPartitions, OutputPartitions: [...]int{1, 1, 2},
+		IngestionPartitions: p.ingestionPartitions, RepartitionPartitions: p.repartitionPartitions, OutputPartitions: [...]int{1, 1, 2},
 		Replication: 1, IngestionRetention: 24 * time.Hour,
 		Pane: p.pane, Grace: p.grace, IdleAfter: p.idle,
 		CommitInterval: 100 * time.Millisecond, LiveInterval: 100 * time.Millisecond, LiveBudget: cmp.Or(p.liveBudget, liveBudget),

@@ -73,7 +73,7 @@ func totalOf(payload []byte) (int, bool) {
 	return total, is && ends && err == nil
 }
 
-// pong answers a ping of Engine.IO.
+// pong answers a ping of Engine.IO, and reports whether the answer was sent.
 func (v *viewer) pong() bool {
 	masked := []byte{0x81, 0x81, 0, 0, 0, 0, '3'}
 	_, err := syscall.Write(v.fd, masked)

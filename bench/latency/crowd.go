@@ -15,12 +15,12 @@ var finals = []string{"video_aggregations_1", "video_aggregations_5", "video_agg
 // crowd holds the many videos that each get one like in a run with the flag -pane.
 // It also holds statistics about these videos' records in the output topics.
 type crowd struct {
-	mu        sync.Mutex // guards the fields below
-	rows      map[string]*rows
-	silence   []silence
-	announced rows
-	running   []bool // by index, whether a video has a running count
-	lastLive  map[int32]time.Time
+	mu         sync.Mutex // guards the fields below
+	rows       map[string]*rows
+	silence    []silence
+	running    rows
+	hasRunning []bool // by index, whether a video has a running count
+	lastLive   map[int32]time.Time
 }
 
 // rows holds the number of records that one topic has for the crowd's videos,
@@ -44,7 +44,8 @@ type silence struct {
 }
 
 func newCrowd(videos int) *crowd {
-	c := &crowd{rows: make(map[string]*rows), running: make([]bool, videos), lastLive: make(map[int32]time.Time)}
+	c := &crowd{rows: make(map[string]*rows), hasRunning: make([]bool, videos),
+		lastLive: make(map[int32]time.Time)}
 	for _, topic := range finals {
 		c.rows[topic] = new(rows)
 	}
@@ -64,9 +65,9 @@ func (c *crowd) see(r *kgo.Record, at time.Time) error {
 		c.lastLive[r.Partition] = at
 		// Note only the first running count of each video. A processor that is short of memory counts in
 		// several passes, and may publish a running count twice.
-		if ours && !c.running[video] {
-			c.running[video] = true
-			c.announced.add(at)
+		if ours && !c.hasRunning[video] {
+			c.hasRunning[video] = true
+			c.running.add(at)
 		}
 	case ours:
 		c.rows[r.Topic].add(at)
@@ -79,7 +80,7 @@ func (c *crowd) of(topic string) rows {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if topic == live {
-		return c.announced
+		return c.running
 	}
 	return *c.rows[topic]
 }

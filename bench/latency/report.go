@@ -18,7 +18,7 @@ type report struct {
 }
 
 func (r report) print(o options) error {
-	one, five, ten, announced := r.c.of(finals[0]), r.c.of(finals[1]), r.c.of(finals[2]), r.c.of(live)
+	one, five, ten, running := r.c.of(finals[0]), r.c.of(finals[1]), r.c.of(finals[2]), r.c.of(live)
 	fmt.Printf("one like for each of %d videos in a pane of %v, sent in %.1f s, in addition to %d likes/s on %d other videos\n",
 		o.many, o.pane, r.sent.Seconds(), othersRate, o.videos)
 	for _, x := range []struct {
@@ -32,7 +32,7 @@ func (r report) print(o options) error {
 			program.Value{N: last, Unit: "last-s"})
 	}
 	fmt.Printf("videos with a running count: %7d, the last %.1f s after the first like was sent\n",
-		announced.n, announced.last.Sub(r.burst).Seconds())
+		running.n, running.last.Sub(r.burst).Seconds())
 	fmt.Printf("\ntime from the acknowledgement of a like to its running count\n%-54s%s   longest silence ms\n",
 		"", program.Columns)
 	later := func(a, b time.Time) time.Time {

@@ -81,7 +81,7 @@ func (r *recount) read(ctx context.Context, cfg *Config) error {
 	for w := range r.plan.finals {
 		open(r.plan.finals[w], func(rec *kgo.Record) (int64, error) { return r.final(rec, w) })
 	}
-	told := time.Now()
+	reported := time.Now()
 	for left := streams; len(left) > 0; {
 		i, until := next(left)
 		n, err := left[i].advance(ctx, until+r.cut.pane.Milliseconds())
@@ -95,9 +95,9 @@ func (r *recount) read(ctx context.Context, cfg *Config) error {
 		case err != nil:
 			return err
 		}
-		if cfg.Progress != nil && time.Since(told) > 100*time.Millisecond {
+		if cfg.Progress != nil && time.Since(reported) > 100*time.Millisecond {
 			cfg.Progress(done, all)
-			told = time.Now()
+			reported = time.Now()
 		}
 	}
 	return nil

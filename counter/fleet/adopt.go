@@ -148,8 +148,8 @@ func (f *Fleet) planAdoption(
 				Group: f.cfg.Group, Pane: first.Pane,
 				From: window.TopicID(listed[t.Ingestion].ID), To: window.TopicID(listed[t.Repartition].ID),
 			},
-			// Base makes the chain of batches begin again at 1, not at 0. A chain that begins at 0 would tell
-			// processors that there are no earlier likes, but the copied totals include earlier likes.
+			// Base makes the chain of batches begin again at 1, not at 0. A chain that begins at 0 would mean
+			// that there are no earlier likes, but the copied totals include earlier likes.
 			Next: next, Base: 1 - next, Epoch: window.NoEpoch, Known: true,
 			// Keys reaches back to offset 0, because a like that is read again may be a duplicate of any earlier like.
 			Newest: since.UnixMilli() - 1, Keys: next,

@@ -49,7 +49,7 @@ func newSite(t *testing.T) *site {
 	t.Cleanup(cluster.Close)
 	s := &site{T: t, cfg: pipeline.Config{
 		Brokers: cluster.ListenAddrs(), Client: []kgo.Opt{kgo.Dialer(net.DialContext)}, Group: "g", Topics: likes.DefaultTopics(),
-		IngestionPartitions: 2, LogPartitions: 3, OutputPartitions: [3]int{1, 1, 1}, Replication: 1, IngestionRetention: 24 * time.Hour,
+		IngestionPartitions: 2, RepartitionPartitions: 3, OutputPartitions: [3]int{1, 1, 1}, Replication: 1, IngestionRetention: 24 * time.Hour,
 		Pane: time.Minute, Grace: 5 * time.Second, IdleAfter: 2 * time.Second, CommitInterval: 100 * time.Millisecond,
 		LiveInterval: 100 * time.Millisecond, LiveBudget: 5000, Keys: window.KeyConfig{Window: 10 * time.Minute, Most: 1 << 20},
 		Log: slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn})),

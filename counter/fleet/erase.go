@@ -25,7 +25,7 @@ func (f *Fleet) Republish(ctx context.Context) (partitions int, err error) {
 	}
 	for p := range owners {
 		if err := f.takeOver(ctx, int32(p), func() ([]*kgo.Record, error) {
-			return []*kgo.Record{{Topic: f.cfg.Topics.Changelog, Partition: int32(p), Key: schema.AnnounceKey}}, nil
+			return []*kgo.Record{{Topic: f.cfg.Topics.Changelog, Partition: int32(p), Key: schema.ResendKey}}, nil
 		}); err != nil {
 			return p, err
 		}

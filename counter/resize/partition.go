@@ -16,7 +16,7 @@ import (
 type partition struct {
 	pos      window.Position // the last position; pos.Group is empty if the changelog has no position
 	replaced map[string]bool // videos whose last record was written by another program
-	announce bool            // an operator has asked for running counts of all videos
+	resend   bool            // an operator has asked for running counts of all videos
 	rest     *window.Unpublished
 }
 
@@ -25,11 +25,11 @@ func (p *partition) changelog(rec *kgo.Record) {
 	switch string(rec.Key) {
 	case window.PositionKey:
 		if pos, err := window.ParsePosition(rec.Value); err == nil {
-			p.pos, p.announce = pos, false
+			p.pos, p.resend = pos, false
 		}
 		return
-	case string(schema.AnnounceKey):
-		p.announce = true
+	case string(schema.ResendKey):
+		p.resend = true
 		return
 	}
 	if isVideo(rec) {

@@ -123,7 +123,7 @@ func (r *Resizer) goOn(ctx context.Context, l *lock, parts []partition, topics m
 	}
 	to := window.Identity{From: topics[t.Repartition].ID, To: topics[t.Changelog].ID}
 	running := topics[t.Live].ID
-	if slices.ContainsFunc(parts, func(p partition) bool { return p.announce }) {
+	if slices.ContainsFunc(parts, func(p partition) bool { return p.resend }) {
 		running = window.TopicID{} // without this id, processors write all running counts again
 	}
 	resized, err := divide(parts, ingestion, topics[t.Repartition].Partitions, to, running,

@@ -113,7 +113,7 @@ func (c *counter) start() (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
 	cfg := c.cfg
-	cfg.LogPartitions, cfg.Metrics = c.partitions, prometheus.NewRegistry()
+	cfg.RepartitionPartitions, cfg.Metrics = c.partitions, prometheus.NewRegistry()
 	go func() { done <- pipeline.Run(ctx, cfg) }()
 	time.Sleep(10 * time.Second)
 	return func() {

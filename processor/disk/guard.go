@@ -14,7 +14,7 @@ import (
 	"distributed-counter/processor/state"
 )
 
-// Config configures a [Guard]. Every field is required unless its comment says
+// Config configures a [Guard]. Every field is required unless its comment states
 // otherwise.
 type Config struct {
 	Dir     string // must exist

@@ -40,12 +40,12 @@ type Config struct {
 	// can take it over at once.
 	Standbys int
 
-	Topics              likes.Topics
-	IngestionPartitions int                     // partitions of a new ingestion topic; an existing topic may have more
-	LogPartitions       int                     // partitions of the repartition topic; changed only by "counter resize"
-	OutputPartitions    [len(likes.Windows)]int // partitions of each aggregation topic
-	Replication         int                     // replicas of each topic; with 3 or more, min.insync.replicas is 2
-	IngestionRetention  time.Duration
+	Topics                likes.Topics
+	IngestionPartitions   int                     // of a new ingestion topic; an existing topic may have more
+	RepartitionPartitions int                     // of the repartition topic; changed only by "counter resize"
+	OutputPartitions      [len(likes.Windows)]int // partitions of each aggregation topic
+	Replication           int                     // replicas of each topic; with 3 or more, min.insync.replicas is 2
+	IngestionRetention    time.Duration
 	// CreateTime lets the ingestion topic keep its producers' timestamps
 	// instead of the broker's.
 	CreateTime bool
@@ -150,7 +150,7 @@ func (c *Config) validate() error {
 		{len(c.Brokers) == 0, "no brokers"},
 		{c.Group == "", "no group"},
 		{c.IngestionPartitions < 1, "no ingestion partitions"},
-		{c.LogPartitions < 1, "no repartition partitions"},
+		{c.RepartitionPartitions < 1, "no repartition partitions"},
 		{c.Replication < 1, "replication below 1"},
 		{c.Standbys < 0, "a negative number of standbys"},
 		{c.Pane < time.Millisecond || c.Pane%time.Millisecond != 0,

@@ -34,15 +34,15 @@ func (w *worker) count(ctx context.Context, base *task) (err error) {
 	// Until the repartition topic has been replayed to its end, running counts would be lower
 	// than those already published. So note the end offset now, and send no running counts until
 	// the replay has reached that offset.
-	announceFrom, err := t.offset(ctx, atStable, w.cfg.Topics.Repartition)
+	runningFrom, err := t.offset(ctx, atStable, w.cfg.Topics.Repartition)
 	if err != nil {
 		return err
 	}
-	from := t.takeCounter(ctx, r, announceFrom)
+	from := t.takeCounter(ctx, r, runningFrom)
 	c := &countRun{
 		countTask: t, leadership: r, gaps: make(gaps), senders: make(busySenders),
 		counter: from.counter, folded: from.next,
-		runningFrom: announceFrom, announcedAt: time.Now(), deleteTo: r.position.Replay,
+		runningFrom: runningFrom, runningSentAt: time.Now(), deleteTo: r.position.Replay,
 		allowance: allowance{perSecond: w.cfg.LiveBudget}, traced: tracedLikes{tracer: w.cfg.Tracer},
 	}
 	t.resume("counting", from.next)
@@ -60,21 +60,21 @@ type countRun struct {
 	counter *window.Counter
 	batches *subscription
 
-	folded      int64     // all batches before this offset are folded
-	rest        fetched   // what remains of the last fetch, not yet folded
-	fetchedAt   time.Time // when records were last folded, or [subscription.suspect] was last called
-	runningFrom int64     // running counts are sent only once everything before this offset is folded
-	inParts     bool      // the counter is partial, or was partial and has not caught up yet
-	takenAt     time.Time // when running counts were last taken from the counter
-	announcedAt time.Time // when running counts were last sent, or when none were waiting to be sent
-	caughtUpAt  endOffset // the end offset that folding has to reach before caughtUpTo advances
-	caughtUpTo  time.Time // everything that was in the partition at this instant is folded
-	announced   bool      // running counts were sent more recently than a chunk, so a chunk has the next turn
-	allUpTo     string    // id of the last video that [countRun.announceAll] has sent
-	allowance   allowance
-	turn        turnSize
-	senders     busySenders
-	traced      tracedLikes
+	folded        int64     // all batches before this offset are folded
+	rest          fetched   // what remains of the last fetch, not yet folded
+	fetchedAt     time.Time // when records were last folded, or [subscription.suspect] was last called
+	runningFrom   int64     // running counts are sent only once everything before this offset is folded
+	inParts       bool      // the counter is partial, or was partial and has not caught up yet
+	takenAt       time.Time // when running counts were last taken from the counter
+	runningSentAt time.Time // when running counts were last sent, or when none were waiting to be sent
+	caughtUpAt    endOffset // the end offset that folding has to reach before caughtUpTo advances
+	caughtUpTo    time.Time // everything that was in the partition at this instant is folded
+	sentRunning   bool      // running counts were sent more recently than a chunk, so a chunk has the next turn
+	allUpTo       string    // id of the last video that [countRun.resendRunning] has sent
+	allowance     allowance
+	turn          turnSize
+	senders       busySenders
+	traced        tracedLikes
 
 	txnDone  chan error    // result of the transaction under way; nil if there is none
 	chunk    *window.Chunk // the chunk that the transaction under way publishes, or nil
@@ -228,11 +228,11 @@ func (c *countRun) judge() {
 		c.caughtUpTo, c.caughtUpAt = c.caughtUpAt.clock, endOffset{}
 	}
 	if !c.inParts && (c.folded < c.runningFrom || !c.counter.HasRunning()) {
-		c.announcedAt = now
+		c.runningSentAt = now
 	}
 	done := c.caughtUpTo
 	var waits *upstream
-	if due := c.announcedAt.Add(c.w.cfg.LiveInterval); due.Before(done) {
+	if due := c.runningSentAt.Add(c.w.cfg.LiveInterval); due.Before(done) {
 		done = due
 	}
 	if p := c.counter.Position().Published; p != likes.Never {
@@ -279,8 +279,8 @@ func (c *countRun) write(ctx context.Context) error {
 	if err := c.mend(ctx); err != nil || c.txnDone != nil {
 		return err
 	}
-	first, second := c.announce, c.publish
-	if c.announced {
+	first, second := c.sendRunning, c.publish
+	if c.sentRunning {
 		first, second = second, first
 	}
 	if err := first(ctx); err != nil || c.txnDone != nil {
@@ -289,11 +289,11 @@ func (c *countRun) write(ctx context.Context) error {
 	if err := second(ctx); err != nil || c.txnDone != nil {
 		return err
 	}
-	return c.announceAll(ctx)
+	return c.resendRunning(ctx)
 }
 
-// announce begins a transaction with running counts if it is time for them.
-func (c *countRun) announce(ctx context.Context) error {
+// sendRunning begins a transaction with running counts if it is time for them.
+func (c *countRun) sendRunning(ctx context.Context) error {
 	if c.untilRunning() > 0 || c.folded < c.runningFrom || !c.counter.HasRunning() {
 		return nil
 	}
@@ -304,7 +304,7 @@ func (c *countRun) announce(ctx context.Context) error {
 	}
 	if len(running) > 0 {
 		c.allowance.spend(len(running))
-		c.announced = true
+		c.sentRunning = true
 		c.addRunning(c.producer.begin(), running)
 		c.commit(ctx)
 	}
@@ -321,7 +321,7 @@ func (c *countRun) publish(ctx context.Context) error {
 	if err != nil || chunk == nil {
 		return err
 	}
-	c.chunk, c.announced = chunk, false
+	c.chunk, c.sentRunning = chunk, false
 	c.last = c.addChunk(c.producer.begin(), chunk)
 	c.commit(ctx)
 	return nil
@@ -330,9 +330,9 @@ func (c *countRun) publish(ctx context.Context) error {
 // commit commits the producer's records in the background.
 func (c *countRun) commit(ctx context.Context) {
 	c.txnBegan = time.Now()
-	ending := make(chan error, 1)
-	c.txnDone = ending
-	go func() { ending <- c.producer.end(ctx) }()
+	txnDone := make(chan error, 1)
+	c.txnDone = txnDone
+	go func() { txnDone <- c.producer.end(ctx) }()
 }
 
 // finishTxn handles the result of a transaction. It applies the published counts to the store.
@@ -354,7 +354,7 @@ func (c *countRun) finishTxn(ctx context.Context, err error) error {
 		return c.checkChangelog(ctx, mended[len(mended)-1], len(mended))
 	}
 	if !c.inParts && (chunk == nil || len(chunk.Running) > 0) {
-		c.announcedAt = time.Now()
+		c.runningSentAt = time.Now()
 	}
 	if chunk == nil {
 		return nil

@@ -150,7 +150,7 @@ func TestSplitStoresCompleteTheChangelog(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := newStorage(t)
-		s.cfg.LogPartitions = 2
+		s.cfg.RepartitionPartitions = 2
 		videos := s.finalVideos(5)
 		other := "a"
 		for s.partitionOf(other) == s.partitionOf(videos[0]) {
@@ -223,7 +223,7 @@ func TestUnusedStoreWaitsForASuccessor(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				s := newStorage(t)
-				s.cfg.IngestionPartitions, s.cfg.LogPartitions, s.cfg.Standbys = 1, 1, 0
+				s.cfg.IngestionPartitions, s.cfg.RepartitionPartitions, s.cfg.Standbys = 1, 1, 0
 				s.cfg.CommitInterval, s.cfg.LiveInterval = time.Second, time.Second // fewer commits speed up the test
 				s.start()
 				s.like("cat", 1)

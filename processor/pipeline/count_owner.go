@@ -43,7 +43,7 @@ func (t *countTask) inspect(ctx context.Context, store state.Store, pos *window.
 			after = page[i].ID
 			id := []byte(after)
 			faults.partial = faults.partial || page[i].Video.Newest >= pos.Unpublished(id)
-			faults.foreign = faults.foreign || likes.Partition(id, t.w.cfg.LogPartitions) != int(t.partition)
+			faults.foreign = faults.foreign || likes.Partition(id, t.w.cfg.RepartitionPartitions) != int(t.partition)
 		}
 	}
 	return faults, nil
@@ -58,9 +58,9 @@ func (t *countTask) checkOwner(pos *window.Position, faults storeFaults) error {
 	// partitions do not move. Then only two things reveal the change: the stores of partitions
 	// that no longer exist, and the marker file of the old changelog (see markerPrefix).
 	for _, p := range t.w.stores.all() {
-		if int(p) >= cfg.LogPartitions {
+		if int(p) >= cfg.RepartitionPartitions {
 			return stopf("%s has lost counts and has only %d partitions, but this processor has the store count-%d: if counter resize has removed that partition, delete the folder count-%[3]d; otherwise stop all processors, delete the topics %[4]s and %[1]s, set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS to the previous number, and start them again",
-				cfg.Topics.Changelog, cfg.LogPartitions, p, cfg.Topics.Repartition)
+				cfg.Topics.Changelog, cfg.RepartitionPartitions, p, cfg.Topics.Repartition)
 		}
 	}
 	changed, err := cfg.hadOtherPartitions(pos.To)
@@ -68,7 +68,7 @@ func (t *countTask) checkOwner(pos *window.Position, faults storeFaults) error {
 		return err
 	}
 	return stopf("the store count-%d was filled when %s had a different number of partitions than the present %d: stop all processors, delete the topics %[2]s and %[4]s, set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS to the previous number, and start them again",
-		t.partition, cfg.Topics.Repartition, cfg.LogPartitions, cfg.Topics.Changelog)
+		t.partition, cfg.Topics.Repartition, cfg.RepartitionPartitions, cfg.Topics.Changelog)
 }
 
 // checkReplay checks that Kafka still has all likes that came after the position of an outdated
@@ -143,7 +143,7 @@ func (w *worker) markPartitions() {
 	if w.cfg.DataDir == "" {
 		return
 	}
-	name := markerPrefix(w.ids[w.cfg.Topics.Changelog]) + strconv.Itoa(w.cfg.LogPartitions)
+	name := markerPrefix(w.ids[w.cfg.Topics.Changelog]) + strconv.Itoa(w.cfg.RepartitionPartitions)
 	if err := os.WriteFile(filepath.Join(w.cfg.DataDir, name), nil, 0o644); err != nil {
 		w.cfg.Log.Warn("cannot record the number of partitions beside the stores", "err", err)
 	}
@@ -162,7 +162,7 @@ func (c *Config) hadOtherPartitions(changelog window.TopicID) (bool, error) {
 	other := false
 	for _, f := range files {
 		n, found := strings.CutPrefix(f.Name(), markerPrefix(changelog))
-		if found && n == strconv.Itoa(c.LogPartitions) {
+		if found && n == strconv.Itoa(c.RepartitionPartitions) {
 			return false, nil
 		}
 		other = other || found

@@ -24,10 +24,10 @@ func TestFewerPartitionsAreFoundWithOneStore(t *testing.T) {
 			s.deleteTopic(s.cfg.Topics.Changelog)
 		}
 		deleteBoth()
-		s.cfg.LogPartitions, s.cfg.Stores = 1, listedDisks{stores, []int{0}}
+		s.cfg.RepartitionPartitions, s.cfg.Stores = 1, listedDisks{stores, []int{0}}
 		s.refuses("set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS to the previous number")
 		deleteBoth()
-		s.cfg.LogPartitions, s.cfg.Stores = 3, stores
+		s.cfg.RepartitionPartitions, s.cfg.Stores = 3, stores
 		s.start()
 		s.likeEach(videos, 1)
 		time.Sleep(2 * time.Minute) // the longest window closes

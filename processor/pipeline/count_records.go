@@ -87,5 +87,5 @@ func (c *countRun) addRunning(records *transaction.Records, running []window.Run
 			to.Add(r.ID, c.value)
 		}
 	}
-	c.w.metrics.announced.Add(float64(len(running)))
+	c.w.metrics.running.Add(float64(len(running)))
 }

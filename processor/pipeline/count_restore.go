@@ -23,7 +23,7 @@ type leadership struct {
 	position  window.Position
 	headStart headStart // what the task has folded as a standby
 	repair    changelogRepair
-	announce  bool  // an operator wants running counts of all videos
+	resend    bool  // an operator wants running counts of all videos
 	epoch     int32 // leader epoch of the changelog's last position
 }
 
@@ -194,7 +194,7 @@ func (t *countTask) follow(ctx context.Context, r *leadership, head *state.Head)
 	if err != nil {
 		return err
 	}
-	if r.announce {
+	if r.resend {
 		last.Position.Running = window.TopicID{}
 	}
 	if records > restoreBatch {
@@ -246,7 +246,7 @@ func (t *countTask) see(r *leadership, rec *kgo.Record, had *state.Head, f *stat
 		}
 		// This position supersedes an operator's earlier request for running counts of all videos:
 		// the position itself shows whether these counts are still to be sent.
-		r.announce = false
+		r.resend = false
 		return f.Position(pos, next, rec.LeaderEpoch)
 	}
 	if rec.Offset < had.Changelog {
@@ -258,8 +258,8 @@ func (t *countTask) see(r *leadership, rec *kgo.Record, had *state.Head, f *stat
 	}
 	until, erased := schema.ErasedUntil(rec)
 	switch {
-	case string(rec.Key) == string(schema.AnnounceKey):
-		r.announce = true
+	case string(rec.Key) == string(schema.ResendKey):
+		r.resend = true
 		return nil
 	case (erased || string(rec.Key) == string(schema.ErasedKey)) && had.Changelog > 0:
 		return errErased

@@ -135,7 +135,7 @@ func TestScrubBeginsAgain(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := newStorage(t)
-		s.cfg.Pane, s.cfg.LogPartitions = 5*time.Minute, 1
+		s.cfg.Pane, s.cfg.RepartitionPartitions = 5*time.Minute, 1
 		s.cfg.CommitInterval, s.cfg.LiveInterval = 10*time.Second, 10*time.Second // so that an hour takes little CPU time
 		s.start()
 		s.like("a quiet video", 1)

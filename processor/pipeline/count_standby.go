@@ -15,9 +15,9 @@ import (
 type standby struct {
 	next    atomic.Int64 // offset after the last record that was read
 	current atomic.Bool  // the task has the state of the active task, except for the most recent changes
-	// ends receives the topic's end offset from [member.watch].
-	ends chan endOffset
-	keys knownKeys // in PARTITION; only the task's own goroutine uses this field
+	// endOffsets receives the topic's end offset from [member.watch].
+	endOffsets chan endOffset
+	keys       knownKeys // in PARTITION; only the task's own goroutine uses this field
 }
 
 // standBy applies each new record of the changelog to the store, until the task
@@ -49,7 +49,7 @@ func (t *countTask) standBy(
 			return ctx.Err()
 		case <-t.w.reader.done:
 			return context.Canceled
-		case e := <-t.standby.ends:
+		case e := <-t.standby.endOffsets:
 			if e.clock.After(began) {
 				f.Ends(e.offset, e.clock)
 			}

@@ -79,7 +79,7 @@ func (w *worker) deleteUnused(ctx context.Context, joined bool) {
 		for p, since := range expired {
 			// "counter resize" may have removed partition p, and moved its counts to the remaining partitions.
 			// In that case, the modulo selects one of the remaining partitions, whose position is checked instead.
-			last, found, err := w.lastPosition(ctx, p%int32(w.cfg.LogPartitions))
+			last, found, err := w.lastPosition(ctx, p%int32(w.cfg.RepartitionPartitions))
 			had := likes.PaneOf(since.Add(-w.cfg.Grace).UnixMilli(), w.cfg.Pane) // the store has no later pane
 			if err == nil && found && !last.Incomplete() && last.Published > had {
 				w.stores.delete(w.cfg, p)

@@ -85,7 +85,7 @@ func (t *countTask) lastFinals(ctx context.Context, win int, partition int32, se
 	for back := int64(firstLook); !found; back *= 16 {
 		from := max(start, end-back)
 		err := t.w.readCommitted(ctx, topic, partition, from, func(r *kgo.Record) error {
-			if r.Attrs.IsControl() || likes.Partition(r.Key, t.w.cfg.LogPartitions) != int(t.partition) {
+			if r.Attrs.IsControl() || likes.Partition(r.Key, t.w.cfg.RepartitionPartitions) != int(t.partition) {
 				return nil
 			}
 			f, err := likes.ParseFinal(r.Value)

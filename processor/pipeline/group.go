@@ -130,9 +130,9 @@ func (m *member) assigned(ctx context.Context, partitions []int32) {
 }
 
 // serves reports whether a partition needs a task. If the repartition topic has more partitions than
-// Config.LogPartitions, the extra partitions stay empty, so they need no task.
+// Config.RepartitionPartitions, the extra partitions stay empty, so they need no task.
 func (m *member) serves(p int32) bool {
-	return m.stage.name != stageCount || int(p) < m.w.cfg.LogPartitions
+	return m.stage.name != stageCount || int(p) < m.w.cfg.RepartitionPartitions
 }
 
 // start starts a task. The task is a standby at first; the callback named begin may make it active.
@@ -147,7 +147,7 @@ func (m *member) start(ctx context.Context, p int32, begin func(*task)) {
 			stall:      stallDetector{done: time.Now()},
 			endOffsets: make(chan endOffset, 1), report: m.report,
 			size: transactionSize{most: m.w.cfg.Memory.Transaction},
-			lead: make(chan struct{}), standby: standby{ends: make(chan endOffset, 1)},
+			lead: make(chan struct{}), standby: standby{endOffsets: make(chan endOffset, 1)},
 		},
 		stop: stop, done: make(chan struct{}),
 	}

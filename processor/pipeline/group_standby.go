@@ -72,7 +72,7 @@ func (m *member) watchStandbys(l *look) {
 			continue
 		}
 		select {
-		case t.standby.ends <- endOffset{l.clock, end}:
+		case t.standby.endOffsets <- endOffset{l.clock, end}:
 		default: // the task has not taken the previous end offset yet
 		}
 		m.w.metrics.tasks.follows(t, end)

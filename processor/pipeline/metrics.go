@@ -15,7 +15,7 @@ type metrics struct {
 	truncated                 prometheus.Counter
 	repeated                  prometheus.Counter
 	counted, late, unlikes    prometheus.Counter // COUNT
-	published, announced      prometheus.Counter
+	published, running        prometheus.Counter
 	interrupted, transactions *prometheus.CounterVec
 	passedOver                *prometheus.CounterVec
 	skew                      prometheus.Gauge
@@ -45,7 +45,7 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 		late:      counter("late_total", "Likes counted in a later pane because their own pane had already closed."),
 		unlikes:   counter("taken_back_total", "Unlikes that active tasks folded into panes, including unlikes that are read again after a restore."),
 		published: counter("final_counts_total", "Final counts published."),
-		announced: counter("running_counts_total", "Running counts announced."),
+		running:   counter("running_counts_total", "Running counts sent."),
 		skew: prometheus.NewGauge(prometheus.GaugeOpts{Namespace: "likes", Name: "clock_skew_seconds",
 			Help: "Lower bound on how far the local clock is ahead of the brokers' clock; negative if it is behind."}),
 		passedOver: prometheus.NewCounterVec(prometheus.CounterOpts{Namespace: "likes", Name: "passed_over_total",
@@ -80,7 +80,7 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 	}
 	for _, c := range append(m.peers.All(), m.read, m.dead, m.lost, m.truncated, m.ahead, m.repeated,
 		m.counted, m.late, m.unlikes, m.published,
-		m.announced, m.passedOver, m.skew, m.interrupted, m.transactions, m.commitSeconds, m.finalDelay,
+		m.running, m.passedOver, m.skew, m.interrupted, m.transactions, m.commitSeconds, m.finalDelay,
 		m.throttled, m.heldUp, m.memory, m.parts, m.scrubs, m.damagedChangelogs) {
 		if err := r.Register(c); err != nil {
 			return nil, fmt.Errorf("register metrics: %w", err)

@@ -36,8 +36,9 @@ func (w *worker) partition(ctx context.Context, base *task) error {
 		clockAt:       time.Now(), // findPosition has compared the clocks
 		traced:        tracedLikes{tracer: w.cfg.Tracer},
 		combiner: window.NewCombiner(window.CombinerConfig{
-			IngestionPartition: int(t.partition), RepartitionPartitions: w.cfg.LogPartitions, Grace: w.cfg.Grace,
-			Keys: w.cfg.Keys, MaxSums: w.cfg.Memory.Sums,
+			IngestionPartition: int(t.partition), RepartitionPartitions: w.cfg.RepartitionPartitions,
+			Grace: w.cfg.Grace,
+			Keys:  w.cfg.Keys, MaxSums: w.cfg.Memory.Sums,
 			MaxBatch: int(producer.most(w.cfg.Topics.Repartition)) - recordOverhead,
 			Resume:   resume, LeaveOut: 1 + rand.Int64N(maxLeftOut),
 		}, pos),
@@ -286,14 +287,14 @@ func (r *partitionRun) commit(ctx context.Context) {
 		r.w.compress(txn.To(r.w.cfg.Topics.Repartition, int32(p)), r.watermark)
 	}
 	r.dead, r.deadBytes, r.txnBytes = nil, 0, txn.Size()
-	ending := make(chan error, 1)
-	r.txnDone = ending
+	txnDone := make(chan error, 1)
+	r.txnDone = txnDone
 	go func() {
 		err := r.producer.end(ctx)
 		if err == nil {
 			r.committed(time.Since(r.txnBegan))
 		}
-		ending <- err
+		txnDone <- err
 	}()
 	r.sub.signal() // the combiner is empty now, so the task can add records again
 }

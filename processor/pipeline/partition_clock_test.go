@@ -107,12 +107,12 @@ func TestWrongClockOfAProcessor(t *testing.T) {
 				if fmt.Sprint(counted) != fmt.Sprint(sent) {
 					t.Errorf("final counts per minute %v, want %v", counted, sent)
 				}
-				told := 1
+				logged := 1
 				if offset == 0 {
-					told = 0
+					logged = 0
 				}
-				if n := log.with("the clock of this machine differs"); n != told {
-					t.Errorf("%d lines about the clock, want %d: %s", n, told, log.all())
+				if n := log.with("the clock of this machine differs"); n != logged {
+					t.Errorf("%d lines about the clock, want %d: %s", n, logged, log.all())
 				}
 				stop()
 				if err := <-done; err != nil {

@@ -57,7 +57,7 @@ func TestHugeRecordHoldsNothingUp(t *testing.T) {
 			})
 		}
 		if counted != 1 {
-			t.Errorf("announced total: %d, want 1", counted)
+			t.Errorf("running total: %d, want 1", counted)
 		}
 		if letters["dead.offset"] != "0" || letters["dead.cut"] == "" {
 			t.Errorf("headers of the dead letters: %v, want one letter, with dead.offset 0 and dead.cut", letters)

@@ -23,7 +23,7 @@ func (t *partitionTask) resumeFromBatches(
 	if err != nil {
 		return window.IngestionPosition{}, nil, false, err
 	}
-	have := make([]window.IngestionProgress, t.w.cfg.LogPartitions)
+	have := make([]window.IngestionProgress, t.w.cfg.RepartitionPartitions)
 	for q := range have {
 		if have[q], err = t.progressIn(ctx, int32(q), id.To); err != nil {
 			return window.IngestionPosition{}, nil, false, fmt.Errorf(

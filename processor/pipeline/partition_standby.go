@@ -57,7 +57,7 @@ func (t *partitionTask) follow(ctx context.Context, sub *subscription, last *com
 			return ctx.Err()
 		case <-t.w.reader.done:
 			return context.Canceled
-		case e := <-t.standby.ends:
+		case e := <-t.standby.endOffsets:
 			next := t.standby.next.Load()
 			if next < e.offset && time.Since(readAt) >= suspectAfter {
 				readAt = time.Now()

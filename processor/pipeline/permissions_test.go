@@ -92,31 +92,31 @@ func TestPermissions(t *testing.T) {
 		topics  bool   // the topics exist already
 		part    string // the part that is not ready; empty if all are ready
 		want    string // text expected in the reason why that part is not ready
-		told    int    // number of log lines about the missing permission
+		logged  int    // number of log lines about the missing permission
 	}{
 		{name: "none", missing: func(kfake.ACL) bool { return false }},
 		{name: "to create topics that exist already", topics: true,
 			missing: func(a kfake.ACL) bool { return a.Operation == kmsg.ACLOperationCreate }},
-		{name: "to create a topic", part: "kafka", want: "create topic video_likes_live: TOPIC_AUTHORIZATION_FAILED", told: 1,
+		{name: "to create a topic", part: "kafka", want: "create topic video_likes_live: TOPIC_AUTHORIZATION_FAILED", logged: 1,
 			missing: func(a kfake.ACL) bool { return a.Name == topics.Live && a.Operation == kmsg.ACLOperationCreate }},
-		{name: "to see a topic", part: "kafka", want: "list topic video_likes_live: TOPIC_AUTHORIZATION_FAILED", told: 1,
+		{name: "to see a topic", part: "kafka", want: "list topic video_likes_live: TOPIC_AUTHORIZATION_FAILED", logged: 1,
 			missing: func(a kfake.ACL) bool { return a.Name == topics.Live && a.Operation == kmsg.ACLOperationWrite }},
-		{name: "to see a topic's configuration", part: "kafka", want: "describe topic video_clicks_dead: TOPIC_AUTHORIZATION_FAILED", told: 1,
+		{name: "to see a topic's configuration", part: "kafka", want: "describe topic video_clicks_dead: TOPIC_AUTHORIZATION_FAILED", logged: 1,
 			missing: func(a kfake.ACL) bool {
 				return a.Name == topics.Dead && a.Operation == kmsg.ACLOperationDescribeConfigs
 			}},
-		{name: "to join the group", part: "partition", want: "joining the group: GROUP_AUTHORIZATION_FAILED", told: 1,
+		{name: "to join the group", part: "partition", want: "joining the group: GROUP_AUTHORIZATION_FAILED", logged: 1,
 			missing: func(a kfake.ACL) bool { return a.Resource == kmsg.ACLResourceTypeGroup && a.Name == "g" }},
 		{name: "to fence a transactional id", part: "count",
-			want: "begins again and again: fence video_clicks_partitioned-changelog/", told: 3,
+			want: "begins again and again: fence video_clicks_partitioned-changelog/", logged: 3,
 			missing: func(a kfake.ACL) bool { return a.Name == topics.Changelog+"/" }},
 		{name: "to write to the repartition topic", part: "partition",
-			want: "not committed: video_clicks_partitioned/", told: 3,
+			want: "not committed: video_clicks_partitioned/", logged: 3,
 			missing: func(a kfake.ACL) bool { return a.Name == topics.Repartition && a.Operation == kmsg.ACLOperationWrite }},
 		{name: "to read the repartition topic", part: "count",
-			want: "begins again and again: read video_clicks_partitioned/", told: 3,
+			want: "begins again and again: read video_clicks_partitioned/", logged: 3,
 			missing: func(a kfake.ACL) bool { return a.Name == topics.Repartition && a.Operation == kmsg.ACLOperationRead }},
-		{name: "to delete old records", told: 2,
+		{name: "to delete old records", logged: 2,
 			missing: func(a kfake.ACL) bool { return a.Operation == kmsg.ACLOperationDelete }},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
@@ -134,17 +134,17 @@ func TestPermissions(t *testing.T) {
 				time.Sleep(15 * time.Second)
 				// It is enough if the expected reason appears once. Some attempts of a task fail
 				// with other errors, since kfake ends transactions in two steps.
-				said := false
+				named := false
 				reason := ""
 				for range 300 {
 					time.Sleep(100 * time.Millisecond)
 					reason = health.of(tc.part)
-					said = said || strings.Contains(reason, tc.want)
+					named = named || strings.Contains(reason, tc.want)
 					if ready := health.ready(); ready != (tc.part == "") {
 						t.Fatalf("ready: %v, want %v; the reports of the parts: %v", ready, !ready, health.bad)
 					}
 				}
-				if !said {
+				if !named {
 					t.Errorf("%s is not ready for the reason %q, want a reason with %q at least once", tc.part, reason, tc.want)
 				}
 				if held := counters(t, cfg)["likes_held_up_tasks"]; (held > 0) != (tc.part != "") {
@@ -160,8 +160,8 @@ func TestPermissions(t *testing.T) {
 						got++
 					}
 				}
-				if got != tc.told {
-					t.Errorf("%d log lines about the missing permission, want %d: %s", got, tc.told, log.all())
+				if got != tc.logged {
+					t.Errorf("%d log lines about the missing permission, want %d: %s", got, tc.logged, log.all())
 				}
 				grant(t, admin, missing)
 				time.Sleep(10 * time.Second)

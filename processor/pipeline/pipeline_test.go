@@ -72,7 +72,7 @@ func processor(t *testing.T, brokers []string, net *kfake.VirtualNetwork) pipeli
 	})
 	return pipeline.Config{
 		Brokers: brokers, Client: []kgo.Opt{kgo.Dialer(net.DialContext)}, Group: "g", Topics: likes.DefaultTopics(),
-		IngestionPartitions: 3, LogPartitions: 3, OutputPartitions: [3]int{1, 1, 1}, Replication: 1, IngestionRetention: 24 * time.Hour,
+		IngestionPartitions: 3, RepartitionPartitions: 3, OutputPartitions: [3]int{1, 1, 1}, Replication: 1, IngestionRetention: 24 * time.Hour,
 		Pane: time.Minute, Grace: 5 * time.Second, IdleAfter: 2 * time.Second, CommitInterval: 100 * time.Millisecond,
 		LiveInterval: 100 * time.Millisecond, LiveBudget: 5000, Keys: window.KeyConfig{Window: 10 * time.Minute, Most: 1 << 20}, Stores: new(disks), Metrics: prometheus.NewRegistry(), Health: health{},
 		Log: slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelDebug})),
@@ -125,7 +125,7 @@ func TestLikesBecomeCounts(t *testing.T) {
 		for i, want := range []uint64{4, 3, 3} {
 			id := fmt.Sprintf("cat%d", i)
 			if got := total[likes.VideoID(id)]; got != want {
-				t.Errorf("announced total of %s: %d, want %d", id, got, want)
+				t.Errorf("running total of %s: %d, want %d", id, got, want)
 			}
 			for _, w := range likes.Windows {
 				if got := finals[w.Name+" "+id]; !slices.Equal(got, []uint64{want}) {

@@ -53,7 +53,7 @@ func (w *worker) newProducer(ctx context.Context, stage, id string) (*producer, 
 	}
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	txn, err := w.fenceID(ctx, cl, id)
+	txn, err := w.openProducer(ctx, cl, id)
 	if err != nil {
 		cl.Close()
 		if errors.Is(err, kerr.InvalidTransactionTimeout) {

@@ -71,8 +71,8 @@ func TestRemediesBySetting(t *testing.T) {
 		cause, follow func(*storage)
 	}{
 		{"VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS is 2: set it to 3",
-			func(s *storage) { s.cfg.LogPartitions = 2 },
-			func(s *storage) { s.cfg.LogPartitions = 3 }},
+			func(s *storage) { s.cfg.RepartitionPartitions = 2 },
+			func(s *storage) { s.cfg.RepartitionPartitions = 3 }},
 		{"set LIKES_1_MIN_AGGREGATION_TOPIC_PARTITIONS=1",
 			func(s *storage) { s.cfg.OutputPartitions[0] = 2 },
 			func(s *storage) { s.cfg.OutputPartitions[0] = 1 }},
@@ -80,8 +80,8 @@ func TestRemediesBySetting(t *testing.T) {
 			func(s *storage) { s.cfg.OutputPartitions[1] = 2 },
 			func(s *storage) { s.cfg.Topics.Aggregations[1] = "other" }},
 		{"has 3 partitions, expected 2: set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS=3",
-			func(s *storage) { s.deleteTopic(s.cfg.Topics.Repartition); s.cfg.LogPartitions = 2 },
-			func(s *storage) { s.cfg.LogPartitions = 3 }},
+			func(s *storage) { s.deleteTopic(s.cfg.Topics.Repartition); s.cfg.RepartitionPartitions = 2 },
+			func(s *storage) { s.cfg.RepartitionPartitions = 3 }},
 		{"start more brokers",
 			func(s *storage) { s.deleteTopic(s.cfg.Topics.Dead); s.cfg.Replication = 2 },
 			func(s *storage) {
@@ -158,10 +158,10 @@ func TestRemedyForStoresOfOtherPartitions(t *testing.T) {
 			s.deleteTopic(s.cfg.Topics.Changelog)
 		}
 		deleteBoth()
-		s.cfg.LogPartitions = 2
+		s.cfg.RepartitionPartitions = 2
 		s.refuses("set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS to the previous number")
 		deleteBoth()
-		s.cfg.LogPartitions = 3
+		s.cfg.RepartitionPartitions = 3
 		s.start()
 		s.likeEach(videos, 1)
 		time.Sleep(2 * time.Minute) // the longest window closes
@@ -192,10 +192,10 @@ func TestRemedyForStoresOfPartitionsThatAreGone(t *testing.T) {
 			s.deleteTopic(s.cfg.Topics.Changelog)
 		}
 		deleteBoth()
-		s.cfg.LogPartitions, s.cfg.Stores = 1, listedDisks{stores, []int{0, 1, 2}}
+		s.cfg.RepartitionPartitions, s.cfg.Stores = 1, listedDisks{stores, []int{0, 1, 2}}
 		s.refuses("set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS to the previous number")
 		deleteBoth()
-		s.cfg.LogPartitions = 3
+		s.cfg.RepartitionPartitions = 3
 		s.start()
 		s.likeEach(videos, 1)
 		time.Sleep(2 * time.Minute) // the longest window closes

@@ -90,7 +90,7 @@ type worker struct {
 	hidden              atomic.Pointer[holdUp] // the reason why consumers cannot read newly published counts, or nil
 	away                atomic.Bool            // true while no broker answers; [worker.watch] logs the outage
 	jobs                backgroundJobs
-	undeletableTopics   sync.Map // names of topics for which the missing permission Delete has been logged
+	deleteRefused       sync.Map // names of topics for which the missing permission Delete has been logged
 	stores              storeUse
 	counting            atomic.Int32 // number of repartition partitions that this process leads
 	videoBytes          atomic.Int64 // bytes that the videos of all COUNT tasks take

@@ -232,7 +232,7 @@ func (s *storage) createIngestion(partitions int32) {
 
 // partitionOf returns the repartition partition that owns a video.
 func (s *storage) partitionOf(video string) int32 {
-	return int32(likes.Partition([]byte(video), s.cfg.LogPartitions))
+	return int32(likes.Partition([]byte(video), s.cfg.RepartitionPartitions))
 }
 
 func (s *storage) deleteTopic(topic string) {

@@ -338,7 +338,7 @@ func (t *task) deleteBefore(ctx context.Context, topic string, offset int64) {
 			err = deleted.Error()
 		}
 		if errors.Is(err, kerr.TopicAuthorizationFailed) {
-			if _, logged := t.w.undeletableTopics.LoadOrStore(topic, true); !logged {
+			if _, logged := t.w.deleteRefused.LoadOrStore(topic, true); !logged {
 				t.log.Warn("this user may not delete old records of a topic, so the topic only grows: grant Delete on it", "topic", topic, "err", err)
 			}
 		} else if err != nil && ctx.Err() == nil {

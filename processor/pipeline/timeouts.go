@@ -117,9 +117,9 @@ func withSessionRemedy(err error) error {
 	return fmt.Errorf("%w: set COUNTER_SESSION_TIMEOUT to what the brokers allow, from group.min.session.timeout.ms to group.max.session.timeout.ms", err)
 }
 
-// fenceID calls [transaction.Fence]. If the brokers refuse the default transaction timeout,
-// fenceID tries shorter ones, and keeps the first that they allow.
-func (w *worker) fenceID(ctx context.Context, cl *kgo.Client, id string) (*transaction.Producer, error) {
+// openProducer calls [transaction.Fence]. If the brokers refuse the default transaction timeout,
+// openProducer tries shorter ones, and keeps the first that they allow.
+func (w *worker) openProducer(ctx context.Context, cl *kgo.Client, id string) (*transaction.Producer, error) {
 	adopted := &w.cfg.adopted.transaction
 	before := adopted.Load()
 	refused := cmp.Or(w.cfg.TransactionTimeout, time.Duration(before), transactionTimeout)

@@ -16,7 +16,7 @@ import (
 func (c *Config) schema() *schema.Config {
 	return &schema.Config{
 		Topics: c.Topics, IngestionPartitions: c.IngestionPartitions,
-		RepartitionPartitions: c.LogPartitions, OutputPartitions: c.OutputPartitions,
+		RepartitionPartitions: c.RepartitionPartitions, OutputPartitions: c.OutputPartitions,
 		Replication: c.Replication, IngestionRetention: c.IngestionRetention, CreateTime: c.CreateTime,
 	}
 }

@@ -27,9 +27,9 @@ func (w *worker) checkPartitions(listed kadm.TopicDetails) error {
 			"topic", w.cfg.Topics.Ingestion, "partitions", have, "setting", w.cfg.IngestionPartitions)
 	}
 	for _, topic := range []string{w.cfg.Topics.Repartition, w.cfg.Topics.Changelog} {
-		if have := count(topic); have > w.cfg.LogPartitions && w.news(topic+" partitions", strconv.Itoa(have)) {
+		if have := count(topic); have > w.cfg.RepartitionPartitions && w.news(topic+" partitions", strconv.Itoa(have)) {
 			w.cfg.Log.Warn("a topic has more partitions than are used for counts: the extra partitions stay empty",
-				"topic", topic, "partitions", have, "used", w.cfg.LogPartitions)
+				"topic", topic, "partitions", have, "used", w.cfg.RepartitionPartitions)
 		}
 	}
 	return nil

@@ -208,8 +208,8 @@ func TestTopicThatIsChangedWhileRunning(t *testing.T) {
 }
 
 // Partitions that are added to the repartition topic cannot be removed. The processor leaves them empty and continues
-// to count, even after the next start. If Config.LogPartitions is raised to the new number of partitions, the processor
-// refuses to start, and its error advises going back to the old number.
+// to count, even after the next start. If Config.RepartitionPartitions is raised to the new number of partitions,
+// the processor refuses to start, and its error advises going back to the old number.
 func TestPartitionsThatWereAdded(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -251,7 +251,7 @@ func TestPartitionsThatWereAdded(t *testing.T) {
 		if log.with("stay empty") != 1 || log.with("interrupted") != 0 {
 			t.Errorf("want one log line with \"stay empty\", and none with \"interrupted\": %s", log.all())
 		}
-		cfg.LogPartitions = 6
+		cfg.RepartitionPartitions = 6
 		want := "topics video_clicks_partitioned and video_clicks_partitioned-changelog have 6 and 3 partitions, so counts are kept in 3, but VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS is 6: set it to 3, or move the counts: counter resize --partitions 6"
 		if err := run(func() {}); err == nil || err.Error() != want {
 			t.Errorf("got %v, want %s", err, want)

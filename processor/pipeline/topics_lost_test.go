@@ -159,7 +159,7 @@ func TestChangelogTruncatedWhileFollowed(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := newStorage(t)
-		s.cfg.LogPartitions, s.cfg.Standbys = 1, 1
+		s.cfg.RepartitionPartitions, s.cfg.Standbys = 1, 1
 		videos := s.videosBeside("cat", 30)
 		s.start()
 		stopLeader, leaderEnded := s.stopProcessor, s.ended

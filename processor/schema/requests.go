@@ -17,8 +17,8 @@ var (
 	// ErasedKey is the key of a record that is written after the tombstones of erased videos. A store that was filled
 	// before this record was written may still have the erased videos, and must be emptied and restored.
 	ErasedKey = []byte{0, 'e'}
-	// AnnounceKey is the key of a request to publish the running counts of all videos.
-	AnnounceKey = []byte{0, 'a'}
+	// ResendKey is the key of a request to publish the running counts of all videos.
+	ResendKey = []byte{0, 'a'}
 )
 
 // Tombstone returns the record that erases a video's likes up to the given instant. The caller sets the record's topic

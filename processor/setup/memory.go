@@ -67,7 +67,7 @@ func divide(s settings.Settings) memory {
 			total = int(min(limit, math.MaxInt64/2))
 		}
 	}
-	ingestion, repartition := s.Partitions.Ingestion, s.Partitions.Log
+	ingestion, repartition := s.Partitions.Ingestion, s.Partitions.Repartition
 	m := memory{
 		cache:       total / 8,
 		writeBuffer: between(leastWriteBuffer, total/8/2/repartition, mostWriteBuffer),

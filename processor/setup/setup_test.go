@@ -89,7 +89,7 @@ func TestConfigPutsEachSettingInItsPlace(t *testing.T) {
 		"COUNTER_IDLE_AFTER=23s", "COUNTER_COMMIT_INTERVAL=240ms", "COUNTER_LIVE_INTERVAL=250ms",
 		"COUNTER_DEV_INTERVAL=26s", "COUNTER_INGESTION_RETENTION=27h", "COUNTER_LIVE_BUDGET=28",
 		"COUNTER_DEDUPE_WINDOW=29m", "COUNTER_DEDUPE_MIB=30", "COUNTER_SHORT_INTERVAL=31ms")
-	got := []any{cfg.Brokers[0], cfg.Group, cfg.Replication, cfg.IngestionPartitions, cfg.LogPartitions, cfg.OutputPartitions,
+	got := []any{cfg.Brokers[0], cfg.Group, cfg.Replication, cfg.IngestionPartitions, cfg.RepartitionPartitions, cfg.OutputPartitions,
 		cfg.Pane.String(), cfg.Grace.String(), cfg.IdleAfter.String(), cfg.CommitInterval.String(), cfg.LiveInterval.String(),
 		cfg.DevInterval.String(), cfg.IngestionRetention.String(), cfg.LiveBudget, cfg.Keys.Window.String(), cfg.Keys.Most, cfg.Dev, cfg.CreateTime,
 		cfg.ShortInterval.String()}

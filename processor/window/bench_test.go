@@ -197,9 +197,9 @@ func benchClose(next, pane int64) []byte {
 	return s.Flush(1).Batches[0][0]
 }
 
-// BenchmarkAnnounce takes the running counts of 500 videos from a queue of up to a million
+// BenchmarkRunningCounts takes the running counts of 500 videos from a queue of up to a million
 // videos. By default, a partition may publish 500 running counts in a tenth of a second.
-func BenchmarkAnnounce(b *testing.B) {
+func BenchmarkRunningCounts(b *testing.B) {
 	const waiting, limit = 1_000_000, 500
 	log := benchLog(uuids(waiting), 9)
 	table := benchTable{}

@@ -211,7 +211,7 @@ func (c *Counter) Apply(chunk *Chunk) {
 
 // Fits reports whether the counter, after a call of Follow with pos, holds the same counts as a replay
 // from pos. Fits returns false if this counter and the task that wrote pos have folded different records, which is
-// possible after Kafka has lost records. Fits also returns false if it cannot tell whether the records were the
+// possible after Kafka has lost records. Fits also returns false if it cannot find out whether the records were the
 // same.
 func (c *Counter) Fits(pos *Position) bool {
 	if pos.Identity != c.pos.Identity || pos.before(&c.pos) {

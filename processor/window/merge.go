@@ -93,7 +93,7 @@ func (m *merge) next() bool {
 	return m.load(least)
 }
 
-// load sets the fields of the current video, which [merge.next] has found.
+// load sets the fields of the current video, which [merge.next] has found. It reports whether it succeeded.
 func (m *merge) load(id []byte) bool {
 	m.counts, m.total = [likes.LongestWindow]Count{}, 0
 	for _, i := range m.hits {

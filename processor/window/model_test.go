@@ -88,7 +88,7 @@ func TestModelCatches(t *testing.T) {
 		{"a new leader does not fence the old leader", mutation{noFence: true}},
 		{"a count is stored in the pane after the video's newest pane, whatever its real pane is", mutation{noNumber: true}},
 		{"a PARTITION task keeps the watermark of an aborted transaction", mutation{keepWatermark: true}},
-		{"running counts are treated as sent although their transaction was aborted", mutation{forgetAnnounced: true}},
+		{"running counts are treated as sent although their transaction was aborted", mutation{forgetRunning: true}},
 		{"a PARTITION task ignores leader epochs, and so overlooks lost records", mutation{forgetEpochs: true}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -109,14 +109,14 @@ func TestModelCatches(t *testing.T) {
 // mutation changes where or how a replay begins, the model skips its direct check of
 // the position. The model must then notice the mistake by its effect on the counts.
 type mutation struct {
-	storeFirst, newestMarks, skipBegun, noFence, noNumber, keepWatermark, forgetAnnounced, forgetEpochs bool
+	storeFirst, newestMarks, skipBegun, noFence, noNumber, keepWatermark, forgetRunning, forgetEpochs bool
 }
 
 // tally counts what happened in the schedules, so that a test can check that
 // every kind of event happened.
 type tally struct {
 	Chunks, Splits, Late, Nights, Zombies, LostAnswers, Aborts, CombinerAborts int
-	MidTxnCrashes, LostStores, Compactions, Truncations, Restarts, Announced   int
+	MidTxnCrashes, LostStores, Compactions, Truncations, Restarts, RunningSent int
 	FoldedInPart, FollowedAhead, Grown, Cut, Recreated, Shrunk, Unlikes, Parts int
 	Together                                                                   int
 }
@@ -148,7 +148,7 @@ func (a *tally) all() []namedInt {
 		{"leaders that were fenced", &a.Zombies}, {"commits with an unknown outcome", &a.LostAnswers},
 		{"aborted transactions of COUNT", &a.Aborts}, {"aborted transactions of PARTITION", &a.CombinerAborts},
 		{"lost stores", &a.LostStores}, {"compactions", &a.Compactions}, {"truncations", &a.Truncations},
-		{"restarts at a later replay offset", &a.Restarts}, {"running counts", &a.Announced},
+		{"restarts at a later replay offset", &a.Restarts}, {"running counts", &a.RunningSent},
 		{"folds during a transaction", &a.FoldedInPart}, {"positions ahead of the follower", &a.FollowedAhead},
 		{"added partitions", &a.Grown}, {"ingestion partitions that lost their last records", &a.Cut}, {"recreated ingestion topics", &a.Recreated},
 		{"partial counters", &a.Parts}, {"chunks of several panes", &a.Together},

@@ -93,7 +93,7 @@ func (w *world) end(m *member) {
 		w.Aborts++
 		w.note("member %d aborts", m.name)
 		m.txn.state = aborted
-		if m.running != nil && !w.forgetAnnounced {
+		if m.running != nil && !w.forgetRunning {
 			w.stepDown(m) // drop the counter, because it treats the aborted running counts as sent
 			return
 		}
@@ -105,8 +105,8 @@ func (w *world) end(m *member) {
 		w.checkChunk(m, m.plan)
 	}
 	for _, r := range m.running {
-		w.Announced++
-		w.note("member %d announces %+v", m.name, r)
+		w.RunningSent++
+		w.note("member %d sends running counts %+v", m.name, r)
 		w.live[r.ID] = r
 	}
 	if w.oneIn(10) {

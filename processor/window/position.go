@@ -79,7 +79,7 @@ func (l *LastFinal) covers(pane likes.Pane, id string) bool {
 
 // SkipFinals notes the last final count that is already in the topic of likes.Windows[win]. The arguments video and
 // pane identify that count; pane is the last pane of the window. Publishing then skips that final count and all
-// earlier ones. SkipFinals returns false if the position already covered these final counts.
+// earlier ones. SkipFinals reports whether the position has changed.
 func (p *Position) SkipFinals(win int, pane likes.Pane, video string) bool {
 	if p.covers(pane, []byte(video)) || p.Written[win].covers(pane, video) {
 		return false

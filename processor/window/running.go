@@ -50,9 +50,9 @@ func (c *Counter) TakeRunning(published Table, limit int) ([]RunningCounts, erro
 	return running, nil
 }
 
-// Announce returns the running counts of the given videos, whether the counts have changed
+// RunningOf returns the running counts of the given videos, whether the counts have changed
 // or not. The argument holds the videos' published states as of the counter's position.
-func (c *Counter) Announce(published []Value) []RunningCounts {
+func (c *Counter) RunningOf(published []Value) []RunningCounts {
 	running := make([]RunningCounts, len(published))
 	var buffer [2]paneCount
 	for i := range published {
@@ -66,9 +66,9 @@ func (c *Counter) Announce(published []Value) []RunningCounts {
 	return running
 }
 
-// AllAnnounced notes that the running counts of all videos in the store have been sent to a topic.
+// AllRunningSent notes that the running counts of all videos in the store have been sent to a topic.
 // The next position will name that topic.
-func (c *Counter) AllAnnounced(topic TopicID) { c.pos.Running = topic }
+func (c *Counter) AllRunningSent(topic TopicID) { c.pos.Running = topic }
 
 // HasRunning reports whether TakeRunning may return anything.
 func (c *Counter) HasRunning() bool { return c.queues.any() }

@@ -12,7 +12,7 @@ import (
 
 // A silent ingestion partition keeps panes open for hours. The queues of the videos that wait for running counts must
 // not keep growing during that time.
-func TestAnnouncementsAreBoundedByVideos(t *testing.T) {
+func TestRunningQueuesAreBoundedByVideos(t *testing.T) {
 	race.SkipSlow(t)
 	c := window.NewCounter(window.Position{Identity: modelIdentity, Published: never, At: window.Progress{Frontier: never}})
 	s := window.NewCombiner(window.CombinerConfig{RepartitionPartitions: 1}, window.IngestionPosition{Identity: modelIdentity})
@@ -54,7 +54,7 @@ func TestAnnouncementsAreBoundedByVideos(t *testing.T) {
 
 // Half of the videos that TakeRunning picks are those with the most new likes, so that viewers see at once that a video
 // goes viral. At least a quarter of the picked videos are those that have waited longest, so that no count goes stale.
-func TestBusiestAndOldestAreAnnouncedFirst(t *testing.T) {
+func TestBusiestAndOldestAreTakenFirst(t *testing.T) {
 	c := window.NewCounter(window.Position{Identity: modelIdentity, Published: never, At: window.Progress{Frontier: never}})
 	s := window.NewCombiner(window.CombinerConfig{RepartitionPartitions: 1}, window.IngestionPosition{Identity: modelIdentity})
 	const quiet = 50

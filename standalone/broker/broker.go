@@ -211,7 +211,7 @@ func (b *Broker) serve(opts ...kfake.Opt) (err error) {
 //
 // kfake passes each request to a control function, here [Broker.inspect]. If kfake is closed while
 // that function runs, kfake may save its state first and carry out the request afterward. The saved
-// state would then lack the request's effect. To prevent this, stop tells the control function to refuse
+// state would then lack the request's effect. To prevent this, stop makes the control function refuse
 // all requests, and then sends a request of its own. kfake handles one request at a time, so all
 // earlier requests have finished once this request is refused.
 func (b *Broker) stop() (saved bool) {

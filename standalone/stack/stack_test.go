@@ -200,7 +200,7 @@ func TestStoresCanBeLost(t *testing.T) {
 	}
 	read(t, place, all("cat", 5))
 	stop()
-	for p := range s.Partitions.Log {
+	for p := range s.Partitions.Repartition {
 		if err := os.RemoveAll(filepath.Join(s.DataDir, fmt.Sprint("count-", p))); err != nil {
 			t.Fatal(err)
 		}

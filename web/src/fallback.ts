@@ -9,7 +9,7 @@ type Receiver = {
   running: (live: Live) => void
   final: (final: Final) => void
   /** Is called after the Fallback has passed the current counts of these videos to `running` and `final`. */
-  told: (ids: readonly string[]) => void
+  received: (ids: readonly string[]) => void
 }
 
 /** How counts arrive, and what the gateway reports about them. */
@@ -38,7 +38,7 @@ export class Fallback extends Gateway {
   readonly #finalUntil = new Map<string, number>() // by video: the window end of the newest final count passed on
   #ids: readonly string[] | undefined = [] // undefined once stopped
   #streamed: readonly string[] = []
-  #told: ((told: boolean) => void)[] = [] // callers of follow that wait for an answer
+  #waiting: ((received: boolean) => void)[] = [] // callers of follow that wait for an answer
   #asking = false
 
   constructor(url: string, config: Config, receiver: Receiver) {
@@ -68,14 +68,14 @@ export class Fallback extends Gateway {
   follow(ids: readonly string[]): Promise<boolean> {
     this.#ids = ids
     this.#stream.update()
-    return new Promise((done) => this.#told.push(done))
+    return new Promise((done) => this.#waiting.push(done))
   }
 
   stop(): void {
     this.#ids = undefined
     this.#stream.update()
     this.#pulse.stop()
-    for (const done of this.#told.splice(0)) done(false)
+    for (const done of this.#waiting.splice(0)) done(false)
   }
 
   #begin(): void {
@@ -105,7 +105,7 @@ export class Fallback extends Gateway {
   async #poll(): Promise<void> {
     const ids = this.#ids
     if (!ids || this.#asking) return
-    const waiting = this.#told.splice(0)
+    const waiting = this.#waiting.splice(0)
     // `streamed` is the number of videos, at the start of `ids`, whose counts the stream is expected to deliver.
     const streamed = this.#stream.works && waiting.length === 0 ? this.#streamed.length : 0
     const asked = Date.now()
@@ -113,18 +113,18 @@ export class Fallback extends Gateway {
     const request = ids.length > 0 ? this.counts(ids) : this.trending({ limit: 1 }).then((state) => ({ ...state, videos: [] }))
     const answer = await request.catch(() => undefined)
     this.#asking = false
-    const told = answer !== undefined && this.#ids !== undefined
-    if (told) {
+    const received = answer !== undefined && this.#ids !== undefined
+    if (received) {
       for (const counts of this.#notPushed(answer.videos.slice(streamed), asked)) this.#pass(counts)
-      this.#receiver.told(ids.slice(streamed))
+      this.#receiver.received(ids.slice(streamed))
       if (streamed > 0) setTimeout(() => ids === this.#ids && this.#compare(answer.videos.slice(0, streamed), asked), pushedIn)
       const feed = readFeedState(answer)
       this.#heard(feed && { ...feed, reason: this.#stream.works ? this.way.get()?.feed?.reason : undefined })
     } else if (this.#ids && (!this.#stream.works || waiting.length > 0)) {
-      this.#told.push(() => undefined) // this dummy caller makes the next poll pass on the counts of all videos
+      this.#waiting.push(() => undefined) // this dummy caller makes the next poll pass on the counts of all videos
       this.way.set(undefined)
     }
-    for (const done of waiting) done(told)
+    for (const done of waiting) done(received)
   }
 
   /** Leaves out the videos for which an event has come since the request was sent: the event has newer counts. */

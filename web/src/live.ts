@@ -194,7 +194,7 @@ export class LiveCounts {
       () => {
         // The gateway sends the current counts of the rooms before it acknowledges register_room, so these counts have
         // arrived. Show them before the connection becomes 'live'.
-        this.#told(watched)
+        this.#markReceived(watched)
         this.pulse.heard()
         this.#lostAt = undefined
         this.#link = { is: 'live' }
@@ -211,10 +211,10 @@ export class LiveCounts {
   }
 
   /** Marks the counts of these videos as current, and shows them. */
-  #told(ids: readonly string[]): void {
+  #markReceived(ids: readonly string[]): void {
     for (const id of ids) {
       const v = this.#video(id)
-      v.next = { ...v.next, told: true }
+      v.next = { ...v.next, received: true }
       if (this.#watched.includes(id)) v.leftAt = undefined // the page may have stopped watching it meanwhile
       this.#changed.add(id)
     }
@@ -266,7 +266,7 @@ export class LiveCounts {
     const fallback = new Fallback(this.#root, this.#config, {
       running: (live) => this.#running(live),
       final: (final) => this.#final(final),
-      told: (ids) => this.#told(ids),
+      received: (ids) => this.#markReceived(ids),
     })
     fallback.way.subscribe(() => {
       this.#lostAt = fallback.way.get() ? undefined : (this.#asOf() ?? fallback.heardAt + this.#clock.now() - Date.now())

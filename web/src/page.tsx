@@ -179,10 +179,10 @@ function NotLoaded() {
 
 /** Announces changes to screen readers. It never announces running counts. */
 function Announcer() {
-  const said = useStore(useServices().said)
+  const statusText = useStore(useServices().statusText)
   return (
     <p className="unseen" role="status">
-      {said}
+      {statusText}
     </p>
   )
 }

@@ -51,7 +51,7 @@ export class Services {
   /** The index of the first shown video in the listing. */
   readonly first = new Store(0)
   /** The latest announcement for screen readers. Changes of state are announced, but changes of counts are not. */
-  readonly said = new Store('')
+  readonly statusText = new Store('')
   /** The videos whose counts the page needs even if they are not shown, namely those of the generator's run. */
   readonly followed = new Store<readonly string[]>([])
   /** The like generator, once its page has been shown. A run continues while other views are shown. */

@@ -3,7 +3,7 @@ import { net, type Bounded, type Final } from './types'
 /** The known likes of a video. Each array has one entry (a row) per window length, the shortest length first. */
 export type Counts = {
   /** Whether the gateway has sent this video's current counts. If it has, any count that is still missing is zero. */
-  told: boolean
+  received: boolean
   total: number | undefined
   running: readonly (Bounded | undefined)[]
   /** For each length, the last known count of the window before the one in `running`. */
@@ -12,7 +12,7 @@ export type Counts = {
 }
 
 export const nothingKnown: Counts = {
-  told: false,
+  received: false,
   total: undefined,
   running: [undefined, undefined, undefined],
   ended: [undefined, undefined, undefined],

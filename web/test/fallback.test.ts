@@ -38,7 +38,7 @@ async function following() {
     return { ok: true, json: async () => ({ ...state, videos }) }
   })
   const send = (event: string, data: object) => streams.at(-1)!.dispatchEvent(new MessageEvent(event, { data: JSON.stringify(data) }))
-  const receiver = { running: vi.fn(), final: vi.fn(), told: vi.fn() }
+  const receiver = { running: vi.fn(), final: vi.fn(), received: vi.fn() }
   const config = { api: '', liveEvent: 'live_counts', windows: [], maxRooms: 200, generator: false }
   const fallback = new Fallback('http://gateway.example/', config, receiver)
   void fallback.follow(['a'])

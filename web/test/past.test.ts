@@ -15,7 +15,7 @@ const history = (complete: number, ...counts: [minute: number, count: number, un
 
 const known: Counts = {
   ...nothingKnown,
-  told: true,
+  received: true,
   running: [{ start: at(4), end: at(5), count: 7 }, undefined, undefined],
   ended: [{ start: at(3), end: at(4), count: 5 }, undefined, undefined],
 }

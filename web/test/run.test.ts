@@ -184,9 +184,9 @@ test('a duplicated tab does not continue a run that the original tab has finishe
 })
 
 test.each([
-  { browser: 'fires pagehide first', tells: ['leaves', 'cancels'] },
-  { browser: 'cancels requests first', tells: ['cancels', 'leaves'] },
-])('if the user leaves and the browser $browser, unanswered likes are resent with their keys', async ({ tells }) => {
+  { browser: 'fires pagehide first', events: ['leaves', 'cancels'] },
+  { browser: 'cancels requests first', events: ['cancels', 'leaves'] },
+])('if the user leaves and the browser $browser, unanswered likes are resent with their keys', async ({ events }) => {
   keeps()
   const cancels: (() => void)[] = []
   const plan = new Plan()
@@ -210,8 +210,8 @@ test.each([
   const beats = setInterval(() => slow.sendDue(), 50)
   await vi.advanceTimersByTimeAsync(30_500)
   const sent = first.sent.length
-  for (const tell of tells) {
-    if (tell === 'leaves') slow.leave()
+  for (const event of events) {
+    if (event === 'leaves') slow.leave()
     else cancels.forEach((cancel) => cancel())
     await Promise.resolve() // lets the code that awaits the answers continue
   }

@@ -26,9 +26,9 @@ test('a finished window keeps its last known count until the final count comes; 
   expect(finished(heard, 0, just)).toEqual({ ...window(7, 12), settled: false })
   // The first like of the next window does not remove the finished window's count.
   expect(finished(runOn(heard, [0, 1, 2].map(() => window(8, 1))), 0, just)).toEqual({ ...window(7, 12), settled: false })
-  const told = { ...heard, finals: [final(7, 13), undefined, undefined] }
-  expect(finished(told, 0, just)).toEqual({ ...window(7, 13), settled: true })
+  const received = { ...heard, finals: [final(7, 13), undefined, undefined] }
+  expect(finished(received, 0, just)).toEqual({ ...window(7, 13), settled: true })
   // In minute 9, the previous window is minute 8, so the final count of minute 7 no longer applies.
-  expect(finished(told, 0, { ...just, now: minute(9) + 30_000 })).toEqual({ ...window(8, 0), settled: true })
+  expect(finished(received, 0, { ...just, now: minute(9) + 30_000 })).toEqual({ ...window(8, 0), settled: true })
   expect(finished(nothingKnown, 0, { ...just, connected: false }).count).toBeUndefined()
 })

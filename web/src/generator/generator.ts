@@ -157,12 +157,12 @@ export class Generator {
   /** Shows at a cell why its edit was refused. If the argument `why` is undefined, removes the message instead. */
   refuse(id: string, minute: number, why: string | undefined): void {
     this.refusal.set(why === undefined ? undefined : { id, minute, why })
-    if (why !== undefined) this.#page.said.set(why)
+    if (why !== undefined) this.#page.statusText.set(why)
   }
 
   #announce(text: string): void {
     this.note.set(text)
-    this.#page.said.set(text)
+    this.#page.statusText.set(text)
   }
 }
 

@@ -91,8 +91,8 @@ export class Ledger {
     if (this.#before.has(id)) return
     const c = this.#live.newest(id)
     const windows = new Map(c.running.flatMap((w, row) => (w ? [[`${row} ${w.start}`, w.count] as const] : [])))
-    // `told` means that the gateway has sent the video's current counts. If it sent no total, the video has no likes.
-    this.#before.set(id, { total: c.total ?? (c.told ? 0 : undefined), windows })
+    // `received` means that the gateway has sent the video's current counts. If it sent no total, the video has no likes.
+    this.#before.set(id, { total: c.total ?? (c.received ? 0 : undefined), windows })
   }
 
   planned(likes: number, at: number): void {

@@ -8,7 +8,7 @@ import { minuteOf, type Progress } from './progress'
 
 /** Starts, stops and continues the plan, and shows its progress. */
 export function RunControls() {
-  const { address, said } = useServices()
+  const { address, statusText } = useServices()
   const generator = useGenerator()
   const { run, plan } = generator
   const progress = useStore(run.progress)
@@ -24,8 +24,8 @@ export function RunControls() {
     void generator.send().finally(() => setAsked(false))
   }
   useEffect(() => {
-    if (progress.phase !== 'idle') said.set(phases[progress.phase])
-  }, [said, progress.phase])
+    if (progress.phase !== 'idle') statusText.set(phases[progress.phase])
+  }, [statusText, progress.phase])
 
   return (
     <div className="run">

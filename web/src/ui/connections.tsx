@@ -10,14 +10,14 @@ type State = { tone: 'good' | 'waiting' | 'bad'; word: string; why?: string; ret
 
 /** Shows at all times whether counts arrive and whether likes are accepted. If either fails, it shows the reason. */
 export function Connections() {
-  const { api, live, said } = useServices()
+  const { api, live, statusText } = useServices()
   const counts = countsState(useStore(live.connection))
   const likes = likesState(useStore(api.health))
 
   useEffect(() => {
     if (counts.tone === 'waiting' || likes.tone === 'waiting') return
-    said.set(`${counts.word}. ${likes.word}.`)
-  }, [said, counts.word, counts.tone, likes.word, likes.tone])
+    statusText.set(`${counts.word}. ${likes.word}.`)
+  }, [statusText, counts.word, counts.tone, likes.word, likes.tone])
 
   return (
     <>

@@ -7,7 +7,7 @@ export function useCounts(id: string) {
   const counts = useStore(live.of(id))
   const connection = useStore(live.connection)
   // `connected` means that the counts are known. That includes stale counts, if the page knows how old they are.
-  const connected = counts.told && (connection.is === 'live' || ('asOf' in connection && connection.asOf !== undefined))
+  const connected = counts.received && (connection.is === 'live' || ('asOf' in connection && connection.asOf !== undefined))
   const total = counts.total === undefined ? (connected ? 0 : undefined) : Math.max(0, counts.total)
   return { counts, connected, total, fresh: connected && connection.is === 'live' }
 }

@@ -7,7 +7,7 @@ import { Choice } from './choice'
 /** Searches and orders the videos, and chooses between cards and a table. */
 export function ListingControls() {
   const services = useServices()
-  const { listing, said } = services
+  const { listing, statusText } = services
   const all = useStore(services.videos)?.length ?? 0
   const found = useStore(listing.videos).length
   const search = useStore(listing.search)
@@ -25,7 +25,7 @@ export function ListingControls() {
   }
   const find = (text: string) => {
     listing.search.set(text)
-    said.set(`${number(listing.videos.get().length)} videos found.`)
+    statusText.set(`${number(listing.videos.get().length)} videos found.`)
   }
   return (
     <div className="listing" role="search">

@@ -18,7 +18,7 @@ export function Pager({ name }: { name: string }) {
   const turn = (first: number) => {
     services.first.set(first)
     const now = services.shown()
-    services.said.set(`Videos ${now.from + 1} to ${now.from + now.n} are shown.`)
+    services.statusText.set(`Videos ${now.from + 1} to ${now.from + now.n} are shown.`)
   }
   return (
     <nav className="pager" aria-label={name}>

@@ -25,7 +25,7 @@ export function PastChart({ id }: { id: string }) {
   const counts = useStore(live.of(id))
   const { at: now } = useCountsTime(true)
   const { history, trouble } = useHistory(id, row, n, counts.finals[row]?.start)
-  const shown = slots(n, history, { counts, row, now, ms, connected: counts.told })
+  const shown = slots(n, history, { counts, row, now, ms, connected: counts.received })
   const each = part(ms) === 'minute' ? 'minute' : length(ms)
   const csv = address.of(`videos/${encodeURIComponent(id)}/likes/history?window=${windowNames[row]}&from=${new Date(shown[0]!.start).toISOString()}&format=csv`)
   return (
@@ -93,7 +93,7 @@ function Plot({ shown }: { shown: readonly Slot[] }) {
     const { left, width } = event.currentTarget.getBoundingClientRect()
     choose(shown[Math.min(n - 1, Math.max(0, Math.floor(((event.clientX - left) / width) * n)))]!.start)
   }
-  const said = `${slot.likes === undefined ? 'not known' : likes(slot.likes)}, ${bounds(slot)}${slot.is === 'final' ? '' : ', not final'}`
+  const valueText = `${slot.likes === undefined ? 'not known' : likes(slot.likes)}, ${bounds(slot)}${slot.is === 'final' ? '' : ', not final'}`
   return (
     <div className="plot">
       <p className="plot-read" aria-hidden="true">
@@ -125,7 +125,7 @@ function Plot({ shown }: { shown: readonly Slot[] }) {
           min={0}
           max={n - 1}
           value={place}
-          aria-valuetext={said}
+          aria-valuetext={valueText}
           onChange={(event) => choose(shown[event.currentTarget.valueAsNumber]!.start)}
           onBlur={() => choose(undefined)}
         />

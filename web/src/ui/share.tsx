@@ -46,7 +46,7 @@ function Hooked({ id }: { id: string }) {
 
 /** A text with a button that copies it. The component's children describe the text. */
 function Copyable({ name, text, children }: { name: string; text: string; children: ReactNode }) {
-  const { said } = useServices()
+  const { statusText } = useServices()
   const field = useRef<HTMLInputElement>(null)
   const [copied, setCopied] = useState(false)
   const copy = async () => {
@@ -54,7 +54,7 @@ function Copyable({ name, text, children }: { name: string; text: string; childr
     // navigator.clipboard exists only on HTTPS pages; the older execCommand works on all pages.
     const done = await (navigator.clipboard?.writeText(text) ?? Promise.reject()).then(() => true, () => document.execCommand('copy'))
     if (!done) return // copying failed, but the text is selected, so the user can copy it by hand
-    said.set(`${name} copied.`)
+    statusText.set(`${name} copied.`)
     setCopied(true)
     setTimeout(() => setCopied(false), 2000)
   }

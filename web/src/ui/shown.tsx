@@ -16,7 +16,7 @@ export function Shown() {
   const { n, most } = services.shown()
   const show = (wanted: number) => {
     services.show(wanted)
-    services.said.set(`${services.shown().n} of ${of} videos are shown.`)
+    services.statusText.set(`${services.shown().n} of ${of} videos are shown.`)
   }
   return (
     <div className="heading-end">
