@@ -19,7 +19,8 @@ import (
 // of the active task. Transactions with a publication or with running counts are committed
 // in the background, so the task goes on folding the repartition topic meanwhile.
 func (w *worker) count(ctx context.Context, base *task) (err error) {
-	t := &countTask{base}
+	t := &countTask{task: base, storeHistory: &base.history}
+	defer t.useMemory(0)
 	r, err := t.restore(ctx)
 	if err != nil {
 		return err
@@ -49,9 +50,6 @@ func (w *worker) count(ctx context.Context, base *task) (err error) {
 	c.subscribe(kgo.NewOffset().At(from.next).WithEpoch(from.epoch))
 	return c.lead(ctx)
 }
-
-// countTask is a task of COUNT.
-type countTask struct{ *task }
 
 // countRun is a COUNT task that leads.
 type countRun struct {

@@ -3,22 +3,11 @@ package pipeline
 import (
 	"context"
 	"fmt"
-	"sync/atomic"
 	"time"
 
 	"distributed-counter/likes"
 	"distributed-counter/processor/state"
 )
-
-// standby records how far a standby task has read the topic that holds the stage's
-// positions. In COUNT that is the changelog, and in PARTITION it is the topic of positions.
-type standby struct {
-	next    atomic.Int64 // offset after the last record that was read
-	current atomic.Bool  // the task has the state of the active task, except for the most recent changes
-	// endOffsets receives the topic's end offset from [member.watch].
-	endOffsets chan endOffset
-	keys       knownKeys // in PARTITION; only the task's own goroutine uses this field
-}
 
 // standBy applies each new record of the changelog to the store, until the task
 // has to lead. Once the store is current, standBy also folds the repartition topic. It reads only

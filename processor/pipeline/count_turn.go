@@ -62,3 +62,28 @@ func (c *countRun) untilRunning() time.Duration {
 	}
 	return c.senders.wait(now, interval)
 }
+
+// busySenders maps each ingestion partition whose last batch had likes to the time when a COUNT
+// task folded that batch.
+type busySenders map[int]time.Time
+
+// folded is called when COUNT has folded a batch from the given ingestion partition.
+func (b busySenders) folded(partition int, hadLikes bool, now time.Time) {
+	if hadLikes {
+		b[partition] = now
+	} else {
+		delete(b, partition)
+	}
+}
+
+// wait returns how long running counts should wait for more sums. A partition that sent likes in
+// the previous interval is expected to send more in the first half of the current interval.
+func (b busySenders) wait(now time.Time, interval time.Duration) time.Duration {
+	beat := beatOf(now, interval)
+	for _, at := range b {
+		if ago := beat.Sub(at); ago > 0 && ago <= interval {
+			return max(beat.Add(interval/2).Sub(now), 0)
+		}
+	}
+	return 0
+}

@@ -164,7 +164,7 @@ func (m *member) start(ctx context.Context, p int32, begin func(*task)) {
 				before.stop() // this process leads the partition itself, so no hand-over is needed
 				<-before.done
 			}
-			r.task.size, r.task.differs, r.task.restoring = before.task.size, before.task.differs, before.task.restoring
+			r.task.size, r.task.history = before.task.size, before.task.history
 		}
 		if ctx.Err() != nil {
 			return // the partition was revoked in the meantime, or the process is ending

@@ -39,13 +39,6 @@ func (m Memory) withDefaults() Memory {
 	return m
 }
 
-// useMemory notes how many bytes the task's videos take. It returns the total for all tasks, in bytes.
-func (t *task) useMemory(bytes int) (all int) {
-	all = int(t.w.videoBytes.Add(int64(bytes - t.videoBytes)))
-	t.videoBytes = bytes
-	return all
-}
-
 // measureMemory updates the gauges of the memory that videos and fetched records take.
 func (w *worker) measureMemory() {
 	w.metrics.memory.WithLabelValues("videos").Set(float64(w.videoBytes.Load()))

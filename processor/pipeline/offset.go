@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -61,4 +62,28 @@ func listOffset(ctx context.Context, cl kmsg.Requestor, which whichOffset, at to
 		return listOffset(ctx, cl, atEnd, at)
 	}
 	return offset, nil
+}
+
+// epochEnd returns the offset at which a leader epoch ends in the task's partition. It
+// returns 0 if the partition has no record of that epoch any more, and -1 if the broker
+// does not know.
+func (t *task) epochEnd(ctx context.Context, topic string, epoch int32) (int64, error) {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	var ask kadm.OffsetForLeaderEpochRequest
+	ask.Add(topic, t.partition, epoch)
+	answer, err := t.w.admin.OffsetForLeaderEpoch(ctx, ask)
+	if err != nil {
+		return 0, fmt.Errorf("ask for the end of epoch %d of %s/%d: %w", epoch, topic, t.partition, err)
+	}
+	end, ok := answer[topic][t.partition]
+	if !ok {
+		return 0, fmt.Errorf("ask for the end of epoch %d of %s/%d: no answer", epoch, topic, t.partition)
+	}
+	// If there are no records of the epoch, the broker returns an earlier epoch and its end. That end
+	// offset cannot be trusted: after two unclean elections, it may lie beyond records that are lost.
+	if end.Err == nil && end.EndOffset >= 0 && end.LeaderEpoch != epoch {
+		return 0, nil
+	}
+	return end.EndOffset, end.Err
 }

@@ -48,17 +48,19 @@ type task struct {
 	relieved atomic.Bool // the task has ended because another process took over
 
 	interruptedAt atomic.Int64 // when the last attempt failed, in Unix milliseconds
-	videoBytes    int          // bytes of memory that COUNT uses for videos with unpublished likes
-
-	// differs is the reason why COUNT's store does not match the changelog. The reason is kept until the mismatch is
-	// repaired, because a later check could miss the mismatch: new records may take the offsets of the lost ones.
-	differs error
-
-	// restoring is true once this process has begun to restore COUNT's store. After an
-	// interruption, the restore continues from the data that the store already has.
-	restoring bool
+	history       storeHistory // only in COUNT
 
 	fencing, fenced time.Time // when [task.fence] began and finished committing its last barrier
+}
+
+// standby records how far a standby task has read the topic that holds the stage's
+// positions. In COUNT that is the changelog, and in PARTITION it is the topic of positions.
+type standby struct {
+	next    atomic.Int64 // offset after the last record that was read
+	current atomic.Bool  // the task has the state of the active task, except for the most recent changes
+	// endOffsets receives the topic's end offset from [member.watch].
+	endOffsets chan endOffset
+	keys       knownKeys // in PARTITION; only the task's own goroutine uses this field
 }
 
 // leads reports whether the task has been made the leader of its partition.
@@ -110,7 +112,6 @@ func (t *task) run(ctx context.Context, ask func(context.Context) error) error {
 			err = t.stage.attempt(ctx, t)
 		}
 		t.working.Store(false)
-		t.useMemory(0)
 		if ctx.Err() != nil {
 			return nil
 		}
@@ -244,23 +245,8 @@ func (t *task) fence(ctx context.Context, topic string) (*producer, *kgo.Record,
 	return p, barrier, nil
 }
 
-// stillOurs commits another barrier. A nil error means that the producer was not fenced, so no
-// successor has written anything yet. A task that finds records missing calls stillOurs before it
-// concludes that they are lost. If there is a successor, the records may not be lost at all: the
-// successor may have published their likes, and then deleted the records.
-func (t *task) stillOurs(ctx context.Context, p *producer, topic string) error {
-	return p.commit(ctx, []*kgo.Record{{Topic: topic, Partition: t.partition, Key: barrierKey}})
-}
-
-// readTo reads a partition from an offset up to the barrier, and passes each record before the barrier to the given
-// function. It skips control records and earlier barriers. It also sets the LeaderEpoch of the barrier.
-func (t *task) readTo(ctx context.Context, barrier *kgo.Record, from kgo.Offset, see func(*kgo.Record) error) error {
-	sub := t.w.reader.subscribe(barrier.Topic, t.partition, from)
-	defer sub.close()
-	return t.readOn(ctx, sub, barrier, see)
-}
-
-// readOn is like readTo, but uses an existing subscription.
+// readOn reads a subscription up to the barrier, and passes each record before the barrier to the given function.
+// It skips control records and earlier barriers. It also sets the LeaderEpoch of the barrier.
 func (t *task) readOn(
 	ctx context.Context, sub *subscription, barrier *kgo.Record, see func(*kgo.Record) error,
 ) (err error) {
