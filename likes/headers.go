@@ -93,9 +93,9 @@ func CheckKey(text []byte) error {
 	return fmt.Errorf("%w: byte %d is 0x%02x", ErrKey, i, text[i])
 }
 
-// CheckCount returns nil if a record can stand for n likes. Otherwise it returns
+// checkCount returns nil if a record can stand for n likes. Otherwise it returns
 // an error that wraps [ErrCount] and names n.
-func CheckCount(n int64) error {
+func checkCount(n int64) error {
 	if n == 0 || n < -MaxCount || n > MaxCount {
 		return fmt.Errorf("%w: %d", ErrCount, n)
 	}
@@ -128,5 +128,5 @@ func ParseCount(text []byte) (int64, error) {
 	if len(digits) < len(text) {
 		n = -n
 	}
-	return n, CheckCount(n)
+	return n, checkCount(n)
 }

@@ -103,7 +103,7 @@ func FuzzParseCount(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text []byte) {
 		n, err := likes.ParseCount(text)
 		want, parseErr := strconv.ParseInt(string(text), 10, 64)
-		good := parseErr == nil && likes.CheckCount(want) == nil && strconv.FormatInt(want, 10) == string(text)
+		good := parseErr == nil && want != 0 && -likes.MaxCount <= want && want <= likes.MaxCount && strconv.FormatInt(want, 10) == string(text)
 		if good != (err == nil) || good && n != want {
 			t.Errorf("%q: got %d, %v; want %d, accepted: %v", text, n, err, want, good)
 		}

@@ -36,9 +36,9 @@ type Begun struct {
 	By   string    `json:"by,omitempty"`
 }
 
-// MaxPartitions bounds the number of partitions. VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS
+// maxPartitions bounds the number of partitions. VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS
 // has the same bound.
-const MaxPartitions = 1000
+const maxPartitions = 1000
 
 // found is what a resize finds in Kafka.
 type found struct {
@@ -54,8 +54,8 @@ type found struct {
 
 // plan decides what is to be done. Its error states why nothing can be done.
 func (f *found) plan(to int, topics *likes.Topics) (*Plan, error) {
-	if to < 1 || to > MaxPartitions {
-		return nil, fmt.Errorf("cannot resize to %d partitions: expected 1 to %d", to, MaxPartitions)
+	if to < 1 || to > maxPartitions {
+		return nil, fmt.Errorf("cannot resize to %d partitions: expected 1 to %d", to, maxPartitions)
 	}
 	if len(f.members) > 0 {
 		return nil, fmt.Errorf("%w: %s", errRunning, strings.Join(f.members, ", "))

@@ -45,7 +45,8 @@ func FuzzParseBatch(f *testing.F) {
 				w.Count == nil && g.count != 1 || w.Count != nil && g.count != *w.Count {
 				t.Errorf("%q: item %d is %q, %q, %d; want %+v", body, i, g.video, g.key, g.count, w)
 			}
-			if likes.CheckAddressableID(g.video) != nil || g.key != nil && likes.CheckKey(g.key) != nil || likes.CheckCount(g.count) != nil {
+			if likes.CheckAddressableID(g.video) != nil || g.key != nil && likes.CheckKey(g.key) != nil ||
+				g.count == 0 || g.count < -likes.MaxCount || g.count > likes.MaxCount {
 				t.Errorf("%q: item %d was accepted although it is invalid", body, i)
 			}
 		}

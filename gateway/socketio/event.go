@@ -22,7 +22,7 @@ func (e Event) WantsAck() bool { return e.reply != nil }
 // does nothing if the event has been acknowledged or the client requested no
 // acknowledgement. It fails only if an argument cannot be encoded.
 func (e Event) Ack(args ...any) error {
-	payload, err := Values(args...)
+	payload, err := payloadOf(args...)
 	if err != nil {
 		return err
 	}

@@ -13,6 +13,7 @@ type Packet = packet
 var (
 	ParsePacket = parsePacket
 	AppendEvent = appendEvent
+	Values      = payloadOf
 )
 
 const (

@@ -15,7 +15,7 @@ type Message struct {
 
 // PrepareLatest encodes an event that replaces older ones: if an event with the same name
 // and key is still queued for a socket, the new one takes its place in the queue.
-// The arguments are encoded in the same way as by [Values].
+// Each argument is encoded as JSON, unless it is a json.RawMessage.
 func (n *Namespace) PrepareLatest(key, event string, args ...any) (Message, error) {
 	return n.prepare(latest(n.name, event, key), event, args)
 }
@@ -30,7 +30,7 @@ func (n *Namespace) prepare(key, event string, args []any) (Message, error) {
 
 // encode returns the packet and the attachments of an event.
 func encode(namespace, event string, args []any) ([]engineio.Part, error) {
-	payload, err := Values(args...)
+	payload, err := payloadOf(args...)
 	if err != nil {
 		return nil, fmt.Errorf("encode event %s: %w", event, err)
 	}

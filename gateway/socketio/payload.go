@@ -13,9 +13,9 @@ type Payload struct {
 	Attachments [][]byte
 }
 
-// Values returns a Payload with the JSON of each argument. An argument of type json.RawMessage
+// payloadOf returns a Payload with the JSON of each argument. An argument of type json.RawMessage
 // is treated as JSON that is already encoded.
-func Values(args ...any) (Payload, error) {
+func payloadOf(args ...any) (Payload, error) {
 	p := Payload{Args: make([]json.RawMessage, len(args))}
 	for i, arg := range args {
 		raw, err := marshal(arg)

@@ -26,8 +26,8 @@ import (
 // saves the changes that so far exist only in memory, so that they need not be read from Kafka again after a crash.
 const flushEvery = time.Minute
 
-// ErrFull is returned by Open and Write while there is too little space on the disk.
-var ErrFull = errors.New("the disk is full: free up space, or set COUNTER_GATEWAY_DIR to a folder on another disk")
+// errFull is returned by Open and Write while there is too little space on the disk.
+var errFull = errors.New("the disk is full: free up space, or set COUNTER_GATEWAY_DIR to a folder on another disk")
 
 // closeTimeout is how long Close tries to write the changes that are only in memory.
 const closeTimeout = 10 * time.Second
@@ -210,11 +210,11 @@ func (s *Store) writable() error {
 	return s.space()
 }
 
-// space returns ErrFull if there is too little space on the disk.
+// space returns errFull if there is too little space on the disk.
 func (s *Store) space() error {
 	usage, err := s.cfg.fs.GetDiskUsage(s.cfg.Dir)
 	if err == nil && usage.AvailBytes < s.cfg.ReserveBytes {
-		return ErrFull
+		return errFull
 	}
 	return nil // there is enough space, or the free space is unknown
 }

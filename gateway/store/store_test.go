@@ -223,8 +223,8 @@ func TestLargeCache(t *testing.T) {
 func TestFullDisk(t *testing.T) {
 	dir := t.TempDir()
 	cfg := Config{Dir: dir, MemoryBytes: 1 << 20, ReserveBytes: 1 << 62}
-	if _, err := Open(cfg); !errors.Is(err, ErrFull) {
-		t.Errorf("Open: %v, want ErrFull", err)
+	if _, err := Open(cfg); !errors.Is(err, errFull) {
+		t.Errorf("Open: %v, want errFull", err)
 	}
 	cfg.ReserveBytes = 0
 	s, err := Open(cfg)
@@ -232,8 +232,8 @@ func TestFullDisk(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.cfg.ReserveBytes = 1 << 62
-	if err := s.Write([]feed.Row{{Key: []byte("cat"), Value: []byte("1")}}); !errors.Is(err, ErrFull) {
-		t.Errorf("Write: %v, want ErrFull", err)
+	if err := s.Write([]feed.Row{{Key: []byte("cat"), Value: []byte("1")}}); !errors.Is(err, errFull) {
+		t.Errorf("Write: %v, want errFull", err)
 	}
 	if err := s.Close(); err != nil {
 		t.Error(err)

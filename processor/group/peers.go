@@ -9,14 +9,14 @@ import (
 	"time"
 )
 
-// Off is a value for [Config.Addr]. With this value, the process neither listens for other
+// off is a value for [Config.Addr]. With this value, the process neither listens for other
 // processors nor watches them.
-const Off = "off"
+const off = "off"
 
 // Config configures the connections to other processors.
 type Config struct {
 	// Addr is the address to listen at, host:port. If its host is empty, the field Host is used. With port 0,
-	// the system chooses a free port. If Addr is Off or "", this process neither listens nor watches others.
+	// the system chooses a free port. If Addr is "off" or "", this process neither listens nor watches others.
 	Addr string
 	// Host is the address from which this machine reaches Kafka. Other processors
 	// connect to this address if Addr names no specific host.
@@ -66,7 +66,7 @@ type Peers struct {
 func Listen(cfg Config) *Peers {
 	p := newPeers(cfg)
 	host, port, err := net.SplitHostPort(cfg.Addr)
-	if cfg.Addr == Off || cfg.Addr == "" || host == "" && cfg.Host == "" {
+	if cfg.Addr == off || cfg.Addr == "" || host == "" && cfg.Host == "" {
 		return p
 	}
 	if host == "" {

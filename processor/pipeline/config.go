@@ -32,7 +32,7 @@ type Config struct {
 	AdminAddr string
 	// PeerAddr is where other processors connect to this one, host:port, as in
 	// [group.Config]. Through these connections, they notice at once when this process
-	// dies. The value [group.Off] or "" switches the connections off.
+	// dies. The value "off" or "" switches the connections off.
 	PeerAddr string
 	// PeerNetwork replaces TCP between processors, in tests. May be nil.
 	PeerNetwork group.Network

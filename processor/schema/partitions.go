@@ -12,7 +12,7 @@ func (c *Config) CheckPartitions(count func(topic string) int, brokers []string)
 		// Partitions can be added to a topic, but not removed. So the smaller
 		// number is the original one, by which videos were assigned to partitions.
 		return fmt.Errorf("topics %s and %s have %d and %d partitions, so counts are kept in %d, but %s_PARTITIONS is %d: set it to %[5]d, or move the counts: counter resize --partitions %[7]d",
-			t.Repartition, t.Changelog, log, changelog, min(log, changelog), RepartitionSetting, n)
+			t.Repartition, t.Changelog, log, changelog, min(log, changelog), repartitionSetting, n)
 	} else if max(log, changelog) != n && min(log, changelog) == 0 && max(log, changelog) > 0 {
 		there := t.Repartition
 		if log == 0 {
@@ -20,7 +20,7 @@ func (c *Config) CheckPartitions(count func(topic string) int, brokers []string)
 		}
 		// Unlike the last error below, this one does not suggest switching to another topic. Stores may still hold
 		// counts, and a topic with a different number of partitions would send videos to the wrong stores.
-		return fmt.Errorf("topic %s has %d partitions, expected %d: set %s_PARTITIONS=%[2]d", there, max(log, changelog), n, RepartitionSetting)
+		return fmt.Errorf("topic %s has %d partitions, expected %d: set %s_PARTITIONS=%[2]d", there, max(log, changelog), n, repartitionSetting)
 	}
 	for _, s := range c.All() {
 		have := count(s.Name)

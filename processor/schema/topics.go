@@ -29,8 +29,8 @@ type Topic struct {
 	Settings   map[string]string
 }
 
-// RepartitionSetting is the prefix of the repartition topic's settings.
-const RepartitionSetting = "VIDEO_EVENTS_REPARTITIONED_TOPIC"
+// repartitionSetting is the prefix of the repartition topic's settings.
+const repartitionSetting = "VIDEO_EVENTS_REPARTITIONED_TOPIC"
 
 const (
 	// MaxDead is the largest size of a batch in the dead-letter topic, in bytes.
@@ -85,11 +85,11 @@ func (c *Config) All() []Topic {
 				"cleanup.policy": delete_, "retention.ms": forever, "retention.bytes": forever,
 				"segment.bytes":          size(1 << 20),
 				"message.timestamp.type": "LogAppendTime"}}, // so that processors can read the brokers' clock
-		{Name: t.Repartition, Setting: RepartitionSetting, Partitions: c.RepartitionPartitions,
+		{Name: t.Repartition, Setting: repartitionSetting, Partitions: c.RepartitionPartitions,
 			MayGrow: true, State: true, Settings: map[string]string{
 				"cleanup.policy": delete_, "retention.ms": forever, "retention.bytes": forever,
 				"segment.bytes": size(64 << 20)}},
-		{Name: t.Changelog, Setting: RepartitionSetting, Partitions: c.RepartitionPartitions,
+		{Name: t.Changelog, Setting: repartitionSetting, Partitions: c.RepartitionPartitions,
 			MayGrow: true, State: true, Settings: map[string]string{
 				"cleanup.policy": compact, "segment.bytes": size(64 << 20),
 				"min.cleanable.dirty.ratio": "0.3", "delete.retention.ms": ms(keepMarks),

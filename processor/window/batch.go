@@ -89,7 +89,7 @@ func ParseBatch(b []byte) (Batch, error) {
 	ms, partition, partitions := r.uvarint(), r.uvarint(), r.uvarint()
 	from, to := r.offset(), r.offset()
 	if last > 1 || ms == 0 || ms > math.MaxInt64/uint64(time.Millisecond) ||
-		partitions > MaxIngestionPartitions || partition >= partitions || from > to {
+		partitions > maxIngestionPartitions || partition >= partitions || from > to {
 		r.fail()
 	}
 	batch := Batch{

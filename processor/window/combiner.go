@@ -22,13 +22,13 @@ type CombinerConfig struct {
 	MaxBatch              int           // size at which a batch is split; the const MaxBatch by default and at most
 }
 
-// MaxSum and MaxSumPanes bound what a [Combiner] holds between two commits: the
+// MaxSum and maxSumPanes bound what a [Combiner] holds between two commits: the
 // number of (pane, video) sums, and the number of panes. Likes normally lie in one
 // or two panes. There are more panes while a backlog is read, or if a producer
 // invents its timestamps.
 const (
 	MaxSum      = 1 << 17
-	MaxSumPanes = 64
+	maxSumPanes = 64
 )
 
 // Event times are clamped to these instants, in milliseconds since the epoch:
@@ -243,7 +243,7 @@ func (c *Combiner) Full() bool { return c.count >= c.most || c.crowded }
 func (c *Combiner) crowd() {
 	const usual, places = 8, 16 // usual number of panes; column entries that are allowed per sum
 	panes := len(c.sums)
-	c.crowded = panes >= MaxSumPanes || max(panes, usual)*len(c.videos.list) >= places*c.known
+	c.crowded = panes >= maxSumPanes || max(panes, usual)*len(c.videos.list) >= places*c.known
 }
 
 // Dirty reports whether there is anything to write: since the last Flush, a

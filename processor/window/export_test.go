@@ -56,3 +56,9 @@ func (c *Counter) RecountedMemory() int {
 	}
 	return sum
 }
+
+// These bounds are exported for the tests of the encodings.
+const (
+	MaxSumPanes            = maxSumPanes
+	MaxIngestionPartitions = maxIngestionPartitions
+)

@@ -110,9 +110,9 @@ func (p *Position) Unpublished(id []byte) likes.Pane {
 	return p.Published
 }
 
-// MaxIngestionPartitions bounds the number of ingestion partitions in a record,
+// maxIngestionPartitions bounds the number of ingestion partitions in a record,
 // so that parsing a corrupt record does not allocate memory without limit.
-const MaxIngestionPartitions = 1 << 16
+const maxIngestionPartitions = 1 << 16
 
 // A position whose field Written is set has its own version, since an older program, which does not know that field,
 // must not continue from such a position.
@@ -190,7 +190,7 @@ func ParsePosition(b []byte) (Position, error) {
 		At:        Progress{Frontier: likes.Pane(r.varint())},
 	}
 	n := r.uvarint()
-	if n > MaxIngestionPartitions {
+	if n > maxIngestionPartitions {
 		r.fail()
 	}
 	for i := uint64(0); i < n && r.err == nil; i++ {

@@ -1,0 +1,4 @@
+package admin
+
+// Handler lets tests make requests without a listener.
+var Handler = handler
