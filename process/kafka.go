@@ -16,10 +16,10 @@ import (
 // clientOptions returns the options that every Kafka client of a process gets:
 // metrics and, if the log level is debug, a logger. At any other log level the clients log nothing, and
 // only return their failures as errors. Such an error is logged once, by the code that decides whether
-// to give up or to wait. The metrics are registered once, with the prefix "kafka_".
+// to give up or to wait. The metrics are registered once, with the prefix "likes_kafka_".
 func clientOptions(log *slog.Logger, metrics prometheus.Registerer) []kgo.Opt {
 	opts := []kgo.Opt{kgo.WithHooks(&clientMetrics{
-		Metrics: kprom.NewMetrics("kafka", kprom.Registerer(admin.WithoutGaugeFuncs(metrics)),
+		Metrics: kprom.NewMetrics("likes_kafka", kprom.Registerer(admin.WithoutGaugeFuncs(metrics)),
 			kprom.FetchAndProduceDetail(kprom.ByTopic, kprom.Records, kprom.Batches, kprom.UncompressedBytes),
 			kprom.Histograms(kprom.RequestDurationE2E)),
 	})}

@@ -52,7 +52,7 @@ func TestKafkaMetricsOutliveClients(t *testing.T) {
 	produced := 0.0
 	for _, f := range families {
 		for _, m := range f.Metric {
-			if f.GetName() == "kafka_produce_records_total" {
+			if f.GetName() == "likes_kafka_produce_records_total" {
 				produced += m.GetCounter().GetValue()
 			}
 			if strings.Contains(m.String(), "cat") {

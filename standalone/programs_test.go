@@ -188,8 +188,8 @@ func TestMetricsFollowConventions(t *testing.T) {
 		promtool, _ = exec.LookPath("promtool")
 	}
 	for name, last := range map[string]string{ // the metric that is registered last
-		"functions": "likes_api_in_flight", "gateway": "kafka_connects_total",
-		"processor": "kafka_connects_total", "standalone": "kafka_connects_total",
+		"functions": "likes_api_in_flight", "gateway": "likes_kafka_connects_total",
+		"processor": "likes_kafka_connects_total", "standalone": "likes_kafka_connects_total",
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, url := run(t, name, cluster)
