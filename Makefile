@@ -14,7 +14,7 @@ SEEDS  ?= 1000 ## the number of random runs:  make simulate SEEDS=20
 DURATION ?= 1h ## how long the soak runs:  make soak DURATION=10m
 BENCH  ?= ## flags for the benchmark:  make bench BENCH="-work zipf -runs 1"
 OLD    ?= ## the commit to compare with:  make bench-compare OLD=HEAD~1
-WHAT   ?= throughput ## what bench-compare measures: throughput, latency, restore or gateway
+WHAT   ?= throughput ## what bench-compare measures: throughput, latency, restore, takeover, gateway, videos or function
 ROUNDS ?= 5 ## how many times bench-compare measures each of the two versions
 PEERS  ?= ## set to 1 to also measure Kafka Streams, with the scripts in PEERS_DIR:  make bench PEERS=1
 

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Measures this checkout against an older commit:
 #   deploy/bench-compare.sh OLD WHAT ROUNDS [FLAGS…]
-# OLD is a commit. WHAT names the benchmark: throughput, latency, restore or gateway. FLAGS are passed to it.
+# OLD is a commit. WHAT names the benchmark: throughput, latency, restore, takeover, gateway, videos or function.
+# FLAGS are passed to the benchmark.
 # The benchmark itself is always built from this checkout. It runs the old and the new programs in turn,
 # ROUNDS times. Each run gets a new Kafka, except with WHAT=throughput. In that benchmark all runs share one Kafka,
 # because a newly started broker uses extra CPU and would distort the results. The output of the runs is kept in
@@ -19,8 +20,8 @@ commit=$(git rev-parse --verify --quiet "$old^{commit}") || die "OLD=$old: no su
 [[ $rounds =~ ^[1-9][0-9]*$ ]] || die "ROUNDS=$rounds: expected a whole number of at least 1"
 case $what in
   throughput) program=bench source=./bench/throughput ;;
-  latency | restore | gateway) program=bench-$what source=./bench/$what ;;
-  *) die "WHAT=$what: expected throughput, latency, restore or gateway" ;;
+  latency | restore | takeover | gateway | videos | function) program=bench-$what source=./bench/$what ;;
+  *) die "WHAT=$what: expected throughput, latency, restore, takeover, gateway, videos or function" ;;
 esac
 
 out=$PWD/dist/compare
@@ -32,6 +33,7 @@ trap 'git worktree remove --force "$tree/old" 2>/dev/null || true; rm -rf "$tree
 build() {
   say "building $(git -C "$1" log -1 --format='%h %s')"
   (cd "$1" && CGO_ENABLED=0 go build -buildvcs=false -o "$2/" ./functions ./gateway && go build -buildvcs=false -o "$2/" ./processor)
+  [ "$what" != function ] || "$1/deploy/lambda.sh" own "$2/lambda"
 }
 git worktree add --quiet --detach "$tree/old" "$commit"
 build "$tree/old" "$out/old"
@@ -46,6 +48,9 @@ measure() {
     latency) programs=(-processor "$out/$side/processor" -functions "$out/$side/functions") ;;
     gateway) programs=(-processor "$out/$side/processor" -gateway "$out/$side/gateway" -who ours) ;;
     restore) programs=(-processor "$out/$side/processor" -runs 1) ;;
+    takeover) programs=(-processor "$out/$side/processor") ;;
+    videos) programs=(-gateway "$out/$side/gateway") ;;
+    function) programs=(-bootstrap "$out/$side/lambda/bootstrap") ;;
   esac
   if [ "$what" = gateway ]; then
     deploy/bench-gateway.sh "${programs[@]}" "$@"

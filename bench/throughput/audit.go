@@ -34,6 +34,8 @@ func audit(ctx context.Context, o options, n names) error {
 			if err != nil {
 				return fmt.Errorf("audit: %w", err)
 			}
+			program.PrintLine(os.Stdout, "Audit", program.Value{N: time.Since(began).Seconds(), Unit: "s"},
+				program.Value{N: used.Seconds(), Unit: "cpu-s"}, program.Value{N: float64(peak >> 20), Unit: "peak-MB"})
 			return nil
 		case <-time.After(50 * time.Millisecond):
 			peak = max(peak, program.Peak(cmd.Process.Pid)) // Peak returns 0 once the process has ended
