@@ -51,7 +51,7 @@ func buildRelease(t *testing.T, release string, programs ...string) string {
 
 // TestUpgrade begins with a fleet of the last release. Under load, it upgrades the
 // processes to this version one by one, and then downgrades them again. Each version must be able to
-// use the stores and the changelog that the other version has written. One processor loses its store
+// use or rebuild the stores of the other version, and to read its changelog. One processor loses its store
 // in the upgrade and again in the downgrade, and must restore the store from the changelog.
 // The counts are checked by the judge, and by "counter audit" of each version.
 func TestUpgrade(t *testing.T) {

@@ -35,8 +35,9 @@ type Processor struct {
 
 	id string
 	// admin lists the addresses at which the process may serve its health. The addresses come from the
-	// metadata of committed offsets. Some may be outdated: after a takeover, a partition's committed
-	// offset carries the previous owner's address until this process commits an offset of its own.
+	// metadata of committed offsets; if there are none, [Config.AdminPort] on the process's host is tried.
+	// Some addresses may be outdated: after a takeover, a partition's committed offset carries the
+	// previous owner's address until this process commits an offset of its own.
 	admin []adminPlace
 }
 

@@ -16,7 +16,8 @@ import (
 // instance of the Lambda. So after a few failures in a row, likes are refused at once.
 // Only a few requests, called probes, are still sent to Kafka, to find out whether it stores likes
 // again. The breaker does not check Kafka in the background, since Lambda freezes a process between
-// requests. Instead, just before the breaker lets a probe through, it checks whether any broker answers.
+// requests. Instead, before the breaker lets a probe through, it checks whether any broker answers. It skips this
+// check if a broker answered less than probePause ago.
 const (
 	// failuresInRow is the number of failed requests in a row after which the API refuses requests
 	// at once. There is one exception: if a like was stored less than Config.Deadline/2 ago, the API keeps

@@ -73,9 +73,9 @@ func newProducer(cfg Config, m *metrics) (*producer, error) {
 
 // begin returns the Kafka client for a like, and a context with the like's deadline. The argument
 // 'start' is when the like arrived. Time is divided into rounds of Config.Deadline/64. Likes that are sent in
-// the same round share one context, so that they need only one timer. A like gets a context of its own if its
-// deadline is earlier than the shared context's deadline. That happens if the like has already spent time in
-// [producer.tryReach], or if its Lambda invocation is about to time out.
+// the same round share one context, so that they need only one timer. A like gets a context of its own if it
+// has already waited for longer than a round, for example in [producer.tryReach], or if its Lambda invocation
+// is about to time out. The shared context would end too late for such a like.
 func (p *producer) begin(
 	ctx context.Context, start time.Time,
 ) (life context.Context, stop func(), client *kgo.Client, err error) {

@@ -52,7 +52,7 @@ func (r *partitionRun) outOfRange(ctx context.Context) error {
 	}
 	// The broker does not know the leader epoch of the last record that was read. So the task cannot find out at which
 	// offset the loss began. The task therefore continues at the partition's end. Nothing is counted twice that way,
-	// because no counted record lies after the end.
+	// because every counted record that still exists lies before the end.
 	r.move(next, end, window.NoEpoch)
 	return nil
 }

@@ -32,8 +32,8 @@ type Follower struct {
 
 	// rows is the offset after the last record that is not a position; rowsEpoch is that record's leader epoch. A batch
 	// that keeps the store's old position writes this offset into the head. Such a batch must not write the offset
-	// after a position record. Otherwise a starting task would compare that record with the store's old position, find
-	// that they differ, and conclude that the store belongs to another changelog.
+	// after a newer position record. Otherwise a starting task would compare that record with the store's old position,
+	// find that they differ, and conclude that the store belongs to another changelog.
 	rows      int64
 	rowsEpoch int32
 
