@@ -62,7 +62,7 @@ def permissions():
                 full.append(next(each for each in reversed(full) if "-" not in each) + name)
         return full
 
-    nine = names(re.search(r"The nine topics are (.*?):\n", section)[1])
+    nine = names(re.search(r'"the nine topics" are (.*?):\n', section)[1])
     groups = names(re.search(r"\| (groups .*?) \|", section)[1])
     table, program = collections.defaultdict(set), None
     for first, resource, operations in re.findall(r"(?m)^\| (.*?) ?\| (.*?) \| (.*?) \|$", section)[1:]:
