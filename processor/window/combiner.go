@@ -60,24 +60,17 @@ type Combiner struct {
 
 	keysFrom int64 // set by TakeKeys: the keys of all records before this offset are already remembered
 
-	videos  knownVideos // kept across commits
-	sums    map[likes.Pane]*sum
-	last    lastSum
-	spare   []*sum // sums of earlier commits, kept for reuse
-	count   int    // number of sums, one per video and pane; likes and unlikes are separate sums
-	most    int    // upper bound of the field count
-	known   int    // [Combiner.reset] forgets all videos once this many are known; known >= most
-	crowded bool   // true if there are too many panes, or if panes times known videos is too large
+	videos knownVideos // kept across commits
+	sums   sums
+	last   lastPane
+	most   int // upper bound of the number of sums
+	known  int // [Combiner.reset] forgets all videos once this many are known; known >= most
 }
 
-// sum holds the likes and the unlikes of one pane.
-type sum struct{ likes, unlikes column }
-
-// lastSum is the sum that the last like was added to. The next like nearly
-// always belongs to the same pane.
-type lastSum struct {
-	*sum
-	from, length int64 // start and length of the sum's pane, in ms
+// lastPane is the pane of the last like. The next like nearly always belongs to the same pane.
+type lastPane struct {
+	index        int32 // see [sums.pane]
+	from, length int64 // in ms
 }
 
 // NewCombiner returns a Combiner that continues at pos.
@@ -92,9 +85,7 @@ func NewCombiner(cfg CombinerConfig, pos IngestionPosition) *Combiner {
 	}
 	return &Combiner{
 		cfg: cfg, pos: pos, flushed: pos, newest: newest, resume: slices.Clone(cfg.Resume),
-		videos: newKnownVideos(),
-		sums:   make(map[likes.Pane]*sum),
-		most:   known, known: known,
+		videos: newKnownVideos(), most: known, known: known,
 	}
 }
 
@@ -102,8 +93,9 @@ func NewCombiner(cfg CombinerConfig, pos IngestionPosition) *Combiner {
 // raise the limit above CombinerConfig.MaxSums.
 func (c *Combiner) Limit(n int) { c.most = min(n, c.known) }
 
-// Sums returns the number of sums since the last Flush. Likes and unlikes are separate sums.
-func (c *Combiner) Sums() int { return c.count }
+// Sums returns the number of sums since the last Flush. A sum holds the likes and
+// unlikes of one video in one pane.
+func (c *Combiner) Sums() int { return len(c.sums.list) }
 
 // Next returns the lowest offset that Add or Skip accepts. If the topic no longer
 // has a record there, the caller continues with the first record after that offset.
@@ -138,26 +130,24 @@ func (c *Combiner) AddLikes(offset, eventTime int64, value []byte, h *likes.Head
 func (c *Combiner) add(offset, eventTime int64, value []byte, n int64) error {
 	c.Skip(offset)
 	eventTime = c.see(eventTime)
-	video, hash, ok := c.videos.number(value)
-	if !ok {
+	video, hash := c.videos.find(value)
+	if video == nil {
 		if err := likes.CheckVideoID(value); err != nil {
 			return err
 		}
 		video = c.videos.learn(value, hash, c.cfg.RepartitionPartitions)
-		c.crowd()
 	}
-	if c.resume != nil && c.has(c.videos.list[video].to, offset) {
+	if c.resume != nil && c.has(video.to, offset) {
 		return nil
 	}
 	if uint64(eventTime-c.last.from) >= uint64(c.last.length) {
-		c.last = c.sumOf(eventTime)
+		p, length := likes.PaneOf(eventTime, c.pos.Pane), c.pos.Pane.Milliseconds()
+		c.last = lastPane{c.sums.pane(p), int64(p) * length, length}
 	}
-	sums := &c.last.likes
-	if n < 0 {
-		sums, n = &c.last.unlikes, -n
-	}
-	if sums.add(video, uint64(n), len(c.videos.list)) {
-		c.count++
+	if t := c.sums.of(video, c.last.index); n < 0 {
+		t.unlikes += uint64(-n)
+	} else {
+		t.likes += uint64(n)
 	}
 	return nil
 }
@@ -234,16 +224,9 @@ func (c *Combiner) AdvanceWatermark(ms int64) {
 
 // Full reports whether the Combiner holds as many sums, panes or videos as it may.
 // If so, the caller must call Flush before the next Add.
-func (c *Combiner) Full() bool { return c.count >= c.most || c.crowded }
-
-// crowd updates the field crowded after a new pane or a new video. Each pane may allocate an
-// entry for every known video (see [column]), even if the pane has few likes. In a backlog with many panes, these
-// entries could take several times the memory that is meant for the sums. So crowd sets the field, which makes the
-// Combiner full, before that happens.
-func (c *Combiner) crowd() {
-	const usual, places = 8, 16 // usual number of panes; column entries that are allowed per sum
-	panes := len(c.sums)
-	c.crowded = panes >= maxSumPanes || max(panes, usual)*len(c.videos.list) >= places*c.known
+func (c *Combiner) Full() bool {
+	// While the Combiner resumes, it learns videos that get no sum. So the videos need a bound of their own.
+	return c.Sums() >= c.most || len(c.sums.panes) >= maxSumPanes || c.videos.count >= 2*c.known
 }
 
 // Dirty reports whether there is anything to write: since the last Flush, a
@@ -303,25 +286,10 @@ func (c *Combiner) encode(partitions int) [][][]byte {
 		if c.resume != nil {
 			c.resumeAt(i, &writers[i].head)
 		}
-		writers[i].size = min(c.count*typicalDelta/c.cfg.RepartitionPartitions+maxHead, limit+maxHead)
+		writers[i].size = min(c.Sums()*typicalDelta/c.cfg.RepartitionPartitions+maxHead, limit+maxHead)
 	}
-	panes := make([]likes.Pane, 0, len(c.sums))
-	for p := range c.sums {
-		panes = append(panes, p)
-	}
-	slices.Sort(panes)
-	for _, p := range panes {
-		t := c.sums[p]
-		for _, n := range t.likes.touched {
-			v := c.videos.list[n]
-			writers[v.to].add(p, c.videos.id(v), Count{Likes: t.likes.sums[n], Unlikes: t.unlikes.of(n)})
-		}
-		for _, n := range t.unlikes.touched {
-			if t.likes.of(n) == 0 {
-				v := c.videos.list[n]
-				writers[v.to].add(p, c.videos.id(v), Count{Unlikes: t.unlikes.sums[n]})
-			}
-		}
+	for p, t := range c.sums.all() {
+		writers[t.to].add(p, c.videos.id(t.id), Count{Likes: t.likes, Unlikes: t.unlikes})
 	}
 	batches := make([][][]byte, c.cfg.RepartitionPartitions)
 	for i := range writers {
@@ -330,46 +298,10 @@ func (c *Combiner) encode(partitions int) [][][]byte {
 	return batches
 }
 
-// maxSpareSums bounds the sums that are kept for reuse. The likes of one commit
-// lie in one pane, or in two around a pane's end.
-const maxSpareSums = 2
-
 func (c *Combiner) reset() {
-	forget := len(c.videos.list) >= c.known
-	for p, t := range c.sums {
-		delete(c.sums, p)
-		if forget || len(c.spare) == maxSpareSums {
-			continue
-		}
-		t.likes.reset()
-		t.unlikes.reset()
-		c.spare = append(c.spare, t)
-	}
-	c.count, c.last, c.crowded = 0, lastSum{}, false
-	if forget {
+	c.sums.reset()
+	c.last = lastPane{}
+	if c.videos.count >= c.known {
 		c.videos.forget()
-		c.spare = nil
 	}
-}
-
-// sumOf returns the sum of the pane that an event time is in.
-func (c *Combiner) sumOf(eventTime int64) lastSum {
-	p := likes.PaneOf(eventTime, c.pos.Pane)
-	t := c.sums[p]
-	if t == nil {
-		t = c.newSum()
-		c.sums[p] = t
-		c.crowd()
-	}
-	length := c.pos.Pane.Milliseconds()
-	return lastSum{t, int64(p) * length, length}
-}
-
-func (c *Combiner) newSum() *sum {
-	if n := len(c.spare); n > 0 {
-		t := c.spare[n-1]
-		c.spare = c.spare[:n-1]
-		return t
-	}
-	return &sum{}
 }

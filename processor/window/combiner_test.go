@@ -2,6 +2,7 @@ package window_test
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"runtime"
 	"testing"
 
@@ -9,9 +10,46 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// In a backlog, a pane may have few likes and still allocate an entry
-// for every known video. The combiner reports that it is full
-// before these entries take more memory than is allowed for its sums.
+// A commit has one delta for each video and pane, with the panes in ascending order, however the likes were ordered.
+// The videos are known from earlier commits, or were forgotten in between.
+func TestOneDeltaPerVideoAndPane(t *testing.T) {
+	type key struct {
+		pane  likes.Pane
+		video string
+	}
+	rng := rand.New(rand.NewPCG(1, 2))
+	c := window.NewCombiner(window.CombinerConfig{RepartitionPartitions: 1, MaxSums: 60}, window.IngestionPosition{Identity: modelIdentity})
+	for commit := range 500 {
+		want := make(map[key]window.Count)
+		panes, videos := 1+rng.IntN(5), 1+rng.IntN(80)
+		for n := 1 + rng.IntN(200); n > 0 && !c.Full(); n-- {
+			k := key{likes.Pane(rng.IntN(panes)), fmt.Sprint("v", rng.IntN(videos))}
+			if err := c.Add(c.Next(), int64(k.pane)*modelPane.Milliseconds(), []byte(k.video)); err != nil {
+				t.Fatal(err)
+			}
+			want[k] = window.Count{Likes: want[k].Likes + 1}
+		}
+		batch, err := window.ParseBatch(c.Flush(1).Batches[0][0])
+		if err != nil {
+			t.Fatal(err)
+		}
+		pane := likes.Never
+		for d := range batch.Deltas() {
+			k := key{d.Pane, string(d.ID)}
+			if d.Pane < pane || d.Count != want[k] {
+				t.Fatalf("commit %d: delta %v of %v follows pane %d, want %v", commit, d.Count, k, pane, want[k])
+			}
+			pane = d.Pane
+			delete(want, k)
+		}
+		if len(want) > 0 {
+			t.Fatalf("commit %d lacks the deltas %v", commit, want)
+		}
+	}
+}
+
+// In a backlog, a commit may have many panes with few likes each. Such panes take
+// no more memory than is allowed for the sums, however many videos the combiner knows.
 func TestQuietPanesTakeNoMoreMemory(t *testing.T) {
 	const sums, sumBytes = 10_000, 160 // a processor budgets sumBytes of memory for each sum
 	c := window.NewCombiner(window.CombinerConfig{RepartitionPartitions: 1, MaxSums: sums}, window.IngestionPosition{Identity: modelIdentity})

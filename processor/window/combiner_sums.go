@@ -1,0 +1,83 @@
+package window
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+
+	"distributed-counter/likes"
+)
+
+// sums holds the likes and unlikes of one commit, with one sum for each video and pane that has any. Its memory
+// depends only on the number of sums, not on how they are spread over videos and panes.
+type sums struct {
+	list  []sum      // in the order in which they were created
+	panes []paneSums // likewise
+}
+
+// sum holds the likes and the unlikes of one video in one pane. It cannot overflow in practice, because an overflow
+// would take 2⁴⁴ records in one commit.
+type sum struct {
+	likes, unlikes uint64
+	id             idPlace
+	to             int32 // repartition partition
+	pane           int32 // index in sums.panes
+	earlier        int32 // index of the video's previous sum, or noSum
+}
+
+const noSum = -1
+
+// paneSums locates the sums of a pane: they are all in list[from:end]. If likes
+// are out of order, that range also has sums of other panes.
+type paneSums struct {
+	number    likes.Pane
+	from, end int32
+}
+
+// pane returns the index of a pane. It adds the pane if it is new.
+func (s *sums) pane(number likes.Pane) int32 {
+	i := slices.IndexFunc(s.panes, func(p paneSums) bool { return p.number == number })
+	if i < 0 {
+		i = len(s.panes)
+		s.panes = append(s.panes, paneSums{number, int32(len(s.list)), int32(len(s.list))})
+	}
+	return int32(i)
+}
+
+// of returns the sum of a video in the pane with the given index. It adds the sum if it is new. The result
+// is valid until the next call.
+func (s *sums) of(v *knownVideo, pane int32) *sum {
+	// An index from an earlier commit is beyond the list, or points to a sum of another video. So the
+	// videos need not be visited when the sums are reset.
+	newest := v.sum
+	if int(newest) >= len(s.list) || s.list[newest].id != v.id {
+		newest = noSum
+	}
+	p := &s.panes[pane]
+	for i := newest; i >= p.from; i = s.list[i].earlier {
+		if s.list[i].pane == pane {
+			return &s.list[i]
+		}
+	}
+	v.sum = int32(len(s.list))
+	s.list = append(withRoom(s.list, 1), sum{id: v.id, to: v.to, pane: pane, earlier: newest})
+	p.end = v.sum + 1
+	return &s.list[v.sum]
+}
+
+// all returns all sums with their panes, in ascending order of the panes.
+func (s *sums) all() iter.Seq2[likes.Pane, *sum] {
+	return func(yield func(likes.Pane, *sum) bool) {
+		byNumber := func(a, b paneSums) int { return cmp.Compare(a.number, b.number) }
+		for _, p := range slices.SortedFunc(slices.Values(s.panes), byNumber) {
+			for i := p.from; i < p.end; i++ {
+				if t := &s.list[i]; s.panes[t.pane].number == p.number && !yield(p.number, t) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// reset drops all sums, and keeps their memory.
+func (s *sums) reset() { s.list, s.panes = s.list[:0], s.panes[:0] }
