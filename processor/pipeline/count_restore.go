@@ -158,7 +158,7 @@ func (t *countTask) follow(ctx context.Context, r *leadership, head *state.Head)
 	if head.Changelog == 0 {
 		from = kgo.NewOffset().AtStart()
 	}
-	sub := t.w.reader.subscribeBriefly(topic, t.partition, from)
+	sub := t.w.reader.subscribeBriefly(topic, t.partition, from, 0)
 	defer sub.close()
 	var f *state.Follower
 	if !t.leads() {

@@ -122,7 +122,8 @@ func (r *partitionRun) read(ctx context.Context) (err error) {
 	pos := r.combiner.Position()
 	// The epoch lets the client detect that the broker has lost records before this
 	// offset, even if new records have since taken the lost offsets.
-	r.sub = r.w.likesReader.subscribeBriefly(topic, r.partition, kgo.NewOffset().At(pos.Next).WithEpoch(pos.Epoch))
+	from := kgo.NewOffset().At(pos.Next).WithEpoch(pos.Epoch)
+	r.sub = r.w.likesReader.subscribeBriefly(topic, r.partition, from, r.w.unread(topic, r.partition, pos.Next))
 	defer r.sub.close()
 	r.rest, r.unreadable, r.fetchedAt, r.expected = nil, nil, time.Now(), 0
 	timer := time.NewTimer(0)

@@ -170,11 +170,11 @@ func (r *reader) deliver(ctx context.Context, fetches kgo.Fetches) (full bool) {
 }
 
 // between lets the polling goroutine call f between two polls. It returns when f
-// has returned or the reader has ended.
-func (r *reader) between(f func()) {
+// has returned or the reader has ended. The context that f gets ends with the reader.
+func (r *reader) between(f func(ctx context.Context)) {
 	called := make(chan struct{})
 	r.mu.Lock()
-	r.queue = append(r.queue, func(context.Context) { f(); close(called) })
+	r.queue = append(r.queue, func(ctx context.Context) { f(ctx); close(called) })
 	r.wake()
 	r.mu.Unlock()
 	select {
@@ -186,20 +186,26 @@ func (r *reader) between(f func()) {
 // subscribe starts to read a partition. The partition must not have another subscription. The caller closes the
 // subscription.
 func (r *reader) subscribe(topic string, partition int32, from kgo.Offset) *subscription {
-	return r.open(topic, partition, from, false)
+	return r.open(topic, partition, from, false, 0)
 }
 
-func (r *reader) open(topic string, partition int32, from kgo.Offset, brief bool) *subscription {
+// open does the work of subscribe and subscribeBriefly.
+func (r *reader) open(topic string, partition int32, from kgo.Offset, brief bool, unread int64) *subscription {
 	at := from.EpochOffset()
 	sub := &subscription{r: r, at: topicPartition{topic, partition}, next: at.Offset, epoch: at.Epoch,
 		brief: brief, ready: make(chan struct{}, 1), room: make(chan struct{}, 1)}
-	r.between(func() {
+	r.between(func(ctx context.Context) {
 		r.mu.Lock()
 		if r.subs[sub.at] != nil {
 			panic(fmt.Sprintf("pipeline: second subscription to %s/%d", topic, partition))
 		}
 		r.subs[sub.at] = sub
 		r.mu.Unlock()
+		if unread >= backlogAtStart && sub.mayReadBacklog() {
+			sub.around = true
+			r.around.Go(func() { sub.readBacklog(ctx) })
+			return
+		}
 		r.cl.AddConsumePartitions(map[string]map[int32]kgo.Offset{topic: {partition: from}})
 	})
 	return sub

@@ -17,6 +17,9 @@ import (
 const (
 	// backlogFrom is how many offsets a partition must be behind before it is read with single requests.
 	backlogFrom = 50_000
+	// backlogAtStart replaces backlogFrom for a new subscription. It is lower, because the client has not begun to
+	// read the partition, and so need not be interrupted.
+	backlogAtStart = 5_000
 	// backlogAhead is how many responses may wait for the task.
 	backlogAhead = 2
 	// backlogPause is how long a partition is left to the Kafka client after a single request for it has failed.
@@ -25,21 +28,22 @@ const (
 
 // subscribeBriefly is like subscribe, but the kgo.Record structs of a fetch may be reused once the
 // task takes the next fetch. The bytes of the records' keys and values stay valid.
-func (r *reader) subscribeBriefly(topic string, partition int32, from kgo.Offset) *subscription {
-	return r.open(topic, partition, from, true)
+// The argument unread estimates how many offsets wait to be read; it is 0 if that is not known.
+func (r *reader) subscribeBriefly(topic string, partition int32, from kgo.Offset, unread int64) *subscription {
+	return r.open(topic, partition, from, true, unread)
 }
 
 // farBehind reports whether the client's last fetch shows that the partition is so far behind
 // that single requests should take over. The polling goroutine calls it.
 func (s *subscription) farBehind(p *kgo.FetchPartition) bool {
-	if !s.brief || s.r.inZone || p.Err != nil || len(p.Records) == 0 {
-		return false
-	}
-	if p.LastStableOffset-p.Records[len(p.Records)-1].Offset < backlogFrom {
-		return false
-	}
+	return p.Err == nil && len(p.Records) > 0 &&
+		p.LastStableOffset-p.Records[len(p.Records)-1].Offset >= backlogFrom && s.mayReadBacklog()
+}
+
+// mayReadBacklog reports whether [subscription.readBacklog] is allowed to read the partition.
+func (s *subscription) mayReadBacklog() bool {
 	left, found := s.r.leftToClient.Load(s.at)
-	return !found || time.Since(left.(time.Time)) >= backlogPause
+	return s.brief && !s.r.inZone && (!found || time.Since(left.(time.Time)) >= backlogPause)
 }
 
 // leaveToClient turns off [subscription.readBacklog] for the partition until backlogPause has passed. This also applies

@@ -100,3 +100,49 @@ func TestBacklog(t *testing.T) {
 		})
 	}
 }
+
+// A task that starts with a backlog reads it with single requests from the first like on. The client's
+// consumer would allocate an object for each record of its first fetch, which may be the whole backlog.
+func TestBacklogAtStart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const backlog = 6000
+		cluster, cfg, network := clusterWith(t, nil, 9092)
+		stop := start(t, cfg) // creates the topics
+		time.Sleep(10 * time.Second)
+		stop()
+		cl, err := kgo.NewClient(kgo.SeedBrokers(cfg.Brokers...), kgo.Dialer(network.DialContext),
+			kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerBatchCompression(kgo.NoCompression()))
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer cl.Close()
+		for range backlog {
+			cl.Produce(t.Context(), &kgo.Record{Topic: cfg.Topics.Ingestion, Value: []byte("cat")}, nil)
+		}
+		if err := cl.Flush(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		ingestion := cluster.TopicInfo(cfg.Topics.Ingestion).TopicID
+		var byConsumer atomic.Bool
+		cluster.ControlKey(kmsg.Fetch.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+			req := r.(*kmsg.FetchRequest)
+			for _, topic := range req.Topics {
+				for _, p := range topic.Partitions {
+					if req.MaxWaitMillis > 0 && topic.TopicID == ingestion && p.Partition == 0 && p.FetchOffset < backlog {
+						byConsumer.Store(true)
+					}
+				}
+			}
+			return nil, nil, false
+		})
+		cfg.Metrics = prometheus.NewRegistry()
+		defer start(t, cfg)()
+		time.Sleep(30 * time.Second)
+		if got := counters(t, cfg)["likes_counted_total"]; got != backlog {
+			t.Errorf("%v likes were counted, want %v", got, backlog)
+		}
+		if byConsumer.Load() {
+			t.Error("the client's consumer fetched likes of the backlog")
+		}
+	})
+}

@@ -166,7 +166,7 @@ func (s *subscription) close() {
 	if closed {
 		return
 	}
-	s.r.between(func() {
+	s.r.between(func(context.Context) {
 		s.r.mu.Lock()
 		delete(s.r.subs, s.at)
 		s.r.mu.Unlock()

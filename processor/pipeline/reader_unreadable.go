@@ -118,7 +118,7 @@ func (s *subscription) readOn(next int64) {
 	s.mu.Lock()
 	from := kgo.NewOffset().At(next).WithEpoch(s.epoch)
 	s.mu.Unlock()
-	s.r.between(func() {
+	s.r.between(func(context.Context) {
 		s.r.mu.Lock()
 		current := s.r.subs[s.at] == s
 		s.r.mu.Unlock()

@@ -87,6 +87,7 @@ type worker struct {
 	ingestionPartitions atomic.Int32              // number of ingestion partitions that are summed
 	limits              batchLimits
 	holdUps             holdUps
+	lastLook            atomic.Pointer[look]   // nil until the brokers have answered
 	hidden              atomic.Pointer[holdUp] // the reason why consumers cannot read newly published counts, or nil
 	away                atomic.Bool            // true while no broker answers; [worker.watch] logs the outage
 	jobs                backgroundJobs

@@ -28,6 +28,17 @@ func offsetOf(l kadm.ListedOffsets, topic string, partition int32) (int64, bool)
 	return o.Offset, ok && o.Err == nil
 }
 
+// unread estimates how many offsets of a partition can be read from the offset next on. It sends no
+// request, but uses the last look. It returns 0 if that look does not have the partition.
+func (w *worker) unread(topic string, partition int32, next int64) int64 {
+	if l := w.lastLook.Load(); l != nil {
+		if stable, ok := offsetOf(l.stable, topic, partition); ok {
+			return max(stable-next, 0)
+		}
+	}
+	return 0
+}
+
 // lookTimeout is the base timeout of [worker.look]. That method extends the timeout for slow brokers. The base is
 // short, since the watermarks of partitions without traffic advance only after the method has returned. With a long
 // timeout, one unreachable broker would delay all these watermarks.
@@ -77,6 +88,7 @@ func (w *worker) watch(ctx context.Context, members []*member, fatal chan<- erro
 		}
 		if err == nil {
 			answered = time.Now()
+			w.lastLook.Store(&l)
 			w.cfg.Health.Set("kafka", nil)
 			if outage.over() {
 				w.cfg.Log.Info("Kafka answers again")
