@@ -63,6 +63,22 @@ func (c *brokerClock) between(t time.Time) (earliest, latest time.Time) {
 	return earliest, latest
 }
 
+// stamp returns the timestamp for the records that are written now. It is the time of our clock,
+// moved close to the brokers' time if the two differ. A timestamp far in the future would keep a
+// topic from being compacted until then, and Kafka 4 refuses a timestamp that is an hour ahead.
+func (c *brokerClock) stamp() time.Time {
+	now := time.Now()
+	earliest, latest, _ := c.at(now)
+	switch ours, most := now.Add(c.wrong).Round(0), latest.Add(minJump); {
+	case ours.Before(earliest):
+		return earliest
+	case ours.After(most):
+		return most
+	default:
+		return ours
+	}
+}
+
 // toOurs returns what our clock shows when the brokers' clock shows t.
 func (c *brokerClock) toOurs(t time.Time) time.Time {
 	c.mu.Lock()

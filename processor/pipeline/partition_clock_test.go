@@ -21,13 +21,16 @@ import (
 
 // appendTimes makes a cluster stamp records with its own time. kfake does this only for batches with the flag
 // LogAppendTime, so appendTimes sets that flag in each produce request. kfake does not update the batch's checksum for
-// the new time, so readers must not verify checksums.
+// the new time, so appendTimes writes that time in advance. Readers should still not verify checksums, since the
+// fake clock may advance before kfake handles the request.
 func appendTimes(cluster *kfake.Cluster) {
 	cluster.ControlKey(int16(kmsg.Produce), func(r kmsg.Request) (kmsg.Response, error, bool) {
 		cluster.KeepControl()
 		for _, topic := range r.(*kmsg.ProduceRequest).Topics {
 			for _, p := range topic.Partitions {
 				p.Records[22] |= 0x08
+				binary.BigEndian.PutUint64(p.Records[27:], uint64(time.Now().UnixMilli())) // the first timestamp
+				binary.BigEndian.PutUint64(p.Records[35:], uint64(time.Now().UnixMilli())) // the greatest one
 				binary.BigEndian.PutUint32(p.Records[17:], crc32.Checksum(p.Records[21:], crc32.MakeTable(crc32.Castagnoli)))
 			}
 		}
@@ -149,4 +152,46 @@ func TestBrokersClockJumps(t *testing.T) {
 			t.Fatal(err)
 		}
 	})
+}
+
+// The timestamps of counts stay near the brokers' time, even if the processor's clock is hours off.
+func TestTimestampsWithAWrongClock(t *testing.T) {
+	for _, wrong := range []time.Duration{-2 * time.Hour, 2 * time.Hour} {
+		synctest.Test(t, func(t *testing.T) {
+			cluster, cfg, network := clusterWith(t, nil, 9092)
+			compared := time.Now().Add(10 * time.Second) // by then, the processor has compared the clocks
+			var batches atomic.Int64
+			cluster.ControlKey(kmsg.Produce.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+				if time.Now().Before(compared) {
+					return nil, nil, false
+				}
+				for _, topic := range r.(*kmsg.ProduceRequest).Topics {
+					var b kmsg.RecordBatch
+					_ = b.ReadFrom(topic.Partitions[0].Records) // a failure shows as a wrong timestamp
+					if off := time.Until(time.UnixMilli(b.FirstTimestamp)); off.Abs() > 10*time.Second {
+						t.Errorf("with a clock that is off by %v, a timestamp is off by %v", wrong, off)
+					}
+					batches.Add(1)
+				}
+				return nil, nil, false
+			})
+			appendTimes(cluster) // after the check above, since it replaces the timestamps
+			cfg.Client, cfg.ClockWrong = append(cfg.Client, kgo.DisableFetchCRCValidation()), wrong
+			defer start(t, cfg)()
+			time.Sleep(time.Until(compared))
+			cl, err := kgo.NewClient(kgo.SeedBrokers(cfg.Brokers...), kgo.Dialer(network.DialContext))
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer cl.Close()
+			like := &kgo.Record{Topic: cfg.Topics.Ingestion, Value: []byte("cat")}
+			if err := cl.ProduceSync(t.Context(), like).FirstErr(); err != nil {
+				t.Fatal(err)
+			}
+			time.Sleep(2 * time.Minute)
+			if n := counters(t, cfg)["likes_final_counts_total"]; n == 0 || batches.Load() == 0 {
+				t.Errorf("%v final counts were published in %d batches, want some", n, batches.Load())
+			}
+		})
+	}
 }

@@ -19,6 +19,7 @@ type producer struct {
 	cl     *kgo.Client
 	txn    *transaction.Producer
 	limits *batchLimits
+	clock  *brokerClock
 	most   func(topic string) int32 // size of the largest batch, in bytes
 	yields func() bool              // reports whether another process is taking over the task
 	// records holds the records of the transaction under way. Between transactions, it collects the next records.
@@ -61,7 +62,8 @@ func (w *worker) newProducer(ctx context.Context, stage, id string) (*producer, 
 		}
 		return nil, fmt.Errorf("fence %s: %w", id, err)
 	}
-	return &producer{cl: cl, txn: txn, limits: limits, most: most, yields: func() bool { return false }}, nil
+	never := func() bool { return false }
+	return &producer{cl: cl, txn: txn, limits: limits, clock: w.clock, most: most, yields: never}, nil
 }
 
 // close closes the producer and abandons its open transaction.
@@ -74,7 +76,7 @@ var errNotCommitted = errors.New("transaction not committed")
 // begin returns an empty set of records for the next transaction. The caller adds records,
 // and then calls [producer.end]. The previous transaction must have ended before begin is called.
 func (p *producer) begin() *transaction.Records {
-	p.records.Reset(time.Now(), p.most)
+	p.records.Reset(p.clock.stamp(), p.most)
 	return &p.records
 }
 
