@@ -7,7 +7,7 @@ package state
 type Shared = rocksShared
 
 var (
-	NewShared     = newRocksShared
+	NewRealShared = newRocksShared
 	DestroyStore  = destroyStore
 	BlockChecksum = blockChecksum
 	CheckTable    = checkTable
@@ -15,6 +15,15 @@ var (
 )
 
 const IngestName = ingestName
+
+// NewShared is like newRocksShared, but a small write buffer makes even the small batches of tests count as large.
+func NewShared(c Config) *Shared {
+	s := newRocksShared(c)
+	if c.WriteBufferBytes > 0 {
+		s.ingestFrom = c.WriteBufferBytes / ingestShare
+	}
+	return s
+}
 
 // Property returns one of RocksDB's properties, such as "rocksdb.levelstats".
 func (r *rocksStore) Property(name string) string { return r.db.GetProperty(name) }

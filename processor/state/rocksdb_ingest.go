@@ -16,8 +16,10 @@ import (
 // A large write batch bypasses RocksDB's memtable: the store sorts the batch, writes it as a table, and
 // has RocksDB ingest that table. See docs/decisions/0040-large-batches-are-ingested.md.
 const (
-	// A batch is large if it would fill at least 1/ingestShare of a write buffer.
-	ingestShare = 4
+	// A batch is large if it would fill at least 1/ingestShare of a write buffer, and has at least
+	// leastIngested bytes. An ingestion waits for the disk several times, which does not pay off for less.
+	ingestShare   = 4
+	leastIngested = 1 << 20
 	// slowdownTables is the number of tables in level 0 at which RocksDB slows down writes, so that
 	// compactions can catch up. It is RocksDB's default.
 	slowdownTables = 20

@@ -37,16 +37,22 @@ func ingested(t *testing.T) (dir, table string) {
 	if err := errors.Join(writeHistory(s, 0, 3), s.Close()); err != nil {
 		t.Fatal(err)
 	}
+	if table = ingestedTable(t, dir); table == "" {
+		t.Fatal("no table was ingested")
+	}
+	return dir, table
+}
+
+// ingestedTable returns the path of the newest ingested table in a store's directory, or "" if there is none.
+func ingestedTable(t *testing.T, dir string) (table string) {
+	t.Helper()
 	tables, _ := filepath.Glob(filepath.Join(dir, "*.sst"))
 	for _, path := range tables {
 		if bytes.Contains(readFile(t, path), []byte("external_sst_file")) {
 			table = path
 		}
 	}
-	if table == "" {
-		t.Fatalf("none of the tables %q was ingested", tables)
-	}
-	return dir, table
+	return table
 }
 
 // put applies batch number n, which has the given number of videos and no position.
@@ -133,5 +139,24 @@ func TestIngestionsWaitForCompactions(t *testing.T) {
 	}
 	if s.Property("rocksdb.num-files-at-level0") != "20" || s.Property("rocksdb.num-files-at-level6") != "0" {
 		t.Errorf("want 20 tables, all in level 0, got:\n%s", s.Property("rocksdb.levelstats"))
+	}
+}
+
+// With many partitions, write buffers are small. A small batch is not ingested even then.
+func TestSmallBatchesAreNotIngested(t *testing.T) {
+	shared := state.NewRealShared(state.Config{WriteBufferBytes: 512 << 10, CacheBytes: 1 << 20})
+	defer shared.Close()
+	dir := t.TempDir()
+	s, err := shared.Open(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	put(t, s, 1, 1)
+	put(t, s, 2, 5000) // more than a quarter of the write buffer
+	if err := s.Close(); err != nil {
+		t.Fatal(err)
+	}
+	if table := ingestedTable(t, dir); table != "" {
+		t.Errorf("the table %s was ingested", table)
 	}
 }

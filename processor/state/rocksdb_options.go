@@ -70,7 +70,8 @@ func newRocksShared(c Config) *rocksShared {
 		ingest: grocksdb.NewDefaultIngestExternalFileOptions(),
 		env:    grocksdb.NewDefaultEnvOptions(),
 
-		closed: make(chan struct{}), writeBack: c.WriteBackBytes, ingestFrom: c.WriteBufferBytes / ingestShare,
+		closed: make(chan struct{}), writeBack: c.WriteBackBytes,
+		ingestFrom: max(c.WriteBufferBytes/ingestShare, leastIngested),
 	}
 	keepSmall(s.closed)
 	s.write.DisableWAL(true)
