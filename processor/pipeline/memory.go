@@ -25,8 +25,9 @@ type Memory struct {
 	// Videos bounds the memory for videos with unpublished likes, in all tasks of
 	// COUNT together. If the videos need more, they are counted in several parts. Zero means no limit.
 	Videos int
-	// Restore is the size up to which a task of COUNT collects changelog records before it applies them to
-	// its store. Large batches make a restore faster. By default, a task collects 10,000 records.
+	// Restore is the size of the changes that a task of COUNT collects from the changelog before it applies them
+	// to its store. Large batches make a restore faster. Whatever this size is, a batch holds at least 10,000
+	// records, or Config.PartRecords if that is less.
 	Restore int
 }
 

@@ -83,7 +83,8 @@ func divide(s settings.Settings) memory {
 		},
 	}
 	// A store's write-back buffers are empty during a restore, so the restore can use their memory.
-	m.pipeline.Restore = min(m.writeBack, mostWriteBuffer)
+	// A batch takes up to three times its size while it is collected and sorted.
+	m.pipeline.Restore = min(2*m.writeBack/3, mostWriteBuffer)
 	if n := s.StoreCacheMiB; n > 0 {
 		m.cache = n << 20
 	}
