@@ -201,6 +201,19 @@ type produceUpTo struct {
 
 func (r produceUpTo) MaxVersion() int16 { return r.version }
 
+// AppendTo encodes the request. It first makes room for all batches, since a buffer that grows
+// batch by batch would be copied many times.
+func (r produceUpTo) AppendTo(dst []byte) []byte {
+	const overhead = 32 // of a batch, in bytes; if it is too low, the buffer just grows once more
+	size := len(*r.TransactionID) + overhead
+	for _, t := range r.Topics {
+		for _, p := range t.Partitions {
+			size += len(p.Records) + overhead
+		}
+	}
+	return r.ProduceRequest.AppendTo(slices.Grow(dst, size))
+}
+
 var errNoAnswer = errors.New("the broker's response to a produce request does not include the partition")
 
 // confirm looks for a partition's answer in resp. If the write succeeded, confirm marks
