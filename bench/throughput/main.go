@@ -38,10 +38,10 @@ func main() {
 	flag.StringVar(&o.work, "work", "zipf,viral,flat,keyed", "workloads")
 	flag.StringVar(&o.who, "who", "ceiling,ours",
 		"contestants, separated by commas; \"ours\" is our processor, "+
-			"and \"ceiling\" only reads likes and counts them in maps")
+			"\"ceiling\" only reads likes and counts them in maps, and \"floor\" only writes the final counts")
 	flag.StringVar(&o.dir, "dir", os.TempDir(), "folder for stores during a run")
 	flag.StringVar(&o.peers, "peers", "",
-		"folder with bench.sh, which runs contestants other than ceiling, ours and before")
+		"folder with bench.sh, which runs contestants other than ceiling, floor, ours and before")
 	flag.StringVar(&o.profile, "cpuprofile", "", "file for a CPU profile of the processor; each run replaces it")
 	flag.DurationVar(&o.profiled, "cputime", 10*time.Second, "length of the profile, which starts when the processor is ready")
 	flag.StringVar(&o.audit, "audit", "", "path of the command for operators, such as dist/counter; if set, it audits each run of our processor")

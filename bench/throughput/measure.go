@@ -75,11 +75,14 @@ func cmpBy(f func(result) int64) func(a, b result) int {
 // measure makes one run: it loads the topic, starts the contestant, waits for its
 // last row, and stops it.
 func measure(ctx context.Context, o options, w *workload, who, run string) (_ result, err error) {
-	if o.peers != "" && who != "ceiling" && who != "ours" && who != "before" {
+	if o.peers != "" && !slices.Contains([]string{"ceiling", "floor", "ours", "before"}, who) {
 		return measurePeer(ctx, o, w, who)
 	}
 	n := namesOf(run)
 	defer func() { err = errors.Join(err, drop(o, n)) }()
+	if who == "floor" {
+		return measureFloor(ctx, o, w, n)
+	}
 	if err := load(ctx, o, w, n.ingestion); err != nil {
 		return result{}, err
 	}
@@ -94,7 +97,7 @@ func measure(ctx context.Context, o options, w *workload, who, run string) (_ re
 		r.who = who
 		return r, err
 	}
-	return result{}, fmt.Errorf("contestant %q: expected ceiling, ours or before; others need -peers", who)
+	return result{}, fmt.Errorf("contestant %q: expected ceiling, floor, ours or before; others need -peers", who)
 }
 
 // measureCeiling measures a client that does the least possible work: it reads the likes and

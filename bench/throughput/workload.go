@@ -140,19 +140,31 @@ func (a *answer) add(minutes int, start time.Time, id []byte, count uint64) {
 
 var seed = maphash.MakeSeed()
 
-// expected returns the answer. The first call computes it, with a map per window.
+// expected returns the answer. The first call computes it.
 func (w *workload) expected() answer {
-	if w.answer.rows > 0 {
-		return w.answer
+	if w.answer.rows == 0 {
+		w.eachRow(func(r row) { w.answer.add(windows[r.window], r.start, []byte(r.id), r.count) })
 	}
-	a := &w.answer
-	for _, minutes := range windows {
+	return w.answer
+}
+
+// row is the final count of a video in a window.
+type row struct {
+	window int // index in windows
+	start  time.Time
+	id     string
+	count  uint64
+}
+
+// eachRow calls f for each row that a contestant has to write. It counts the likes with a map per window.
+func (w *workload) eachRow(f func(row)) {
+	for i, minutes := range windows {
 		length := time.Duration(minutes) * time.Minute
 		counts := make(map[string]uint64)
 		var start time.Time
 		flush := func() {
 			for id, n := range counts {
-				a.add(minutes, start, []byte(id), n)
+				f(row{i, start, id, n})
 			}
 			clear(counts)
 		}
@@ -168,7 +180,6 @@ func (w *workload) expected() answer {
 		})
 		flush()
 	}
-	return *a
 }
 
 func uuid(r *rand.Rand) []byte {
