@@ -3,7 +3,6 @@ package window
 import (
 	"bytes"
 	"hash/maphash"
-	"slices"
 
 	"distributed-counter/likes"
 )
@@ -98,5 +97,5 @@ func withRoom[T any](s []T, n int) []T {
 	if cap(s)-len(s) >= n {
 		return s
 	}
-	return slices.Grow(s, max(n, cap(s)))
+	return append(make([]T, 0, max(2*cap(s), len(s)+n)), s...)
 }
