@@ -19,7 +19,7 @@ const (
 	// A batch is large if it would fill at least 1/ingestShare of a write buffer, and has at least
 	// leastIngested bytes. An ingestion waits for the disk several times, which does not pay off for less.
 	ingestShare   = 4
-	leastIngested = 1 << 20
+	leastIngested = 512 << 10
 	// slowdownTables is the number of tables in level 0 at which RocksDB slows down writes, so that
 	// compactions can catch up. It is RocksDB's default.
 	slowdownTables = 20
