@@ -104,7 +104,8 @@ func (c *brokerClock) learn(stamp, before, after time.Time, jump time.Duration) 
 		skew = after.Sub(stamp)
 	}
 	earliest, _ := c.between(before)
-	_, latest := c.between(after)
+	least, latest := c.between(after)
+	uncertain := latest.Sub(least) > maxSkew // our clock was set, or this machine slept
 	if !c.ours.IsZero() && stamp.After(latest.Add(jump)) {
 		if c.jumped.IsZero() {
 			c.jumped = after
@@ -114,7 +115,7 @@ func (c *brokerClock) learn(stamp, before, after time.Time, jump time.Duration) 
 		}
 	}
 	c.jumped = time.Time{}
-	if c.ours.IsZero() || stamp.Before(earliest) || stamp.After(latest) {
+	if c.ours.IsZero() || uncertain || stamp.Before(earliest) || stamp.After(latest) {
 		c.ours, c.theirs = after, stamp
 	}
 	return skew

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+	"unsafe"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 )
@@ -63,6 +64,39 @@ func TestBrokerClock(t *testing.T) {
 			t.Errorf("the brokers' time, converted to this process's clock, is %v, want %v", got, want)
 		}
 	})
+}
+
+// If this machine's clock is set, it is uncertain how much time has passed. The next comparison ends the uncertainty.
+func TestOurClockIsSet(t *testing.T) {
+	for _, step := range []time.Duration{-2 * time.Hour, 2 * time.Hour} {
+		var c brokerClock
+		now := time.Now()
+		c.learn(now, now, now, minJump)
+		later := now.Add(clockInterval)
+		set := withWallClockSet(t, later, step)
+		if earliest, latest, _ := c.at(set); latest.Sub(earliest) != step.Abs() {
+			t.Fatalf("a step of %v leaves the brokers' time between %v and %v", step, earliest, latest)
+		}
+		c.learn(later, set, set, minJump)
+		if earliest, latest, _ := c.at(set); !earliest.Equal(later) || !latest.Equal(later) {
+			t.Errorf("after a step of %v and a comparison, the brokers' time is between %v and %v, want %v",
+				step, earliest, latest, later)
+		}
+	}
+}
+
+// withWallClockSet returns an instant with the same monotonic reading, but with another reading of the wall
+// clock. Package time cannot make such a value, so the function changes the monotonic reading in place.
+func withWallClockSet(t *testing.T, at time.Time, step time.Duration) time.Time {
+	set := at.Add(step)
+	(*struct {
+		wall      uint64
+		monotonic time.Duration
+	})(unsafe.Pointer(&set)).monotonic -= step
+	if set.Sub(at) != 0 || set.Round(0).Sub(at) != step {
+		t.Fatal("the layout of time.Time has changed")
+	}
+	return set
 }
 
 // A task does not start a second call of lookAtClock while the first call is under way, because
