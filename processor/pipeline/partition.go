@@ -120,7 +120,7 @@ const deletePositionsInterval = time.Minute
 func (r *partitionRun) read(ctx context.Context) (err error) {
 	topic := r.w.cfg.Topics.Ingestion
 	pos := r.combiner.Position()
-	// The epoch lets the client detect that the broker has lost records before this
+	// The epoch lets the reader detect that the broker has lost records before this
 	// offset, even if new records have since taken the lost offsets.
 	from := kgo.NewOffset().At(pos.Next).WithEpoch(pos.Epoch)
 	r.sub = r.w.likesReader.subscribeBriefly(topic, r.partition, from, r.w.unread(topic, r.partition, pos.Next))

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/recordbatch"
+	"distributed-counter/processor/window"
 )
 
 // reader reads partitions for tasks, with one client that is in no group. It
@@ -32,6 +33,8 @@ type reader struct {
 	around sync.WaitGroup // goroutines that run readAround or readBacklog
 	// ingestion is the name of the ingestion topic. It is set before the reader runs.
 	ingestion string
+	// ids holds the ids that the topics had when the worker started. It is complete before the first subscription.
+	ids map[string]window.TopicID
 	// beat returns the present commit interval. If it is set, the reader pauses its polling between
 	// two commits: see [pacer].
 	beat func() time.Duration

@@ -58,7 +58,11 @@ func (s *subscription) readBacklog(ctx context.Context) {
 	s.mu.Unlock()
 	_, leader, err := s.requests().locate(ctx, next, epoch)
 	for end := next + 1; err == nil && next < end; {
-		if !s.waitForTask(ctx, backlogAhead) {
+		ahead := backlogAhead
+		if s.r.memory.full() {
+			ahead = 1 // like the client, fetch only if no other response waits for the task
+		}
+		if !s.waitForTask(ctx, ahead) {
 			return
 		}
 		var got plainBatches

@@ -2,16 +2,21 @@ package pipeline_test
 
 import (
 	"fmt"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/race"
+	"distributed-counter/processor/pipeline"
+	"distributed-counter/processor/transaction"
+	"distributed-counter/processor/window"
 )
 
 // A backlog is read with single requests, which bypass the Kafka client's consumer. Each like is counted once, no
@@ -25,14 +30,7 @@ func TestBacklog(t *testing.T) {
 		topic  string
 		client func(...kgo.Opt) *kgo.Client
 	}
-	like := func(m middle, cl *kgo.Client, n int) {
-		for i := range n {
-			cl.Produce(m.Context(), &kgo.Record{Topic: m.topic, Value: fmt.Append(nil, "video ", i%50)}, nil)
-		}
-		if err := cl.Flush(m.Context()); err != nil {
-			m.Fatal(err)
-		}
-	}
+	like := func(m middle, cl *kgo.Client, n int) { likeOften(m.T, cl, m.topic, n) }
 	inTransaction := func(end kgo.TransactionEndTry) func(middle) {
 		return func(m middle) {
 			cl := m.client(kgo.TransactionalID("stranger"))
@@ -62,16 +60,7 @@ func TestBacklog(t *testing.T) {
 				time.Sleep(10 * time.Second)
 				stop()
 				m := middle{t, cfg.Topics.Ingestion, func(opts ...kgo.Opt) *kgo.Client {
-					cl, err := kgo.NewClient(append([]kgo.Opt{
-						kgo.SeedBrokers(cfg.Brokers...), kgo.Dialer(network.DialContext), kgo.MaxBufferedRecords(half),
-						kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerBatchMaxBytes(16 << 10),
-						kgo.ProducerBatchCompression(kgo.NoCompression()),
-					}, opts...)...)
-					if err != nil {
-						t.Fatal(err)
-					}
-					t.Cleanup(cl.Close)
-					return cl
+					return backlogClient(t, cfg, network, opts...)
 				}}
 				cl := m.client()
 				like(m, cl, half)
@@ -110,18 +99,7 @@ func TestBacklogAtStart(t *testing.T) {
 		stop := start(t, cfg) // creates the topics
 		time.Sleep(10 * time.Second)
 		stop()
-		cl, err := kgo.NewClient(kgo.SeedBrokers(cfg.Brokers...), kgo.Dialer(network.DialContext),
-			kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerBatchCompression(kgo.NoCompression()))
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer cl.Close()
-		for range backlog {
-			cl.Produce(t.Context(), &kgo.Record{Topic: cfg.Topics.Ingestion, Value: []byte("cat")}, nil)
-		}
-		if err := cl.Flush(t.Context()); err != nil {
-			t.Fatal(err)
-		}
+		likeOften(t, backlogClient(t, cfg, network), cfg.Topics.Ingestion, backlog)
 		ingestion := cluster.TopicInfo(cfg.Topics.Ingestion).TopicID
 		var byConsumer atomic.Bool
 		cluster.ControlKey(kmsg.Fetch.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
@@ -145,4 +123,99 @@ func TestBacklogAtStart(t *testing.T) {
 			t.Error("the client's consumer fetched likes of the backlog")
 		}
 	})
+}
+
+// A backlog that arrives while the task runs is taken over from the client's consumer.
+func TestBacklogAfterStart(t *testing.T) {
+	race.SkipSlow(t)
+	synctest.Test(t, func(t *testing.T) {
+		const backlog = 70_000
+		cluster, cfg, network := clusterWith(t, nil, 9092)
+		cfg.Memory.Fetch = 64 << 10
+		defer start(t, cfg)()
+		time.Sleep(10 * time.Second)
+		var single atomic.Int64
+		ingestion := cluster.TopicInfo(cfg.Topics.Ingestion).TopicID
+		cluster.ControlKey(kmsg.Fetch.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+			if req := r.(*kmsg.FetchRequest); req.MaxWaitMillis == 0 && req.Topics[0].TopicID == ingestion {
+				single.Add(1)
+			}
+			return nil, nil, false
+		})
+		cl := backlogClient(t, cfg, network, kgo.TransactionalID("stranger")) // all likes appear at once
+		if err := cl.BeginTransaction(); err != nil {
+			t.Fatal(err)
+		}
+		likeOften(t, cl, cfg.Topics.Ingestion, backlog)
+		if err := cl.EndTransaction(t.Context(), kgo.TryCommit); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(10 * time.Second)
+		if got := counters(t, cfg)["likes_counted_total"]; got != backlog {
+			t.Errorf("%v likes were counted, want %v", got, backlog)
+		}
+		if single.Load() < 10 {
+			t.Errorf("%d single requests, want at least 10", single.Load())
+		}
+	})
+}
+
+// backlogClient returns a client that writes small plain batches to partition 0.
+func backlogClient(t *testing.T, cfg pipeline.Config, network *kfake.VirtualNetwork, opts ...kgo.Opt) *kgo.Client {
+	t.Helper()
+	cl, err := kgo.NewClient(append([]kgo.Opt{
+		kgo.SeedBrokers(cfg.Brokers...), kgo.Dialer(network.DialContext), kgo.MaxBufferedRecords(100_000),
+		kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerBatchMaxBytes(16 << 10),
+		kgo.ProducerBatchCompression(kgo.NoCompression()),
+	}, opts...)...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(cl.Close)
+	return cl
+}
+
+// likeOften writes n likes for fifty videos.
+func likeOften(t *testing.T, cl *kgo.Client, topic string, n int) {
+	t.Helper()
+	for i := range n {
+		cl.Produce(t.Context(), &kgo.Record{Topic: topic, Value: fmt.Append(nil, "video ", i%50)}, nil)
+	}
+	if err := cl.Flush(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// The ingestion topic is created again and gets a backlog at once. A task begins again before its processor has noticed
+// the new topic. The task must not read that topic yet, since its likes would later be read again.
+func TestBacklogInANewTopic(t *testing.T) {
+	race.SkipSlow(t)
+	const backlog = 6000
+	for second := range 5 { // the processor checks its topics every five seconds
+		synctest.Test(t, func(t *testing.T) {
+			s := newStorage(t)
+			s.cfg.IngestionPartitions = 1
+			s.start()
+			time.Sleep(time.Duration(second) * time.Second)
+			cl, err := kgo.NewClient(append(slices.Clip(s.cfg.Client), kgo.SeedBrokers(s.cfg.Brokers...),
+				kgo.ProducerBatchCompression(kgo.NoCompression()))...)
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer cl.Close()
+			// After two failures in a row, the task pauses. Meanwhile the processor sees the new topic's end offset.
+			for range 2 {
+				fence := transaction.Config{ID: window.TransactionalID(s.cfg.Topics.Positions, 0), Timeout: time.Minute}
+				if _, err := transaction.Fence(t.Context(), cl, fence); err != nil {
+					t.Fatal(err)
+				}
+				time.Sleep(time.Second)
+			}
+			s.deleteTopic(s.cfg.Topics.Ingestion)
+			s.createIngestion(1)
+			likeOften(t, cl, s.cfg.Topics.Ingestion, backlog)
+			time.Sleep(time.Minute)
+			s.want("video 0", backlog/50)
+		})
+	}
 }

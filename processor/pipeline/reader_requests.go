@@ -19,6 +19,7 @@ import (
 type requests struct {
 	cl *kgo.Client
 	at topicPartition
+	id window.TopicID // the id that the topic must have; zero if any id will do
 	// strict means that a batch with reserved attributes is treated as unreadable. It is set only for the ingestion
 	// topic, not for internal topics. A later version of Kafka may use these attributes in valid batches. If such
 	// batches were skipped in an internal topic, counts would be lost.
@@ -26,7 +27,7 @@ type requests struct {
 }
 
 func (r *reader) requests(at topicPartition) requests {
-	return requests{cl: r.single, at: at, strict: at.topic == r.ingestion}
+	return requests{cl: r.single, at: at, id: r.ids[at.topic], strict: at.topic == r.ingestion}
 }
 
 func (s *subscription) requests() requests { return s.r.requests(s.at) }
@@ -43,6 +44,7 @@ type source struct {
 // locate returns the offset to read from, and the partition's leader. The offset is the parameter next, or the
 // partition's start if that parameter is negative. The parameter epoch is the leader epoch of the record before that
 // offset. If the partition has lost this record, locate returns a [kgo.ErrDataLoss], as the client would.
+// Like the client, it also refuses a topic that was deleted and created again.
 func (r requests) locate(ctx context.Context, next int64, epoch int32) (int64, source, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
@@ -56,6 +58,9 @@ func (r requests) locate(ctx context.Context, next int64, epoch int32) (int64, s
 	partition := detail.Partitions[r.at.partition]
 	if err := errors.Join(detail.Err, partition.Err); err != nil {
 		return 0, from, fmt.Errorf("find the leader: %w", err)
+	}
+	if none := (window.TopicID{}); r.id != none && detail.ID != none && detail.ID != r.id {
+		return 0, from, &topicsReplaced{[]string{r.at.topic}}
 	}
 	if next < 0 {
 		if next, err = listOffset(ctx, r.cl, atStart, r.at); err != nil {

@@ -158,6 +158,7 @@ func (w *worker) newReaders() error {
 		return err
 	}
 	w.reader.ingestion, w.likesReader.ingestion = topics.Ingestion, topics.Ingestion
+	w.reader.ids, w.likesReader.ids = w.ids, w.ids
 	w.likesReader.beat = w.commitInterval
 	return nil
 }
