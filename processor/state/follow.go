@@ -43,6 +43,7 @@ type Follower struct {
 }
 
 // BatchSize is the size of a Follower's write batches. A batch is full once it has reached both bounds.
+// The first batch of an empty store need not reach Bytes. That batch cannot be ingested, so it should be small.
 type BatchSize struct {
 	Records int // at least 1
 	Bytes   int
@@ -148,7 +149,8 @@ func (f *Follower) End() (Head, int, error) {
 // called before a record is added, so that at least one record is left for the last
 // batch, which sets the position.
 func (f *Follower) room() error {
-	if f.pending >= f.size.Records && f.batch.Size() >= f.size.Bytes {
+	first := f.had.Changelog == 0 && f.applied == 0
+	if f.pending >= f.size.Records && (first || f.batch.Size() >= f.size.Bytes) {
 		f.batch.SetChangelog(f.rows, f.rowsEpoch)
 		if err := f.apply(); err != nil {
 			return err

@@ -179,3 +179,32 @@ func content(t *rapid.T, s state.Store, upTo likes.Pane) string {
 func drawBatchSize(t *rapid.T) state.BatchSize {
 	return state.BatchSize{Records: rapid.IntRange(1, 5).Draw(t, "records"), Bytes: rapid.IntRange(0, 150).Draw(t, "bytes")}
 }
+
+// batchSizes is a store that only notes how many videos each batch has.
+type batchSizes struct {
+	state.Store
+	videos []int
+}
+
+func (s *batchSizes) Apply(b *state.WriteBatch) error {
+	s.videos = append(s.videos, b.Videos())
+	return nil
+}
+
+// RocksDB cannot ingest the first batch of an empty store, so that batch does not wait for BatchSize.Bytes.
+func TestFirstBatchIsSmall(t *testing.T) {
+	var v window.Video
+	v.Add(0, window.Count{Likes: 1})
+	for from, want := range [][]int{{2, 8}, {10}} {
+		var s batchSizes
+		f := state.Follow(&s, state.Head{Changelog: int64(from)}, likes.Never, state.BatchSize{Records: 2, Bytes: 1 << 20})
+		for i := range 10 {
+			if err := f.Video(fmt.Append(nil, i), &v, int64(from+i+1), 0); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if _, _, err := f.End(); err != nil || !slices.Equal(s.videos, want) {
+			t.Errorf("from offset %d: batches of %v videos and the error %v, want %v", from, s.videos, err, want)
+		}
+	}
+}
