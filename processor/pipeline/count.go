@@ -71,6 +71,7 @@ type countRun struct {
 	allUpTo       string    // id of the last video that [countRun.resendRunning] has sent
 	allowance     allowance
 	turn          turnSize
+	turnBegan     time.Time // when the task began to prepare its last transaction
 	senders       busySenders
 	traced        tracedLikes
 
@@ -271,6 +272,7 @@ func (c *countRun) deletedUnread(ctx context.Context) error {
 // previous transaction wrote has to wait. So neither kind waits for more than one
 // transaction of the other kind.
 func (c *countRun) write(ctx context.Context) error {
+	c.turnBegan = time.Now()
 	if err := c.hold(); err != nil {
 		return err
 	}
@@ -343,7 +345,7 @@ func (c *countRun) finishTxn(ctx context.Context, err error) error {
 	if err != nil {
 		return err
 	}
-	c.turn.done(c.producer.records.Size(), time.Since(c.txnBegan), c.producer.txn.RoundTrip())
+	defer c.endTurn(time.Now())
 	c.committed(time.Since(c.txnBegan))
 	c.traced.committed()
 	if mended := c.repair.mended; mended != nil {

@@ -19,7 +19,7 @@ type turnSize struct {
 const (
 	// firstTurn is the limit, in bytes, until a transaction has shown how fast the link is.
 	firstTurn = 64 << 10
-	// turnTime is the target time for sending the bytes of a transaction, if round trips to the broker are short.
+	// turnTime is the target time for making and sending a transaction, if round trips to the broker are short.
 	turnTime = 50 * time.Millisecond
 	// turnGrowth is the largest factor by which the size may grow from one transaction to the next.
 	turnGrowth = 8
@@ -27,8 +27,9 @@ const (
 
 func (s *turnSize) limit() int { return cmp.Or(s.bytes, firstTurn) }
 
-// done notes a committed transaction: its size, its duration, and the duration of its last request.
-func (s *turnSize) done(bytes int, took, roundTrip time.Duration) {
+// done notes a committed transaction: its size, its duration, and the duration of its last request. The
+// argument own is the time that the task needed to prepare the transaction, and to update its store afterwards.
+func (s *turnSize) done(bytes int, took, own, roundTrip time.Duration) {
 	s.roundTrip += (roundTrip - s.roundTrip) / 4
 	if bytes < s.limit()/2 {
 		return // a small transaction does not show how fast the link is
@@ -38,8 +39,17 @@ func (s *turnSize) done(bytes int, took, roundTrip time.Duration) {
 	// So the goal for a transaction's duration grows with the round trips.
 	fixed := 2 * s.roundTrip
 	goal := turnTime + fixed
-	next := int64(bytes) * int64(goal) / int64(max(took-fixed, goal/turnGrowth))
+	// Running counts also wait for the task's own work. But that work may not shrink with the transaction, for
+	// example on a slow disk. So it counts for no more than the sending, and can at most halve the size.
+	sending := took - fixed
+	next := int64(bytes) * int64(goal) / int64(max(sending+min(own, sending), goal/turnGrowth))
 	s.bytes = int(min(max(next, leastTransaction), mostTransaction))
+}
+
+// endTurn is called when the task has finished with a transaction that was committed at the given time.
+func (c *countRun) endTurn(committed time.Time) {
+	took := committed.Sub(c.txnBegan)
+	c.turn.done(c.producer.records.Size(), took, time.Since(c.turnBegan)-took, c.producer.txn.RoundTrip())
 }
 
 // room returns how many records the next transaction may have. In a backlog, the limit of turnSize does

@@ -1,0 +1,30 @@
+package pipeline
+
+import (
+	"testing"
+	"time"
+)
+
+// The size of a turn settles at what can be made and sent in turnTime. A delay of the task that does not depend on
+// the size cannot shrink turns to nothing.
+func TestTurnSize(t *testing.T) {
+	const perByte = 10 * time.Nanosecond // 100 MB a second
+	for _, tt := range []struct {
+		name string
+		own  func(bytes int) time.Duration
+		want int
+	}{
+		{"the task is quick", func(int) time.Duration { return 0 }, 5_000_000},
+		{"the task takes a quarter of the sending's time",
+			func(bytes int) time.Duration { return time.Duration(bytes) * perByte / 4 }, 4_000_000},
+		{"the task always takes a second", func(int) time.Duration { return time.Second }, 2_500_000},
+	} {
+		var s turnSize
+		for range 10 {
+			s.done(s.limit(), time.Duration(s.limit())*perByte, tt.own(s.limit()), 0)
+		}
+		if got := s.limit(); got != tt.want {
+			t.Errorf("%s: turns have %d bytes, want %d", tt.name, got, tt.want)
+		}
+	}
+}
