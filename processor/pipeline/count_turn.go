@@ -23,6 +23,8 @@ const (
 	turnTime = 50 * time.Millisecond
 	// turnGrowth is the largest factor by which the size may grow from one transaction to the next.
 	turnGrowth = 8
+	// smallTurn is the size, in bytes, below which the task's own work does not make transactions smaller.
+	smallTurn = 256 << 10
 )
 
 func (s *turnSize) limit() int { return cmp.Or(s.bytes, firstTurn) }
@@ -39,10 +41,13 @@ func (s *turnSize) done(bytes int, took, own, roundTrip time.Duration) {
 	// So the goal for a transaction's duration grows with the round trips.
 	fixed := 2 * s.roundTrip
 	goal := turnTime + fixed
-	// Running counts also wait for the task's own work. But that work may not shrink with the transaction, for
-	// example on a slow disk. So it counts for no more than the sending, and can at most halve the size.
-	sending := took - fixed
-	next := int64(bytes) * int64(goal) / int64(max(sending+min(own, sending), goal/turnGrowth))
+	// Running counts also wait for the task's own work. But that work may not shrink with the transaction, for example
+	// on a slow disk. So it counts for no more than the sending, and not at all if the transaction is small already.
+	spent := took - fixed
+	if bytes >= smallTurn {
+		spent += min(own, spent)
+	}
+	next := int64(bytes) * int64(goal) / int64(max(spent, goal/turnGrowth))
 	s.bytes = int(min(max(next, leastTransaction), mostTransaction))
 }
 

@@ -5,10 +5,11 @@ import (
 	"time"
 )
 
-// The size of a turn settles at what can be made and sent in turnTime. A delay of the task that does not depend on
-// the size cannot shrink turns to nothing.
+// perByte is the time to send a byte at 100 MB a second.
+const perByte = 10 * time.Nanosecond
+
+// The size of a turn settles at what can be made and sent in turnTime.
 func TestTurnSize(t *testing.T) {
-	const perByte = 10 * time.Nanosecond // 100 MB a second
 	for _, tt := range []struct {
 		name string
 		own  func(bytes int) time.Duration
@@ -26,5 +27,16 @@ func TestTurnSize(t *testing.T) {
 		if got := s.limit(); got != tt.want {
 			t.Errorf("%s: turns have %d bytes, want %d", tt.name, got, tt.want)
 		}
+	}
+}
+
+// Slow replicas add 30 ms to each transaction, and a slow disk adds a second. Smaller turns would not help.
+func TestTurnsDoNotVanish(t *testing.T) {
+	var s turnSize
+	for range 100 {
+		s.done(s.limit(), 30*time.Millisecond+time.Duration(s.limit())*perByte, time.Second, 0)
+	}
+	if got := s.limit(); got < smallTurn/2 {
+		t.Errorf("turns have %d bytes, want at least %d", got, smallTurn/2)
 	}
 }
