@@ -105,7 +105,8 @@ func (c *brokerClock) learn(stamp, before, after time.Time, jump time.Duration) 
 	}
 	earliest, _ := c.between(before)
 	least, latest := c.between(after)
-	uncertain := latest.Sub(least) > maxSkew // our clock was set, or this machine slept
+	// The times differ if our clock was set, or this machine slept, since the last comparison.
+	uncertain := latest.Sub(least) > maxSkew && after.After(c.ours)
 	if !c.ours.IsZero() && stamp.After(latest.Add(jump)) {
 		if c.jumped.IsZero() {
 			c.jumped = after
