@@ -72,8 +72,8 @@ like: ## send a like for VIDEO, as curl would, and print the answer
 	@$(ENV) deploy/like.sh "$(strip $(VIDEO))"
 
 .PHONY: test
-test: deps ## all tests, race detector on; needs no broker; about twenty minutes the first time
-	@deploy/go.sh deploy/test.sh $(PKG)
+test: deps ## the quick tests, end to end on the embedded broker included: about two minutes
+	@deploy/go.sh deploy/test.sh quick $(PKG)
 
 ##@ On a real Kafka, in containers or as processes; programs run until they are stopped
 
@@ -138,6 +138,10 @@ start-sam: ## run the Lambda with AWS SAM, at http://localhost:3001; needs Docke
 	@PORT=$(PORT) $(ENV) deploy/sam.sh
 
 ##@ Is it right?
+
+.PHONY: test-all
+test-all: deps ## all tests, with the slow ones and the race detector
+	@deploy/go.sh deploy/test.sh all $(PKG)
 
 .PHONY: test-kafka
 test-kafka: deps ## exactly-once counting on a real Kafka, under kill -9: about ten minutes
