@@ -13,7 +13,7 @@ linters:
     - containedctx # a context in a struct outlives the call that it belongs to
     - noctx # a request without a context cannot be stopped
     - sloglint # programs parse the logs, so messages must be constants and keys must be in snake_case
-    - forbidigo # forbids functions that have a better replacement, and retired words
+    - forbidigo # forbids functions that have a better replacement
     - lll # two files with short lines fit side by side on a screen
     - misspell # only American spelling is allowed, so that a search finds every use of a word
     - unconvert # a conversion to the same type makes readers look for a reason
@@ -26,7 +26,7 @@ linters:
     staticcheck:
       checks:
         - all
-        - -ST1000 # docs/architecture_test.go checks package comments
+        - -ST1000 # internal/lint checks package comments
         - -ST1003 # names from outside, such as those of settings, keep their spelling
         - -ST1016 # a receiver's name may differ between a type's build variants
         - -QF* # these suggestions are a matter of taste
@@ -65,11 +65,6 @@ linters:
           msg: it has no context and no timeout; use a client of your own
         - pattern: ^log\.(Print|Fatal|Panic).*$
           msg: logs go through log/slog
-        # Identifiers with words of the old vocabulary. docs/glossary_test.go looks for retired words in comments, too.
-        - pattern: (^|\.)(told|said|errands?|gist|bury|manners|court|comeback|undeletable\w*|announced\w*)$
-          msg: this word is retired; docs/glossary.md has the words to use
-        - pattern: (LogPartitions|SourcePartitions?|Announced?)$
-          msg: this word is retired; docs/glossary.md has the words to use
     lll:
       line-length: 120
       tab-width: 4

@@ -43,6 +43,6 @@ step tidy tidy
 step shell shell_lint
 step building deploy/build_test.sh
 step starting deploy/start_test.sh
-step architecture go test ./docs/...
+step architecture go test ./internal/lint ./docs/...
 [ ${#failed[@]} = 0 ] || die "make check: failed: ${failed[*]}"
 say "all checks passed"

@@ -19,10 +19,6 @@ import (
 	"distributed-counter/likes"
 )
 
-// A quotation above a test describes a fault of the older program that this API replaces. The test
-// checks that this API does not repeat the fault.
-
-// "new random ids on each call"
 func TestTheListHasTheSameIDsOnEachCall(t *testing.T) {
 	want := `[{"unique_identifier":"93f98662-8907-4f43-bb4c-280501481046","title":"Stream processing made simple"},` +
 		`{"unique_identifier":"69e7266c-753e-4ed3-b7fc-9035133a293f","title":"Faust rocks"},` +
@@ -41,7 +37,6 @@ func TestTheListHasTheSameIDsOnEachCall(t *testing.T) {
 	}
 }
 
-// "any text accepted as an id, 3000 characters too"
 func TestNotEveryTextIsAnID(t *testing.T) {
 	kafka := broker(t)
 	a := newAPI(t, api.Config{Brokers: kafka.ListenAddrs(), Deadline: patient})
@@ -58,7 +53,6 @@ func TestNotEveryTextIsAnID(t *testing.T) {
 	}
 }
 
-// "200 before Kafka has the like"
 func TestNo200BeforeKafkaHasTheLike(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, nil)
@@ -86,7 +80,6 @@ func TestNo200BeforeKafkaHasTheLike(t *testing.T) {
 	}
 }
 
-// "does not start without Kafka (the list must be served anyway)"
 func TestStartsWithoutKafkaAndServesTheList(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, nil)

@@ -15,10 +15,6 @@ import (
 	"distributed-counter/gateway/socketio/sockettest"
 )
 
-// A quotation above a test describes a defect of the original system, which this project
-// replaces. The test checks that the gateway does not repeat the defect.
-
-// "nothing for a client that comes late"
 func TestLateClientGetsTheCountsAtOnce(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()
@@ -52,7 +48,6 @@ func TestEarlyClientGetsTheCountsOnceTheyAreRead(t *testing.T) {
 	})
 }
 
-// "two replicas split the data"
 func TestTwoReplicasServeEveryClientAlike(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()
@@ -80,7 +75,6 @@ func TestTwoReplicasServeEveryClientAlike(t *testing.T) {
 	})
 }
 
-// "loops that outlive their client"
 func TestNothingOutlivesItsClient(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()
@@ -113,7 +107,6 @@ func TestNothingOutlivesItsClient(t *testing.T) {
 	})
 }
 
-// "no recovery when Kafka was down at start"
 func TestKafkaDownAtStart(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.cut(true)
@@ -138,7 +131,6 @@ func TestKafkaDownAtStart(t *testing.T) {
 	})
 }
 
-// "an auth payload hangs the client"
 func TestAuthPayloadIsAnswered(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()
@@ -157,7 +149,6 @@ func TestAuthPayloadIsAnswered(t *testing.T) {
 	})
 }
 
-// "500 on a POST without sid"
 func TestPostWithoutSid(t *testing.T) {
 	inWorld(t, func(w *world) {
 		g := w.gateway(nil)
@@ -182,7 +173,6 @@ func TestPostWithoutSid(t *testing.T) {
 	})
 }
 
-// "rooms never left"
 func TestClientIsInExactlyTheRoomsOfItsLastList(t *testing.T) {
 	inWorld(t, func(w *world) {
 		w.create()

@@ -3,7 +3,7 @@ import { expect } from 'vitest'
 import { card, cell, eventually, plan, ready, send, total } from './sight'
 import { storiesWith } from './story'
 
-// Each test causes a problem, follows the remedy in the error message, and checks the counts. See docs/remedies.md.
+// Each test causes a problem, follows the remedy in the error message, and checks the counts.
 
 const test = storiesWith(3)
 const elsewhere = storiesWith(3, ({ api }) => ({

@@ -1,4 +1,4 @@
-package docs_test
+package lint_test
 
 import (
 	"bytes"
@@ -13,11 +13,11 @@ import (
 // its package calls faketime.Main.
 func TestFakeTimeHasItsBuildTag(t *testing.T) {
 	needs, has := make(map[string]bool), make(map[string]bool)
-	err := filepath.WalkDir("..", func(name string, entry fs.DirEntry, err error) error {
+	err := filepath.WalkDir(root, func(name string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return err
-		case entry.Name() == "node_modules" || entry.Name() == "dist" || entry.Name() == "docs":
+		case entry.Name() == "node_modules" || entry.Name() == "dist" || name == filepath.Join(root, "internal", "lint"):
 			return fs.SkipDir
 		case !strings.HasSuffix(name, "_test.go"):
 			return nil

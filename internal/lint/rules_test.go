@@ -1,4 +1,4 @@
-package docs_test
+package lint_test
 
 import (
 	"fmt"
@@ -9,7 +9,7 @@ import (
 // rule is a rule about imports. The name of a package or an import also stands
 // for all packages below that path: "processor" includes "processor/window".
 type rule struct {
-	text  string   // the rule's line in docs/architecture.md
+	text  string   // the rule in words, printed with each breach
 	in    []string // packages to which the rule applies; if the list is empty, the rule applies to every package
 	but   []string // packages to which the rule does not apply
 	alone string   // a single package that is exempt; the rule still applies to the packages below it
