@@ -35,10 +35,12 @@
 //
 //   - per process: [Run]; worker.watch, which lists end offsets once a second;
 //     watchTopics and watchIdentity, which look for topics that were changed or
-//     deleted; two readers, which poll Kafka on behalf of all tasks; a goroutine for each
+//     deleted; watchOutputs, which looks for open transactions in the topics of counts;
+//     watchSession, which finds a session timeout that the brokers accept; two readers, which
+//     poll the ingestion topic and the processors' own topics for all tasks; a goroutine for each
 //     partition whose task is far behind; a goroutine for each partition that a reader's client cannot read
 //     at the moment; up to maxJobs background jobs; the connections to other processors,
-//     in package group
+//     in package group, with three goroutines for each peer
 //   - per stage: member.run, which commits offsets, and the group callbacks of
 //     the client
 //   - per task: task.run; while a transaction is under way, a second goroutine

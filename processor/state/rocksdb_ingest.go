@@ -14,7 +14,7 @@ import (
 )
 
 // A large write batch bypasses RocksDB's memtable: the store sorts the batch, writes it as a table, and
-// has RocksDB ingest that table. See docs/decisions/0040-large-batches-are-ingested.md.
+// has RocksDB ingest that table. See "Stores and memory" in docs/design.md.
 const (
 	// A batch is large if it would fill at least 1/ingestShare of a write buffer, and has at least
 	// leastIngested bytes. An ingestion waits for the disk several times, which does not pay off for less.

@@ -23,7 +23,7 @@
 // that carries the requests handles connections, TLS, SASL and quotas.
 //
 // The package has no method to abort a transaction or to recover a producer: the next call
-// of [Fence] does both. See docs/decisions/0029 for the reasons. These sources describe the
+// of [Fence] does both. See docs/design.md for the reasons. These sources describe the
 // protocol:
 //
 //   - https://kafka.apache.org/documentation/#recordbatch

@@ -21,5 +21,5 @@
 // broker must therefore keep its data in memory (memory.go), and loses the data at each stop.
 //
 // Callers need not care about any of this. The package depends on the layout of kfake's files;
-// only files.go and state.go know that layout. Decision 33 in docs/decisions explains this design.
+// only files.go and state.go know that layout. See docs/design.md for the rejected options.
 package broker
