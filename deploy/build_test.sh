@@ -88,6 +88,11 @@ test_a_binding_that_does_not_link_is_not_used() {
   want "RocksDB 9.10: a second run prints nothing" "$(decide STORE=auto)" "store=memory"
 }
 
+test_a_missing_linter_is_an_error() {
+  machine unlinted
+  want "no shellcheck" "$(PATH="$dir/bin" "$dir/deploy/deps.sh" shellcheck 2>&1 || say refused)" "shellcheck is missing: install it*refused"
+}
+
 # go.sh runs the go command with the store and the binding that deps.sh chose, from any folder.
 test_go_runs_as_decided() {
   machine go

@@ -7,6 +7,8 @@
 #   deploy/deps.sh          all that a build needs; writes what it found to dist/.store (the stamp), for deploy/go.sh
 #   deploy/deps.sh anew     like the previous line, but checks everything again even if dist/.store is up to date
 #   deploy/deps.sh clients  Node.js and Python, for third-party Socket.IO clients
+#   deploy/deps.sh python   Python with venv and pip
+#   deploy/deps.sh shellcheck
 #
 #   STORE  auto (default): RocksDB, or memory if it is unavailable
 #          rocksdb: RocksDB, or fail
@@ -139,10 +141,21 @@ need_clients() {
   apt_install nodejs npm python3-venv || die "apt-get could not install nodejs npm python3-venv: see above"
 }
 
+# need_package PACKAGE COMMAND… installs a Debian package unless the command succeeds.
+need_package() {
+  "${@:2}" >/dev/null 2>&1 && return
+  is_debian || die "$1 is missing: install it with this system's package manager"
+  become_root || die "$1 is missing, and only root can install software: apt-get install $1"
+  apt_update || die "apt-get update failed: see above"
+  apt_install "$1" || die "apt-get could not install $1: see above"
+}
+
 need_go
 case ${1:-} in
   go) exit 0 ;;
   clients) need_clients; exit 0 ;;
+  python) need_package python3-venv python3 -c 'import ensurepip, venv'; exit 0 ;;
+  shellcheck) need_package shellcheck shellcheck --version; exit 0 ;;
   anew) rm -f $stamp ;;
 esac
 store=${STORE:-auto} no_cgo=""

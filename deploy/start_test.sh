@@ -64,7 +64,7 @@ test_clean_data_names_what_was_there() {
 
 test_a_second_run_asks_for_the_first() {
   local port=$((RANDOM % 10000 + 20000))
-  command -v python3 >/dev/null || return 0
+  deploy/deps.sh python
   machine twice
   python3 -c 'import socket, sys, time; s = socket.create_server(("127.0.0.1", int(sys.argv[1]))); time.sleep(30)' $port &
   until tcp_answers 127.0.0.1 $port; do sleep 0.1; done
@@ -76,7 +76,7 @@ test_a_second_run_asks_for_the_first() {
 # there would answer /readyz, and the script would conclude that the new program is ready.
 test_one_admin_address_is_for_one_program() {
   local port=$((RANDOM % 10000 + 20000))
-  command -v python3 >/dev/null || return 0
+  deploy/deps.sh python
   machine fixed
   touch "$dir/readyz"
   python3 -m http.server --bind 127.0.0.1 --directory "$dir" $port >/dev/null 2>&1 &
