@@ -30,7 +30,7 @@ export FLEET=distributed-counter-test-$$ NETWORK=counter-test-$$ SUBNET=172.31.$
 compose() { deploy/docker/compose.sh --file "$dir/loopback.yml" --progress quiet "$@"; }
 echo 'networks: {main-net: {driver_opts: {com.docker.network.bridge.host_binding_ipv4: 127.0.0.1}}}' >"$dir/loopback.yml"
 
-untried=("AWS, a cluster of Kubernetes, and Grafana: see \"Not tried\" in docs/running.md")
+untried=("AWS, a cluster of Kubernetes, and Grafana: see \"What is untested\" in docs/guarantees.md")
 untried() { untried+=("$1"); }
 
 # take VARIABLE… sets each variable to a different free port.

@@ -39,7 +39,7 @@ var fleet = dashboard{
 		}},
 		{height: 4, panels: []panel{
 			{title: "What should not happen, in the time shown", width: 24, kind: numbers, unit: "locale", warn: 1,
-				text: "Each of these numbers has a row under \"What to watch\" in docs/running.md, which states what to do. After an outage, it is normal that likes are late and that tasks begin again.",
+				text: "docs/monitoring.md explains each of these numbers. After an outage, it is normal that likes are late and that tasks begin again.",
 				lines: []line{
 					{name: "likes deleted unread", query: happened(`likes_deleted_unread_total`)},
 					{name: "likes lost by Kafka", query: happened(`likes_truncated_records_total`)},
@@ -52,7 +52,7 @@ var fleet = dashboard{
 		}},
 		{heading: "Is counting held up?", height: 7, panels: []panel{
 			{title: "Tasks held up, by cause", width: 8, kind: areaChart, unit: "short", empty: "Nothing is held up",
-				text:  "\"What holds counting up\" in docs/running.md has a remedy for each cause. Counting goes on by itself when the cause ends.",
+				text:  "\"What holds counting up\" in docs/troubleshooting.md has a remedy for each cause. Counting goes on by itself when the cause ends.",
 				lines: []line{{name: "{{cause}}", color: "red", query: `sum by (cause) (likes_held_up_tasks) > 0`}}},
 			{title: "Watermark age", width: 8, unit: "s", alarm: 60,
 				text:  "For each ingestion partition, how far the summing of likes has fallen behind. Less than five seconds are normal. No window can close until the oldest watermark advances: `counter status` shows which processor has that partition.",

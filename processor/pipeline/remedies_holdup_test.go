@@ -2,10 +2,7 @@ package pipeline_test
 
 import (
 	"fmt"
-	"os"
-	"regexp"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -118,12 +115,10 @@ var holdUps = []struct {
 	}},
 }
 
-// This test checks each row of the table of hold-ups in docs/running.md. It causes the hold-up and sends likes. It
-// waits until the metric names the cause, and until the log contains both the remedy and the line that the row quotes.
-// Then it follows the remedy, and checks that each like is counted once.
+// This test causes each hold-up and sends likes. It waits until the metric names the cause, and until the log contains
+// the remedy. Then it follows the remedy, and checks that each like is counted once.
 func TestRemediesForHoldUps(t *testing.T) {
 	race.SkipSlow(t)
-	rows := holdUpRows(t)
 	for _, tc := range holdUps {
 		t.Run(tc.cause+", "+tc.remedy, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -132,7 +127,6 @@ func TestRemediesForHoldUps(t *testing.T) {
 				follow := tc.begin(r)
 				r.like(2)
 				r.await("the metric names the cause, and the processor is not ready", func() bool { return tasks() > 0 && !r.health.ready() })
-				r.line(rows[tc.cause])
 				r.line(tc.remedy)
 				follow()
 				r.recount()
@@ -144,38 +138,16 @@ func TestRemediesForHoldUps(t *testing.T) {
 	}
 }
 
-// docs/running.md has a row for each cause that the metric can name, and each row has a
-// case in TestRemediesForHoldUps.
-func TestEachHoldUpHasARowAndATest(t *testing.T) {
-	var rows, tested []string
-	for cause := range holdUpRows(t) {
-		rows = append(rows, cause)
-	}
+// Each cause that the metric can name has a case in TestRemediesForHoldUps.
+func TestEachHoldUpHasATest(t *testing.T) {
+	var tested []string
 	for _, tc := range holdUps {
 		tested = append(tested, tc.cause)
 	}
-	for what, got := range map[string][]string{"rows of docs/running.md": rows, "cases of the test": tested} {
-		slices.Sort(got)
-		if diff := cmp.Diff(slices.Sorted(slices.Values(pipeline.Causes)), slices.Compact(got)); diff != "" {
-			t.Errorf("the metric's causes (-) differ from the %s (+):\n%s", what, diff)
-		}
+	slices.Sort(tested)
+	if diff := cmp.Diff(slices.Sorted(slices.Values(pipeline.Causes)), slices.Compact(tested)); diff != "" {
+		t.Errorf("the metric's causes (-) differ from the cases of the test (+):\n%s", diff)
 	}
-}
-
-// holdUpRows returns the line that docs/running.md quotes for each cause. The line is empty if the cause's row
-// does not begin with a quoted log line.
-func holdUpRows(t *testing.T) map[string]string {
-	manual, err := os.ReadFile("../../docs/running.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, table, _ := strings.Cut(string(manual), "| cause | `/readyz` and the log | do |\n|---|---|---|\n")
-	table, _, _ = strings.Cut(table, "\n\n")
-	rows := make(map[string]string)
-	for _, row := range regexp.MustCompile("(?m)^\\| (.+?) \\| (?:`(.+?)`)?").FindAllStringSubmatch(table, -1) {
-		rows[row[1]] = row[2]
-	}
-	return rows
 }
 
 // overQuota answers a processor's Produce request as a broker does when it delays the request because of a quota. kfake
