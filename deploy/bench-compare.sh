@@ -20,7 +20,8 @@ commit=$(git rev-parse --verify --quiet "$old^{commit}") || die "OLD=$old: no su
 [[ $rounds =~ ^[1-9][0-9]*$ ]] || die "ROUNDS=$rounds: expected a whole number of at least 1"
 case $what in
   throughput) program=bench source=./bench/throughput ;;
-  latency | restore | takeover | gateway | videos | function) program=bench-$what source=./bench/$what ;;
+  gateway) program=bench-gateway source=./bench/viewers ;;
+  latency | restore | takeover | videos | function) program=bench-$what source=./bench/$what ;;
   *) die "WHAT=$what: expected throughput, latency, restore, takeover, gateway, videos or function" ;;
 esac
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Measures the gateway on a separate Kafka, which is stopped afterwards. The
-# arguments go to bench/gateway (-h lists them).
+# arguments go to bench/viewers (-h lists them).
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 case " $* " in

@@ -1,6 +1,6 @@
 //go:build linux
 
-// Command gateway measures the gateway. Many viewers connect over WebSockets, each watching one
+// Command viewers measures the gateway. Many viewers connect over WebSockets, each watching one
 // of a hundred videos, while likes come in and a processor counts the likes. The command reports
 // memory per viewer, CPU, the share of the expected events that arrived, and the latency. The
 // latency is the time from the acknowledgement of a like until a viewer of the video has read a
