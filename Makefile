@@ -3,6 +3,7 @@
 STORE  ?= auto ## the state store, rocksdb or memory; auto: RocksDB if it is available:  make run STORE=memory
 VIDEO  ?= 93f98662-8907-4f43-bb4c-280501481046 ## the video that is liked:  make like VIDEO=cat
 PKG    ?= ./... ## the packages to test:  make test PKG=./likes
+PREFIX ?= ~/.local ## where the programs are installed, below DESTDIR if that is set:  make install PREFIX=/usr/local
 N      ?= 1 ## start processors 1 to N:  make start-processor N=3
 KAFKA_VERSION ?= ## the version of Apache Kafka, 4.1.1 or newer, by default the newest that is supported:  make start-kafka KAFKA_VERSION=4.1.1
 BROKERS ?= ## 1 or 3 Kafka brokers:  make start-kafka BROKERS=3
@@ -190,7 +191,7 @@ test-platform: ## check-platform, then the images, and the fleet in containers w
 	@deploy/test-platform.sh
 
 .PHONY: check
-check: deps ## format, vet, lint, tidy, scripts, and whether docs/ agrees with the code
+check: deps ## format, vet, tidy, the linters of each language, the tests of scripts, import rules and links
 	@deploy/go.sh deploy/check.sh
 
 .PHONY: check-security
@@ -242,7 +243,7 @@ bench-growth: build ## 10,000 to 10,000,000 videos, 3 to 48 partitions: the cost
 .PHONY: bench-gateway
 bench-gateway: build ## 10,000 viewers: memory, CPU and latency, compared with the reference server
 	@deploy/deps.sh clients
-	@$(GO) build -o dist/bench-gateway ./bench/gateway
+	@$(GO) build -o dist/bench-gateway ./bench/viewers
 	@deploy/bench-gateway.sh $(BENCH)
 
 .PHONY: bench-function
@@ -266,6 +267,10 @@ deps: ## find or install RocksDB's library, or report why it is unavailable
 build: deps ## dist/: standalone, functions (the API), processor, gateway, counter (for operators)
 	@$(BUILD_PLAIN) ./functions ./gateway ./counter
 	@$(BUILD) ./processor ./standalone
+
+.PHONY: install
+install: build ## copy the five programs to PREFIX/bin; they need nothing from this folder
+	@scripts/build/install.sh "$(DESTDIR)" "$(strip $(PREFIX))"
 
 .PHONY: start-web
 start-web: ## the page's development server, for a running gateway

@@ -28,21 +28,17 @@ tidy() {
   GOFLAGS=$flags go mod tidy -diff
 }
 
-# shell_lint runs shellcheck, if it is installed. Some warnings are excluded because they are false alarms here.
-# They concern variables that another script sets or reads, commas in lists, quotes that are passed on to the
-# go command, and names with hyphens.
-shell_lint() {
-  command -v shellcheck >/dev/null || return 0
-  shellcheck -x --severity=warning --exclude=SC2034,SC2154,SC2054,SC2206,SC2089,SC2090,SC2100 deploy/*.sh deploy/*/*.sh
-}
-
 step format formatted
 step vet go vet ./...
 step lint deploy/lint.sh
 step tidy tidy
-step shell shell_lint
+step shell scripts/test/lint.sh shell
+step python scripts/test/lint.sh python
+step javascript scripts/test/lint.sh javascript
+step linters scripts/test/lint_test.sh
 step building deploy/build_test.sh
 step starting deploy/start_test.sh
+step installing scripts/build/install_test.sh
 step architecture go test ./internal/lint ./docs/...
 [ ${#failed[@]} = 0 ] || die "make check: failed: ${failed[*]}"
 say "all checks passed"

@@ -47,7 +47,7 @@ func run(ctx context.Context, p *process.Process) error {
 		select {
 		case <-at.Ready:
 			p.Log.Info("ready", "open", page(at), "count_a_like", curl(s, at),
-				"see_the_counts", "make watch", "health_and_metrics", metrics(at))
+				"see_the_counts", watch(os.Args[0], at), "health_and_metrics", metrics(at))
 		case <-ctx.Done():
 			return nil
 		}

@@ -7,6 +7,8 @@ import (
 	"log/slog"
 	"net"
 	"os"
+	"path/filepath"
+	"runtime"
 	"strings"
 	"time"
 
@@ -77,7 +79,7 @@ func head(s settings.Settings, p stack.Place) []string {
 		fmt.Sprintf("Counting likes in windows of %s, %s and %s.", short(s.Pane), short(5*s.Pane), short(10*s.Pane)),
 		"open the page:   " + page(p),
 		"like a video:    " + state,
-		"see each count:  make watch",
+		"see each count:  " + watch(os.Args[0], p),
 		"health, metrics: " + metrics(p),
 		fmt.Sprintf("Kafka listens at %s; the data is in %s; Ctrl-C quits.", p.Kafka[0], s.DataDir),
 	}
@@ -100,6 +102,20 @@ func page(p stack.Place) string {
 // metrics returns the address of the metrics. /livez and /readyz have the same host
 // and port.
 func metrics(p stack.Place) string { return "http://" + p.Admin + "/metrics" }
+
+// watch returns a command that prints each count. The program counter is built and installed
+// beside this one, so it is reached the way this one was: self is the name that started it.
+func watch(self string, p stack.Place) string {
+	folder, _ := filepath.Split(self)
+	command := folder + "counter"
+	if runtime.GOOS != "windows" && strings.ContainsAny(folder, " '\"\\$&;()<>|*?[`!") {
+		command = "'" + strings.ReplaceAll(command, "'", `'\''`) + "'"
+	}
+	if broker := p.Kafka[0]; broker != "localhost:9094" && broker != "127.0.0.1:9094" {
+		command = "KAFKA_BROKERS=" + broker + " " + command
+	}
+	return command + " watch"
+}
 
 // curl returns a command that sends a like. Any text can be a video id, so the command
 // uses the short id "cat", which fits on a narrow terminal.
