@@ -16,7 +16,7 @@ var record = flag.String("record", "", "save a data folder of this version as te
 
 // Each release reads what every earlier release has left in Kafka and on disk, and
 // continues counting from there. For each release there is a file in testdata, which is
-// written once and never changed. docs/releasing.md describes how such a file is made.
+// written once and never changed. CONTRIBUTING.md describes how such a file is made.
 func TestDataOfEveryRelease(t *testing.T) {
 	if *record != "" {
 		recordData(t, filepath.Join("testdata", *record+".zip"))
