@@ -1,15 +1,26 @@
-// Package race lets tests leave out what the race detector would make too slow.
+// Package race sorts tests into tiers. "make test" runs the quick ones. "make test-all" runs every
+// test once: with the race detector, unless that would be too slow.
 package race
 
 import "testing"
 
-// SkipSlow skips a test if the race detector is on. It is for tests that the detector
-// makes five to ten times slower: those in which hours of fake time pass, and those
-// that run many cases. The command "make test" runs these tests once more without the
-// detector. The slow tests of package simulation are an exception: "make simulate" runs them.
+// TooSlow is the message with which [SkipSlow] skips a test. "make test-all" finds the slow tests by it.
+const TooSlow = `too slow for -short and for the race detector: "make test-all" runs this test`
+
+// SkipSlow skips a test with -short or under the race detector. It is for tests that the detector
+// makes five to ten times slower: those in which hours of fake time pass, and those that run many cases.
 func SkipSlow(t *testing.T) {
 	t.Helper()
-	if Enabled {
-		t.Skip("this test is too slow under the race detector; it runs only when the detector is off")
+	if Enabled || testing.Short() {
+		t.Skip(TooSlow)
+	}
+}
+
+// SkipShort skips a test with -short only. It is for tests that take seconds, and that the race
+// detector should still see.
+func SkipShort(t *testing.T) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip(`too slow for -short: "make test-all" runs this test`)
 	}
 }
