@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"distributed-counter/internal/tool"
 )
 
 // Building the same sources gives the same bytes, whatever folder the sources are in. The zip has
@@ -68,7 +70,7 @@ func TestLambdaOnArm64(t *testing.T) {
 	if runtime.GOARCH != "arm64" {
 		qemu, err := exec.LookPath("qemu-aarch64-static")
 		if err != nil {
-			t.Skip("no arm64 here, and qemu-aarch64-static (package qemu-user-static) is not installed")
+			tool.Missing(t, "qemu-aarch64-static (package qemu-user-static)")
 		}
 		command = []string{qemu}
 	}

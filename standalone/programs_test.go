@@ -17,6 +17,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil/promlint"
 	"github.com/twmb/franz-go/pkg/kfake"
 
+	"distributed-counter/internal/tool"
 	"distributed-counter/processor/disk"
 	"distributed-counter/processor/state"
 )
@@ -183,10 +184,6 @@ func TestMetricsFollowConventions(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer cluster.Close()
-	promtool := os.Getenv("PROMTOOL")
-	if promtool == "" {
-		promtool, _ = exec.LookPath("promtool")
-	}
 	for name, last := range map[string]string{ // the metric that is registered last
 		"functions": "likes_api_in_flight", "gateway": "likes_kafka_connects_total",
 		"processor": "likes_kafka_connects_total", "standalone": "likes_kafka_connects_total",
@@ -201,14 +198,13 @@ func TestMetricsFollowConventions(t *testing.T) {
 			for _, p := range problems {
 				t.Errorf("%s: %s", p.Metric, p.Text)
 			}
-			if promtool == "" {
-				return
-			}
-			check := exec.CommandContext(t.Context(), promtool, "check", "metrics")
-			check.Stdin = bytes.NewReader(text)
-			if out, err := check.CombinedOutput(); err != nil || len(out) > 0 {
-				t.Errorf("promtool check metrics: %v\n%s", err, out)
-			}
+			t.Run("promtool", func(t *testing.T) {
+				check := exec.CommandContext(t.Context(), tool.Promtool(t), "check", "metrics")
+				check.Stdin = bytes.NewReader(text)
+				if out, err := check.CombinedOutput(); err != nil || len(out) > 0 {
+					t.Errorf("promtool check metrics: %v\n%s", err, out)
+				}
+			})
 		})
 	}
 }

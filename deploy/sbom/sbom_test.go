@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"distributed-counter/internal/tool"
 )
 
 // listed calls [run] with the given arguments, and returns the components that the printed document lists.
@@ -60,7 +62,7 @@ func TestProgramsAndPage(t *testing.T) {
 
 func TestDebianPackage(t *testing.T) {
 	if _, err := exec.LookPath("dpkg-deb"); err != nil {
-		t.Skip("dpkg-deb is missing: libraries are linked on Debian only")
+		tool.Missing(t, "Debian's dpkg-deb")
 	}
 	dir := t.TempDir()
 	control, file := filepath.Join(dir, "control"), filepath.Join(t.TempDir(), "zlib.deb")

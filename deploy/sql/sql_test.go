@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/tool"
 	"distributed-counter/likes"
 	"distributed-counter/process"
 	"distributed-counter/settings"
@@ -238,7 +239,7 @@ func (k *kafka) copies(db *database, want [][]string) {
 // inFile returns a file name for a new database. It skips the test if the database's client is not installed.
 func inFile(t *testing.T, client, name string) string {
 	if _, err := exec.LookPath(client); err != nil {
-		t.Skipf("NOT TESTED with %s: it is not installed", client)
+		tool.Missing(t, client)
 	}
 	return filepath.Join(t.TempDir(), name)
 }
@@ -247,7 +248,7 @@ func inFile(t *testing.T, client, name string) string {
 func startPostgres(t *testing.T) string {
 	found, _ := filepath.Glob("/usr/lib/postgresql/*/bin/pg_ctl")
 	if _, err := exec.LookPath("psql"); err != nil || len(found) == 0 {
-		t.Skip("NOT TESTED with PostgreSQL: it is not installed: apt-get install postgresql")
+		tool.Missing(t, "PostgreSQL (package postgresql)")
 	}
 	dir, err := os.MkdirTemp("", "pg") // this path is short enough for a socket, and the user postgres can reach it
 	if err != nil {

@@ -15,6 +15,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	dto "github.com/prometheus/client_model/go"
 
+	"distributed-counter/internal/tool"
 	"distributed-counter/process"
 	"distributed-counter/standalone/stack"
 )
@@ -194,14 +195,7 @@ func (m metrics) has(name, label, value string) bool {
 // counter grows by its present value every 15 seconds, and gauges do not change.
 func evaluate(t *testing.T, m metrics, queries []query) {
 	t.Helper()
-	promtool := os.Getenv("PROMTOOL")
-	if promtool == "" {
-		promtool, _ = exec.LookPath("promtool")
-	}
-	if promtool == "" {
-		t.Log("promtool, a part of Prometheus, is missing: the queries are not evaluated")
-		return
-	}
+	promtool := tool.Promtool(t)
 	type object = map[string]any
 	var series, tests []object
 	add := func(name string, labels []*dto.LabelPair, format string, v float64, more ...string) {
