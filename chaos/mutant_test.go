@@ -130,6 +130,9 @@ func (m *mutation) convicted(t *testing.T, bin string, seed uint64) (convicted b
 // TestMutationsFit checks that the mutations still match the sources and
 // compile. It needs no broker, so an outdated mutation is noticed without "make test-kafka".
 func TestMutationsFit(t *testing.T) {
+	if testing.Short() {
+		t.Skip("too slow for -short")
+	}
 	for _, m := range mutations() {
 		cmd := exec.Command("go", "build", "-overlay", overlay(t, m.apply(t)), "./"+filepath.Dir(m.file))
 		cmd.Dir = root(t)

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"distributed-counter/counter/audit"
+	"distributed-counter/internal/race"
 )
 
 // total returns the total of a video as a viewer sees it.
@@ -29,6 +30,7 @@ func (r *running) total(video string) int {
 // The counts of an erased video are gone everywhere. If the video gets new likes, its
 // total starts from zero. The counts of other videos do not change.
 func TestErase(t *testing.T) {
+	race.SkipShort(t)
 	s := startStack(t)
 	s.like("cat", 5)
 	s.like("dog", 3)
@@ -69,6 +71,7 @@ func TestErase(t *testing.T) {
 
 // "counter republish" makes the processors write the running counts of all videos again.
 func TestRepublish(t *testing.T) {
+	race.SkipShort(t)
 	s := startStack(t)
 	for _, video := range []string{"cat", "dog", "owl", "fox"} {
 		s.like(video, 1)

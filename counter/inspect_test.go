@@ -5,11 +5,14 @@ import (
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/race"
 )
 
 // "counter inspect" finds no disagreement while a video's likes are being counted,
 // but it does find a wrong running total.
 func TestInspect(t *testing.T) {
+	race.SkipShort(t)
 	s := startStack(t)
 	s.like("cat", 3)
 	s.like("dog", 1)

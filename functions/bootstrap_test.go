@@ -14,12 +14,14 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"distributed-counter/internal/race"
 	"distributed-counter/internal/tool"
 )
 
 // Building the same sources gives the same bytes, whatever folder the sources are in. The zip has
 // what Lambda expects: an executable bootstrap in its root.
 func TestBuildIsReproducible(t *testing.T) {
+	race.SkipShort(t)
 	here, err := filepath.Abs("..")
 	if err != nil {
 		t.Fatal(err)
@@ -66,6 +68,7 @@ func TestBuildIsReproducible(t *testing.T) {
 // The binary for arm64, which is deployed by default, accepts likes. On a machine
 // with another architecture, the test runs the binary in an emulator.
 func TestLambdaOnArm64(t *testing.T) {
+	race.SkipShort(t)
 	var command []string
 	if runtime.GOARCH != "arm64" {
 		qemu, err := exec.LookPath("qemu-aarch64-static")

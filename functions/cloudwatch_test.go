@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"distributed-counter/internal/race"
 )
 
 // metrics reads the metrics in a log. Like CloudWatch, it computes one sum for each
@@ -88,6 +90,7 @@ func TestLambdaMetrics(t *testing.T) {
 // Refused likes are counted both in total and by cause. Likes that are not sent to Kafka add
 // no value to KafkaMilliseconds. A provisioned instance has no cold start.
 func TestLambdaMetricsWithoutKafka(t *testing.T) {
+	race.SkipShort(t)
 	lambda := newRuntime(t)
 	p := start(t, lambda.environ("KAFKA_BROKERS=127.0.0.1:1", "AWS_LAMBDA_INITIALIZATION_TYPE=provisioned-concurrency",
 		"COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s")...)

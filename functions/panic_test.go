@@ -10,12 +10,15 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"distributed-counter/internal/race"
 )
 
 // A panic fails the invocation and ends the process. Lambda then starts a new process,
 // which answers the next event. No event is known to cause a panic, so this test adds
 // a panic to the program.
 func TestLambdaThatPanics(t *testing.T) {
+	race.SkipShort(t)
 	bootstrap := panicking(t)
 	kafka, lambda := broker(t), newRuntime(t)
 	environ := lambda.environ("KAFKA_BROKERS="+kafka.ListenAddrs()[0], "COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s")

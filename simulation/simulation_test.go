@@ -16,7 +16,7 @@ import (
 )
 
 var (
-	seeds    = flag.Int("seeds", 0, "how many random worlds to run (default 16, or 1 with -race or -short)")
+	seeds    = flag.Int("seeds", 0, "how many random worlds to run (default 16)")
 	onlySeed = flag.Uint64("seed", 0, "run only the random world of this seed; with -v, also print its story")
 	planFile = flag.String("plan", "testdata/small.plan", "the plan file that TestPlan runs")
 	// The default of two minutes is enough to run about fifty smaller worlds.
@@ -33,10 +33,8 @@ func TestSimulation(t *testing.T) {
 	}
 	n := *seeds
 	if n == 0 {
+		race.SkipSlow(t)
 		n = 16
-		if race.Enabled || testing.Short() {
-			n = 1
-		}
 	}
 	t.Run("seeds", func(t *testing.T) {
 		for s := range uint64(n) {
@@ -50,6 +48,15 @@ func TestSimulation(t *testing.T) {
 	if n >= 16 {
 		wantAllFaults(t, &sum)
 	}
+}
+
+// TestOneWorld runs the first random world, for the race detector.
+func TestOneWorld(t *testing.T) {
+	race.SkipShort(t)
+	if !race.Enabled {
+		t.Skip("TestSimulation runs this world")
+	}
+	runSeed(t, 1, new(counters))
 }
 
 // runSeed runs the random world of a seed. If it fails, smaller worlds are run,

@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"distributed-counter/functions/api"
+	"distributed-counter/internal/race"
 	"distributed-counter/likes"
 )
 
@@ -116,6 +117,7 @@ var (
 // For random requests, Kafka has exactly the likes that were answered 200. The seed is
 // fixed, so that a failure can be repeated.
 func TestRandomRequests(t *testing.T) {
+	race.SkipShort(t)
 	const total, clients = 100_000, 64
 	kafka := broker(t)
 	a := newAPI(t, api.Config{Brokers: kafka.ListenAddrs(), Deadline: patient})

@@ -12,6 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"distributed-counter/gateway/feed"
+	"distributed-counter/internal/race"
 	"distributed-counter/likes"
 )
 
@@ -162,6 +163,7 @@ func TestHistoryIsCompleteSince(t *testing.T) {
 
 // A full history takes about as much memory as Config.HistoryBytes allows.
 func TestMemoryOfHistory(t *testing.T) {
+	race.SkipShort(t)
 	for _, videos := range []int{2, 1000} {
 		const bound = 2 << 20
 		f := newFeedWith(t, bound)

@@ -16,6 +16,7 @@ import (
 
 	"distributed-counter/gateway/server"
 	"distributed-counter/gateway/socketio/sockettest"
+	"distributed-counter/internal/race"
 	"distributed-counter/likes"
 )
 
@@ -192,6 +193,7 @@ func (f *flood) end() {
 
 // A list of 10,000 rooms is refused.
 func TestTenThousandRooms(t *testing.T) {
+	race.SkipShort(t)
 	inWorld(t, func(w *world) {
 		w.create()
 		g := w.gateway(nil)

@@ -17,6 +17,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"distributed-counter/gateway/feed"
+	"distributed-counter/internal/race"
 )
 
 func open(t *testing.T, fs vfs.FS, log *bytes.Buffer) *Store {
@@ -31,6 +32,7 @@ func open(t *testing.T, fs vfs.FS, log *bytes.Buffer) *Store {
 // After a crash, a store is in one of its earlier states: the state in which it was last opened, or the state after
 // one of the writes since then. This holds no matter which files had reached the disk.
 func TestCrashesAgainstAMap(t *testing.T) {
+	race.SkipShort(t)
 	const keys = 50
 	for seed := range uint64(20) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

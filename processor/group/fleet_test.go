@@ -9,6 +9,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"distributed-counter/internal/race"
 )
 
 // fleet simulates several processes in a group, under fake time. It also acts as the
@@ -175,6 +177,7 @@ func TestDeadProcessesAreRemoved(t *testing.T) {
 // after a removed process has come back, a second removal requires more signs of death than the
 // first one did. The process that asked for the first removal applies this stricter rule to all its peers.
 func TestFalseSuspicionsAreFew(t *testing.T) {
+	race.SkipShort(t)
 	for _, tt := range []struct {
 		name   string
 		happen func(f *fleet)

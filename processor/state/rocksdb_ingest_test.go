@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"testing"
 
-	"distributed-counter/internal/race"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/state/statetest"
 	"distributed-counter/processor/window"
@@ -20,7 +19,6 @@ import (
 var ingesting = state.Config{WriteBufferBytes: 1, CacheBytes: 1 << 20}
 
 func TestRocksDBIngesting(t *testing.T) {
-	race.SkipSlow(t)
 	shared := newShared(t, ingesting)
 	statetest.Run(t, func(t testing.TB) statetest.Disk { return directory{shared, t.TempDir()} })
 }

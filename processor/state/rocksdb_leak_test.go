@@ -100,6 +100,7 @@ func residentBytes(t *testing.T) int {
 // Rows of old panes are removed from disk: after a thousand panes a store
 // is at most ten times as large as the data that it has to keep.
 func TestDiskIsBounded(t *testing.T) {
+	race.SkipShort(t)
 	shared, dir := newShared(t, small), t.TempDir()
 	s, err := shared.Open(dir)
 	if err != nil {

@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"testing"
 
-	"distributed-counter/internal/race"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/state/statetest"
 )
@@ -24,13 +23,11 @@ func init() {
 }
 
 func TestRocksDB(t *testing.T) {
-	race.SkipSlow(t)
 	shared := newShared(t, state.Config{})
 	statetest.Run(t, func(t testing.TB) statetest.Disk { return directory{shared, t.TempDir()} })
 }
 
 func TestRocksDBBehindWriteBack(t *testing.T) {
-	race.SkipSlow(t)
 	shared := newShared(t, state.Config{})
 	statetest.Run(t, func(t testing.TB) statetest.Disk { return behindWriteBack{directory{shared, t.TempDir()}, 40 << 10} })
 }

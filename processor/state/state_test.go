@@ -4,19 +4,16 @@ import (
 	"slices"
 	"testing"
 
-	"distributed-counter/internal/race"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/state/statetest"
 )
 
 func TestMemory(t *testing.T) {
-	race.SkipSlow(t)
 	statetest.Run(t, func(testing.TB) statetest.Disk { return memoryDisk{new(state.Disk)} })
 }
 
 // The memory stores of a process pass the suite that TestMemory runs on a simulated disk.
 func TestMemoryOfProcess(t *testing.T) {
-	race.SkipSlow(t)
 	dir := openMemory(t)
 	partition := 0
 	statetest.Run(t, func(testing.TB) statetest.Disk {

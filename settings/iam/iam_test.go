@@ -26,6 +26,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/race"
 	"distributed-counter/processor/setup/counttest"
 	"distributed-counter/settings"
 	"distributed-counter/settings/iam"
@@ -297,6 +298,7 @@ func TestEnvironmentThatDoesNotFit(t *testing.T) {
 // If the settings or the environment are wrong for IAM, the error names a remedy. Once the
 // remedy is applied, a processor logs in and counts likes.
 func TestRemediesForIAM(t *testing.T) {
+	race.SkipShort(t)
 	for _, tc := range []struct {
 		remedy    string
 		wrong     []string // settings; an empty value removes the setting

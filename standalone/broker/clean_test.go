@@ -15,6 +15,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/race"
 )
 
 // cleanNow cleans the data, even if no cleaning is due.
@@ -155,6 +157,7 @@ func TestKillDuringCleaning(t *testing.T) {
 // Producers write while the broker cleans and restarts again and again. [pack] must keep each
 // record with its offset, timestamp and headers, and must not duplicate any record.
 func TestPackingWhileClientsWrite(t *testing.T) {
+	race.SkipShort(t)
 	t.Parallel()
 	b := open(t, t.TempDir())
 	b.create("facts", 1)

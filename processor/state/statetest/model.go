@@ -7,6 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"distributed-counter/internal/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
@@ -25,6 +26,7 @@ type model struct {
 }
 
 func testModel(t *testing.T, fresh func(testing.TB) Disk) {
+	race.SkipSlow(t)
 	rapid.Check(t, func(rt *rapid.T) {
 		m := &model{disk: fresh(t), now: likes.Pane(rapid.Int64Range(-30, 30).Draw(rt, "start"))}
 		m.clear()

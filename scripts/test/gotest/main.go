@@ -13,6 +13,7 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
+	"strconv"
 	"strings"
 	"time"
 
@@ -26,14 +27,17 @@ func main() {
 	}
 	ctx, r := context.Background(), newReport(os.Stdout)
 	go func() {
-		for range time.Tick(30 * time.Second) {
+		for {
+			time.Sleep(30 * time.Second)
 			r.progress()
 		}
 	}()
 	var err error
 	switch packages := os.Args[2:]; {
 	case os.Args[1] == "quick":
-		err = goTest(ctx, r, append([]string{"-short"}, packages...)...)
+		// Many tests wait for real time to pass, so more packages than cores run at once.
+		parallel := strconv.Itoa(2 * runtime.GOMAXPROCS(0))
+		err = goTest(ctx, r, append([]string{"-short", "-p", parallel}, packages...)...)
 	case hasCgo(ctx):
 		err = testAll(ctx, r, packages)
 	default:
