@@ -57,6 +57,7 @@ func TestPublicationOverASlowLink(t *testing.T) {
 // Somebody lowers the size of the largest batch that the topics accept. From then
 // on, the processor sends smaller batches.
 func TestSmallerBatchesAfterARefusal(t *testing.T) {
+	race.SkipShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		cfg, network := broker(t)
 		cl, err := kgo.NewClient(kgo.SeedBrokers(cfg.Brokers...), kgo.Dialer(network.DialContext))

@@ -9,6 +9,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/internal/race"
 )
 
 // stream sends a like to each of three partitions in turn, one every millisecond, for the given time.
@@ -21,6 +23,7 @@ func stream(t *testing.T, cl *kgo.Client, topic string, d time.Duration) {
 
 // Tasks commit at the short interval only while their transactions are quick.
 func TestIntervalFollowsTheLoad(t *testing.T) {
+	race.SkipShort(t)
 	for name, tt := range map[string]struct {
 		short, transaction time.Duration
 		want               float64 // transactions per second, in each of the six tasks

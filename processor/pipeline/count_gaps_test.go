@@ -17,6 +17,7 @@ import (
 // that COUNT asks a second time. The second request interrupts PARTITION, but in the
 // end the sums arrive.
 func TestResumeThatTakesLong(t *testing.T) {
+	race.SkipShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := newStorage(t)
 		s.start()
