@@ -109,8 +109,11 @@ type Config struct {
 	lifetime kgo.Opt   // gives all clients one context; canceling that context makes their requests fail at once
 
 	// DataDir is the folder of the stores, or "" if the stores are in memory. The processor
-	// notes in this folder how many repartition partitions there were when the stores were filled.
+	// notes in this folder from which cluster and how many repartition partitions the stores were filled.
 	DataDir string
+	// SetAside moves the closed store of a partition to a folder that no processor uses, and returns
+	// that folder. It is called for a store of another changelog. If it is nil, such a store is deleted.
+	SetAside func(partition int) (folder string, err error)
 
 	Stores  Stores
 	Log     *slog.Logger

@@ -21,6 +21,9 @@ import (
 func (w *worker) count(ctx context.Context, base *task) (err error) {
 	t := &countTask{task: base, storeHistory: &base.history}
 	defer t.useMemory(0)
+	if err := t.checkOutputs(ctx, false); err != nil {
+		return err
+	}
 	r, err := t.restore(ctx)
 	if err != nil {
 		return err

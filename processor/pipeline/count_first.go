@@ -21,6 +21,9 @@ import (
 // writeFirstPosition writes a position that points to the start of the repartition topic, unless
 // the topics suggest that totals would be lost.
 func (t *countTask) writeFirstPosition(ctx context.Context, r *leadership) error {
+	if err := t.checkOutputs(ctx, true); err != nil {
+		return err
+	}
 	first, err := t.firstSums(ctx)
 	if err != nil {
 		return err

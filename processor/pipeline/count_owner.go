@@ -59,16 +59,16 @@ func (t *countTask) checkOwner(pos *window.Position, faults storeFaults) error {
 	// that no longer exist, and the marker file of the old changelog (see markerPrefix).
 	for _, p := range t.w.stores.all() {
 		if int(p) >= cfg.RepartitionPartitions {
-			return stopf("%s has lost counts and has only %d partitions, but this processor has the store count-%d: if counter resize has removed that partition, delete the folder count-%[3]d; otherwise stop all processors, delete the topics %[4]s and %[1]s, set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS to the previous number, and start them again",
-				cfg.Topics.Changelog, cfg.RepartitionPartitions, p, cfg.Topics.Repartition)
+			return stopf("%s has lost counts and has only %d partitions, but this processor has the store count-%d: if counter resize has removed that partition, move the folder count-%[3]d out of COUNTER_DATA_DIR; otherwise stop all processors, %[5]s, delete the topics %[4]s and %[1]s, set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS to the previous number, and start them again",
+				cfg.Topics.Changelog, cfg.RepartitionPartitions, p, cfg.Topics.Repartition, cfg.saveTotals())
 		}
 	}
 	changed, err := cfg.hadOtherPartitions(pos.To)
 	if err != nil || !changed && !faults.foreign {
 		return err
 	}
-	return stopf("the store count-%d was filled when %s had a different number of partitions than the present %d: stop all processors, delete the topics %[2]s and %[4]s, set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS to the previous number, and start them again",
-		t.partition, cfg.Topics.Repartition, cfg.RepartitionPartitions, cfg.Topics.Changelog)
+	return stopf("the store count-%d was filled when %s had a different number of partitions than the present %d: stop all processors, %[5]s, delete the topics %[2]s and %[4]s, set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS to the previous number, and start them again",
+		t.partition, cfg.Topics.Repartition, cfg.RepartitionPartitions, cfg.Topics.Changelog, cfg.saveTotals())
 }
 
 // checkReplay checks that Kafka still has all likes that came after the position of an outdated
@@ -91,8 +91,8 @@ func (t *countTask) checkReplay(ctx context.Context, pos *window.Position) error
 			next, same = at.Next-at.Origin.Base, at.Origin.Topic == t.w.ids[topics.Ingestion]
 		}
 		if !same || next < start.Offset {
-			return stopf("%s/%d has lost its position or its end, and the store count-%[2]d is outdated: to keep all counts, start the processor that led the partition last; if its COUNTER_DATA_DIR is lost, delete the topics %s, and start this processor again; the totals then lack the likes that are no longer in %s",
-				topics.Changelog, t.partition, strings.Join(topics.Aggregations[:], ", "), topics.Ingestion)
+			return stopf("%s/%d has lost its position or its end, and the store count-%[2]d is outdated: to keep all counts, start the processor that led the partition last; if its COUNTER_DATA_DIR is lost, %s, delete the topics %s, and start this processor again; the totals then lack the likes that are no longer in %s",
+				topics.Changelog, t.partition, t.w.cfg.saveTotals(), strings.Join(topics.Aggregations[:], ", "), topics.Ingestion)
 		}
 	}
 	return nil

@@ -55,7 +55,7 @@ func (c *countRun) addFinals(records *transaction.Records, p *window.ChunkPane) 
 			partition = likes.Partition([]byte(f.ID), n)
 		}
 		c.value = e.Final(c.value[:0], out)
-		to[f.Window][partition].Add(f.ID, c.value)
+		c.w.addCount(to[f.Window][partition], cfg.Topics.Aggregations[f.Window], f.ID, c.value, nil)
 	}
 }
 
@@ -81,11 +81,7 @@ func (c *countRun) addRunning(records *transaction.Records, running []window.Run
 			w.Count, w.Late, w.Unlikes = n.Likes, n.Late, n.Unlikes
 		}
 		c.value = e.RunningCounts(c.value[:0], &out)
-		if headers := c.traced.writeRunning(r.ID); headers != nil {
-			to.AddRecord(&kgo.Record{Key: []byte(r.ID), Value: c.value, Headers: headers})
-		} else {
-			to.Add(r.ID, c.value)
-		}
+		c.w.addCount(to, cfg.Topics.Live, r.ID, c.value, c.traced.writeRunning(r.ID))
 	}
 	c.w.metrics.running.Add(float64(len(running)))
 }

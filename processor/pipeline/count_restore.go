@@ -121,7 +121,11 @@ func (t *countTask) openStore() (state.Store, state.Head, error) {
 	if err != nil {
 		return nil, head, fmt.Errorf("open store: %w", err)
 	}
-	t.w.markPartitions() // this call writes a file, so it comes after Open has checked that the disk has space
+	// These calls write files, so they come after Open has checked that the disk has space.
+	if err := t.w.recordOrigin(); err != nil {
+		return nil, head, errors.Join(fmt.Errorf("record the origin of the stores: %w", err), store.Close())
+	}
+	t.w.markPartitions()
 	return store, head, nil
 }
 
@@ -201,6 +205,9 @@ func (t *countTask) follow(ctx context.Context, r *leadership, head *state.Head)
 		t.log.Info("restored from the changelog", "records", records)
 	}
 	if last.HasPosition && !last.Position.Incomplete() && r.epoch != barrier.LeaderEpoch {
+		if err := t.w.checkChangelogPosition(ctx, t.partition, &last.Position); err != nil {
+			return err // checkEnd would write to a changelog of another fleet
+		}
 		if err := t.checkEnd(ctx, r, &last); err != nil {
 			return err
 		}
@@ -302,10 +309,7 @@ func (t *countTask) takePosition(ctx context.Context, r *leadership, head state.
 	case head.HasPosition:
 		r.position = head.Position
 		if err == nil {
-			err = checkIdentity(r.position.Identity, t.countIdentity(), t.positionIn(topics.Changelog))
-		}
-		if err == nil {
-			err = t.w.checkCopy(ctx, &r.position)
+			err = t.w.checkChangelogPosition(ctx, t.partition, &r.position)
 		}
 		if err != nil {
 			return err

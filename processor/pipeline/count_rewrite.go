@@ -70,6 +70,14 @@ func (t *countTask) reconcile(ctx context.Context, r *leadership, head state.Hea
 	if err != nil {
 		return err
 	}
+	if head.HasPosition && t.w.ofOtherChangelog(&head.Position) {
+		if replaced, err := t.yieldTo(ctx, r, &head.Position, &last, found); err != nil {
+			return err
+		} else if replaced {
+			done()
+			return t.follow(ctx, r, new(state.Head))
+		}
+	}
 	wipe := !head.HasPosition || found && !last.Incomplete() && !behind(&last, &head.Position)
 	var faults storeFaults
 	if leads && !wipe {
@@ -227,8 +235,8 @@ func (t *countTask) rewrite(
 // unfinishedRewrite returns the error that ends the process if another processor began to rewrite
 // the changelog but did not finish, and this processor's store lacks some of the counts that are needed.
 func (t *countTask) unfinishedRewrite() error {
-	return stopf("%s/%d is incomplete because another processor did not finish rewriting it: start that processor again with the same COUNTER_DATA_DIR; if that folder is lost, stop all processors, delete the topic %[1]s, and start the processors again to rebuild the topic from the remaining stores; if no processor has a store of some partition, the totals of that partition are then lost",
-		t.w.cfg.Topics.Changelog, t.partition)
+	return stopf("%s/%d is incomplete because another processor did not finish rewriting it: start that processor again with the same COUNTER_DATA_DIR; if that folder is lost, stop all processors, %[3]s, delete the topic %[1]s, and start the processors again to rebuild the topic from the remaining stores; if no processor has a store of some partition, the totals of that partition are then only in the saved file",
+		t.w.cfg.Topics.Changelog, t.partition, t.w.cfg.saveTotals())
 }
 
 // noStore is the usual reason that is passed to [countTask.noPosition].
@@ -240,8 +248,8 @@ const noStore = "this processor has no store of the partition"
 // argument explains why this processor cannot repair the changelog.
 func (t *countTask) noPosition(why string) error {
 	topics := t.w.cfg.Topics
-	return stopf("%s/%d has lost its position, and %s: to keep all counts, start another processor that has the folder count-%d in its COUNTER_DATA_DIR; if no other processor has that folder, the totals are lost: stop all processors, delete every copy of that folder, delete the topics %s, %s, %s, %s and %s, and start the processors again to recount the likes that are still in %s",
-		topics.Changelog, t.partition, why, t.partition,
+	return stopf("%s/%d has lost its position, and %s: to keep all counts, start another processor that has the folder count-%d in its COUNTER_DATA_DIR; if no other processor has that folder, the processors cannot continue the totals: stop them, %s, give them empty folders, delete the topics %s, %s, %s, %s and %s, and start the processors again to recount the likes that are still in %s",
+		topics.Changelog, t.partition, why, t.partition, t.w.cfg.saveTotals(),
 		topics.Changelog, topics.Repartition, topics.Positions, topics.Live,
 		strings.Join(topics.Aggregations[:], ", "), topics.Ingestion)
 }

@@ -82,7 +82,9 @@ func (w *worker) deleteUnused(ctx context.Context, joined bool) {
 			last, found, err := w.lastPosition(ctx, p%int32(w.cfg.RepartitionPartitions))
 			had := likes.PaneOf(since.Add(-w.cfg.Grace).UnixMilli(), w.cfg.Pane) // the store has no later pane
 			if err == nil && found && !last.Incomplete() && last.Published > had {
-				w.stores.delete(w.cfg, p)
+				if err := w.stores.delete(p, w.discard); err != nil {
+					w.cfg.Log.Warn("cannot delete unused store", "partition", p, "err", err)
+				}
 			}
 		}
 	})
@@ -110,18 +112,14 @@ func (s *storeUse) expired(joined bool) map[int32]time.Time {
 	return expired
 }
 
-// delete deletes a store, unless a task uses it.
-func (s *storeUse) delete(cfg *Config, partition int32) {
+// delete calls discard for a store, unless a task uses it.
+func (s *storeUse) delete(partition int32, discard func(int32) error) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if _, unused := s.unused[partition]; !unused {
-		return
+		return nil
 	}
 	delete(s.unused, partition)
 	s.note()
-	if err := cfg.Stores.Destroy(int(partition)); err != nil {
-		cfg.Log.Warn("cannot delete unused store", "partition", partition, "err", err)
-		return
-	}
-	cfg.Log.Info("deleted unused store", "partition", partition)
+	return discard(partition)
 }

@@ -91,7 +91,7 @@ func TestRemedyForPartOfAStore(t *testing.T) {
 		s.cfg.Stores = old
 		topics := s.cfg.Topics
 		s.deleteTopic(topics.Changelog)
-		s.refuses("delete every copy of that folder")
+		s.refuses("give them empty folders")
 		if err := old.Destroy(partition); err != nil {
 			t.Fatal(err)
 		}

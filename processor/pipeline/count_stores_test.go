@@ -1,20 +1,18 @@
 package pipeline
 
 import (
-	"log/slog"
 	"testing"
 	"time"
 )
 
-// storeInDeletion implements [Stores]. Its method Destroy asks which stores exist, and
+// storeInDeletion is a store whose deletion asks which stores exist, and
 // waits for the answer. A member asks the same question when it joins its group.
 type storeInDeletion struct {
-	Stores
 	use    *storeUse
 	others int // the number of stores in that answer
 }
 
-func (s *storeInDeletion) Destroy(int) error {
+func (s *storeInDeletion) discard(int32) error {
 	found := make(chan int, 1)
 	go func() { found <- len(s.use.all()) }()
 	select {
@@ -28,10 +26,11 @@ func (s *storeInDeletion) Destroy(int) error {
 func TestNoJoinWaitsForADeletion(t *testing.T) {
 	var w worker
 	store := &storeInDeletion{use: &w.stores}
-	w.cfg = &Config{Stores: store, Log: slog.New(slog.DiscardHandler)}
 	w.stores.find([]int{1})
 	w.stores.use(0, +1)
-	w.stores.delete(w.cfg, 1)
+	if err := w.stores.delete(1, store.discard); err != nil {
+		t.Fatal(err)
+	}
 	if store.others != 1 || len(w.stores.unused) > 0 {
 		t.Errorf("during the deletion, %d stores were listed, want 1; "+
 			"afterward, these stores are unused: %v, want none", store.others, w.stores.unused)

@@ -67,7 +67,7 @@ func (t *task) damagedAt(topic string, offset int64, reason error) error {
 // rebuildRemedy returns what an operator should do if an internal topic cannot be read.
 func (t *task) rebuildRemedy(topic string) string {
 	if topic == t.w.cfg.Topics.Changelog {
-		return "make sure that every partition of the topic has a store on some processor, and only then delete the topic: the processors rebuild it from their stores"
+		return t.w.cfg.saveTotals() + ", make sure that every partition of the changelog has a store on some processor, and only then delete the topic " + topic + ": the processors rebuild it from their stores"
 	}
 	return "delete the topic: the processors rebuild it from the likes that are still in the ingestion topic"
 }

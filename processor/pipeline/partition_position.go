@@ -86,7 +86,11 @@ func (t *partitionTask) checkPosition(
 		}
 		if pos.To == id.To && !pos.Resuming {
 			if pos.From != id.From {
-				return pos, nil, t.continueInNewTopic(ctx, p, &pos)
+				if err := t.checkSuccessor(ctx, pos.From, pos.Watermark); err != nil {
+					return pos, nil, err
+				}
+				err := t.continueInNewTopic(ctx, p, &pos)
+				return pos, nil, err
 			}
 			return pos, nil, nil
 		}

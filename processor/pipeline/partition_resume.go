@@ -3,6 +3,7 @@ package pipeline
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -28,6 +29,11 @@ func (t *partitionTask) resumeFromBatches(
 		if have[q], err = t.progressIn(ctx, int32(q), id.To); err != nil {
 			return window.IngestionPosition{}, nil, false, fmt.Errorf(
 				"find out which likes have reached partition %d of the repartition topic: %w", q, err)
+		}
+	}
+	if i := slices.IndexFunc(have, func(m window.IngestionProgress) bool { return m.Known && m.Origin.Topic != id.From }); i >= 0 {
+		if err := t.checkSuccessor(ctx, have[i].Origin.Topic, have[i].Watermark); err != nil {
+			return window.IngestionPosition{}, nil, false, err
 		}
 	}
 	pos, resume, known := window.Resume(id, have, max(start, first), t.w.cfg.Grace)
@@ -112,7 +118,7 @@ func (w *worker) readProgress(ctx context.Context, q int32, topic window.TopicID
 		pos, found, err = w.lastPosition(ctx, q)
 	}
 	if err == nil {
-		err = w.checkCopy(ctx, &pos)
+		err = w.checkChangelogPosition(ctx, q, &pos)
 	}
 	if err != nil {
 		return nil, err

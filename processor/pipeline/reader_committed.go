@@ -38,12 +38,16 @@ func (w *worker) readCommitted(
 	if err != nil {
 		return err
 	}
-	at := topicPartition{topic, partition}
+	return w.readRange(ctx, topicPartition{topic, partition}, max(from, start), end, see)
+}
+
+// readRange is like readCommitted, for the offsets from one up to, but not including, another.
+func (w *worker) readRange(ctx context.Context, at topicPartition, from, end int64, see func(*kgo.Record) error) error {
 	r := committedReader{w: w, requests: w.reader.requests(at), epoch: window.NoEpoch}
-	for r.next = max(from, start); r.next < end; {
+	for r.next = from; r.next < end; {
 		records, err := r.await(ctx)
 		if err != nil {
-			return fmt.Errorf("read %s/%d from offset %d: %w", topic, partition, r.next, err)
+			return fmt.Errorf("read %s/%d from offset %d: %w", at.topic, at.partition, r.next, err)
 		}
 		for _, rec := range records {
 			if rec.Offset >= end {
@@ -105,7 +109,7 @@ func (r *committedReader) read(ctx context.Context) (records []*kgo.Record, err 
 	switch b, at := f.unreadable, r.requests.at; {
 	case b == nil:
 	case at.topic == r.w.cfg.Topics.Ingestion: // the batch became a dead letter when it was first read
-	case slices.Contains(r.w.cfg.Topics.Aggregations[:], at.topic):
+	case at.topic == r.w.cfg.Topics.Live, slices.Contains(r.w.cfg.Topics.Aggregations[:], at.topic):
 		r.w.passOver(r.w.cfg.Log.With("partition", at.partition), at.topic, b.first, len(b.bytes), b.reason)
 	case !b.intact:
 		return nil, (&task{w: r.w, partition: at.partition}).damagedAt(at.topic, b.first, b.reason)

@@ -97,7 +97,13 @@ func TestRemediesBySetting(t *testing.T) {
 			func(s *storage) { s.cfg.Topics.Repartition = "other"; s.cfg.Topics = s.cfg.Topics.WithInternal() }},
 		{"set VIDEO_EVENTS_INGESTION_TOPIC_NAME to another topic",
 			func(s *storage) { s.alter(s.cfg.Topics.Positions, "retention.ms", "900000") },
-			func(s *storage) { s.cfg.Topics.Ingestion = "other"; s.cfg.Topics = s.cfg.Topics.WithInternal() }},
+			func(s *storage) {
+				old := s.cfg.Topics.Positions
+				s.cfg.Topics.Ingestion = "other"
+				s.cfg.Topics = s.cfg.Topics.WithInternal()
+				s.refuses("delete the topic " + old)
+				s.deleteTopic(old)
+			}},
 		{"set VIDEO_LIKES_LIVE_TOPIC_NAME to another topic",
 			func(s *storage) { s.alter(s.cfg.Topics.Live, "cleanup.policy", "delete") },
 			func(s *storage) { s.cfg.Topics.Live = "other" }},
@@ -205,7 +211,7 @@ func TestRemedyForStoresOfPartitionsThatAreGone(t *testing.T) {
 		s.stop()
 		s.deleteTopic(s.cfg.Topics.Changelog)
 		s.cfg.Stores = listedDisks{stores, []int{0, 1, 2, 3}}
-		s.refuses("delete the folder count-3")
+		s.refuses("move the folder count-3")
 		s.cfg.Stores = stores
 		s.start()
 		s.likeEach(videos, 1)

@@ -84,6 +84,8 @@ type worker struct {
 	likesReader         *reader // reads the ingestion topic; a separate reader, since it pauses between commits
 	tempo               tempo
 	ids                 map[string]window.TopicID // by topic
+	origin              origin                    // of the changelog
+	marks               sync.Map                  // by topicPartition, the mark that an output partition had at first
 	ingestionPartitions atomic.Int32              // number of ingestion partitions that are summed
 	limits              batchLimits
 	holdUps             holdUps
@@ -195,6 +197,7 @@ func (w *worker) work(ctx context.Context, abandon func()) error {
 	if err == nil {
 		watching.Go(func() { w.watch(watched, members, fatal) })
 		watching.Go(func() { w.watchOutputs(watched) })
+		watching.Go(func() { w.watchMarks(watched) })
 		watching.Go(func() { w.watchTopics(watched) })
 		watching.Go(func() { w.watchIdentity(watched, fatal) })
 		watching.Go(func() { w.watchSession(watched, members, fatal) })

@@ -64,6 +64,9 @@ func (w *worker) tryTopics(ctx context.Context) error {
 	if err := w.checkPartitions(listed); err != nil { // checked before any missing topic is created
 		return errors.Join(err, w.checkExisting(ctx, specs, listed))
 	}
+	if err := w.checkCluster(ctx, listed); err != nil {
+		return err
+	}
 	for _, s := range specs {
 		if errors.Is(listed[s.Name].Err, kerr.UnknownTopicOrPartition) {
 			if err := w.createTopic(ctx, s); err != nil {

@@ -35,12 +35,13 @@ func Config(p *process.Process, dir *state.Dir, guard *disk.Guard) pipeline.Conf
 	s, memory := p.Settings, divide(p.Settings)
 	var stores pipeline.Stores = dir
 	var dataDir string
+	var setAside func(int) (string, error)
 	if dir.Kind() == state.InMemory {
 		const note = "state is kept in memory and rebuilt from Kafka at each start"
 		p.Log.Info(note)
 		p.Health.Check("store").ReadyWith(note)
 	} else {
-		stores, dataDir = guard.Stores(dir), dir.Path()
+		stores, dataDir, setAside = guard.Stores(dir), dir.Path(), dir.SetAside
 	}
 	return pipeline.Config{
 		Brokers: s.Brokers,
@@ -79,10 +80,11 @@ func Config(p *process.Process, dir *state.Dir, guard *disk.Guard) pipeline.Conf
 
 		Tracer: p.Tracer,
 
-		DataDir: dataDir,
-		Stores:  stores,
-		Log:     p.Log,
-		Metrics: p.Registry,
-		Health:  newHealth(p.Health),
+		DataDir:  dataDir,
+		SetAside: setAside,
+		Stores:   stores,
+		Log:      p.Log,
+		Metrics:  p.Registry,
+		Health:   newHealth(p.Health),
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"sync"
 	"syscall"
+	"time"
 )
 
 // Dir is the data directory of a process. It holds the stores of the process's
@@ -21,6 +22,7 @@ import (
 //	lock        locked while the process runs; its text identifies that process
 //	member      the name of this directory as a member of the consumer group
 //	count-<p>/  the store of partition p, if stores are in RocksDB
+//	set-aside/  stores that no processor uses; see [Dir.SetAside]
 //
 // Dir leaves anything else in the directory alone, such as the files changelog-*
 // that package pipeline writes.
@@ -130,6 +132,29 @@ func (d *Dir) Open(partition int) (Store, error) {
 		return nil, err
 	}
 	return &dirStore{Store: s, closed: sync.OnceFunc(d.end)}, nil
+}
+
+// folderPrefix begins the name of each store's folder.
+const folderPrefix = "count-"
+
+// SetAside moves the closed store of a partition into a new folder below set-aside, and returns its
+// new path. Only an operator deletes it there. The stores must be in RocksDB.
+func (d *Dir) SetAside(partition int) (string, error) {
+	name := folderPrefix + strconv.Itoa(partition)
+	for when := time.Now().UTC(); ; when = when.Add(time.Second) {
+		to := filepath.Join(d.path, "set-aside", when.Format("20060102T150405Z"), name)
+		if _, err := os.Stat(to); err == nil {
+			continue
+		}
+		err := os.MkdirAll(filepath.Dir(to), 0o755)
+		if err == nil {
+			err = os.Rename(filepath.Join(d.path, name), to)
+		}
+		if err != nil {
+			return "", fmt.Errorf("set store %d aside: %w", partition, err)
+		}
+		return to, nil
+	}
 }
 
 // Interrupt stops calls of Open that are reading a whole store to check it for damage. Call it when the

@@ -21,8 +21,6 @@ type rocksFolder struct {
 	dir    string
 }
 
-const folderPrefix = "count-"
-
 func init() {
 	rocksDB = func(dir string, c Config) stores { return newRocksShared(c).Folder(dir) }
 }

@@ -76,6 +76,9 @@ type Partition struct {
 // may have been written in a later epoch, but not in an earlier one.
 func (p *Partition) Last() (offset int64, epoch int32) { return p.last, p.epoch }
 
+// Empty reports whether no record was added.
+func (p *Partition) Empty() bool { return len(p.batches) == 0 }
+
 // Compress makes Commit compress the partition's batches, unless they are too small to gain from it.
 func (p *Partition) Compress(c kgo.Compressor) { p.compressor = c }
 

@@ -43,7 +43,7 @@ spec:
       - {resource: {type: topic, name: video_aggregations_1}, operations: [Create, DescribeConfigs, Read, Write]}
       - {resource: {type: topic, name: video_aggregations_5}, operations: [Create, DescribeConfigs, Read, Write]}
       - {resource: {type: topic, name: video_aggregations_10}, operations: [Create, DescribeConfigs, Read, Write]}
-      - {resource: {type: topic, name: video_likes_live}, operations: [Create, DescribeConfigs, Write]}
+      - {resource: {type: topic, name: video_likes_live}, operations: [Create, DescribeConfigs, Read, Write]}
       - {resource: {type: topic, name: video_clicks_dead}, operations: [Create, DescribeConfigs, Write]}
       - {resource: {type: group, name: distirbuted-video-clicks-counter}, operations: [Read]}
       - {resource: {type: group, name: distirbuted-video-clicks-counter-count}, operations: [Read]}
