@@ -32,7 +32,14 @@ func run(ctx context.Context, p *process.Process) error {
 		return err
 	}
 	defer a.Close()
-	p.Health.Check("api").Ready() // even without Kafka, the API can serve the list of videos
+	check := p.Health.Check("api")
+	go a.AwaitLogin(ctx, func(refused error) {
+		if refused != nil {
+			check.NotReady(refused.Error())
+		} else {
+			check.Ready() // even without Kafka, the API can serve the list of videos
+		}
+	})
 	p.Opened()
 	p.Log.Info("taking likes", "addr", listener.Addr().String(), "brokers", cfg.Brokers, "topic", cfg.Topic)
 	go warm(ctx, a, p.Log) // ends when ctx does, or when the API is closed

@@ -9,8 +9,10 @@ import (
 	"sync"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -22,6 +24,40 @@ func field(t *testing.T, line, name string) string {
 	}
 	value, _ := fields[name].(string)
 	return value
+}
+
+// awaitReadiness waits until the answer of /readyz contains a text. It takes the URL of the metrics.
+func awaitReadiness(t *testing.T, metrics, want string) {
+	t.Helper()
+	for end := time.Now().Add(time.Minute); ; time.Sleep(20 * time.Millisecond) {
+		resp, err := http.Get(strings.Replace(metrics, "metrics", "readyz", 1))
+		if err != nil {
+			t.Fatal(err)
+		}
+		text, _ := io.ReadAll(resp.Body)
+		resp.Body.Close()
+		if strings.Contains(string(text), want) {
+			return
+		}
+		if time.Now().After(end) {
+			t.Fatalf("/readyz answers %s, want %q", text, want)
+		}
+	}
+}
+
+// A server whose password is refused is not ready. A server without Kafka is.
+func TestReadinessOfTheServer(t *testing.T) {
+	kafka := broker(t, kfake.EnableSASL(), kfake.Superuser("PLAIN", "counter", "right"))
+	address := kafka.ListenAddrs()[0]
+	want := func(readiness string) {
+		p := startAs(t, []string{server}, "COUNTER_API_ADDR=127.0.0.1:0", "COUNTER_ADMIN_ADDR=127.0.0.1:0", "KAFKA_BROKERS="+address,
+			"COUNTER_GRACE=40s", "COUNTER_API_DEADLINE=25s", "COUNTER_KAFKA_SASL=plain", "COUNTER_KAFKA_USER=counter", "COUNTER_KAFKA_PASSWORD=wrong")
+		p.line("taking likes")
+		awaitReadiness(t, field(t, p.line("serving health checks and metrics"), "url"), readiness)
+	}
+	want("cannot log in to Kafka")
+	kafka.Close()
+	want(`"ok":true`)
 }
 
 // The plain server takes likes, and serves the list of videos, health and metrics.
@@ -46,10 +82,10 @@ func TestServer(t *testing.T) {
 	if code := post("cat"); code != 200 {
 		t.Fatalf("a like: %d, want 200", code)
 	}
+	awaitReadiness(t, metrics, `"ok":true`)
 	for url, want := range map[string]string{
-		url + "/dev/videos/metadata":                     "Faust rocks",
-		strings.Replace(metrics, "metrics", "readyz", 1): `"ok":true`,
-		metrics: `likes_api_requests_total{code="200",resource="likes"} 1`,
+		url + "/dev/videos/metadata": "Faust rocks",
+		metrics:                      `likes_api_requests_total{code="200",resource="likes"} 1`,
 	} {
 		resp, err := http.Get(url)
 		if err != nil {

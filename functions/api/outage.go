@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -172,7 +173,18 @@ func (p *producer) observe(ctx context.Context, err error, refused int) {
 				slog.Any("err", err))
 		}
 	}
-	if !p.closed && min(now.Sub(t.since), now.Sub(p.created)) >= replaceAfter*p.cfg.Deadline {
+	if !p.closed && p.hopeless(err, now) {
 		p.replace(ctx, now)
 	}
+}
+
+// hopeless reports whether the Kafka client has to be replaced after a failure. The caller holds the mutex.
+func (p *producer) hopeless(err error, now time.Time) bool {
+	age := now.Sub(p.created)
+	if errors.Is(err, kerr.UnknownTopicID) && !errors.Is(err, errOutage) {
+		// A client never writes to a topic that was created again. If the client is new, the error
+		// probably comes from its predecessor.
+		return age >= p.cfg.Deadline/4
+	}
+	return min(now.Sub(p.outage.since), age) >= replaceAfter*p.cfg.Deadline
 }

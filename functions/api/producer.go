@@ -18,6 +18,7 @@ import (
 var (
 	errDeadline = errors.New("the like was not confirmed by Kafka before its deadline")
 	errClosed   = errors.New("shutting down")
+	errNoTopic  = errors.New("the like was never sent, since its topic does not exist")
 )
 
 const (
@@ -150,6 +151,8 @@ func unavailable(err error, keyed bool) error {
 	var refused *kerr.Error
 	if cause, remedy := notStored(err); cause != "" {
 		detail = cause + ", and " + nothing + ": " + remedy + again
+	} else if errors.Is(err, kerr.UnknownTopicOrPartition) {
+		detail = "Kafka no longer knows the topic for likes, which processors create, and did not confirm the like: " + unknown
 	} else if errors.As(err, &refused) {
 		detail = "Kafka refused the like: " + unknown
 	}
@@ -160,7 +163,7 @@ func unavailable(err error, keyed bool) error {
 // what to do before sending the like again. The cause is empty if the like may have been stored.
 func notStored(err error) (cause, remedy string) {
 	switch {
-	case errors.Is(err, kerr.UnknownTopicOrPartition):
+	case errors.Is(err, errNoTopic):
 		return "the topic for likes does not exist", "start a processor if none runs, since processors create the topic; then "
 	case errors.Is(err, errOutage):
 		return "Kafka has stored no likes for a while", "wait a second, then "

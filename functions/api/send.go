@@ -3,9 +3,11 @@ package api
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
@@ -38,7 +40,8 @@ func (p *producer) send(ctx context.Context, records []*kgo.Record) []failure {
 	defer stop()
 	done := make(chan failure, len(records)) // buffered: send may return before all records are answered
 	for i, r := range records {
-		client.TryProduce(life, r, func(_ *kgo.Record, err error) { done <- failure{i, err} })
+		r.Partition = noPartition
+		client.TryProduce(life, r, func(r *kgo.Record, err error) { done <- failure{i, explain(r, err)} })
 	}
 	failed := wait(ctx, life, done, len(records))
 	if len(failed) > 0 && errors.Is(ctx.Err(), context.Canceled) {
@@ -52,6 +55,18 @@ func (p *producer) send(ctx context.Context, records []*kgo.Record) []failure {
 		p.observe(ctx, failed[0].err, len(failed))
 	}
 	return failed
+}
+
+// noPartition is the partition of a record until the Kafka client has queued it for one.
+const noPartition = -1
+
+// explain adds [errNoTopic] to the error of a record that was never sent for lack of a topic. Kafka's error alone
+// does not prove that: a broker may store a record, lose the answer, and not know the topic at the next tries.
+func explain(r *kgo.Record, err error) error {
+	if r.Partition == noPartition && errors.Is(err, kerr.UnknownTopicOrPartition) {
+		return fmt.Errorf("%w: %w", errNoTopic, err)
+	}
+	return err
 }
 
 // wait waits for the answers to n records, and returns the failures. As soon as either
