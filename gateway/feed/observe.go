@@ -1,6 +1,7 @@
 package feed
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,7 +20,12 @@ const (
 	// hiddenAfter is how long the offsets of the processors must be invisible before a log line
 	// reports it. The delay is needed because processors have no offsets before their first commit.
 	hiddenAfter = 30 * time.Second
+	// warnAgain is the least time between two warnings that counts are stale for the same reason.
+	warnAgain = time.Minute
 )
+
+// errSlow is why Kafka counts as away while no request has failed.
+var errSlow = fmt.Errorf("no answer within %v", silentAfter)
 
 // State returns how fresh the counts are now.
 func (f *Feed) State() State {
@@ -169,8 +175,8 @@ func list(
 // has none.
 func committed(ctx context.Context, kafka *kadm.Client, group, topic string) (offsets, error) {
 	fetched, err := kafka.FetchOffsets(ctx, group)
-	if err == nil {
-		err = fetched.Error()
+	if err == nil { // the group may have offsets in other topics, whose errors do not matter here
+		err = kadm.OffsetResponses{topic: fetched[topic]}.Error()
 	}
 	if errors.Is(err, kerr.GroupIDNotFound) {
 		return nil, nil
@@ -192,6 +198,7 @@ func (f *Feed) add(s sample) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.freshness.add(s)
+	f.failure = nil
 }
 
 // failed notes why no sample could be taken. If the reason is a missing topic,
@@ -211,24 +218,30 @@ func (f *Feed) failed(err error) {
 // become stale merely because time passes, so watchState polls the state.
 func (f *Feed) watchState(ctx context.Context) {
 	before := f.State()
+	logged, warned := before, make(map[Reason]time.Time)
 	for pause(ctx, watchEvery) {
 		now := f.State()
-		if now.Reason == before.Reason { // both "" while counts are fresh
+		if now.Reason != before.Reason && f.cfg.Changed != nil { // both "" while counts are fresh
+			f.cfg.Changed()
+		}
+		before = now
+		// A slow broker changes the state every few seconds. A change that is left out is logged later, if it lasts.
+		if now.Reason == logged.Reason || time.Since(warned[now.Reason]) < warnAgain {
 			continue
 		}
-		f.reportState(before, now)
-		before = now
+		if now.Stale && !now.AsOf.IsZero() {
+			warned[now.Reason] = time.Now()
+		}
+		f.logState(logged, now)
+		logged = now
 	}
 }
 
-// reportState calls Config.Changed and logs the change. It logs nothing while State.AsOf is still zero.
-func (f *Feed) reportState(before, now State) {
+// logState logs a change of the state. It logs nothing while State.AsOf is still zero.
+func (f *Feed) logState(before, now State) {
 	f.mu.Lock()
-	failure := f.failure
+	failure := cmp.Or(f.failure, errSlow)
 	f.mu.Unlock()
-	if f.cfg.Changed != nil {
-		f.cfg.Changed()
-	}
 	if now.AsOf.IsZero() {
 		return
 	}

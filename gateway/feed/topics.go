@@ -81,9 +81,12 @@ type plan struct {
 	from, until map[partition]int64
 }
 
-// patience is how long the feed waits for Kafka before it logs a warning. At the first start of a
-// system, the processors need a moment to create the topics.
-const patience = 3 * time.Second
+const (
+	// patience is how long the feed waits for Kafka before it logs a warning.
+	patience = 3 * time.Second
+	// createdWithin replaces patience while topics are missing: at a first start, the processors create them.
+	createdWithin = 30 * time.Second
+)
 
 // plan waits until Kafka answers and the topics exist. If the wait is long and the feed has not begun to read
 // yet, plan logs one warning. plan fails only if ctx is done.
@@ -98,7 +101,11 @@ func (f *Feed) plan(ctx context.Context, kafka *kadm.Client) (plan, error) {
 			return plan{}, ctx.Err()
 		}
 		f.failed(err)
-		if !logged && f.layout == nil && time.Since(began) >= patience {
+		quiet := patience
+		if errors.Is(err, kerr.UnknownTopicOrPartition) || errors.Is(err, kerr.LeaderNotAvailable) {
+			quiet = createdWithin
+		}
+		if !logged && f.layout == nil && time.Since(began) >= quiet {
 			logged = true
 			f.cfg.Log.Warn("waiting for Kafka", "brokers", f.cfg.Brokers, "err", err)
 		}
