@@ -32,6 +32,13 @@ func (s stores) Open(p int) (state.Store, error) {
 	return s.l.open[p], nil
 }
 
+func (s stores) Space() error {
+	if s.l.h.full.Load() {
+		return errFull
+	}
+	return nil
+}
+
 func (s stores) Destroy(p int) error {
 	s.l.mu.Lock()
 	defer s.l.mu.Unlock()

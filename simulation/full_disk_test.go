@@ -39,3 +39,36 @@ func TestFullDiskOnlyDelays(t *testing.T) {
 		},
 	}.run(t)
 }
+
+// A processor whose disk is full hands its partition over. If all disks are full, the first with space goes on.
+func TestFullDiskHandsOver(t *testing.T) {
+	t.Parallel()
+	two := quiet()
+	two.hosts = 2
+	story{
+		plan: two,
+		script: func(w *world) {
+			w.start(2)
+			w.until(15 * time.Second)
+			first := w.leader()
+			first.full.Store(true)
+			w.until(31 * time.Second)
+			second := w.leader()
+			if second == first {
+				w.addViolation("the processor with the full disk still leads")
+			}
+			second.full.Store(true)
+			w.crowd.post("cat")
+			w.until(45 * time.Second)
+			first.full.Store(false)
+			w.until(60 * time.Second)
+			if !first.life().leads() {
+				w.addViolation("the only processor with space does not lead")
+			}
+			second.full.Store(false)
+		},
+		check: func(t *testing.T, w *world) {
+			w.want(t, span{"cat", 1, w.pane(3, 1)}, count{likes: 1, total: 1})
+		},
+	}.run(t)
+}

@@ -44,6 +44,7 @@ type candidate struct {
 	generation int32 // the generation of the consumer group in which the member got its partitions
 	follows    bool  // whether the member can follow partitions
 	copies     map[int32]Copy
+	unable     bool // the member cannot work at present
 }
 
 // duties holds the partitions that a member has to lead and to follow. Both lists are ordered by partition.
@@ -66,7 +67,45 @@ type duties struct {
 //   - The parameter standbys is the number of followers of each partition; a partition gets
 //     fewer followers if too few members can follow. If a partition has to move and its next
 //     leader can follow partitions, that member is an additional follower.
+//   - A member that is unable to work gets no duties, unless all members are unable.
 func assign(members []candidate, partitions, standbys int) []duties {
+	var able []candidate
+	var held []int32 // partitions that unable members have to give up first
+	for _, c := range members {
+		if c.unable {
+			held = append(held, c.owned...)
+		} else {
+			able = append(able, c)
+		}
+	}
+	if len(able) == 0 {
+		return divide(members, partitions, standbys)
+	}
+	all, divided := make([]duties, len(members)), divide(able, partitions, standbys)
+	for m, c := range members {
+		if !c.unable {
+			all[m], divided = divided[0], divided[1:]
+			all[m].postpone(held, &c, standbys)
+		}
+	}
+	return all
+}
+
+// postpone takes the partitions that another member still holds out of those that c has to lead. If c
+// can, it follows them until the next assignment, so that its copies stay current.
+func (d *duties) postpone(held []int32, c *candidate, standbys int) {
+	d.leads = slices.DeleteFunc(d.leads, func(p int32) bool {
+		waits := slices.Contains(held, p) && !slices.Contains(c.owned, p)
+		if waits && c.follows && standbys > 0 {
+			d.follows = append(d.follows, Followed{Partition: p})
+		}
+		return waits
+	})
+	slices.SortFunc(d.follows, func(a, b Followed) int { return cmp.Compare(a.Partition, b.Partition) })
+}
+
+// divide does the work of assign, and treats all members as able to work.
+func divide(members []candidate, partitions, standbys int) []duties {
 	a := &assignment{
 		members: members, standbys: standbys, duties: make([]duties, len(members)),
 		owner: make([]int, partitions), leader: make([]int, partitions), heir: make([]int, partitions),
@@ -94,7 +133,7 @@ func assign(members []candidate, partitions, standbys int) []duties {
 // nobody stands for no member.
 const nobody = -1
 
-// assignment holds the working state of one call of assign. A member is identified by
+// assignment holds the working state of one call of divide. A member is identified by
 // its index in the field members.
 type assignment struct {
 	members  []candidate

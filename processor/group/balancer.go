@@ -24,7 +24,7 @@ func (*balancer) ProtocolName() string { return protocol }
 
 // JoinGroupMetadata is called whenever the member is about to join.
 func (b *balancer) JoinGroupMetadata(topics []string, owned map[string][]int32, generation int32) []byte {
-	b.m.joins(generation)
+	unable := b.m.joins(generation)
 	raw := b.GroupBalancer.JoinGroupMetadata(topics, owned, generation)
 	var meta kmsg.ConsumerMemberMetadata
 	if err := meta.ReadFrom(raw); err != nil {
@@ -34,6 +34,7 @@ func (b *balancer) JoinGroupMetadata(topics []string, owned map[string][]int32, 
 	if b.m.copies != nil {
 		meta.UserData = appendCopies(meta.UserData, b.m.copies())
 	}
+	meta.UserData = appendUnable(meta.UserData, unable)
 	return meta.AppendTo(nil)
 }
 
@@ -74,6 +75,7 @@ func (b *balancer) MemberBalancer(
 			f.known = append(f.known, Member{MemberID: m.memberID, ID: id, Addr: addr})
 		}
 		m.copies, m.follows = parseCopies(rest)
+		m.unable = parseUnable(rest)
 		f.members = append(f.members, m)
 	}
 	slices.SortFunc(f.known, byID)
@@ -94,6 +96,7 @@ type joined struct {
 	id       ID
 	follows  bool
 	copies   map[int32]Copy
+	unable   bool
 }
 
 // Balance assigns the partitions of each topic to the members that subscribe to
@@ -125,7 +128,7 @@ func (f *roster) Balance(topics map[string]int32) kgo.IntoSyncAssignment {
 }
 
 func (m *joined) candidate(topic string) candidate {
-	c := candidate{generation: m.meta.Generation, follows: m.follows, copies: m.copies}
+	c := candidate{generation: m.meta.Generation, follows: m.follows, copies: m.copies, unable: m.unable}
 	for _, owned := range m.meta.OwnedPartitions {
 		if owned.Topic == topic {
 			c.owned = append(c.owned, owned.Partitions...)

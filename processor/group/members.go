@@ -58,13 +58,14 @@ func neighbors(sorted []Member, of ID) []Member {
 // Numbers in parentheses are lengths in bytes.
 //
 //	join        version (1) | id (16) | address |
-//	            number of copies (2) | for each: partition (4), Copy (1)
+//	            number of copies (2) | for each: partition (4), Copy (1) |
+//	            only if the member is unable to work: 1 (1)
 //	assignment  version (1) | number of members (2) | for each: member id, id (16), address |
 //	            number of followed partitions (2) | for each: partition (4), 1 if the member gets it next (1)
 //
 // Members that use a different version of the encoding are treated like members without
 // an address. A member that cannot follow partitions joins without the list of
-// copies.
+// copies. Readers ignore what follows the fields that they know.
 const version = 1
 
 // longest is the maximum length of a string, in bytes.
@@ -102,6 +103,22 @@ func parseCopies(b []byte) (copies map[int32]Copy, follows bool) {
 	return copies, follows
 }
 
+func appendUnable(b []byte, unable bool) []byte {
+	if unable {
+		return append(b, 1)
+	}
+	return b
+}
+
+// parseUnable takes the same bytes as parseCopies. A single byte is too short for a list of copies.
+func parseUnable(b []byte) bool {
+	listed := 0
+	if eachPartition(b, func(int32, byte) { listed += entrySize }) {
+		b = b[2+listed:]
+	}
+	return len(b) > 0 && b[0] == 1
+}
+
 func appendFollowed(b []byte, followed []Followed) []byte {
 	b = binary.BigEndian.AppendUint16(b, uint16(len(followed)))
 	for _, f := range followed {
@@ -119,15 +136,17 @@ func parseFollowed(b []byte) (followed []Followed) {
 	return followed
 }
 
+// entrySize is the length of a partition number and one byte.
+const entrySize = 4 + 1
+
 // eachPartition reads a list whose entries consist of a partition number and one byte. It calls
 // the given function for each entry. It returns false if b does not hold a complete list.
 func eachPartition(b []byte, see func(partition int32, about byte)) bool {
-	const size = 4 + 1
-	if len(b) < 2 || len(b) < 2+size*int(binary.BigEndian.Uint16(b)) {
+	if len(b) < 2 || len(b) < 2+entrySize*int(binary.BigEndian.Uint16(b)) {
 		return false
 	}
 	for i := range int(binary.BigEndian.Uint16(b)) {
-		at := b[2+size*i:]
+		at := b[2+entrySize*i:]
 		see(int32(binary.BigEndian.Uint32(at)), at[4])
 	}
 	return true

@@ -32,6 +32,8 @@ type Membership struct {
 	mu       sync.Mutex  // guards the rest
 	cl       *kgo.Client // nil until [Membership.Use] is called
 	joining  bool
+	unable   bool       // see [Membership.SetUnable]
+	declared bool       // the value of unable with which the member last joined
 	missed   int32      // the highest generation in the notices that came while this member was joining, or -1
 	followed []Followed // according to the last assignment
 	rejoins  int        // how many notices have called for a rejoin in the current rejoinSpan
@@ -45,6 +47,20 @@ type Membership struct {
 // be called before Balancers.
 func (m *Membership) Follow(standbys int, copies func() map[int32]Copy) {
 	m.standbys, m.copies = standbys, copies
+}
+
+// SetUnable notes whether this member is unable to work, and reports whether that is a change. The group gives the
+// partitions of an unable member to the others, unless these are unable too. Call SetUnable regularly: the group
+// learns of a change only from a call at which the member is not joining.
+func (m *Membership) SetUnable(unable bool) (changed bool) {
+	m.mu.Lock()
+	changed, m.unable = m.unable != unable, unable
+	outdated := m.declared != unable
+	m.mu.Unlock()
+	if outdated {
+		m.Rejoin()
+	}
+	return changed
 }
 
 // Followed returns the partitions that this member has to follow. The list may change
@@ -72,12 +88,14 @@ func (m *Membership) Use(cl *kgo.Client) {
 
 // joins notes that the member is about to join the group again, and informs
 // the other members. Kafka would inform them only at their next heartbeat, which would delay
-// the move of partitions by up to a second.
-func (m *Membership) joins(generation int32) {
+// the move of partitions by up to a second. It returns whether the member has to declare itself unable to work.
+func (m *Membership) joins(generation int32) (unable bool) {
 	m.mu.Lock()
-	m.joining = true
+	unable = m.unable
+	m.joining, m.declared = true, unable
 	m.mu.Unlock()
 	m.peers.announce(notice{m.group, generation})
+	return unable
 }
 
 // joined notes that the group has made an assignment. The arguments are the members

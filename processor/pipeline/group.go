@@ -75,6 +75,7 @@ func (w *worker) join(ctx context.Context, s *stage, fatal chan<- error) (*membe
 	if w.cfg.Standbys > 0 {
 		m.group.Follow(w.cfg.Standbys, m.copies)
 	}
+	m.checkSpace()
 	m.mu.Lock() // callbacks wait until m.cl is set
 	defer m.mu.Unlock()
 	session := w.sessionTimeout()

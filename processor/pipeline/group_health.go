@@ -137,6 +137,7 @@ func (m *member) tasksThat(match func(*runningTask) bool) []*task {
 func (m *member) watch(l *look) error {
 	defer m.report()
 	defer m.askForPartitions()
+	m.checkSpace()
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.watchStandbys(l)
