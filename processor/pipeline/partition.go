@@ -3,7 +3,6 @@ package pipeline
 import (
 	"context"
 	"errors"
-	"fmt"
 	"math"
 	"math/rand/v2"
 	"sync"
@@ -21,8 +20,8 @@ import (
 // summed in memory. A transaction is open only for as long as it takes to write the sums and to commit them. The
 // transaction has to be short, because COUNT cannot read past an open transaction in the repartition topic.
 func (w *worker) partition(ctx context.Context, base *task) error {
-	if base.partition >= w.ingestionPartitions.Load() {
-		return fmt.Errorf("topic %s has no partition %d yet: grant this user Alter on the topic, or add partitions to it", w.cfg.Topics.Positions, base.partition)
+	if err := w.awaitPartition(ctx, base.partition); err != nil {
+		return err
 	}
 	t := &partitionTask{base}
 	producer, pos, resume, err := t.findPosition(ctx)

@@ -22,6 +22,10 @@ const (
 // topic once it is decompressed. In that case, only the beginning of its value is kept. Otherwise the letter could
 // never be sent, and would hold up all later likes.
 func (r *partitionRun) addDeadLetter(rec *kgo.Record, reason error) {
+	if r.deadLogged.due() {
+		r.log.Warn("a record is not a like, and becomes a dead letter: correct the program that wrote it; at most one a minute is logged",
+			"topic", rec.Topic, "offset", rec.Offset, "dead_letters", r.w.cfg.Topics.Dead, "err", reason)
+	}
 	r.addLetter(rec, reason, nil)
 }
 

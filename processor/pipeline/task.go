@@ -49,6 +49,7 @@ type task struct {
 
 	interruptedAt atomic.Int64 // when the last attempt failed, in Unix milliseconds
 	history       storeHistory // only in COUNT
+	deadLogged    reminder     // only in PARTITION
 
 	fencing, fenced time.Time // when [task.fence] began and finished committing its last barrier
 }

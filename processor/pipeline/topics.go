@@ -21,8 +21,12 @@ func (c *Config) schema() *schema.Config {
 	}
 }
 
-// patience is how long a starting processor waits for Kafka before it logs a warning about the wait.
-const patience = time.Second
+const (
+	// patience is how long a starting processor waits for Kafka before it logs a warning about the wait.
+	patience = time.Second
+	// listedWithin replaces patience while the brokers do not list the topics that were just created.
+	listedWithin = 20 * time.Second
+)
 
 // openTopics waits for Kafka, creates the topics that are missing, and checks the existing ones.
 func (w *worker) openTopics(ctx context.Context) error {
@@ -36,7 +40,11 @@ func (w *worker) openTopics(ctx context.Context) error {
 		if refused := (*kerr.Error)(nil); errors.As(err, &refused) {
 			answer = refused.Message
 		}
-		if !logged[answer] && time.Since(began) > patience { // brokers take a moment to list new topics
+		quiet := patience
+		if errors.Is(err, kerr.UnknownTopicOrPartition) || errors.Is(err, kerr.LeaderNotAvailable) {
+			quiet = listedWithin
+		}
+		if !logged[answer] && time.Since(began) > quiet {
 			w.cfg.Log.Warn("waiting for Kafka", "brokers", w.cfg.Brokers, "err", err)
 			logged[answer] = true
 		}
@@ -153,9 +161,32 @@ func (w *worker) growPositions(ctx context.Context, have, want int) error {
 	if err == nil {
 		err = grown.Error()
 	}
+	if err == nil {
+		w.cfg.Log.Info("the ingestion topic has more partitions: a like that is sent before and after the change with the same idempotency key may count twice, which counter audit reports", "partitions", want)
+	}
 	// InvalidPartitions means that another processor has already added the partitions.
 	if err != nil && !errors.Is(err, kerr.InvalidPartitions) {
 		return fmt.Errorf("add partitions to %s: %w", w.cfg.Topics.Positions, err)
 	}
 	return nil
+}
+
+// awaitPartition waits until the likes of an ingestion partition can be summed. The group may assign a new partition
+// before [worker.watch] has seen it. That is no failure, unless the topic of positions cannot grow.
+func (w *worker) awaitPartition(ctx context.Context, p int32) error {
+	if p < w.ingestionPartitions.Load() {
+		return nil
+	}
+	growing, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	err := w.growPositions(growing, int(p), int(p)+1)
+	if errors.Is(err, kerr.TopicAuthorizationFailed) {
+		return fmt.Errorf("topic %s has no partition %d yet: grant this user Alter on the topic, or add partitions to it", w.cfg.Topics.Positions, p)
+	}
+	for err == nil && p >= w.ingestionPartitions.Load() {
+		if !sleep(ctx, minBackoff) {
+			return ctx.Err()
+		}
+	}
+	return err
 }

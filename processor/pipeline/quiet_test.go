@@ -1,0 +1,45 @@
+package pipeline_test
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// Brokers may take seconds to list a new topic. That is no reason for a warning.
+func TestFirstStartIsQuiet(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newStorage(t)
+		unlisted := s.cluster.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Metadata}, Topic: s.cfg.Topics.Ingestion, Err: kerr.UnknownTopicOrPartition, Count: -1})
+		time.AfterFunc(4*time.Second, unlisted.Remove)
+		s.start()
+		time.Sleep(10 * time.Second)
+		s.wantLine(`msg="reading likes"`, 3)
+		s.wantLine("level=WARN", 0)
+	})
+}
+
+// The group assigns a new ingestion partition before the topic of positions has grown. The
+// task blames no permission, since none is missing.
+func TestNewPartitionBlamesNoPermission(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newStorage(t)
+		s.start()
+		time.Sleep(5 * time.Second)
+		if _, err := kadm.NewClient(s.cl).UpdatePartitions(t.Context(), 4, s.cfg.Topics.Ingestion); err != nil {
+			t.Fatal(err)
+		}
+		failing := s.cluster.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.CreatePartitions}, Err: kerr.UnknownServerError, Count: -1})
+		time.Sleep(20 * time.Second)
+		failing.Remove()
+		time.Sleep(10 * time.Second)
+		s.wantLine("grant this user Alter on the topic", 0)
+		s.wantLine(`msg="reading likes" stage=partition partition=3`, 1)
+		s.wantLine("same idempotency key may count twice", 1)
+	})
+}
