@@ -26,6 +26,7 @@ So it first waits until the counts of that minute are final. If the command is
 interrupted, run it again. The API reads its list of videos from a file that you
 maintain: remove the video from that file, too.
 
+The exit status is 1 if a video has no counts; the other videos are still erased.
 The command asks for a confirmation first, unless --yes is given.`,
 		Example: "  counter erase 93f98662-8907-4f43-bb4c-280501481046",
 		Args:    cobra.MinimumNArgs(1),
@@ -44,17 +45,27 @@ The command asks for a confirmation first, unless --yes is given.`,
 				"The processors that own these videos will read their stores from Kafka again.", strings.Join(videos, ", ")), yes); err != nil {
 				return err
 			}
-			erased := []fleet.Erasure{}
+			erased, known, unknown := []fleet.Erasure{}, 0, []string(nil)
 			err = f.Erase(cmd.Context(), videos, func(e fleet.Erasure) {
-				erased = append(erased, e)
-				c.done("videos erased", "videos", strings.Join(e.Videos, " "), "until", e.Until)
+				erased, known, unknown = append(erased, e), known+len(e.Videos), append(unknown, e.Unknown...)
+				if len(e.Videos) > 0 {
+					c.done("videos erased", "videos", strings.Join(e.Videos, " "), "until", e.Until)
+				}
 			})
 			if err != nil {
 				return fmt.Errorf("erase: %w", err)
 			}
-			return c.print(erased, func(terminal.Screen) []string {
-				return []string{fmt.Sprintf("erased %d videos", len(videos))}
+			err = c.print(erased, func(s terminal.Screen) []string {
+				lines := []string{fmt.Sprintf("erased %d videos", known)}
+				for _, v := range unknown {
+					lines = append(lines, s.Wrap(unknownVideo(v), 0)...)
+				}
+				return lines
 			})
+			if err == nil && len(unknown) > 0 {
+				return errFinding
+			}
+			return err
 		},
 	}
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask for a confirmation")

@@ -1,12 +1,14 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"distributed-counter/counter/audit"
+	"distributed-counter/counter/fleet"
 	"distributed-counter/internal/terminal"
 )
 
@@ -16,38 +18,81 @@ func inspectCommand(c *console) *cobra.Command {
 		Short: "Show a video's counts in each stage, and whether the stages agree",
 		Long: `Shows several counts of a video: the total that viewers see, the likes that are
 published, the likes in windows that are still open, and the newest final counts.
-Each count is read from its own topic. The exit status is 1 if the counts disagree.
+Each count is read from its own topic. The exit status is 1 if the counts disagree,
+if the video has no likes, or if a problem keeps likes from being counted.
 
 The command searches the topics backwards from their ends, so it can be slow for
 a video that has no recent likes.`,
 		Args: cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			var cfg audit.Config
-			c.auditable(&cfg)
-			i, err := audit.Inspect(cmd.Context(), cfg, args[0])
-			if err != nil {
-				return fmt.Errorf("inspect %s: %w", args[0], err)
-			}
-			if err := c.print(i, func(s terminal.Screen) []string { return inspectLines(i, s) }); err != nil {
-				return err
-			}
-			if len(i.Disagreements) > 0 {
-				return errFinding
-			}
-			return nil
-		},
+		RunE: func(cmd *cobra.Command, args []string) error { return c.inspect(cmd.Context(), args[0]) },
 	}
 }
 
-func inspectLines(i *audit.Inspection, s terminal.Screen) []string {
+// inspection is the result of "counter inspect".
+type inspection struct {
+	*audit.Inspection
+	// Problems keep likes from being counted. The stages may then agree on counts that are out of date.
+	Problems []fleet.Problem `json:"problems,omitempty"`
+}
+
+func (c *console) inspect(ctx context.Context, video string) error {
+	f, err := c.fleet()
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	status, err := f.Look(ctx)
+	if err != nil {
+		return fmt.Errorf("inspect %s: %w", video, err)
+	}
+	var cfg audit.Config
+	c.auditable(&cfg)
+	i := inspection{Problems: status.Blocking}
+	if i.Inspection, err = audit.Inspect(ctx, cfg, video); err != nil {
+		if len(i.Problems) > 0 {
+			err = fmt.Errorf("%w; %s: %s", err, i.Problems[0].What, i.Problems[0].Remedy)
+		}
+		return fmt.Errorf("inspect %s: %w", video, err)
+	}
+	if err := c.print(i, func(s terminal.Screen) []string { return inspectLines(i, s) }); err != nil {
+		return err
+	}
+	if i.finding() != "" {
+		return errFinding
+	}
+	return nil
+}
+
+// finding returns the headline for what is wrong, or "" if all is well.
+func (i inspection) finding() string {
+	switch {
+	case len(i.Problems) > 0:
+		return "NOT COUNTING"
+	case len(i.Disagreements) > 0:
+		return "DISAGREE"
+	case i.Unknown:
+		return "UNKNOWN"
+	}
+	return ""
+}
+
+func unknownVideo(video string) string {
+	return fmt.Sprintf("no likes of %+q have been counted: check the id, which is compared byte by byte", video)
+}
+
+func inspectLines(i inspection, s terminal.Screen) []string {
 	state := s.Paint(terminal.Green, "OK")
-	if len(i.Disagreements) > 0 {
-		state = s.Paint(terminal.Red, "DISAGREE")
+	if finding := i.finding(); finding != "" {
+		state = s.Paint(terminal.Red, finding)
 	}
 	lines := []string{fmt.Sprintf("%s  %s, in repartition partition %d", state, terminal.Plain(i.Video), i.Partition)}
 	for _, d := range i.Disagreements {
 		lines = append(lines, s.Wrap(d, 0)...)
 	}
+	if i.Unknown {
+		lines = append(lines, s.Wrap(unknownVideo(i.Video), 0)...)
+	}
+	lines = append(lines, problemLines(i.Problems, s)...)
 	running, until := "none yet", ""
 	if i.Running != nil {
 		running = thousands(*i.Running)

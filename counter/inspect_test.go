@@ -18,12 +18,12 @@ func TestInspect(t *testing.T) {
 	s.like("dog", 1)
 	s.eventually("the cat's count is final", func() bool {
 		status, out, errOut := execute(t, s.environ, "inspect", "cat")
-		if status != exitGood {
+		if status != exitGood && !strings.HasPrefix(out, "UNKNOWN") { // unknown until the likes are summed
 			t.Fatalf("status %d: %s%s", status, out, errOut)
 		}
 		return strings.Contains(out, "last 1min") && strings.Contains(out, "total 3")
 	})
-	if status, out, _ := execute(t, s.environ, "inspect", "nobody"); status != exitGood || !strings.Contains(out, "none yet") {
+	if status, out, _ := execute(t, s.environ, "inspect", "nobody"); status != exitFinding || !strings.HasPrefix(out, "UNKNOWN") {
 		t.Errorf("a video without likes: status %d: %s", status, out)
 	}
 	cl, err := kgo.NewClient(kgo.SeedBrokers(s.at.Kafka...))

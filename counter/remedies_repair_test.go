@@ -73,6 +73,7 @@ func TestRemediesForAnInterruptedResize(t *testing.T) {
 	for name, command := range map[string]string{"finish": resizeTo5, "go back": "resize --partitions 3"} {
 		t.Run(name, func(t *testing.T) {
 			inSite(t, func(s *site) {
+				s.likeDog()
 				s.stop()
 				end := s.fault(kmsg.CreateTopics, kfake.Fault{Topic: s.topics.Live, Err: kerr.PolicyViolation})
 				s.prints(resizeTo5, "run this again to finish, or with --partitions 3 to go back")
@@ -112,15 +113,18 @@ func TestRemediesOfEraseAndAdopt(t *testing.T) {
 	adopted := func(s *site) { s.prints("adopt", "adopted: start the processors"); s.start() }
 	followAll(t, []remedy{
 		{"erase dog", `"counter status" shows what is missing`, func(s *site) func() {
+			s.likeDog()
 			s.stop()
 			s.deleteTopic(s.topics.Live)
 			return func() { s.prints("status", "missing topics: "+s.topics.Live); s.start() }
 		}},
 		{"erase dog", `not published in time: "counter status" shows the reason`, func(s *site) func() {
+			s.likeDog()
 			s.stop()
 			return func() { s.prints("status", "start processors"); s.start() }
 		}},
 		{"erase dog", "wait until a processor logs that it is complete", func(s *site) func() {
+			s.likeDog()
 			s.stop()
 			s.markIncomplete(s.partitionOf("dog"))
 			return func() {

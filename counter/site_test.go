@@ -236,6 +236,12 @@ func (s *site) like(n int) {
 	}
 }
 
+// likeDog gives a second video a like, and waits until it is summed.
+func (s *site) likeDog() {
+	s.produce(&kgo.Record{Topic: s.topics.Ingestion, Value: []byte("dog")})
+	time.Sleep(2 * time.Second)
+}
+
 func (s *site) deleteTopic(topic string) {
 	s.Helper()
 	s.check(s.cluster.DeleteTopic(topic))

@@ -10,6 +10,7 @@ import (
 // only short transactions.
 func TestCommandsFollowTheBrokersTimeout(t *testing.T) {
 	inSite(t, func(s *site) {
+		s.likeDog()
 		s.stop()
 		bound := []kadm.AlterConfig{{Name: "transaction.max.timeout.ms", Value: kadm.StringPtr("4000")}}
 		_, err := kadm.NewClient(s.cl).AlterBrokerConfigs(s.Context(), bound)

@@ -24,7 +24,7 @@ A processor's own transactions last for a fraction of a second.
 
 With --abort it ends the transactions that you name by transactional id or producer
 id. If you name none, it ends all transactions that have been open for too long, that
-is, five seconds beyond the processors' transaction timeout. The records of an aborted
+is, 15 seconds beyond the processors' transaction timeout. The records of an aborted
 transaction are dropped, and its producer gets an error at the next write. The command
 asks for a confirmation first, unless --yes is given.
 

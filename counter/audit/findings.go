@@ -37,6 +37,7 @@ const (
 	UnlikesTooMany Kind = "unlikes too many" // unlikes that are in a final count, but were never sent
 	DeadOff        Kind = "dead letters off" // records that are not likes, minus their dead letters
 	Readable       Kind = "readable"         // records that were skipped as unreadable, but can be read
+	KeyTwice       Kind = "key twice"        // likes whose idempotency key is also in another partition; negative for unlikes
 )
 
 // String describes the finding in a sentence.
@@ -56,6 +57,7 @@ func (f Finding) String() string {
 		UnlikesTooMany: "%d likes were subtracted but never taken back",
 		DeadOff:        "the dead letters do not match the records that are not likes: their numbers differ by %+d",
 		Readable:       "%d records were passed over as unreadable, but can be read",
+		KeyTwice:       "%d likes were counted again, since their idempotency key is in two ingestion partitions: partitions were added, or a producer does not partition by key",
 	}[f.What]
 	return where + ": " + fmt.Sprintf(text, f.By)
 }

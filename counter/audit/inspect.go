@@ -30,6 +30,8 @@ type Inspection struct {
 	Finals []record.Final `json:"finals"`
 	// Disagreements has a message for each pair of stages whose counts differ.
 	Disagreements []string `json:"disagreements"`
+	// Unknown is true if no stage has a record of the video, not even of its erasure.
+	Unknown bool `json:"unknown,omitempty"`
 }
 
 // Stages can disagree for a moment, because running counts lag slightly, and the fleet goes on
@@ -63,8 +65,8 @@ func Inspect(ctx context.Context, cfg Config, video string) (*Inspection, error)
 // inspect reads the stages from the last to the first. So the counts that it gets from a
 // later stage are never newer than the counts that it gets from an earlier stage.
 func (a *auditor) inspect(ctx context.Context, video string) (*Inspection, error) {
-	i := &Inspection{Video: video, Finals: []record.Final{}, Disagreements: []string{}}
-	running, err := newest(ctx, a, a.cfg.Topics.Live, video, record.ParseRunning)
+	i := &Inspection{Video: video, Finals: []record.Final{}, Disagreements: []string{}, Unknown: true}
+	running, err := newest(ctx, a, a.cfg.Topics.Live, i, record.ParseRunning)
 	if err != nil {
 		return nil, err
 	}
@@ -72,7 +74,7 @@ func (a *auditor) inspect(ctx context.Context, video string) (*Inspection, error
 		i.Running = &running.Total
 	}
 	for _, topic := range a.cfg.Topics.Finals {
-		final, err := newest(ctx, a, topic, video, record.ParseFinal)
+		final, err := newest(ctx, a, topic, i, record.ParseFinal)
 		if err != nil {
 			return nil, err
 		}
@@ -80,7 +82,7 @@ func (a *auditor) inspect(ctx context.Context, video string) (*Inspection, error
 			i.Finals = append(i.Finals, *final)
 		}
 	}
-	published, err := newest(ctx, a, a.cfg.Topics.Changelog, video, record.ParsePublished)
+	published, err := newest(ctx, a, a.cfg.Topics.Changelog, i, record.ParsePublished)
 	if err != nil {
 		return nil, err
 	}
@@ -90,7 +92,7 @@ func (a *auditor) inspect(ctx context.Context, video string) (*Inspection, error
 	}
 	for at, n := range c.pending {
 		if at.video == video {
-			i.Open += n.Net()
+			i.Open, i.Unknown = i.Open+n.Net(), false
 		}
 	}
 	i.Partition = record.Partition(video, len(c.owners))
@@ -104,18 +106,21 @@ func (a *auditor) inspect(ctx context.Context, video string) (*Inspection, error
 
 // newest returns the newest record of a video in a topic. It returns nil if there is
 // none, or if the video has since been erased. All records of the video must be in one
-// partition. Records for which parse returns an error are skipped.
-func newest[T any](ctx context.Context, a *auditor, topic, video string, parse func([]byte) (T, error)) (*T, error) {
+// partition. Records for which parse returns an error are skipped. Any record clears i.Unknown.
+func newest[T any](
+	ctx context.Context, a *auditor, topic string, i *Inspection, parse func([]byte) (T, error),
+) (*T, error) {
 	ranges, err := a.used(ctx, topic)
 	if err != nil {
 		return nil, err
 	}
 	var found *T
-	r := ranges[record.Partition(video, len(ranges))]
+	r := ranges[record.Partition(i.Video, len(ranges))]
 	_, err = reader.Last(ctx, a.cfg.Kafka, a.cfg.Brokers, r, func(rec *kgo.Record) bool {
-		if string(rec.Key) != video {
+		if string(rec.Key) != i.Video {
 			return false
 		}
+		i.Unknown = false
 		if record.IsErasure(rec) {
 			found = nil
 			return true

@@ -21,6 +21,7 @@ type keys struct {
 type keyHash struct{ video, key uint64 }
 
 const (
+	keyHeader = "idempotency-key"
 	// The maximum number of keys in memory is keysPerVideo times the maximum number of
 	// videos. A key takes some 40 bytes.
 	keysPerVideo = 2
@@ -35,10 +36,10 @@ const (
 func (r *recount) repeats(rec *kgo.Record, likes int64) (repeats bool) {
 	k, at := &r.keys[rec.Partition], rec.Timestamp.UnixMilli()
 	for _, h := range rec.Headers {
-		if h.Key != "idempotency-key" || likes == 0 {
+		if h.Key != keyHeader || likes == 0 {
 			continue
 		}
-		like := keyHash{maphash.Bytes(r.ledger.seed, rec.Value), maphash.Bytes(r.keySeed, h.Value)}
+		like := r.hash(rec.Value, h.Value)
 		before, known := k.seen[like]
 		for !known && like.video&r.ledger.mask == 0 && r.keyCount >= keysPerVideo*r.ledger.limit {
 			if !r.forgetUnbalanced() {
@@ -57,11 +58,37 @@ func (r *recount) repeats(rec *kgo.Record, likes int64) (repeats bool) {
 			r.keyCount++
 		}
 	}
-	if k.newest = max(k.newest, at); k.newest-k.swept > r.window/sweeps {
+	if k.newest-k.swept > r.window/sweeps {
+		// [recount.elsewhere] needs the keys until the other partitions have been read as far. They may be
+		// a pane behind the previous record, and any time behind this one.
 		k.swept = k.newest
-		r.forget(k, func(_ keyHash, at int64) bool { return at < k.newest-r.window })
+		r.forget(k, func(_ keyHash, at int64) bool { return at < k.newest-r.window-r.cut.pane.Milliseconds() })
 	}
+	k.newest = max(k.newest, at)
 	return repeats
+}
+
+// elsewhere reports whether another partition has a record with the same video and key, within the time
+// for which keys are remembered. Processors have counted both, since each sees the keys of one partition.
+func (r *recount) elsewhere(rec *kgo.Record) bool {
+	at := rec.Timestamp.UnixMilli()
+	for _, h := range rec.Headers {
+		if h.Key != keyHeader {
+			continue
+		}
+		like := r.hash(rec.Value, h.Value)
+		for p := range r.keys {
+			other, known := r.keys[p].seen[like]
+			if known && p != int(rec.Partition) && max(at-other, other-at) <= r.window {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func (r *recount) hash(video, key []byte) keyHash {
+	return keyHash{maphash.Bytes(r.ledger.seed, video), maphash.Bytes(r.keySeed, key)}
 }
 
 // forgetUnbalanced forgets the keys of videos that are not balanced, and reports whether

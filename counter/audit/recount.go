@@ -171,6 +171,9 @@ func (r *recount) like(rec *kgo.Record) (int64, error) {
 		earliest -= maxAhead.Milliseconds()
 	}
 	pane := r.cut.pane.Milliseconds()
+	if r.ledger.panes.has(record.Pane(at, pane)) && r.elsewhere(rec) {
+		r.ledger.findings.add(Finding{What: KeyTwice, Video: string(rec.Value), By: likes, pane: record.Never})
+	}
 	r.ledger.like(rec.Value, record.Pane(earliest, pane), record.Pane(at, pane), likes)
 	return at, nil
 }

@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/counter/reader"
 	"distributed-counter/likes"
 	"distributed-counter/processor/schema"
 	"distributed-counter/processor/window"
@@ -63,6 +65,8 @@ type Erasure struct {
 	// Until is the end of the last pane that was erased. The new totals include only
 	// the likes since then.
 	Until time.Time `json:"until"`
+	// Unknown lists the videos that have no counts, and were never erased. Nothing was written for them.
+	Unknown []string `json:"unknown,omitempty"`
 }
 
 // Erase removes the counts of videos from the topics of counts, the changelog and the stores. First
@@ -78,7 +82,7 @@ func (f *Fleet) Erase(ctx context.Context, videos []string, done func(Erasure)) 
 		return fmt.Errorf("list topics: %w", err)
 	}
 	byOwner := make(map[int32][]string)
-	for _, v := range videos {
+	for _, v := range slices.Compact(slices.Sorted(slices.Values(videos))) {
 		p := int32(likes.Partition([]byte(v), owners))
 		byOwner[p] = append(byOwner[p], v)
 	}
@@ -90,24 +94,65 @@ func (f *Fleet) Erase(ctx context.Context, videos []string, done func(Erasure)) 
 		if len(byOwner[p]) == 0 {
 			continue
 		}
-		pos, err := f.awaitPublished(ctx, p, soFar)
+		erasure, err := f.eraseIn(ctx, p, byOwner[p], soFar, ends)
 		if err != nil {
 			return err
 		}
-		if err := f.takeOver(ctx, p, func() ([]*kgo.Record, error) {
+		done(erasure)
+	}
+	return nil
+}
+
+// eraseIn erases videos of one repartition partition.
+func (f *Fleet) eraseIn(
+	ctx context.Context, p int32, videos []string, soFar *likesSoFar, finals kadm.TopicDetails,
+) (Erasure, error) {
+	e := Erasure{Partition: p}
+	pos, err := f.awaitPublished(ctx, p, soFar)
+	if err != nil {
+		return e, err
+	}
+	if e.Unknown, err = f.unknown(ctx, p, videos); err != nil {
+		return e, err
+	}
+	e.Videos = slices.DeleteFunc(videos, func(v string) bool { return slices.Contains(e.Unknown, v) })
+	if len(e.Videos) > 0 {
+		err = f.takeOver(ctx, p, func() ([]*kgo.Record, error) {
 			if pos, err = f.newestPosition(ctx, p); err == nil && pos == nil {
 				err = errors.New(`the changelog has no record of what was published: "counter status" shows the reason`)
 			}
 			if err != nil {
 				return nil, fmt.Errorf("read the position again: %w", err)
 			}
-			return f.tombstones(p, byOwner[p], pos, ends), nil
-		}); err != nil {
-			return err
-		}
-		done(Erasure{p, byOwner[p], pos.Published.Start(pos.Pane)})
+			return f.tombstones(p, e.Videos, pos, finals), nil
+		})
 	}
-	return nil
+	if err == nil {
+		e.Until = pos.Published.Start(pos.Pane)
+	}
+	return e, err
+}
+
+// unknown returns the videos of a partition that have no record in the changelog, nor among the running
+// counts. A tombstone counts as a record, so that an interrupted erasure can be repeated.
+func (f *Fleet) unknown(ctx context.Context, partition int32, videos []string) ([]string, error) {
+	missing := make(map[string]bool, len(videos))
+	for _, v := range videos {
+		missing[v] = true
+	}
+	for _, topic := range []string{f.cfg.Topics.Changelog, f.cfg.Topics.Live} {
+		s, err := f.listOffsets(ctx, topic)
+		if err == nil {
+			_, err = reader.Last(ctx, f.cfg.Kafka, f.cfg.Brokers, s.readable(topic, partition), func(r *kgo.Record) bool {
+				delete(missing, string(r.Key))
+				return len(missing) == 0
+			})
+		}
+		if err != nil || len(missing) == 0 {
+			return nil, err
+		}
+	}
+	return slices.Sorted(maps.Keys(missing)), nil
 }
 
 // tombstones returns the records that erase videos of a repartition partition.
@@ -119,7 +164,7 @@ func (f *Fleet) tombstones(
 		r.Topic, r.Partition = topic, partition
 		records = append(records, r)
 	}
-	for _, v := range slices.Compact(slices.Sorted(slices.Values(videos))) {
+	for _, v := range videos {
 		until := pos.Unpublished([]byte(v)).Start(pos.Pane)
 		add(f.cfg.Topics.Changelog, partition, schema.Tombstone(v, until))
 		add(f.cfg.Topics.Live, partition, schema.Tombstone(v, until))

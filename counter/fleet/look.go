@@ -90,6 +90,7 @@ func (f *Fleet) Look(ctx context.Context) (*Status, error) {
 	f.health(ctx, s)
 	var looking errgroup.Group
 	looking.Go(func() error { return f.progress(ctx, s) })
+	looking.Go(func() error { return f.deadLetters(ctx, s) })
 	looking.Go(func() (err error) {
 		s.Transactions, err = f.Transactions(ctx)
 		return err
@@ -98,6 +99,7 @@ func (f *Fleet) Look(ctx context.Context) (*Status, error) {
 		return nil, err
 	}
 	s.build()
+	f.compareClocks(ctx, s)
 	s.Problems = s.diagnose()
 	return s.Status, nil
 }
@@ -153,6 +155,14 @@ type sight struct {
 	// pane is the length of the processors' panes, or 0 if nothing was published yet. The
 	// operator's COUNTER_PANE may differ from this length.
 	pane time.Duration
+	// firstLike is the time of the oldest like. It is zero if there is none, or if anything was published.
+	firstLike time.Time
+	// unusable explains why processors cannot go on from the state in Kafka; it is nil if they can.
+	unusable *Problem
+	// skew is how far, at least, the brokers' clock is ahead of this machine's. It is negative if theirs is behind.
+	skew time.Duration
+	// letter is the newest dead letter, or nil if none is recent.
+	letter *kgo.Record
 }
 
 // stage describes PARTITION or COUNT: the stage's consumer group, and the topic that the group reads.

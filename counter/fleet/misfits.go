@@ -98,6 +98,9 @@ func (f *Fleet) identityMisfits(ctx context.Context, listed kadm.TopicDetails) (
 		return nil, nil
 	}
 	pos, err := f.newestPosition(ctx, 0)
+	if unreadable, ok := errors.AsType[*unreadableError](err); ok {
+		return []Problem{*unreadable.problem()}, nil
+	}
 	if err != nil || pos == nil {
 		return nil, err
 	}
@@ -120,14 +123,21 @@ func (f *Fleet) identityMisfits(ctx context.Context, listed kadm.TopicDetails) (
 // newestPosition returns the newest position of a repartition partition, or nil
 // if there is none.
 func (f *Fleet) newestPosition(ctx context.Context, partition int32) (*window.Position, error) {
-	topic := f.cfg.Topics.Changelog
-	s := &sight{Status: &Status{}, cfg: &f.cfg}
-	var err error
+	s, err := f.listOffsets(ctx, f.cfg.Topics.Changelog)
+	if err != nil {
+		return nil, err
+	}
+	return f.position(ctx, s, partition)
+}
+
+// listOffsets returns a sight that holds only what [sight.readable] needs for a topic.
+func (f *Fleet) listOffsets(ctx context.Context, topic string) (s *sight, err error) {
+	s = &sight{Status: &Status{}, cfg: &f.cfg}
 	if s.start, err = f.admin.ListStartOffsets(ctx, topic); err == nil {
 		s.stable, err = f.admin.ListCommittedOffsets(ctx, topic)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("list offsets of %s: %w", topic, err)
 	}
-	return f.position(ctx, s, partition)
+	return s, nil
 }

@@ -3,6 +3,7 @@ package fleet
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -47,67 +48,89 @@ func (s *sight) build() {
 	}
 }
 
-// diagnose returns the problems of the fleet. It lists each cause before its effects.
+// diagnose returns the problems of the fleet, one for each cause, and sets s.Blocking. It leaves out what
+// follows from another problem, such as overdue windows while no processor runs.
 func (s *sight) diagnose() []Problem {
 	problems := []Problem{}
 	add := func(remedy, what string, args ...any) {
 		problems = append(problems, Problem{fmt.Sprintf(what, args...), remedy})
 	}
-	if s.resizing {
-		add("wait until it has finished; if it was interrupted, run it again to finish, "+
+	s.Blocking = nil
+	block := func(remedy, what string, args ...any) {
+		add(remedy, what, args...)
+		s.Blocking = append(s.Blocking, problems[len(problems)-1])
+	}
+	s.replicaProblems(add, block)
+	before := len(problems) // replicas that are only behind explain no delay
+	switch {
+	case s.resizing:
+		block("wait until it has finished; if it was interrupted, run it again to finish, "+
 			"or run it with the old number of partitions to go back",
 			"counter resize is moving the counts to other partitions, or was interrupted: processors refuse to start until the resize has finished")
-	} else {
-		s.topicProblems(add)
-		s.memberProblems(add)
+	case s.unusable != nil:
+		block(s.unusable.Remedy, "%s", s.unusable.What)
+	default:
+		s.topicProblems(block)
+		s.memberProblems(add, block)
+		s.offsetProblems(add)
 	}
-	s.transactionProblems(add)
-	s.offsetProblems(add)
-	for _, p := range s.Processors {
-		if p.Ready == Gone {
-			add("start it again, unless a supervisor does; other processors take over its partitions within ten seconds",
-				"processor %s has ended without leaving its group", p.Name)
+	s.transactionProblems(block)
+	s.processorProblems(add)
+	if s.overdue() > 0 && len(s.Blocking) == 0 {
+		if len(problems) == before {
+			s.delayProblem(add)
 		}
-		for _, reason := range p.Reasons {
-			add("read the log of that process, unless the message above names a remedy", "%s is not ready: %s", p.Name, reason)
-		}
+		s.Blocking = slices.Clone(problems[before:])
 	}
-	if late := s.overdue(); late > 0 {
-		remedy := "this follows from the problems above"
-		if len(problems) == 0 {
-			remedy = "read the logs of the processors; if likes come faster than they are counted, add processors"
-		}
-		add(remedy, "windows are %v overdue: counts are final only up to %s", late.Round(time.Second),
-			clock(s.FinalUntil))
-	}
+	s.clockProblems(add)
+	s.letterProblems(add)
 	return problems
 }
 
 type adder func(remedy, what string, args ...any)
+
+// replicaProblems reports all missing leaders and copies as one problem, which names the brokers.
+func (s *sight) replicaProblems(add, block adder) {
+	var leaderless []string
+	behind, absent := 0, make(map[int32]bool)
+	for _, t := range s.details.Sorted() {
+		for _, p := range t.Partitions.Sorted() {
+			led := p.Leader >= 0 && p.Err == nil
+			if !led {
+				leaderless = append(leaderless, fmt.Sprintf("%s/%d", t.Topic, p.Partition))
+			} else if len(p.ISR) < len(p.Replicas) {
+				behind++
+			}
+			for _, broker := range p.Replicas {
+				if !led || !slices.Contains(p.ISR, broker) {
+					absent[broker] = true
+				}
+			}
+		}
+	}
+	who := "a broker is"
+	if ids := strings.Trim(fmt.Sprint(slices.Sorted(maps.Keys(absent))), "[]"); len(absent) == 1 {
+		who = "broker " + ids + " is"
+	} else if len(absent) > 1 {
+		who = "brokers " + strings.ReplaceAll(ids, " ", ", ") + " are"
+	}
+	const named = 3 // partitions
+	if n := len(leaderless); n > named {
+		leaderless = append(leaderless[:named], fmt.Sprintf("and %d more", n-named))
+	}
+	if len(leaderless) > 0 {
+		block("start the brokers that are down", "%s down: there is no leader for %s", who, strings.Join(leaderless, ", "))
+	} else if behind > 0 {
+		add("start the brokers that are down, before another one fails",
+			"%s down or behind: copies are missing for %d of the partitions", who, behind)
+	}
+}
 
 func (s *sight) topicProblems(add adder) {
 	var missing []string
 	for _, t := range s.details.Sorted() {
 		if t.Err != nil || len(t.Partitions) == 0 {
 			missing = append(missing, t.Topic)
-			continue
-		}
-		var leaderless, behind []string
-		for _, p := range t.Partitions.Sorted() {
-			switch {
-			case p.Leader < 0 || p.Err != nil:
-				leaderless = append(leaderless, fmt.Sprint(p.Partition))
-			case len(p.ISR) < len(p.Replicas):
-				behind = append(behind, fmt.Sprint(p.Partition))
-			}
-		}
-		if len(leaderless) > 0 {
-			add("start the brokers that are down", "topic %s has no leader for partition %s", t.Topic,
-				strings.Join(leaderless, ", "))
-		}
-		if len(behind) > 0 {
-			add("start the brokers that are down, before another one fails",
-				"topic %s: copies are missing or behind for partition %s", t.Topic, strings.Join(behind, ", "))
 		}
 	}
 	switch {
@@ -118,19 +141,38 @@ func (s *sight) topicProblems(add adder) {
 	}
 }
 
-func (s *sight) memberProblems(add adder) {
+// processorProblems reports one problem for each processor that is gone or not ready. It leaves out the
+// reasons of the stages if a blocking problem explains them.
+func (s *sight) processorProblems(add adder) {
+	for _, p := range s.Processors {
+		if p.Ready == Gone {
+			add("start it again, unless a supervisor does; other processors take over its partitions within ten seconds",
+				"processor %s has ended without leaving its group", p.Name)
+		}
+		reasons := slices.DeleteFunc(slices.Clone(p.Reasons), func(reason string) bool {
+			check, _, _ := strings.Cut(reason, ":")
+			return len(s.Blocking) > 0 && (check == StagePartition || check == StageCount)
+		})
+		if len(reasons) > 0 {
+			add("read the log of that process, unless the message above names a remedy",
+				"%s is not ready: %s", p.Name, strings.Join(reasons, "; "))
+		}
+	}
+}
+
+func (s *sight) memberProblems(add, block adder) {
 	if s.Topics == 0 {
 		return
 	}
 	if len(s.Processors) == 0 {
-		add("start processors: each like is then counted in the minute in which it arrived", "no processor is running: likes are kept in Kafka, and nothing is counted")
+		block("start processors: each like is then counted in the minute in which it arrived", "no processor is running: likes are kept in Kafka, and nothing is counted")
 		return
 	}
 	for _, stage := range s.stages {
 		if stage.state != "Stable" {
 			add("wait some seconds; if it lasts, read the logs of the processors",
 				"the processors have not finished dividing the partitions among themselves (group %s: %s)", stage.group, stage.state)
-			continue
+			return // the other group most likely waits for the same processor
 		}
 		var idle []string
 		for _, t := range s.Tasks {
@@ -147,7 +189,7 @@ func (s *sight) memberProblems(add adder) {
 
 func (s *sight) transactionProblems(add adder) {
 	for _, t := range s.Transactions {
-		if !s.cfg.tooLong(&t, s.At) {
+		if !s.cfg.tooLong(&t, s.now()) {
 			continue
 		}
 		ends := ""
@@ -155,7 +197,7 @@ func (s *sight) transactionProblems(add adder) {
 			ends = fmt.Sprintf("; the broker ends it at %s", clock(t.Since.Add(t.Timeout)))
 		}
 		add("counter transactions --abort", "%s: a transaction has been open for %v, and blocks the counting of later records in %s%s",
-			t.Owner(), s.At.Sub(t.Since).Round(time.Second), t.Places(), ends)
+			t.Owner(), s.now().Sub(t.Since).Round(time.Second), t.Places(), ends)
 	}
 }
 
@@ -177,14 +219,25 @@ func (s *sight) offsetProblems(add adder) {
 	}
 }
 
+// delayProblem reports overdue windows that no other problem explains.
+func (s *sight) delayProblem(add adder) {
+	final := "no count is final yet"
+	if !s.FinalUntil.IsZero() {
+		final = "counts are final only up to " + clock(s.FinalUntil)
+	}
+	add("read the logs of the processors; if likes come faster than they are counted, add processors",
+		"windows are %v overdue: %s", s.overdue().Round(time.Second), final)
+}
+
 // overdue returns how long ago the first open window should have become final,
 // or 0 if it is not overdue.
 func (s *sight) overdue() time.Duration {
-	if s.FinalUntil.IsZero() {
+	open := cmp.Or(s.FinalUntil, s.firstLike)
+	if open.IsZero() {
 		return 0
 	}
-	due := s.FinalUntil.Add(cmp.Or(s.pane, s.cfg.Pane) + s.cfg.Grace + s.cfg.IdleAfter)
-	if late := s.At.Sub(due); late > overdueAfter {
+	due := open.Add(cmp.Or(s.pane, s.cfg.Pane) + s.cfg.Grace + s.cfg.IdleAfter)
+	if late := s.now().Sub(due); late > overdueAfter {
 		return late
 	}
 	return 0

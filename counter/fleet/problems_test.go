@@ -46,7 +46,7 @@ func healthy() *sight {
 	return s
 }
 
-// Each problem is listed with its remedy, and a cause is listed before its effects. A healthy
+// Each problem is listed with its remedy, and one cause is one problem. A healthy
 // fleet has no problems.
 func TestProblems(t *testing.T) {
 	ingestion := likes.DefaultTopics().Ingestion
@@ -60,7 +60,7 @@ func TestProblems(t *testing.T) {
 		"a window is delayed no longer than a takeover may take": {func(s *sight) { s.published[1] = now.Add(-80 * time.Second) }, nil},
 		"the processors use longer panes than the command does":  {func(s *sight) { s.pane = 10 * time.Minute; s.published[1] = now.Add(-10 * time.Minute) }, nil},
 		"no processor": {func(s *sight) { s.Processors = nil; late(s) }, []string{
-			"no processor is running → start processors", "windows are 8m53s overdue → this follows"}},
+			"no processor is running → start processors"}},
 		"a resize that was interrupted": {func(s *sight) { s.resizing, s.Processors = true, nil }, []string{
 			"counter resize is moving the counts → wait until it has finished; if it was interrupted, run it again"}},
 		"a partition without a processor": {func(s *sight) { s.Processors[1].Count = nil }, []string{
@@ -72,7 +72,29 @@ func TestProblems(t *testing.T) {
 		"another program's transaction": {func(s *sight) {
 			s.Transactions = []Transaction{{ID: "x", Since: now.Add(-time.Minute), Timeout: time.Hour, Partitions: []Partition{{ingestion, 1}}}}
 		}, []string{"producer x: a transaction has been open for 1m0s → counter transactions --abort"}},
-		"a processor's transaction": {func(s *sight) { s.Transactions = []Transaction{{ID: "x", Since: now.Add(-9 * time.Second)}} }, nil},
+		"a processor's transaction":                  {func(s *sight) { s.Transactions = []Transaction{{ID: "x", Since: now.Add(-9 * time.Second)}} }, nil},
+		"a transaction that Kafka is about to abort": {func(s *sight) { s.Transactions = []Transaction{{ID: "x", Since: now.Add(-21 * time.Second)}} }, nil},
+		"a stopped broker": {func(s *sight) {
+			for _, topic := range s.details {
+				for p := range topic.Partitions {
+					topic.Partitions[p] = kadm.PartitionDetail{Partition: p, Leader: 1, Replicas: []int32{1, 2}, ISR: []int32{1}}
+				}
+			}
+		}, []string{"broker 2 is down or behind: copies are missing for 4 → start the brokers"}},
+		"a stopped broker with the only copies": {func(s *sight) {
+			for _, topic := range s.details {
+				topic.Partitions[1] = kadm.PartitionDetail{Partition: 1, Leader: -1, Replicas: []int32{2}, ISR: []int32{2}}
+			}
+			s.Processors[0].Reasons = []string{"count: no leader", "partition: no leader"}
+			late(s)
+		}, []string{"broker 2 is down → start the brokers"}},
+		"the brokers' clock is behind": {func(s *sight) {
+			s.skew, s.Transactions = -10*time.Minute, []Transaction{{ID: "x", Since: now.Add(-10 * time.Minute)}}
+			late(s)
+		}, []string{"clock is 10m0s behind → synchronize"}},
+		"the brokers' clock is ahead": {func(s *sight) { s.skew = 10 * time.Second }, []string{"clock is 10s ahead → synchronize"}},
+		"likes wait, and nothing was ever published": {func(s *sight) { s.published, s.firstLike = nil, now.Add(-10*time.Minute) }, []string{
+			"8m53s overdue: no count is final yet → read the logs"}},
 		"no topics": {func(s *sight) {
 			s.Topics = 0
 			for name := range s.details {
@@ -82,10 +104,10 @@ func TestProblems(t *testing.T) {
 		"a missing topic": {func(s *sight) { s.details["x"] = kadm.TopicDetail{Topic: "x", Err: kerr.UnknownTopicOrPartition} }, []string{
 			"missing topics: x → start or restart a processor"}},
 		"no leader": {func(s *sight) { s.details[ingestion].Partitions[1] = kadm.PartitionDetail{Partition: 1, Leader: -1} }, []string{
-			"topic video_clicks_ingestion has no leader for partition 1 → start the brokers"}},
+			"no leader for video_clicks_ingestion/1 → start the brokers"}},
 		"a replica is out of sync": {func(s *sight) {
 			s.details[ingestion].Partitions[1] = kadm.PartitionDetail{Partition: 1, Leader: 1, Replicas: []int32{1, 2}, ISR: []int32{1}}
-		}, []string{"copies are missing or behind for partition 1 → start the brokers"}},
+		}, []string{"broker 2 is down or behind → start the brokers"}},
 		"records were deleted before they were read":     {func(s *sight) { commit(s, 90) }, []string{"10 records were deleted before they were counted → raise"}},
 		"a committed offset is past the partition's end": {func(s *sight) { commit(s, 300) }, []string{"ends at offset 200, but was read up to 300 → read the log"}},
 		"late windows without another problem":           {late, []string{"windows are 8m53s overdue → read the logs"}},
@@ -105,6 +127,18 @@ func TestProblems(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// A processor that is not ready blocks counting only once windows are overdue.
+func TestBlocking(t *testing.T) {
+	for behind, want := range map[time.Duration]int{time.Minute: 0, time.Hour: 1} {
+		s := healthy()
+		s.Processors[0].Reasons, s.published[1] = []string{"disk: full", "count: waits"}, now.Add(-behind)
+		s.build()
+		if got := s.diagnose(); len(got) != 1 || len(s.Blocking) != want {
+			t.Errorf("%v behind: problems %+v, of which %d block; want one, and %d", behind, got, len(s.Blocking), want)
+		}
 	}
 }
 

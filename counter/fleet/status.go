@@ -10,11 +10,13 @@ type Status struct {
 	// FinalUntil is the time up to which the counts of all videos are final;
 	// zero if no window has closed yet.
 	FinalUntil time.Time `json:"final_until,omitzero"`
-	// Problems lists what is wrong, each cause before its consequences.
+	// Problems lists what is wrong, one for each cause.
 	Problems     []Problem     `json:"problems"`
 	Processors   []Processor   `json:"processors"`
 	Tasks        []Task        `json:"tasks"`
 	Transactions []Transaction `json:"transactions"`
+	// Blocking holds those of the Problems that keep likes from being stored or counted until somebody acts.
+	Blocking []Problem `json:"-"`
 }
 
 // Problem is something that is wrong, and what to do about it.

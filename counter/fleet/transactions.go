@@ -90,8 +90,9 @@ func (f *Fleet) producers(ctx context.Context, of kadm.TopicsSet) (kadm.Describe
 }
 
 // abortsWithin is an upper bound on the time that a broker needs to abort a
-// transaction that has timed out.
-const abortsWithin = 5 * time.Second
+// transaction that has timed out. By default, Kafka looks for such transactions every ten seconds
+// (transaction.abort.timed.out.transaction.cleanup.interval.ms).
+const abortsWithin = 15 * time.Second
 
 // TooLong reports whether a transaction has been open for longer than the processors'
 // transaction timeout plus [abortsWithin].

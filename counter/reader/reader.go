@@ -19,8 +19,8 @@ import (
 	"distributed-counter/internal/unreadable"
 )
 
-// Range is a range of offsets in a partition. It includes From, but not To. To must not
-// be beyond the partition's last stable offset.
+// Range is a range of offsets in a partition. It includes From, but not To. If To is
+// beyond the partition's last stable offset, a reader waits for new records.
 type Range struct {
 	Topic     string
 	Partition int32

@@ -1,0 +1,58 @@
+package fleet
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/counter/reader"
+)
+
+// recentLetters is how long a dead letter is reported.
+const recentLetters = 10 * time.Minute
+
+// deadLetters finds the newest dead letter, if it is recent.
+func (f *Fleet) deadLetters(ctx context.Context, s *sight) error {
+	topic, since := f.cfg.Topics.Dead, s.At.Add(-recentLetters)
+	if len(s.stable[topic]) == 0 {
+		return nil
+	}
+	// A failure only makes the search begin earlier.
+	recent, _ := f.admin.ListOffsetsAfterMilli(ctx, since.UnixMilli(), topic)
+	for partition := range s.stable[topic] {
+		r := s.readable(topic, partition)
+		r.From = max(r.From, recent[topic][partition].Offset)
+		rec, err := reader.Last(ctx, f.cfg.Kafka, f.cfg.Brokers, r, func(rec *kgo.Record) bool {
+			return header(rec, "dead.reason") != "" && !rec.Timestamp.Before(since)
+		})
+		if err := unlessDeleted(err); err != nil {
+			return err
+		}
+		if rec != nil && (s.letter == nil || rec.Timestamp.After(s.letter.Timestamp)) {
+			s.letter = rec
+		}
+	}
+	return nil
+}
+
+// header returns the last header with a key. A dead letter's own headers follow those of its record.
+func header(rec *kgo.Record, key string) (value string) {
+	for _, h := range rec.Headers {
+		if h.Key == key {
+			value = string(h.Value)
+		}
+	}
+	return value
+}
+
+func (s *sight) letterProblems(add adder) {
+	if s.letter == nil {
+		return
+	}
+	remedy := fmt.Sprintf("correct the program that wrote them, and send those likes again: topic %s has the records; this problem ends %.0f minutes after the last one",
+		s.cfg.Topics.Dead, recentLetters.Minutes())
+	add(remedy, "records in %s are not likes, and were not counted; the last one, at %s, begins with %.40q: %.200q",
+		s.cfg.Topics.Ingestion, clock(s.letter.Timestamp), s.letter.Value, header(s.letter, "dead.reason"))
+}
