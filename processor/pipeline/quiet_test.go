@@ -39,7 +39,7 @@ func TestNewPartitionBlamesNoPermission(t *testing.T) {
 		failing.Remove()
 		time.Sleep(10 * time.Second)
 		s.wantLine("grant this user Alter on the topic", 0)
-		s.wantLine(`msg="reading likes" stage=partition partition=3`, 1)
+		s.wantLine(`works again" stage=partition partition=3`, 1)
 		s.wantLine("same idempotency key may count twice", 1)
 	})
 }
