@@ -143,8 +143,9 @@ func (f *Fleet) unknown(ctx context.Context, partition int32, videos []string) (
 	for _, topic := range []string{f.cfg.Topics.Changelog, f.cfg.Topics.Live} {
 		s, err := f.listOffsets(ctx, topic)
 		if err == nil {
-			_, err = reader.Last(ctx, f.cfg.Kafka, f.cfg.Brokers, s.readable(topic, partition), func(r *kgo.Record) bool {
-				delete(missing, string(r.Key))
+			r := s.readable(topic, partition)
+			_, err = reader.Last(ctx, f.cfg.Kafka, f.cfg.Brokers, r, func(rec *kgo.Record) bool {
+				delete(missing, string(rec.Key))
 				return len(missing) == 0
 			})
 		}

@@ -119,7 +119,8 @@ func (s *sight) replicaProblems(add, block adder) {
 		leaderless = append(leaderless[:named], fmt.Sprintf("and %d more", n-named))
 	}
 	if len(leaderless) > 0 {
-		block("start the brokers that are down", "%s down: there is no leader for %s", who, strings.Join(leaderless, ", "))
+		block("start the brokers that are down",
+			"%s down: there is no leader for %s", who, strings.Join(leaderless, ", "))
 	} else if behind > 0 {
 		add("start the brokers that are down, before another one fails",
 			"%s down or behind: copies are missing for %d of the partitions", who, behind)

@@ -31,9 +31,10 @@ func (f *Fleet) progress(ctx context.Context, s *sight) error {
 	var mu sync.Mutex // guards what the goroutines write to s
 	var reading errgroup.Group
 	reading.SetLimit(lookAtOnce)
-	read := func(read func() (note func(), err error)) {
+	// read runs fetch in the background, and then the function that it returns, under the lock.
+	read := func(fetch func() (note func(), err error)) {
 		reading.Go(func() error {
-			note, err := read()
+			note, err := fetch()
 			mu.Lock()
 			defer mu.Unlock()
 			if unreadable, ok := errors.AsType[*unreadableError](err); ok {
