@@ -37,13 +37,17 @@ type Batch struct {
 //
 // The watermark, the base, the leader epoch and the pane number are signed varints
 // (zigzag). All other numbers are unsigned.
+//
+// Version 1 lacks both topic ids, Base and the leader epoch. Each of its counts is a plain number of likes.
 func ParseBatch(value []byte) (b Batch, err error) {
 	err = parse("batch", value, func(f *fields) {
-		f.must(f.byte() == 2)
+		version := f.version(2)
 		last := f.byte()
 		f.must(last <= 1)
 		b.Last = last == 1
-		f.bytes(16)
+		if version > 1 {
+			f.bytes(16)
+		}
 		b.PaneMS = int64(f.unsigned())
 		b.IngestionPartition, b.IngestionPartitions = int(f.unsigned()), int(f.unsigned())
 		b.From, b.To = int64(f.unsigned()), int64(f.unsigned())
@@ -51,14 +55,12 @@ func ParseBatch(value []byte) (b Batch, err error) {
 			b.From >= 0 && b.From <= b.To)
 		if b.Last {
 			b.Watermark = f.signed()
-			b.IngestionTopic = TopicID(f.bytes(16))
-			b.Base = f.signed()
-			f.signed()
+			b.IngestionTopic, b.Base = f.origin(version)
 		}
 		for len(*f) > 0 {
 			pane := f.signed()
 			for id := f.text(); id != ""; id = f.text() {
-				n := f.count()
+				n := f.sum(version)
 				f.must(n.Late == 0)
 				b.Deltas = append(b.Deltas, Delta{pane, id, n})
 			}
@@ -95,15 +97,21 @@ type Published struct {
 //   - Newest (signed)
 //   - a mask of two bytes, little endian; bit i is set if the pane Newest−i has a count
 //   - one count for each bit that is set, beginning with the lowest bit
+//
+// In version 1, Ever is a plain number of likes, and each count is two plain numbers: likes and late likes.
 func ParsePublished(value []byte) (p Published, err error) {
 	err = parse("changelog record", value, func(f *fields) {
-		f.must(f.byte() == 2)
-		p.Ever, p.Newest = f.count(), f.signed()
+		version := f.version(2)
+		p.Ever, p.Newest = f.sum(version), f.signed()
 		mask := binary.LittleEndian.Uint16(f.bytes(2))
 		f.must(mask < 1<<len(p.Counts))
 		for i := range p.Counts {
-			if mask>>i&1 == 1 {
-				p.Counts[i] = f.count()
+			if mask>>i&1 == 0 {
+				continue
+			}
+			if p.Counts[i] = f.sum(version); version == 1 {
+				p.Counts[i].Late = f.unsigned()
+				f.must(p.Counts[i].Late <= p.Counts[i].Likes)
 			}
 		}
 	})
@@ -151,10 +159,11 @@ type IngestionProgress struct {
 //   - the id of the topic of running counts (16 bytes)
 //   - only in version 3, for each of the three window lengths: the pane (signed) and the
 //     video of the last final count that Kafka has
+//
+// Version 1 lacks Topic, Base, the leader epoch and the id of the topic of running counts.
 func ParsePosition(value []byte) (p Position, err error) {
 	err = parse("position", value, func(f *fields) {
-		version := f.byte()
-		f.must(version == 2 || version == 3)
+		version := f.version(3)
 		f.text()
 		p.PaneMS = int64(f.unsigned())
 		f.must(p.PaneMS > 0)
@@ -165,13 +174,13 @@ func ParsePosition(value []byte) (p Position, err error) {
 			if known := f.byte(); known != 0 {
 				f.must(known == 1)
 				i = IngestionProgress{Known: true, Watermark: f.signed(), Next: int64(f.unsigned())}
-				i.Topic = TopicID(f.bytes(16))
-				i.Base = f.signed()
-				f.signed()
+				i.Topic, i.Base = f.origin(version)
 			}
 			p.Ingestion = append(p.Ingestion, i)
 		}
-		f.bytes(16)
+		if version > 1 {
+			f.bytes(16)
+		}
 		if version == 3 {
 			for range 3 {
 				f.signed()
@@ -180,4 +189,31 @@ func ParsePosition(value []byte) (p Position, err error) {
 		}
 	})
 	return p, err
+}
+
+// version parses a version, from 1 to newest.
+func (f *fields) version(newest byte) byte {
+	v := f.byte()
+	f.must(v >= 1 && v <= newest)
+	return v
+}
+
+// sum parses a count, which in version 1 is a plain number of likes.
+func (f *fields) sum(version byte) Count {
+	if version > 1 {
+		return f.count()
+	}
+	n := f.unsigned()
+	f.must(n > 0)
+	return Count{Likes: n}
+}
+
+// origin parses the id of an ingestion topic, a base and a leader epoch. Version 1 has none of
+// them: its places in a chain are offsets.
+func (f *fields) origin(version byte) (topic TopicID, base int64) {
+	if version > 1 {
+		topic, base = TopicID(f.bytes(16)), f.signed()
+		f.signed()
+	}
+	return topic, base
 }

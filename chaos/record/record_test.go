@@ -82,22 +82,47 @@ func TestParseWhatProcessorsWrite(t *testing.T) {
 		"position-first":   func(b []byte) error { _, err := record.ParsePosition(b); return err },
 		"position-written": func(b []byte) error { _, err := record.ParsePosition(b); return err },
 	} {
-		dump, err := os.ReadFile(filepath.Join("..", "..", "processor", "window", "testdata", file+".hex"))
+		if err := parse(golden(t, file)); err != nil {
+			t.Errorf("%s: %v", file, err)
+		}
+	}
+}
+
+// golden returns the bytes of a golden file of the processor's tests.
+func golden(t *testing.T, file string) []byte {
+	dump, err := os.ReadFile(filepath.Join("..", "..", "processor", "window", "testdata", file+".hex"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var value []byte
+	for line := range strings.Lines(string(dump)) {
+		digits, _, _ := strings.Cut(line[len("00000000  "):], "|")
+		b, err := hex.DecodeString(strings.Join(strings.Fields(digits), ""))
 		if err != nil {
 			t.Fatal(err)
 		}
-		var value []byte
-		for line := range strings.Lines(string(dump)) {
-			digits, _, _ := strings.Cut(line[len("00000000  "):], "|")
-			b, err := hex.DecodeString(strings.Join(strings.Fields(digits), ""))
-			if err != nil {
-				t.Fatal(err)
-			}
-			value = append(value, b...)
-		}
-		if err := parse(value); err != nil {
-			t.Errorf("%s: %v", file, err)
-		}
+		value = append(value, b...)
+	}
+	return value
+}
+
+func TestParseVersion1(t *testing.T) {
+	batch, errBatch := record.ParseBatch(golden(t, "e56359cd/batch"))
+	video, errVideo := record.ParsePublished(golden(t, "e56359cd/video"))
+	pos, errPos := record.ParsePosition(golden(t, "e56359cd/position"))
+	want := []any{
+		record.Batch{
+			PaneMS: 60_000, IngestionPartition: 1, IngestionPartitions: 3, From: 1000, To: 1004, Last: true, Watermark: 55_001,
+			Deltas: []record.Delta{{-1, "é", record.Count{Likes: 1}}, {0, "dog", record.Count{Likes: 1}}, {1, "cat", record.Count{Likes: 2}}},
+		},
+		record.Published{Ever: record.Count{Likes: 1303}, Newest: 4, Counts: [10]record.Count{{Likes: 2}, {}, {Likes: 301, Late: 6}}},
+		record.Position{
+			PaneMS: 60_000, Published: 29_879_884, Cursor: "cat", Replay: 1 << 40, Frontier: 29_879_883,
+			Ingestion: []record.IngestionProgress{{Known: true, Watermark: 1_792_793_040_000, Next: 77}, {}, {Known: true, Watermark: -5000}},
+		},
+	}
+	if diff, err := cmp.Diff(want, []any{batch, video, pos}), errors.Join(errBatch, errVideo, errPos); err != nil || diff != "" {
+		t.Errorf("error %v (-want +got):\n%s", err, diff)
 	}
 }
 

@@ -133,7 +133,7 @@ func (w *worker) readProgress(ctx context.Context, q int32, topic window.TopicID
 		}
 		// As COUNT does, skip records that are not batches of this topic, and batches that do not continue the chain.
 		b, err := window.ParseBatch(r.Value)
-		if err == nil && b.Topic == topic {
+		if err == nil && b.For(topic) {
 			_ = pos.At.Fold(&b)
 		}
 		return nil

@@ -47,7 +47,7 @@ import (
 //	             count, as Count.Append writes it; Late is always 0
 //	  byte     0
 type Batch struct {
-	Topic               TopicID       // the repartition topic
+	Topic               TopicID       // the repartition topic; see [Batch.For]
 	Pane                time.Duration // length of a pane
 	IngestionPartition  int
 	IngestionPartitions int   // number of ingestion partitions, as the combiner knew it
@@ -58,7 +58,13 @@ type Batch struct {
 
 	panes []byte // the encoded deltas, which ParseBatch has checked
 	sum   uint64 // number of all likes and unlikes in the batch
+
+	version1 bool // the batch names no topic, and may begin a chain at any place
 }
+
+// For reports whether the batch was written for the given repartition topic. A batch
+// of version 1 belongs to the topic in which it is found.
+func (b *Batch) For(topic TopicID) bool { return b.Topic == topic || b.version1 }
 
 // MaxBatch is the size, in bytes, at which a batch is split. A batch may exceed
 // it by up to 256 bytes, since a delta is never divided.
@@ -78,10 +84,14 @@ type Delta struct {
 
 // ParseBatch parses a batch and checks all of it. The Batch aliases b.
 func ParseBatch(b []byte) (Batch, error) {
+	version1 := isVersion1(b)
+	if version1 {
+		b = translateBatch(b)
+	}
 	r := reader{b: b}
 	if version := r.byte(); version != batchVersion && r.err == nil {
-		return Batch{}, fmt.Errorf("parse batch: version %d, this program supports %d: %w", version, batchVersion,
-			errCorrupt)
+		return Batch{}, fmt.Errorf("parse batch: version %d, this program supports 1 to %d: %w", version,
+			batchVersion, errCorrupt)
 	}
 	last := r.byte()
 	var topic TopicID
@@ -96,7 +106,7 @@ func ParseBatch(b []byte) (Batch, error) {
 		Topic: topic, Pane: time.Duration(ms) * time.Millisecond,
 		IngestionPartition: int(partition), IngestionPartitions: int(partitions),
 		From: from, To: to,
-		Last: last == 1,
+		Last: last == 1, version1: version1,
 	}
 	if batch.Last {
 		batch.Watermark = r.varint()

@@ -168,6 +168,7 @@ func TestCombinerIsFullInTime(t *testing.T) {
 // Append, so its test checks that an accepted batch can be folded.
 
 func FuzzParseBatch(f *testing.F) {
+	f.Add([]byte("\x01\x01\xe8\x07\x00\x01\x05\x09\x00" + "\x00\x03cat\x04\x00"))
 	f.Add([]byte("\x02\x010123456789abcdef\xe8\x07\x00\x01\x00\x02\x00" + "0123456789abcdef\x00\x01" + "\x00\x03cat\x04\x03dog\x06\x01\x00"))
 	f.Add([]byte("\x02\x000123456789abcdef\xe8\x07\x00\x01\x00\xff\xff\xff\xff\x0f\x02\x03cat\xfc\x01\x00\x04\x01a\x02\x01\x00"))
 	f.Fuzz(func(t *testing.T, value []byte) {

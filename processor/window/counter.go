@@ -122,7 +122,7 @@ func (c *Counter) Fold(offset int64, value []byte) (FoldResult, error) {
 	if err != nil {
 		return FoldResult{}, fmt.Errorf("fold offset %d: %w: %w", offset, ErrForeign, err)
 	}
-	if b.Topic != c.pos.From {
+	if !b.For(c.pos.From) {
 		c.next = offset + 1
 		return FoldResult{}, nil
 	}

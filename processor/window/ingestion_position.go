@@ -68,6 +68,11 @@ type Origin struct {
 	Epoch int32   // leader epoch of the last record read
 }
 
+// In reports whether the origin maps places to offsets of the given ingestion topic. An origin from
+// version 1 of the encodings names no topic. It is taken for one of the present topic, since programs
+// that write version 1 do not continue in a topic that was created again.
+func (o *Origin) In(topic TopicID) bool { return o.Topic == topic || o.Topic == TopicID{} }
+
 func (o *Origin) append(dst []byte) []byte {
 	dst = append(dst, o.Topic[:]...)
 	dst = binary.AppendVarint(dst, o.Base)
@@ -138,11 +143,14 @@ func (p *IngestionPosition) Append(dst []byte) []byte {
 // ParseIngestionPosition parses what [IngestionPosition.Append] wrote. Trailing
 // bytes are an error.
 func ParseIngestionPosition(b []byte) (IngestionPosition, error) {
+	if isVersion1(b) {
+		b = translateIngestionPosition(b)
+	}
 	r := reader{b: b}
 	version := r.byte()
 	if version != ingestionPositionVersion && version != ingestionPositionFirstVersion && r.err == nil {
-		return IngestionPosition{}, fmt.Errorf("parse ingestion position: version %d, this program supports %d and %d: %w",
-			version, ingestionPositionVersion, ingestionPositionFirstVersion, errCorrupt)
+		return IngestionPosition{}, fmt.Errorf("parse ingestion position: version %d, this program supports 1 to %d: %w",
+			version, ingestionPositionFirstVersion, errCorrupt)
 	}
 	p := IngestionPosition{Identity: r.identity(), Next: r.offset(), Epoch: r.epoch(), Base: r.varint()}
 	if version == ingestionPositionFirstVersion {

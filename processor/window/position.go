@@ -176,11 +176,14 @@ func (p *Position) Append(dst []byte) []byte {
 // ParsePosition parses what [Position.Append] wrote. Trailing bytes are an
 // error.
 func ParsePosition(b []byte) (Position, error) {
+	if isVersion1(b) {
+		b = translatePosition(b)
+	}
 	r := reader{b: b}
 	version := r.byte()
 	if version != positionVersion && version != positionWrittenVersion && r.err == nil {
-		return Position{}, fmt.Errorf("parse position: version %d, this program supports %d and %d: %w",
-			version, positionVersion, positionWrittenVersion, errCorrupt)
+		return Position{}, fmt.Errorf("parse position: version %d, this program supports 1 to %d: %w",
+			version, positionWrittenVersion, errCorrupt)
 	}
 	p := Position{
 		Identity:  r.identity(),

@@ -55,16 +55,16 @@ func (p *Progress) Fold(b *Batch) error {
 	return nil
 }
 
-// follows returns nil if the batch continues the chain of its ingestion partition, or begins that chain at 0. Otherwise
-// it returns an error.
+// follows returns nil if the batch continues the chain of its ingestion partition, or begins that chain: at 0, or
+// in version 1 at any place. Otherwise it returns an error.
 func (p *Progress) follows(b *Batch) error {
-	next := int64(0)
+	var m IngestionProgress
 	if b.IngestionPartition < len(p.Ingestion) {
-		next = p.Ingestion[b.IngestionPartition].Next
+		m = p.Ingestion[b.IngestionPartition]
 	}
-	if b.From != next {
+	if b.From != m.Next && (m.Known || !b.version1) {
 		return fmt.Errorf("%w: the batch of ingestion partition %d begins at place %d, expected %d", ErrGap, b.IngestionPartition,
-			b.From, next)
+			b.From, m.Next)
 	}
 	return nil
 }

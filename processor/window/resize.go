@@ -40,7 +40,7 @@ func (u *Unpublished) Fold(offset int64, value []byte) error {
 		return err
 	}
 	b, err := ParseBatch(value)
-	if err != nil || b.Topic != c.pos.From {
+	if err != nil || !b.For(c.pos.From) {
 		return err
 	}
 	for d := range b.Deltas() {

@@ -41,7 +41,7 @@ func Resume(
 	known := false
 	for q, m := range have {
 		r := Resumption{Next: m.Next, From: start, Epoch: NoEpoch}
-		if m.Known && m.Origin.Topic == id.From {
+		if m.Known && m.Origin.In(id.From) {
 			r.From, r.Epoch = m.Next-m.Origin.Base, m.Origin.Epoch
 		}
 		watermark := int64(earliest)

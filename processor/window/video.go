@@ -149,10 +149,13 @@ func (v *Video) Append(dst []byte) []byte {
 
 // ParseVideo parses what [Video.Append] wrote. Trailing bytes are an error.
 func ParseVideo(b []byte) (Video, error) {
+	if isVersion1(b) {
+		b = translateVideo(b)
+	}
 	r := reader{b: b}
 	if version := r.byte(); version != videoVersion && r.err == nil {
-		return Video{}, fmt.Errorf("parse video: version %d, this program supports %d: %w", version, videoVersion,
-			errCorrupt)
+		return Video{}, fmt.Errorf("parse video: version %d, this program supports 1 to %d: %w", version,
+			videoVersion, errCorrupt)
 	}
 	ever := r.count()
 	v := Video{Likes: ever.Likes, Unlikes: ever.Unlikes, Newest: likes.Pane(r.varint())}

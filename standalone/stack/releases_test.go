@@ -17,6 +17,8 @@ var record = flag.String("record", "", "save a data folder of this version as te
 // Each release reads what every earlier release has left in Kafka and on disk, and
 // continues counting from there. For each release there is a file in testdata, which is
 // written once and never changed. CONTRIBUTING.md describes how such a file is made.
+// A file named after a commit has the folder of that commit's program standalone, after the likes of
+// recordData and a SIGTERM. With "-killed", the program was restarted before the last three likes, and then killed.
 func TestDataOfEveryRelease(t *testing.T) {
 	if *record != "" {
 		recordData(t, filepath.Join("testdata", *record+".zip"))
