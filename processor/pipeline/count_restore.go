@@ -52,7 +52,7 @@ func (r *leadership) setProducer(p *producer) {
 // A store that is damaged or of another version is deleted and restored from nothing, since
 // it is only a copy. But a store is kept if it has counts that the changelog has lost.
 func (t *countTask) restore(ctx context.Context) (*leadership, error) {
-	store, head, err := t.openStore()
+	store, head, err := t.openStore(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -100,15 +100,20 @@ func isEmpty(store state.Store) bool {
 	return err == nil && !head.HasPosition && head.Changelog == 0
 }
 
-// openStore opens the store. If the store is damaged or of another version,
-// openStore replaces it with an empty one.
-func (t *countTask) openStore() (state.Store, state.Head, error) {
+// openStore opens the store. If the store is damaged, or is of another version and
+// the changelog can replace it, openStore replaces it with an empty one.
+func (t *countTask) openStore(ctx context.Context) (state.Store, state.Head, error) {
 	p := int(t.partition)
 	store, err := t.w.cfg.Stores.Open(p)
 	var head state.Head
 	if err == nil {
 		if head, _, err = store.Head(); err != nil {
 			err = errors.Join(err, store.Close())
+		}
+	}
+	if other := (*state.LayoutError)(nil); errors.As(err, &other) {
+		if err := t.checkReplaceable(ctx, other); err != nil {
+			return nil, head, err
 		}
 	}
 	if damaged(err) {

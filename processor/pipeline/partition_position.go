@@ -37,6 +37,11 @@ func (c *committedPosition) see(t *partitionTask, r *kgo.Record) error {
 	if err != nil {
 		return t.passRecord(r, err)
 	}
+	if topics := t.w.cfg.Topics; pos.To == t.w.ids[topics.Positions] {
+		// A position of version 1 names its own topic. If the repartition topic was replaced
+		// since, COUNT finds the chain broken, and asks for the missing likes.
+		pos.To = t.w.ids[topics.Repartition]
+	}
 	*c = committedPosition{pos: pos, found: true}
 	return nil
 }
@@ -130,6 +135,9 @@ func (t *partitionTask) checkPosition(
 // task begins at that offset. Otherwise it begins at the partition's start. An offset that a
 // processor has committed for the group is ignored. An offset beyond the partition's end is also ignored,
 // because it must belong to an earlier topic of the same name.
+//
+// Processors that write version 1 of the encodings do not mark their offsets, which therefore
+// look like another program's. So the task says what it leaves out.
 func (t *partitionTask) firstOffset(ctx context.Context) (int64, error) {
 	topic := t.w.cfg.Topics.Ingestion
 	start, end, err := t.w.bounds(ctx, topic, t.partition)
@@ -152,5 +160,8 @@ func (t *partitionTask) firstOffset(ctx context.Context) (int64, error) {
 			"topic", topic, "group", t.w.cfg.Group, "offset", o.At, "end", end, "start", start)
 		return start, nil
 	}
+	t.log.Warn("counting begins at the group's committed offset, and leaves out the likes before it: "+
+		"a recount of all likes needs the group deleted along with the topics",
+		"topic", topic, "group", t.w.cfg.Group, "offset", o.At, "left_out", o.At-start)
 	return o.At, nil
 }

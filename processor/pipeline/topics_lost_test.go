@@ -254,6 +254,9 @@ func TestFirstOffset(t *testing.T) {
 				if sum, _ := s.finals("cat"); sum != tt.want {
 					t.Errorf("%d likes counted, want %d", sum, tt.want)
 				}
+				if warned := s.log.with("leaves out the likes before it") > 0; warned != (tt.want < 10) {
+					t.Errorf("a warning about likes that are left out: %v, although %d of 10 are counted", warned, tt.want)
+				}
 			})
 		})
 	}

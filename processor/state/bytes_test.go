@@ -148,6 +148,21 @@ func TestOtherLayoutVersion(t *testing.T) {
 	}
 }
 
+// The caller needs the position to decide whether the changelog can replace the store.
+func TestOtherLayoutShowsItsPosition(t *testing.T) {
+	pos := window.Position{Identity: window.Identity{Pane: time.Minute}, Published: 7}
+	_, _, err := state.ReadHead(func(key []byte) ([]byte, error) {
+		if string(key) == "c" {
+			return []byte{2, 9}, nil
+		}
+		return pos.Append(nil), nil
+	})
+	var other *state.LayoutError
+	if !errors.As(err, &other) || other.Version != 2 || !reflect.DeepEqual(other.Position, &pos) {
+		t.Errorf("got %#v, want a LayoutError with version 2 and the position", err)
+	}
+}
+
 // Keys are ordered by pane, and by id within a pane.
 func TestRowKeysKeepOrder(t *testing.T) {
 	pane := rapid.Map(rapid.OneOf(rapid.Int64(), rapid.Int64Range(-3, 3), rapid.SampledFrom([]int64{math.MinInt64, math.MaxInt64})),

@@ -18,7 +18,7 @@
 //
 // A store is only a copy of the changelog. If a store is damaged, or has a layout
 // that this program cannot read, it is reported as [ErrDamaged]; the caller destroys it and
-// restores it from the changelog.
+// restores it from the changelog. For another layout, see [LayoutError].
 //
 // Some corruption makes RocksDB abort the process instead of returning an error. Before each
 // opening, the files are searched for the known kinds of such corruption (rocksdb_tables.go). To

@@ -2,6 +2,7 @@ package state
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"math"
 
@@ -85,8 +86,7 @@ func parseChangelog(value []byte) (offset int64, epoch int32, err error) {
 	}
 	version, rest := value[0], value[1:]
 	if version != layoutVersion && version != versionWithoutEpoch {
-		return 0, 0, fmt.Errorf("the store has layout version %d, but this program supports only %d and %d: %w",
-			version, versionWithoutEpoch, layoutVersion, ErrDamaged)
+		return 0, 0, &LayoutError{Version: version}
 	}
 	next, n := binary.Uvarint(rest)
 	if n <= 0 || next > math.MaxInt64 {
@@ -115,6 +115,12 @@ func readHead(get func(key []byte) ([]byte, error)) (Head, bool, error) {
 	}
 	var h Head
 	if h.Changelog, h.Epoch, err = parseChangelog(value); err != nil {
+		if other := (*LayoutError)(nil); errors.As(err, &other) {
+			value, _ = get([]byte{tagPosition}) // another layout need not have this key
+			if pos, err := window.ParsePosition(value); err == nil {
+				other.Position = &pos
+			}
+		}
 		return Head{}, false, err
 	}
 	if value, err = get([]byte{tagPosition}); err != nil {

@@ -2,6 +2,7 @@ package state
 
 import (
 	"errors"
+	"fmt"
 
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
@@ -77,6 +78,21 @@ var (
 
 	errClosed = errors.New("store is closed")
 )
+
+// LayoutError is the [ErrDamaged] of a store whose layout this program cannot read. The store is
+// intact for the version that wrote it, so destroy it only if the changelog can replace it.
+type LayoutError struct {
+	Version  byte
+	Position *window.Position // the store's position; nil if it has none that this program can read
+}
+
+func (e *LayoutError) Error() string {
+	return fmt.Sprintf("the store has layout version %d, but this program supports only %d and %d",
+		e.Version, versionWithoutEpoch, layoutVersion)
+}
+
+// Unwrap returns [ErrDamaged].
+func (e *LayoutError) Unwrap() error { return ErrDamaged }
 
 // failedRows are the rows of a pane that could not be read at all.
 type failedRows struct{ err error }

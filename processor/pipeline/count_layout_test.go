@@ -1,0 +1,80 @@
+package pipeline_test
+
+import (
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/race"
+	"distributed-counter/processor/state"
+	"distributed-counter/processor/window"
+)
+
+// otherLayout are stores of which one has the layout of another version, until it is gone.
+type otherLayout struct {
+	*disks
+	partition int
+	position  *window.Position
+	gone      atomic.Bool
+}
+
+func (d *otherLayout) Open(p int) (state.Store, error) {
+	if p == d.partition && !d.gone.Load() {
+		return nil, &state.LayoutError{Version: 5, Position: d.position}
+	}
+	return d.disks.Open(p)
+}
+
+func (d *otherLayout) Destroy(p int) error {
+	if p == d.partition {
+		d.gone.Store(true)
+	}
+	return d.disks.Destroy(p)
+}
+
+func TestStoreOfAnotherLayout(t *testing.T) {
+	race.SkipShort(t)
+	const moveAway = "move the folder"
+	later := func(key string) func(*storage, *otherLayout) {
+		return func(s *storage, d *otherLayout) {
+			r := &kgo.Record{Topic: s.cfg.Topics.Changelog, Partition: int32(d.partition), Key: []byte(key), Value: []byte("\x07later")}
+			if err := s.cl.ProduceSync(s.t.Context(), r).FirstErr(); err != nil {
+				s.t.Fatal(err)
+			}
+		}
+	}
+	for name, tt := range map[string]struct {
+		change func(*storage, *otherLayout)
+		remedy string // empty if the store may be replaced
+	}{
+		"the changelog is intact":       {func(*storage, *otherLayout) {}, ""},
+		"a position of a later version": {later(window.PositionKey), "start the version that wrote it"},
+		"a video of a later version":    {later("cat"), "start the version that wrote it"},
+		"the changelog is lost":         {func(s *storage, _ *otherLayout) { s.deleteTopic(s.cfg.Topics.Changelog) }, moveAway},
+		"the store is ahead":            {func(_ *storage, d *otherLayout) { d.position = &window.Position{Published: 1 << 40} }, moveAway},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s := counted(t)
+				d := &otherLayout{disks: s.cfg.Stores.(*disks), partition: int(s.partitionOf("cat"))}
+				tt.change(s, d)
+				s.cfg.Stores = d
+				s.start()
+				if tt.remedy != "" && (d.gone.Load() || s.log.with(tt.remedy) == 0) {
+					t.Fatalf("the store is deleted: %v; want it kept, and %q in the log", d.gone.Load(), tt.remedy)
+				}
+				if d.position != nil {
+					d.gone.Store(true) // the remedy
+				} else if tt.remedy != "" {
+					return
+				}
+				s.like("cat", 3)
+				time.Sleep(30 * time.Second)
+				s.want("cat", 10)
+			})
+		})
+	}
+}
