@@ -195,6 +195,25 @@ func TestFirstReleaseUpgrade(t *testing.T) {
 	for name, stop := range map[string]func(*tenant){
 		"terminated": (*tenant).stop,
 		"killed":     func(w *tenant) { w.processor.kill() },
+		"resized": func(w *tenant) {
+			for attempt := 1; ; attempt++ {
+				w.stop()
+				w.bin = present
+				status, _, errOut := w.counter("resize", "--partitions", "3", "--yes")
+				if status == 0 {
+					break
+				}
+				if attempt == 10 || !strings.Contains(errOut, "cannot be divided yet") { // a stop between two publications
+					w.Fatalf("counter resize: %s", errOut)
+				}
+				w.bin = first
+				w.processor.start()
+				w.count(1)
+				w.like(10)
+				time.Sleep(tenantPane / 2)
+			}
+			w.store = append(w.store, "VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS=3")
+		},
 		"positions-lost": func(w *tenant) {
 			w.processor.kill()
 			if _, err := w.admin.DeleteTopic(w.Context(), w.topics.Positions); err != nil {

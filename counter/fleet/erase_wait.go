@@ -65,7 +65,7 @@ func (l *likesSoFar) published(pos *window.Position) bool {
 			return
 		}
 		at := pos.At.Ingestion[end.Partition]
-		published = published && at.Known && at.Origin.Topic == l.topic && at.Next-at.Origin.Base >= end.Offset
+		published = published && at.Known && at.Origin.In(l.topic) && at.Next-at.Origin.Base >= end.Offset
 	})
 	return published
 }

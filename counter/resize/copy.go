@@ -143,7 +143,14 @@ func (r *Resizer) copyTopics(ctx context.Context, j *journal, w *writer) (ends [
 	if err != nil {
 		return nil, err
 	}
+	listed, err := r.admin.ListTopics(ctx, t.Positions)
+	if err != nil {
+		return nil, fmt.Errorf("list topic %s: %w", t.Positions, err)
+	}
 	for i := range ingestion {
+		if ingestion[i].To == listed[t.Positions].ID {
+			continue // a position of version 1 names its own topic
+		}
 		// Ingestion partition i is gone if the ingestion topic was created again with fewer partitions.
 		// The position of such a partition still has the id of the old ingestion topic.
 		gone := ingestion[i].From != ingestion[0].From

@@ -60,7 +60,7 @@ func (t *countTask) firstSums(ctx context.Context) (first *window.Batch, err err
 	errFound := errors.New("reading of the repartition topic stopped on purpose: only the first batch is needed")
 	err = t.w.readCommitted(ctx, topic, t.partition, -1, func(r *kgo.Record) error {
 		b, err := window.ParseBatch(r.Value)
-		if r.Attrs.IsControl() || err != nil || b.Topic != t.w.ids[topic] {
+		if r.Attrs.IsControl() || err != nil || !b.For(t.w.ids[topic]) {
 			return nil
 		}
 		first = &b

@@ -57,7 +57,7 @@ func (c *countRun) closeGap(rec *kgo.Record) {
 	if len(c.gaps) == 0 {
 		return
 	}
-	if b, err := window.ParseBatch(rec.Value); err == nil && b.Topic == c.w.ids[rec.Topic] {
+	if b, err := window.ParseBatch(rec.Value); err == nil && b.For(c.w.ids[rec.Topic]) {
 		delete(c.gaps, b.IngestionPartition)
 	}
 }

@@ -49,7 +49,7 @@ func (t *countTask) yieldTo(
 	if err := t.w.setAside(t.partition, store); err != nil {
 		return false, err
 	}
-	empty, _, err := t.openStore()
+	empty, _, err := t.openStore(ctx)
 	if err != nil {
 		return false, err
 	}

@@ -88,7 +88,7 @@ func (t *countTask) checkReplay(ctx context.Context, pos *window.Position) error
 		next, same := int64(0), true
 		if int(p) < len(reached.Ingestion) && reached.Ingestion[p].Known {
 			at := reached.Ingestion[p]
-			next, same = at.Next-at.Origin.Base, at.Origin.Topic == t.w.ids[topics.Ingestion]
+			next, same = at.Next-at.Origin.Base, at.Origin.In(t.w.ids[topics.Ingestion])
 		}
 		if !same || next < start.Offset {
 			return stopf("%s/%d has lost its position or its end, and the store count-%[2]d is outdated: to keep all counts, start the processor that led the partition last; if its COUNTER_DATA_DIR is lost, %s, delete the topics %s, and start this processor again; the totals then lack the likes that are no longer in %s",
@@ -115,7 +115,7 @@ func (t *countTask) replayable(
 	}
 	errEnough := errors.New("reading of the repartition topic stopped on purpose: no more records are needed")
 	err = t.w.readCommitted(ctx, topic, t.partition, pos.Replay, func(r *kgo.Record) error {
-		if b, err := window.ParseBatch(r.Value); err == nil && !r.Attrs.IsControl() && b.Topic == pos.From {
+		if b, err := window.ParseBatch(r.Value); err == nil && !r.Attrs.IsControl() && b.For(pos.From) {
 			_ = reached.Fold(&b) // a batch that follows a gap changes nothing, as in a replay
 		}
 		if reached.Frontier > last {

@@ -115,6 +115,12 @@ func (t *countTask) openStore(ctx context.Context) (state.Store, state.Head, err
 		if err := t.checkReplaceable(ctx, other); err != nil {
 			return nil, head, err
 		}
+		if other.Position != nil && t.w.ofOtherChangelog(other.Position) {
+			if err := t.w.setAside(t.partition, other.Position); err != nil {
+				return nil, head, err
+			}
+			return t.openStore(ctx)
+		}
 	}
 	if damaged(err) {
 		t.log.Warn("rebuilding the store from the changelog: the old store is damaged, or has the format of another version", "err", err)

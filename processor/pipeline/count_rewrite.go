@@ -248,8 +248,8 @@ const noStore = "this processor has no store of the partition"
 // argument explains why this processor cannot repair the changelog.
 func (t *countTask) noPosition(why string) error {
 	topics := t.w.cfg.Topics
-	return stopf("%s/%d has lost its position, and %s: to keep all counts, start another processor that has the folder count-%d in its COUNTER_DATA_DIR; if no other processor has that folder, the processors cannot continue the totals: stop them, %s, give them empty folders, delete the topics %s, %s, %s, %s and %s, and start the processors again to recount the likes that are still in %s",
+	return stopf("%s/%d has lost its position, and %s: to keep all counts, start another processor that has the folder count-%d in its COUNTER_DATA_DIR; if no other processor has that folder, the processors cannot continue the totals: stop them, %s, give them empty folders, delete the topics %s, %s, %s, %s and %s, delete the consumer group %s, and start the processors again to recount the likes that are still in %s",
 		topics.Changelog, t.partition, why, t.partition, t.w.cfg.saveTotals(),
 		topics.Changelog, topics.Repartition, topics.Positions, topics.Live,
-		strings.Join(topics.Aggregations[:], ", "), topics.Ingestion)
+		strings.Join(topics.Aggregations[:], ", "), t.w.cfg.Group, topics.Ingestion)
 }

@@ -31,7 +31,8 @@ func (t *partitionTask) resumeFromBatches(
 				"find out which likes have reached partition %d of the repartition topic: %w", q, err)
 		}
 	}
-	if i := slices.IndexFunc(have, func(m window.IngestionProgress) bool { return m.Known && m.Origin.Topic != id.From }); i >= 0 {
+	other := func(m window.IngestionProgress) bool { return m.Known && !m.Origin.In(id.From) }
+	if i := slices.IndexFunc(have, other); i >= 0 {
 		if err := t.checkSuccessor(ctx, have[i].Origin.Topic, have[i].Watermark); err != nil {
 			return window.IngestionPosition{}, nil, false, err
 		}
