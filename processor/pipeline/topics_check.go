@@ -95,9 +95,13 @@ func (w *worker) watchTopics(ctx context.Context) {
 	for sleep(ctx, topicsInterval) {
 		asked, cancel := context.WithTimeout(ctx, requestTimeout)
 		configs, err := w.describeTopics(asked, specs)
+		listed, _ := w.admin.ListTopics(asked, namesOf(specs)...) // on error, the configured copies are assumed
 		cancel()
 		if err != nil {
 			continue // the tasks report what is wrong with Kafka
+		}
+		for i, s := range specs {
+			specs[i].Copies = max(w.cfg.Replication, listed[s.Name].Partitions.NumReplicas())
 		}
 		err = w.checkSettings(specs, configs)
 		if stop := (*stopError)(nil); err != nil && !errors.As(err, &stop) {
@@ -152,8 +156,8 @@ func (w *worker) logIgnored(listed kadm.TopicDetails, configs kadm.ResourceConfi
 }
 
 // warnOfOldTransactions logs a warning if the brokers lack the transactions of KIP-890. On
-// such brokers, a record that was in flight when its transaction was aborted can join the
-// next transaction of the same producer.
+// such brokers, a request to commit that was delayed, and sent again meanwhile, can commit a
+// part of the producer's next transaction.
 func (w *worker) warnOfOldTransactions(ctx context.Context) {
 	resp, err := kmsg.NewPtrApiVersionsRequest().RequestWith(ctx, w.client)
 	if err != nil {
@@ -164,7 +168,7 @@ func (w *worker) warnOfOldTransactions(ctx context.Context) {
 			return
 		}
 	}
-	w.cfg.Log.Warn("the brokers lack transaction.version 2 (KIP-890), so in rare cases they may commit a record "+
-		"of an aborted transaction: upgrade them to Kafka 4 if they are older, then run the command in the field mend",
+	w.cfg.Log.Warn("the brokers lack transaction.version 2 (KIP-890), so in rare cases they may commit only a part "+
+		"of a transaction: upgrade them to Kafka 4 if they are older, then run the command in the field mend",
 		"mend", "kafka-features.sh --bootstrap-server "+w.cfg.Brokers[0]+" upgrade --feature transaction.version=2")
 }

@@ -8,18 +8,17 @@ import (
 	"slices"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"distributed-counter/processor/schema"
 )
 
-// optionalSettings are the topic settings that a processor can do without. They make topics cheaper, make brokers
-// refuse input that producers should not send, or allow larger dead letters. Some managed clusters do not allow these
-// settings.
+// optionalSettings are the topic settings that some managed clusters do not allow, and that a processor can do
+// without. If the cluster's own value guarantees less, [worker.checkSettings] reports that.
 var optionalSettings = []string{
 	"segment.bytes", "segment.ms", "min.cleanable.dirty.ratio", "min.compaction.lag.ms", "delete.retention.ms",
 	"message.timestamp.after.max.ms", "message.timestamp.before.max.ms", "max.message.bytes",
+	"min.insync.replicas", "unclean.leader.election.enable",
 }
 
 // brokersWithin is how long a processor waits for enough brokers to hold all copies of a topic. After that, the
@@ -27,7 +26,7 @@ var optionalSettings = []string{
 const brokersWithin = time.Minute
 
 // createTopic creates a topic that is missing. If the brokers refuse the topic's settings, createTopic tries again
-// without the optional settings.
+// without the optional settings that they refuse.
 func (w *worker) createTopic(ctx context.Context, s schema.Topic) error {
 	err := w.requestTopic(ctx, s)
 	if !errors.Is(err, kerr.InvalidReplicationFactor) {
@@ -38,28 +37,63 @@ func (w *worker) createTopic(ctx context.Context, s schema.Topic) error {
 		return nil
 	case errors.Is(err, kerr.InvalidReplicationFactor):
 		return w.fewBrokers(err)
-	case errors.Is(err, kerr.PolicyViolation), errors.Is(err, kerr.InvalidConfig):
-		all := s.Settings
-		s.Settings = maps.Clone(all)
-		maps.DeleteFunc(s.Settings, func(key, _ string) bool { return slices.Contains(optionalSettings, key) })
-		if len(s.Settings) == len(all) || w.requestTopic(ctx, s) != nil {
-			return err // the first error names what is refused
-		}
-		left := slices.DeleteFunc(slices.Sorted(maps.Keys(all)),
-			func(key string) bool { _, kept := s.Settings[key]; return kept })
-		w.cfg.Log.Warn("a topic was created without its optional settings, since the brokers refuse at least one of them", "topic", s.Name, "left_out", left, "err", err)
-		return nil
+	case refusesSettings(err):
+		return w.createWithFewerSettings(ctx, s, err)
 	}
 	return err
 }
 
+func refusesSettings(err error) bool {
+	return errors.Is(err, kerr.PolicyViolation) || errors.Is(err, kerr.InvalidConfig)
+}
+
+// createWithFewerSettings creates a topic that the brokers have refused. Their answer does not reliably name the
+// refused settings, so it has them validate each optional one. If they refuse the rest as well, it leaves out all.
+func (w *worker) createWithFewerSettings(ctx context.Context, s schema.Topic, refusal error) error {
+	all, required := s.Settings, maps.Clone(s.Settings)
+	maps.DeleteFunc(required, func(key, _ string) bool { return slices.Contains(optionalSettings, key) })
+	allowed := maps.Clone(required)
+	for _, key := range optionalSettings {
+		if all[key] == "" {
+			continue
+		}
+		one := configOf(required)
+		one[key] = new(all[key])
+		answer, err := w.admin.ValidateCreateTopics(ctx, int32(s.Partitions), int16(s.Copies), one, s.Name)
+		if err != nil {
+			return fmt.Errorf("%w; ask which settings are allowed: %w", refusal, err)
+		}
+		if !refusesSettings(answer.Error()) {
+			allowed[key] = all[key]
+		}
+	}
+	for _, s.Settings = range []map[string]string{allowed, required} {
+		switch err := w.requestTopic(ctx, s); {
+		case err == nil:
+			left := slices.DeleteFunc(slices.Sorted(maps.Keys(all)),
+				func(key string) bool { return s.Settings[key] != "" })
+			w.cfg.Log.Warn("a topic was created without its optional settings, since the brokers refuse at least one of them", "topic", s.Name, "left_out", left, "err", refusal)
+			return nil
+		case errors.Is(err, kerr.TopicAlreadyExists):
+			return nil
+		case !refusesSettings(err):
+			return err
+		}
+	}
+	return refusal // the first error names what is refused
+}
+
+func configOf(settings map[string]string) map[string]*string {
+	config := make(map[string]*string, len(settings))
+	for key, value := range settings {
+		config[key] = &value
+	}
+	return config
+}
+
 // requestTopic creates a topic. Its error contains the broker's message.
 func (w *worker) requestTopic(ctx context.Context, s schema.Topic) error {
-	config := make(map[string]*string, len(s.Settings))
-	for k, v := range s.Settings {
-		config[k] = kadm.StringPtr(v)
-	}
-	created, err := w.admin.CreateTopic(ctx, int32(s.Partitions), int16(w.cfg.Replication), config, s.Name)
+	created, err := w.admin.CreateTopic(ctx, int32(s.Partitions), int16(s.Copies), configOf(s.Settings), s.Name)
 	if err != nil && created.ErrMessage != "" {
 		err = fmt.Errorf("%w: %s", err, created.ErrMessage)
 	}

@@ -2,12 +2,14 @@ package pipeline_test
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -196,6 +198,82 @@ func TestTimeoutsThatBrokersRefuse(t *testing.T) {
 			}
 			if why := health.of("count"); !strings.Contains(why, "set COUNTER_SESSION_TIMEOUT") {
 				t.Errorf("health of count is %q, want it to name COUNTER_SESSION_TIMEOUT", why)
+			}
+		})
+	}
+}
+
+// A managed cluster refuses some settings. Topics are created with all others, and a value of the cluster's own that
+// guarantees less is reported.
+func TestTopicsKeepTheSettingsThatAreAllowed(t *testing.T) {
+	serverless := []string{"cleanup.policy", "compression.type", "max.message.bytes", "message.timestamp.difference.max.ms",
+		"message.timestamp.type", "retention.bytes", "retention.ms"}
+	for name, tt := range map[string]struct {
+		allowed func(key string) bool
+		weaker  int // how many topics are left with kfake's min.insync.replicas of 1
+	}{
+		"MSK Serverless": {func(key string) bool { return slices.Contains(serverless, key) }, 9},
+		"no elections":   {func(key string) bool { return key != "unclean.leader.election.enable" }, 0},
+		"no segments":    {func(key string) bool { return key != "segment.bytes" }, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				cfg, network, cluster := controlled(t)
+				for _, port := range []int{9093, 9094} {
+					if _, _, err := cluster.AddNode(-1, port); err != nil {
+						t.Fatal(err)
+					}
+				}
+				log := warnings(&cfg)
+				cfg.Replication = 3
+				refuse(cluster, "not allowed", func(topic kmsg.CreateTopicsRequestTopic) bool {
+					return slices.ContainsFunc(topic.Configs, func(c kmsg.CreateTopicsRequestTopicConfig) bool { return !tt.allowed(c.Name) })
+				})
+				ctx, stop := context.WithTimeout(t.Context(), 3*time.Second)
+				defer stop()
+				if err := pipeline.Run(ctx, cfg); err != nil {
+					t.Fatal(err)
+				}
+				configs, err := adminOf(t, cfg, network).DescribeTopicConfigs(t.Context(), cfg.Topics.Live, cfg.Topics.Ingestion)
+				if err != nil || configs[0].Err != nil || configs[1].Err != nil {
+					t.Fatalf("describe the topics: %+v, %v: %s", configs, err, log.all())
+				}
+				live, _ := configs.On(cfg.Topics.Live, nil)
+				for key, value := range map[string]string{"cleanup.policy": "compact", "segment.ms": "60000",
+					"unclean.leader.election.enable": "false", "min.insync.replicas": "2"} {
+					has := slices.ContainsFunc(live.Configs, func(c kadm.Config) bool { return c.Key == key && c.MaybeValue() == value })
+					if has != tt.allowed(key) {
+						t.Errorf("the topic has %s=%s: %v", key, value, has)
+					}
+				}
+				if got := log.with("--add-config min.insync.replicas=2"); got != tt.weaker {
+					t.Errorf("%d warnings of min.insync.replicas, want %d: %s", got, tt.weaker, log.all())
+				}
+			})
+		})
+	}
+}
+
+// A topic of an earlier release keeps markers for ten minutes, and allows unclean elections. The processor works, and
+// logs the remedies if the topic has several copies, whatever COUNTER_REPLICATION is.
+func TestTopicThatEndangersItsReplicas(t *testing.T) {
+	for copies, want := range map[int16]int{1: 0, 3: 1} {
+		synctest.Test(t, func(t *testing.T) {
+			cfg, network := brokers(t, 9092, 9093, 9094)
+			log := warnings(&cfg)
+			config := configOf("cleanup.policy", "compact", "delete.retention.ms", "600000", "unclean.leader.election.enable", "true")
+			if _, err := adminOf(t, cfg, network).CreateTopic(t.Context(), 3, copies, config, cfg.Topics.Live); err != nil {
+				t.Fatal(err)
+			}
+			ctx, stop := context.WithTimeout(t.Context(), 70*time.Second)
+			defer stop()
+			if err := pipeline.Run(ctx, cfg); err != nil {
+				t.Fatal(err)
+			}
+			for _, remedy := range []string{"delete.retention.ms=86400000", "unclean.leader.election.enable=false"} {
+				if got := log.with("--add-config " + remedy); got != want {
+					t.Errorf("%d copies: %d lines with %s, want %d: %s", copies, got, remedy, want, log.all())
+				}
 			}
 		})
 	}

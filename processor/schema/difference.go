@@ -31,7 +31,7 @@ func (t *Topic) Differences(configs kadm.ResourceConfigs) ([]Difference, error) 
 	var found []Difference
 	for _, c := range rc.Configs {
 		want, set := t.Settings[c.Key]
-		if !set || c.Value == nil || !weaker(c.Key, *c.Value, want) {
+		if !set || c.Value == nil || !weaker(c.Key, *c.Value, want) || t.Copies <= 1 && protectsReplicas(c.Key) {
 			continue
 		}
 		retention := strings.HasPrefix(c.Key, "retention.")
@@ -40,12 +40,19 @@ func (t *Topic) Differences(configs kadm.ResourceConfigs) ([]Difference, error) 
 	return found, nil
 }
 
+// protectsReplicas reports whether a setting only guards against a replica that has fallen behind and then leads.
+func protectsReplicas(key string) bool {
+	return key == "delete.retention.ms" || key == "unclean.leader.election.enable"
+}
+
 // weaker reports whether the actual value of a topic's setting guarantees less than the wanted value.
 func weaker(key, have, want string) bool {
 	switch key {
 	case "cleanup.policy", "message.timestamp.type":
 		return have != want
-	case "retention.ms", "retention.bytes", "min.insync.replicas", "max.message.bytes":
+	case "unclean.leader.election.enable":
+		return !strings.EqualFold(have, want)
+	case "retention.ms", "retention.bytes", "delete.retention.ms", "min.insync.replicas", "max.message.bytes":
 		h, err1 := strconv.ParseInt(have, 10, 64)
 		n, err2 := strconv.ParseInt(want, 10, 64)
 		return err1 == nil && err2 == nil && h != infinite && (n == infinite || h < n)

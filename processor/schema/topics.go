@@ -24,6 +24,7 @@ type Topic struct {
 	Name       string
 	Setting    string // common prefix of the topic's two environment variables, *_NAME and *_PARTITIONS
 	Partitions int
+	Copies     int  // replicas of each partition; some settings matter only if there are several
 	MayGrow    bool // the topic may have more partitions than the field Partitions states
 	State      bool // the topic's records are needed, no matter how old they are
 	Settings   map[string]string
@@ -47,12 +48,11 @@ const (
 	delete_ = "delete"
 	compact = "compact"
 
-	// keepMarks is the delete.retention.ms of the compacted topics. Each transaction ends with a marker in the topic.
-	// After compaction has removed the transaction's last record, the marker stays for delete.retention.ms, by default
-	// a day. The transactions that write running counts leave ten markers a second or more. Even at ten a second, the
-	// markers of one day take 70 MB per partition. No program of ours needs the markers or the deleted keys, so the
-	// time can be short.
-	keepMarks = 10 * time.Minute
+	// keepMarks is the delete.retention.ms of the compacted topics: how long compaction keeps tombstones and the
+	// markers that end transactions. A replica that is away for longer misses them. Once it leads, erased videos are
+	// back, and a transaction may stay open forever. So this is Kafka's default, although a day's markers take 70 to
+	// 140 MB in each partition of the running counts.
+	keepMarks = 24 * time.Hour
 
 	// compactAfter is the min.compaction.lag.ms of the compacted topics. Most of their records are written in a burst,
 	// when a pane is published. Without this delay, the brokers would start to compact during the burst, and slow
@@ -117,8 +117,11 @@ func (c *Config) All() []Topic {
 		Name: t.Ingestion, Setting: "VIDEO_EVENTS_INGESTION_TOPIC", Partitions: c.IngestionPartitions,
 		MayGrow: true, Settings: ingestion,
 	})
-	if c.Replication >= 3 {
-		for _, s := range specs {
+	for i := range specs {
+		s := &specs[i]
+		s.Copies = c.Replication
+		s.Settings["unclean.leader.election.enable"] = "false" // Apache Kafka's default, but not Amazon MSK's
+		if c.Replication >= 3 {
 			s.Settings["min.insync.replicas"] = "2"
 		}
 	}
