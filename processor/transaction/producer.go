@@ -29,7 +29,8 @@ type Producer struct {
 	// implicit is true if the brokers support the transactions of KIP-890. With such brokers, a
 	// write implicitly adds its partition to the transaction, and each transaction has a new epoch.
 	implicit    bool
-	coordinator int32 // noBroker if it must be looked up
+	versionAt   time.Time // when the brokers were last asked whether they support them
+	coordinator int32     // noBroker if it must be looked up
 	topics      topics
 	sequences   map[topicPartition]int32 // sequence number of each partition's next record in this epoch
 	hooks       []kgo.HookProduceBatchWritten
@@ -86,16 +87,48 @@ func (p *Producer) findVersion(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	p.implicit = slices.ContainsFunc(resp.FinalizedFeatures, func(f kmsg.ApiVersionsResponseFinalizedFeature) bool {
+	p.implicit, p.versionAt = hasImplicit(resp), time.Now()
+	return kerr.ErrorForCode(resp.ErrorCode)
+}
+
+func hasImplicit(resp *kmsg.ApiVersionsResponse) bool {
+	return slices.ContainsFunc(resp.FinalizedFeatures, func(f kmsg.ApiVersionsResponseFinalizedFeature) bool {
 		return f.Name == "transaction.version" && f.MaxVersionLevel >= 2
 	})
-	return kerr.ErrorForCode(resp.ErrorCode)
+}
+
+// versionFor is how long a producer assumes that the brokers still lack the transactions of KIP-890.
+const versionFor = time.Minute
+
+var errUpgraded = errors.New("transaction.version was raised to 2: the producer has to start again, once, to use it")
+
+// checkVersion returns errUpgraded once the brokers support the transactions of KIP-890, if p does not use them. The
+// producer cannot just switch: a delayed request of its present epoch could still end the next transaction.
+func (p *Producer) checkVersion(ctx context.Context) error {
+	if p.implicit || time.Since(p.versionAt) < versionFor {
+		return nil
+	}
+	p.versionAt = time.Now()
+	req, upgraded := kmsg.NewPtrApiVersionsRequest(), false
+	software := p.cl.OptValues(kgo.SoftwareNameAndVersion) // required, and not filled in for a chosen broker
+	req.ClientSoftwareName, req.ClientSoftwareVersion = software[0].(string), software[1].(string)
+	// Ask the coordinator: the commit needs it anyway, while any other broker may hang.
+	err := p.ask(ctx, req, func(r kmsg.Response) error {
+		upgraded = hasImplicit(r.(*kmsg.ApiVersionsResponse))
+		return nil
+	})
+	if upgraded {
+		return errUpgraded
+	}
+	return err
 }
 
 // Commit writes the records in one transaction. A nil error means that Kafka has confirmed
 // the commit. After any other result it is unknown whether the transaction has committed,
 // and all later calls fail. Commit retries until it succeeds, ctx is done, or Kafka returns
 // a permanent error. If a partition has refused its records, the error is a [*WriteError].
+// Commit also fails, without writing, within a minute after the brokers' transaction.version
+// was raised to 2, so that the next producer uses that version.
 //
 // The records must be reset before they are used again.
 func (p *Producer) Commit(ctx context.Context, records *Records) error {
@@ -104,6 +137,9 @@ func (p *Producer) Commit(ctx context.Context, records *Records) error {
 	}
 	if records.Len() == 0 {
 		return nil
+	}
+	if p.failed = p.checkVersion(ctx); p.failed != nil {
+		return p.failed
 	}
 	if p.failed = p.write(ctx, records); p.failed == nil {
 		began := time.Now()

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"net"
 	"slices"
@@ -20,6 +21,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
+	"distributed-counter/internal/race"
 	"distributed-counter/processor/transaction"
 )
 
@@ -34,6 +36,9 @@ type world struct {
 	network kfake.VirtualNetwork
 	lose    atomic.Int32 // number of answers to a producer that will be lost; each loss closes the connection
 	records transaction.Records
+
+	implicit   bool // the brokers can support KIP-890
+	downgraded bool // transaction.version was lowered
 }
 
 // run runs a test twice: with brokers that support the transactions of
@@ -42,7 +47,7 @@ func run(t *testing.T, test func(*world)) {
 	for name, versions := range map[string]*kversion.Versions{"KIP-890": kversion.Stable(), "3.8": kversion.V3_8_0()} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				w := &world{T: t}
+				w := &world{T: t, implicit: name == "KIP-890"}
 				var err error
 				w.cluster, err = kfake.NewCluster(kfake.Ports(9092, 9093, 9094), kfake.ListenFn(w.network.Listen),
 					kfake.SeedTopics(partitions, topics...), kfake.MaxVersions(versions))
@@ -57,7 +62,7 @@ func run(t *testing.T, test func(*world)) {
 				})
 				test(w)
 				w.cluster.Close()
-				if added != (name == "3.8") {
+				if added != (name == "3.8" || w.downgraded) {
 					t.Errorf("AddPartitionsToTxn was sent: %v, want it only for brokers without KIP-890", added)
 				}
 			})
@@ -289,5 +294,100 @@ func TestHangingBrokerDoesNotFailALookUp(t *testing.T) {
 			w.Errorf("a look-up hung: %v, want true; the commit took %v, want less than 5s", hung, took)
 		}
 		w.want(2)
+	})
+}
+
+// setTransactionVersion sends the request of kafka-features.sh.
+func (w *world) setTransactionVersion(level int16) {
+	const upgrade, downgrade = 1, 2
+	update := kmsg.UpdateFeaturesRequestFeatureUpdate{Feature: "transaction.version", MaxVersionLevel: level, UpgradeType: upgrade}
+	if level == 0 {
+		update.UpgradeType, w.downgraded = downgrade, true
+	}
+	req := kmsg.NewPtrUpdateFeaturesRequest()
+	req.FeatureUpdates = append(req.FeatureUpdates, update)
+	if resp, err := req.RequestWith(w.Context(), w.client()); err != nil || resp.ErrorCode != 0 {
+		w.Fatalf("set transaction.version to %d: %+v, %v", level, resp, err)
+	}
+}
+
+// A minute after transaction.version was raised, no transaction uses the old protocol. Until then, no commit fails.
+func TestRaisedTransactionVersionEndsTheProducer(t *testing.T) {
+	run(t, func(w *world) {
+		if w.implicit {
+			w.setTransactionVersion(0)
+		}
+		p := w.fence()
+		w.mustCommit(p, 0, 1)
+		time.Sleep(time.Hour)
+		w.mustCommit(p, 1, 2)
+		if !w.implicit {
+			return
+		}
+		w.setTransactionVersion(2)
+		time.Sleep(time.Minute)
+		w.cluster.ControlKey(kmsg.EndTxn.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+			if r.GetVersion() < 5 {
+				w.Errorf("EndTxn has version %d after the upgrade", r.GetVersion())
+			}
+			return nil, nil, false
+		})
+		if err := w.commit(p, 100, 101); err == nil {
+			w.Fatal("the producer from before the upgrade has committed")
+		}
+		p = w.fence()
+		w.mustCommit(p, 2, 3)
+		time.Sleep(time.Hour)
+		w.mustCommit(p, 3, 4)
+		w.want(4)
+	})
+}
+
+// DUPLICATE_SEQUENCE_NUMBER tells no offset. It fails the transaction, and the next producer writes the records once.
+func TestDuplicateSequenceFailsTheTransaction(t *testing.T) {
+	run(t, func(w *world) {
+		w.cluster.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Produce}, Err: kerr.DuplicateSequenceNumber, Count: 1})
+		if err := w.commit(w.fence(), 0, 5); !errors.Is(err, kerr.DuplicateSequenceNumber) {
+			w.Errorf("commit: %v, want the broker's answer", err)
+		}
+		w.mustCommit(w.fence(), 0, 5)
+		w.want(5)
+	})
+}
+
+// The epoch has 16 bits. With KIP-890 each commit takes one, and otherwise each fence. When they run out, the brokers
+// give the producer a new id: no commit fails, and the producer of the old id stays fenced.
+func TestEpochsRunOut(t *testing.T) {
+	race.SkipSlow(t)
+	run(t, func(w *world) {
+		cl, req := w.client(), kmsg.NewPtrInitProducerIDRequest()
+		req.TransactionalID, req.TransactionTimeoutMillis = new("task"), 60_000
+		for epoch := int16(0); epoch < math.MaxInt16-10; {
+			resp, err := req.RequestWith(w.Context(), cl)
+			if err != nil || resp.ErrorCode != 0 {
+				w.Fatalf("use up an epoch: %+v, %v", resp, err)
+			}
+			epoch = resp.ProducerEpoch
+		}
+		ids := make(map[int64]bool)
+		w.cluster.ControlKey(kmsg.EndTxn.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+			ids[r.(*kmsg.EndTxnRequest).ProducerID] = true
+			return nil, nil, false
+		})
+		old, p := w.fence(), w.fence()
+		for i := range 20 {
+			if !w.implicit {
+				p = w.fence()
+			}
+			w.mustCommit(p, 3*i, 3*i+3)
+		}
+		if err := w.commit(old, 100, 101); err == nil {
+			w.Error("a fenced producer of the old id has committed")
+		}
+		w.mustCommit(p, 60, 61)
+		w.want(61)
+		if w.cluster.Close(); len(ids) != 2 {
+			w.Errorf("the commits had %d producer ids, want 2", len(ids))
+		}
 	})
 }

@@ -229,6 +229,8 @@ func (p *Producer) confirm(part *Partition, broker int32, resp *kmsg.ProduceResp
 			if answer.Partition != part.number {
 				continue
 			}
+			// Other clients take DUPLICATE_SEQUENCE_NUMBER for success. Here it costs a fence, because that answer
+			// lacks the offset that [Partition.Last] needs.
 			if err := kerr.ErrorForCode(answer.ErrorCode); err != nil {
 				return part.failed(err)
 			}
