@@ -38,6 +38,7 @@ type Config struct {
 // Broker is a single Kafka broker. Its methods must not be called concurrently.
 type Broker struct {
 	cfg      Config
+	id       string // the cluster id
 	listener *listener
 	decision *decision
 	cleaner  *cleaner
@@ -57,7 +58,7 @@ const (
 // the listener stays open until [Broker.Close] is called.
 func Open(l net.Listener, cfg Config) (*Broker, error) {
 	cfg.SegmentBytes = cmp.Or(cfg.SegmentBytes, defaultSegmentBytes)
-	b := &Broker{cfg: cfg, listener: listen(l), cleaner: newCleaner(cfg.Dir, cfg.SegmentBytes)}
+	b := &Broker{cfg: cfg, id: sharedID, listener: listen(l), cleaner: newCleaner(cfg.Dir, cfg.SegmentBytes)}
 	if err := b.open(); err != nil {
 		b.Close()
 		return nil, fmt.Errorf("start the embedded broker on %s: %w: "+
@@ -73,6 +74,9 @@ func (b *Broker) open() (err error) {
 		return b.serve()
 	}
 	if err := os.MkdirAll(b.cfg.Dir, 0o755); err != nil {
+		return err
+	}
+	if b.id, err = clusterID(b.cfg.Dir); err != nil {
 		return err
 	}
 	if b.decision, err = openDecision(filepath.Join(b.cfg.Dir, decisionFile)); err != nil {
@@ -186,7 +190,7 @@ func (b *Broker) serve(opts ...kfake.Opt) (err error) {
 	in := &instance{log: &brokerLog{log: b.cfg.Log.With("from", "embedded broker")}, listener: b.listener.forInstance()}
 	in.cluster, err = kfake.NewCluster(append(opts,
 		kfake.NumBrokers(1),
-		kfake.ClusterID("embedded"),
+		kfake.ClusterID(b.id),
 		kfake.ListenFn(func(string, string) (net.Listener, error) { return in.listener, nil }),
 		kfake.BrokerConfigs(map[string]string{
 			"log.cleaner.backoff.ms": fmt.Sprint(noCleaner.Milliseconds()),

@@ -13,6 +13,8 @@
 // cleaning. A cleaning prepares new files while kfake runs, and then restarts kfake with these
 // files. Clients see their connections close, and repeat their requests.
 //
+// Each data folder has a cluster id of its own, by which processors tell folders apart.
+//
 // Like Kafka, the broker writes each batch to a file before it answers, and does not
 // wait for the disk. Unlike Kafka, it has no replicas. A power failure may therefore destroy
 // the records of the last few seconds, and may leave a transaction incomplete.

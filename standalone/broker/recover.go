@@ -65,8 +65,8 @@ func recoverData(dir string, d *decision) error {
 		return err
 	}
 	err = errors.Join(
-		cutTornEntry(filepath.Join(dir, producersFile)),
-		cutTornEntry(filepath.Join(dir, groupsFile)),
+		recoverProducers(dir),
+		cutTornEntry(filepath.Join(dir, groupsFile), func([]byte) {}),
 		// kfake would reopen the transactions that this file lists.
 		unlessMissing(os.Remove(filepath.Join(dir, sessionFile))),
 		os.RemoveAll(filepath.Join(dir, preparedDir)),

@@ -2,10 +2,16 @@ package broker
 
 import (
 	"bytes"
+	"cmp"
+	"crypto/rand"
+	"crypto/sha256"
 	"encoding/binary"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"hash/crc32"
+	"io/fs"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -16,13 +22,54 @@ import (
 
 // These constants describe the files that kfake keeps in addition to the segments.
 const (
-	formatVersion = 1 // the version of the file format; it is the same for all these files
+	formatVersion = 1           // the version of the file format; it is the same for all these files
+	metaFile      = "meta.json" // holds the cluster id
 	topicsFile    = "topics.json"
 	producersFile = "pids.log"
 	groupsFile    = "groups.log"
 	sessionFile   = "session_state.json" // keeps group members and open transactions across a restart
 	snapshotFile  = "snapshot.json"      // a partition's state at shutdown; kfake ignores it if the segments changed
 )
+
+// sharedID is the cluster id of a broker without a folder, and of the folders of earlier releases.
+const sharedID = "embedded"
+
+// clusterID returns the cluster id of a folder. For a new folder it returns a random id, which kfake saves before it
+// serves. It replaces sharedID by a hash of the topics' random ids, so that a backup of the folder gets the same id.
+func clusterID(dir string) (string, error) {
+	idOf := func(seed string) string { return fmt.Sprintf("%s-%.8x", sharedID, sha256.Sum256([]byte(seed))) }
+	path := filepath.Join(dir, metaFile)
+	data, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return idOf(rand.Text()), nil
+	} else if err != nil {
+		return "", err
+	}
+	var meta struct {
+		Version int    `json:"version"`
+		ID      string `json:"cluster_id"`
+	}
+	if err := json.Unmarshal(data, &meta); err != nil {
+		return "", fmt.Errorf("read %s: %w", path, err)
+	}
+	if meta.ID != sharedID || meta.Version != formatVersion { // kfake refuses a newer version
+		return meta.ID, nil
+	}
+	topics, err := readTopics(dir)
+	if err != nil {
+		return "", err
+	}
+	var ids []string
+	for _, t := range topics {
+		ids = append(ids, t.ID)
+	}
+	slices.Sort(ids)
+	meta.ID = idOf(cmp.Or(strings.Join(ids, ""), rand.Text()))
+	if data, err = json.Marshal(meta); err != nil {
+		return "", err
+	}
+	return meta.ID, replaceFile(path, data)
+}
 
 // topic is an entry of the topics file.
 type topic struct {
@@ -75,11 +122,15 @@ func (t *topic) millis(setting string, otherwise time.Duration) int64 {
 
 // An entry of the producers file or the groups file has a length, a checksum, a
 // version, and JSON. The length and the checksum cover the version and the JSON.
-const entryHeadBytes = 8
+const (
+	entryHeadBytes    = 8
+	entryVersionBytes = 2
+)
 
 // cutTornEntry removes an incomplete entry from the end of a file. Otherwise kfake would
 // append new entries after the incomplete one, and could never read the new entries.
-func cutTornEntry(path string) error {
+// It calls see with the JSON of each complete entry.
+func cutTornEntry(path string, see func(entry []byte)) error {
 	data, err := os.ReadFile(path)
 	if err != nil {
 		return unlessMissing(err)
@@ -87,20 +138,50 @@ func cutTornEntry(path string) error {
 	rest := data
 	for len(rest) >= entryHeadBytes {
 		end := entryHeadBytes + int64(binary.LittleEndian.Uint32(rest))
-		if end == entryHeadBytes || end > int64(len(rest)) ||
+		if end < entryHeadBytes+entryVersionBytes || end > int64(len(rest)) ||
 			binary.LittleEndian.Uint32(rest[4:]) != crc32.Checksum(rest[entryHeadBytes:end], castagnoli) {
 			break
 		}
+		see(rest[entryHeadBytes+entryVersionBytes : end])
 		rest = rest[end:]
 	}
 	return os.Truncate(path, int64(len(data)-len(rest)))
 }
 
+// recoverProducers repairs the producers file, and leaves each transactional id only its newest producer id.
+//
+// When the epochs of a producer id run out, kfake takes a new id, but forgets the old one only in memory. It would
+// load both, later save them in any order, and then fence the wrong one. An appended entry retires the old id, since a
+// copy of the file might not fit on the disk.
+func recoverProducers(dir string) error {
+	names, newest := make(map[int64]string), make(map[string]int64)
+	err := cutTornEntry(filepath.Join(dir, producersFile), func(data []byte) {
+		var entry struct {
+			Type, TxID string
+			PID        int64
+		}
+		if json.Unmarshal(data, &entry) == nil && entry.Type == "init" { // kfake skips invalid JSON, too
+			names[entry.PID], newest[entry.TxID] = entry.TxID, entry.PID
+		}
+	})
+	for id, name := range names {
+		if err == nil && name != "" && newest[name] != id {
+			err = appendProducer(dir, fmt.Sprintf(`{"type":"init","pid":%d,"epoch":%d}`, id, math.MaxInt16))
+		}
+	}
+	return err
+}
+
 // fence notes in the producers file that a transaction has ended, and raises the producer's epoch.
 // Otherwise a producer that has outlived the broker could continue that transaction.
 func fence(dir string, p producer, committed bool) error {
-	body := binary.LittleEndian.AppendUint16(nil, formatVersion)
-	body = fmt.Appendf(body, `{"type":"endtx","pid":%d,"epoch":%d,"commit":%t}`, p.id, p.epoch+1, committed)
+	return appendProducer(dir,
+		fmt.Sprintf(`{"type":"endtx","pid":%d,"epoch":%d,"commit":%t}`, p.id, p.epoch+1, committed))
+}
+
+// appendProducer appends an entry with the given JSON to the producers file.
+func appendProducer(dir, text string) error {
+	body := append(binary.LittleEndian.AppendUint16(nil, formatVersion), text...)
 	entry := binary.LittleEndian.AppendUint32(nil, uint32(len(body)))
 	entry = binary.LittleEndian.AppendUint32(entry, crc32.Checksum(body, castagnoli))
 	return appendFile(filepath.Join(dir, producersFile), append(entry, body...))
@@ -165,7 +246,11 @@ func restartTimeouts(dir string) error {
 	if err != nil {
 		return unlessMissing(err)
 	}
-	data = bytes.ReplaceAll(data, []byte(`"txStart":"`), []byte(`"ignored":"`))
+	return replaceFile(path, bytes.ReplaceAll(data, []byte(`"txStart":"`), []byte(`"ignored":"`)))
+}
+
+// replaceFile replaces the contents of a file, so that a kill leaves either the old or the new ones.
+func replaceFile(path string, data []byte) error {
 	if err := os.WriteFile(path+".new", data, 0o644); err != nil {
 		return err
 	}
