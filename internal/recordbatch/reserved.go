@@ -13,9 +13,6 @@ import (
 )
 
 const (
-	magicAt      = 16
-	attributesAt = 21
-
 	codecBits    = 0x0007 // with all of these bits set, the codec is unknown
 	controlBit   = 0x0020
 	reservedBits = 0xff80 // Kafka defines bits 0 to 6
@@ -25,7 +22,7 @@ const (
 // batch must be complete. Reserved reports false for a control batch, which only brokers write.
 func Reserved(batch []byte) bool {
 	attributes := binary.BigEndian.Uint16(batch[attributesAt:])
-	return attributes&reservedBits != 0 && attributes&controlBit == 0 && batch[magicAt] == 2 && Intact(batch)
+	return attributes&reservedBits != 0 && attributes&controlBit == 0 && batch[magicAt] == magic && Intact(batch)
 }
 
 // StopAtReserved returns options for a new client. The new client connects in the same way as cl, but fails at any

@@ -7,7 +7,6 @@ package unreadable
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"time"
@@ -22,6 +21,9 @@ import (
 
 // patience is the time limit for all requests that are made to check one batch.
 const patience = 10 * time.Second
+
+// fetchBytes is the size of the fetch. It leaves room for the following batch, which shows where a damaged one ends.
+const fetchBytes = 2 << 20
 
 // Batch describes a batch that nobody can read.
 type Batch struct {
@@ -42,11 +44,11 @@ func Find(ctx context.Context, cl *kgo.Client, topic string, partition int32, ne
 	}
 	p := kmsg.NewFetchRequestTopicPartition()
 	p.Partition, p.FetchOffset = partition, next
-	p.PartitionMaxBytes = 1 // a broker sends at least one whole batch, however low this limit is
+	p.PartitionMaxBytes = fetchBytes // a broker sends at least one whole batch, however large it is
 	t := kmsg.NewFetchRequestTopic()
 	t.Topic, t.TopicID, t.Partitions = topic, listed[topic].ID, []kmsg.FetchRequestTopicPartition{p}
 	req := kmsg.NewPtrFetchRequest()
-	req.MaxBytes, req.Topics = 1, []kmsg.FetchRequestTopic{t}
+	req.MaxBytes, req.Topics = fetchBytes, []kmsg.FetchRequestTopic{t}
 	answer, err := cl.Broker(int(listed[topic].Partitions[partition].Leader)).RetriableRequest(ctx, req)
 	if err != nil {
 		return nil, fmt.Errorf("fetch a batch of %s/%d: %w", topic, partition, err)
@@ -60,35 +62,24 @@ func Find(ctx context.Context, cl *kgo.Client, topic string, partition int32, ne
 	if !ok {
 		return nil, errors.New("cannot check the record batch: the Kafka client has no decompressor")
 	}
-	opts := kgo.ProcessFetchPartitionOpts{Offset: next, KeepControlRecords: true}
-	read, after := kgo.ProcessFetchPartition(opts, got, decompressor, nil)
-	if len(read.Records) > 0 || after > next || got.ErrorCode != 0 {
+	response := got.RecordBatches
+	if got.ErrorCode != 0 || len(response) == 0 || readable(response, next, decompressor) {
 		return nil, kerr.ErrorForCode(got.ErrorCode)
 	}
-	return describe(got, next, listed[topic].Partitions[partition].LeaderEpoch), nil
+	u := recordbatch.Describe(response, next, got.HighWatermark, listed[topic].Partitions[partition].LeaderEpoch)
+	return &Batch{End: u.End, Epoch: u.Epoch, Damaged: !u.Intact}, nil
 }
 
-// describe returns the first batch of a fetch response, or nil if the response has none. The argument next is
-// the offset that was fetched. If the batch's header states an impossible end, describe sets Batch.End to next+1.
-func describe(got *kmsg.FetchResponseTopicPartition, next int64, leaderEpoch int32) *Batch {
-	const epochAt, lastAt, header = 12, 23, 61
-	raw := got.RecordBatches
-	if len(raw) < header {
-		return nil
+// readable reports whether a client at the offset next gets past the first batch of a response.
+func readable(response []byte, next int64, decompressor kgo.Decompressor) bool {
+	if first, _ := recordbatch.Cut(response); first != nil {
+		if recordbatch.UnknownFormat(first) {
+			return false
+		}
+		response = first
 	}
-	whole, _ := recordbatch.Cut(raw)
-	b := &Batch{
-		End:     int64(binary.BigEndian.Uint64(raw)) + int64(binary.BigEndian.Uint32(raw[lastAt:])) + 1,
-		Epoch:   int32(binary.BigEndian.Uint32(raw[epochAt:])),
-		Damaged: !recordbatch.Intact(whole),
-	}
-	if b.End <= next || b.End > got.HighWatermark {
-		b.End = next + 1
-	}
-	// A damaged header may state an epoch that is too old. If a reader resumed with that epoch, Kafka would
-	// report a loss of records that never happened. So keep the epoch only if it is the present leader's epoch.
-	if b.Damaged && b.Epoch != leaderEpoch {
-		b.Epoch = -1
-	}
-	return b
+	opts := kgo.ProcessFetchPartitionOpts{Offset: next, KeepControlRecords: true}
+	got := kmsg.FetchResponseTopicPartition{RecordBatches: response}
+	read, after := kgo.ProcessFetchPartition(opts, &got, decompressor, nil)
+	return len(read.Records) > 0 || after > next
 }
