@@ -7,6 +7,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/processor/window"
 )
 
 // whichOffset selects an offset of a partition, in the terms of a ListOffsets request.
@@ -32,12 +34,41 @@ func atTime(ms int64) whichOffset {
 
 // offset returns an offset of the task's partition of a topic.
 func (t *task) offset(ctx context.Context, which whichOffset, topic string) (int64, error) {
-	return listOffset(ctx, t.w.client, which, topicPartition{topic, t.partition})
+	return t.offsetSince(ctx, which, topic, window.NoEpoch)
 }
 
-// listOffset returns an offset of one partition. It does not use kadm, which asks for all partitions of the topic and
-// fails if any of them has no leader.
-func listOffset(ctx context.Context, cl kmsg.Requestor, which whichOffset, at topicPartition) (int64, error) {
+// offsetSince is like offset, for a task that has read a record of the given leader epoch.
+func (t *task) offsetSince(ctx context.Context, which whichOffset, topic string, epoch int32) (int64, error) {
+	at := topicPartition{topic, t.partition}
+	return listOffset(ctx, t.w.client, which, at, max(epoch, t.w.leaderEpoch(at)))
+}
+
+// leaderEpoch returns the epoch of the leader from which the processor reads a partition, or [window.NoEpoch]. The
+// client's consumer ignores a few answers with an older epoch, which its other requests do not.
+func (w *worker) leaderEpoch(at topicPartition) int32 {
+	r := w.reader
+	if at.topic == w.cfg.Topics.Ingestion {
+		r = w.likesReader
+	}
+	_, epoch, _ := r.cl.PartitionLeader(at.topic, at.partition) // the epoch stays valid while there is no leader
+	return epoch
+}
+
+// checkLeader returns an error if an end offset comes from a leader of an epoch before the known one (KIP-320). A
+// broker that is cut off from the controller goes on answering as the leader, and its end offset looks like a loss.
+func checkLeader(answered, known int32) error {
+	if answered == window.NoEpoch || answered >= known {
+		return nil
+	}
+	return fmt.Errorf("%w: a broker answers as the leader of epoch %d, but epoch %d has begun: if this lasts, restart that broker",
+		kerr.NotLeaderForPartition, answered, known)
+}
+
+// listOffset returns an offset of one partition. It refuses an end offset from a leader before the given epoch. It
+// does not use kadm, which asks for all partitions of the topic and fails if any of them has no leader.
+func listOffset(
+	ctx context.Context, cl kmsg.Requestor, which whichOffset, at topicPartition, epoch int32,
+) (int64, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	partition := kmsg.NewListOffsetsRequestTopicPartition()
@@ -54,12 +85,15 @@ func listOffset(ctx context.Context, cl kmsg.Requestor, which whichOffset, at to
 	if err == nil {
 		err = kerr.ErrorForCode(resp.Topics[0].Partitions[0].ErrorCode)
 	}
+	if err == nil && which.timestamp == atEnd.timestamp { // other answers state the epoch of a record, not the leader's
+		err = checkLeader(resp.Topics[0].Partitions[0].LeaderEpoch, epoch)
+	}
 	if err != nil {
 		return 0, fmt.Errorf("list offsets of %s/%d: %w", at.topic, at.partition, err)
 	}
 	offset := resp.Topics[0].Partitions[0].Offset
 	if offset < 0 && which.timestamp >= 0 {
-		return listOffset(ctx, cl, atEnd, at)
+		return listOffset(ctx, cl, atEnd, at, epoch)
 	}
 	return offset, nil
 }

@@ -23,11 +23,11 @@ func (r *partitionRun) readKeys(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	end, err := r.offset(ctx, atEnd, topic)
+	began, epoch := time.Now(), r.combiner.Position().Epoch
+	end, err := r.offsetSince(ctx, atEnd, topic, epoch)
 	if err != nil {
 		return err
 	}
-	began, epoch := time.Now(), r.combiner.Position().Epoch
 	from, next = max(from, start), min(next, end) // Kafka may have lost records that were read
 	single := r.w.reader.requests(topicPartition{topic, r.partition})
 	records := &committedReader{w: r.w, requests: single}

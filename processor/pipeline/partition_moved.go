@@ -29,6 +29,10 @@ func (r *partitionRun) truncated(lost *kgo.ErrDataLoss) {
 // outOfRange handles a position that is before the partition's start or beyond its end.
 func (r *partitionRun) outOfRange(ctx context.Context) error {
 	topic, next := r.w.cfg.Topics.Ingestion, r.combiner.Next()
+	end, err := r.offsetSince(ctx, atEnd, topic, r.combiner.Position().Epoch)
+	if err != nil {
+		return err
+	}
 	start, err := r.offset(ctx, atStart, topic)
 	if err != nil {
 		return err
@@ -41,10 +45,6 @@ func (r *partitionRun) outOfRange(ctx context.Context) error {
 		r.combiner.ReadEpoch(window.NoEpoch)
 		r.combiner.Skip(start - 1)
 		return nil
-	}
-	end, err := r.offset(ctx, atEnd, topic)
-	if err != nil {
-		return err
 	}
 	if end >= next {
 		return fmt.Errorf("read %s/%d: the broker refused offset %d as out of range, "+

@@ -7,6 +7,10 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/race"
 )
@@ -195,4 +199,55 @@ func TestIngestionAndSumsTruncated(t *testing.T) {
 		time.Sleep(time.Minute)
 		s.want("cat", 30)
 	})
+}
+
+// A broker that is cut off from the controller still answers as the leader of an ingestion partition, of which it has
+// only the first four likes. A starting task neither goes back to that end, nor forgets the keys after it.
+func TestDeposedLeaderIsNoLoss(t *testing.T) {
+	for name, keys := range map[string]bool{"it refuses the position": false, "keys are read again": true} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s := newStorage(t)
+				topic := s.cfg.Topics.Ingestion
+				likeAgain := func() {
+					r := &kgo.Record{Topic: topic, Value: []byte("cat"), Headers: []kgo.RecordHeader{{Key: "idempotency-key", Value: []byte("k")}}}
+					if err := s.cl.ProduceSync(t.Context(), r).FirstErr(); err != nil {
+						t.Fatal(err)
+					}
+				}
+				s.start()
+				s.like("cat", 4)
+				if err := s.cluster.MoveTopicPartition(topic, 0, 0); err != nil {
+					t.Fatal(err)
+				}
+				if s.like("cat", 4); keys {
+					likeAgain()
+				} else {
+					s.like("cat", 1)
+				}
+				time.Sleep(5 * time.Second)
+				s.stop()
+				if keys {
+					likeAgain()
+				} else {
+					s.cluster.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Fetch}, Topic: topic, Partitions: []int32{0},
+						Err: kerr.OffsetOutOfRange, Count: 1})
+				}
+				s.cluster.ControlKey(kmsg.ListOffsets.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+					asked := r.(*kmsg.ListOffsetsRequest).Topics
+					if p := asked[0].Partitions[0]; len(asked) > 1 || asked[0].Topic != topic || p.Partition != 0 || p.Timestamp != -1 {
+						return nil, nil, false
+					}
+					resp := r.ResponseKind().(*kmsg.ListOffsetsResponse)
+					resp.Topics = []kmsg.ListOffsetsResponseTopic{{Topic: topic,
+						Partitions: []kmsg.ListOffsetsResponseTopicPartition{{Offset: 4, LeaderEpoch: 0}}}}
+					return resp, nil, true
+				})
+				s.start()
+				time.Sleep(30 * time.Second)
+				s.want("cat", 9)
+				s.wantLine("Kafka has lost", 0)
+			})
+		})
+	}
 }

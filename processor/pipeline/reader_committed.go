@@ -68,7 +68,7 @@ type committedReader struct {
 	leader   source
 	size     int32 // bytes that the next request asks for; 0 until the leader is known
 	next     int64
-	epoch    int32 // leader epoch of the last record
+	epoch    int32 // leader epoch of the batch before next
 }
 
 // await repeats the request for records until r.next has advanced. It gives up after readTimeout.
@@ -114,9 +114,8 @@ func (r *committedReader) read(ctx context.Context) (records []*kgo.Record, err 
 	case !b.intact:
 		return nil, (&task{w: r.w, partition: at.partition}).damagedAt(at.topic, b.first, b.reason)
 	}
-	if n := len(f.records); n > 0 {
-		r.epoch = f.records[n-1].LeaderEpoch
+	if after > r.next {
+		r.next, r.epoch = after, f.epoch
 	}
-	r.next = after
 	return f.records, err
 }

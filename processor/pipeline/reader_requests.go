@@ -63,7 +63,7 @@ func (r requests) locate(ctx context.Context, next int64, epoch int32) (int64, s
 		return 0, from, &topicsReplaced{[]string{r.at.topic}}
 	}
 	if next < 0 {
-		if next, err = listOffset(ctx, r.cl, atStart, r.at); err != nil {
+		if next, err = listOffset(ctx, r.cl, atStart, r.at, window.NoEpoch); err != nil {
 			return 0, from, fmt.Errorf("find the start: %w", err)
 		}
 	}

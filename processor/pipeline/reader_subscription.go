@@ -25,8 +25,8 @@ type subscription struct {
 	mu      sync.Mutex // guards the fields below; never held together with the reader's mu
 	queue   []fetched
 	decoder decoder // holds the undecoded rest of the batches that the task has taken
-	next    int64   // the offset after the last record that was pushed
-	epoch   int32   // leader epoch of that record, or window.NoEpoch
+	next    int64   // the offset after what was pushed last
+	epoch   int32   // leader epoch of the batch before that offset, or window.NoEpoch
 	taken   int64   // memory of the fetch that the task is processing, in bytes
 	paused  bool
 	closed  bool
@@ -48,6 +48,10 @@ type fetched struct {
 	unreadable *unreadableBatch
 	err        error
 	memory     int64 // how much to release once the task has processed the fetch
+	// After a single request, next is the offset to continue at, and epoch is the leader epoch of the batch before it,
+	// which may be later than that of the last record. If next is 0, neither is set.
+	next  int64
+	epoch int32
 }
 
 func (f *fetched) empty() bool {
@@ -57,18 +61,17 @@ func (f *fetched) empty() bool {
 func (s *subscription) push(f fetched) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	switch n := len(f.records); {
+	case f.next > 0:
+		s.next, s.epoch = f.next, f.epoch
+	case len(f.batches.bytes) > 0:
+		s.next, s.epoch = f.batches.next, f.batches.epoch
+	case n > 0:
+		s.next, s.epoch = f.records[n-1].Offset+1, f.records[n-1].LeaderEpoch
+	}
 	if s.closed || f.empty() {
 		s.r.memory.release(f.memory)
 		return
-	}
-	if n := len(f.records); n > 0 {
-		s.next, s.epoch = f.records[n-1].Offset+1, f.records[n-1].LeaderEpoch
-	}
-	if len(f.batches.bytes) > 0 {
-		s.next, s.epoch = f.batches.next, f.batches.epoch
-	}
-	if f.unreadable != nil {
-		s.next, s.epoch = f.unreadable.next, f.unreadable.epoch
 	}
 	s.queue = append(s.queue, f)
 	if (len(s.queue) >= maxFetches || s.r.memory.full()) && !s.paused {

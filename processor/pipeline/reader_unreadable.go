@@ -2,16 +2,15 @@ package pipeline
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/recordbatch"
-	"distributed-counter/processor/window"
 )
 
 // unreadableBatch is a batch of records that no attempt can read: the batch is damaged, is too large once it is
@@ -95,7 +94,7 @@ func (s *subscription) readAround(ctx context.Context) {
 		switch {
 		case errors.Is(err, errNoMemory):
 			err = nil
-			s.r.memory.release(f.memory)
+			s.push(f) // next may have advanced past batches without records
 			sleep(ctx, memoryPause)
 			continue
 		case err != nil:
@@ -158,11 +157,11 @@ func (r requests) readStretch(
 	if err != nil {
 		return fetched{}, next, err
 	}
-	if at := firstReserved(got.RecordBatches); r.strict && at == 0 {
-		b := firstBatch(got.RecordBatches, next, got.HighWatermark, from.epoch)
-		b.reason = errBatchReserved
-		return fetched{unreadable: b}, b.next, nil
-	} else if r.strict && at > 0 {
+	got.RecordBatches = recordbatch.TrimSkipped(got.RecordBatches, next)
+	if at, reason := r.firstRefused(got.RecordBatches); at == 0 {
+		b := firstBatch(got, next, from, reason)
+		return fetched{unreadable: b, next: b.next, epoch: b.epoch}, b.next, nil
+	} else if at > 0 {
 		got.RecordBatches = got.RecordBatches[:at]
 	}
 	opts := kgo.ProcessFetchPartitionOpts{
@@ -171,35 +170,42 @@ func (r requests) readStretch(
 	}
 	read, after := kgo.ProcessFetchPartition(opts, got, memory, nil)
 	f := fetched{records: read.Records}
+	if after > next {
+		f.next, f.epoch = after, recordbatch.EpochBefore(got.RecordBatches, after)
+	}
 	stuck := after == next && len(got.RecordBatches) > 0 // fewer records than the header states
 	switch {
 	case errors.Is(read.Err, errNoMemory):
 		return f, after, errNoMemory
 	case after == next && unreadable(read.Err), read.Err == nil && stuck:
-		f.unreadable = firstBatch(got.RecordBatches, next, got.HighWatermark, from.epoch)
-		f.unreadable.reason = reasonOf(read.Err)
-		after = f.unreadable.next
+		b := firstBatch(got, next, from, reasonOf(read.Err))
+		f.unreadable, f.next, f.epoch, after = b, b.next, b.epoch, b.next
 	case !unreadable(read.Err):
 		return f, after, read.Err
 	}
 	return f, after, nil
 }
 
-// firstReserved returns the position of the first batch with reserved attributes in a
-// response, or -1 if there is none.
-func firstReserved(response []byte) int {
+// firstRefused returns the position of the first batch of a response that the client must not decode, and the reason.
+// The position is -1 if there is none.
+func (r requests) firstRefused(response []byte) (at int, reason error) {
 	for raw, rest := recordbatch.Cut(response); raw != nil; raw, rest = recordbatch.Cut(rest) {
-		if recordbatch.Reserved(raw) {
-			return len(response) - len(rest) - len(raw)
+		switch {
+		case recordbatch.UnknownFormat(raw):
+			return at, errBatchFormat
+		case r.strict && recordbatch.Reserved(raw):
+			return at, errBatchReserved
 		}
+		at += len(raw)
 	}
-	return -1
+	return -1, nil
 }
 
 var (
 	errBatchTooLarge = fmt.Errorf("the batch has more than %d MiB once decompressed, or its records take more than %d MiB of memory",
 		maxBatchInflated>>20, maxBatchMemory>>20)
 	errBatchCut      = errors.New("the batch has fewer records than its header states")
+	errBatchFormat   = errors.New("the batch has an unknown format")
 	errBatchReserved = errors.New("the batch has unknown attributes")
 )
 
@@ -213,36 +219,11 @@ func reasonOf(err error) error {
 	return err
 }
 
-// firstBatch describes the first batch of a response. The parameter next is an offset in
-// this batch, and the parameter end is the partition's end offset. The header of the batch
-// may be damaged, so firstBatch does not trust the offsets in it: the returned batch never
-// extends into the following batch, or beyond the end of the partition.
-func firstBatch(in []byte, next, end int64, leaderEpoch int32) *unreadableBatch {
-	const (
-		lengthAt, epochAt, lastAt, timestampAt = 8, 12, 23, 35
-		header                                 = 61
-	)
-	b := &unreadableBatch{first: next, next: next + 1, epoch: window.NoEpoch, bytes: in}
-	if len(in) < header {
-		return b
+// firstBatch describes the first batch of a response to a fetch at the offset next, which cannot be read.
+func firstBatch(got *kmsg.FetchResponseTopicPartition, next int64, from source, reason error) *unreadableBatch {
+	u := recordbatch.Describe(got.RecordBatches, next, got.HighWatermark, from.epoch)
+	return &unreadableBatch{
+		first: u.First, next: u.End, timestamp: u.Timestamp, epoch: u.Epoch, bytes: u.Bytes, intact: u.Intact,
+		reason: reason,
 	}
-	first := int64(binary.BigEndian.Uint64(in))
-	b.timestamp = time.UnixMilli(int64(binary.BigEndian.Uint64(in[timestampAt:])))
-	after := first + int64(binary.BigEndian.Uint32(in[lastAt:])) + 1
-	if size := 12 + int64(binary.BigEndian.Uint32(in[lengthAt:])); size >= header && size < int64(len(in)) {
-		b.bytes = in[:size:size]
-		if rest := in[size:]; len(rest) >= 8 {
-			after = min(after, int64(binary.BigEndian.Uint64(rest)))
-		}
-	}
-	b.intact = recordbatch.Intact(b.bytes)
-	// A damaged header may state an earlier epoch than the true one. The task would then conclude that Kafka has
-	// lost records, go back, and count likes again. So a damaged batch's epoch is used only if it equals the
-	// leader's current epoch, which cannot be too early.
-	if epoch := int32(binary.BigEndian.Uint32(in[epochAt:])); b.intact || epoch == leaderEpoch {
-		b.epoch = epoch
-	}
-	b.next = max(min(after, end), next+1)
-	b.first = min(max(first, next), b.next-1)
-	return b
 }

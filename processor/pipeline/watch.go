@@ -69,7 +69,20 @@ func (w *worker) lookAt(ctx context.Context, topics ...string) (look, error) {
 	if len(l.ends) == 0 && err != nil {
 		return l, fmt.Errorf("list offsets: %w", err)
 	}
+	w.refuseDeposed(l.ends)
+	w.refuseDeposed(l.stable)
 	return l, nil
+}
+
+// refuseDeposed marks the offsets that come from a deposed leader as failed. With such an end offset, a task would
+// take a partition for idle although it has unread likes.
+func (w *worker) refuseDeposed(l kadm.ListedOffsets) {
+	l.Each(func(o kadm.ListedOffset) {
+		if o.Err == nil {
+			o.Err = checkLeader(o.LeaderEpoch, w.leaderEpoch(topicPartition{o.Topic, o.Partition}))
+			l[o.Topic][o.Partition] = o
+		}
+	})
 }
 
 // awayAfter is the time without an answer from any broker after which "kafka" is
