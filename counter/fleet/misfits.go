@@ -74,6 +74,7 @@ func (f *Fleet) misfitsOf(
 	if err != nil {
 		return nil, fmt.Errorf("describe topic %s: %w", topic.Name, err)
 	}
+	topic.Copies = max(topic.Copies, detail.Partitions.NumReplicas())
 	differences, err := topic.Differences(configs)
 	for _, d := range differences {
 		if d.Key == "min.insync.replicas" && detail.Partitions.NumReplicas() < want.Replication {

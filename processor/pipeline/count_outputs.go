@@ -100,11 +100,11 @@ func (w *worker) otherFleet(topic string, m mark) error {
 // records than a transaction writes, because earlier releases and other programs write no marks.
 func (w *worker) lastMark(ctx context.Context, at topicPartition) (last mark, err error) {
 	// An open transaction may be that of a dead predecessor, so do not wait for it.
-	end, err := listOffset(ctx, w.client, atStable, at)
+	end, err := listOffset(ctx, w.client, atStable, at, window.NoEpoch)
 	if end == 0 || err != nil {
 		return last, err
 	}
-	start, err := listOffset(ctx, w.client, atStart, at)
+	start, err := listOffset(ctx, w.client, atStart, at, window.NoEpoch)
 	for back := int64(64); err == nil; back *= 32 {
 		from := max(start, end-back)
 		err = w.readRange(ctx, at, from, end, func(r *kgo.Record) error {

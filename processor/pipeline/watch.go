@@ -2,12 +2,14 @@ package pipeline
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 )
 
 // look is a snapshot of the offsets that the brokers report for some topics. If a broker or a partition does not
@@ -146,7 +148,11 @@ func (w *worker) servePartitions(ctx context.Context, l *look, growth *reminder)
 		w.ingestionPartitions.Store(int32(want))
 		growth.over()
 	} else if ctx.Err() == nil && growth.due() {
-		w.cfg.Log.Warn("likes in new partitions of the ingestion topic are not counted yet, because the processor cannot add partitions to the topic of positions: grant this user Alter on that topic, or add partitions to it", "err", err)
+		log := w.cfg.Log
+		if errors.Is(err, kerr.TopicAuthorizationFailed) {
+			log = log.With("remedy", "grant this user Alter on that topic, or add partitions to it")
+		}
+		log.Warn("likes in new partitions of the ingestion topic are not counted yet, because the processor cannot add partitions to the topic of positions", "err", err)
 	}
 }
 
