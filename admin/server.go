@@ -46,7 +46,7 @@ func Serve(ctx context.Context, cfg Config) error {
 		cfg.Log = slog.New(slog.DiscardHandler)
 	}
 	server := &http.Server{
-		Handler:           withProfiles(handler(cfg.Health, cfg.Gatherer)),
+		Handler:           withProfiles(Handler(cfg.Health, cfg.Gatherer)),
 		ReadHeaderTimeout: 5 * time.Second,
 		ReadTimeout:       5 * time.Second,
 		WriteTimeout:      writeTimeout,
@@ -73,8 +73,8 @@ func Serve(ctx context.Context, cfg Config) error {
 	return nil
 }
 
-// handler serves /livez, /readyz and /metrics, without profiles.
-func handler(health *Health, gatherer prometheus.Gatherer) http.Handler {
+// Handler serves /livez, /readyz and /metrics, without profiles.
+func Handler(health *Health, gatherer prometheus.Gatherer) http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /livez", func(w http.ResponseWriter, _ *http.Request) {
 		write(w, true, health.Report())

@@ -1,4 +1,0 @@
-package admin
-
-// Handler lets tests make requests without a listener.
-var Handler = handler

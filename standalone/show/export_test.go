@@ -1,8 +1,0 @@
-package show
-
-type Board = board
-
-var (
-	NewBoard = newBoard
-	NewSums  = newSums
-)
