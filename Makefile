@@ -264,12 +264,12 @@ deps: ## find or install RocksDB's library, or report why it is unavailable
 	@deploy/deps.sh $(if $(filter deps,$(MAKECMDGOALS)),anew)
 
 .PHONY: build
-build: deps ## dist/: standalone, functions (the API), processor, gateway, counter (for operators)
-	@$(BUILD_PLAIN) ./functions ./gateway ./counter
+build: deps ## dist/: standalone, functions (the API), processor, gateway, counter (for operators), watch
+	@$(BUILD_PLAIN) ./functions ./gateway ./counter ./standalone/watch
 	@$(BUILD) ./processor ./standalone
 
 .PHONY: install
-install: build ## copy the five programs to PREFIX/bin; they need nothing from this folder
+install: build ## copy the programs, except watch, to PREFIX/bin; they need nothing from this folder
 	@scripts/build/install.sh "$(DESTDIR)" "$(strip $(PREFIX))"
 
 .PHONY: start-web

@@ -1,0 +1,42 @@
+// Command watch prints running and final counts as they come, one per line, until Ctrl-C. `counter watch` does the
+// same, and can also select videos and print JSON.
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/signal"
+	"syscall"
+
+	"distributed-counter/settings"
+	"distributed-counter/standalone/show"
+)
+
+// recent is the number of existing records that are printed from each partition at the start.
+const recent = 20
+
+func main() {
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	context.AfterFunc(ctx, stop) // a second signal ends the process at once
+	if err := run(ctx); err != nil {
+		fmt.Fprintln(os.Stderr, "watch:", err)
+		os.Exit(1)
+	}
+}
+
+func run(ctx context.Context) error {
+	s, _, err := settings.Load(os.Environ())
+	if err != nil {
+		return err
+	}
+	topics := append([]string{s.Topics.Live}, s.Topics.Aggregations[:]...)
+	from := show.Source{Brokers: s.Brokers, Topics: topics, From: show.Recent(recent)}
+	if from.Client, err = s.KafkaOptions(); err != nil {
+		return err
+	}
+	if !show.Await(ctx, from, os.Stderr) {
+		return nil
+	}
+	return show.Follow(ctx, from, s.Topics, func(e show.Event) { fmt.Println(show.Line(e)) })
+}
