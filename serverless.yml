@@ -31,6 +31,7 @@ params:
     # host:port of some brokers, separated by commas. There is no default, since any default would be wrong. The plugin
     # serverless-offline uses the brokers in this machine's settings instead.
     kafkaBrokers: ""
+    prefix: ${env:COUNTER_PREFIX, ''} # the COUNTER_PREFIX of the processors; it goes before the name of the topic
     kafkaTls: "off"
     kafkaTlsCa: "" # a PEM file, such as /opt/ca.pem from kafkaTlsCaLayer; needed if the brokers' CA is private
     kafkaTlsCaLayer: "" # the ARN of a version of the Lambda layer that contains the file kafkaTlsCa
@@ -40,6 +41,9 @@ params:
     # reads the secret for each new connection, so a new password needs no deployment.
     kafkaSecret: ""
     kafkaSecretKey: "" # the ARN of the KMS key that encrypts the secret, if it is not the default key
+    # Instead of kafkaSecret: a user and a password, which anybody who may read the function's configuration can see.
+    kafkaUser: ""
+    kafkaPassword: ""
     # For aws-msk-iam: the ARN of the cluster to which the function's role may write likes.
     mskCluster: ""
     # If the brokers are in a VPC, as those of Amazon MSK are: the subnets and security
@@ -64,8 +68,11 @@ provider:
     COUNTER_KAFKA_TLS: ${param:kafkaTls}
     COUNTER_KAFKA_TLS_CA: ${param:kafkaTlsCa}
     COUNTER_KAFKA_SASL: ${param:kafkaSasl}
+    COUNTER_KAFKA_USER: ${param:kafkaUser}
+    COUNTER_KAFKA_PASSWORD: ${param:kafkaPassword}
     COUNTER_KAFKA_SECRET: ${param:kafkaSecret}
     SECRETS_MANAGER_TTL: "10" # seconds for which AWS's Lambda extension for secrets caches kafkaSecret
+    COUNTER_PREFIX: ${param:prefix}
     VIDEO_EVENTS_INGESTION_TOPIC_NAME: ${env:VIDEO_EVENTS_INGESTION_TOPIC_NAME, 'video_clicks_ingestion'}
     COUNTER_API_STAGES: ${sls:stage}
     COUNTER_API_ORIGINS: ${param:origins}

@@ -69,6 +69,12 @@ Parameters:
     Type: CommaDelimitedList
     Default: ""
     Description: The security groups of the function in that VPC.
+  Prefix:
+    Type: String
+    Default: ""
+    AllowedPattern: "[a-zA-Z0-9._-]{0,64}"
+    ConstraintDescription: up to 64 letters, digits, dots, dashes and underscores
+    Description: The COUNTER_PREFIX of the processors, if they have one. It goes before IngestionTopic.
   IngestionTopic:
     Type: String
     Default: video_clicks_ingestion
@@ -271,6 +277,7 @@ Resources:
           COUNTER_KAFKA_SASL: !Ref KafkaSasl
           COUNTER_KAFKA_SECRET: !Ref KafkaSecret
           SECRETS_MANAGER_TTL: "10" # seconds for which the extension keeps the secret
+          COUNTER_PREFIX: !Ref Prefix
           VIDEO_EVENTS_INGESTION_TOPIC_NAME: !Ref IngestionTopic
           COUNTER_API_STAGES: !Ref Stage
           COUNTER_API_ORIGINS: !Ref Origin
@@ -328,7 +335,7 @@ Resources:
                   Action: ["kafka-cluster:DescribeTopic", "kafka-cluster:WriteData"]
                   # The topics of …:cluster/NAME/ID have the ARNs …:topic/NAME/ID/TOPIC.
                   Resource: !Sub
-                    - ${Account}:topic/${Cluster}/${IngestionTopic}
+                    - ${Account}:topic/${Cluster}/${Prefix}${IngestionTopic}
                     - Account: !Select [0, !Split [":cluster/", !Ref MskCluster]]
                       Cluster: !Select [1, !Split [":cluster/", !Ref MskCluster]]
           - !Ref AWS::NoValue

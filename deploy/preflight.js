@@ -1,7 +1,7 @@
 'use strict';
 
 // This Serverless plugin refuses to package a function that could not work after deployment. It checks that the
-// bootstrap was built for the function's architecture, and that KAFKA_BROKERS is set.
+// bootstrap was built for the function's architecture, that KAFKA_BROKERS is set, and that the prefix is valid.
 // The command "serverless offline" does not package anything, so it does not call this plugin.
 
 const fs = require('node:fs');
@@ -29,6 +29,10 @@ module.exports = class Preflight {
     }
     if (!provider.environment.KAFKA_BROKERS) {
       throw new classes.Error('cannot package a function without brokers: --param kafkaBrokers=HOST:PORT,…');
+    }
+    const prefix = provider.environment.COUNTER_PREFIX;
+    if (!/^[\w.-]{0,64}$/.test(prefix)) {
+      throw new classes.Error(`prefix is "${prefix}": expected up to 64 letters, digits, dots, dashes and underscores`);
     }
   }
 };

@@ -36,10 +36,8 @@ module.exports = async ({ resolveVariable }) => {
     ]);
   }
   if ((await param('kafkaSasl')) === 'aws-msk-iam') {
-    Resources.MayWriteLikes = mayWrite(
-      await param('mskCluster'),
-      await resolveVariable('self:provider.environment.VIDEO_EVENTS_INGESTION_TOPIC_NAME'),
-    );
+    const topic = await resolveVariable('self:provider.environment.VIDEO_EVENTS_INGESTION_TOPIC_NAME');
+    Resources.MayWriteLikes = mayWrite(await param('mskCluster'), `${await param('prefix')}${topic}`);
   }
   return {
     Resources,

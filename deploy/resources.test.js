@@ -118,6 +118,21 @@ test('with a password', () => {
   );
 });
 
+test('with a password in the parameters', () => {
+  const { Variables } = packaged('kafkaSasl=plain', 'kafkaUser=api', 'kafkaPassword=p=w').VideosLambdaFunction.Properties.Environment;
+  assert.deepEqual([Variables.COUNTER_KAFKA_USER, Variables.COUNTER_KAFKA_PASSWORD], ['api', 'p=w']);
+});
+
+test('with a prefix', () => {
+  const resources = packaged('prefix=staging.', 'kafkaSasl=aws-msk-iam', 'mskCluster=arn:aws:kafka:eu-central-1:1:cluster/likes/a');
+  assert.equal(resources.VideosLambdaFunction.Properties.Environment.Variables.COUNTER_PREFIX, 'staging.');
+  assert.equal(
+    resources.MayWriteLikes.Properties.PolicyDocument.Statement.at(-1).Resource,
+    'arn:aws:kafka:eu-central-1:1:topic/likes/a/staging.video_clicks_ingestion',
+  );
+  refused(/prefix is "\*"/, () => packaged('prefix=*'));
+});
+
 test('web pages can read the error responses of API Gateway', () => {
   const answers = ofType(packaged('origins=https://page.example'), 'AWS::ApiGateway::GatewayResponse');
   assert.deepEqual(answers.map(({ Properties }) => [Properties.ResponseType, Properties.ResponseParameters]), [

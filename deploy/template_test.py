@@ -164,6 +164,9 @@ class Template(unittest.TestCase):
         msk = Stack(KafkaSasl="aws-msk-iam", MskCluster=cluster).allowed()
         self.assertEqual(msk["kafka-cluster:Connect"], cluster)
         self.assertEqual(msk["kafka-cluster:WriteData"], cluster.replace(":cluster", ":topic") + "/video_clicks_ingestion")
+        staging = Stack(KafkaSasl="aws-msk-iam", MskCluster=cluster, Prefix="staging.")
+        self.assertEqual(staging.function()["Environment"]["Variables"]["COUNTER_PREFIX"], "staging.")
+        self.assertEqual(staging.allowed()["kafka-cluster:WriteData"].split("/")[-1], "staging.video_clicks_ingestion")
 
         self.assertIn("ec2:CreateNetworkInterface", Stack(Subnets="subnet-1", SecurityGroups="sg-1").allowed())
         self.assertIn("xray:PutTraceSegments", Stack(Tracing="on").allowed())

@@ -17,7 +17,7 @@ func Arguments(args []string, w io.Writer) (helped bool, err error) {
 		if _, err := fmt.Fprint(w, "Settings are read from the environment:\n\n"); err != nil {
 			return true, fmt.Errorf("print help: %w", err)
 		}
-		return true, describe(w)
+		return true, Describe(w)
 	}
 	return false, fmt.Errorf("unknown argument %q: settings are read from the environment, and -h lists them", args[0])
 }

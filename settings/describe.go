@@ -6,12 +6,12 @@ import (
 	"strings"
 )
 
-// describe prints all settings, one paragraph each:
+// Describe prints all settings, one paragraph each:
 //
 //	COUNTER_PANE (default 1m; processor, gateway)
 //	    the length of the shortest window; …
 //	    a duration from 100ms to 1h …
-func describe(w io.Writer) error {
+func Describe(w io.Writer) error {
 	for _, s := range table() {
 		value := s.Default
 		if value == "" {
@@ -28,6 +28,33 @@ func describe(w io.Writer) error {
 		if _, err := fmt.Fprintf(w, "%s\n    %s\n    %s\n", head, s.Meaning, s.Accepts); err != nil {
 			return fmt.Errorf("describe settings: %w", err)
 		}
+	}
+	return nil
+}
+
+// Setting describes a setting.
+type Setting = setting
+
+// Table returns all settings, in the order in which -h prints them.
+func Table() []Setting { return table() }
+
+// Markdown prints all settings as the table of docs/settings.md.
+func Markdown(w io.Writer) error {
+	var b strings.Builder
+	b.WriteString("| setting | default | read by | meaning | accepted |\n|---|---|---|---|---|\n")
+	for _, s := range table() {
+		names := "`" + strings.Join(append([]string{s.Name}, s.Aliases...), "`, `") + "`"
+		value := s.Default
+		if value != "" && s.derived == nil {
+			value = "`" + value + "`"
+		}
+		for _, cell := range []string{names, value, s.UsedBy, s.Meaning, s.Accepts} {
+			b.WriteString("| " + strings.ReplaceAll(cell, "|", `\|`) + " ")
+		}
+		b.WriteString("|\n")
+	}
+	if _, err := io.WriteString(w, b.String()); err != nil {
+		return fmt.Errorf("write table of settings: %w", err)
 	}
 	return nil
 }

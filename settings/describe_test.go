@@ -14,27 +14,15 @@ import (
 
 var rewrite = flag.Bool("rewrite", false, "rewrite docs/settings.md")
 
-// markdown returns the settings as a table for docs/settings.md.
-func markdown() string {
-	var b strings.Builder
-	b.WriteString("| setting | default | read by | meaning | accepted |\n|---|---|---|---|---|\n")
-	for _, s := range settings.Table() {
-		names := "`" + strings.Join(append([]string{s.Name}, s.Aliases...), "`, `") + "`"
-		value := s.Default
-		if value != "" && !s.Derived() {
-			value = "`" + value + "`"
-		}
-		row := strings.Join([]string{names, value, s.UsedBy, s.Meaning, s.Accepts}, "\x00")
-		b.WriteString("| " + strings.ReplaceAll(strings.ReplaceAll(row, "|", `\|`), "\x00", " | ") + " |\n")
-	}
-	return b.String()
-}
-
 // docs/settings.md lists every setting; "go test ./settings -rewrite" writes it.
 func TestSettingsPageIsUpToDate(t *testing.T) {
+	var table strings.Builder
+	if err := settings.Markdown(&table); err != nil {
+		t.Fatal(err)
+	}
 	want := "# Settings\n\nPrograms read them from the environment, once, at the start. An empty value counts as not set.\n" +
 		"A value that is not accepted, or an unknown `COUNTER_…`, stops the start with an error.\n" +
-		"This page is written by `go test ./settings -rewrite`.\n\n" + markdown()
+		"This page is written by `go test ./settings -rewrite`.\n\n" + table.String()
 	path := filepath.Join("..", "docs", "settings.md")
 	if *rewrite {
 		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {

@@ -130,11 +130,25 @@ func text(field func(*Settings) *string, longest int) kind {
 }
 
 func topic(field func(*Settings) *string, longest int) kind {
+	k := namePrefix(field, longest)
+	return kind{
+		accepts: "a topic name: " + k.accepts,
+		set: func(s *Settings, v string) error {
+			if v == "." || v == ".." {
+				return errNotAccepted
+			}
+			return k.set(s, v)
+		},
+	}
+}
+
+// namePrefix accepts what a topic's name may begin with.
+func namePrefix(field func(*Settings) *string, longest int) kind {
 	legal := regexp.MustCompile(`^[a-zA-Z0-9._-]+$`)
 	return kind{
-		accepts: fmt.Sprintf("a topic name: 1 to %d letters, digits, dots, dashes and underscores", longest),
+		accepts: fmt.Sprintf("1 to %d letters, digits, dots, dashes and underscores", longest),
 		set: func(s *Settings, v string) error {
-			if len(v) > longest || !legal.MatchString(v) || v == "." || v == ".." {
+			if len(v) > longest || !legal.MatchString(v) {
 				return errNotAccepted
 			}
 			*field(s) = v

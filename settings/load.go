@@ -24,6 +24,7 @@ func Load(environ []string) (Settings, []Note, error) {
 		l.read(row)
 	}
 	l.unknown()
+	l.faults = append(l.faults, applyPrefix(&l.settings)...)
 	l.settings.Topics = l.settings.Topics.WithInternal()
 	if len(l.faults) == 0 {
 		l.faults = check(&l.settings)

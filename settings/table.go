@@ -63,8 +63,8 @@ func processRows() []setting {
 			follows("COUNTER_KAFKA_ADDR", embeddedBroker),
 		row("COUNTER_REPLICATION", "1", processor, "the replication factor of topics that a processor creates; with 3 or more, a record is acknowledged once two brokers have it",
 			integer(func(s *Settings) *int { return &s.Replication }, 1, 16)),
-		row("KAFKA_GROUP_ID_FOR_WORKER", "distirbuted-video-clicks-counter", "processor, gateway", "the consumer group of the processors; the default is spelled as in the original counter, so that users of the original keep their offsets",
-			text(func(s *Settings) *string { return &s.Group }, 200)).
+		row("KAFKA_GROUP_ID_FOR_WORKER", defaultGroup, "processor, gateway", "the consumer group of the processors; the default is spelled as in the original counter, so that users of the original keep their offsets",
+			text(func(s *Settings) *string { return &s.Group }, longestGroup)).
 			also("KAFKA_GROUP_ID_FOR_WORKDER"),
 		row("COUNTER_API_ADDR", ":3000", api, "the address at which the API listens, outside of Lambda",
 			address(func(s *Settings) *string { return &s.APIAddr })),
@@ -97,35 +97,33 @@ func processRows() []setting {
 }
 
 func topicRows() []setting {
-	const (
-		suffixed = 249 - len("-changelog") // leaves room for the suffix that forms an internal topic's name
-		longest  = 249
-	)
 	return []setting{
+		row("COUNTER_PREFIX", "", all, "separates environments that share a Kafka cluster: a text such as staging. (with the dot) that goes before the names of all topics, consumer groups and transactional ids. It also goes before the names that other settings give, so write those without it. With another prefix, counting starts from zero, and needs data folders of its own",
+			namePrefix(func(s *Settings) *string { return &s.Prefix }, 64)),
 		row("VIDEO_EVENTS_INGESTION_TOPIC_NAME", "video_clicks_ingestion", kafkaClients, "the ingestion topic; each record stands for one like, or for several likes of the same video; the topic <name>-positions stores how far the processors have read",
-			topic(func(s *Settings) *string { return &s.Topics.Ingestion }, suffixed)),
+			topic(func(s *Settings) *string { return &s.Topics.Ingestion }, longestSuffixed)),
 		row("VIDEO_EVENTS_INGESTION_TOPIC_PARTITIONS", "3", processor, "the number of partitions of the ingestion topic; before you raise this number for an existing topic, add the partitions with kafka-topics.sh --alter",
 			integer(func(s *Settings) *int { return &s.Partitions.Ingestion }, 1, 1000)),
 		row("VIDEO_EVENTS_REPARTITIONED_TOPIC_NAME", "video_clicks_partitioned", processor, "the repartition topic, with sums of likes by video; the published state is kept in <name>-changelog",
-			topic(func(s *Settings) *string { return &s.Topics.Repartition }, suffixed)),
+			topic(func(s *Settings) *string { return &s.Topics.Repartition }, longestSuffixed)),
 		row("VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS", "3", processor, "the number of partitions of the repartition topic; once the topic has data, use `counter resize` to change this number",
 			integer(func(s *Settings) *int { return &s.Partitions.Repartition }, 1, 1000)),
 		row("LIKES_1_MIN_AGGREGATION_TOPIC_NAME", "video_aggregations_1", "processor, gateway", "the topic of final counts of windows of one pane",
-			topic(func(s *Settings) *string { return &s.Topics.Aggregations[0] }, longest)),
+			topic(func(s *Settings) *string { return &s.Topics.Aggregations[0] }, longestTopic)),
 		row("LIKES_1_MIN_AGGREGATION_TOPIC_PARTITIONS", "1", processor, "the number of partitions of the topic for windows of one pane",
 			integer(func(s *Settings) *int { return &s.Partitions.Aggregations[0] }, 1, 1000)),
 		row("LIKES_5_MIN_AGGREGATION_TOPIC_NAME", "video_aggregations_5", "processor, gateway", "the topic of final counts of windows of five panes",
-			topic(func(s *Settings) *string { return &s.Topics.Aggregations[1] }, longest)),
+			topic(func(s *Settings) *string { return &s.Topics.Aggregations[1] }, longestTopic)),
 		row("LIKES_5_MIN_AGGREGATION_TOPIC_PARTITIONS", "1", processor, "the number of partitions of the topic for windows of five panes",
 			integer(func(s *Settings) *int { return &s.Partitions.Aggregations[1] }, 1, 1000)),
 		row("LIKES_10_MIN_AGGREGATION_TOPIC_NAME", "video_aggregations_10", "processor, gateway", "the topic of final counts of windows of ten panes",
-			topic(func(s *Settings) *string { return &s.Topics.Aggregations[2] }, longest)),
+			topic(func(s *Settings) *string { return &s.Topics.Aggregations[2] }, longestTopic)),
 		row("LIKES_10_MIN_AGGREGATION_TOPIC_PARTITIONS", "1", processor, "the number of partitions of the topic for windows of ten panes",
 			integer(func(s *Settings) *int { return &s.Partitions.Aggregations[2] }, 1, 1000)),
 		row("VIDEO_LIKES_LIVE_TOPIC_NAME", "video_likes_live", "processor, gateway", "the topic of running counts; it has as many partitions as the repartition topic",
-			topic(func(s *Settings) *string { return &s.Topics.Live }, longest)),
+			topic(func(s *Settings) *string { return &s.Topics.Live }, longestTopic)),
 		row("VIDEO_CLICKS_DEAD_TOPIC_NAME", "video_clicks_dead", processor, "the dead-letter topic; it gets the records of the ingestion topic that are not likes, and as much of each unreadable record batch as could be fetched",
-			topic(func(s *Settings) *string { return &s.Topics.Dead }, longest)),
+			topic(func(s *Settings) *string { return &s.Topics.Dead }, longestTopic)),
 		row("ONE_MINUTE_AGGREGATIONS_EVENT_NAME", "live_aggregations_1", gateway, "the Socket.IO event with final counts of windows of one pane",
 			text(func(s *Settings) *string { return &s.EventNames[0] }, 100)),
 		row("FIVE_MINUTE_AGGREGATIONS_EVENT_NAME", "live_aggregations_5", gateway, "the Socket.IO event with final counts of windows of five panes",

@@ -66,7 +66,7 @@ var fleet = dashboard{
 				text: "Likes that the API sent to Kafka, and likes that processors summed. The two lines should coincide. Likes that other programs write into the topic appear only in the line 'summed'. A record with a `count` header counts as one like here.",
 				lines: []line{
 					{name: "accepted", color: "blue",
-						query: `sum(rate(likes_kafka_produce_records_total{topic="video_clicks_ingestion"}[$__rate_interval]))`},
+						query: `sum(rate(likes_kafka_produce_records_total{topic=~".*video_clicks_ingestion"}[$__rate_interval]))`},
 					{name: "summed", color: "orange", query: `sum(rate(likes_read_total[$__rate_interval]))`}}},
 			{title: "Backlog", width: 8, unit: "short",
 				text: "Records that each stage still has to read. The orange line shows the records that are hidden by an open transaction. If a transaction stays open for minutes, `counter transactions` shows its producer, and `--abort` ends it.",

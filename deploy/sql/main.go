@@ -19,8 +19,8 @@ import (
 )
 
 const (
-	group  = "likes-sql"
-	atOnce = 5000 // the maximum number of records in one transaction
+	groupName = "likes-sql"
+	atOnce    = 5000 // the maximum number of records in one transaction
 )
 
 func main() { process.Main(process.Program{Name: "sql", Run: run}) }
@@ -32,11 +32,11 @@ func run(ctx context.Context, p *process.Process) error {
 	}
 	p.Opened()
 	opts := append([]kgo.Opt{kgo.SeedBrokers(p.Settings.Brokers...)}, p.Kafka...)
-	return follow(ctx, db, p.Settings.Topics, opts...)
+	return follow(ctx, db, p.Settings.Prefix+groupName, p.Settings.Topics, opts...)
 }
 
 // follow copies the existing final counts into a database, and then copies new counts as they arrive, until ctx ends.
-func follow(ctx context.Context, db *database, topics likes.Topics, opts ...kgo.Opt) error {
+func follow(ctx context.Context, db *database, group string, topics likes.Topics, opts ...kgo.Opt) error {
 	if _, err := db.run(ctx, tables); err != nil && ctx.Err() == nil {
 		return fmt.Errorf("create tables: %w", err)
 	}

@@ -216,7 +216,7 @@ func (k *kafka) copies(db *database, want [][]string) {
 	k.Helper()
 	ctx, cancel := context.WithCancel(k.Context())
 	ended := make(chan error, 1)
-	go func() { ended <- follow(ctx, db, k.topics, k.opts...) }()
+	go func() { ended <- follow(ctx, db, groupName, k.topics, k.opts...) }()
 	for diff := "nothing"; diff != ""; {
 		select {
 		case err := <-ended:
