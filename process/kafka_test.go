@@ -21,6 +21,30 @@ func (w written) OnProduceBatchWritten(kgo.BrokerMetadata, string, int32, kgo.Pr
 	w <- struct{}{}
 }
 
+// Dashboards use these names, and package kprom chooses them.
+func TestKafkaMetricsKeepTheirNames(t *testing.T) {
+	registry := prometheus.NewRegistry()
+	cl, err := kgo.NewClient(clientOptions(slog.New(slog.DiscardHandler), registry)...) // it connects to nothing
+	if err != nil {
+		t.Fatal(err)
+	}
+	cl.Close()
+	descriptions := make(chan *prometheus.Desc, 100)
+	registry.Describe(descriptions)
+	close(descriptions)
+	var all strings.Builder
+	for d := range descriptions {
+		all.WriteString(d.String())
+	}
+	for name := range strings.FieldsSeq(`connects_total connect_errors_total disconnects_total request_duration_e2e_seconds
+		write_bytes_total write_errors_total read_bytes_total read_errors_total
+		produce_bytes_total produce_batches_total produce_records_total fetch_bytes_total fetch_batches_total fetch_records_total`) {
+		if !strings.Contains(all.String(), `"likes_kafka_`+name+`"`) {
+			t.Errorf("the metric likes_kafka_%s is gone", name)
+		}
+	}
+}
+
 // All clients share one set of metrics. The metrics keep their values when a client
 // closes, and no label contains a video id.
 func TestKafkaMetricsOutliveClients(t *testing.T) {
