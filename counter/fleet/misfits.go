@@ -108,8 +108,8 @@ func (f *Fleet) identityMisfits(ctx context.Context, listed kadm.TopicDetails) (
 	var misfits []Problem
 	if pos.Group != f.cfg.Group {
 		misfits = append(misfits, Problem{
-			fmt.Sprintf("these topics were counted by consumer group %s, but KAFKA_GROUP_ID_FOR_WORKER is %s; processors do not start", pos.Group, f.cfg.Group),
-			"set KAFKA_GROUP_ID_FOR_WORKER=" + pos.Group,
+			fmt.Sprintf("these topics were counted by consumer group %s, but the settings name group %s; processors do not start", pos.Group, f.cfg.Group),
+			"set KAFKA_GROUP_ID_FOR_WORKER=" + pos.Group + " (leave out any COUNTER_PREFIX)",
 		})
 	}
 	if pos.Pane != f.cfg.Pane {

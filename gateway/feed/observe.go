@@ -136,7 +136,7 @@ func (f *Feed) takeSample(ctx context.Context, kafka *kadm.Client) (observation,
 	s.read = f.read()
 	if hidden == nil && (s.partitioned == nil || s.counted == nil) {
 		hidden = fmt.Errorf("group %s or %[1]s-count has no offsets: start a processor, or set KAFKA_GROUP_ID_FOR_WORKER "+
-			"to the group of the processors", f.cfg.Group)
+			"to the group of the processors, and COUNTER_PREFIX to their prefix", f.cfg.Group)
 	}
 	s.hidden = hidden
 	return s, nil

@@ -299,7 +299,7 @@ func (t *task) readOn(
 func checkIdentity(got, want window.Identity, at string) error {
 	switch {
 	case got.Group != want.Group:
-		return stopf("%s was written by group %q, but this processor is in group %q: set KAFKA_GROUP_ID_FOR_WORKER to %q, or give this processor topics and a COUNTER_DATA_DIR of its own", at, got.Group, want.Group, got.Group)
+		return stopf("%s was written by group %q, but this processor is in group %q: set KAFKA_GROUP_ID_FOR_WORKER to %q (leave out any COUNTER_PREFIX), or give this processor topics and a COUNTER_DATA_DIR of its own", at, got.Group, want.Group, got.Group)
 	case got.Pane != want.Pane:
 		return stopf("%s counts in panes of %v, but this processor is set to %v: set COUNTER_PANE=%v, or give this processor topics and a COUNTER_DATA_DIR of its own", at, got.Pane, want.Pane, got.Pane)
 	}
