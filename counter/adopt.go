@@ -2,28 +2,35 @@ package main
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"distributed-counter/counter/fleet"
 	"distributed-counter/internal/terminal"
 )
 
 func adoptCommand(c *console) *cobra.Command {
-	var yes bool
+	var yes, inexact bool
 	cmd := &cobra.Command{
 		Use:   "adopt",
 		Short: "Go on counting in a copy of the topics",
-		Long: `Prepares topics that were copied, for example to a mirrored cluster, so that
-processors can go on counting there. All totals are kept. The offsets in a copy
-differ from those in the original. So processors use the timestamps of likes to
-find where to resume, and skip the likes that are in final counts already.
+		Long: `Prepares topics that were copied, to a mirrored cluster or from a backup, so that
+processors can go on counting there. The offsets in a copy differ from those in
+the original. So processors use the timestamps of likes to find where to resume,
+and skip the likes that are in the totals and the final counts that exist already.
 
-Copy the changelog, the topics of final counts, and the ingestion topic. The likes
-must keep their timestamps (message.timestamp.type=CreateTime). Stop copying, and
-start a processor. It creates the remaining topics, and then ends with an error,
-because the copies are not adopted yet. Then run this command, and start all
-processors.
+Copy the changelog, the topics of final counts, and the ingestion topic. Copy only
+committed records (isolation.level=read_committed), each once, and keep their
+timestamps. deploy/kafka/mirror-maker.properties configures MirrorMaker 2 that way.
+
+Stop copying, and start a processor. It creates the remaining topics, and then
+ends with an error, because the copies are not adopted yet. Then run this command,
+and start all processors. docs/failover.md has the details.
+
+If totals may come out wrong, the command says why and changes nothing, unless
+--accept-inexact is given. It also names final counts that are missing or repeated.
 
 A topic that was deleted and created again need not be adopted: processors notice
 the change by themselves, and this command prints that there is nothing to adopt.
@@ -45,25 +52,40 @@ The command asks for a confirmation first, unless --yes is given.`,
 					return []string{"nothing to adopt: processors work with these topics as they are"}
 				})
 			}
-			from := "the first like"
-			if !plan.From.IsZero() {
-				from = plan.From.Local().Format(time.DateTime)
+			if len(plan.Risks) > 0 && !inexact {
+				return fmt.Errorf("adopt: totals may come out wrong, so nothing was changed:\n- %s\nIf there is no better copy, add --accept-inexact", strings.Join(plan.Risks, "\n- "))
 			}
-			text := fmt.Sprintf("These topics are copies. Processors will go on from %s, and read %s likes again.", from, thousands(plan.Likes))
-			if plan.Restamped {
-				text += "\nThe copied likes are stamped with the time of copying, not with their original time. " +
-					"So likes close to the point at which processors resume may be counted twice, or not at all."
-			}
-			if err := c.confirm(cmd.Context(), text, yes); err != nil {
+			if err := c.confirm(cmd.Context(), adoptionText(plan), yes); err != nil {
 				return err
 			}
 			if err := f.Adopt(cmd.Context(), plan); err != nil {
 				return fmt.Errorf("adopt: %w", err)
 			}
-			c.done("topics adopted", "from", plan.From, "likes", plan.Likes)
+			c.done("topics adopted", "from", plan.From, "likes", plan.Likes, "risks", len(plan.Risks))
 			return c.print(plan, func(terminal.Screen) []string { return []string{"adopted: start the processors"} })
 		},
 	}
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask for a confirmation")
+	cmd.Flags().BoolVar(&inexact, "accept-inexact", false, "go on even if totals may come out wrong")
 	return cmd
+}
+
+// adoptionText says what an adoption will do, and what it cannot put right.
+func adoptionText(plan *fleet.Adoption) string {
+	local := func(t time.Time) string { return t.Local().Format(time.DateTime) }
+	from := "the first like"
+	if !plan.From.IsZero() {
+		from = local(plan.From)
+	}
+	lines := []string{fmt.Sprintf("The changelog is a copy. Processors will go on from %s, and read %s likes again.", from, thousands(plan.Likes))}
+	for _, m := range plan.Missing {
+		lines = append(lines, fmt.Sprintf("%s lacks final counts of the windows from %s to %s. They will not be written again, but their likes are in the totals.", m.Topic, local(m.From), local(m.Until)))
+	}
+	if plan.Repeated > 0 {
+		lines = append(lines, fmt.Sprintf("At least %s final counts are in their topics twice: they were copied twice, or without isolation.level=read_committed. Readers that add up final counts must skip the repeats.", thousands(plan.Repeated)))
+	}
+	for _, risk := range plan.Risks {
+		lines = append(lines, "Totals may come out wrong: "+risk+".")
+	}
+	return strings.Join(lines, "\n")
 }

@@ -1,11 +1,9 @@
 package fleet
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -21,15 +19,55 @@ import (
 // cluster. A plan is needed because the copied likes do not keep their original offsets.
 type Adoption struct {
 	// From is the time from which counting continues. Processors reread the likes from that time on,
-	// but skip any like that is already in a final count. From is zero if nothing was ever published.
+	// but skip any like that is already in the totals. From is zero if nothing was ever published.
 	From time.Time `json:"from,omitzero"`
 	// Likes is how many records of the ingestion topic are read again.
 	Likes int64 `json:"likes"`
 	// Restamped is true if the timestamp of each copied like is the time of copying, not the original
 	// time. In that case, likes that came at about [Adoption.From] may be counted twice, or not at all.
 	Restamped bool `json:"restamped"`
+	// Risks says why totals may be wrong afterwards, each with its remedy. [Fleet.Adopt] accepts them.
+	Risks []string `json:"risks,omitempty"`
+	// Missing lists the final counts that were not copied, and will not be written again.
+	Missing []MissingFinals `json:"missing,omitempty"`
+	// Repeated is how many of the newest final counts are in their topics twice.
+	Repeated int64 `json:"repeated,omitempty"`
 
 	records []*kgo.Record
+	ends    kadm.ListedOffsets // how far the plan has read the topics
+	began   time.Time          // when ends was listed
+	counted time.Time          // no like from this time on is in the copied totals
+}
+
+// MissingFinals names the windows of one topic that lack final counts. The first and the last
+// of them lack at least one.
+type MissingFinals struct {
+	Topic string    `json:"topic"`
+	From  time.Time `json:"from"`  // the start of the first window
+	Until time.Time `json:"until"` // the end of the last window
+}
+
+func (a *Adoption) riskf(format string, args ...any) {
+	a.Risks = append(a.Risks, fmt.Sprintf(format, args...))
+}
+
+// quiet is how long the copies must stay unchanged before they are adopted.
+const quiet = 3 * time.Second
+
+// copies holds what PlanAdoption learns about the topics. Each partition of each topic may have
+// been copied up to another moment.
+type copies struct {
+	*Fleet
+	plan   *Adoption
+	listed kadm.TopicDetails
+	starts kadm.ListedOffsets
+	owners []*copiedOwner // by partition of the changelog
+	pane   time.Duration  // not cfg.Pane: processors may use another length
+	since  time.Time      // every like before this time is in the copied totals
+
+	// judged is, by window and partition of its topic, the first pane of which all final counts were read.
+	judged  [len(likes.Windows)][]likes.Pane
+	missing [len(likes.Windows)]MissingFinals
 }
 
 // PlanAdoption returns what has to be done, or nil if processors can work with the
@@ -39,57 +77,133 @@ func (f *Fleet) PlanAdoption(ctx context.Context) (*Adoption, error) {
 	if err != nil {
 		return nil, err
 	}
-	listed, err := f.admin.ListTopics(ctx, f.names()...)
-	if err != nil {
+	c := &copies{Fleet: f, plan: &Adoption{}}
+	if c.listed, err = f.admin.ListTopics(ctx, f.names()...); err != nil {
 		return nil, fmt.Errorf("list topics: %w", err)
 	}
-	changelog := listed[f.cfg.Topics.Changelog].ID
-	positions, copied := make([]*window.Position, owners), false
-	for q := range positions {
-		if positions[q], err = f.lastPublished(ctx, int32(q)); err != nil {
-			return nil, err
-		}
-		copied = copied || positions[q].To != window.TopicID(changelog)
-	}
-	if !copied {
-		return nil, nil
+	if copied, err := c.copied(ctx, owners); err != nil || !copied {
+		return nil, err
 	}
 	if err := f.noProcessors(ctx); err != nil {
 		return nil, err
 	}
-	return f.planAdoption(ctx, listed, positions)
+	t := f.cfg.Topics
+	if have, want := c.partitions(t.Positions), c.partitions(t.Ingestion); have < want {
+		return nil, fmt.Errorf("topic %s has only %d partitions, but needs as many as topic %s, which has %d: start a processor, which adds what is missing, and try again", t.Positions, have, t.Ingestion, want)
+	}
+	if c.starts, err = checked(f.admin.ListStartOffsets(ctx, f.names()...)); err != nil {
+		return nil, err
+	}
+	if c.plan.ends, err = f.settledEnds(ctx); err != nil {
+		return nil, err
+	}
+	c.plan.began = time.Now()
+	for _, step := range []func(context.Context) error{c.readChangelog, c.readFinals, c.findMissing, c.planLikes} {
+		if err := step(ctx); err != nil {
+			return nil, err
+		}
+	}
+	for _, m := range c.missing {
+		if m.Topic != "" {
+			c.plan.Missing = append(c.plan.Missing, m)
+		}
+	}
+	for q, o := range c.owners {
+		o.pos.Group, o.pos.To, o.pos.Running = f.cfg.Group, c.id(t.Changelog), window.TopicID{}
+		c.write(t.Changelog, int32(q), window.PositionKey, o.pos.Append(nil))
+	}
+	return c.plan, nil
 }
 
-// lastPublished returns the last position of a partition of the changelog. A copied changelog
-// may end in the middle of a publication. In that case, lastPublished advances the position
-// past the videos whose records were copied, so that these videos are treated as published.
-func (f *Fleet) lastPublished(ctx context.Context, partition int32) (*window.Position, error) {
-	pos, err := f.newestPosition(ctx, partition)
+// copied reports whether a partition of the changelog ends with a position of another topic.
+func (c *copies) copied(ctx context.Context, owners int) (bool, error) {
+	topic, copied := c.cfg.Topics.Changelog, false
+	for q := range int32(owners) {
+		pos, err := c.newestPosition(ctx, q)
+		switch {
+		case err != nil:
+			return false, err
+		case pos == nil:
+			return false, c.notCopied(q)
+		case pos.Incomplete():
+			return false, fmt.Errorf("%s/%d: %w; if the topic is a copy, let the copying catch up, or restore another backup", topic, q, errIncomplete)
+		}
+		c.owners = append(c.owners, &copiedOwner{pos: *pos})
+		c.pane, copied = pos.Pane, copied || pos.To != c.id(topic)
+	}
+	for q, o := range c.owners {
+		if copied && o.pos.To == c.id(topic) && o.pos.Published == likes.Never {
+			return false, c.notCopied(int32(q)) // a processor has found the partition empty, and begun at 0
+		}
+	}
+	return copied, nil
+}
+
+func (c *copies) notCopied(q int32) error {
+	return fmt.Errorf("%s/%d has no position from the original, so its totals are missing: copy the whole topic, and keep the original and the processors' folders until then", c.cfg.Topics.Changelog, q)
+}
+
+func (c *copies) id(topic string) window.TopicID { return window.TopicID(c.listed[topic].ID) }
+func (c *copies) partitions(topic string) int32  { return int32(len(c.listed[topic].Partitions)) }
+
+// write adds a record to the plan.
+func (c *copies) write(topic string, partition int32, key string, value []byte) {
+	c.plan.records = append(c.plan.records,
+		&kgo.Record{Topic: topic, Partition: partition, Key: []byte(key), Value: value})
+}
+
+// read passes the records of a partition to see, from an offset up to the end that the plan knows.
+func (c *copies) read(ctx context.Context, topic string, partition int32, from int64, see func(*kgo.Record)) error {
+	r := reader.Range{
+		Topic: topic, Partition: partition,
+		From: max(from, c.starts[topic][partition].Offset), To: c.plan.ends[topic][partition].Offset,
+	}
+	return reader.All(ctx, c.cfg.Kafka, c.cfg.Brokers, r, func(rec *kgo.Record) error { see(rec); return nil })
+}
+
+// after returns, for each partition of a topic, the offset of the first record at or after a time.
+func (c *copies) after(ctx context.Context, topic string, at time.Time) (map[int32]kadm.ListedOffset, error) {
+	listed, err := checked(c.admin.ListOffsetsAfterMilli(ctx, max(at.UnixMilli(), 0), topic))
+	return listed[topic], err
+}
+
+// checked fails unless every partition has answered: a missing offset would look like 0.
+func checked(listed kadm.ListedOffsets, err error) (kadm.ListedOffsets, error) {
+	if err == nil {
+		err = listed.Error()
+	}
+	if err != nil {
+		return nil, fmt.Errorf("list offsets: %w", err)
+	}
+	return listed, nil
+}
+
+// settledEnds returns the end offsets of all topics, once no open transaction hides a record before them.
+func (f *Fleet) settledEnds(ctx context.Context) (kadm.ListedOffsets, error) {
+	ends, err := checked(f.admin.ListEndOffsets(ctx, f.names()...))
 	if err != nil {
 		return nil, err
 	}
-	topic := f.cfg.Topics.Changelog
-	if pos == nil {
-		return nil, fmt.Errorf("%s/%d has no position: was the whole topic copied?", topic, partition)
-	}
-	if pos.Incomplete() {
-		return nil, errIncomplete
-	}
-	ends, err := f.admin.ListCommittedOffsets(ctx, topic)
-	if err != nil {
-		return nil, fmt.Errorf("list offsets of %s: %w", topic, err)
-	}
-	r := reader.Range{Topic: topic, Partition: partition, To: ends[topic][partition].Offset}
-	_, err = reader.Last(ctx, f.cfg.Kafka, f.cfg.Brokers, r, func(rec *kgo.Record) bool {
-		if string(rec.Key) == positionKey {
-			return true
+	for began := time.Now(); ; {
+		stable, err := checked(f.admin.ListCommittedOffsets(ctx, f.names()...))
+		if err != nil {
+			return nil, err
 		}
-		if v, err := window.ParseVideo(rec.Value); err == nil && v.Newest >= pos.Unpublished(rec.Key) {
-			pos.Published, pos.Cursor = v.Newest, string(rec.Key) // videos are written by pane, then by id
+		open := ""
+		stable.Each(func(o kadm.ListedOffset) {
+			if o.Offset < ends[o.Topic][o.Partition].Offset {
+				open = o.Topic
+			}
+		})
+		switch {
+		case open == "":
+			return ends, nil
+		case time.Since(began) > 2*takeoverWithin:
+			return nil, fmt.Errorf("an open transaction hides the end of topic %s: stop the copying, run counter transactions --abort, and try again", open)
+		case !pause(ctx, takeoverPause):
+			return nil, ctx.Err()
 		}
-		return false
-	})
-	return pos, err
+	}
 }
 
 // noProcessors returns an error if processors are running.
@@ -109,71 +223,41 @@ func (f *Fleet) noProcessors(ctx context.Context) error {
 	return nil
 }
 
-func (f *Fleet) planAdoption(
-	ctx context.Context, listed kadm.TopicDetails, positions []*window.Position,
-) (*Adoption, error) {
+// noCopying returns an error if records that the plan depends on have arrived since it was made. New likes
+// may arrive, but not those that can be in the totals already.
+func (f *Fleet) noCopying(ctx context.Context, plan *Adoption) error {
 	t := f.cfg.Topics
-	if have, want := len(listed[t.Positions].Partitions), len(listed[t.Ingestion].Partitions); have < want {
-		return nil, fmt.Errorf("topic %s has only %d partitions, but needs as many as topic %s, which has %d: start a processor, which adds what is missing, and try again", t.Positions, have, t.Ingestion, want)
-	}
-	first := slices.MinFunc(positions, func(a, b *window.Position) int { return cmp.Compare(a.Published, b.Published) })
-	since := max(first.Published, 0).Start(first.Pane) // not f.cfg.Pane: processors may use another length
-	offsets, err := f.admin.ListOffsetsAfterMilli(ctx, since.UnixMilli(), t.Ingestion)
+	ends, err := f.settledEnds(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("find the likes since %v: %w", since, err)
+		return err
 	}
-	ends, err := f.admin.ListEndOffsets(ctx, t.Ingestion, t.Repartition)
-	if err != nil {
-		return nil, fmt.Errorf("list offsets: %w", err)
-	}
-	configs, err := f.admin.DescribeTopicConfigs(ctx, t.Ingestion)
-	if err != nil {
-		return nil, fmt.Errorf("describe topic %s: %w", t.Ingestion, err)
-	}
-	plan := &Adoption{}
-	if first.Published != likes.Never {
-		plan.From = since
-	}
-	for _, c := range configs[0].Configs {
-		plan.Restamped = plan.Restamped || c.Key == "message.timestamp.type" && c.MaybeValue() == "LogAppendTime"
-	}
-	// The new watermarks are earlier than all likes, so a like that is read again is not treated as late
-	// and keeps its own pane. Processors need that pane to decide whether the like is already published.
-	var at window.Progress
-	for p := range int32(len(listed[t.Ingestion].Partitions)) {
-		next := offsets[t.Ingestion][p].Offset
-		plan.Likes += ends[t.Ingestion][p].Offset - next
-		ingestion := window.IngestionPosition{
-			Identity: window.Identity{
-				Group: f.cfg.Group, Pane: first.Pane,
-				From: window.TopicID(listed[t.Ingestion].ID), To: window.TopicID(listed[t.Repartition].ID),
-			},
-			// Base makes the chain of batches begin again at 1, not at 0. A chain that begins at 0 would mean
-			// that there are no earlier likes, but the copied totals include earlier likes.
-			Next: next, Base: 1 - next, Epoch: window.NoEpoch, Known: true,
-			// Keys reaches back to offset 0, because a like that is read again may be a duplicate of any earlier like.
-			Newest: since.UnixMilli() - 1, Keys: next,
+	for _, topic := range append(t.Aggregations[:], t.Changelog, t.Positions, t.Ingestion) {
+		if topic == t.Ingestion && plan.counted.IsZero() {
+			continue
 		}
-		progress := window.IngestionProgress{Known: true, Next: ingestion.Chain(), Origin: ingestion.Origin()}
-		at.Ingestion = append(at.Ingestion, progress)
-		plan.records = append(plan.records, &kgo.Record{
-			Topic: t.Positions, Partition: p, Key: []byte(window.PositionKey), Value: ingestion.Append(nil),
-		})
-	}
-	for q, pos := range positions {
-		pos.Identity = window.Identity{
-			Group: f.cfg.Group, Pane: pos.Pane, From: window.TopicID(listed[t.Repartition].ID),
-			To: window.TopicID(listed[t.Changelog].ID),
+		for p, end := range ends[topic] {
+			r := reader.Range{Topic: topic, Partition: p, From: plan.ends[topic][p].Offset, To: end.Offset}
+			err := reader.All(ctx, f.cfg.Kafka, f.cfg.Brokers, r, func(rec *kgo.Record) error {
+				if topic == t.Ingestion && !rec.Timestamp.Before(plan.counted) {
+					return nil
+				}
+				return fmt.Errorf("records are still being copied to topic %s: stop the copying, and try again", topic)
+			})
+			if err != nil {
+				return err
+			}
 		}
-		pos.Replay, pos.At, pos.Running = ends[t.Repartition][int32(q)].Offset, at, window.TopicID{}
-		plan.records = append(plan.records, &kgo.Record{
-			Topic: t.Changelog, Partition: int32(q), Key: []byte(positionKey), Value: pos.Append(nil),
-		})
 	}
-	return plan, nil
+	return nil
 }
 
-// Adopt carries out a plan, in one transaction.
+// Adopt carries out a plan, in one transaction. It fails if the copies have changed since the plan was made.
 func (f *Fleet) Adopt(ctx context.Context, plan *Adoption) error {
+	if !pause(ctx, quiet-time.Since(plan.began)) {
+		return ctx.Err()
+	}
+	if err := f.noCopying(ctx, plan); err != nil {
+		return err
+	}
 	return f.takeOver(ctx, 0, func() ([]*kgo.Record, error) { return plan.records, f.noProcessors(ctx) })
 }

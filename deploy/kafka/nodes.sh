@@ -8,6 +8,7 @@ port=${KAFKA_PORT:-9094}
 controller_port=${KAFKA_CONTROLLER_PORT:-$((port - 1))}
 data=${KAFKA_DATA:-$root/data/kafka}
 jars=$root/dist/kafka/$version
+profile=
 
 # folder N prints the folder with the data, log and pid of broker N.
 folder() { if [ "$1" = 1 ]; then printf '%s\n' "$data"; else printf '%s-%d\n' "$data" "$1"; fi; }
@@ -113,14 +114,14 @@ fetched() {
 }
 
 # fetch_jars downloads Kafka's jars into the folder $jars, unless that folder exists. It creates the folder atomically,
-# since two tests may call fetch_jars at the same time.
+# since two tests may call fetch_jars at the same time. $profile selects more jars from pom.xml.
 fetch_jars() {
   [ ! -e "$jars" ] || return 0
-  say "fetching Kafka $version (45 MB) with Maven, once"
+  say "fetching Kafka $version (${profile:-45 MB}) with Maven, once"
   mkdir -p "$root/dist/kafka"
   local new
   new=$(mktemp -d "$jars.XXXXXX")
-  mvn -B -f "$root/deploy/kafka/pom.xml" dependency:copy-dependencies -Dkafka.version=$version \
+  mvn -B -f "$root/deploy/kafka/pom.xml" dependency:copy-dependencies -Dkafka.version=$version ${profile:+"-P$profile"} \
     -DincludeScope=runtime -DoutputDirectory="$new" 2>&1 | tee "$new/log" | fetched ||
     { tail -15 "$new/log" >&2; rm -rf "$new"; die "Maven could not fetch Kafka: see above. The cause may be a proxy, or a certificate that Java does not trust"; }
   chmod 755 "$new"

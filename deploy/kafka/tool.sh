@@ -5,13 +5,14 @@
 #   PATH=$PWD/deploy/kafka/bin:$PATH
 #   kafka-topics.sh --bootstrap-server localhost:9094 --list
 #
-#   KAFKA_VERSION  the version of Kafka; see start.sh
+#   KAFKA_VERSION  the version of Kafka; see start.sh. MirrorMaker has a fixed version.
 set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
 . "$root/deploy/process.sh"
 . "$root/deploy/kafka/nodes.sh"
 
 case ${0##*/} in
+  connect-mirror-maker.sh) profile=mirror version=4.1.1 jars=$root/dist/kafka/4.1.1-mirror ;; # works with newer brokers
   kafka-configs.sh) class=ConfigCommand ;;
   kafka-consumer-groups.sh) class=consumer.group.ConsumerGroupCommand ;;
   kafka-features.sh) class=FeatureCommand ;;
@@ -23,8 +24,10 @@ case ${0##*/} in
 esac
 need_java
 fetch_jars >&2
+java=(java -Xmx256m -cp "$jars/*" -Dorg.slf4j.simpleLogger.defaultLogLevel=warn)
+[ "$profile" != mirror ] || exec "${java[@]}" org.apache.kafka.connect.mirror.MirrorMaker "$@"
 class=org.apache.kafka.tools.$class
 # Kafka 4.1 has some of these classes in another package. grep can look for a class in a jar, because the
 # jar's file names are not compressed.
 grep -q "${class//.//}.class" "$jars"/kafka-tools-"$version".jar || class=kafka.admin.${class##*.}
-exec java -Xmx256m -cp "$jars/*" -Dorg.slf4j.simpleLogger.defaultLogLevel=warn "$class" "$@"
+exec "${java[@]}" "$class" "$@"
