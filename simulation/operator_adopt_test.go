@@ -18,7 +18,7 @@ import (
 const mirrorID = "mirror"
 
 // adopt moves the counter to copies of its topics, as a fail-over to a mirrored cluster
-// does. After the move, the processors have no stores. In half of the cases, the copy of the
+// does. Each processor may keep its stores. In half of the cases, the copy of the
 // ingestion topic lacks the newest likes.
 func (w *world) adopt(rng random) {
 	w.whileStopped(func() {
@@ -49,7 +49,9 @@ func (w *world) adopt(rng random) {
 			w.deleteTopic(topic)
 		}
 		for _, h := range w.hosts {
-			h.damage(emptyStores)
+			if rng.oneIn(2) {
+				h.damage(emptyStores)
+			}
 		}
 		w.copied = true
 		select {

@@ -2,6 +2,7 @@ package fleet_test
 
 import (
 	"fmt"
+	"hash/crc32"
 	"maps"
 	"math/rand/v2"
 	"slices"
@@ -11,13 +12,14 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/counter/fleet"
 	"distributed-counter/counter/reader"
 	"distributed-counter/internal/race"
 	"distributed-counter/likes"
-	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
 )
 
@@ -116,14 +118,14 @@ func (f *failover) send(records ...*kgo.Record) {
 }
 
 // mirror writes the copies, and starts a processor, which must refuse them.
-func (f *failover) mirror(ingestionTime string) {
+func (f *failover) mirror() {
 	for topic, partitions := range f.copied {
 		config := map[string]*string{"retention.ms": new("-1"), "cleanup.policy": new("delete")}
 		switch topic {
 		case f.Changelog, f.Live:
 			config["cleanup.policy"] = new("compact")
 		case f.Ingestion:
-			config["message.timestamp.type"], config["retention.ms"] = &ingestionTime, new("3600000")
+			config["retention.ms"] = new("3600000")
 		}
 		_, err := kadm.NewClient(f.to.cl).CreateTopic(f.Context(), int32(len(partitions)), 1, config, topic)
 		f.check(err)
@@ -255,7 +257,7 @@ func TestAdoptUnevenCopies(t *testing.T) {
 					f.lag(0.3, 1, topic)
 				}
 			}
-			f.mirror("CreateTime")
+			f.mirror()
 			f.send(f.copied[f.Ingestion][0][len(f.copied[f.Ingestion][0])-1]) // a client sends a like again
 			f.mustBeExact(f.adopt())
 		})
@@ -265,7 +267,7 @@ func TestAdoptUnevenCopies(t *testing.T) {
 func TestAdoptSkews(t *testing.T) {
 	inFailover(t, "the likes are older than the totals", 1, func(f *failover) {
 		f.lag(0.3, 0.7, f.Ingestion)
-		f.mirror("CreateTime")
+		f.mirror()
 		f.mustBeExact(f.adopt())
 	})
 	inFailover(t, "the changelog ends in the repetition of an aborted publication", 2, func(f *failover) {
@@ -273,17 +275,23 @@ func TestAdoptSkews(t *testing.T) {
 		for p, records := range f.copied[f.Changelog] {
 			f.copied[f.Changelog][p] = append(records, records[len(records)-25:len(records)-15]...)
 		}
-		f.mirror("CreateTime")
+		f.mirror()
 		f.mustBeExact(f.adopt())
 	})
 	inFailover(t, "a backup of the changelog is restored beside the original likes", 3, func(f *failover) {
 		f.lag(0.3, 0.5, f.Changelog)
+		f.restoreBackup(f.Repartition)
+		f.mustBeExact(f.adopt())
+	})
+	inFailover(t, "a backup of the changelog is restored beside the original sums and a folder", 13, func(f *failover) {
+		f.lag(0.3, 0.5, f.Changelog)
 		f.restoreBackup()
+		f.to.cfg.Stores = f.from
 		f.mustBeExact(f.adopt())
 	})
 	inFailover(t, "the likes since a backup have expired", 4, func(f *failover) {
 		f.lag(0.3, 0.4, f.Changelog)
-		f.restoreBackup()
+		f.restoreBackup(f.Repartition)
 		var offsets kadm.Offsets
 		offsets.AddOffset(f.Ingestion, 0, f.original[f.Ingestion][0][70].Offset, -1)
 		_, err := kadm.NewClient(f.to.cl).DeleteRecords(f.Context(), offsets)
@@ -293,13 +301,13 @@ func TestAdoptSkews(t *testing.T) {
 	inFailover(t, "the copy of the likes begins after an old changelog", 5, func(f *failover) {
 		f.lag(0.3, 0.4, append(f.Aggregations[:], f.Changelog)...)
 		f.copied[f.Ingestion][0] = f.copied[f.Ingestion][0][70:]
-		f.mirror("CreateTime")
+		f.mirror()
 		time.Sleep(time.Hour)
 		f.mustRisk("may have expired")
 	})
 	inFailover(t, "only the final counts have some likes", 6, func(f *failover) {
 		f.lag(0.3, 0.5, f.Changelog, f.Ingestion)
-		f.mirror("CreateTime")
+		f.mirror()
 		plan := f.adopt()
 		lost := int64(20) // the new likes
 		for _, total := range f.totals(f.original) {
@@ -315,18 +323,20 @@ func TestAdoptSkews(t *testing.T) {
 	inFailover(t, "aborted final counts were copied", 7, func(f *failover) {
 		records := f.copied[f.Aggregations[1]][0]
 		f.copied[f.Aggregations[1]][0] = slices.Concat(records[:9], records[4:])
-		f.mirror("CreateTime")
+		f.mirror()
 		if _, plan, err := f.plan(); err != nil || plan.Repeated != 5 {
 			f.Errorf("got %+v, %v; want 5 repeats", plan, err)
 		}
 	})
 	inFailover(t, "a like is late", 8, func(f *failover) {
-		f.mirror("CreateTime")
+		f.mirror()
 		f.send(&kgo.Record{Topic: f.Ingestion, Value: []byte("v1"), Timestamp: f.original[f.Ingestion][0][0].Timestamp})
 		f.mustRisk("1 records in " + f.Ingestion + " are out of order")
 	})
 	inFailover(t, "the likes are restamped", 9, func(f *failover) {
-		f.mirror("LogAppendTime")
+		f.copied[f.Ingestion][0] = nil
+		f.mirror()
+		f.sendStamped()
 		f.mustRisk("time of copying")
 	})
 	inFailover(t, "compaction has overtaken the mirror", 10, func(f *failover) {
@@ -336,12 +346,12 @@ func TestAdoptSkews(t *testing.T) {
 			return likes.CheckVideoID(r.Key) != nil || string(r.Key) == string(replaced)
 		})
 		f.copied[f.Changelog][0] = slices.Concat(records[:20], tail)
-		f.mirror("CreateTime")
+		f.mirror()
 		f.mustRisk("compacted ahead of the copying")
 	})
 	inFailover(t, "a partition of the changelog is empty", 11, func(f *failover) {
 		f.copied[f.Changelog][1] = nil
-		f.mirror("CreateTime")
+		f.mirror()
 		if _, _, err := f.plan(); err == nil || !strings.Contains(err.Error(), "/1 has no position") {
 			f.Errorf("got %v, want a refusal", err)
 		}
@@ -350,7 +360,7 @@ func TestAdoptSkews(t *testing.T) {
 		topics := []string{f.Changelog, f.Aggregations[0], f.Ingestion}
 		f.lag(0.5, 0.5, f.Ingestion)
 		f.lag(0.8, 0.8, topics[:2]...)
-		f.mirror("CreateTime")
+		f.mirror()
 		for _, topic := range topics {
 			fl, plan, err := f.plan()
 			f.check(err)
@@ -365,11 +375,31 @@ func TestAdoptSkews(t *testing.T) {
 	})
 }
 
-// restoreBackup loses the changelog, the sums and the folder of the first site, and restores the copy of its changelog.
-func (f *failover) restoreBackup() {
-	f.to, f.copied = f.from, logs{f.Changelog: f.copied[f.Changelog]}
-	f.to.disk = [3]state.Disk{}
-	_, err := kadm.NewClient(f.to.cl).DeleteTopics(f.Context(), f.Changelog, f.Repartition)
+// restoreBackup loses the changelog of the first site and the given topics, and restores the copy of the changelog.
+// The processor has an empty folder.
+func (f *failover) restoreBackup(lost ...string) {
+	f.to, f.copied = &site{T: f.T, cfg: f.from.cfg, cl: f.from.cl}, logs{f.Changelog: f.copied[f.Changelog]}
+	f.to.cfg.Stores = f.to
+	_, err := kadm.NewClient(f.to.cl).DeleteTopics(f.Context(), append(lost, f.Changelog)...)
 	f.check(err)
-	f.mirror("")
+	f.mirror()
+}
+
+// sendStamped stores a like with the broker's time. kfake ignores message.timestamp.type, but obeys a batch.
+func (f *failover) sendStamped() {
+	record := kmsg.Record{Value: []byte("v1")}
+	record.Length = int32(len(record.AppendTo(nil)) - 1)
+	batch := kmsg.RecordBatch{
+		PartitionLeaderEpoch: -1, Magic: 2, Attributes: 8, ProducerID: -1, ProducerEpoch: -1, FirstSequence: -1,
+		NumRecords: 1, Records: record.AppendTo(nil), FirstTimestamp: time.Now().UnixMilli(), MaxTimestamp: time.Now().UnixMilli(),
+	}
+	raw := batch.AppendTo(nil)
+	batch.Length, batch.CRC = int32(len(raw)-12), int32(crc32.Checksum(raw[21:], crc32.MakeTable(crc32.Castagnoli)))
+	listed, err := kadm.NewClient(f.to.cl).ListTopics(f.Context(), f.Ingestion)
+	f.check(err)
+	resp, err := f.to.cl.SeedBrokers()[0].Request(f.Context(), &kmsg.ProduceRequest{Acks: -1, Topics: []kmsg.ProduceRequestTopic{{
+		Topic: f.Ingestion, TopicID: listed[f.Ingestion].ID, Partitions: []kmsg.ProduceRequestTopicPartition{{Records: batch.AppendTo(nil)}},
+	}}})
+	f.check(err)
+	f.check(kerr.ErrorForCode(resp.(*kmsg.ProduceResponse).Topics[0].Partitions[0].ErrorCode))
 }
