@@ -238,7 +238,7 @@ func (f *Fleet) noCopying(ctx context.Context, plan *Adoption) error {
 		for p, end := range ends[topic] {
 			r := reader.Range{Topic: topic, Partition: p, From: plan.ends[topic][p].Offset, To: end.Offset}
 			err := reader.All(ctx, f.cfg.Kafka, f.cfg.Brokers, r, func(rec *kgo.Record) error {
-				if topic == t.Ingestion && !rec.Timestamp.Before(plan.counted) {
+				if string(rec.Key) == window.BarrierKey || topic == t.Ingestion && !rec.Timestamp.Before(plan.counted) {
 					return nil
 				}
 				return fmt.Errorf("records are still being copied to topic %s: stop the copying, and try again", topic)

@@ -19,6 +19,9 @@ import (
 // the time of a failover, however long the topics are.
 const lookBack = 200_000
 
+// clocksAgree is how far the clocks of the processors and of this program may differ.
+const clocksAgree = 10 * time.Minute
+
 // place is where a count comes in the order of publication: by pane, then by video.
 type place struct {
 	pane  likes.Pane
@@ -41,6 +44,8 @@ type copiedOwner struct {
 	finals [len(likes.Windows)][]place
 	// ahead is the number of likes and unlikes that are in final counts, but not in the changelog.
 	ahead int64
+	// holes is true if the changelog lacks a count although it has later ones.
+	holes bool
 }
 
 type copiedVideo struct {
@@ -137,54 +142,69 @@ func (c *copies) readTotals(ctx context.Context, q int32, o *copiedOwner) error 
 
 // readFinals makes each task skip the final counts that are in their topics already.
 func (c *copies) readFinals(ctx context.Context) error {
-	holes := false
 	for win, topic := range c.cfg.Topics.Aggregations {
 		offsets, err := c.after(ctx, topic, c.since)
 		if err != nil {
 			return err
 		}
 		for p := range c.partitions(topic) {
-			for _, o := range c.owners {
-				o.finals[win] = append(o.finals[win], nowhere)
-			}
-			from, judged := max(offsets[p].Offset-lookBack, c.starts[topic][p].Offset), likes.Never
-			err := c.read(ctx, topic, p, from, func(rec *kgo.Record) {
-				f, err := likes.ParseFinal(rec.Value)
-				if err != nil || f.Type != likes.Windows[win].Name || string(f.Video) != string(rec.Key) ||
-					f.End.Sub(f.Start) != time.Duration(likes.Windows[win].Panes)*c.pane {
-					return // not from a processor
-				}
-				o, at := c.ownerOf(rec.Key), place{likes.PaneOf(f.End.UnixMilli(), c.pane) - 1, string(f.Video)}
-				if from > 0 && judged == likes.Never {
-					judged = at.pane + 1
-				}
-				if !o.finals[win][p].before(at) {
-					c.plan.Repeated++
-					return
-				}
-				o.finals[win][p] = at
-				o.pos.SkipFinals(win, at.pane, at.video)
-				switch v, ok := o.beyond[at.video]; {
-				case win > 0:
-				case !o.inTotals(at):
-					o.ahead += int64(f.Count + f.Unlikes)
-				case o.committed.before(at) && (!ok || v.pane < at.pane):
-					holes = true
-				}
-			})
-			if err != nil {
+			from := max(offsets[p].Offset-lookBack, c.starts[topic][p].Offset)
+			if err := c.readFinalsOf(ctx, win, p, from); err != nil {
 				return err
 			}
-			if from > 0 && judged == likes.Never {
-				judged = likes.PaneOf(c.since.UnixMilli(), c.pane) // older final counts have expired
-			}
-			c.judged[win] = append(c.judged[win], judged)
 		}
 	}
-	if holes {
+	if slices.ContainsFunc(c.owners, func(o *copiedOwner) bool { return o.holes }) {
 		c.plan.riskf("topic %s lacks totals that final counts prove, because the original was compacted ahead of the copying: copy the rest of it, or restore another backup", c.cfg.Topics.Changelog)
 	}
 	return nil
+}
+
+// readFinalsOf reads one partition of a window's topic, from an offset on.
+func (c *copies) readFinalsOf(ctx context.Context, win int, p int32, from int64) error {
+	for _, o := range c.owners {
+		o.finals[win] = append(o.finals[win], nowhere)
+	}
+	w, first, newest := likes.Windows[win], likes.Never, make(map[string]likes.Pane)
+	err := c.read(ctx, c.cfg.Topics.Aggregations[win], p, from, func(rec *kgo.Record) {
+		f, err := likes.ParseFinal(rec.Value)
+		if err != nil || f.Type != w.Name || string(f.Video) != string(rec.Key) ||
+			f.End.Sub(f.Start) != time.Duration(w.Panes)*c.pane || time.Until(f.End) > clocksAgree {
+			return // not from a processor
+		}
+		at := place{likes.PaneOf(f.End.UnixMilli(), c.pane) - 1, string(f.Video)}
+		if pane, ok := newest[at.video]; ok && at.pane <= pane {
+			c.plan.Repeated++
+			return
+		}
+		if newest[at.video] = at.pane; first == likes.Never {
+			first = at.pane
+		}
+		c.ownerOf(rec.Key).seeFinal(win, p, at, int64(f.Count+f.Unlikes))
+	})
+	judged := first + 1
+	if from == 0 {
+		judged = likes.Never
+	} else if first == likes.Never {
+		judged = likes.PaneOf(c.since.UnixMilli(), c.pane) // older final counts have expired
+	}
+	c.judged[win] = append(c.judged[win], judged)
+	return err
+}
+
+// seeFinal notes a final count of n likes and unlikes in partition p of a window's topic.
+func (o *copiedOwner) seeFinal(win int, p int32, at place, n int64) {
+	if o.finals[win][p].before(at) {
+		o.finals[win][p] = at
+	}
+	o.pos.SkipFinals(win, at.pane, at.video)
+	switch v, ok := o.beyond[at.video]; {
+	case win > 0: // the shortest windows have every like
+	case !o.inTotals(at):
+		o.ahead += n
+	case o.committed.before(at) && (!ok || v.pane < at.pane):
+		o.holes = true
+	}
 }
 
 // findMissing looks in the changelog for counts whose final counts were not copied.
