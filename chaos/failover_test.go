@@ -60,7 +60,10 @@ func TestFailover(t *testing.T) {
 	like(primary, 5) // these reach the folder, but not the standby
 	primary.awaitFinals(want)
 	want = kept
-	p.kill()
+	if err := p.terminate(kafkaWithin); err != nil { // a kill would leave the stores empty, since they have no log
+		t.Fatal(err)
+	}
+	_, noRocksDB := os.Stat(filepath.Join(p.data, "count-0", "CURRENT"))
 	primary.broker.kill()
 
 	p.w = standby
@@ -83,6 +86,9 @@ func TestFailover(t *testing.T) {
 	p.start()
 	like(standby, 29)
 	standby.awaitFinals(want)
+	if _, err := os.Stat(filepath.Join(p.data, "set-aside")); err != nil && noRocksDB == nil {
+		t.Errorf("the old stores were not set aside: %v", err)
+	}
 }
 
 // newCluster returns a world that has only a broker.
