@@ -16,6 +16,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
+
+	"distributed-counter/internal/race"
 )
 
 // fleet holds the settings that the programs of one test share.
@@ -142,6 +144,7 @@ func (f *fleet) build(name, source string, flags ...string) string {
 // The API cannot run as a server if it is built for Lambda, with the tag lambda.norpc. Built
 // without that tag, it takes likes.
 func TestRemedyForTheLambdaBuild(t *testing.T) {
+	race.SkipShort(t)
 	t.Parallel()
 	f := newFleetWithKafka(t)
 	f.refuses(f.command(f.build("lambda", "../functions", "-tags", "lambda.norpc")), "build without the tag lambda.norpc")
@@ -176,6 +179,7 @@ func TestRemedyForAHealthcheck(t *testing.T) {
 // A later version of the processor has written the changelog in a format that this version cannot read. After a
 // downgrade, new likes wait in Kafka. When the later version is started again, it counts them.
 func TestRemedyForALaterVersion(t *testing.T) {
+	race.SkipShort(t)
 	t.Parallel()
 	f := newFleetWithKafka(t)
 	later := f.build("later", "../processor", "-overlay", laterFormat(t))

@@ -14,6 +14,7 @@ import (
 
 // TestFullTmpfs fills a real file system to the last byte.
 func TestFullTmpfs(t *testing.T) {
+	race.SkipShort(t)
 	dir, setFull := smallDisk(t)
 	surviveFullDisk(t, small(t, filepath.Join(dir, "data"), "COUNTER_DISK_RESERVE_MIB=8"), nil, setFull)
 }

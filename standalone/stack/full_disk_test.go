@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"distributed-counter/internal/race"
 	"distributed-counter/processor/state"
 	"distributed-counter/settings"
 	"distributed-counter/standalone/stack"
@@ -135,6 +136,7 @@ func surviveFullDisk(t *testing.T, s settings.Settings, free func(string) (uint6
 }
 
 func TestFullDisk(t *testing.T) {
+	race.SkipShort(t)
 	t.Parallel()
 	var full atomic.Bool
 	free := func(string) (uint64, error) {

@@ -12,12 +12,14 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/race"
 	"distributed-counter/standalone/stack"
 )
 
 // The broker can work without any file, as it does on Windows. The counts then begin at zero
 // after each start.
 func TestBrokerInMemory(t *testing.T) {
+	race.SkipShort(t)
 	t.Parallel()
 	dir := t.TempDir()
 	for range 2 {
@@ -35,6 +37,7 @@ func TestBrokerInMemory(t *testing.T) {
 
 // When the broker's memory is full, the stack ends and states what to do. The next start counts from zero.
 func TestBrokerWithFullMemory(t *testing.T) {
+	race.SkipShort(t)
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()

@@ -16,6 +16,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/race"
 	"distributed-counter/likes"
 	"distributed-counter/process"
 	"distributed-counter/settings"
@@ -192,6 +193,7 @@ func TestStopAndStartAgain(t *testing.T) {
 
 // If the stores are lost, they are rebuilt from Kafka, and no count changes.
 func TestStoresCanBeLost(t *testing.T) {
+	race.SkipShort(t)
 	t.Parallel()
 	s := small(t, t.TempDir())
 	place, stop := start(t, s)
@@ -214,6 +216,7 @@ func TestStoresCanBeLost(t *testing.T) {
 
 // State in memory is rebuilt from Kafka at each start.
 func TestStateInMemoryIsRebuilt(t *testing.T) {
+	race.SkipShort(t)
 	t.Parallel()
 	s := small(t, t.TempDir(), "COUNTER_STORE=memory")
 	var sent uint64
