@@ -58,13 +58,16 @@ func (t *countTask) yieldTo(
 }
 
 // checkChangelogPosition returns an error that ends the process if a position in the changelog belongs
-// to another group, another pane length, or another topic.
+// to another group, another pane length, another changelog, or another ingestion topic.
 func (w *worker) checkChangelogPosition(ctx context.Context, partition int32, pos *window.Position) error {
 	at := fmt.Sprintf("the position in %s/%d", w.cfg.Topics.Changelog, partition)
 	if err := checkIdentity(pos.Identity, window.Identity{Group: w.cfg.Group, Pane: w.cfg.Pane}, at); err != nil {
 		return err
 	}
-	return w.checkCopy(ctx, pos)
+	if err := w.checkCopy(ctx, pos); err != nil {
+		return err
+	}
+	return w.checkIngestion(ctx, pos)
 }
 
 // setAside moves the closed store of another changelog out of the way. pos is the store's position.

@@ -180,6 +180,42 @@ func TestOutputsOfAnotherFleetAreRefused(t *testing.T) {
 	}
 }
 
+func TestEstablishedFleetOfTheSameGroupIsRefused(t *testing.T) {
+	race.SkipSlow(t)
+	synctest.Test(t, func(t *testing.T) {
+		s, _ := newCluster(t, "shared")
+		s.count("cat", 7)
+		production := s.cfg
+		s.use(newFolder(t))
+		s.cfg.Topics = topicsOf("staging-")
+		s.count("cat", 1)
+		s.cfg.Topics.Live = production.Topics.Live
+		s.refuses("has the counts of another fleet")
+		s.cfg = production
+		s.count("cat", 3)
+		s.want("cat", 10)
+	})
+}
+
+func TestAbandonedChangelogIsRefused(t *testing.T) {
+	race.SkipSlow(t)
+	synctest.Test(t, func(t *testing.T) {
+		s, f := newCluster(t, "one")
+		s.count("cat", 7)
+		old := s.cfg.Topics
+		s.cfg.Topics.Repartition = "moved"
+		moved := s.cfg.Topics.WithInternal()
+		f.forgetOrigins(t)
+		s.cfg.Topics = moved
+		s.count("cat", 2)
+		s.cfg.Topics = old
+		s.refuses("the counts have moved to the changelog moved-changelog")
+		s.cfg.Topics = moved
+		s.count("cat", 1)
+		s.want("cat", 10)
+	})
+}
+
 // Two fleets begin on the same empty topic, where neither can see the other.
 func TestSharedOutputsAreReported(t *testing.T) {
 	race.SkipSlow(t)
