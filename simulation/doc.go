@@ -45,6 +45,7 @@
 //	          a leader
 //	stranger  a program that writes into topics that are not its own
 //	calm      the time after the last fault, during which no final count may be delayed
+//	slip      an operator's mistake in a setting or with a data folder
 //	mutant    a processor or gateway with a deliberate mistake that the judge
 //	          must find
 //
@@ -83,6 +84,20 @@
 //   - several topics lose their newest records: in a power cut while the processors are
 //     stopped, or in an unclean leader election while the processors run
 //   - something holds up counting
+//
+// # The careless operator
+//
+// TestCarelessOperator has small worlds of its own. While likes arrive, an operator makes a few slips, and
+// corrects each after a while. The seed picks the slips, their times, and whether processors are stopped or killed:
+//
+//   - processors start against the wrong cluster, which is empty or has another environment
+//   - they get another environment's data folder, or an old one, perhaps of an earlier changelog
+//   - a second fleet shares some of the topics, and perhaps the group
+//   - the name of a topic or of the group is misspelled
+//   - the fleet fails over to copies, of which the changelog lags, and keeps its folders
+//
+// A processor with wrong settings may refuse to run; no other may. At the end, the judge must find
+// both environments exact. The flags -seeds and -seed apply to this test too.
 //
 // # What must hold
 //

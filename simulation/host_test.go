@@ -22,6 +22,8 @@ type host struct {
 	full       atomic.Bool         // whether its disk is full
 	clockWrong time.Duration       // how far its clock is ahead of the world's clock
 	disks      map[int]*state.Disk // by repartition partition; disks are added only while no processor runs
+	dir        string              // the data folder's files beside the stores; "" if the world needs none
+	slip       misconfiguration    // nil if the settings are right; changed only while no processor runs
 
 	mu  sync.Mutex // guards the rest
 	run *life      // nil while no processor runs
@@ -96,6 +98,12 @@ func (h *host) start() *life {
 	}
 	cfg.Health = l.health
 	cfg.Log = h.w.logger(h.name)
+	if h.dir != "" {
+		cfg.DataDir, cfg.Stores, cfg.SetAside = h.dir, listedStores{stores{l}}, l.setAside
+	}
+	if h.slip != nil {
+		h.slip(&cfg, l.wire)
+	}
 	h.run = l
 	h.w.note("%s starts", h.name)
 	h.w.background.Go(func() {
@@ -121,6 +129,9 @@ func (h *host) ended(l *life, err error) {
 	l.wire.cut()
 	h.run = nil
 	switch {
+	case err != nil && h.slip != nil:
+		h.w.note("%s refuses its settings: %v", h.name, err)
+		h.w.counters.add("slips that were refused")
 	case err != nil && h.w.rebuilt && strings.Contains(err.Error(), "has lost its position"):
 		// After this exit, the group gives the partition to the processor that has the partition's store.
 		h.w.note("%s leaves the partition to another processor: %v", h.name, err)

@@ -73,6 +73,13 @@ type world struct {
 func newWorld(p plan) *world {
 	w := &world{plan: p, topics: likes.DefaultTopics(), began: time.Now()}
 	w.startCluster()
+	w.populate()
+	return w
+}
+
+// populate adds everything else to a world that has a broker.
+func (w *world) populate() {
+	p := w.plan
 	w.cfg = pipeline.Config{
 		Brokers: w.cluster.ListenAddrs(), Group: "simulation", Topics: w.topics,
 		IngestionPartitions: p.ingestionPartitions, RepartitionPartitions: p.repartitionPartitions, OutputPartitions: [...]int{1, 1, 2},
@@ -97,7 +104,6 @@ func newWorld(p plan) *world {
 		[]string{w.topics.Ingestion, w.topics.Repartition, w.topics.Live, w.topics.Dead, w.topics.Changelog}))
 	w.newHosts(p.hosts)
 	w.crowd.begin(w)
-	return w
 }
 
 // close stops all parts of the world and waits for them, because no goroutine may outlive the synctest bubble.
