@@ -62,7 +62,7 @@ func Open(l net.Listener, cfg Config) (*Broker, error) {
 	if err := b.open(); err != nil {
 		b.Close()
 		return nil, fmt.Errorf("start the embedded broker on %s: %w: "+
-			"move that folder away (only the totals in RocksDB will remain), "+
+			"move that folder away (only the totals in RocksDB will remain) and delete the files changelog-*-origin beside it, "+
 			"or set COUNTER_DATA_DIR to another folder to start from nothing", cfg.Dir, err)
 	}
 	return b, nil

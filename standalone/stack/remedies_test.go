@@ -72,7 +72,13 @@ func TestRemediesAtTheStart(t *testing.T) {
 			if _, err := os.Stat(filepath.Join(a.dir, "count-0")); err == nil { // a build without RocksDB has no such folder
 				a.kept = 1
 			}
-			return func() { a.check(os.Rename(folder, filepath.Join(a.TempDir(), "away"))) }
+			return func() {
+				a.check(os.Rename(folder, filepath.Join(a.TempDir(), "away")))
+				origins, _ := filepath.Glob(filepath.Join(a.dir, "changelog-*-origin"))
+				for _, file := range origins {
+					a.check(os.Remove(file))
+				}
+			}
 		}},
 		{"set COUNTER_DATA_DIR to another folder to start from nothing", 1, func(a *attempt) func() { a.damageBroker(); return elsewhere(a) }},
 	} {

@@ -130,7 +130,8 @@ func (r *report) progress() {
 	if len(r.running) > 0 {
 		now = strings.Join(slices.Sorted(maps.Keys(r.running)), ", ")
 	}
-	r.print(fmt.Sprintf("  … %d tests passed after %.0f s; now: %s\n", r.ended["pass"], time.Since(r.began).Seconds(), now))
+	took := time.Since(r.began).Seconds()
+	r.print(fmt.Sprintf("  … %d tests passed after %.0f s; now: %s\n", r.ended["pass"], took, now))
 }
 
 func (r *report) summary() {
