@@ -13,7 +13,7 @@ check:
   stage: check
   timeout: 2h
   rules: [{if: $CI_PIPELINE_SOURCE != "schedule"}]
-  variables: {GIT_DEPTH: 0} # deploy/try-fresh.sh needs the full history
+  variables: {GIT_DEPTH: 0} # scripts/test/try-fresh.sh needs the full history
   script: [.ci/run]
 
 # Also runs on a schedule, to find vulnerabilities that have become known since the last push.
@@ -44,7 +44,7 @@ images:
   script:
     - apt-get update -qq && apt-get install -y -qq --no-install-recommends skopeo
     - echo "$CI_REGISTRY_PASSWORD" | skopeo login "$CI_REGISTRY" --username "$CI_REGISTRY_USER" --password-stdin
-    - deploy/push-images.sh "$CI_COMMIT_TAG" "$CI_REGISTRY_IMAGE"
+    - scripts/release/push-images.sh "$CI_COMMIT_TAG" "$CI_REGISTRY_IMAGE"
 
 release:
   stage: release

@@ -1,5 +1,5 @@
 # `make check` applies these rules to Go code, in addition to gofmt and vet. No linter is on by default,
-# and the comment beside each rule gives its reason. deploy/lint.sh runs a pinned version of golangci-lint.
+# and the comment beside each rule gives its reason. scripts/test/lint-go.sh runs a pinned version of golangci-lint.
 version: "2"
 
 linters:

@@ -22,41 +22,90 @@ PEERS  ?= ## set to 1 to also measure Kafka Streams, with the scripts in PEERS_D
 # The programs' settings (docs/settings.md) come from the environment and from config/.env. To create
 # that file, run `cp config/.env.dev config/.env`. Only the targets that run programs use these settings.
 # Tests choose their own settings.
-ENV := deploy/env.sh
+ENV := scripts/run/env.sh
 
-# Programs are compiled for the RocksDB of this machine, or without RocksDB: deploy/deps.sh decides,
-# and deploy/go.sh runs go accordingly. This applies to processor and standalone.
+# Programs are compiled for the RocksDB of this machine, or without RocksDB: scripts/build/deps.sh decides,
+# and scripts/build/go.sh runs go accordingly. This applies to processor and standalone.
 # The API, the gateway and counter are always built without cgo.
 override STORE := $(strip $(STORE))
 export STORE
-GO          := deploy/go.sh go
+GO          := scripts/build/go.sh go
 VERSION    := $(shell git describe --tags --always --dirty 2>/dev/null || echo devel)
 COMMIT     := $(shell git rev-parse --short HEAD 2>/dev/null || echo unknown)
 LDFLAGS     = -ldflags "-X distributed-counter/process.version=$(VERSION) -X distributed-counter/process.commit=$(COMMIT)"
-BUILD       = deploy/progress.sh "building the processor: about a minute the first time" $(GO) build -v -buildvcs=false $(LDFLAGS) -o dist/
-BUILD_PLAIN = deploy/deps.sh go && CGO_ENABLED=0 deploy/progress.sh "building: a few minutes the first time" go build -v -buildvcs=false $(LDFLAGS) -o dist/
+BUILD       = scripts/build/progress.sh "building the processor: about a minute the first time" $(GO) build -v -buildvcs=false $(LDFLAGS) -o dist/
+BUILD_PLAIN = scripts/build/deps.sh go && CGO_ENABLED=0 scripts/build/progress.sh "building: a few minutes the first time" go build -v -buildvcs=false $(LDFLAGS) -o dist/
 
 .DEFAULT_GOAL := help
-.PHONY: help
-help: ## this list
-	@awk -F '[:?].*## ' '/^##@ / { printf "\n%s\n", substr($$0, 5) } \
-		/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
-	@printf '\nVariables; defaults are in parentheses\n'
-	@awk -F ' *[?]= *| *## *' '/^[A-Z_]+ *[?]=.*## / { printf "  %-13s %s%s\n", $$1, $$3, $$2 == "" ? "" : " (" $$2 ")" }' $(MAKEFILE_LIST)
-
 .DEFAULT:
-	@deploy/hint.sh $@
+	@scripts/build/hint.sh $@
 Makefile: ;
 
 ##@ Start here: everything in one process, including Kafka
 
 .PHONY: run
 run: build ## count likes, and show them; open http://localhost:8000
-	@$(ENV) deploy/run.sh
+	@$(ENV) scripts/run/run.sh
 
 .PHONY: demo
 demo: build ## the same as "make run", but windows last 2, 10 and 20 seconds, and likes are generated; starts from zero each time
-	@$(ENV) deploy/run.sh demo
+	@$(ENV) scripts/run/run.sh demo
+
+.PHONY: like
+like: ## send a like for VIDEO, as curl would, and print the answer
+	@$(ENV) scripts/run/like.sh "$(strip $(VIDEO))"
+
+.PHONY: test
+test: deps ## the quick tests, end to end on the embedded broker included: about two minutes
+	@scripts/build/go.sh scripts/test/test.sh quick $(PKG)
+
+.PHONY: install
+install: build ## copy the programs, except watch, to PREFIX/bin; they need nothing from this folder
+	@scripts/build/install.sh "$(DESTDIR)" "$(strip $(PREFIX))"
+
+##@ On a real Kafka, in containers or as processes; programs run until they are stopped
+
+START   = RUNNER=$(RUNNER) BROKERS=$(BROKERS) $(ENV)
+ON_HOST = [ "$$($(START) scripts/run/start.sh runner)" = docker ] ||
+
+.PHONY: start-kafka
+start-kafka: ## Apache Kafka at localhost:9094; with BROKERS=3 also :9095 and :9096
+	@$(START) deploy/kafka/start.sh
+
+.PHONY: stop-kafka
+stop-kafka: ## stop Kafka; its data stays
+	@$(ENV) deploy/kafka/stop.sh
+
+.PHONY: start-api start-producer
+start-api: ## the API on :3000, which writes likes to Kafka (the old name, start-producer, works too)
+	@$(ON_HOST) { $(BUILD_PLAIN) ./functions; }
+	@$(START) scripts/run/start.sh api
+start-producer: start-api
+
+.PHONY: stop-api stop-producer
+stop-api: ## stop the API (the old name, stop-producer, works too)
+	@scripts/run/stop.sh api
+stop-producer: stop-api
+
+.PHONY: start-gateway
+start-gateway: ## the gateway and the page on :8000; ready once it has read all counts
+	@$(ON_HOST) { $(BUILD_PLAIN) ./gateway; }
+	@$(START) scripts/run/start.sh gateway
+
+.PHONY: stop-gateway
+stop-gateway: ## stop the gateway
+	@scripts/run/stop.sh gateway
+
+.PHONY: start-processor
+start-processor: ## processors 1 to N, each with its own state; a processor that is already running is left alone
+	@$(ON_HOST) $(MAKE) --no-print-directory build
+	@$(START) scripts/run/start.sh processor $(N)
+
+.PHONY: stop-processor
+stop-processor: ## stop all processors
+	@scripts/run/stop.sh processor
+
+##@ What is going on?
 
 .PHONY: watch
 watch: ## print running and final counts as they arrive, from KAFKA_BROKERS
@@ -68,81 +117,31 @@ status: ## what is wrong with the fleet at KAFKA_BROKERS, and what to do
 	@$(BUILD_PLAIN) ./counter
 	@$(ENV) dist/counter status
 
-.PHONY: like
-like: ## send a like for VIDEO, as curl would, and print the answer
-	@$(ENV) deploy/like.sh "$(strip $(VIDEO))"
-
-.PHONY: test
-test: deps ## the quick tests, end to end on the embedded broker included: about two minutes
-	@deploy/go.sh deploy/test.sh quick $(PKG)
-
-##@ On a real Kafka, in containers or as processes; programs run until they are stopped
-
-START   = RUNNER=$(RUNNER) BROKERS=$(BROKERS) $(ENV) deploy
-ON_HOST = [ "$$($(START)/start.sh runner)" = docker ] ||
-
-.PHONY: start-kafka
-start-kafka: ## Apache Kafka at localhost:9094; with BROKERS=3 also :9095 and :9096
-	@$(START)/kafka/start.sh
-
-.PHONY: stop-kafka
-stop-kafka: ## stop Kafka; its data stays
-	@$(ENV) deploy/kafka/stop.sh
-
-.PHONY: start-api start-producer
-start-api: ## the API on :3000, which writes likes to Kafka (the old name, start-producer, works too)
-	@$(ON_HOST) { $(BUILD_PLAIN) ./functions; }
-	@$(START)/start.sh api
-start-producer: start-api
-
-.PHONY: stop-api stop-producer
-stop-api: ## stop the API (the old name, stop-producer, works too)
-	@deploy/stop.sh api
-stop-producer: stop-api
-
-.PHONY: start-gateway
-start-gateway: ## the gateway and the page on :8000; ready once it has read all counts
-	@$(ON_HOST) { $(BUILD_PLAIN) ./gateway; }
-	@$(START)/start.sh gateway
-
-.PHONY: stop-gateway
-stop-gateway: ## stop the gateway
-	@deploy/stop.sh gateway
-
-.PHONY: start-processor
-start-processor: ## processors 1 to N, each with its own state; a processor that is already running is left alone
-	@$(ON_HOST) $(MAKE) --no-print-directory build
-	@$(START)/start.sh processor $(N)
-
-.PHONY: stop-processor
-stop-processor: ## stop all processors
-	@deploy/stop.sh processor
-
 .PHONY: logs
 logs: ## follow the logs of all running programs, until Ctrl-C
-	@deploy/logs.sh
+	@scripts/run/logs.sh
 
 ##@ The API as a Lambda, in the foreground
 
 .PHONY: start-serverless
 start-serverless: ## run the Lambda with "serverless offline", at http://localhost:3000/dev; needs Node.js
-	@deploy/deps.sh go
-	@PORT=$(PORT) deploy/serverless.sh check
-	@deploy/lambda.sh own dist/offline/videos
-	@PORT=$(PORT) $(ENV) deploy/serverless.sh
+	@scripts/build/deps.sh go
+	@PORT=$(PORT) scripts/run/serverless.sh check
+	@scripts/build/lambda.sh own dist/offline/videos
+	@PORT=$(PORT) $(ENV) scripts/run/serverless.sh
 
 .PHONY: start-sam
 start-sam: ## run the Lambda with AWS SAM, at http://localhost:3001; needs Docker and sam
-	@deploy/deps.sh go
-	@PORT=$(PORT) deploy/sam.sh check
-	@deploy/lambda.sh $$(uname -m) dist/sam-local/videos
-	@PORT=$(PORT) $(ENV) deploy/sam.sh
+	@scripts/build/deps.sh go
+	@PORT=$(PORT) scripts/run/sam.sh check
+	@scripts/build/lambda.sh $$(uname -m) dist/sam-local/videos
+	@PORT=$(PORT) $(ENV) scripts/run/sam.sh
 
 ##@ Is it right?
 
 .PHONY: test-all
 test-all: deps ## all tests, with the slow ones and the race detector
-	@deploy/go.sh deploy/test.sh all $(PKG)
+	@scripts/build/go.sh scripts/test/test.sh all $(PKG)
 
 .PHONY: test-kafka
 test-kafka: deps ## exactly-once counting on a real Kafka, under kill -9: about ten minutes
@@ -168,36 +167,36 @@ soak: deps ## count 1,000 likes/s on a real Kafka for DURATION: do memory, gorou
 
 .PHONY: test-clients
 test-clients: deps ## third-party Socket.IO clients, from their registries, against a real gateway
-	@deploy/deps.sh clients
+	@scripts/build/deps.sh clients
 	@gateway/clients/run
 	$(GO) test ./gateway/server -run 'TestClients(Of|ComparedWith)The' -count 1 -timeout 10m -args -clients
 
 .PHONY: test-web
 test-web: build ## the page: unit tests, then Chromium against the real programs: two or three minutes
-	@deploy/web.sh test
+	@scripts/build/web.sh test
 
 .PHONY: check-web
 check-web: ## fail if the committed page, web/dist, differs from a fresh build
-	@deploy/web.sh check
+	@scripts/build/web.sh check
 
 .PHONY: check-platform
 check-platform: ## check what would be deployed: template.yaml, serverless.yml, the compose files, deploy/kubernetes
-	@deploy/deps.sh go
-	@deploy/check-platform.sh
+	@scripts/build/deps.sh go
+	@scripts/test/check-platform.sh
 
 .PHONY: test-platform
 test-platform: ## check-platform, then the images, and the fleet in containers with the Lambda; needs Docker, sam and Node.js
-	@deploy/deps.sh go
-	@deploy/test-platform.sh
+	@scripts/build/deps.sh go
+	@scripts/test/test-platform.sh
 
 .PHONY: check
 check: deps ## format, vet, tidy, the linters of each language, the tests of scripts, import rules and links
-	@deploy/go.sh deploy/check.sh
+	@scripts/build/go.sh scripts/test/check.sh
 
 .PHONY: check-security
 check-security: ## known vulnerabilities in what is shipped, by govulncheck and npm audit; needs the internet
-	@deploy/deps.sh go
-	@deploy/vulnerabilities.sh
+	@scripts/build/deps.sh go
+	@scripts/test/vulnerabilities.sh
 
 .PHONY: simulate
 simulate: deps ## simulate SEEDS random runs with crashes, and check each run against a plain recount
@@ -208,91 +207,87 @@ simulate: deps ## simulate SEEDS random runs with crashes, and check each run ag
 .PHONY: bench
 bench: build ## likes/s, CPU and memory; four workloads, compared with a plain consumer
 	@$(GO) build -o dist/bench ./bench/throughput
-	@PEERS=$(PEERS) deploy/bench.sh bench $(BENCH)
+	@PEERS=$(PEERS) scripts/bench/bench.sh bench $(BENCH)
 
 .PHONY: bench-latency
 bench-latency: build ## the time from a like to its acknowledgement, and to its running count, at 5,000 likes/s
 	@$(GO) build -o dist/bench-latency ./bench/latency
-	@deploy/bench.sh bench-latency $(BENCH)
+	@scripts/bench/bench.sh bench-latency $(BENCH)
 
 .PHONY: bench-restore
 bench-restore: build ## 1,000,000 videos: how long a processor takes to restart, with and without its store on disk
 	@$(GO) build -o dist/bench-restore ./bench/restore
-	@deploy/bench.sh bench-restore $(BENCH)
+	@scripts/bench/bench.sh bench-restore $(BENCH)
 
 .PHONY: bench-videos
 bench-videos: build ## 10,000,000 videos: a gateway's start, memory and answers
 	@$(GO) build -o dist/bench-videos ./bench/videos
-	@deploy/bench.sh bench-videos $(BENCH)
+	@scripts/bench/bench.sh bench-videos $(BENCH)
 
 .PHONY: bench-takeover
 bench-takeover: build ## how long running counts stand still when a processor is killed, stopped or frozen, or all are restarted
 	@$(GO) build -o dist/bench-takeover ./bench/takeover
-	@PEERS=$(PEERS) deploy/bench.sh bench-takeover $(BENCH)
+	@PEERS=$(PEERS) scripts/bench/bench.sh bench-takeover $(BENCH)
 
 .PHONY: bench-pane
 bench-pane: build ## how long it takes to publish a pane with 1,000,000 videos, and how much that delays running counts
 	@$(GO) build -o dist/bench-latency ./bench/latency
-	@deploy/bench.sh bench-latency -pane 1000000 -warm 60s $(BENCH)
+	@scripts/bench/bench.sh bench-latency -pane 1000000 -warm 60s $(BENCH)
 
 .PHONY: bench-growth
 bench-growth: build ## 10,000 to 10,000,000 videos, 3 to 48 partitions: the cost of a like
 	@$(GO) build -o dist/bench ./bench/throughput
-	@deploy/bench.sh bench -growth $(BENCH)
+	@scripts/bench/bench.sh bench -growth $(BENCH)
 
 .PHONY: bench-gateway
 bench-gateway: build ## 10,000 viewers: memory, CPU and latency, compared with the reference server
-	@deploy/deps.sh clients
+	@scripts/build/deps.sh clients
 	@$(GO) build -o dist/bench-gateway ./bench/viewers
-	@deploy/bench-gateway.sh $(BENCH)
+	@scripts/bench/bench-gateway.sh $(BENCH)
 
 .PHONY: bench-function
 bench-function: ## the Lambda's start time, memory and time per like, compared with a plain Kafka producer; also run in SAM's emulator
-	@deploy/deps.sh go
-	@deploy/lambda.sh own
+	@scripts/build/deps.sh go
+	@scripts/build/lambda.sh own
 	@$(GO) build -o dist/bench-function ./bench/function
-	@emulator=$$(deploy/sam.sh emulator) && deploy/bench.sh bench-function -emulator "$$emulator" $(BENCH)
+	@emulator=$$(scripts/run/sam.sh emulator) && scripts/bench/bench.sh bench-function -emulator "$$emulator" $(BENCH)
 
 .PHONY: bench-compare
 bench-compare: deps ## measure this checkout and the commit OLD in turn, and compare them with benchstat
-	@deploy/go.sh deploy/bench-compare.sh "$(strip $(OLD))" "$(strip $(WHAT))" "$(strip $(ROUNDS))" $(BENCH)
+	@scripts/build/go.sh scripts/bench/bench-compare.sh "$(strip $(OLD))" "$(strip $(WHAT))" "$(strip $(ROUNDS))" $(BENCH)
 
 ##@ Building and tidying up
 
 .PHONY: deps
 deps: ## find or install RocksDB's library, or report why it is unavailable
-	@deploy/deps.sh $(if $(filter deps,$(MAKECMDGOALS)),anew)
+	@scripts/build/deps.sh $(if $(filter deps,$(MAKECMDGOALS)),anew)
 
 .PHONY: build
 build: deps ## dist/: standalone, functions (the API), processor, gateway, counter (for operators), watch
 	@$(BUILD_PLAIN) ./functions ./gateway ./counter ./standalone/watch
 	@$(BUILD) ./processor ./standalone
 
-.PHONY: install
-install: build ## copy the programs, except watch, to PREFIX/bin; they need nothing from this folder
-	@scripts/build/install.sh "$(DESTDIR)" "$(strip $(PREFIX))"
-
 .PHONY: start-web
 start-web: ## the page's development server, for a running gateway
-	@deploy/web.sh start
+	@scripts/build/web.sh start
 
 .PHONY: build-web
 build-web: ## rebuild web/dist, which is committed
-	@deploy/web.sh build
+	@scripts/build/web.sh build
 
 .PHONY: build-lambda
 build-lambda: ## dist/videos/bootstrap, videos.zip and videos.yaml: what Lambda runs and sam deploys
-	@deploy/deps.sh go
-	@deploy/lambda.sh $(if $(filter own,$(ARCH)),$$(uname -m),$(ARCH))
+	@scripts/build/deps.sh go
+	@scripts/build/lambda.sh $(if $(filter own,$(ARCH)),$$(uname -m),$(ARCH))
 
 .PHONY: release
 release: ## build the release VERSION from the last commit, for Linux, macOS, Windows, containers and Lambda:  make release VERSION=v1.2.3
-	@deploy/deps.sh go
-	@deploy/release.sh "$(strip $(VERSION))"
+	@scripts/build/deps.sh go
+	@scripts/release/release.sh "$(strip $(VERSION))"
 
 .PHONY: test-release
 test-release: ## run the Linux programs that "make release" built; those for the other architecture run in an emulator
-	@deploy/test-release.sh "$(strip $(VERSION))"
+	@scripts/release/test-release.sh "$(strip $(VERSION))"
 
 .PHONY: clean
 clean: ## remove everything built or fetched: dist/
@@ -300,4 +295,11 @@ clean: ## remove everything built or fetched: dist/
 
 .PHONY: clean-data
 clean-data: ## remove all state: data/, and the containers and volumes of the fleet
-	@$(ENV) deploy/clean-data.sh
+	@$(ENV) scripts/run/clean-data.sh
+
+.PHONY: help
+help: ## this list
+	@awk -F '[:?].*## ' '/^##@ / { printf "\n%s\n", substr($$0, 5) } \
+		/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@printf '\nVariables; defaults are in parentheses\n'
+	@awk -F ' *[?]= *| *## *' '/^[A-Z_]+ *[?]=.*## / { printf "  %-13s %s%s\n", $$1, $$3, $$2 == "" ? "" : " (" $$2 ")" }' $(MAKEFILE_LIST)

@@ -106,10 +106,10 @@ functions:
           method: get
           cors: *cors
 
-resources: ${file(./deploy/resources.js)} # throttling, and resources that depend on the parameters
+resources: ${file(./deploy/lambda/resources.js)} # throttling, and resources that depend on the parameters
 
 plugins:
-  - ./deploy/preflight.js # refuses to package a function that could not work
+  - ./deploy/lambda/preflight.js # refuses to package a function that could not work
   - ./functions/offline # runs the function, which serverless-offline cannot do; must be listed before serverless-offline
   - serverless-offline
 

@@ -67,7 +67,7 @@ func remediesOfCompare(c *checkout) {
 
 func remedyOfBenchGateway(c *checkout) {
 	const limited = "ulimit -n 1024 && "
-	c.prints(limited+"deploy/go.sh go run ./bench/viewers -videos 1000", "lower -videos")
+	c.prints(limited+"scripts/build/go.sh go run ./bench/viewers -videos 1000", "lower -videos")
 	c.reports(limited+`make bench-gateway BENCH="-videos 10 -who ours -rate 100 -for 2s"`, "BenchmarkGateway/who=ours")
 }
 
@@ -80,7 +80,7 @@ func remedyOfBenchPane(c *checkout) {
 
 func remediesOfBenchTakeover(c *checkout) {
 	const (
-		refused = "deploy/go.sh go run ./bench/takeover " // needs no Kafka to refuse bad flags
+		refused = "scripts/build/go.sh go run ./bench/takeover " // needs no Kafka to refuse bad flags
 		bench   = `make bench-takeover BENCH="-processors 2 -rate 100 -trials 1 -warm 1s -settle 1s -watch 1s %s"`
 	)
 	c.prints(refused+"-cost 1s -hosts", "leave out -hosts")

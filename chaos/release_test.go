@@ -48,7 +48,7 @@ func TestRemediesOfRelease(t *testing.T) {
 		fmt.Sprintf("[[registry]]\nlocation = %q\ninsecure = true\n", registry))
 	c.terminal(fmt.Sprintf("docker-registry serve '%s/registry.yml'", dir), registry)
 
-	push := home + "deploy/push-images.sh v1.2.3 " + registry + "/counter"
+	push := home + "scripts/release/push-images.sh v1.2.3 " + registry + "/counter"
 	c.prints(push, "has no images: make release VERSION=v1.2.3")
 	c.prints("make test-release", "make release test-release VERSION=v1.2.3")
 	c.prints("make release test-release VERSION=v1.2.3 && echo passed", "counted once despite kill -9\npassed")
@@ -58,13 +58,13 @@ func TestRemediesOfRelease(t *testing.T) {
 	c.recountWith("dist/pulled/usr/local/bin/standalone")
 }
 
-// TestRemediesOfCompile follows the remedies that deploy/compile.sh prints when it cannot link RocksDB.
+// TestRemediesOfCompile follows the remedies that scripts/build/compile.sh prints when it cannot link RocksDB.
 func TestRemediesOfCompile(t *testing.T) {
 	needTools(t)
 	needCommand(t, "Debian 12 with the package qemu-user-static", onDebian12+" && command -v qemu-riscv64-static")
 	c := useCheckout(t, copyRepository(t))
 	compile := func(store, architecture string) string {
-		return fmt.Sprintf("STORE=%s deploy/compile.sh linux/%s dist/compiled ./standalone", store, architecture)
+		return fmt.Sprintf("STORE=%s scripts/build/compile.sh linux/%s dist/compiled ./standalone", store, architecture)
 	}
 	c.prints(compile("rocksdb", "riscv64"), "for others, STORE=memory")
 	c.works(compile("memory", "riscv64"))
@@ -77,7 +77,7 @@ func TestRemediesOfCompile(t *testing.T) {
 	c.recountWith("dist/compiled/standalone")
 
 	for _, store := range []string{"memory", "rocksdb"} {
-		// Imitate the RocksDB that deploy/compile.sh unpacks on Debian 13. Only the files that the script reads
+		// Imitate the RocksDB that scripts/build/compile.sh unpacks on Debian 13. Only the files that the script reads
 		// are needed.
 		static := filepath.Join(c.dir, "dist/static", runtime.GOARCH)
 		c.write(static+"/complete", "")
@@ -89,7 +89,7 @@ func TestRemediesOfCompile(t *testing.T) {
 	}
 }
 
-// TestRemedyOfTryFresh runs deploy/try-fresh.sh as a user who is not root. The script itself counts a like.
+// TestRemedyOfTryFresh runs scripts/test/try-fresh.sh as a user who is not root. The script itself counts a like.
 func TestRemedyOfTryFresh(t *testing.T) {
 	needTools(t)
 	c := useClone(t)
@@ -99,9 +99,9 @@ func TestRemedyOfTryFresh(t *testing.T) {
 		c.works("chmod 711 .. && chown -hR 65534:65534 .")
 		user += "HOME=$PWD/dist/home GOENV=$PWD/dist/home/go.env setpriv --reuid=65534 --regid=65534 --clear-groups "
 	}
-	c.prints(user+"deploy/try-fresh.sh bookworm", "use sudo, or try deploy/try-fresh.sh pure")
-	if out := c.works(user + "deploy/try-fresh.sh pure"); !strings.Contains(out, "the count is kept") {
-		t.Errorf("deploy/try-fresh.sh did not report that the count is kept:\n%s", out)
+	c.prints(user+"scripts/test/try-fresh.sh bookworm", "use sudo, or try scripts/test/try-fresh.sh pure")
+	if out := c.works(user + "scripts/test/try-fresh.sh pure"); !strings.Contains(out, "the count is kept") {
+		t.Errorf("scripts/test/try-fresh.sh did not report that the count is kept:\n%s", out)
 	}
 }
 

@@ -43,6 +43,6 @@ func TestRemediesOfBuildTools(t *testing.T) {
 	c.prints("cd deploy/grafana && go run .", "run this in the repository's top folder")
 	c.works("go run ./deploy/grafana && git diff --exit-code")
 
-	c.prints("go run ./deploy/sbom", "name the programs")
-	c.reports("go build -o dist/ ./deploy/sbom && go run ./deploy/sbom dist/sbom", `"CycloneDX"`)
+	c.prints("go run ./scripts/release/sbom", "name the programs")
+	c.reports("go build -o dist/ ./scripts/release/sbom && go run ./scripts/release/sbom dist/sbom", `"CycloneDX"`)
 }

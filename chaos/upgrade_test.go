@@ -42,7 +42,7 @@ func buildRelease(t *testing.T, release string, programs ...string) string {
 	t.Helper()
 	source, bin := t.TempDir(), t.TempDir()
 	const script = `set -e -o pipefail; git archive "$1" | tar -x -C "$2"; cd "$2"; shift 2
-		with=deploy/go.sh; [ -e $with ] || with=env # the first release lacks the script
+		with=deploy/go.sh; [ -e $with ] || with=env # every release but the first has this path
 		GOFLAGS= $with go build -buildvcs=false -o "$@"`
 	cmd := exec.Command("bash", append([]string{"-c", script, "build", release, source, bin + "/"}, programs...)...)
 	cmd.Dir = root(t)

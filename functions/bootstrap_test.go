@@ -31,7 +31,7 @@ func TestBuildIsReproducible(t *testing.T) {
 		t.Fatal(err)
 	}
 	again := filepath.Join(dir, "videos")
-	if err := build(filepath.Join(dir, "elsewhere", "deploy", "lambda.sh"), "own", again); err != nil {
+	if err := build(filepath.Join(dir, "elsewhere", "scripts", "build", "lambda.sh"), "own", again); err != nil {
 		t.Fatal(err)
 	}
 	for _, pair := range [][2]string{
@@ -78,7 +78,7 @@ func TestLambdaOnArm64(t *testing.T) {
 		command = []string{qemu}
 	}
 	folder := filepath.Join(t.TempDir(), "videos")
-	if err := build("../deploy/lambda.sh", "arm64", folder); err != nil {
+	if err := build("../scripts/build/lambda.sh", "arm64", folder); err != nil {
 		t.Fatal(err)
 	}
 	kafka, lambda := broker(t), newRuntime(t)

@@ -36,7 +36,7 @@ func testMain(m *testing.M) int {
 		return 1
 	}
 	defer os.RemoveAll(dir)
-	if err := build("../deploy/lambda.sh", "own", filepath.Join(dir, "videos")); err != nil {
+	if err := build("../scripts/build/lambda.sh", "own", filepath.Join(dir, "videos")); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		return 1
 	}

@@ -8,7 +8,7 @@ import (
 	"runtime"
 )
 
-// version and commit are set by the linker: see deploy/lambda.sh.
+// version and commit are set by the linker: see scripts/build/lambda.sh.
 var version, commit = "development", "unknown"
 
 // serve prints the version if the argument is --version. Otherwise it exits with an

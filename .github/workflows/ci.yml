@@ -20,7 +20,7 @@ jobs:
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with: {persist-credentials: false, fetch-depth: 0} # deploy/try-fresh.sh needs the full history
+        with: {persist-credentials: false, fetch-depth: 0} # scripts/test/try-fresh.sh needs the full history
       - run: .ci/run
 
   vulnerabilities:
@@ -58,5 +58,5 @@ jobs:
           --env GIT_CONFIG_COUNT --env GIT_CONFIG_KEY_0 --env GIT_CONFIG_VALUE_0
           golang:1.26-bookworm make release test-release STORE=rocksdb "VERSION=$VERSION"
       - run: skopeo login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
-      - run: deploy/push-images.sh "$VERSION" "ghcr.io/${GITHUB_REPOSITORY,,}"
+      - run: scripts/release/push-images.sh "$VERSION" "ghcr.io/${GITHUB_REPOSITORY,,}"
       - run: gh release create "$VERSION" --verify-tag --title "$VERSION" --notes-file "dist/release/$VERSION/notes.md" "dist/release/$VERSION"/*

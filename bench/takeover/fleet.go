@@ -62,7 +62,7 @@ func (f *fleet) start(ctx context.Context, i int) error {
 }
 
 // host returns the name of the network namespace that serves as the machine of processor i.
-// The script deploy/hosts.sh creates these namespaces.
+// The script scripts/bench/hosts.sh creates these namespaces.
 func host(i int) string { return fmt.Sprintf("likes-%d", i+1) }
 
 func (f *fleet) end(i int) error {

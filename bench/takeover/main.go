@@ -39,7 +39,7 @@ func main() {
 			"'restart' restarts all processors, one after the other; 'cut' drops a processor's packets, and needs -hosts; "+
 			"'broker' kills the broker that coordinates the group, and needs BROKERS=3")
 	flag.BoolVar(&o.hosts, "hosts", false,
-		"run each processor (at most three) on a simulated machine; needs root on Linux, and deploy/bench.sh")
+		"run each processor (at most three) on a simulated machine; needs root on Linux, and scripts/bench/bench.sh")
 	flag.DurationVar(&o.watch, "watch", 10*time.Second, "length of a trial; should exceed the group's session timeout")
 	flag.DurationVar(&o.settle, "settle", 8*time.Second,
 		"time to wait after an event is undone, once all processors have partitions again")

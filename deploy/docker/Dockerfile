@@ -2,7 +2,7 @@
 # (The build needs BuildKit, to cache what was compiled, and to compile for another --platform without emulation.)
 # Targets: processor, functions (the API), gateway (with the page), counter (for operators), standalone (everything in
 # one process). VERSION and COMMIT become labels; --version and likes_build_info report them, too.
-# For releases, the program deploy/image makes these images without Docker. It follows the instructions in this file
+# For releases, the program scripts/release/image makes these images without Docker. It follows the instructions in this file
 # from the stage "base" on.
 #
 # An image has three things: one statically linked program, the certificates of public authorities, and /sbom.cdx.json,
@@ -15,12 +15,12 @@ RUN go mod download
 COPY . .
 RUN mkdir -p /empty/data /sbom/functions /sbom/gateway /sbom/counter /sbom/processor /sbom/standalone
 RUN --mount=type=cache,target=/root/.cache/go-build \
-    CGO_ENABLED=0 go build -trimpath -o /usr/local/bin/ ./deploy/sbom
+    CGO_ENABLED=0 go build -trimpath -o /usr/local/bin/ ./scripts/release/sbom
 
 FROM source AS plain
 ARG TARGETARCH VERSION=development COMMIT=unknown
 RUN --mount=type=cache,target=/root/.cache/go-build \
-    deploy/compile.sh linux/$TARGETARCH /out ./functions ./gateway ./counter
+    scripts/build/compile.sh linux/$TARGETARCH /out ./functions ./gateway ./counter
 RUN sbom -version "$VERSION" /out/functions >/sbom/functions/sbom.cdx.json && \
     sbom -version "$VERSION" -page web /out/gateway >/sbom/gateway/sbom.cdx.json && \
     sbom -version "$VERSION" /out/counter >/sbom/counter/sbom.cdx.json
@@ -28,13 +28,13 @@ RUN sbom -version "$VERSION" /out/functions >/sbom/functions/sbom.cdx.json && \
 FROM source AS counting
 ARG TARGETARCH VERSION=development COMMIT=unknown
 RUN --mount=type=cache,target=/root/.cache/go-build \
-    STORE=rocksdb deploy/compile.sh linux/$TARGETARCH /out ./processor
+    STORE=rocksdb scripts/build/compile.sh linux/$TARGETARCH /out ./processor
 RUN sbom -version "$VERSION" /out/processor dist/static/$TARGETARCH/*.deb >/sbom/processor/sbom.cdx.json
 
 FROM counting AS everything
 ARG TARGETARCH VERSION=development COMMIT=unknown
 RUN --mount=type=cache,target=/root/.cache/go-build \
-    STORE=rocksdb deploy/compile.sh linux/$TARGETARCH /out ./standalone
+    STORE=rocksdb scripts/build/compile.sh linux/$TARGETARCH /out ./standalone
 RUN sbom -version "$VERSION" -page web /out/standalone dist/static/$TARGETARCH/*.deb >/sbom/standalone/sbom.cdx.json
 
 FROM scratch AS base

@@ -25,8 +25,8 @@
 #   KAFKA_CONTAINER   with RUNNER=docker, the name of a container and volume outside of the compose project
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
-. "$root/deploy/process.sh"
-. "$root/deploy/docker/fleet.sh"
+. "$root/scripts/lib/process.sh"
+. "$root/scripts/lib/fleet.sh"
 . "$root/deploy/kafka/nodes.sh"
 
 image=apache/kafka:$version
@@ -57,7 +57,7 @@ in_fleet() {
   [ -n "$(fleet_containers "$project" kafka)" ] || free_port
   say "starting Kafka $version (docker, ${#services[@]} of ${#services[@]} brokers)"
   export KAFKA_PORT=$port KAFKA_PORT_2=$((port + 1)) KAFKA_PORT_3=$((port + 2))
-  "$root/deploy/docker/compose.sh" --progress quiet up --detach --wait --wait-timeout "$wait" "${services[@]}" ||
+  "$root/scripts/run/compose.sh" --progress quiet up --detach --wait --wait-timeout "$wait" "${services[@]}" ||
     die "Docker could not start Kafka: see above and docker compose -p $project logs kafka; RUNNER=host needs no Docker"
   say "Kafka serves at $(addresses ${#services[@]}) after $SECONDS s; log: make logs; stop it with make stop-kafka"
 }

@@ -4,8 +4,8 @@
 # of the Docker Compose project. The brokers' data is not deleted.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
-. "$root/deploy/process.sh"
-. "$root/deploy/docker/fleet.sh"
+. "$root/scripts/lib/process.sh"
+. "$root/scripts/lib/fleet.sh"
 . "$root/deploy/kafka/nodes.sh"
 
 # All three brokers stop at the same time. If they stopped one by one, the last broker could not deregister, because

@@ -8,7 +8,7 @@
 #   KAFKA_VERSION  the version of Kafka; see start.sh. MirrorMaker has a fixed version.
 set -euo pipefail
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.." && pwd)
-. "$root/deploy/process.sh"
+. "$root/scripts/lib/process.sh"
 . "$root/deploy/kafka/nodes.sh"
 
 case ${0##*/} in

@@ -64,7 +64,7 @@ func namesInFiles(t *testing.T, dir string) (lines []string) {
 func (p program) namesInCode() (lines []string) {
 	for dir, files := range p.files {
 		for _, file := range files {
-			if !under(dir, []string{"bench", "chaos", "deploy", "simulation"}) {
+			if !under(dir, []string{"bench", "chaos", "deploy", "scripts", "simulation"}) {
 				lines = append(lines, metrics(file)...)
 			}
 			if under(dir, []string{"admin", "gateway"}) {

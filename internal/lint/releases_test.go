@@ -46,7 +46,7 @@ func TestNothingIsGone(t *testing.T) {
 // TestRecordRelease writes the list of a release:
 //
 //	git worktree add /tmp/release COMMIT
-//	deploy/go.sh go test ./internal/lint -run TestRecordRelease -record /tmp/release
+//	scripts/build/go.sh go test ./internal/lint -run TestRecordRelease -record /tmp/release
 func TestRecordRelease(t *testing.T) {
 	if *checkout == "" {
 		t.Skip("needs -record")

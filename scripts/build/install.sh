@@ -3,7 +3,7 @@
 # DESTDIR is empty, or the folder in which a package is staged.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
-. deploy/process.sh
+. scripts/lib/process.sh
 
 stage=$1 prefix=$2
 [ -n "$prefix" ] || die "PREFIX is empty: name a folder, as in make install PREFIX=/usr/local"

@@ -3,11 +3,11 @@
 unset MAKEFLAGS MFLAGS MAKELEVEL PREFIX DESTDIR
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
-. deploy/process.sh
-. deploy/testing.sh
+. scripts/lib/process.sh
+. scripts/lib/testing.sh
 
 machine install
-cp -r Makefile scripts "$dir"
+cp Makefile "$dir"
 for program in standalone functions processor gateway counter; do printf '#!/bin/sh\necho %s\n' $program >"$dir/dist/$program"; done
 home="$tmp/my home"
 

@@ -7,8 +7,8 @@
 # dist/tools/, in pinned versions, when a file first needs them. If a linter cannot be installed, the check fails.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
-. deploy/process.sh
-. deploy/node.sh
+. scripts/lib/process.sh
+. scripts/lib/node.sh
 
 # sources PATTERN prints the files whose path matches. It does not ask git, so that it works in an archive.
 sources() {
@@ -32,7 +32,7 @@ from_pypi() {
   local folder=dist/tools/$1-$2
   if [ ! -e "$folder/complete" ]; then
     say "fetching $1 $2 into $folder, once"
-    deploy/deps.sh python
+    scripts/build/deps.sh python
     python3 -m venv --clear "$folder"
     "$folder/bin/pip" install --quiet --disable-pip-version-check "$1==$2" || die "pip could not install $1 $2: see above"
     touch "$folder/complete"
@@ -43,7 +43,7 @@ from_pypi() {
 # The excluded warnings are false alarms here. They concern variables that another script sets or reads, commas in
 # lists, quotes that are passed on to the go command, and names with hyphens.
 lint_shell() {
-  deploy/deps.sh shellcheck
+  scripts/build/deps.sh shellcheck
   shellcheck -x --severity=warning --exclude=SC2034,SC2154,SC2054,SC2206,SC2089,SC2090,SC2100 "$@"
 }
 

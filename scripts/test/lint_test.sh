@@ -2,16 +2,15 @@
 # Tests that each check of lint.sh refuses a bad file, in a folder without git:  scripts/test/lint_test.sh
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
-. deploy/process.sh
-. deploy/testing.sh
+. scripts/lib/process.sh
+. scripts/lib/testing.sh
 
-mkdir -p dist/tools "$tmp"/{deploy,dist}
+mkdir -p dist/tools "$tmp/dist"
 cp -r go.mod scripts "$tmp"
-cp deploy/{apt,deps,node,process,rocksdb}.sh "$tmp/deploy"
 ln -s "$PWD/dist/tools" "$tmp/dist/tools"
 [ ! -e dist/node ] || ln -s "$PWD/dist/node" "$tmp/dist/node"
-rm "$tmp"/scripts/*/*.sh
-cp scripts/test/lint.sh "$tmp/scripts/test"
+# Only the file of each test is checked.
+find scripts -type f >>"$tmp/scripts/test/lint-exempt.txt"
 
 # verdict LANGUAGE FILE TEXT prints what lint.sh says while the file exists.
 verdict() {

@@ -1,4 +1,4 @@
-# Made from deploy/prometheus/rules.yml by deploy/kubernetes_test.py --rewrite.
+# Made from deploy/prometheus/rules.yml by deploy/kubernetes/kubernetes_test.py --rewrite.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata: {name: likes}

@@ -1,0 +1,61 @@
+"""Helpers for the tests of deploy/kubernetes. They build that folder with kustomize, and look up its resources."""
+
+import functools
+import pathlib
+import shutil
+import subprocess
+
+import yaml
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+FOLDER = ROOT / "deploy/kubernetes"
+OVERLAYS = ["dev", "production"]
+KUSTOMIZE = "sigs.k8s.io/kustomize/kustomize/v5@v5.8.1"  # used if kubectl is missing
+
+
+@functools.cache
+def built(overlay):
+    """Returns the resources of an overlay. They are built by kubectl, or by kustomize if kubectl is missing."""
+    command = ["kubectl", "kustomize"] if shutil.which("kubectl") else ["go", "run", KUSTOMIZE, "build"]
+    output = subprocess.run([*command, FOLDER / overlay], cwd=ROOT, stdout=subprocess.PIPE, check=True).stdout
+    return list(yaml.safe_load_all(output))
+
+
+def of_kind(resources, *kinds):
+    return [each for each in resources if each["kind"] in kinds]
+
+
+def named(resources, kind, name):
+    (found,) = [each for each in of_kind(resources, kind) if each["metadata"]["name"] == name]
+    return found
+
+
+def pods(resources):
+    """Returns a dict that maps the name of each program to its pod template."""
+    templates = {}
+    for each in of_kind(resources, "Deployment", "StatefulSet", "CronJob"):
+        spec = each["spec"].get("jobTemplate", each)["spec"]
+        templates[each["metadata"]["name"]] = spec["template"]
+    return templates
+
+
+def container(template):
+    (found,) = template["spec"]["containers"]
+    return found
+
+
+def environment(resources, template):
+    """Returns the variables of a pod. A variable that is taken from a Secret or a pod field gets the value "1"."""
+    program = container(template)
+    variables = {}
+    for source in program["envFrom"]:
+        if "configMapRef" in source:  # the other source is an optional Secret, which the overlays do not create
+            variables |= named(resources, "ConfigMap", source["configMapRef"]["name"])["data"]
+    return variables | {each["name"]: each.get("value", "1") for each in program.get("env", [])}
+
+
+def matches(selector, labels):
+    """Reports whether a selector of labels selects a pod with these labels."""
+    return all(labels.get(key) == value for key, value in selector.get("matchLabels", {}).items()) and all(
+        each["operator"] == "In" and labels.get(each["key"]) in each["values"] for each in selector.get("matchExpressions", [])
+    )

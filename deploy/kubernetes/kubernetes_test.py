@@ -1,0 +1,280 @@
+"""Tests deploy/kubernetes without a cluster:  scripts/run/sam.sh python deploy/kubernetes/kubernetes_test.py
+
+The tests build the overlays with kustomize. They check that the result fits the programs' settings, ports, metrics and
+permissions. With --rewrite, the script regenerates monitoring/rules.yaml from deploy/prometheus/rules.yml.
+"""
+
+import collections
+import json
+import os
+import pathlib
+import re
+import subprocess
+import sys
+import tempfile
+import unittest
+
+import certifi
+from kubernetes_resources import FOLDER, OVERLAYS, ROOT, built, container, environment, matches, named, of_kind, pods
+
+PROGRAMS = {"processor", "api", "gateway"}  # the programs that serve /livez, /readyz and /metrics
+ADMIN = (ROOT / "admin/server.go").read_text()
+
+
+def size(text):
+    """Returns the number of bytes in a size such as 512Mi, 2Gi or 1800MiB."""
+    number, unit = re.fullmatch(r"(\d+)([MG])iB?", text).groups()
+    return int(number) << {"M": 20, "G": 30}[unit]
+
+
+def seconds(text):
+    return int(re.fullmatch(r"(\d+)s", text)[1])
+
+
+def port_of(address):
+    return int(address.rsplit(":", 1)[1])
+
+
+def rules():
+    """Returns the expected content of monitoring/rules.yaml."""
+    head = (FOLDER / "monitoring/rules.yaml").read_text().split("  groups:\n")[0]
+    groups = (ROOT / "deploy/prometheus/rules.yml").read_text().split("\ngroups:\n")[1]
+    return head + "  groups:\n" + re.sub("(?m)^(?=.)", "  ", groups)
+
+
+def permissions():
+    """Parses the table under "Permissions" in docs/running.md. Returns a set of (kind, name, operation) per program."""
+    page = (ROOT / "docs/running.md").read_text()
+    section = re.search(r"\n## Permissions\n(.*?)\n## ", page, re.S)[1]
+
+    def names(text):
+        """Returns the full names of the topics and groups in a text.
+
+        The text may abbreviate a name to a suffix such as `_5` or `-resize`. The prefix comes from an earlier name.
+        """
+        full = []
+        for name in re.findall(r"`([^`]+)`", text):
+            if name.startswith(("video_", "distirbuted-")):
+                full.append(name)
+            elif name.startswith("_"):
+                full.append(re.sub(r"_\d+$", name, full[-1]))
+            elif name.startswith("-"):
+                full.append(next(each for each in reversed(full) if "-" not in each) + name)
+        return full
+
+    nine = names(re.search(r'"the nine topics" are (.*?):\n', section)[1])
+    groups = names(re.search(r"\| (groups .*?) \|", section)[1])
+    table, program = collections.defaultdict(set), None
+    for first, resource, operations in re.findall(r"(?m)^\| (.*?) ?\| (.*?) \| (.*?) \|$", section)[1:]:
+        program = first.strip("`").lower() or program
+        found = names(resource) + nine * ("the nine topics" in resource) + groups * (resource == "both groups")
+        kind = "transactionalId" if "transactional id" in resource else "group" if "group" in resource else "topic"
+        kind = "cluster" if resource.endswith(": the cluster") else kind
+        operations = operations.split("; with `MODE=dev`")[0]
+        for operation in re.findall(r"\b(?:Alter|Create|Delete|Describe|DescribeConfigs|Read|Write)\b", operations):
+            table[program] |= {(kind, name, operation) for name in found or ["*"]}
+    return table
+
+
+def each_overlay(test):
+    """Runs the decorated test once for each overlay, with the overlay's resources."""
+
+    def run(self):
+        for overlay in OVERLAYS:
+            with self.subTest(overlay):
+                test(self, built(overlay))
+
+    return run
+
+
+def each_pod(test):
+    """Runs the decorated test once for each pod of each overlay, with the pod's program and template."""
+
+    def run(self):
+        for overlay in OVERLAYS:
+            for name, template in pods(built(overlay)).items():
+                with self.subTest(f"{overlay}: {name}"):
+                    test(self, built(overlay), name, template)
+
+    return run
+
+
+class Overlays(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.folder = tempfile.TemporaryDirectory()
+        cls.counter = pathlib.Path(cls.folder.name, "counter")
+        subprocess.run(["go", "build", "-o", cls.counter, "./counter"], cwd=ROOT, env={**os.environ, "CGO_ENABLED": "0"}, check=True)
+
+    @classmethod
+    def tearDownClass(cls):
+        cls.folder.cleanup()
+
+    @each_pod
+    def test_programs_accept_their_settings(self, resources, name, template):
+        variables = environment(resources, template)
+        mounted = [each["mountPath"] for each in container(template).get("volumeMounts", [])]
+        limit = variables.pop("GOMEMLIMIT", None)
+        if "COUNTER_KAFKA_TLS_CA" in variables:
+            self.assertIn(variables["COUNTER_KAFKA_TLS_CA"], [f"{folder}/ca.crt" for folder in mounted])  # Strimzi names the file ca.crt
+            variables["COUNTER_KAFKA_TLS_CA"] = certifi.where()
+        if name == "processor":
+            self.assertIn(variables["COUNTER_DATA_DIR"], mounted)
+        output = subprocess.run([self.counter, "settings", "--output", "json"], env=variables, stdout=subprocess.PIPE).stdout
+        report = json.loads(output)
+        self.assertIsNone(report.get("refused"))
+        self.assertEqual(set(variables) - {each.get("set_by") for each in report["settings"]}, set(), "these variables are not settings")
+        if limit not in (None, "1"):
+            self.assertLess(size(limit), size(container(template)["resources"]["limits"]["memory"]))
+
+    @each_pod
+    def test_ports_are_those_of_the_programs(self, resources, name, template):
+        variables, program = environment(resources, template), container(template)
+        ports = {each["name"]: each["containerPort"] for each in program.get("ports", [])}
+        self.assertEqual("admin" in ports, name in PROGRAMS)
+        expected = {"admin": "COUNTER_ADMIN_ADDR", "peers": "COUNTER_PEER_ADDR", "http": f"COUNTER_{name.upper()}_ADDR"}
+        self.assertEqual(ports, {each: port_of(variables[expected[each]]) for each in ports})
+
+    @each_pod
+    def test_probes_have_their_paths(self, resources, name, template):
+        if name in PROGRAMS:
+            for probe, path in {"livenessProbe": "/livez", "readinessProbe": "/readyz"}.items():
+                self.assertEqual(container(template)[probe]["httpGet"], {"path": path, "port": "admin"})
+                self.assertIn(f'"GET {path}"', ADMIN)
+
+    def test_prometheus_reads_each_program_once(self):
+        (monitor,) = of_kind(built("production"), "ServiceMonitor")
+        (endpoint,) = monitor["spec"]["endpoints"]
+        self.assertIn(f'"GET {endpoint["path"]}"', ADMIN)
+        scraped = [
+            each["spec"]["selector"]["app.kubernetes.io/name"]
+            for each in of_kind(built("production"), "Service")
+            if matches(monitor["spec"]["selector"], each["metadata"]["labels"])
+            and endpoint["port"] in [port["name"] for port in each["spec"]["ports"]]
+        ]
+        self.assertEqual(sorted(scraped), sorted(PROGRAMS))
+
+    @each_pod
+    def test_pods_are_restricted(self, resources, name, template):
+        spec, program = template["spec"], container(template)
+        self.assertIs(spec["enableServiceLinks"], False, "with service links, Kubernetes could set COUNTER_PORT")
+        self.assertIs(spec["automountServiceAccountToken"], False)
+        self.assertTrue(spec["securityContext"]["runAsNonRoot"])
+        self.assertIn(str(spec["securityContext"]["runAsUser"]), (ROOT / "deploy/docker/Dockerfile").read_text())
+        self.assertEqual(spec["securityContext"]["seccompProfile"], {"type": "RuntimeDefault"})
+        self.assertEqual(
+            program["securityContext"],
+            {"allowPrivilegeEscalation": False, "readOnlyRootFilesystem": True, "capabilities": {"drop": ["ALL"]}},
+        )
+        self.assertIn("memory", program["resources"]["limits"])
+        if name == "processor":  # a processor uses all memory up to its limit, so it has to request that much
+            self.assertEqual(program["resources"]["limits"]["memory"], program["resources"]["requests"]["memory"])
+
+    def test_images_are_those_of_compose(self):
+        compose = (ROOT / "docker-compose.yml").read_text()
+        for template in pods(built("dev")).values():
+            self.assertIn(f"image: {container(template)['image']}\n", compose)
+
+    @each_pod
+    def test_stops_in_time(self, resources, name, template):
+        if name in PROGRAMS:
+            drain = seconds(environment(resources, template).get("COUNTER_DRAIN", "0s"))
+            self.assertEqual(drain > 0, name != "processor")
+            self.assertGreaterEqual(template["spec"]["terminationGracePeriodSeconds"], drain + 10)
+
+    @each_overlay
+    def test_names_lead_somewhere(self, resources):
+        templates = pods(resources)
+        services = {}  # the ports of each Service, by name
+        for each in of_kind(resources, "Service"):
+            (target,) = [t for t in templates.values() if matches({"matchLabels": each["spec"]["selector"]}, t["metadata"]["labels"])]
+            ports = {port["name"]: port["containerPort"] for port in container(target)["ports"]}
+            services[each["metadata"]["name"]] = {port["name"]: port["port"] for port in each["spec"]["ports"]}
+            self.assertLessEqual(services[each["metadata"]["name"]].items(), ports.items())
+        for each in of_kind(resources, "Ingress"):
+            for path in each["spec"]["rules"][0]["http"]["paths"]:
+                self.assertIn(path["backend"]["service"]["port"]["name"], services[path["backend"]["service"]["name"]])
+        for each in of_kind(resources, "HorizontalPodAutoscaler", "ScaledObject"):
+            target = each["spec"]["scaleTargetRef"]
+            self.assertNotIn("replicas", named(resources, target["kind"], target["name"])["spec"])
+        for each in of_kind(resources, "PodDisruptionBudget"):
+            selected = [name for name, t in templates.items() if matches(each["spec"]["selector"], t["metadata"]["labels"])]
+            self.assertEqual(selected, [each["metadata"]["name"]])
+        self.assertIn(named(resources, "StatefulSet", "processor")["spec"]["serviceName"], services)
+        host, port = environment(resources, templates["gateway"])["COUNTER_GATEWAY_PEERS"].split(":")
+        self.assertEqual(services[host]["http"], int(port))
+        self.assertEqual(named(resources, "Service", host)["spec"]["clusterIP"], "None")
+
+    def test_likes_find_the_api(self):
+        resources = built("production")
+        (ingress,) = of_kind(resources, "Ingress")
+        paths = {each["backend"]["service"]["name"]: each["path"] for each in ingress["spec"]["rules"][0]["http"]["paths"]}
+        stages = re.search(r"`COUNTER_API_STAGES` \| `(.*?)`", (ROOT / "docs/settings.md").read_text())[1]
+        self.assertIn(paths["api"], [f"/{stage}" for stage in stages.split(",")])
+        self.assertEqual(environment(resources, pods(resources)["gateway"])["COUNTER_PAGE_API"], f":443{paths['api']}")
+
+    def test_the_network_is_open_where_programs_connect(self):
+        resources = built("production")
+        policy = named(resources, "NetworkPolicy", "likes")["spec"]
+        allowed = {port["port"] for rule in policy["egress"] for port in rule.get("ports", [])}
+        for template in pods(resources).values():
+            self.assertTrue(matches(policy["podSelector"], template["metadata"]["labels"]))
+            self.assertIn(port_of(environment(resources, template)["KAFKA_BROKERS"]), allowed)
+        # These resources must not have the label part-of. Strimzi's pods would inherit the label, and the network
+        # policy would then apply to those pods.
+        for each in of_kind(resources, "Kafka", "KafkaNodePool"):
+            self.assertNotIn("app.kubernetes.io/part-of", each["metadata"].get("labels", {}))
+
+    @each_overlay
+    def test_brokers_and_partitions_are_enough(self, resources):
+        variables = environment(resources, pods(resources)["processor"])
+        brokers = sum(each["spec"]["replicas"] for each in of_kind(resources, "KafkaNodePool") if "broker" in each["spec"]["roles"])
+        (kafka,) = of_kind(resources, "Kafka")
+        self.assertEqual(int(variables.get("COUNTER_REPLICATION", 1)), brokers)
+        self.assertEqual(kafka["spec"]["kafka"]["config"]["default.replication.factor"], brokers)
+        (listener,) = kafka["spec"]["kafka"]["listeners"]
+        self.assertEqual(variables["KAFKA_BROKERS"], f"{kafka['metadata']['name']}-kafka-bootstrap:{listener['port']}")
+        for scaled in of_kind(resources, "ScaledObject"):
+            self.assertEqual(str(scaled["spec"]["maxReplicaCount"]), variables["VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS"])
+
+    def test_scaling_follows_a_metric_that_exists(self):
+        (scaled,) = of_kind(built("production"), "ScaledObject")
+        (metric,) = re.findall(r"likes_(\w+)", scaled["spec"]["triggers"][0]["metadata"]["query"])
+        self.assertIn(f'gauge("{metric}"', (ROOT / "processor/pipeline/metrics_task.go").read_text())
+
+    def test_alerts_are_those_of_prometheus(self):
+        self.assertEqual((FOLDER / "monitoring/rules.yaml").read_text(), rules(), "rules.yaml is out of date: run scripts/run/sam.sh python deploy/kubernetes/kubernetes_test.py --rewrite")
+
+    def test_grafana_gets_all_dashboards(self):
+        dashboards = {file.name for file in (ROOT / "deploy/grafana/dashboards").glob("*.json")}
+        self.assertEqual(set(named(built("production"), "ConfigMap", "likes-dashboards")["data"]), dashboards)
+
+    def test_users_have_the_permissions_of_the_manual(self):
+        table, resources = permissions(), built("production")
+        users = of_kind(resources, "KafkaUser")
+        self.assertEqual({each["metadata"]["name"] for each in users}, set(table))
+        for user in users:
+            granted = {
+                (rule["resource"]["type"], rule["resource"].get("name", "*"), operation)
+                for rule in user["spec"]["authorization"]["acls"]
+                for operation in rule["operations"]
+            }
+            with self.subTest(user["metadata"]["name"]):
+                self.assertEqual(granted, table[user["metadata"]["name"]])
+
+    def test_passwords_are_those_of_the_users(self):
+        resources = built("production")
+        self.assertEqual(of_kind(resources, "Secret"), [], "the overlay must contain no Secrets, because Strimzi creates them")
+        users = {each["metadata"]["name"] for each in of_kind(resources, "KafkaUser")}
+        for template in pods(resources).values():
+            variables = {each["name"]: each for each in container(template)["env"]}
+            user = variables["COUNTER_KAFKA_USER"]["value"]
+            self.assertIn(user, users)
+            self.assertEqual(variables["COUNTER_KAFKA_PASSWORD"]["valueFrom"]["secretKeyRef"], {"name": user, "key": "password"})
+
+
+if __name__ == "__main__":
+    if "--rewrite" in sys.argv:
+        (FOLDER / "monitoring/rules.yaml").write_text(rules())
+    else:
+        unittest.main()

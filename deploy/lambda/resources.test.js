@@ -1,0 +1,173 @@
+'use strict';
+
+// These tests package the Lambda as for a deployment, and check the CloudFormation template. To run them:
+//   scripts/run/serverless.sh test
+
+const { after, before, test } = require('node:test');
+const assert = require('node:assert');
+const { execFileSync } = require('node:child_process');
+const crypto = require('node:crypto');
+const fs = require('node:fs');
+const os = require('node:os');
+const path = require('node:path');
+
+const root = path.resolve(__dirname, '../..');
+const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'package-'));
+after(() => fs.rmSync(folder, { recursive: true }));
+for (const each of ['serverless.yml', 'package.json', 'deploy/lambda', 'functions/offline']) {
+  fs.cpSync(path.join(root, each), path.join(folder, each), { recursive: true });
+}
+fs.symlinkSync(path.join(root, 'node_modules'), path.join(folder, 'node_modules'));
+
+// build creates the zip that the tests package. Its bootstrap is a stub with an ELF header for the given machine.
+function build(machine, magic = '\x7fELF') {
+  const videos = path.join(folder, 'dist', 'videos');
+  fs.mkdirSync(videos, { recursive: true });
+  const program = Buffer.concat([Buffer.from(magic, 'latin1'), crypto.randomBytes(4096)]);
+  program.writeUInt16LE(machine, 18);
+  fs.writeFileSync(path.join(videos, 'bootstrap'), program);
+  execFileSync(zip, ['-o', `${videos}.zip`, path.join(videos, 'bootstrap')], { stdio: 'ignore' });
+}
+const arm64 = 0xb7;
+const x86_64 = 0x3e;
+const zip = path.join(folder, 'build-lambda-zip');
+before(() => {
+  execFileSync('go', ['build', '-o', zip, 'github.com/aws/aws-lambda-go/cmd/build-lambda-zip'], { cwd: root });
+  build(arm64);
+});
+
+// serverless runs "serverless package" with the parameters (NAME=VALUE each). It returns the template's resources.
+function serverless(...params) {
+  const args = ['node_modules/.bin/serverless', 'package', '--stage', 'dev', '--package', 'packaged'];
+  for (const param of params) args.push('--param', param);
+  // A deployment must ignore the two variables below, which are meant for programs that run on this machine.
+  const env = { ...process.env, KAFKA_BROKERS: 'localhost:9094', KAFKA_BROKER_URL: 'kafka://localhost:9094' };
+  execFileSync(process.execPath, args, { cwd: folder, env, stdio: ['ignore', 'pipe', 'pipe'], encoding: 'utf8' });
+  const text = fs.readFileSync(path.join(folder, 'packaged', 'cloudformation-template-update-stack.json'), 'utf8');
+  return JSON.parse(text).Resources;
+}
+
+const packaged = (...params) => serverless('kafkaBrokers=broker.example:9092', ...params);
+
+// refused asserts that packaging fails and prints the given message.
+const refused = (message, packaging) => assert.throws(packaging, ({ stdout, stderr }) => message.test(stdout + stderr));
+
+const ofType = (resources, type) => Object.values(resources).filter((each) => each.Type === type);
+
+test('without optional parameters', () => {
+  const resources = packaged();
+  const { Properties: lambda } = resources.VideosLambdaFunction;
+  // The plugin for serverless offline must not replace the handler in a deployment.
+  assert.equal(lambda.Handler, 'bootstrap');
+  assert.equal(lambda.Runtime, 'provided.al2');
+  assert.deepEqual(lambda.Architectures, ['arm64']);
+  assert.equal(lambda.ReservedConcurrentExecutions, 100);
+  assert.equal(lambda.Layers, undefined);
+  assert.equal(lambda.VpcConfig, undefined);
+  assert.deepEqual(resources.ApiGatewayRestApi.Properties.EndpointConfiguration, { Types: ['REGIONAL'] });
+  for (const [name, off] of [['TLS', 'off'], ['TLS_CA', ''], ['SASL', 'none'], ['SECRET', '']]) {
+    assert.equal(lambda.Environment.Variables[`COUNTER_KAFKA_${name}`], off);
+  }
+  assert.equal(lambda.Environment.Variables.KAFKA_BROKERS, 'broker.example:9092');
+  assert.deepEqual(ofType(resources, 'AWS::IAM::RolePolicy'), []);
+  const [stage] = ofType(resources, 'AWS::ApiGateway::Deployment');
+  assert.equal(stage.Properties.StageName, 'dev');
+  assert.deepEqual(stage.Properties.StageDescription.MethodSettings, [
+    { ResourcePath: '/*', HttpMethod: '*', ThrottlingRateLimit: 4000, ThrottlingBurstLimit: 100 },
+  ]);
+  assert.deepEqual(ofType(resources, 'AWS::ApiGateway::Stage'), []); // a second stage would not be throttled
+});
+
+test('in front of Amazon MSK', () => {
+  const resources = packaged(
+    'runtime=provided.al2023',
+    'burst=50',
+    'kafkaTls=on',
+    'kafkaTlsCaLayer=arn:aws:lambda:eu-central-1:123456789012:layer:ca:1',
+    'kafkaSasl=aws-msk-iam',
+    'mskCluster=arn:aws:kafka:eu-central-1:123456789012:cluster/likes/abc-1',
+    'subnets=subnet-1, subnet-2',
+    'securityGroups=sg-1',
+  );
+  const { Properties: lambda } = resources.VideosLambdaFunction;
+  assert.equal(lambda.Runtime, 'provided.al2023');
+  assert.equal(lambda.Environment.Variables.COUNTER_KAFKA_SASL, 'aws-msk-iam');
+  assert.deepEqual(lambda.Layers, ['arn:aws:lambda:eu-central-1:123456789012:layer:ca:1']);
+  assert.deepEqual(lambda.VpcConfig, { SubnetIds: ['subnet-1', 'subnet-2'], SecurityGroupIds: ['sg-1'] });
+  assert.ok(resources.MayEnterVpc);
+  const topic = 'arn:aws:kafka:eu-central-1:123456789012:topic/likes/abc-1/video_clicks_ingestion';
+  const granted = resources.MayWriteLikes.Properties.PolicyDocument.Statement;
+  assert.deepEqual(
+    granted.find(({ Action }) => Action.includes('kafka-cluster:WriteData')).Resource,
+    topic,
+  );
+  const [stage] = ofType(resources, 'AWS::ApiGateway::Deployment');
+  assert.equal(stage.Properties.StageDescription.MethodSettings[0].ThrottlingBurstLimit, 50);
+});
+
+test('with a password', () => {
+  const secret = 'arn:aws:secretsmanager:eu-central-1:123456789012:secret:x';
+  const key = 'arn:aws:kms:eu-central-1:123456789012:key/y';
+  const resources = packaged('kafkaTls=on', 'kafkaSasl=scram-sha-512', `kafkaSecret=${secret}`, `kafkaSecretKey=${key}`);
+  const { Properties: lambda } = resources.VideosLambdaFunction;
+  assert.equal(lambda.Environment.Variables.COUNTER_KAFKA_SECRET, secret);
+  assert.deepEqual(lambda.Layers, ['{{resolve:ssm:/aws/service/aws-parameters-and-secrets-lambda-extension/arm64/latest}}']);
+  assert.deepEqual(
+    resources.MayReadSecret.Properties.PolicyDocument.Statement.map(({ Action, Resource }) => [...Action, Resource]),
+    [['secretsmanager:GetSecretValue', secret], ['kms:Decrypt', key]],
+  );
+});
+
+test('with a password in the parameters', () => {
+  const { Variables } = packaged('kafkaSasl=plain', 'kafkaUser=api', 'kafkaPassword=p=w').VideosLambdaFunction.Properties.Environment;
+  assert.deepEqual([Variables.COUNTER_KAFKA_USER, Variables.COUNTER_KAFKA_PASSWORD], ['api', 'p=w']);
+});
+
+test('with a prefix', () => {
+  const resources = packaged('prefix=staging.', 'kafkaSasl=aws-msk-iam', 'mskCluster=arn:aws:kafka:eu-central-1:1:cluster/likes/a');
+  assert.equal(resources.VideosLambdaFunction.Properties.Environment.Variables.COUNTER_PREFIX, 'staging.');
+  assert.equal(
+    resources.MayWriteLikes.Properties.PolicyDocument.Statement.at(-1).Resource,
+    'arn:aws:kafka:eu-central-1:1:topic/likes/a/staging.video_clicks_ingestion',
+  );
+  refused(/prefix is "\*"/, () => packaged('prefix=*'));
+});
+
+test('web pages can read the error responses of API Gateway', () => {
+  const answers = ofType(packaged('origins=https://page.example'), 'AWS::ApiGateway::GatewayResponse');
+  assert.deepEqual(answers.map(({ Properties }) => [Properties.ResponseType, Properties.ResponseParameters]), [
+    ['DEFAULT_4XX', { 'gatewayresponse.header.Access-Control-Allow-Origin': "'https://page.example'" }],
+    ['DEFAULT_5XX', { 'gatewayresponse.header.Access-Control-Allow-Origin': "'https://page.example'" }],
+  ]);
+});
+
+test('no reserved concurrency', () => {
+  const { Properties: lambda } = packaged('concurrency=0').VideosLambdaFunction;
+  assert.ok(!('ReservedConcurrentExecutions' in lambda), JSON.stringify(lambda));
+});
+
+test('CORS allows exactly the HTTP methods that each path has', () => {
+  const methods = ofType(packaged(), 'AWS::ApiGateway::Method').map(({ Properties }) => Properties);
+  for (const { ResourceId: path, Integration } of methods.filter(({ HttpMethod }) => HttpMethod === 'OPTIONS')) {
+    const [{ ResponseParameters: headers }] = Integration.IntegrationResponses;
+    const allowed = headers['method.response.header.Access-Control-Allow-Methods'].slice(1, -1).split(',');
+    const exist = methods.filter(({ ResourceId }) => ResourceId.Ref === path.Ref).map(({ HttpMethod }) => HttpMethod);
+    assert.deepEqual(allowed.sort(), exist.sort());
+  }
+});
+
+test('IAM without a cluster is refused', () => refused(/mskCluster is ""/, () => packaged('kafkaSasl=aws-msk-iam')));
+
+test('a function without brokers is refused', () => refused(/without brokers: --param kafkaBrokers=/, () => serverless()));
+
+test('a bootstrap that Lambda could not execute is refused', () => {
+  build(x86_64);
+  assert.deepEqual(packaged('architecture=x86_64').VideosLambdaFunction.Properties.Architectures, ['x86_64']);
+  refused(/for arm64: dist\/videos.zip has a bootstrap for x86_64: make build-lambda ARCH=arm64/, () => packaged());
+  build(arm64);
+  refused(/for x86_64: dist\/videos.zip has a bootstrap for arm64/, () => packaged('architecture=x86_64'));
+  build(arm64, '\xcf\xfa\xed\xfe'); // the magic number of a macOS executable
+  refused(/has a bootstrap for another system/, () => packaged());
+  fs.rmSync(path.join(folder, 'dist', 'videos.zip'));
+  refused(/has no bootstrap/, () => packaged());
+});

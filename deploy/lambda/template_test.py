@@ -1,0 +1,241 @@
+"""Tests what AWS's own translator makes of template.yaml:  scripts/run/sam.sh python deploy/lambda/template_test.py
+
+The translator comes with sam. It leaves the template's conditions for CloudFormation to evaluate. In these tests,
+Stack.value evaluates them instead.
+"""
+
+import contextlib
+import io
+import json
+import logging
+import os
+import pathlib
+import re
+import subprocess
+import tempfile
+import unittest
+
+os.environ.setdefault("AWS_DEFAULT_REGION", "eu-central-1")
+
+logging.disable(logging.CRITICAL)  # the translator logs its own metrics
+
+from samcli.yamlhelper import yaml_parse
+from samtranslator.translator.transform import transform
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+NOTHING = object()  # the value of !Ref AWS::NoValue
+
+
+class NoManagedPolicies:
+    """Replaces the translator's loader of managed policies, which calls AWS.
+
+    This class loads nothing, because the policies that the template needs are built into the translator.
+    """
+
+    def load(self):
+        return {}
+
+
+class Stack:
+    """A stack that the template would create with some parameters."""
+
+    def __init__(self, template=ROOT / "template.yaml", **parameters):
+        source = yaml_parse(pathlib.Path(template).read_text())
+        self.parameters = {name: each["Default"] for name, each in source["Parameters"].items() if "Default" in each}
+        self.parameters |= {"KafkaBrokers": "broker.example:9092", **parameters}
+        # The translator accepts no local folder. So replace the folder with an S3 URL, as "sam package" does.
+        source["Resources"]["VideosFunction"]["Properties"]["CodeUri"] = "s3://bucket/key"
+        with contextlib.redirect_stdout(io.StringIO()):
+            self.template = transform(source, self.parameters, NoManagedPolicies())
+
+    def of_type(self, kind):
+        """Returns the properties of each resource in this stack that has the given type."""
+        return [
+            self.value(each["Properties"])
+            for each in self.template["Resources"].values()
+            if each["Type"] == kind and ("Condition" not in each or self.condition(each["Condition"]))
+        ]
+
+    def function(self):
+        (found,) = self.of_type("AWS::Lambda::Function")
+        return found
+
+    def allowed(self):
+        """Returns a dict that maps actions to resources, for each action that the function's role allows."""
+        (role,) = self.of_type("AWS::IAM::Role")
+        return {
+            action: statement["Resource"]
+            for policy in role["Policies"]
+            for statement in policy["PolicyDocument"]["Statement"]
+            if statement["Effect"] == "Allow"
+            for action in ([statement["Action"]] if isinstance(statement["Action"], str) else statement["Action"])
+        }
+
+    def condition(self, name):
+        return self.value(self.template["Conditions"][name])
+
+    def value(self, node):
+        """Returns a part of the template, with its parameter references, conditions and joins evaluated."""
+        if isinstance(node, list):
+            return [each for each in map(self.value, node) if each is not NOTHING]
+        if not isinstance(node, dict):
+            return node
+        if len(node) == 1:
+            (name, argument), = node.items()
+            if name == "Ref" and argument == "AWS::NoValue":
+                return NOTHING
+            if name == "Ref":
+                return self.parameters.get(argument, f"Ref {argument}")
+            if name == "Fn::If":
+                return self.value(argument[1 if self.condition(argument[0]) else 2])
+            if name == "Fn::Equals":
+                return str(self.value(argument[0])) == str(self.value(argument[1]))
+            if name == "Fn::Not":
+                return not self.value(argument[0])
+            if name == "Fn::Join":
+                parts = self.value(argument[1])
+                return argument[0].join(parts if isinstance(parts, list) else parts.split(","))
+            if name == "Fn::Select":
+                return self.value(argument[1])[int(argument[0])]
+            if name == "Fn::Split":
+                return self.value(argument[1]).split(argument[0])
+            if name == "Fn::Sub":
+                text, more = argument if isinstance(argument, list) else (argument, {})
+                names = self.parameters | self.value(more)
+                return re.sub(r"\$\{(\w+)\}", lambda found: str(names.get(found[1], found[0])), text)
+        resolved = {name: self.value(each) for name, each in node.items()}
+        return {name: each for name, each in resolved.items() if each is not NOTHING}
+
+
+class Template(unittest.TestCase):
+    def test_one_stage_and_it_is_throttled(self):
+        stack = Stack(RequestsPerSecond=700, Burst=30)
+        (stage,) = stack.of_type("AWS::ApiGateway::Stage")
+        self.assertEqual(stage["StageName"], "dev")
+        self.assertEqual(
+            stage["MethodSettings"],
+            [{"HttpMethod": "*", "ResourcePath": "/*", "ThrottlingRateLimit": 700, "ThrottlingBurstLimit": 30}],
+        )
+        for deployment in stack.of_type("AWS::ApiGateway::Deployment"):
+            self.assertNotIn("StageName", deployment, "a deployment with a StageName would create a second stage, without throttling")
+
+    def test_concurrency_can_be_off(self):
+        self.assertEqual(Stack().function()["ReservedConcurrentExecutions"], 100)
+        self.assertEqual(Stack(Concurrency=7).function()["ReservedConcurrentExecutions"], 7)
+        off = Stack(Concurrency=0, Burst=8)
+        self.assertNotIn("ReservedConcurrentExecutions", off.function())
+        self.assertEqual(off.of_type("AWS::ApiGateway::Stage")[0]["MethodSettings"][0]["ThrottlingBurstLimit"], 8)
+
+    def test_errors_of_the_gateway_are_readable_for_pages(self):
+        (api,) = Stack(Origin="https://page.example").of_type("AWS::ApiGateway::RestApi")
+        for kind in ("DEFAULT_4XX", "DEFAULT_5XX"):
+            self.assertEqual(
+                api["Body"]["x-amazon-apigateway-gateway-responses"][kind]["responseParameters"],
+                {"gatewayresponse.header.Access-Control-Allow-Origin": "'https://page.example'"},
+            )
+
+    def test_pages_may_use_the_methods_that_exist(self):
+        (api,) = Stack().of_type("AWS::ApiGateway::RestApi")
+        for path, methods in api["Body"]["paths"].items():
+            answer = methods["options"]["x-amazon-apigateway-integration"]["responses"]["default"]["responseParameters"]
+            allowed = answer["method.response.header.Access-Control-Allow-Methods"].strip("'").split(",")
+            self.assertEqual(sorted(allowed), sorted(method.upper() for method in methods), path)
+
+    def test_brokers_have_no_default(self):
+        template = yaml_parse((ROOT / "template.yaml").read_text())
+        brokers = template["Parameters"]["KafkaBrokers"]
+        self.assertNotIn("Default", brokers)
+        for text, accepted in {"": False, "broker": False, "a:1": True, "a.example:9092,b.example:9092": True, "a:1,": False}.items():
+            self.assertEqual(re.fullmatch(brokers["AllowedPattern"], text) is not None, accepted, text)
+        variables = Stack(KafkaBrokers="a:1,b:2").function()["Environment"]["Variables"]
+        self.assertEqual(variables["KAFKA_BROKERS"], "a:1,b:2")
+
+    def test_the_role_allows_what_the_parameters_need(self):
+        log = {"logs:CreateLogStream": {"Fn::GetAtt": ["Log", "Arn"]}, "logs:PutLogEvents": {"Fn::GetAtt": ["Log", "Arn"]}}
+        self.assertEqual(Stack().allowed(), log)
+        (role,) = Stack().of_type("AWS::IAM::Role")
+        self.assertNotIn("ManagedPolicyArns", role)
+
+        secret, key = "arn:aws:secretsmanager:eu-central-1:123456789012:secret:x", "arn:aws:kms:eu-central-1:123456789012:key/y"
+        self.assertEqual(Stack(KafkaSecret=secret).allowed(), log | {"secretsmanager:GetSecretValue": secret})
+        self.assertEqual(Stack(KafkaSecret=secret, KafkaSecretKey=key).allowed()["kms:Decrypt"], key)
+
+        cluster = "arn:aws:kafka:eu-central-1:123456789012:cluster/likes/abc-1"
+        msk = Stack(KafkaSasl="aws-msk-iam", MskCluster=cluster).allowed()
+        self.assertEqual(msk["kafka-cluster:Connect"], cluster)
+        self.assertEqual(msk["kafka-cluster:WriteData"], cluster.replace(":cluster", ":topic") + "/video_clicks_ingestion")
+        staging = Stack(KafkaSasl="aws-msk-iam", MskCluster=cluster, Prefix="staging.")
+        self.assertEqual(staging.function()["Environment"]["Variables"]["COUNTER_PREFIX"], "staging.")
+        self.assertEqual(staging.allowed()["kafka-cluster:WriteData"].split("/")[-1], "staging.video_clicks_ingestion")
+
+        self.assertIn("ec2:CreateNetworkInterface", Stack(Subnets="subnet-1", SecurityGroups="sg-1").allowed())
+        self.assertIn("xray:PutTraceSegments", Stack(Tracing="on").allowed())
+
+    def test_the_password_is_read_while_running(self):
+        secret = "arn:aws:secretsmanager:eu-central-1:123456789012:secret:x"
+        for architecture, layer in {"arm64": "arm64", "x86_64": "x86"}.items():
+            function = Stack(KafkaSecret=secret, Architecture=architecture).function()
+            self.assertEqual(function["Environment"]["Variables"]["COUNTER_KAFKA_SECRET"], secret)
+            self.assertEqual(function["Layers"], [f"{{{{resolve:ssm:/aws/service/aws-parameters-and-secrets-lambda-extension/{layer}/latest}}}}"])
+        self.assertEqual(Stack().function()["Layers"], [])
+
+    def test_what_costs_money_is_optional(self):
+        optional = {
+            "AWS::WAFv2::WebACL": {"RequestsPerAddress": 1000},
+            "AWS::WAFv2::WebACLAssociation": {"RequestsPerAddress": 1000},
+            "AWS::CloudWatch::Alarm": {"AlarmTopic": "arn:aws:sns:eu-central-1:123456789012:operators"},
+        }
+        for kind, parameters in optional.items():
+            self.assertEqual(Stack().of_type(kind), [], kind)
+            self.assertTrue(Stack(**parameters).of_type(kind), kind)
+        (stage,) = Stack().of_type("AWS::ApiGateway::Stage")
+        self.assertNotIn("AccessLogSetting", stage)
+        self.assertFalse(stage["TracingEnabled"])
+        self.assertEqual(Stack().function()["TracingConfig"], {"Mode": "PassThrough"})
+        (stage,) = Stack(AccessLog="on", Tracing="on").of_type("AWS::ApiGateway::Stage")
+        self.assertEqual(json.loads(stage["AccessLogSetting"]["Format"])["status"], "$context.status")
+        self.assertTrue(stage["TracingEnabled"])
+        self.assertEqual(Stack(Tracing="on").function()["TracingConfig"], {"Mode": "Active"})
+
+    def test_alarms_watch_what_exists(self):
+        alarms = Stack(AlarmTopic="topic").of_type("AWS::CloudWatch::Alarm")
+        (api,) = Stack().of_type("AWS::ApiGateway::RestApi")
+        self.assertEqual(api["Body"]["info"]["title"], "Ref AWS::StackName")
+        watched = {(each["Name"], each["Value"]) for alarm in alarms for each in alarm["Dimensions"]}
+        self.assertEqual(watched, {("ApiName", "Ref AWS::StackName"), ("Stage", "dev"), ("FunctionName", "Ref VideosFunction")})
+        self.assertEqual({tuple(alarm["AlarmActions"]) for alarm in alarms}, {("topic",)})
+
+    def test_what_was_built_deploys_as_no_other_architecture(self):
+        for architecture, versions in {"arm64": "off", "x86_64": "on"}.items():
+            with tempfile.TemporaryDirectory() as folder:
+                command = [ROOT / "scripts/build/lambda.sh", architecture, f"{folder}/videos"]
+                subprocess.run(command, check=True, capture_output=True, env=os.environ | {"VERSIONS": versions})
+                built = pathlib.Path(folder, "videos.yaml")
+                parameters = yaml_parse(built.read_text())["Parameters"]
+                self.assertEqual(parameters["Architecture"]["Default"], architecture)
+                self.assertEqual(parameters["Architecture"]["AllowedValues"], [architecture])
+                self.assertEqual(Stack(built).function()["Architectures"], [architecture])
+                code = yaml_parse(built.read_text())["Resources"]["VideosFunction"]["Properties"]["CodeUri"]
+                self.assertTrue((pathlib.Path(folder) / code / "bootstrap").is_file())
+                if versions == "off":
+                    # There must be no alias. An alias points to a published version, and such a version would keep
+                    # its old settings when a deployment changes only parameters.
+                    self.assertEqual(Stack(built).of_type("AWS::Lambda::Alias"), [])
+                    self.assertNotIn("GradualDeployment", parameters)
+                else:
+                    self.assertFalse("Sha256: newest" in built.read_text(), "SAM would not publish a second build")
+                    self.check_versions(built)
+
+    def check_versions(self, built):
+        self.assertEqual(Stack(built).of_type("AWS::CodeDeploy::DeploymentGroup"), [])
+        stack = Stack(built, GradualDeployment="true", ProvisionedConcurrency=5, AlarmTopic="topic")
+        (alias,) = stack.of_type("AWS::Lambda::Alias")
+        self.assertEqual(alias["ProvisionedConcurrencyConfig"], {"ProvisionedConcurrentExecutions": 5})
+        (group,) = stack.of_type("AWS::CodeDeploy::DeploymentGroup")
+        self.assertEqual(group["AlarmConfiguration"]["Alarms"], [{"Name": "Ref Refused"}, {"Name": "Ref Failed"}])
+        (group,) = Stack(built, GradualDeployment="true").of_type("AWS::CodeDeploy::DeploymentGroup")
+        self.assertFalse(group["AlarmConfiguration"], "CodeDeploy refuses alarms without a name")
+
+
+if __name__ == "__main__":
+    unittest.main()

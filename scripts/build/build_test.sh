@@ -1,0 +1,137 @@
+#!/usr/bin/env bash
+# Tests the output of make, and the scripts that configure the build for a machine:  scripts/build/build_test.sh
+unset MAKEFLAGS MFLAGS MAKELEVEL # if these were inherited from make check, each make below would print its folder
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+. scripts/lib/process.sh
+. scripts/lib/rocksdb.sh
+. scripts/lib/testing.sh
+
+test_each_rocksdb_has_its_binding() {
+  local case row
+  for case in 7.8.3=v1.7.15 7.10.2=v1.7.15 8.9.1=v1.8.12 8.11.4=v1.8.12 9.8.4=v1.9.8 9.10.0=v1.9.8 10.1.3=v1.10.0 \
+    10.4.2=v1.10.2 10.9.1=v1.10.7 10.10.1=v1.10.7 5.18.3=none 6.11.4=none 7.7.3=none 8.1.1=none 9.1.0=none 11.1.2=none; do
+    row=$(rocksdb_row "${case%=*}") || row="- none"
+    want "binding of RocksDB ${case%=*}" "$(cut -d ' ' -f 2 <<<"$row")" "${case#*=}"
+  done
+}
+
+# For each Go binding of RocksDB, the generated go.mod and go.sum differ from the committed files only in the
+# binding's version. The generated files are complete, and their checksums match the fetched modules.
+test_each_binding_builds_from_its_own_go_mod() {
+  local row tag
+  want "the binding in go.mod" "$(rocksdb_row 7.8 | cut -d ' ' -f 2)" "$(rocksdb_in_go_mod)"
+  while read -r row; do
+    tag=$(cut -d ' ' -f 2 <<<"$row")
+    rocksdb_modfile "$row" "$tmp/$tag"
+    want "changes in go.mod other than the binding $tag" "$(diff <(grep -v grocksdb go.mod) <(grep -v grocksdb "$tmp/$tag/go.mod"))" ""
+    want "changes in go.sum other than the binding $tag" "$(diff <(grep -v grocksdb go.sum) <(grep -v grocksdb "$tmp/$tag/go.sum"))" ""
+    [ "$tag" != "$(rocksdb_in_go_mod)" ] || want "go.sum of $tag" "$(diff go.sum "$tmp/$tag/go.sum")" ""
+    want "binding used by the go.mod for $tag" "$(go list -mod=readonly -modfile="$tmp/$tag/go.mod" -deps \
+      -f '{{with .Module}}{{if eq .Path "github.com/linxGnu/grocksdb"}}{{.Version}}{{end}}{{end}}' ./processor/state 2>&1 | grep -v '^go: downloading' | sort -u | tr -d '\n')" "$tag"
+  done < <(grep '^[0-9]' $rocksdb_table)
+}
+
+# compilers VERSION installs fake C and C++ compilers. They pretend to find that version of RocksDB, and compile nothing.
+compilers() {
+  # shellcheck disable=SC2016 # the generated script expands the variables
+  printf '#!/bin/sh\ncase "$*" in *-lrocksdb*) cat >/dev/null ;; *) echo "no such thing" >&2; exit 1 ;; esac\n' >"$dir/bin/gcc"
+  printf '#!/bin/sh\ncat >/dev/null\necho "%s"\n' "$1" >"$dir/bin/g++"
+  chmod +x "$dir/bin/gcc" "$dir/bin/g++"
+}
+
+# decide [NAME=VALUE…] prints the output of deps.sh on one line, and then the store that deps.sh chose.
+decide() {
+  (cd "$dir" && env -u CC -u CXX -u CGO_CFLAGS -u CGO_LDFLAGS -u CGO_ENABLED -u GOFLAGS -u STORE PATH="$dir/bin" "$@" scripts/build/deps.sh 2>&1) |
+    tr '\n' ' ' || true
+  grep '^store=' "$dir/dist/.store" 2>/dev/null || true
+}
+
+test_without_a_compiler_state_is_in_memory() {
+  machine bare
+  want "no compiler" "$(decide STORE=auto)" "building without RocksDB: *compiler is missing*store=memory"
+  want "no compiler: a second run prints nothing" "$(decide STORE=auto)" "store=memory"
+  want "STORE=memory without a compiler" "$(decide STORE=memory)" "no RocksDB, since STORE=memory is set: *store=memory"
+  want "STORE=rocksdb without a compiler" "$(decide STORE=rocksdb)" "STORE=rocksdb: *compiler is missing: install *"
+  want "an unknown store" "$(decide STORE=disk)" "STORE=disk: expected auto, rocksdb or memory *"
+}
+
+test_a_rocksdb_without_binding_is_not_used() {
+  machine old
+  compilers 6.11.4
+  want "RocksDB 6.11" "$(decide STORE=auto)" "building without RocksDB: RocksDB is 6.11.4, but there are Go bindings only for 7.8+*store=memory"
+  want "STORE=rocksdb with RocksDB 6.11" "$(decide STORE=rocksdb)" "STORE=rocksdb: RocksDB is 6.11.4*"
+  want "no cgo" "$(decide STORE=auto CGO_ENABLED=0)" "building without RocksDB: CGO_ENABLED is 0*store=memory"
+}
+
+# apt-cache prints in the user's language, so deps.sh has to set the locale before it parses the output.
+test_in_german_apt_is_understood() {
+  local tool
+  machine german
+  for tool in dpkg apt-get; do ln -s "$(type -P true)" "$dir/bin/$tool"; done
+  rm "$dir/bin/id"
+  printf '#!/bin/sh\necho 0\n' >"$dir/bin/id" # root may install packages
+  # shellcheck disable=SC2016 # the generated script expands the variables
+  printf '#!/bin/sh\n[ "$LC_ALL" = C ] && echo "  Candidate: 6.11.4-3" || echo "  Installationskandidat: 6.11.4-3"\n' >"$dir/bin/apt-cache"
+  chmod +x "$dir/bin/id" "$dir/bin/apt-cache"
+  want "a German apt-cache offers 6.11" "$(decide STORE=auto LC_ALL=)" "*: this Linux release has RocksDB 6.11.4, but there are Go bindings only for 7.8+*"
+}
+
+# A newer RocksDB may lack functions that the Go binding calls. So whenever the installed RocksDB changes, deps.sh
+# checks that the binding links with it.
+test_a_binding_that_does_not_link_is_not_used() {
+  machine new
+  decide STORE=auto >/dev/null
+  compilers 9.10.0
+  want "RocksDB 9.10" "$(decide STORE=auto)" "*no such thing*grocksdb v1.9.8, does not link with RocksDB 9.10.0*store=memory"
+  want "go.mod of 9.10" "$(grep grocksdb "$dir/dist/go.mod")" "*grocksdb v1.9.8"
+  want "RocksDB 9.10: a second run prints nothing" "$(decide STORE=auto)" "store=memory"
+}
+
+test_a_missing_linter_is_an_error() {
+  machine unlinted
+  want "no shellcheck" "$(PATH="$dir/bin" "$dir/scripts/build/deps.sh" shellcheck 2>&1 || say refused)" "shellcheck is missing: install it*refused"
+}
+
+# go.sh runs the go command with the store and the binding that deps.sh chose, from any folder.
+test_go_runs_as_decided() {
+  machine go
+  printf 'asked=auto\nstore=rocksdb\nmodfile=dist/go.mod\n' >"$dir/dist/.store"
+  rocksdb_modfile "$(rocksdb_row 9.10)" "$dir/dist"
+  mkdir "$dir/sub"
+  want "the binding, seen in a subfolder" "$(cd "$dir/sub" && ../scripts/build/go.sh go list -m -f '{{.Version}}' github.com/linxGnu/grocksdb 2>&1)" v1.9.8
+  want "cgo for RocksDB" "$("$dir/scripts/build/go.sh" go env CGO_ENABLED)" 1
+  printf 'asked=memory\nstore=memory\n' >"$dir/dist/.store"
+  want "no cgo for memory" "$("$dir/scripts/build/go.sh" go env CGO_ENABLED)" 0
+}
+
+test_progress_keeps_errors_and_the_status() {
+  local out status=0
+  out=$(scripts/build/progress.sh building bash -c 'echo internal/cpu; echo "# a/b" >&2; echo "x.go:1: wrong" >&2; exit 3' 2>&1) || status=$?
+  want "status" $status 3
+  want "output of a failed build" "$out" $'# a/b\nx.go:1: wrong'
+  want "a long build" "$(scripts/build/progress.sh building seq -f 'package%g' 30 2>&1)" $'building\n*30 packages compiled in * s'
+}
+
+# "make help" lists every target of the Makefile once. The test skips targets that are aliases.
+test_help_lists_each_target_once() {
+  local target listed
+  listed=$(make --no-print-directory help)
+  # shellcheck disable=SC2013 # the loop is meant to read words, not lines
+  for target in $(sed -n 's/^\.PHONY: //p' Makefile); do
+    case $target in start-producer | stop-producer) continue ;; esac
+    want "make help lists $target" "$(grep -c "^  make $target " <<<"$listed")" 1
+  done
+  want "targets without .PHONY" "$(grep -o '^[a-z-]*:' Makefile | tr -d : | sort |
+    comm -23 - <(sed -n 's/^\.PHONY: //p' Makefile | tr ' ' '\n' | sort) | tr '\n' ' ')" ""
+  want "the first targets in make help" "$(sed -n 's/^  make \([a-z]*\) .*/\1/p' <<<"$listed" | sed -n 1,5p | tr '\n' ' ')" "run demo like test install "
+  want "start-producer is an alias of start-api" "$(make -n start-producer RUNNER=host)" "*start.sh api*"
+}
+
+test_a_mistyped_target_gets_a_hint() {
+  want "strat-kafka" "$(make strat-kafka 2>&1)" "there is no target strat-kafka: did you mean make start-kafka?*"
+  want "rnu" "$(make rnu 2>&1)" "*did you mean make run?*"
+  want "xyzzy" "$(make xyzzy 2>&1)" "there is no target xyzzy (make without arguments lists the targets)*"
+}
+
+run_tests

@@ -1,0 +1,163 @@
+#!/usr/bin/env bash
+# Provides what a build needs: Go, a C and C++ toolchain, and RocksDB's library. On Debian and Ubuntu,
+# the script installs a missing toolchain or library if this user may install packages. Without a suitable
+# RocksDB, the programs are built without cgo and keep their state in memory. The script then prints the reason.
+#
+#   scripts/build/deps.sh go       only Go, which is enough for the API and the gateway
+#   scripts/build/deps.sh          all that a build needs; writes what it found to dist/.store (the stamp), for scripts/build/go.sh
+#   scripts/build/deps.sh anew     like the previous line, but checks everything again even if dist/.store is up to date
+#   scripts/build/deps.sh clients  Node.js and Python, for third-party Socket.IO clients
+#   scripts/build/deps.sh python   Python with venv and pip
+#   scripts/build/deps.sh shellcheck
+#
+#   STORE  auto (default): RocksDB, or memory if it is unavailable
+#          rocksdb: RocksDB, or fail
+#          memory: nothing but Go is needed; state is read from Kafka again at each start
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+. scripts/lib/process.sh
+. scripts/lib/apt.sh
+. scripts/lib/rocksdb.sh
+
+go_needed=$(sed -n 's/^go \([0-9]*\.[0-9]*\).*/\1/p' go.mod)
+packages="g++ librocksdb-dev"
+stamp=dist/.store
+
+# need_go checks for Go. An older go command is enough if it can fetch the version that go.mod names.
+# Go 1.21 and newer can do that, unless GOTOOLCHAIN=local is set. The go command prints what it fetches.
+need_go() {
+  local where=https://go.dev/doc/install found
+  command -v go >/dev/null || die "Go is missing: install Go $go_needed or newer, $where"
+  found=$(cd / && go version | sed -n 's/^go version go\([0-9]*\.[0-9]*\).*/\1/p')
+  at_least "${found:-0.0}" && return
+  case $(cd / && go env GOTOOLCHAIN) in
+    auto | *+auto) go version >/dev/null && return ;;
+  esac
+  die "Go $found is too old: install Go $go_needed or newer, $where"
+}
+
+# at_least VERSION reports whether VERSION is $go_needed or newer.
+at_least() {
+  local major=${1%%.*} minor=${1#*.}
+  ((major > ${go_needed%%.*} || (major == ${go_needed%%.*} && minor >= ${go_needed#*.})))
+}
+
+# find_rocksdb finds the RocksDB library, or installs the library where possible. It sets $found to
+# the version, and $row to the version's row in the table of Go bindings. If it fails, it sets $why to the
+# reason, and $remedy to what to do.
+find_rocksdb() {
+  local offered
+  why="" remedy="install a C++ compiler and RocksDB $(rocksdb_versions) with its headers (CGO_CFLAGS and CGO_LDFLAGS name its folders), and the zstd, lz4, zlib and snappy libraries"
+  if ! rocksdb_links; then
+    is_debian || { why="RocksDB's library or a C++ compiler is missing"; return 1; }
+    remedy="apt-get install $packages"
+    become_root || { why="RocksDB's library or a C++ compiler is missing, and only root can install software"; return 1; }
+    # Check which version apt offers before installing: a RocksDB without a binding would be of no use.
+    apt_update || { why="apt-get update failed (see above)"; return 1; }
+    offered=$(LC_ALL=C apt-cache policy librocksdb-dev | sed -n 's/.*Candidate: \([0-9][0-9.]*\).*/\1/p')
+    [ -n "$offered" ] || { why="this Linux release has no librocksdb-dev"; return 1; }
+    rocksdb_row "$offered" >/dev/null || {
+      why="this Linux release has RocksDB $offered, but there are Go bindings only for $(rocksdb_versions)"
+      remedy="install one of those from source, and name it with CGO_CFLAGS and CGO_LDFLAGS"
+      return 1
+    }
+    # shellcheck disable=SC2086 # $packages must be split into words
+    apt_install $packages || { why="apt-get could not install $packages (see above)"; return 1; }
+    rocksdb_links || {
+      why="a program does not link with RocksDB $offered"
+      remedy="install what this command reports as missing: echo 'int main(void) { return 0; }' | cc -xc - -o /dev/null $rocksdb_libraries"
+      return 1
+    }
+  fi
+  found=$(rocksdb_found) || { why="RocksDB's headers or a C++ compiler are missing"; return 1; }
+  row=$(rocksdb_row "$found") || { why="RocksDB is $found, but there are Go bindings only for $(rocksdb_versions)"; return 1; }
+}
+
+# use_rocksdb finds RocksDB, writes the stamp, and checks that a Go program links with RocksDB. On
+# failure, it sets $why and $remedy, as find_rocksdb does.
+use_rocksdb() {
+  local tag modfile=""
+  [ -z "$no_cgo" ] || { why="CGO_ENABLED is 0" remedy="unset it"; return 1; }
+  [ "$(uname -s)" = Linux ] || [ "$store" = rocksdb ] || { why="by default, the build looks for RocksDB only on Linux" remedy="set STORE=rocksdb to look for it here, too"; return 1; }
+  find_rocksdb || return 1
+  tag=$(cut -d ' ' -f 2 <<<"$row")
+  if [ "$tag" != "$(rocksdb_in_go_mod)" ]; then
+    modfile=dist/go.mod
+    rocksdb_modfile "$row" dist
+  fi
+  write_stamp store=rocksdb "rocksdb=$found" "grocksdb=$tag" "modfile=$modfile"
+  rocksdb_fits || {
+    rm -f $stamp
+    why="the Go binding, grocksdb $tag, does not link with RocksDB $found (see above)"
+    remedy="install RocksDB $(rocksdb_versions)"
+    return 1
+  }
+  say "RocksDB $found${modfile:+ (grocksdb $tag)}, $(go env GOVERSION)"
+}
+
+# The function "asked" prints the settings that the stamp depends on: STORE, and the cgo and compiler settings.
+asked() { printf '%s' "asked=$store ${no_cgo:+no cgo} ${CC:-} ${CXX:-} ${CGO_CFLAGS:-} ${CGO_LDFLAGS:-}" | tr '\n' ' '; }
+
+# write_stamp NAME=VALUE…
+write_stamp() {
+  mkdir -p dist
+  { asked; printf '\n'; printf '%s\n' "$@"; } >$stamp.new
+  mv $stamp.new $stamp
+}
+
+# up_to_date reports whether the stamp is still valid. The stamp is valid if the settings, the files listed
+# below and the installed RocksDB are all unchanged. With STORE=memory, the installed RocksDB is ignored.
+up_to_date() {
+  local file
+  [ "$(sed -n 1p $stamp 2>/dev/null)" = "$(asked)" ] || return 1
+  for file in go.mod go.sum $rocksdb_table scripts/build/deps.sh scripts/lib/rocksdb.sh; do
+    [ ! "$file" -nt $stamp ] || return 1
+  done
+  [ "$store" = memory ] || grep -qx "rocksdb=$(rocksdb_found || true)" $stamp
+}
+
+# need_store decides where state is kept, and writes the stamp.
+need_store() {
+  case $store in
+    memory)
+      say "no RocksDB, since STORE=memory is set: state is kept in memory, and read from Kafka again at each start"
+      write_stamp store=memory
+      return
+      ;;
+    auto | rocksdb) ;;
+    *) die "STORE=$store: expected auto, rocksdb or memory" ;;
+  esac
+  use_rocksdb && return
+  [ "$store" = auto ] || die "STORE=rocksdb: $why: $remedy"
+  say "building without RocksDB: $why. State is kept in memory, and read from Kafka again at each start. For RocksDB: $remedy; then make deps"
+  write_stamp store=memory "rocksdb=$(rocksdb_found || true)"
+}
+
+need_clients() {
+  { command -v node && command -v npm && python3 -c 'import ensurepip, venv'; } >/dev/null 2>&1 && return
+  is_debian || die "Node.js 18 or newer with npm, or Python 3 with venv and pip, is missing"
+  become_root || die "Node.js or Python's venv is missing, and only root can install software: apt-get install nodejs npm python3-venv"
+  apt_update || die "apt-get update failed: see above"
+  apt_install nodejs npm python3-venv || die "apt-get could not install nodejs npm python3-venv: see above"
+}
+
+# need_package PACKAGE COMMAND… installs a Debian package unless the command succeeds.
+need_package() {
+  "${@:2}" >/dev/null 2>&1 && return
+  is_debian || die "$1 is missing: install it with this system's package manager"
+  become_root || die "$1 is missing, and only root can install software: apt-get install $1"
+  apt_update || die "apt-get update failed: see above"
+  apt_install "$1" || die "apt-get could not install $1: see above"
+}
+
+need_go
+case ${1:-} in
+  go) exit 0 ;;
+  clients) need_clients; exit 0 ;;
+  python) need_package python3-venv python3 -c 'import ensurepip, venv'; exit 0 ;;
+  shellcheck) need_package shellcheck shellcheck --version; exit 0 ;;
+  anew) rm -f $stamp ;;
+esac
+store=${STORE:-auto} no_cgo=""
+[ "${CGO_ENABLED:-}" != 0 ] || no_cgo=1
+up_to_date || need_store

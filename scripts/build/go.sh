@@ -1,0 +1,24 @@
+#!/usr/bin/env bash
+# Runs the go command, or a script that calls it, with the settings to compile for this machine's RocksDB:
+#   scripts/build/go.sh COMMAND…
+# scripts/build/deps.sh looks for RocksDB, and writes its result to dist/.store. This script reads that file.
+# There are three cases:
+#   - The version of grocksdb in go.mod fits the installed RocksDB.
+#   - Another version of grocksdb is needed, and the go command selects it with -modfile.
+#   - State is kept in memory, and cgo is not needed.
+set -euo pipefail
+root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
+
+[ -e "$root/dist/.store" ] || "$root/scripts/build/deps.sh"
+while IFS='=' read -r name value; do
+  case $name=$value in
+    store=memory) export CGO_ENABLED=0 ;;
+    store=rocksdb) export CGO_ENABLED=1 ;;
+    # go test runs in each package's folder, so the path is absolute. It is quoted because it may have spaces.
+    modfile=?*)
+      GOFLAGS="$(go env GOFLAGS) '-modfile=$root/$value'"
+      export GOFLAGS
+      ;;
+  esac
+done <"$root/dist/.store"
+exec "$@"

@@ -1,0 +1,57 @@
+#!/usr/bin/env bash
+# Builds, checks and tests the web page. The script installs Node.js if it is missing or too old.
+# It installs the page's packages if the lock file has changed.
+#
+#   scripts/build/web.sh start    starts the development server, which expects a gateway at http://localhost:8000
+#   scripts/build/web.sh build    rebuilds web/dist, which is committed
+#   scripts/build/web.sh check    fails if web/dist differs from a fresh build
+#   scripts/build/web.sh test     runs the unit tests, then tests the page in Chromium against the real programs in dist/
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+. scripts/lib/process.sh
+. scripts/lib/apt.sh
+. scripts/lib/node.sh
+
+# tool NAME [ARGUMENT…] runs one of the page's build tools.
+tool() {
+  local -A at=([tsc]=typescript/bin/tsc [vite]=vite/bin/vite.js [vitest]=vitest/vitest.mjs)
+  "$node" "node_modules/${at[$1]}" "${@:2}"
+}
+
+need_chromium() {
+  [ -z "${CHROMIUM:-}" ] || return 0
+  [ ! -x /usr/bin/chromium ] || return 0
+  is_debian || die "Chromium is missing: name one with CHROMIUM=/path/to/chromium"
+  become_root || die "Chromium is missing, and only root can install software: apt-get install chromium"
+  apt_update || die "apt-get update failed: see above"
+  apt_install chromium || die "apt-get could not install chromium: see above"
+}
+
+build() {
+  tool tsc --noEmit
+  tool vite build --logLevel warn --emptyOutDir --outDir "$1"
+  tool vite build --logLevel warn --config vite.client.config.ts --outDir "$1"
+}
+
+# check builds into a separate folder, so that web/dist stays as committed.
+check() {
+  build ../dist/web
+  diff -rq dist ../dist/web || die "web/dist differs from a fresh build: make build-web, and commit web/dist"
+  say "web/dist equals a fresh build"
+}
+
+need_node
+cd web
+need_packages "the packages that build the page (110 MB in web/node_modules)"
+case ${1:-} in
+  start) tool vite ;;
+  build) build dist ;;
+  check) check ;;
+  test)
+    need_chromium
+    tool tsc --noEmit
+    tool vitest run
+    tool vitest run --config vitest.browser.config.ts
+    ;;
+  *) die "usage: scripts/build/web.sh start | build | check | test" ;;
+esac

@@ -1,0 +1,125 @@
+#!/usr/bin/env bash
+# Runs what scripts/release/release.sh has built for Linux:  scripts/release/test-release.sh v1.2.3
+# A release has programs for amd64 and arm64. Programs that this machine cannot run natively run in an emulator.
+# For both architectures, the script checks that
+#   - each program and the Lambda function print the version
+#   - skopeo can read each image, and the program in the image is identical to the program in the release's archive
+#   - standalone counts likes in an empty environment, and has the same total after kill -9 and a restart
+#   - each image starts, with its own user, environment and entry point, and the image of standalone counts a like.
+#     This check needs root, since chroot stands in for a container engine
+# The script installs qemu-user-static, skopeo, curl and unzip if they are missing.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+. scripts/lib/process.sh
+. scripts/lib/apt.sh
+
+version=${1:-}
+release=$PWD/dist/release/$version
+[ -e "$release/SHA256SUMS" ] || die "there is no release $version: make release test-release VERSION=v1.2.3"
+if ! type -P qemu-aarch64-static skopeo curl unzip >/dev/null; then
+  is_debian && become_root || die "qemu-user-static, skopeo, curl and unzip are needed: install them"
+  apt_update
+  apt_install qemu-user-static skopeo curl unzip
+fi
+RUN=$(mktemp -d)
+trap 'process_stop standalone 0 >/dev/null; rm -rf "$RUN"' EXIT
+patience=120 # seconds
+since=$(date -u +%FT%TZ) # has_finals asks for all windows since this time, not only for the last 60 windows
+
+# eventually WHAT COMMAND… waits until a command succeeds.
+eventually() {
+  local what=$1 end=$((SECONDS + patience))
+  shift
+  until "$@"; do
+    process_pid standalone >/dev/null && ((SECONDS < end)) || { tail -20 "$RUN/standalone.log" >&2; die "standalone ended, or time ran out, before this was true: $what"; }
+    sleep 0.2
+  done
+}
+
+# start_standalone COMMAND… starts the program on free ports, and sets api and page to its addresses. The command may
+# begin with assignments of the form NAME=value, which env applies.
+start_standalone() {
+  process_start standalone env -i COUNTER_{API,GATEWAY,ADMIN,KAFKA}_ADDR=127.0.0.1:0 COUNTER_PANE=1s COUNTER_LOG_FORMAT=json "$@"
+  eventually "standalone is ready" grep -qs '"msg":"ready"' "$RUN/standalone.log"
+  api=$(sed -n 's/.*"msg":"starting".*"api":"\([^"]*\)".*/\1/p' "$RUN/standalone.log")
+  page=$(sed -n 's/.*"msg":"ready".*"open":"\([^"]*\)".*/\1/p' "$RUN/standalone.log")
+}
+
+like() { curl -fsS -o /dev/null --retry 10 -X POST -H "Idempotency-Key: \"$1\"" "$api/videos/cat/likes"; }
+has_total() { [[ $(curl -s "${page%/}/videos/cat/likes") == *"\"total\":$1,"* ]]; }
+has_finals() { # reports whether the final counts add up to $1
+  curl -s "${page%/}/videos/cat/likes/history?window=1min&format=csv&from=$since" | awk -F , -v want="$1" '
+    NR == 1 { for (i = 1; i <= NF; i++) if ($i == "count") column = i }
+    NR > 1 { sum += $column }
+    END { exit sum != want }'
+}
+
+# prints_version PROGRAM ends the test if the program does not print the release's version.
+prints_version() {
+  [[ $("${emulator[@]}" "$1" --version) == *"$version"* ]] || die "$1 --version does not print $version"
+}
+
+# check_image PROGRAM unpacks an image, and checks its files.
+check_image() {
+  local copy=$RUN/image-$architecture-$1 blob
+  skopeo copy --quiet --insecure-policy --override-arch "$architecture" "oci-archive:$release/image-$version-$1.tar" "dir:$copy"
+  mkdir "$copy/root"
+  for blob in "$copy"/*; do
+    ! gzip -t "$blob" 2>/dev/null || tar -xzf "$blob" -C "$copy/root"
+  done
+  cmp "$copy/root/usr/local/bin/$1" "$folder/$1"
+  [ -x "$copy/root/usr/local/bin/$1" ] && [ -s "$copy/root/etc/ssl/certs/ca-certificates.crt" ] || die "the image of $1 is incomplete"
+}
+
+# start_image PROGRAM runs the program from the image that check_image has unpacked.
+start_image() {
+  local root=$RUN/image-$architecture-$1/root config variables command
+  config=(skopeo inspect --override-arch "$architecture" --config "oci-archive:$release/image-$version-$1.tar" --format)
+  read -ra variables <<<"$("${config[@]}" '{{range .Config.Env}}{{.}} {{end}}' | sed 's/COUNTER_ADMIN_ADDR=[^ ]*//')"
+  command=("$(type -P chroot)" "--userspec=$("${config[@]}" '{{.Config.User}}')" "$root")
+  if [ -n "${emulator:-}" ]; then
+    cp "${emulator[0]}" "$root/emulator"
+    command+=(/emulator "/usr/local/bin/$1")
+  else
+    command+=("$("${config[@]}" '{{index .Config.Entrypoint 0}}')")
+  fi
+  [[ $(env -i "${variables[@]}" "${command[@]}" --version) == *"$version"* ]] || die "the image of $1 does not print $version"
+  [ "$1" = standalone ] || return 0
+  start_standalone "${variables[@]}" "${command[@]}"
+  like 1
+  eventually "the image has counted a like" has_finals 1
+  process_stop standalone 30 >/dev/null
+  say "linux/$architecture: the image of standalone has counted a like"
+}
+
+(cd "$release" && sha256sum --check --quiet SHA256SUMS)
+for pair in amd64:x86_64 arm64:aarch64; do
+  architecture=${pair%:*} emulator=()
+  [ "${pair#*:}" = "$(uname -m)" ] || emulator=("$(type -P "qemu-${pair#*:}-static")")
+  folder=$RUN/distributed-counter-$version-linux-$architecture
+  tar -xzf "$release/${folder##*/}.tar.gz" -C "$RUN"
+  for program in functions gateway counter processor standalone; do
+    prints_version "$folder/$program"
+    check_image $program
+    if [ "$(id -u)" = 0 ]; then start_image $program; else say "not tried: starting the image of $program, because that needs root privileges"; fi
+  done
+  unzip -q "$release/lambda-$version-${architecture/amd64/x86_64}.zip" -d "$folder"
+  prints_version "$folder/bootstrap"
+
+  standalone=("COUNTER_DATA_DIR=$RUN/data-$architecture" "${emulator[@]}" "$folder/standalone")
+  start_standalone "${standalone[@]}"
+  for key in 1 2 3; do like $key; done
+  eventually "three likes are in final counts" has_finals 3
+  like 4
+  kill -KILL "$(process_pid standalone)"
+  wait 2>/dev/null
+  start_standalone "${standalone[@]}"
+  for key in 4 5; do like $key; done
+  eventually "five likes are in final counts" has_finals 5
+  eventually "the total is 5" has_total 5
+  if grep -q '^The programs for Linux keep state in RocksDB' "$release/notes.md"; then
+    [ -n "$(find "$RUN/data-$architecture" -name 'OPTIONS-*')" ] || die "standalone has no store in RocksDB"
+  fi
+  process_stop standalone 30 >/dev/null
+  say "linux/$architecture${emulator:+, emulated}: all programs run, and likes are counted once despite kill -9"
+done

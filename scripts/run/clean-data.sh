@@ -1,0 +1,49 @@
+#!/usr/bin/env bash
+# Removes all state: data/, and the containers and volumes of the compose project. The script removes nothing
+# while a program is using the state.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+. scripts/lib/process.sh
+. scripts/lib/fleet.sh
+
+RUN=data/run
+for file in data/run/*.pid; do
+  name=${file##*/}
+  ! process_pid "${name%.pid}" >/dev/null || die "${name%.pid} is running: stop it with make stop-gateway stop-processor stop-api stop-kafka"
+done
+for file in data/*/kafka.pid; do
+  RUN=${file%/*}
+  ! process_pid kafka >/dev/null || die "Kafka is running with its data in $RUN: stop it with make stop-kafka, or wait until the measurement ends"
+done
+for project in "${fleets[@]}"; do
+  [ -z "$(fleet_containers "$project")" ] ||
+    die "containers of $project are running: stop them with make stop-gateway stop-processor stop-api stop-kafka, or docker compose -p $project stop"
+done
+kafka=${COUNTER_KAFKA_ADDR:-localhost:9094}
+! tcp_answers 127.0.0.1 "${kafka##*:}" || die "something serves Kafka at $kafka; perhaps the command make run is using this data: stop it first"
+
+gone=()
+# remove KIND FLAG… removes the containers, volumes or networks of $project, by running "docker KIND rm FLAG…".
+remove() {
+  local kind=$1 ids
+  shift
+  mapfile -t ids < <(docker "$kind" ls --quiet ${all:+--all} --filter "label=com.docker.compose.project=$project")
+  [ ${#ids[@]} -gt 0 ] || return 0
+  docker "$kind" rm "$@" "${ids[@]}" >/dev/null
+  gone+=("${#ids[@]} ${kind}s of $project")
+}
+if has_docker; then
+  for project in "${fleets[@]}"; do
+    all=1 remove container --volumes
+    remove volume
+    remove network
+  done
+elif command -v docker >/dev/null; then
+  say "no Docker engine answers: if containers were started, their volumes are still there"
+fi
+if [ -e data ]; then
+  rm -rf data
+  gone=(data/ "${gone[@]}")
+fi
+list=${gone[*]/%/,}
+say "${list:+removed }${list:-there was no state to remove,}" | sed 's/,$//'

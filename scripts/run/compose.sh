@@ -1,0 +1,28 @@
+#!/usr/bin/env bash
+# Runs docker compose as make does:  scripts/run/compose.sh ARGUMENT…
+#
+#   BROKERS     1 (docker-compose.yml) or 3 (deploy/docker/three.yml); by default, as many as the running fleet has
+#
+# The script sets variables that a compose file cannot compute: the version and commit of the images, and whether
+# somebody has created the network main-net by hand. Compose must use such a network as it is, and never remove it.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+. scripts/lib/fleet.sh
+
+network=${NETWORK:-main-net}
+project=$(fleet_project)
+file=$(fleet_file "$project")
+
+# Compose labels each network that it creates. So a network without the label was created by hand.
+if label=$(docker network inspect --format '{{index .Labels "com.docker.compose.network"}}' "$network" 2>/dev/null); then
+  [ "$label" = main-net ] || export NETWORK_IS_MINE=true
+fi
+
+# In a git repository, the version and commit come from git.
+if git rev-parse --git-dir >/dev/null 2>&1; then
+  VERSION=${VERSION:-$(git describe --tags --always --dirty)}
+  COMMIT=${COMMIT:-$(git rev-parse HEAD)}
+  export VERSION COMMIT
+fi
+
+exec docker compose --project-name "$project" --file "$file" "$@"

@@ -1,0 +1,25 @@
+#!/usr/bin/env bash
+# Runs everything in one process, until Ctrl-C:
+#   scripts/run/run.sh        with the current settings
+#   scripts/run/run.sh demo   with short windows: a "minute" lasts two seconds, so a "10min" window closes every
+#                        20 seconds. The demo generates likes. Each start deletes the state of the previous demo
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+. scripts/lib/process.sh
+
+# Refuse to start if the broker's port is in use, since this script may be running already. Check this first, because a
+# second demo would otherwise delete the data of the running demo.
+kafka=${COUNTER_KAFKA_ADDR:-localhost:9094}
+if tcp_answers 127.0.0.1 "${kafka##*:}"; then
+  die "$kafka is in use: is another make run going, or did you start make demo or make start-kafka? Stop that first, or set COUNTER_KAFKA_ADDR to another address"
+fi
+case ${1:-} in
+  "") ;;
+  demo)
+    export COUNTER_DATA_DIR=data/demo COUNTER_PANE=2s COUNTER_GRACE=1s COUNTER_IDLE_AFTER=500ms
+    export COUNTER_API_DEADLINE=800ms MODE=dev COUNTER_DEV_INTERVAL=100ms
+    rm -rf "$COUNTER_DATA_DIR"
+    ;;
+  *) die "usage: scripts/run/run.sh [demo]" ;;
+esac
+exec dist/standalone

@@ -1,0 +1,71 @@
+#!/usr/bin/env bash
+# Runs the Lambda with "sam local start-api", in AWS's containers, until Ctrl-C:
+#   scripts/run/sam.sh [FLAG…]    passes the flags to sam local start-api
+#   scripts/run/sam.sh check      checks the prerequisites
+#   scripts/run/sam.sh validate   checks template.yaml; needs no Docker, and fetches sam if it is missing
+#   scripts/run/sam.sh python …   runs sam's own Python, which has sam's template translator; fetches sam if it is missing
+#   scripts/run/sam.sh emulator   prints the path of sam's Lambda emulator for this machine; fetches sam if it is missing
+# The Lambda answers at http://localhost:3001, without the stage in the path. Build it first:
+#   scripts/build/lambda.sh $(uname -m) dist/sam-local/videos
+# The Lambda finds Kafka on the network main-net. Start Kafka with "make start-kafka RUNNER=docker" or
+# "docker compose up".
+#   LAMBDA_RUNTIME  provided.al2 (default) or provided.al2023
+#   PORT            3001
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+. scripts/lib/process.sh
+
+release=1.170.0 # the version of sam to fetch; it is pinned because the rules for checking templates vary by version
+
+# need_sam sets $sam to the installed sam if that sam has the version $release, and otherwise to a copy in dist/sam.
+need_sam() {
+  sam=sam
+  [ "$(sam --version 2>/dev/null)" != "SAM CLI, version $release" ] || return 0
+  sam=dist/sam/bin/sam
+  [ "$($sam --version 2>/dev/null)" != "SAM CLI, version $release" ] || return 0
+  scripts/build/deps.sh clients # Python with venv
+  say "fetching sam $release into dist/sam, once"
+  rm -rf dist/sam
+  python3 -m venv dist/sam
+  dist/sam/bin/pip install --quiet --disable-pip-version-check --no-compile "aws-sam-cli==$release"
+}
+
+# need_python sets $python to the Python of sam's own environment.
+need_python() {
+  need_sam >&2
+  python=$(sed -n '1s/^#!//p' "$(command -v "$sam")")
+}
+
+export SAM_CLI_TELEMETRY=${SAM_CLI_TELEMETRY:-0}
+case ${1:-} in
+  validate)
+    need_sam
+    exec "$sam" validate --lint --template-file template.yaml
+    ;;
+  python)
+    need_python
+    exec "$python" "${@:2}"
+    ;;
+  emulator)
+    need_python
+    case $(uname -m) in arm64 | aarch64) architecture=arm64 ;; *) architecture=x86_64 ;; esac
+    exec "$python" -c "import samcli, pathlib; print(pathlib.Path(samcli.__path__[0]) / 'local/rapid/aws-lambda-rie-$architecture')"
+    ;;
+esac
+
+network=${NETWORK:-main-net}
+port=${PORT:-3001}
+docker info >/dev/null 2>&1 || die "sam local needs Docker, but Docker does not answer: start it, or try make start-serverless"
+docker network inspect "$network" >/dev/null 2>&1 ||
+  die "there is no Docker network $network: make start-kafka RUNNER=docker, or docker compose up, first"
+[[ " $* " == *" --port "* ]] || ! tcp_answers 127.0.0.1 "$port" || die "port $port is in use: choose another, make start-sam PORT=3005"
+sam=sam
+command -v sam >/dev/null || need_sam
+[ "${1:-}" != check ] || exit 0
+
+# The addresses in this machine's KAFKA_BROKERS do not work in a container. Unset the
+# variable, because sam would otherwise prefer it to the template's parameter KafkaBrokers.
+unset KAFKA_BROKERS
+exec "$sam" local start-api --config-file "$PWD/samconfig.toml" --template-file dist/sam-local/videos.yaml \
+  --docker-network "$network" --port "$port" \
+  --parameter-overrides "KafkaBrokers=kafka.broker.1.local:9092 LambdaRuntime=${LAMBDA_RUNTIME:-provided.al2}" "$@"

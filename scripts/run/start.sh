@@ -1,0 +1,160 @@
+#!/usr/bin/env bash
+# Starts the API, the gateway or processors, and waits until each is ready:
+#   scripts/run/start.sh api
+#   scripts/run/start.sh gateway
+#   scripts/run/start.sh runner           only prints which RUNNER would be used
+#   scripts/run/start.sh processor [N]    starts processors 1…N, and skips any that are running already. Processor i keeps
+#                                    its state in data/processor-i, or in a folder of the Docker volume "processors"
+#
+#   RUNNER      host: run processes on this machine. They outlive the terminal; logs and pids are in data/run.
+#               docker: run containers of the compose project. They get their settings from config/.env, and not
+#               from this script's environment.
+#               auto (default): docker if the compose project's Kafka is running, otherwise host
+#   START_WAIT  seconds to wait for each program (60; for containers 600, since images may have to be built)
+#   FOREGROUND  1: start only the first program that is not running yet; it logs to this terminal, and ends on Ctrl-C
+#
+# Settings come from the environment (make runs this under scripts/run/env.sh). If make start-kafka has started three
+# brokers, or BROKERS is 3, programs use all three and create topics with three copies. If KAFKA_BROKERS is set, the
+# script changes neither the brokers nor the number of copies.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+. scripts/lib/process.sh
+. scripts/lib/fleet.sh
+root=$PWD
+. deploy/kafka/nodes.sh
+
+RUN=data/run
+wait=${START_WAIT:-60}
+
+# choose_runner sets $runner to "docker" or "host", according to RUNNER.
+choose_runner() {
+  runner=${RUNNER:-auto}
+  case $runner in
+    auto) runner=host; [ -z "$(fleet_containers "$(fleet_project)" kafka)" ] || ! has_compose || runner=docker ;;
+    docker) need_docker golang:1.26-bookworm ;;
+    host) ;;
+    *) die "RUNNER=$runner: expected docker, host or auto" ;;
+  esac
+}
+
+# brokers_of_three sets KAFKA_BROKERS and COUNTER_REPLICATION if Kafka has three brokers.
+brokers_of_three() {
+  [ -z "${KAFKA_BROKERS:-}" ] || return 0
+  [ "${BROKERS:-}" = 3 ] || [ -e "$(folder 2)/kafka.pid" ] || [ -n "$(fleet_containers "${fleets[1]}" kafka)" ] || return 0
+  export KAFKA_BROKERS=localhost:$port,localhost:$((port + 1)),localhost:$((port + 2)) COUNTER_REPLICATION=3
+}
+
+# in_fleet SERVICE [N] starts containers of a service of the compose project until N are running (by default 1).
+# Running containers stay as they are, even if there are more than N.
+in_fleet() {
+  local flags=(--detach --wait --wait-timeout "${START_WAIT:-600}" --no-recreate --remove-orphans) project running count=${2:-1}
+  project=$(fleet_project)
+  running=$(fleet_containers "$project" "$1" | wc -l)
+  if ((running < count)); then flags+=(--build); else count=$running; fi
+  # If any Kafka broker is running, leave Kafka as it is: do not start a broker that is stopped.
+  [ -z "$(fleet_containers "$project" kafka)" ] || flags+=(--no-deps)
+  scripts/run/compose.sh --progress quiet up "${flags[@]}" --scale "$1=$count" "$1" || die "the containers of $1 did not start: see above and make logs"
+  say "$1: ready, $count in containers; log: make logs"
+}
+
+# start NAME DIRECTORY COMMAND starts a program with its state in DIRECTORY, and waits until it is ready.
+start() {
+  local name=$1 port=9100
+  if process_pid "$name" >/dev/null; then
+    say "$name is already running (pid $(process_pid "$name")), log: $RUN/$name.log"
+    return
+  fi
+  while tcp_answers 127.0.0.1 $port; do port=$((port + 1)); done
+  local fixed=${COUNTER_ADMIN_ADDR:-}
+  local admin=${fixed:-localhost:$port} host=${fixed%:*}
+  # Refuse an admin address that is in use. Otherwise the function "await" would mistake the program that listens
+  # there for the new program.
+  [ -z "$fixed" ] || ! tcp_answers "${host:-localhost}" "${fixed##*:}" ||
+    die "$name is not started: COUNTER_ADMIN_ADDR=$fixed is in use: unset it, and each program gets an address of its own"
+  local program=(env "COUNTER_DATA_DIR=$2" "COUNTER_ADMIN_ADDR=$admin" "$3")
+  [ "${FOREGROUND:-}" != 1 ] || exec "${program[@]}"
+  process_start "$name" "${program[@]}"
+  await "$name" "$admin"
+}
+
+# await NAME ADMIN-ADDRESS waits until a program is ready.
+await() {
+  local begin=$SECONDS host=${2%:*}
+  until [ "$(http_status /readyz "${host:-localhost}" "${2##*:}")" = 200 ]; do
+    if ! process_pid "$1" >/dev/null; then
+      tail -10 "$RUN/$1.log" >&2
+      rm -f "$RUN/$1.pid"
+      die "$1 exited during startup: see above"
+    fi
+    if ((SECONDS - begin >= wait)); then
+      tail -10 "$RUN/$1.log" >&2
+      die "$1 is not ready after $wait s, but is still running and may become ready later; log: $RUN/$1.log"
+    fi
+    sleep 0.1
+  done
+  say "$1 is ready; log: $RUN/$1.log; metrics: http://${host:-localhost}:${2##*:}/metrics"
+}
+
+# The function "brokers" prints each configured broker as HOST:PORT, followed by a space.
+brokers() {
+  local list=${KAFKA_BROKERS:-${KAFKA_BROKER_URL:-localhost:$port}}
+  list=${list//kafka:\/\//}
+  # shellcheck disable=SC2086 # a list of words
+  printf '%s ' ${list//,/ }
+}
+
+# note_kafka CONSEQUENCE prints a warning if no broker answers. The warning is needed because the API reports that
+# it is ready even without Kafka.
+note_kafka() {
+  local broker host
+  for broker in $(brokers); do
+    host=${broker%:*}
+    [ "$host" != localhost ] || host=127.0.0.1
+    ! tcp_answers "$host" "${broker##*:}" || return 0
+  done
+  say "no Kafka answers at $(brokers)yet: $1 (make start-kafka)"
+}
+
+# note_surplus N prints the names of running processors whose number is greater than N. It does not stop them.
+note_surplus() {
+  local file name surplus=""
+  for file in "$RUN"/processor-*.pid; do
+    name=${file##*/}
+    name=${name%.pid}
+    [ -e "$file" ] && ((${name#processor-} > $1)) && process_pid "$name" >/dev/null && surplus+=" $name"
+  done
+  [ -z "$surplus" ] || say "still running as well:$surplus; N=$1 starts processors 1 to $1 and stops none (make stop-processor stops all)"
+}
+
+state=${COUNTER_DATA_DIR:-data}
+case ${1:-} in
+  api | gateway) ;;
+  runner) choose_runner; say "$runner"; exit ;;
+  processor) [[ ${2:-1} =~ ^[1-9][0-9]?$ ]] || die "N=$2: expected a number of processors from 1 to 99" ;;
+  *) die "usage: scripts/run/start.sh api | gateway | processor [N]" ;;
+esac
+choose_runner
+brokers_of_three
+case $1-$runner in
+  api-host) start api "$state" dist/functions ;;
+  api-docker) in_fleet api ;;
+  gateway-host) start gateway "$state" dist/gateway ;;
+  gateway-docker) in_fleet gateway-1 ;;
+  processor-host)
+    for ((i = 1; i <= ${2:-1}; i++)); do start "processor-$i" "$state/processor-$i" dist/processor; done
+    note_surplus "${2:-1}"
+    ;;
+  processor-docker) in_fleet processor "${2:-1}" ;;
+esac
+case $1 in
+  api)
+    api=${COUNTER_API_ADDR:-:3000}
+    say "likes: make like, or curl -X POST http://localhost:${api##*:}/dev/videos/93f98662-8907-4f43-bb4c-280501481046/likes"
+    [ "$runner" = docker ] || note_kafka "likes are answered with 503 until a broker is reachable"
+    ;;
+  gateway)
+    gateway=${COUNTER_GATEWAY_ADDR:-:8000}
+    gateway=http://localhost:${gateway##*:}
+    say "the page: $gateway; counts: $gateway/videos/trending"
+    ;;
+esac

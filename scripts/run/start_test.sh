@@ -1,0 +1,91 @@
+#!/usr/bin/env bash
+# Tests the scripts that start, stop and clean up, with processes that only sleep:  scripts/run/start_test.sh
+unset MAKEFLAGS MFLAGS MAKELEVEL # otherwise, under make check, a nested make would print its working folder
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+. scripts/lib/process.sh
+. scripts/lib/testing.sh
+
+# The function "running" starts a process under the name $1, as scripts/run/start.sh would.
+running() {
+  local RUN=$dir/data/run
+  mkdir -p "$RUN"
+  process_start "$1" sleep 60
+}
+
+# The function "ended" stops the named processes, which the function "running" has started.
+ended() {
+  local name RUN=$dir/data/run
+  for name in "$@"; do process_stop "$name" 5 >/dev/null; done
+}
+
+# script COMMAND… runs a script without containers, and prints its output on one line.
+script() {
+  (cd "$dir" && env -u KAFKA_BROKER_URL PATH="$dir/bin" FLEET="counter-test-$$" RUNNER=host KAFKA_BROKERS=127.0.0.1:1 \
+    COUNTER_KAFKA_ADDR=127.0.0.1:1 "$@" 2>&1) | tr '\n' ' ' || true
+}
+
+test_processors_beyond_n_are_named() {
+  machine surplus
+  for name in processor-1 processor-2 processor-3; do running $name; done
+  want "N=2 while three processors run" "$(script scripts/run/start.sh processor 2)" "processor-1 is already running*processor-2 is already running*still running as well: processor-3; N=2 *"
+  ended processor-3
+  want "N=2 while two processors run" "$(script scripts/run/start.sh processor 2)" "processor-1 is already running (pid *), log: * processor-2 is already running (pid *), log: data/run/processor-2.log "
+  ended processor-1 processor-2
+}
+
+test_without_kafka_the_api_names_the_cause() {
+  machine lonely
+  running api
+  want "no Kafka" "$(script scripts/run/start.sh api)" "*no Kafka answers at 127.0.0.1:1 yet: likes are answered with 503 *"
+  want "the API's old name" "$(make -n stop-producer)" "scripts/run/stop.sh api"
+  want "stop-api" "$(script scripts/run/stop.sh api)" "api stopped "
+  running producer
+  want "stop-api when the API was started under its old name" "$(script scripts/run/stop.sh api)" "producer stopped "
+  want "stop-api, once more" "$(script scripts/run/stop.sh api)" "no api runs "
+}
+
+test_the_gateway_names_the_page() {
+  machine page
+  running gateway
+  want "the page" "$(script env COUNTER_GATEWAY_ADDR=:8001 scripts/run/start.sh gateway)" "*the page: http://localhost:8001; counts: *"
+  want "the page, by default" "$(script env -u COUNTER_GATEWAY_ADDR scripts/run/start.sh gateway)" "*the page: http://localhost:8000; counts: *"
+  want "clean-data" "$(script scripts/run/clean-data.sh)" "gateway is running: stop it with make stop-gateway stop-processor stop-api stop-kafka "
+  ended gateway
+}
+
+test_clean_data_names_what_was_there() {
+  machine clean
+  want "clean-data without any data" "$(script scripts/run/clean-data.sh)" "*there was no state to remove "
+  mkdir -p "$dir/data/processor-1"
+  want "clean-data with data" "$(script scripts/run/clean-data.sh)" "*removed data/ "
+  want "files left after clean-data" "$(find "$dir/data" 2>/dev/null)" ""
+}
+
+test_a_second_run_asks_for_the_first() {
+  local port=$((RANDOM % 10000 + 20000))
+  scripts/build/deps.sh python
+  machine twice
+  python3 -c 'import socket, sys, time; s = socket.create_server(("127.0.0.1", int(sys.argv[1]))); time.sleep(30)' $port &
+  until tcp_answers 127.0.0.1 $port; do sleep 0.1; done
+  want "make run twice" "$(script env COUNTER_KAFKA_ADDR=localhost:$port scripts/run/run.sh)" "localhost:$port is in use: is another make run going*"
+  kill $!
+}
+
+# scripts/run/start.sh does not start a program whose admin address is in use. If it did, the program that already listens
+# there would answer /readyz, and the script would conclude that the new program is ready.
+test_one_admin_address_is_for_one_program() {
+  local port=$((RANDOM % 10000 + 20000))
+  scripts/build/deps.sh python
+  machine fixed
+  touch "$dir/readyz"
+  python3 -m http.server --bind 127.0.0.1 --directory "$dir" $port >/dev/null 2>&1 &
+  until tcp_answers 127.0.0.1 $port; do sleep 0.1; done
+  printf '#!/bin/sh\nsleep 1\n' >"$dir/dist/processor"
+  chmod +x "$dir/dist/processor"
+  want "a second program" "$(script env COUNTER_ADMIN_ADDR=127.0.0.1:$port scripts/run/start.sh processor)" \
+    "processor-1 is not started: COUNTER_ADMIN_ADDR=127.0.0.1:$port is in use: unset it*"
+  kill $!
+}
+
+run_tests

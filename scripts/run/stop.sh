@@ -1,0 +1,23 @@
+#!/usr/bin/env bash
+# Stops what scripts/run/start.sh or docker compose started, and nothing else:  scripts/run/stop.sh api | gateway | processor
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+. scripts/lib/process.sh
+. scripts/lib/fleet.sh
+
+RUN=data/run
+bound=30 # seconds until SIGKILL; a clean stop takes about one second
+case ${1:-} in api | gateway | processor) ;; *) die "usage: scripts/run/stop.sh api | gateway | processor" ;; esac
+
+stopped=0
+files=("$RUN/$1".pid "$RUN/$1"-*.pid)
+[ "$1" != api ] || files+=("$RUN/producer.pid") # the API's former name
+for file in "${files[@]}"; do
+  [ -e "$file" ] || continue
+  name=${file##*/}
+  process_stop "${name%.pid}" $bound &
+  stopped=$((stopped + 1))
+done
+wait
+fleet_stop "$1" && stopped=$((stopped + 1))
+[ $stopped -gt 0 ] || say "no $1 runs"

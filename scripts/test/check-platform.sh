@@ -1,0 +1,43 @@
+#!/usr/bin/env bash
+# Checks what would be deployed, without running it:  scripts/test/check-platform.sh [STEP…]
+#   sam         runs sam validate --lint on template.yaml, and checks what AWS's translator makes of that file
+#   checkov     scans template.yaml for security risks; deploy/lambda/checkov.yaml has the exceptions. It fetches 220 MB once
+#   serverless  tests the plugin that runs the Lambda, and checks what "serverless package" makes of serverless.yml
+#   compose     checks docker-compose.yml and deploy/docker/three.yml, as docker compose reads them. If docker
+#               compose is missing, the library compose-go reads the files instead
+#   kubernetes  builds deploy/kubernetes with kustomize, and checks the result against the schemas and the programs
+#   types       decodes deploy/kubernetes strictly into the Go types of Kubernetes. It compiles these types once
+# All steps run, even if one fails. The exit status shows whether any step failed.
+set -uo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.." || exit 1
+. scripts/lib/process.sh
+
+[ $# -gt 0 ] || set -- sam checkov serverless compose kubernetes types
+
+# The function risks runs checkov. The version is pinned, because the rules differ between versions.
+risks() {
+  local release=3.4.5
+  local folder=dist/tools/checkov-$release
+  if [ ! -e "$folder/complete" ]; then
+    say "fetching checkov $release into $folder, once"
+    scripts/build/deps.sh clients && python3 -m venv --clear "$folder" &&
+      "$folder/bin/pip" install --quiet --disable-pip-version-check --no-compile "checkov==$release" &&
+      touch "$folder/complete" || return
+  fi
+  "$folder/bin/checkov" --config-file deploy/lambda/checkov.yaml
+}
+
+failed=()
+for step in "$@"; do
+  case $step in
+    sam) { scripts/run/sam.sh validate && scripts/run/sam.sh python deploy/lambda/template_test.py; } || failed+=(sam) ;;
+    checkov) risks || failed+=(checkov) ;;
+    serverless) scripts/run/serverless.sh test || failed+=(serverless) ;;
+    compose) scripts/run/sam.sh python deploy/docker/compose_test.py || failed+=(compose) ;;
+    kubernetes) scripts/run/sam.sh python -m unittest discover --start-directory deploy/kubernetes --pattern 'kubernetes*_test.py' || failed+=(kubernetes) ;;
+    types) scripts/run/sam.sh python deploy/kubernetes/decode_test.py || failed+=(types) ;;
+    *) die "$step: expected sam, checkov, serverless, compose, kubernetes or types" ;;
+  esac
+done
+[ ${#failed[@]} = 0 ] || die "scripts/test/check-platform.sh: failed: ${failed[*]}"
+say "these steps found no problems: $*"

@@ -1,0 +1,45 @@
+#!/usr/bin/env bash
+# Checks everything that can be checked without running the programs:  scripts/build/go.sh scripts/test/check.sh
+# All steps run, even if one fails. The last line and the exit status show whether any step failed.
+set -uo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.." || exit 1
+. scripts/lib/process.sh
+
+failed=()
+# step NAME COMMAND…
+step() {
+  local name=$1
+  shift
+  say "$name"
+  "$@" || failed+=("$name")
+}
+
+formatted() {
+  local files
+  files=$(find . \( -name node_modules -o -path ./dist -o -path ./data \) -prune -o -name '*.go' -exec gofmt -l {} +) || return 1
+  [ -z "$files" ] || { say "gofmt -w is needed for:" "$files"; return 1; }
+}
+
+# The function tidy checks the committed go.mod. It ignores the environment variable GOFLAGS, because
+# scripts/build/go.sh may have set that variable to select the generated file dist/go.mod.
+tidy() {
+  local flags
+  flags=$(GOFLAGS='' go env GOFLAGS)
+  GOFLAGS=$flags go mod tidy -diff
+}
+
+step format formatted
+step vet go vet ./...
+step lint scripts/test/lint-go.sh
+step tidy tidy
+step shell scripts/test/lint.sh shell
+step python scripts/test/lint.sh python
+step javascript scripts/test/lint.sh javascript
+step linters scripts/test/lint_test.sh
+step paths scripts/test/paths_test.sh
+step building scripts/build/build_test.sh
+step starting scripts/run/start_test.sh
+step installing scripts/build/install_test.sh
+step architecture go test ./internal/lint ./docs/...
+[ ${#failed[@]} = 0 ] || die "make check: failed: ${failed[*]}"
+say "all checks passed"

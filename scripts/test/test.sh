@@ -1,0 +1,13 @@
+#!/usr/bin/env bash
+# Runs one tier of the tests:  scripts/build/go.sh scripts/test/test.sh [quick|all] PACKAGE…
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+
+tier=all
+case ${1:-} in quick | all) tier=$1 && shift ;; esac
+programs=$(go list -f '{{if .GoFiles}}{{.ImportPath}}{{end}}' "$@") # go build refuses packages that have only tests
+race=""
+[ "$tier" = quick ] || [ "$(go env CGO_ENABLED)" != 1 ] || race=-race
+# shellcheck disable=SC2086 # $race may be empty, and $programs must be split into words
+scripts/build/progress.sh "compiling, before the first test can run" go build -v -tags synctests $race ./scripts/test/gotest ./internal/race $programs
+exec go run ./scripts/test/gotest "$tier" "$@"
