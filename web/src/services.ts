@@ -3,7 +3,6 @@ import { Gateway } from '../client/src/gateway'
 import { Address } from './address'
 import { Api } from './api'
 import { Clock } from './clock'
-import type { Generator } from './generator/generator'
 import { Hearts } from './hearts'
 import { Listing } from './listing'
 import { LiveCounts } from './live'
@@ -54,8 +53,6 @@ export class Services {
   readonly statusText = new Store('')
   /** The videos whose counts the page needs even if they are not shown, namely those of the generator's run. */
   readonly followed = new Store<readonly string[]>([])
-  /** The like generator, once its page has been shown. A run continues while other views are shown. */
-  generator: Generator | undefined
 
   start(): void {
     this.address.config.subscribe(() => this.#configured())

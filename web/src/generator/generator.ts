@@ -166,12 +166,16 @@ export class Generator {
   }
 }
 
+const generators = new WeakMap<Services, Generator>()
+
 /** Returns the page's generator, and starts it when it is first needed. */
 export function useGenerator(): Generator {
   const services = useServices()
-  if (!services.generator) {
-    services.generator = new Generator(services)
-    services.generator.start()
+  let generator = generators.get(services)
+  if (!generator) {
+    generator = new Generator(services)
+    generators.set(services, generator)
+    generator.start()
   }
-  return services.generator
+  return generator
 }
