@@ -117,8 +117,8 @@ for folder in "${folders[@]}"; do
 done
 say "making the images"
 for architecture in amd64 arm64; do image_files $architecture; done
-go run ./scripts/release/image -dockerfile deploy/docker/Dockerfile -files "$work/image" -version "$version" -commit "$commit" \
-  -time "$(git -C "$repository" log -1 --format=%ct "$commit")" -out "$out/image-$version-" "${programs[@]#./}"
+go run -C scripts/release/image . -dockerfile "$PWD/deploy/docker/Dockerfile" -files "$work/image" -version "$version" \
+  -commit "$commit" -time "$(git -C "$repository" log -1 --format=%ct "$commit")" -out "$out/image-$version-" "${programs[@]#./}"
 for architecture in arm64 x86_64; do
   scripts/build/lambda.sh $architecture "$work/lambda/videos"
   cp "$work/lambda/videos.zip" "$out/lambda-$version-$architecture.zip"

@@ -20,18 +20,18 @@ formatted() {
   [ -z "$files" ] || { say "gofmt -w is needed for:" "$files"; return 1; }
 }
 
-# The function tidy checks the committed go.mod. It ignores the environment variable GOFLAGS, because
-# scripts/build/go.sh may have set that variable to select the generated file dist/go.mod.
-tidy() {
-  local flags
-  flags=$(GOFLAGS='' go env GOFLAGS)
-  GOFLAGS=$flags go mod tidy -diff
+# in_module FOLDER COMMAND… runs a command with the committed go.mod of a module. It ignores the environment variable
+# GOFLAGS, because scripts/build/go.sh may have set that variable to select the generated file dist/go.mod.
+in_module() {
+  (cd "$1" && GOFLAGS=$(GOFLAGS='' go env GOFLAGS) "${@:2}")
 }
 
 step format formatted
 step vet go vet ./...
 step lint scripts/test/lint-go.sh
-step tidy tidy
+step tidy in_module . go mod tidy -diff
+step "image: tidy" in_module scripts/release/image go mod tidy -diff
+step "image: tests" in_module scripts/release/image go test -count 1 .
 step shell scripts/test/lint.sh shell
 step python scripts/test/lint.sh python
 step javascript scripts/test/lint.sh javascript

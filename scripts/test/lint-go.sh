@@ -18,5 +18,8 @@ if [ "$(built_with)" != "$(go env GOVERSION)" ]; then
     go install -v "github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$version"
   mv dist/tools/golangci-lint "$linter"
 fi
-[ $# -gt 0 ] || set -- ./...
-"$linter" run --max-issues-per-linter 0 --max-same-issues 0 "$@"
+lint=("$PWD/$linter" run --max-issues-per-linter 0 --max-same-issues 0)
+[ $# = 0 ] || exec "${lint[@]}" "$@"
+"${lint[@]}" ./...
+cd scripts/release/image # a module of its own, which a -modfile in GOFLAGS does not fit
+GOFLAGS=-buildvcs=false "${lint[@]}" ./...

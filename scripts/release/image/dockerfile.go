@@ -8,29 +8,14 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	v1 "github.com/google/go-containerregistry/pkg/v1"
 )
 
 // stage is a Dockerfile stage that starts from an empty image and runs no command.
 type stage struct {
-	config config
+	config v1.Config
 	copies []copying
-}
-
-// config describes how an image is run, in the OCI format. Healthcheck is Docker's addition.
-type config struct {
-	User         string              `json:",omitempty"`
-	ExposedPorts map[string]struct{} `json:",omitempty"`
-	Env          []string            `json:",omitempty"`
-	Entrypoint   []string            `json:",omitempty"`
-	Labels       map[string]string   `json:",omitempty"`
-	StopSignal   string              `json:",omitempty"`
-	Healthcheck  *healthcheck        `json:",omitempty"`
-}
-
-type healthcheck struct {
-	Test                           []string
-	Interval, Timeout, StartPeriod time.Duration
-	Retries                        int
 }
 
 // A copying is a COPY instruction.
@@ -46,7 +31,7 @@ type copying struct {
 // from the image that Docker would build.
 func readStage(dockerfile, name string, args map[string]string) (*stage, error) {
 	if name == "scratch" {
-		return &stage{config: config{ExposedPorts: map[string]struct{}{}, Labels: map[string]string{}}}, nil
+		return &stage{config: v1.Config{ExposedPorts: map[string]struct{}{}, Labels: map[string]string{}}}, nil
 	}
 	var s *stage
 	for line := range strings.Lines(strings.ReplaceAll(dockerfile, "\\\n", " ")) {
@@ -100,8 +85,8 @@ func (s *stage) apply(instruction string, words []string) error {
 	case "ENTRYPOINT":
 		return json.Unmarshal([]byte(strings.Join(words, " ")), &c.Entrypoint)
 	case "HEALTHCHECK":
-		c.Healthcheck = new(healthcheck)
-		return c.Healthcheck.read(words)
+		c.Healthcheck = new(v1.HealthConfig)
+		return readHealthcheck(c.Healthcheck, words)
 	case "COPY":
 		var cp copying
 		err := cp.read(words)
@@ -113,7 +98,7 @@ func (s *stage) apply(instruction string, words []string) error {
 	return nil
 }
 
-func (h *healthcheck) read(words []string) (err error) {
+func readHealthcheck(h *v1.HealthConfig, words []string) (err error) {
 	for i, word := range words {
 		switch name, value, _ := strings.Cut(word, "="); name {
 		case "--interval":

@@ -3,14 +3,18 @@ package main
 import (
 	"archive/tar"
 	"bytes"
-	"compress/gzip"
+	"errors"
 	"fmt"
 	"os"
+	"os/exec"
+	"path/filepath"
 	"testing"
 	"testing/fstest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-containerregistry/pkg/v1/layout"
+	"github.com/google/go-containerregistry/pkg/v1/validate"
 )
 
 func ourDockerfile(t *testing.T) string {
@@ -41,32 +45,65 @@ func TestEachProgramHasAStage(t *testing.T) {
 	}
 }
 
+// ourRelease returns a release whose files are in a new folder.
+func ourRelease(t *testing.T) *release {
+	t.Helper()
+	r := &release{dockerfile: ourDockerfile(t), files: t.TempDir(), version: "v1.2.3", time: time.Unix(7, 0).UTC()}
+	for _, architecture := range []string{"amd64", "arm64"} {
+		err := os.CopyFS(filepath.Join(r.files, architecture), fstest.MapFS{
+			"source/etc/ssl/certs/ca-certificates.crt": {},
+			"source/empty/data":                        {Mode: os.ModeDir},
+			"counting/out/processor":                   {Mode: 0o700, Data: []byte(architecture)},
+			"counting/sbom/processor/sbom.cdx.json":    {},
+			"counting/out/other":                       {},
+			"licenses":                                 {Mode: os.ModeDir},
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	return r
+}
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
+
+func TestArchiveIsAReproducibleLayout(t *testing.T) {
+	var first, second bytes.Buffer
+	if err := errors.Join(ourRelease(t).write(&first, "processor"), ourRelease(t).write(&second, "processor")); err != nil {
+		t.Fatal(err)
+	}
+	if !bytes.Equal(first.Bytes(), second.Bytes()) {
+		t.Error("two archives of the same files differ")
+	}
+	dir := t.TempDir()
+	unpack := exec.Command("tar", "-x", "-C", dir)
+	unpack.Stdin = &first
+	must(unpack.Output())
+	top := must(layout.ImageIndexFromPath(dir))
+	if err := validate.Index(top); err != nil {
+		t.Fatal(err)
+	}
+	tagged := must(top.IndexManifest()).Manifests[0]
+	got := []string{tagged.Annotations["org.opencontainers.image.ref.name"]}
+	for _, image := range must(must(top.ImageIndex(tagged.Digest)).IndexManifest()).Manifests {
+		got = append(got, fmt.Sprint(image.Platform, " ", image.MediaType))
+	}
+	const oci = " application/vnd.oci.image.manifest.v1+json"
+	if diff := cmp.Diff([]string{"v1.2.3", "linux/amd64" + oci, "linux/arm64" + oci}, got); diff != "" {
+		t.Errorf("tag and images (-want +got):\n%s", diff)
+	}
+}
+
 func TestLayer(t *testing.T) {
-	files := t.TempDir()
-	err := os.CopyFS(files, fstest.MapFS{
-		"source/etc/ssl/certs/ca-certificates.crt": {},
-		"source/empty/data":                        {Mode: os.ModeDir},
-		"counting/out/processor":                   {Mode: 0o700},
-		"counting/sbom/processor/sbom.cdx.json":    {},
-		"counting/out/other":                       {},
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	s, err := readStage(ourDockerfile(t), "processor", nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	layer, _, err := (&release{time: time.Unix(7, 0)}).layer(s, files)
-	if err != nil {
-		t.Fatal(err)
-	}
-	zip, err := gzip.NewReader(bytes.NewReader(layer))
-	if err != nil {
-		t.Fatal(err)
-	}
+	index := must(ourRelease(t).index("processor"))
+	image := must(index.Image(must(index.IndexManifest()).Manifests[0].Digest))
 	var got []string
-	r := tar.NewReader(zip)
+	r := tar.NewReader(must(must(image.Layers())[0].Uncompressed()))
 	for h, err := r.Next(); err == nil; h, err = r.Next() {
 		got = append(got, fmt.Sprint(h.FileInfo().Mode(), " ", h.Uid, " ", h.ModTime.Unix(), " ", h.Name))
 	}

@@ -5,26 +5,27 @@
 // stages, which only copy files and configure the image. For "COPY --from=STAGE", the command
 // takes the files from the folder ARCHITECTURE/STAGE. It also adds the files of the folder
 // ARCHITECTURE/licenses to each image. scripts/release/release.sh fills these folders.
+//
+// The command is a module of its own, because the programs need none of its dependencies.
 package main
 
 import (
-	"archive/tar"
 	"bytes"
 	"compress/gzip"
-	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
 	"io"
-	"io/fs"
-	"maps"
 	"os"
-	"path"
 	"path/filepath"
-	"slices"
-	"strings"
 	"time"
+
+	v1 "github.com/google/go-containerregistry/pkg/v1"
+	"github.com/google/go-containerregistry/pkg/v1/empty"
+	"github.com/google/go-containerregistry/pkg/v1/layout"
+	"github.com/google/go-containerregistry/pkg/v1/mutate"
+	"github.com/google/go-containerregistry/pkg/v1/tarball"
+	"github.com/google/go-containerregistry/pkg/v1/types"
 )
 
 // release holds the inputs that all images share.
@@ -61,132 +62,76 @@ func main() {
 	}
 }
 
-// object is a JSON object. Its members are written in the order of their names.
-type object = map[string]any
-
-const mediaType = "application/vnd.oci.image."
-
-// layout holds the files of an OCI layout, by path.
-type layout map[string][]byte
-
-// add adds a blob, and returns its descriptor.
-func (l layout) add(kind string, data []byte) object {
-	sum := sha256.Sum256(data)
-	l[fmt.Sprintf("blobs/sha256/%x", sum)] = data
-	return object{"mediaType": mediaType + kind, "digest": fmt.Sprintf("sha256:%x", sum), "size": len(data)}
-}
-
-func encode(o object) []byte {
-	data, _ := json.Marshal(o) // cannot fail: all values can be encoded
-	return data
-}
-
-func index(manifests ...object) []byte {
-	return encode(object{"schemaVersion": 2, "mediaType": mediaType + "index.v1+json", "manifests": manifests})
-}
-
-// write writes the image of a stage.
+// write writes the images of a stage as an archive of an OCI layout.
 func (r *release) write(w io.Writer, name string) error {
-	s, err := readStage(r.dockerfile, name, map[string]string{"VERSION": r.version, "COMMIT": r.commit})
+	index, err := r.index(name)
 	if err != nil {
 		return err
+	}
+	dir, err := os.MkdirTemp("", "image")
+	if err != nil {
+		return err
+	}
+	defer func() { _ = os.RemoveAll(dir) }()
+	tagged := mutate.IndexAddendum{Add: index, Descriptor: v1.Descriptor{Annotations: map[string]string{
+		"org.opencontainers.image.ref.name": r.version,
+		"io.containerd.image.name":          "docker.io/distributed-counter/" + name + ":" + r.version,
+	}}}
+	if _, err := layout.Write(dir, mutate.AppendManifests(empty.Index, tagged)); err != nil {
+		return err
+	}
+	a := newArchive(w, r.time)
+	return errors.Join(a.copy(dir, copying{folder: "/"}), a.close())
+}
+
+// index returns the images of a stage, one for each architecture.
+func (r *release) index(name string) (v1.ImageIndex, error) {
+	s, err := readStage(r.dockerfile, name, map[string]string{"VERSION": r.version, "COMMIT": r.commit})
+	if err != nil {
+		return nil, err
 	}
 	s.copies = append(s.copies, copying{from: "licenses", folder: "/usr/share/doc/distributed-counter/"})
 	architectures, err := os.ReadDir(r.files)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	l := layout{"oci-layout": encode(object{"imageLayoutVersion": "1.0.0"})}
-	var manifests []object
+	var images []mutate.IndexAddendum
 	for _, a := range architectures {
-		layer, digest, err := r.layer(s, filepath.Join(r.files, a.Name()))
-		if err != nil {
-			return err
+		config := &v1.ConfigFile{
+			OS: "linux", Architecture: a.Name(), Created: v1.Time{Time: r.time},
+			Config: s.config, RootFS: v1.RootFS{Type: "layers"},
 		}
-		config := object{"os": "linux", "architecture": a.Name(), "created": r.time, "config": s.config,
-			"rootfs": object{"type": "layers", "diff_ids": []string{digest}}}
-		manifest := l.add("manifest.v1+json", encode(object{
-			"schemaVersion": 2, "mediaType": mediaType + "manifest.v1+json",
-			"config": l.add("config.v1+json", encode(config)), "layers": []object{l.add("layer.v1.tar+gzip", layer)},
-		}))
-		manifest["platform"] = object{"os": "linux", "architecture": a.Name()}
-		manifests = append(manifests, manifest)
+		image, err := r.image(s, config)
+		if err != nil {
+			return nil, err
+		}
+		images = append(images, mutate.IndexAddendum{Add: image, Descriptor: v1.Descriptor{Platform: config.Platform()}})
 	}
-	image := l.add("index.v1+json", index(manifests...))
-	image["annotations"] = object{
-		"org.opencontainers.image.ref.name": r.version,
-		"io.containerd.image.name":          "docker.io/distributed-counter/" + name + ":" + r.version,
-	}
-	l["index.json"] = index(image)
-	a := r.archive(w)
-	for _, name := range slices.Sorted(maps.Keys(l)) {
-		a.add(tar.Header{Name: name, Mode: 0o644}, l[name])
-	}
-	return a.close()
+	return mutate.AppendManifests(empty.Index, images...), nil
 }
 
-// layer returns the files of a stage as a compressed archive, and the digest of the
-// uncompressed archive.
-func (r *release) layer(s *stage, files string) (data []byte, digest string, err error) {
-	var compressed bytes.Buffer
-	zip, sum := gzip.NewWriter(&compressed), sha256.New()
-	a := r.archive(io.MultiWriter(zip, sum))
+// image returns an image whose only layer has the files of a stage.
+func (r *release) image(s *stage, config *v1.ConfigFile) (v1.Image, error) {
+	var files bytes.Buffer
+	a := newArchive(&files, r.time)
 	for _, c := range s.copies {
-		source := filepath.Join(files, c.from, c.source)
-		err := filepath.WalkDir(source, func(file string, d fs.DirEntry, err error) error {
-			if err != nil || file == source && d.IsDir() { // COPY copies a folder's contents, not the folder
-				return err
-			}
-			name := filepath.ToSlash(strings.TrimPrefix(file, source))
-			if file == source {
-				name = d.Name()
-			}
-			h := tar.Header{Name: path.Join(c.folder, name)[1:], Mode: 0o755, Uid: c.uid, Gid: c.gid}
-			if d.IsDir() {
-				h.Name += "/"
-				a.add(h, nil)
-				return nil
-			}
-			if info, err := d.Info(); err == nil && info.Mode()&0o100 == 0 {
-				h.Mode = 0o644
-			}
-			content, err := os.ReadFile(file)
-			a.add(h, content)
-			return err
-		})
-		if err != nil {
-			return nil, "", err
+		if err := a.copy(filepath.Join(r.files, config.Architecture, c.from, c.source), c); err != nil {
+			return nil, err
 		}
 	}
-	err = errors.Join(a.close(), zip.Close())
-	return compressed.Bytes(), fmt.Sprintf("sha256:%x", sum.Sum(nil)), err
-}
-
-// archive writes a tar archive in which all files have the same time.
-type archive struct {
-	w       *tar.Writer
-	time    time.Time
-	written map[string]bool
-	err     error
-}
-
-func (r *release) archive(w io.Writer) *archive {
-	return &archive{w: tar.NewWriter(w), time: r.time, written: map[string]bool{"./": true}}
-}
-
-// add adds a file, or a folder if the name ends with a slash. It also adds missing
-// parent folders, with root as their owner.
-func (a *archive) add(h tar.Header, content []byte) {
-	if parent := path.Dir(path.Clean(h.Name)) + "/"; !a.written[parent] {
-		a.add(tar.Header{Name: parent, Mode: 0o755}, nil)
+	if err := a.close(); err != nil {
+		return nil, err
 	}
-	a.written[h.Name], h.ModTime, h.Size = true, a.time, int64(len(content))
-	if a.err == nil {
-		a.err = a.w.WriteHeader(&h)
+	open := func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(files.Bytes())), nil }
+	layer, err := tarball.LayerFromOpener(open, tarball.WithMediaType(types.OCILayer),
+		tarball.WithCompressionLevel(gzip.DefaultCompression), tarball.WithCompressedCaching)
+	if err != nil {
+		return nil, err
 	}
-	if a.err == nil {
-		_, a.err = a.w.Write(content)
+	image, err := mutate.ConfigFile(empty.Image, config)
+	if err != nil {
+		return nil, err
 	}
+	image = mutate.ConfigMediaType(mutate.MediaType(image, types.OCIManifestSchema1), types.OCIConfigJSON)
+	return mutate.Append(image, mutate.Addendum{Layer: layer, History: v1.History{Created: config.Created}})
 }
-
-func (a *archive) close() error { return errors.Join(a.err, a.w.Close()) }
