@@ -2,8 +2,8 @@
 # (The build needs BuildKit, to cache what was compiled, and to compile for another --platform without emulation.)
 # Targets: processor, functions (the API), gateway (with the page), counter (for operators), standalone (everything in
 # one process). VERSION and COMMIT become labels; --version and likes_build_info report them, too.
-# For releases, the program scripts/release/image makes these images without Docker. It follows the instructions in this file
-# from the stage "base" on.
+# For releases, the program scripts/release/image makes these images without Docker. It follows the instructions in
+# this file from the stage "base" on.
 #
 # An image has three things: one statically linked program, the certificates of public authorities, and /sbom.cdx.json,
 # which lists the program's components. There is no shell.

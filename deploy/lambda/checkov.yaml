@@ -1,4 +1,5 @@
-# The checks that checkov runs on template.yaml, with the reason for each exception:  scripts/test/check-platform.sh checkov
+# The checks that checkov runs on template.yaml, with the reason for each exception:
+#   scripts/test/check-platform.sh checkov
 file: [template.yaml]
 framework: [cloudformation]
 compact: true

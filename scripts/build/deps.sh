@@ -4,7 +4,7 @@
 # RocksDB, the programs are built without cgo and keep their state in memory. The script then prints the reason.
 #
 #   scripts/build/deps.sh go       only Go, which is enough for the API and the gateway
-#   scripts/build/deps.sh          all that a build needs; writes what it found to dist/.store (the stamp), for scripts/build/go.sh
+#   scripts/build/deps.sh          all that a build needs; writes what it found to dist/.store (the stamp), for go.sh
 #   scripts/build/deps.sh anew     like the previous line, but checks everything again even if dist/.store is up to date
 #   scripts/build/deps.sh clients  Node.js and Python, for third-party Socket.IO clients
 #   scripts/build/deps.sh python   Python with venv and pip

@@ -5,7 +5,7 @@
 #   scripts/build/web.sh start    starts the development server, which expects a gateway at http://localhost:8000
 #   scripts/build/web.sh build    rebuilds web/dist, which is committed
 #   scripts/build/web.sh check    fails if web/dist differs from a fresh build
-#   scripts/build/web.sh test     runs the unit tests, then tests the page in Chromium against the real programs in dist/
+#   scripts/build/web.sh test     runs the unit tests, then tests the page in Chromium against the programs in dist/
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh

@@ -55,7 +55,7 @@ rocksdb_modfile() {
 # rocksdb_in_go_mod prints the tag of grocksdb in go.mod.
 rocksdb_in_go_mod() { sed -n 's|.*github.com/linxGnu/grocksdb \(v[^ ]*\).*|\1|p' go.mod; }
 
-# rocksdb_fits reports whether a Go program links with the binding that scripts/build/go.sh would use. Each version of the
+# rocksdb_fits reports whether a Go program links with the binding that go.sh would use. Each version of the
 # binding calls every function of one version of RocksDB. A newer RocksDB may lack some of these functions, and linking
 # then fails. The compiled binding stays in Go's cache, so the later build does not compile it again.
 rocksdb_fits() {

@@ -2,9 +2,10 @@
 # Runs the Lambda with "sam local start-api", in AWS's containers, until Ctrl-C:
 #   scripts/run/sam.sh [FLAG…]    passes the flags to sam local start-api
 #   scripts/run/sam.sh check      checks the prerequisites
-#   scripts/run/sam.sh validate   checks template.yaml; needs no Docker, and fetches sam if it is missing
-#   scripts/run/sam.sh python …   runs sam's own Python, which has sam's template translator; fetches sam if it is missing
-#   scripts/run/sam.sh emulator   prints the path of sam's Lambda emulator for this machine; fetches sam if it is missing
+#   scripts/run/sam.sh validate   checks template.yaml; needs no Docker
+#   scripts/run/sam.sh python …   runs sam's own Python, which has sam's template translator
+#   scripts/run/sam.sh emulator   prints the path of sam's Lambda emulator for this machine
+# The last three fetch sam if it is missing.
 # The Lambda answers at http://localhost:3001, without the stage in the path. Build it first:
 #   scripts/build/lambda.sh $(uname -m) dist/sam-local/videos
 # The Lambda finds Kafka on the network main-net. Start Kafka with "make start-kafka RUNNER=docker" or

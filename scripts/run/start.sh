@@ -3,8 +3,8 @@
 #   scripts/run/start.sh api
 #   scripts/run/start.sh gateway
 #   scripts/run/start.sh runner           only prints which RUNNER would be used
-#   scripts/run/start.sh processor [N]    starts processors 1…N, and skips any that are running already. Processor i keeps
-#                                    its state in data/processor-i, or in a folder of the Docker volume "processors"
+#   scripts/run/start.sh processor [N]    starts processors 1…N, and skips any that are running already. Processor i
+#                                         keeps its state in data/processor-i, or in the Docker volume "processors"
 #
 #   RUNNER      host: run processes on this machine. They outlive the terminal; logs and pids are in data/run.
 #               docker: run containers of the compose project. They get their settings from config/.env, and not

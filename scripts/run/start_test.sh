@@ -72,7 +72,7 @@ test_a_second_run_asks_for_the_first() {
   kill $!
 }
 
-# scripts/run/start.sh does not start a program whose admin address is in use. If it did, the program that already listens
+# start.sh does not start a program whose admin address is in use. If it did, the program that already listens
 # there would answer /readyz, and the script would conclude that the new program is ready.
 test_one_admin_address_is_for_one_program() {
   local port=$((RANDOM % 10000 + 20000))

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Stops what scripts/run/start.sh or docker compose started, and nothing else:  scripts/run/stop.sh api | gateway | processor
+# Stops what start.sh or docker compose started, and nothing else:  scripts/run/stop.sh api | gateway | processor
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Checks what would be deployed, without running it:  scripts/test/check-platform.sh [STEP…]
 #   sam         runs sam validate --lint on template.yaml, and checks what AWS's translator makes of that file
-#   checkov     scans template.yaml for security risks; deploy/lambda/checkov.yaml has the exceptions. It fetches 220 MB once
+#   checkov     scans template.yaml for security risks, except those in deploy/lambda/checkov.yaml. Fetches 220 MB once
 #   serverless  tests the plugin that runs the Lambda, and checks what "serverless package" makes of serverless.yml
 #   compose     checks docker-compose.yml and deploy/docker/three.yml, as docker compose reads them. If docker
 #               compose is missing, the library compose-go reads the files instead

@@ -4,7 +4,7 @@
 # container. Meanwhile, one processor is killed with -9. The judge (chaos/judge) reads all topics from their first
 # record on, recounts the likes, and compares its counts with the likes that were acknowledged. The script also checks
 # the totals that the two gateways show.
-# scripts/test/platform has the other checks: the images of both architectures, recorded events, an outage, and Prometheus.
+# platform/ has the other checks: the images of both architectures, recorded events, an outage, and Prometheus.
 # The script first runs make check-platform, then the Go tests of features that the containers do not exercise. At the
 # end, it lists the checks that this machine could not run.
 #   LIKES  likes to send through each entry point (150)

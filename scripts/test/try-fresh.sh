@@ -32,7 +32,7 @@ timed() {
   return $status
 }
 
-# This part runs on the fresh machine: scripts/test/try-fresh.sh inside WHERE BUNDLE FOLDER RESULTS API GATEWAY ADMIN KAFKA
+# This part runs on the fresh machine: try-fresh.sh inside WHERE BUNDLE FOLDER RESULTS API GATEWAY ADMIN KAFKA
 # (the last four arguments are ports).
 
 # The function "begin" starts "make run", and waits until the program is ready.

@@ -1,5 +1,5 @@
-# The users of the table under "Permissions" in docs/running.md. deploy/kubernetes/kubernetes_test.py compares this file with
-# that table.
+# The users of the table under "Permissions" in docs/running.md. deploy/kubernetes/kubernetes_test.py compares this
+# file with that table.
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaUser
 metadata: {name: api, labels: {strimzi.io/cluster: likes}}
