@@ -91,7 +91,7 @@ func TestArchiveIsAReproducibleLayout(t *testing.T) {
 	tagged := must(top.IndexManifest()).Manifests[0]
 	got := []string{tagged.Annotations["org.opencontainers.image.ref.name"]}
 	for _, image := range must(must(top.ImageIndex(tagged.Digest)).IndexManifest()).Manifests {
-		got = append(got, fmt.Sprint(image.Platform, " ", image.MediaType))
+		got = append(got, fmt.Sprint(image.Platform, " ", image.MediaType, image.ArtifactType))
 	}
 	const oci = " application/vnd.oci.image.manifest.v1+json"
 	if diff := cmp.Diff([]string{"v1.2.3", "linux/amd64" + oci, "linux/arm64" + oci}, got); diff != "" {

@@ -105,10 +105,18 @@ func (r *release) index(name string) (v1.ImageIndex, error) {
 		if err != nil {
 			return nil, err
 		}
-		images = append(images, mutate.IndexAddendum{Add: image, Descriptor: v1.Descriptor{Platform: config.Platform()}})
+		images = append(images, mutate.IndexAddendum{
+			Add: untyped{image}, Descriptor: v1.Descriptor{Platform: config.Platform()},
+		})
 	}
 	return mutate.AppendManifests(empty.Index, images...), nil
 }
+
+// untyped keeps the field artifactType out of an index. Debian 12's skopeo does not know the
+// field, and cannot push such an index with its digest unchanged.
+type untyped struct{ v1.Image }
+
+func (untyped) ArtifactType() (string, error) { return "", nil }
 
 // image returns an image whose only layer has the files of a stage.
 func (r *release) image(s *stage, config *v1.ConfigFile) (v1.Image, error) {
