@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/reader"
+	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
 )
@@ -200,7 +201,7 @@ func (f *Fleet) settledEnds(ctx context.Context) (kadm.ListedOffsets, error) {
 			return ends, nil
 		case time.Since(began) > 2*takeoverWithin:
 			return nil, fmt.Errorf("an open transaction hides the end of topic %s: stop the copying, run counter transactions --abort, and try again", open)
-		case !pause(ctx, takeoverPause):
+		case !wait.Sleep(ctx, takeoverPause):
 			return nil, ctx.Err()
 		}
 	}
@@ -253,7 +254,7 @@ func (f *Fleet) noCopying(ctx context.Context, plan *Adoption) error {
 
 // Adopt carries out a plan, in one transaction. It fails if the copies have changed since the plan was made.
 func (f *Fleet) Adopt(ctx context.Context, plan *Adoption) error {
-	if !pause(ctx, quiet-time.Since(plan.began)) {
+	if !wait.Sleep(ctx, quiet-time.Since(plan.began)) {
 		return ctx.Err()
 	}
 	if err := f.noCopying(ctx, plan); err != nil {

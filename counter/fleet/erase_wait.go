@@ -8,6 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
+	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
 )
@@ -98,7 +99,7 @@ func (f *Fleet) awaitPublished(ctx context.Context, partition int32, soFar *like
 		case time.Since(began) > 2*pane+f.cfg.Grace+f.cfg.IdleAfter+overdueAfter:
 			return nil, errOverdue
 		}
-		if !pause(ctx, min(pane/10, time.Second)) {
+		if !wait.Sleep(ctx, min(pane/10, time.Second)) {
 			return nil, ctx.Err()
 		}
 	}

@@ -8,6 +8,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/counter/internal/operator"
+	"distributed-counter/processor/window"
 )
 
 // Bounds of a takeover.
@@ -24,15 +27,10 @@ const (
 // it; the task then starts again, and reads these records. The given function supplies the
 // records. It is called in each attempt, after the task has been fenced.
 func (f *Fleet) takeOver(ctx context.Context, partition int32, records func() ([]*kgo.Record, error)) error {
-	id := fmt.Sprintf("%s/%d", f.cfg.Topics.Changelog, partition)
+	id := window.TransactionalID(f.cfg.Topics.Changelog, partition)
 	var err error
-	timeout := takeoverWithin
 	for range takeovers {
-		err = f.tryTakeOver(ctx, id, timeout, records)
-		if errors.Is(err, kerr.InvalidTransactionTimeout) && timeout > time.Second {
-			timeout /= 2 // the brokers allow only shorter transactions
-			continue
-		}
+		err = f.tryTakeOver(ctx, id, records)
 		if err == nil || !fenced(err) {
 			break
 		}
@@ -62,57 +60,20 @@ func fenced(err error) bool {
 	return false
 }
 
-func (f *Fleet) tryTakeOver(
-	ctx context.Context, id string, timeout time.Duration, plan func() ([]*kgo.Record, error),
-) error {
-	cl, err := kgo.NewClient(append([]kgo.Opt{
-		kgo.SeedBrokers(f.cfg.Brokers...),
-		kgo.ClientID("distributed-counter-operator"),
-		kgo.TransactionalID(id),
-		kgo.TransactionTimeout(timeout),
-		kgo.RecordPartitioner(kgo.ManualPartitioner()),
-		kgo.ProducerBatchCompression(kgo.NoCompression()),
-		kgo.ProducerLinger(0),
-	}, f.cfg.Kafka...)...)
-	if err != nil {
-		return fmt.Errorf("create client: %w", err)
-	}
-	defer cl.Close()
+func (f *Fleet) tryTakeOver(ctx context.Context, id string, plan func() ([]*kgo.Record, error)) error {
 	fencing, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	if _, _, err := cl.ProducerID(fencing); err != nil { // this fences the task
+	client := []kgo.Opt{kgo.SeedBrokers(f.cfg.Brokers...), kgo.ClientID("distributed-counter-operator")}
+	p, err := operator.Fence(fencing, append(client, f.cfg.Kafka...), id, takeoverWithin)
+	if err != nil {
 		return err
 	}
+	defer p.Close()
 	ctx, cancel = context.WithTimeout(ctx, takeoverWithin)
 	defer cancel()
 	records, err := plan()
 	if err != nil {
 		return err
 	}
-	if err := cl.BeginTransaction(); err != nil {
-		return err
-	}
-	if err := cl.ProduceSync(ctx, records...).FirstErr(); err != nil {
-		return err
-	}
-	// If the client has written to a partition that is not yet in its metadata, EndTransaction
-	// returns nil without committing. So wait until the client knows the leader of each partition.
-	for _, r := range records {
-		for leader := int32(-1); leader < 0; {
-			if leader, _, _ = cl.PartitionLeader(r.Topic, r.Partition); leader < 0 && !pause(ctx, time.Millisecond) {
-				return ctx.Err()
-			}
-		}
-	}
-	return cl.EndTransaction(ctx, kgo.TryCommit)
-}
-
-// pause waits for the duration d and returns true. It returns false early if ctx is done.
-func pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
+	return p.Commit(ctx, records...)
 }

@@ -13,7 +13,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/processor/transaction"
 )
 
 // Transactions returns the transactions that are open in the topics of the
@@ -235,25 +236,8 @@ func (f *Fleet) Fence(ctx context.Context, id string) error {
 	const timeout = time.Second // the request needs a transaction timeout, but no transaction follows
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	for {
-		req := kmsg.NewPtrInitProducerIDRequest()
-		req.TransactionalID, req.TransactionTimeoutMillis = &id, int32(timeout.Milliseconds())
-		req.ProducerID, req.ProducerEpoch = -1, -1
-		resp, err := req.RequestWith(ctx, f.cl)
-		if err == nil {
-			err = kerr.ErrorForCode(resp.ErrorCode)
-		}
-		if err == nil {
-			return nil
-		}
-		if !errors.Is(err, kerr.ConcurrentTransactions) {
-			return fmt.Errorf("abort transaction %s: %w", id, err)
-		}
-		// The coordinator is still ending the open transaction.
-		select {
-		case <-time.After(50 * time.Millisecond):
-		case <-ctx.Done():
-			return fmt.Errorf("abort transaction %s: %w", id, errors.Join(err, ctx.Err()))
-		}
+	if _, err := transaction.Fence(ctx, f.cl, transaction.Config{ID: id, Timeout: timeout}); err != nil {
+		return fmt.Errorf("abort transaction %s: %w", id, err)
 	}
+	return nil
 }

@@ -102,8 +102,8 @@ func (r *Resizer) Run(ctx context.Context, p *Plan) error {
 			if err := r.remove(ctx, l, doneKey, r.cfg.Topics.Resize); err != nil || len(p.Steps) == 1 {
 				return err
 			}
-			// The lock's Kafka client has written to the deleted copy, and cannot write to a new topic
-			// of the same name. So the remaining steps run with a new lock, which has a new client.
+			// The lock's producer has written to the deleted copy, and cannot write to a new topic
+			// of the same name. So the remaining steps run with a new lock, which has a new producer.
 			return r.Run(ctx, &Plan{From: p.From, To: p.To, Steps: p.Steps[1:]})
 		case Copy:
 			if err := r.copy(ctx, p, l); err != nil {
