@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/chaos/record"
+	"distributed-counter/internal/record"
 )
 
 // TestClocks runs a broker whose clock is a minute ahead of the processor's, and one whose clock

@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"distributed-counter/internal/follow"
 	"distributed-counter/likes"
-	"distributed-counter/standalone/show"
 )
 
 // recent is the number of existing records that "counter watch" prints from each partition when it starts.
@@ -26,15 +26,15 @@ records as they are in Kafka. If no broker answers yet, it waits for one.`,
 
 func (c *console) watch(ctx context.Context, videos []string) error {
 	topics := append([]string{c.settings.Topics.Live}, c.settings.Topics.Aggregations[:]...)
-	from := show.Source{Brokers: c.settings.Brokers, Topics: topics, From: show.Recent(recent), Client: c.kafka}
-	if !show.Await(ctx, from, c.err) {
+	from := follow.Source{Brokers: c.settings.Brokers, Topics: topics, From: follow.Recent(recent), Client: c.kafka}
+	if !follow.Await(ctx, from, c.err) {
 		return nil
 	}
 	wanted := make(map[likes.VideoID]bool, len(videos))
 	for _, v := range videos {
 		wanted[likes.VideoID(v)] = true
 	}
-	return show.Follow(ctx, from, c.settings.Topics, func(e show.Event) {
+	return follow.Follow(ctx, from, c.settings.Topics, func(e follow.Event) {
 		if len(wanted) > 0 && !wanted[videoOf(e)] {
 			return
 		}
@@ -42,7 +42,7 @@ func (c *console) watch(ctx context.Context, videos []string) error {
 	})
 }
 
-func videoOf(e show.Event) likes.VideoID {
+func videoOf(e follow.Event) likes.VideoID {
 	switch {
 	case e.Live != nil:
 		return e.Live.Video
@@ -52,10 +52,10 @@ func videoOf(e show.Event) likes.VideoID {
 	return ""
 }
 
-func (c *console) eventLine(e show.Event) string {
+func (c *console) eventLine(e follow.Event) string {
 	switch {
 	case c.output != outputJSON:
-		return show.Line(e)
+		return follow.Line(e)
 	case e.Live != nil:
 		return string(e.Live.Append(nil))
 	case e.Final != nil:

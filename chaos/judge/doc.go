@@ -24,7 +24,7 @@ package judge
 import (
 	"time"
 
-	"distributed-counter/chaos/record"
+	"distributed-counter/internal/record"
 )
 
 // Topics holds the names of the topics.

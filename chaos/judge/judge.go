@@ -5,7 +5,7 @@ import (
 	"io"
 	"time"
 
-	"distributed-counter/chaos/record"
+	"distributed-counter/internal/record"
 )
 
 // Answers holds, per video, how many answers of each kind the API gave to the load generator.

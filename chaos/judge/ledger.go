@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/chaos/record"
+	"distributed-counter/internal/record"
 )
 
 // cell identifies one video in one pane.

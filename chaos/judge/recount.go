@@ -3,7 +3,7 @@ package judge
 import (
 	"fmt"
 
-	"distributed-counter/chaos/record"
+	"distributed-counter/internal/record"
 )
 
 // recounts checks I5.

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/chaos/record"
+	"distributed-counter/internal/record"
 )
 
 // Config describes what to audit.

@@ -11,8 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/chaos/record"
 	"distributed-counter/counter/reader"
+	"distributed-counter/internal/record"
 )
 
 // cut is a snapshot of the fleet's progress. It determines which likes must be in final counts.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"distributed-counter/chaos/record"
+	"distributed-counter/internal/record"
 )
 
 // Finding is one thing that is wrong.

@@ -7,8 +7,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/chaos/record"
 	"distributed-counter/counter/reader"
+	"distributed-counter/internal/record"
 )
 
 // Inspection holds the counts of a video at each stage of their path through Kafka: the repartition

@@ -9,7 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/chaos/record"
+	"distributed-counter/internal/record"
 )
 
 const keyWindow = 10 * time.Minute

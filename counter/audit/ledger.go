@@ -3,7 +3,7 @@ package audit
 import (
 	"hash/maphash"
 
-	"distributed-counter/chaos/record"
+	"distributed-counter/internal/record"
 )
 
 // windows holds the types of the final counts and their lengths in panes.

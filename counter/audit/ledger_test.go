@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/chaos/record"
+	"distributed-counter/internal/record"
 )
 
 // likeOf describes a like or an unlike, with its own pane and the pane in which it is counted.

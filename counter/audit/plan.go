@@ -8,8 +8,8 @@ import (
 	"math"
 	"time"
 
-	"distributed-counter/chaos/record"
 	"distributed-counter/counter/reader"
+	"distributed-counter/internal/record"
 )
 
 // plan holds the ranges of records to read, and the panes to audit.

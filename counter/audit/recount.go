@@ -10,8 +10,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/chaos/record"
 	"distributed-counter/counter/reader"
+	"distributed-counter/internal/record"
 )
 
 // recount reads the likes and the final counts, and compares them in a [ledger].

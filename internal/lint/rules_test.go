@@ -110,28 +110,39 @@ var rules = []rule{
 		example: example{"gateway/socketio/engineio", ours + "/likes"},
 	},
 	{
-		text:    "The judge must not share the mistakes of the programs that it checks: `chaos` imports none of our other packages, not even in tests.",
-		in:      []string{"chaos"},
+		text:    "The judge must not share the mistakes of the programs that it checks: of our packages, `chaos` and `internal/record` import `internal/record` and `chaos` only, even in tests.",
+		in:      []string{"chaos", "internal/record"},
 		never:   []string{ours},
-		may:     []string{ours + "/chaos"},
+		may:     []string{ours + "/chaos", ours + "/internal/record"},
 		tests:   true,
 		example: example{"chaos/judge/cmd/judge", ours + "/likes"},
 	},
 	{
-		text:    "The audit must not share the processors' mistakes either: of our packages, `counter/audit` imports `chaos/record` and `counter/reader` only.",
+		text:    "The audit must not share the processors' mistakes either: of our packages, `counter/audit` imports `internal/record`, `internal/wait` and `counter/reader` only.",
 		in:      []string{"counter/audit"},
 		never:   []string{ours},
-		may:     []string{ours + "/chaos/record", ours + "/counter/reader"},
+		may:     []string{ours + "/internal/record", ours + "/internal/wait", ours + "/counter/reader"},
 		tests:   true,
 		example: example{"counter/audit", ours + "/processor/window"},
 	},
 	{
-		text: "Nothing is imported from `standalone`, `simulation` or `counter`: they are at the top. " +
-			"The only exception: `counter` uses packages of `standalone`.",
+		text:    "Nothing is imported from `standalone`, `simulation` or `counter`: they are at the top.",
 		but:     []string{"standalone", "simulation", "counter"},
 		never:   []string{ours + "/standalone", ours + "/simulation", ours + "/counter"},
 		tests:   true,
 		example: example{"processor/pipeline", ours + "/simulation"},
+	},
+	{
+		text:    "`counter` imports neither `standalone` nor `simulation`; its tests may.",
+		in:      []string{"counter"},
+		never:   []string{ours + "/standalone", ours + "/simulation"},
+		example: example{"counter", ours + "/standalone/show"},
+	},
+	{
+		text:    "No shipped program imports `chaos`.",
+		but:     []string{"chaos", "bench", "simulation"},
+		never:   []string{ours + "/chaos"},
+		example: example{"counter/audit", ours + "/chaos/record"},
 	},
 }
 

@@ -2,93 +2,30 @@ package show
 
 import (
 	"context"
-	"errors"
-	"fmt"
-	"slices"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/follow"
 	"distributed-counter/likes"
 )
 
 // Source describes where counts are read.
-type Source struct {
-	Brokers []string
-	Client  []kgo.Opt  // further options for the Kafka client, such as a dialer; may be nil
-	Topics  []string   // public topics
-	From    kgo.Offset // where to begin in each partition
-}
+type Source = follow.Source
 
-// Recent returns a partition's end offset minus n. A reader that starts there gets at most
-// n existing records, and may get fewer because transaction markers take up offsets, too.
-func Recent(n int64) kgo.Offset { return kgo.NewOffset().AtEnd().Relative(-n) }
+// Event is a record of a public topic. Exactly one of Live, Final and Err is set.
+type Event = follow.Event
+
+// Recent returns a partition's end offset minus n; see [follow.Recent].
+func Recent(n int64) kgo.Offset { return follow.Recent(n) }
 
 // Since returns the offset of the first record written at t or later.
 func Since(t time.Time) kgo.Offset { return kgo.NewOffset().AfterMilli(t.UnixMilli()) }
 
-// Event is a record of a public topic. Exactly one of Live, Final and Err is set.
-type Event struct {
-	Time  time.Time // when the record was written
-	Live  *likes.RunningCounts
-	Final *likes.Final
-	Err   error // why no counts could be read from the record; the message includes the record's offset
-}
-
-// Follow passes each committed record to the function handle until ctx ends, and then returns nil.
-// Follow waits for brokers and topics that do not exist yet, but fails if the Kafka user has no
-// permission to read a topic. The function handle runs on the caller's goroutine.
+// Follow passes each committed record to the function handle until ctx ends; see [follow.Follow].
 func Follow(ctx context.Context, from Source, topics likes.Topics, handle func(Event)) error {
-	cl, err := kgo.NewClient(append([]kgo.Opt{
-		kgo.SeedBrokers(from.Brokers...),
-		kgo.ClientID("distributed-counter-show"),
-		kgo.ConsumeTopics(from.Topics...),
-		kgo.ConsumeResetOffset(from.From),
-		kgo.FetchIsolationLevel(kgo.ReadCommitted()),
-		kgo.FetchMaxWait(time.Second),
-		// A topic that is created later is found within a second.
-		kgo.MetadataMinAge(250 * time.Millisecond),
-		kgo.MetadataMaxAge(time.Second),
-	}, from.Client...)...)
-	if err != nil {
-		return fmt.Errorf("read counts: %w", err)
-	}
-	defer cl.Close()
-	for {
-		fetches := cl.PollFetches(ctx)
-		if ctx.Err() != nil {
-			return nil
-		}
-		// Only a missing permission ends Follow. The client retries after other errors, such
-		// as an unreachable broker or a topic that does not exist yet.
-		for _, f := range fetches.Errors() {
-			if errors.Is(f.Err, kerr.TopicAuthorizationFailed) {
-				return fmt.Errorf("read topic %s: %w: give this user the permissions Read and Describe", f.Topic, f.Err)
-			}
-		}
-		fetches.EachRecord(func(r *kgo.Record) { handle(event(r, topics)) })
-	}
+	return follow.Follow(ctx, from, topics, handle)
 }
 
-func event(r *kgo.Record, topics likes.Topics) Event {
-	e := Event{Time: r.Timestamp}
-	switch {
-	case r.Value == nil:
-		e.Err = fmt.Errorf("the counts of %q were erased", r.Key)
-	case r.Topic == topics.Live:
-		var l likes.RunningCounts
-		l, e.Err = likes.ParseRunningCounts(r.Value)
-		e.Live = &l
-	case slices.Contains(topics.Aggregations[:], r.Topic):
-		var f likes.Final
-		f, e.Err = likes.ParseFinal(r.Value)
-		e.Final = &f
-	default:
-		e.Err = fmt.Errorf("the record is from a topic that holds neither running counts nor final counts")
-	}
-	if e.Err != nil {
-		return Event{Time: e.Time, Err: fmt.Errorf("%s/%d offset %d: %w", r.Topic, r.Partition, r.Offset, e.Err)}
-	}
-	return e
-}
+// Line formats an event as a human-readable line; see [follow.Line].
+func Line(e Event) string { return follow.Line(e) }

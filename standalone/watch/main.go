@@ -9,6 +9,7 @@ import (
 	"os/signal"
 	"syscall"
 
+	"distributed-counter/internal/follow"
 	"distributed-counter/settings"
 	"distributed-counter/standalone/show"
 )
@@ -35,7 +36,7 @@ func run(ctx context.Context) error {
 	if from.Client, err = s.KafkaOptions(); err != nil {
 		return err
 	}
-	if !show.Await(ctx, from, os.Stderr) {
+	if !follow.Await(ctx, from, os.Stderr) {
 		return nil
 	}
 	return show.Follow(ctx, from, s.Topics, func(e show.Event) { fmt.Println(show.Line(e)) })

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/chaos/record"
+	"distributed-counter/internal/record"
 )
 
 // batchOf returns the bytes of a batch. The argument "claimed" is the number of records that its header states.

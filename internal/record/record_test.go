@@ -12,7 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/chaos/record"
+	"distributed-counter/internal/record"
 )
 
 func TestParseBatch(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"distributed-counter/chaos/record"
+	"distributed-counter/internal/record"
 )
 
 // ParseFinal has a fast path for the exact form that processors write. An additional
