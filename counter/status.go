@@ -11,6 +11,7 @@ import (
 
 	"distributed-counter/counter/fleet"
 	"distributed-counter/internal/terminal"
+	"distributed-counter/internal/wait"
 )
 
 func statusCommand(c *console) *cobra.Command {
@@ -95,9 +96,7 @@ func (c *console) watchStatus(ctx context.Context, f *fleet.Fleet) error {
 		if err != nil {
 			return err
 		}
-		select {
-		case <-time.After(statusEvery):
-		case <-ctx.Done():
+		if !wait.Sleep(ctx, statusEvery) {
 			return nil
 		}
 	}

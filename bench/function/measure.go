@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"distributed-counter/bench/program"
+	"distributed-counter/internal/wait"
 )
 
 // likeWait bounds how long one like may take.
@@ -78,9 +79,7 @@ func (r *result) warmed(ctx context.Context, cfg config, c contestant) error {
 	if c.pid() == 0 {
 		return nil
 	}
-	select {
-	case <-time.After(cfg.rest):
-	case <-ctx.Done():
+	if !wait.Sleep(ctx, cfg.rest) {
 		return ctx.Err()
 	}
 	r.memory = memory(c.pid())

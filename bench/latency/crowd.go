@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/wait"
 )
 
 // finals lists the topics that hold final counts.
@@ -116,8 +118,8 @@ func (c *crowd) wait(ctx context.Context, many int) error {
 		case time.Now().After(deadline):
 			return fmt.Errorf("%d final or running counts are still not published after %v", missing, publishedWithin)
 		}
-		if err := sleep(ctx, 100*time.Millisecond); err != nil {
-			return err
+		if !wait.Sleep(ctx, 100*time.Millisecond) {
+			return context.Cause(ctx)
 		}
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/wait"
 )
 
 // grace is the default of COUNTER_GRACE.
@@ -86,8 +88,8 @@ func publication(ctx context.Context, o options) error {
 	if time.Until(o.paneStart) <= o.warm/2 {
 		return errors.New("the processor started so slowly that too little time is left for the warm-up: raise -warm")
 	}
-	if err := sleep(ctx, time.Until(o.paneStart)); err != nil {
-		return err
+	if !wait.Sleep(ctx, time.Until(o.paneStart)) {
+		return context.Cause(ctx)
 	}
 	burst := time.Now()
 	if err := p.each(ctx, many); err != nil {
@@ -99,13 +101,4 @@ func publication(ctx context.Context, o options) error {
 	}
 	return report{c: c, single: single, busy: busy, began: began.Add(o.warm / 2), burst: burst, sent: sent,
 		due: o.paneStart.Add(o.pane + grace)}.print(o)
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-		return nil
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	}
 }

@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"distributed-counter/bench/program"
+	"distributed-counter/internal/wait"
 )
 
 // measureCost prints the CPU that active tasks, their standbys and a spare processor use.
@@ -55,14 +56,14 @@ func coresOfFleet(ctx context.Context, o options, dir string, processors, standb
 	sending, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
 	go func() { fail(sendLikes(sending, o.brokers(), newSilence().videos, o.rate)) }()
-	if err := sleep(sending, o.settle); err != nil {
-		return nil, err
+	if !wait.Sleep(sending, o.settle) {
+		return nil, context.Cause(sending)
 	}
 	for _, p := range f.running {
 		cores = append(cores, -program.CPU(p.PID()).Seconds()/o.cost.Seconds())
 	}
-	if err := sleep(sending, o.cost); err != nil {
-		return nil, err
+	if !wait.Sleep(sending, o.cost) {
+		return nil, context.Cause(sending)
 	}
 	for i, p := range f.running {
 		cores[i] += program.CPU(p.PID()).Seconds() / o.cost.Seconds()

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"distributed-counter/bench/program"
+	"distributed-counter/internal/wait"
 )
 
 // The values of the flag -events: what happens to the processors, or to a broker.
@@ -125,10 +126,11 @@ func (f *fleet) await(ctx context.Context) error {
 		if err != nil {
 			return err
 		} else if shared {
-			return sleep(ctx, f.settle)
+			wait.Sleep(ctx, f.settle)
+			return context.Cause(ctx)
 		}
-		if err := sleep(ctx, 100*time.Millisecond); err != nil {
-			return err
+		if !wait.Sleep(ctx, 100*time.Millisecond) {
+			return context.Cause(ctx)
 		}
 	}
 	return fmt.Errorf("the partitions were still not spread over the processors after %v", sharedWithin)

@@ -24,6 +24,7 @@ import (
 	"time"
 
 	"distributed-counter/bench/program"
+	"distributed-counter/internal/wait"
 )
 
 func main() {
@@ -123,11 +124,14 @@ func measure(ctx context.Context, f *fleet, events []string) error {
 	go func() { fail(s.follow(counting, f.brokers())) }()
 	go func() { fail(sendLikes(counting, f.brokers(), s.videos, f.rate)) }()
 	for !s.complete() {
-		if err := sleep(counting, 10*time.Millisecond); err != nil {
-			return err
+		if !wait.Sleep(counting, 10*time.Millisecond) {
+			return context.Cause(counting)
 		}
 	}
-	if err := errors.Join(sleep(counting, f.warm), f.await(counting)); err != nil {
+	if !wait.Sleep(counting, f.warm) {
+		return context.Cause(counting)
+	}
+	if err := f.await(counting); err != nil {
 		return err
 	}
 	ended, back, late := make(map[string]program.Times), make(map[string]program.Times), make(map[string]int)
@@ -138,7 +142,8 @@ func measure(ctx context.Context, f *fleet, events []string) error {
 			// So pass ctx. The context named counting is canceled when measure returns.
 			undo, err := f.strike(ctx, event)
 			if err == nil {
-				err = sleep(counting, f.watch)
+				wait.Sleep(counting, f.watch)
+				err = context.Cause(counting)
 			}
 			if err != nil {
 				return err
@@ -176,13 +181,4 @@ func measure(ctx context.Context, f *fleet, events []string) error {
 		}
 	}
 	return nil
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-		return nil
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	}
 }

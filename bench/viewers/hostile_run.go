@@ -11,6 +11,7 @@ import (
 
 	"distributed-counter/bench/gateway/hostile"
 	"distributed-counter/bench/program"
+	"distributed-counter/internal/wait"
 )
 
 // hostileRun measures the viewers of one gateway before, during and after an
@@ -183,10 +184,7 @@ func (s *hostileRun) watch(ctx context.Context) (most sample) {
 		}
 		n := program.ReadNetwork()
 		most.Bytes, most.Orphans = max(most.Bytes, n.Bytes), max(most.Orphans, n.Orphans)
-		select {
-		case <-time.After(time.Second):
-		case <-ctx.Done():
-		}
+		wait.Sleep(ctx, time.Second)
 	}
 	return most
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
 )
 
@@ -54,9 +55,7 @@ func (l *ledger) send(ctx context.Context, span time.Duration) (likes int, err e
 				return likes, err
 			}
 		}
-		select {
-		case <-time.After(time.Until(began.Add(time.Duration(n+1) * tick))):
-		case <-ctx.Done():
+		if !wait.Sleep(ctx, time.Until(began.Add(time.Duration(n+1)*tick))) {
 			return likes, ctx.Err()
 		}
 	}

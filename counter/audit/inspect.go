@@ -9,6 +9,7 @@ import (
 
 	"distributed-counter/counter/reader"
 	"distributed-counter/internal/record"
+	"distributed-counter/internal/wait"
 )
 
 // Inspection holds the counts of a video at each stage of their path through Kafka: the repartition
@@ -54,9 +55,7 @@ func Inspect(ctx context.Context, cfg Config, video string) (*Inspection, error)
 		if err != nil || len(i.Disagreements) == 0 || n == inspections {
 			return i, err
 		}
-		select {
-		case <-time.After(inspectionPause):
-		case <-ctx.Done():
+		if !wait.Sleep(ctx, inspectionPause) {
 			return nil, ctx.Err()
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/operator"
+	"distributed-counter/internal/wait"
 	"distributed-counter/processor/window"
 )
 
@@ -34,9 +35,7 @@ func (f *Fleet) takeOver(ctx context.Context, partition int32, records func() ([
 		if err == nil || !fenced(err) {
 			break
 		}
-		select {
-		case <-time.After(takeoverPause):
-		case <-ctx.Done():
+		if !wait.Sleep(ctx, takeoverPause) {
 			return ctx.Err()
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"distributed-counter/internal/wait"
 	"distributed-counter/processor/transaction"
 )
 
@@ -82,9 +83,7 @@ func (f *Fleet) producers(ctx context.Context, of kadm.TopicsSet) (kadm.Describe
 		if err == nil || !kerr.IsRetriable(err) || time.Since(began) >= describeWithin {
 			return all, err
 		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
+		if !wait.Sleep(ctx, pause) {
 			return nil, ctx.Err()
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/counter/reader"
+	"distributed-counter/internal/wait"
 	"distributed-counter/processor/window"
 )
 
@@ -75,9 +76,7 @@ func (r *Resizer) createTopic(ctx context.Context, name string, t topic) (window
 		if !errors.Is(err, kerr.TopicAlreadyExists) || time.Since(began) > deletePatience {
 			return created.ID, fmt.Errorf("create topic %s: %w %s", name, err, created.ErrMessage)
 		}
-		select {
-		case <-time.After(100 * time.Millisecond):
-		case <-ctx.Done():
+		if !wait.Sleep(ctx, 100*time.Millisecond) {
 			return created.ID, ctx.Err()
 		}
 	}
@@ -122,9 +121,7 @@ func (r *Resizer) remove(ctx context.Context, l *lock, mark []byte, names ...str
 		if time.Since(began) > deletePatience {
 			return fmt.Errorf("topic %s was deleted, but Kafka still lists it after %v", left[0], deletePatience)
 		}
-		select {
-		case <-time.After(50 * time.Millisecond):
-		case <-ctx.Done():
+		if !wait.Sleep(ctx, 50*time.Millisecond) {
 			return ctx.Err()
 		}
 	}
@@ -195,9 +192,7 @@ func (r *Resizer) ranges(ctx context.Context, topic string) ([]reader.Range, err
 			return nil, fmt.Errorf(`%s/%d has an open transaction: "counter transactions" shows whose it is, and --abort ends it`,
 				topic, open)
 		}
-		select {
-		case <-time.After(50 * time.Millisecond):
-		case <-ctx.Done():
+		if !wait.Sleep(ctx, 50*time.Millisecond) {
 			return nil, ctx.Err()
 		}
 	}

@@ -10,6 +10,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/internal/wait"
 )
 
 // loginPause is the time between two attempts of [API.AwaitLogin].
@@ -34,9 +36,7 @@ func (a *API) AwaitLogin(ctx context.Context, report func(refused error)) {
 			refused = fmt.Errorf("cannot log in to Kafka: %w: set COUNTER_KAFKA_TLS, COUNTER_KAFKA_TLS_CA, COUNTER_KAFKA_SASL, COUNTER_KAFKA_USER and COUNTER_KAFKA_PASSWORD as the brokers require", err)
 		}
 		report(refused)
-		select {
-		case <-time.After(loginPause):
-		case <-ctx.Done():
+		if !wait.Sleep(ctx, loginPause) {
 			return
 		}
 	}

@@ -43,7 +43,7 @@ func (p *producer) send(ctx context.Context, records []*kgo.Record) []failure {
 		r.Partition = noPartition
 		client.TryProduce(life, r, func(r *kgo.Record, err error) { done <- failure{i, explain(r, err)} })
 	}
-	failed := wait(ctx, life, done, len(records))
+	failed := await(ctx, life, done, len(records))
 	if len(failed) > 0 && errors.Is(ctx.Err(), context.Canceled) {
 		return failed // the HTTP client went away, which is not a failure of Kafka
 	}
@@ -69,9 +69,9 @@ func explain(r *kgo.Record, err error) error {
 	return err
 }
 
-// wait waits for the answers to n records, and returns the failures. As soon as either
+// await waits for the answers to n records, and returns the failures. As soon as either
 // of the two contexts is done, every record that has no answer yet is treated as failed.
-func wait(ctx, life context.Context, done <-chan failure, n int) (failed []failure) {
+func await(ctx, life context.Context, done <-chan failure, n int) (failed []failure) {
 	answered := make([]bool, n)
 	for range n {
 		f, err := next(ctx, life, done)

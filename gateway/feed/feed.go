@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/trace"
+	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
 )
 
@@ -162,7 +163,7 @@ func (f *Feed) Run(ctx context.Context) error {
 			logged = what
 			f.cfg.Log.Warn("cannot read counts; trying again", "err", err)
 		}
-		pause(ctx, restartPause)
+		wait.Sleep(ctx, restartPause)
 	}
 	return nil
 }
@@ -175,18 +176,6 @@ func sameFailure(err error) string {
 		return answer.Message
 	}
 	return err.Error()
-}
-
-// pause waits for d. It returns early, and reports false, if ctx is done.
-func pause(ctx context.Context, d time.Duration) bool {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }
 
 // Ready returns a channel that is closed once every partition has been read up to the end offset

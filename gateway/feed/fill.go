@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/unreadable"
+	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
 )
 
@@ -50,7 +51,7 @@ func (f *Feed) fillHistory(ctx context.Context) {
 			return
 		}
 		f.cfg.Log.Debug("cannot read the final counts of past windows; trying again", "err", err)
-		if !pause(ctx, fillPause) {
+		if !wait.Sleep(ctx, fillPause) {
 			return
 		}
 	}
@@ -108,8 +109,8 @@ func (f *Feed) readPast(ctx context.Context) error {
 		if failed != nil {
 			return failed
 		}
-		pause(ctx, time.Since(began)) // so that reading the past takes at most half of a CPU
-		for f.history.isFull() && pause(ctx, pollEvery) {
+		wait.Sleep(ctx, time.Since(began)) // so that reading the past takes at most half of a CPU
+		for f.history.isFull() && wait.Sleep(ctx, pollEvery) {
 		}
 	}
 	p.done = true

@@ -11,6 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"golang.org/x/sync/errgroup"
+
+	"distributed-counter/internal/wait"
 )
 
 const (
@@ -74,7 +76,7 @@ func (f *Feed) observe(ctx context.Context, kafka *kadm.Client) {
 					"err", l.hidden)
 			}
 		}
-		if !pause(ctx, observeEvery) {
+		if !wait.Sleep(ctx, observeEvery) {
 			return
 		}
 	}
@@ -219,7 +221,7 @@ func (f *Feed) failed(err error) {
 func (f *Feed) watchState(ctx context.Context) {
 	before := f.State()
 	logged, warned := before, make(map[Reason]time.Time)
-	for pause(ctx, watchEvery) {
+	for wait.Sleep(ctx, watchEvery) {
 		now := f.State()
 		if now.Reason != before.Reason && f.cfg.Changed != nil { // both "" while counts are fresh
 			f.cfg.Changed()

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"distributed-counter/internal/unreadable"
+	"distributed-counter/internal/wait"
 )
 
 const (
@@ -184,7 +185,7 @@ func (f *Feed) passOver(ctx context.Context, client *kgo.Client, at partition) b
 // watchTopics returns errBeginAgain once the topics differ from the given layout. The
 // client does not notice by itself that a topic was deleted and created again.
 func (f *Feed) watchTopics(ctx context.Context, kafka *kadm.Client, current layout) error {
-	for pause(ctx, layoutEvery) {
+	for wait.Sleep(ctx, layoutEvery) {
 		now, err := f.listTopics(ctx, kafka)
 		if ctx.Err() != nil {
 			return nil

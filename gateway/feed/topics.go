@@ -9,6 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/wait"
 )
 
 // recall is the number of past panes whose final counts the feed reads when it starts. A client thus
@@ -112,7 +114,7 @@ func (f *Feed) plan(ctx context.Context, kafka *kadm.Client) (plan, error) {
 		if !f.caughtUp {
 			f.cfg.Health.NotReady("waiting for Kafka: " + err.Error())
 		}
-		if !pause(ctx, backoff) {
+		if !wait.Sleep(ctx, backoff) {
 			return plan{}, ctx.Err()
 		}
 	}

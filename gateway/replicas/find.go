@@ -10,6 +10,8 @@ import (
 	"net/http"
 	"sync"
 	"time"
+
+	"distributed-counter/internal/wait"
 )
 
 // Run performs lookups on demand: in a lookup, it asks all peers for their names. When ctx is done, Run ends
@@ -25,9 +27,7 @@ func (r *Replicas) Run(ctx context.Context) error {
 			return nil
 		}
 		r.lookUp(ctx)
-		select {
-		case <-time.After(lookupPause): // limit the rate: a client may send any number of invented names
-		case <-ctx.Done():
+		if !wait.Sleep(ctx, lookupPause) { // limit the rate: a client may send any number of invented names
 			return nil
 		}
 	}

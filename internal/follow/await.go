@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/wait"
 )
 
 // Await prints what is about to be read, and waits until a broker answers. If it has to wait, it prints why, once.
@@ -31,9 +33,7 @@ func Await(ctx context.Context, from Source, w io.Writer) bool {
 		if !printed {
 			fmt.Fprintf(w, "waiting for Kafka at %s (%v): start it, or set KAFKA_BROKERS\n", brokers, err)
 		}
-		select {
-		case <-time.After(often):
-		case <-ctx.Done():
+		if !wait.Sleep(ctx, often) {
 			return false
 		}
 	}
