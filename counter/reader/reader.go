@@ -155,7 +155,7 @@ func (r *Reader) passOver(ctx context.Context, err error) error {
 		if batch != nil {
 			skipped := Range{Topic: r.r.Topic, Partition: r.r.Partition, From: r.next, To: batch.End}
 			r.jump(batch.End)
-			return &UnreadableError{skipped, err, batch.Damaged}
+			return &UnreadableError{skipped, err, !batch.Intact}
 		}
 		err = errors.Join(err, findErr)
 	}

@@ -1,5 +1,5 @@
-// Package recordbatch checks Kafka's batches of records without decoding their records.
-// Its callers need not know where the fields of a batch's header are. See
+// Package recordbatch checks, parses and seals Kafka's batches of records.
+// Its callers need not know the layout of a batch's header, or of a record. See
 // https://kafka.apache.org/documentation/#recordbatch
 package recordbatch
 
@@ -20,8 +20,10 @@ const (
 	lastDeltaAt    = 23
 	maxTimestampAt = 35
 	countAt        = 57
-	headerBytes    = 61
 )
+
+// HeaderBytes is the size of a batch without its records.
+const HeaderBytes = 61
 
 // magic is the version of the format. Lower versions are the message sets from before Kafka 0.11.
 const magic = 2
@@ -31,14 +33,17 @@ const NoEpoch = -1
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
+// Size returns the size that a batch's header states for the whole batch, in bytes.
+func Size(header []byte) int64 { return lengthEnd + int64(binary.BigEndian.Uint32(header[lengthAt:])) }
+
 // Cut returns the first batch of a response, and the bytes that follow it. Both
 // are nil if the response does not contain a complete batch.
 func Cut(in []byte) (batch, rest []byte) {
-	if len(in) < headerBytes {
+	if len(in) < HeaderBytes {
 		return nil, nil
 	}
-	size := lengthEnd + int64(binary.BigEndian.Uint32(in[lengthAt:]))
-	if size < headerBytes || size > int64(len(in)) {
+	size := Size(in)
+	if size < HeaderBytes || size > int64(len(in)) {
 		return nil, nil
 	}
 	return in[:size:size], in[size:]
@@ -46,7 +51,7 @@ func Cut(in []byte) (batch, rest []byte) {
 
 // Intact reports whether a batch matches its checksum.
 func Intact(batch []byte) bool {
-	return len(batch) >= headerBytes && binary.BigEndian.Uint32(batch[checksumAt:]) == checksum(batch)
+	return len(batch) >= HeaderBytes && binary.BigEndian.Uint32(batch[checksumAt:]) == checksum(batch)
 }
 
 // Seal writes the checksum of a whole batch into its header.

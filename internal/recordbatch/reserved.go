@@ -12,17 +12,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-const (
-	codecBits    = 0x0007 // with all of these bits set, the codec is unknown
-	controlBit   = 0x0020
-	reservedBits = 0xff80 // Kafka defines bits 0 to 6
-)
-
 // Reserved reports whether a batch is intact and has attributes that Kafka does not define. The
 // batch must be complete. Reserved reports false for a control batch, which only brokers write.
 func Reserved(batch []byte) bool {
 	attributes := binary.BigEndian.Uint16(batch[attributesAt:])
-	return attributes&reservedBits != 0 && attributes&controlBit == 0 && batch[magicAt] == magic && Intact(batch)
+	return attributes&reservedBits != 0 && attributes&ControlBit == 0 && batch[magicAt] == magic && Intact(batch)
 }
 
 // StopAtReserved returns options for a new client. The new client connects in the same way as cl, but fails at any
@@ -118,7 +112,7 @@ func mark(r *kbin.Reader, version int16) {
 		for _, p := range topic.Partitions {
 			for batch, rest := Cut(p.RecordBatches); batch != nil; batch, rest = Cut(rest) {
 				if Reserved(batch) {
-					batch[attributesAt+1] |= codecBits
+					batch[attributesAt+1] |= CodecBits
 					Seal(batch)
 				}
 			}

@@ -19,7 +19,7 @@ import (
 )
 
 func batchWith(attributes uint16) []byte {
-	b := kmsg.RecordBatch{Length: headerBytes - lengthEnd, Magic: 2, Attributes: int16(attributes)}
+	b := kmsg.RecordBatch{Length: HeaderBytes - lengthEnd, Magic: 2, Attributes: int16(attributes)}
 	raw := b.AppendTo(nil)
 	Seal(raw)
 	return raw
@@ -51,7 +51,7 @@ func (r recorded) Write(b []byte) (int, error) { return len(b), nil }
 // attributes, and is not a control batch. The sizes of the reads do not matter.
 func TestConnectionMarksReservedBatches(t *testing.T) {
 	damaged := batchWith(0x0100)
-	damaged[headerBytes-1]++
+	damaged[HeaderBytes-1]++
 	kept := slices.Concat(batchWith(0), batchWith(0x005c), batchWith(0x0130), damaged)
 	for _, version := range []int16{11, 17} {
 		other := response(version, 1, batchWith(0x0080))

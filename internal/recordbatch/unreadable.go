@@ -18,7 +18,7 @@ type Unreadable struct {
 // end, and its leader has the given epoch. The result covers at least the offset next, and no later batch.
 func Describe(response []byte, next, end int64, epoch int32) Unreadable {
 	u := Unreadable{First: next, End: next + 1, Epoch: NoEpoch, Bytes: response}
-	if len(response) < headerBytes {
+	if len(response) < HeaderBytes {
 		return u
 	}
 	batch, rest := Cut(response)

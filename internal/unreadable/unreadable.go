@@ -25,17 +25,12 @@ const patience = 10 * time.Second
 // fetchBytes is the size of the fetch. It leaves room for the following batch, which shows where a damaged one ends.
 const fetchBytes = 2 << 20
 
-// Batch describes a batch that nobody can read.
-type Batch struct {
-	End     int64 // the offset after the batch, from which the partition can be read again
-	Epoch   int32 // the leader epoch of the batch; -1 if its header cannot be trusted
-	Damaged bool  // its checksum shows that its bytes have changed since it was written
-}
-
 // Find checks the batch that a reader of a partition would get next; the argument next is the
 // reader's offset. Find returns that batch if nobody can read it, and nil otherwise. For this check,
 // Find fetches the batch again, and tries to decode it with the client's decompressor.
-func Find(ctx context.Context, cl *kgo.Client, topic string, partition int32, next int64) (*Batch, error) {
+func Find(
+	ctx context.Context, cl *kgo.Client, topic string, partition int32, next int64,
+) (*recordbatch.Unreadable, error) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	listed, err := kadm.NewClient(cl).ListTopics(ctx, topic)
@@ -67,7 +62,7 @@ func Find(ctx context.Context, cl *kgo.Client, topic string, partition int32, ne
 		return nil, kerr.ErrorForCode(got.ErrorCode)
 	}
 	u := recordbatch.Describe(response, next, got.HighWatermark, listed[topic].Partitions[partition].LeaderEpoch)
-	return &Batch{End: u.End, Epoch: u.Epoch, Damaged: !u.Intact}, nil
+	return &u, nil
 }
 
 // readable reports whether a client at the offset next gets past the first batch of a response.

@@ -73,7 +73,7 @@ func TestFindSkipsNoIntactBatch(t *testing.T) {
 				}
 				defer cl.Close()
 				got, err := unreadable.Find(t.Context(), cl, "counts", 0, 0)
-				if err != nil || (got == nil) != (tt.end == 0) || got != nil && (got.End != tt.end || !got.Damaged) {
+				if err != nil || (got == nil) != (tt.end == 0) || got != nil && (got.End != tt.end || got.Intact) {
 					t.Errorf("got %+v, %v; want a damaged batch that ends at %d", got, err, tt.end)
 				}
 			})

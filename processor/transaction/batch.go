@@ -1,35 +1,16 @@
 package transaction
 
 import (
-	"encoding/binary"
-	"hash/crc32"
 	"math/bits"
 	"sync"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/internal/recordbatch"
 )
 
 // batch is a batch of records as Kafka stores it. Its header is written last, by [batch.seal].
-//
-//	int64   first offset; the broker sets it
-//	int32   length of the rest
-//	int32   leader epoch; the broker sets it
-//	int8    version, 2
-//	uint32  CRC-32C of the rest
-//	int16   attributes
-//	int32   offset of the last record, relative to the first record
-//	int64   timestamp of the first record
-//	int64   greatest timestamp
-//	int64   producer id
-//	int16   producer epoch
-//	int32   sequence number of the first record
-//	int32   number of records
-//	per record:
-//	  varint  length of the rest
-//	  int8    attributes, unused
-//	  varint  timestamp, relative to the first record
-//	  varint  offset, relative to the first record
-//	          key, value, headers
 type batch struct {
 	bytes         []byte
 	records       int32
@@ -38,12 +19,7 @@ type batch struct {
 	plainSize     int // size of the records before compression, in bytes
 }
 
-const (
-	batchHeader   = 61
-	lengthFrom    = 12 // the length covers all bytes from here on
-	checksumFrom  = 21 // the checksum covers all bytes from here on
-	transactional = 0b1_0000
-)
+const batchHeader = recordbatch.HeaderBytes
 
 // begin appends the start of a new record to the batch's bytes, and returns the result. The
 // caller appends the key, the value and the headers, whose total size in
@@ -56,24 +32,14 @@ func (b *batch) begin(size int, at int64) []byte {
 	return appendVarint(appendVarint(append(out, 0), delta), offset)
 }
 
-var castagnoli = crc32.MakeTable(crc32.Castagnoli)
-
 // seal writes the header.
 func (b *batch) seal(id identity, sequence int32) {
-	be := binary.BigEndian
-	h := be.AppendUint64(b.bytes[:0], 0)
-	h = be.AppendUint32(h, uint32(len(b.bytes)-lengthFrom))
-	h = be.AppendUint32(h, 1<<32-1) // −1
-	h = be.AppendUint32(append(h, 2), 0)
-	h = be.AppendUint16(h, transactional|uint16(b.codec))
-	h = be.AppendUint32(h, uint32(b.records-1))
-	h = be.AppendUint64(h, uint64(b.first))
-	h = be.AppendUint64(h, uint64(b.newest))
-	h = be.AppendUint64(h, uint64(id.producer))
-	h = be.AppendUint16(h, uint16(id.epoch))
-	h = be.AppendUint32(h, uint32(sequence))
-	be.PutUint32(b.bytes[len(h):], uint32(b.records))
-	be.PutUint32(b.bytes[checksumFrom-4:], crc32.Checksum(b.bytes[checksumFrom:], castagnoli))
+	h := recordbatch.Batch{RecordBatch: kmsg.RecordBatch{
+		PartitionLeaderEpoch: recordbatch.NoEpoch, Attributes: recordbatch.TransactionalBit | int16(b.codec),
+		LastOffsetDelta: b.records - 1, NumRecords: b.records, FirstTimestamp: b.first, MaxTimestamp: b.newest,
+		ProducerID: id.producer, ProducerEpoch: id.epoch, FirstSequence: sequence,
+	}}
+	h.PutHeader(b.bytes)
 }
 
 // buffers holds the memory of batches that are no longer needed: buffers[i] is a pool of

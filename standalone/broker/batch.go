@@ -15,17 +15,7 @@ import (
 )
 
 // batch is a batch of records in Kafka's format, version 2.
-type batch struct{ kmsg.RecordBatch }
-
-// The layout of a batch.
-const (
-	lengthEnd   = 12 // the end of the length field; that field holds the number of bytes that follow it
-	headerBytes = 61
-
-	codecBits        = 0x07
-	transactionalBit = 0x10
-	controlBit       = 0x20
-)
+type batch struct{ recordbatch.Batch }
 
 var (
 	castagnoli    = crc32.MakeTable(crc32.Castagnoli)
@@ -43,10 +33,10 @@ var noProducer = producer{-1, -1}
 
 // plainBatch returns an empty batch that belongs to no producer.
 func plainBatch(offset int64, leaderEpoch int32) batch {
-	return batch{kmsg.RecordBatch{
+	return batch{recordbatch.Batch{RecordBatch: kmsg.RecordBatch{
 		FirstOffset: offset, PartitionLeaderEpoch: leaderEpoch, Magic: 2, FirstTimestamp: -1, MaxTimestamp: -1,
 		ProducerID: noProducer.id, ProducerEpoch: noProducer.epoch, FirstSequence: -1,
-	}}
+	}}}
 }
 
 // marker returns the batch that ends a transaction in a partition.
@@ -56,18 +46,15 @@ func marker(offset int64, leaderEpoch int32, p producer, commit bool, now time.T
 		key.Type = kmsg.ControlRecordKeyTypeCommit
 	}
 	b := plainBatch(offset, leaderEpoch)
-	b.Attributes, b.ProducerID, b.ProducerEpoch = transactionalBit|controlBit, p.id, p.epoch
+	b.Attributes, b.ProducerID, b.ProducerEpoch = recordbatch.TransactionalBit|recordbatch.ControlBit, p.id, p.epoch
 	b.add(newRecord(offset, now.UnixMilli(), key.AppendTo(nil), new(kmsg.EndTxnMarker).AppendTo(nil)))
 	return b
 }
 
-// end returns the offset after the batch.
-func (b *batch) end() int64 { return b.FirstOffset + int64(b.LastOffsetDelta) + 1 }
-
-func (b *batch) isMarker() bool { return b.Attributes&controlBit != 0 }
-
 // inTransaction reports whether the batch holds data records that were written in a transaction.
-func (b *batch) inTransaction() bool { return b.Attributes&transactionalBit != 0 && !b.isMarker() }
+func (b *batch) inTransaction() bool {
+	return b.Attributes&recordbatch.TransactionalBit != 0 && !b.IsControl()
+}
 
 // commits reports whether a marker commits its transaction.
 func (b *batch) commits() bool {
@@ -92,25 +79,18 @@ func newRecord(offset, timestamp int64, key, value []byte) record {
 // each calls f for every record of the batch. It returns an error if the batch is unreadable.
 // In that case, f may already have been called for some records.
 func (b *batch) each(f func(record)) error {
-	data, err := decompressor.Decompress(b.Records, kgo.CompressionCodecType(b.Attributes&codecBits))
+	data, err := decompressor.Decompress(b.Records, b.Codec())
 	if err != nil {
 		return errUnreadable
 	}
-	all := kbin.Reader{Src: data}
-	for range b.NumRecords {
-		one := kbin.Reader{Src: all.VarintBytes()}
-		one.Int8() // the record's attributes, which are unused
-		r := record{timestamp: b.FirstTimestamp + one.Varlong()}
-		r.offset = b.FirstOffset + int64(one.Varint())
-		r.content = one.Src
-		r.key = one.VarintBytes()
-		r.tombstone = one.VarintBytes() == nil
-		if !one.Ok() || r.offset < b.FirstOffset || r.offset >= b.end() {
+	it := b.Iterate(data)
+	for it.Left > 0 {
+		if it.Next(); !it.Ok() || it.Offset < b.FirstOffset || it.Offset >= b.End() {
 			return errUnreadable
 		}
-		f(r)
+		f(record{it.Offset, it.Timestamp, it.Key, it.Value == nil, it.Content})
 	}
-	if len(all.Src) > 0 {
+	if it.Trailing() {
 		return errUnreadable
 	}
 	return nil
@@ -133,7 +113,7 @@ func (b *batch) add(r record) {
 // compress replaces the records of the batch with their compressed form, which it writes into the
 // given buffer. It does nothing if the records are compressed already or would not shrink.
 func (b *batch) compress(c kgo.Compressor, buffer *bytes.Buffer) {
-	if b.Attributes&codecBits != 0 || b.isMarker() {
+	if b.Codec() != kgo.CodecNone || b.IsControl() {
 		return
 	}
 	buffer.Reset()
@@ -144,13 +124,8 @@ func (b *batch) compress(c kgo.Compressor, buffer *bytes.Buffer) {
 
 // encode appends the batch to dst, with its length and checksum.
 func (b *batch) encode(dst []byte) []byte {
-	b.Length = int32(headerBytes - lengthEnd + len(b.Records))
-	dst = b.AppendTo(dst)
-	recordbatch.Seal(dst[len(dst)-headerBytes-len(b.Records):])
+	start := len(dst)
+	dst = append(append(dst, make([]byte, recordbatch.HeaderBytes)...), b.Records...)
+	b.PutHeader(dst[start:])
 	return dst
-}
-
-// decode parses a batch, and reports whether it is intact. The batch shares memory with the argument.
-func (b *batch) decode(raw []byte) bool {
-	return b.ReadFrom(raw) == nil && recordbatch.Intact(raw)
 }

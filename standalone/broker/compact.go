@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"distributed-counter/internal/recordbatch"
 )
 
 // compact writes a new segment with the newest committed record of each key. As in Kafka's
@@ -84,7 +86,7 @@ type candidate struct {
 }
 
 func (s *survey) add(b *batch) {
-	if b.isMarker() {
+	if b.IsControl() {
 		if o := s.open[b.ProducerID]; o != nil {
 			o.aborted = !b.commits()
 			delete(s.open, b.ProducerID)
@@ -146,11 +148,11 @@ type filter struct {
 func (f *filter) add(b *batch) error {
 	first := !f.begun
 	f.begun = true
-	n, _ := slices.BinarySearch(f.kept, b.end())
+	n, _ := slices.BinarySearch(f.kept, b.End())
 	kept := f.kept[:n]
 	f.kept = f.kept[n:]
 	switch {
-	case b.isMarker() && f.unmarked[b.ProducerID]:
+	case b.IsControl() && f.unmarked[b.ProducerID]:
 		delete(f.unmarked, b.ProducerID)
 		return f.write(b)
 	case n == 0 && first:
@@ -166,7 +168,7 @@ func (f *filter) add(b *batch) error {
 		f.unmarked[b.ProducerID] = true
 	}
 	rest := *b
-	rest.Attributes, rest.NumRecords, rest.Records = b.Attributes&^codecBits, 0, nil
+	rest.Attributes, rest.NumRecords, rest.Records = b.Attributes&^recordbatch.CodecBits, 0, nil
 	err := b.each(func(r record) {
 		if _, found := slices.BinarySearch(kept, r.offset); found {
 			rest.add(r)

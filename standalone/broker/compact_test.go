@@ -4,6 +4,8 @@ import (
 	"maps"
 	"testing"
 	"time"
+
+	"distributed-counter/internal/recordbatch"
 )
 
 // An earlier version of the broker aborted open transactions at startup, and wrote no marker for
@@ -13,7 +15,7 @@ func TestCompactionDropsATransactionWithoutAMarker(t *testing.T) {
 	s := survey{newest: make(map[string]int64), open: make(map[int64]*outcome)}
 	write := func(offset int64, p producer, key string) {
 		b := plainBatch(offset, 0)
-		b.Attributes, b.ProducerID, b.ProducerEpoch = transactionalBit, p.id, p.epoch
+		b.Attributes, b.ProducerID, b.ProducerEpoch = recordbatch.TransactionalBit, p.id, p.epoch
 		b.add(newRecord(offset, 0, []byte(key), []byte("value")))
 		s.add(&b)
 	}

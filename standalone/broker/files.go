@@ -16,6 +16,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"distributed-counter/internal/recordbatch"
 )
 
 // partition describes the folder of a partition at the moment when the folder was listed.
@@ -116,20 +118,20 @@ func (s segment) scan(at int64, f func(b *batch, at int64) error) (int64, error)
 	in := bufio.NewReaderSize(io.NewSectionReader(file, at, s.size-at), bufferBytes)
 	var raw []byte
 	var b batch
-	for s.size-at >= headerBytes {
-		head, err := in.Peek(lengthEnd)
+	for s.size-at >= recordbatch.HeaderBytes {
+		head, err := in.Peek(recordbatch.HeaderBytes)
 		if err != nil {
 			return at, fmt.Errorf("read %s: %w", s.path, err)
 		}
-		size := lengthEnd + int64(binary.BigEndian.Uint32(head[lengthEnd-4:]))
-		if size < headerBytes || size > s.size-at {
+		size := recordbatch.Size(head)
+		if size < recordbatch.HeaderBytes || size > s.size-at {
 			break
 		}
 		raw = slices.Grow(raw[:0], int(size))[:size]
 		if _, err := io.ReadFull(in, raw); err != nil {
 			return at, fmt.Errorf("read %s: %w", s.path, err)
 		}
-		if !b.decode(raw) {
+		if !b.Parse(raw) {
 			break
 		}
 		if err := f(&b, at); err != nil {

@@ -62,7 +62,7 @@ func (p *packer) add(b *batch) error {
 	p.records = p.records[:0]
 	plain := b.Attributes == 0 && b.each(func(r record) { p.records = append(p.records, r) }) == nil &&
 		len(p.records) == int(b.LastOffsetDelta)+1
-	if !plain || len(p.joined.Records)+len(b.Records) > packedBytes || b.FirstOffset != p.joined.end() {
+	if !plain || len(p.joined.Records)+len(b.Records) > packedBytes || b.FirstOffset != p.joined.End() {
 		if err := p.flush(); err != nil {
 			return err
 		}
@@ -78,7 +78,7 @@ func (p *packer) add(b *batch) error {
 	for _, r := range p.records {
 		p.joined.add(r)
 	}
-	p.joined.LastOffsetDelta = int32(b.end() - 1 - p.joined.FirstOffset)
+	p.joined.LastOffsetDelta = int32(b.End() - 1 - p.joined.FirstOffset)
 	return nil
 }
 

@@ -101,10 +101,10 @@ func recoverPartition(dir string, p *partition, committed producer) error {
 		// the batch belongs to an open transaction.
 		var index []byte
 		intact, err := s.scan(0, func(b *batch, _ int64) error {
-			index, end, leaderEpoch = appendIndex(index, b), b.end(), b.PartitionLeaderEpoch
+			index, end, leaderEpoch = appendIndex(index, b), b.End(), b.PartitionLeaderEpoch
 			if b.inTransaction() {
 				open[b.ProducerID] = producer{b.ProducerID, b.ProducerEpoch}
-			} else if b.isMarker() {
+			} else if b.IsControl() {
 				delete(open, b.ProducerID)
 			}
 			return nil
@@ -134,7 +134,7 @@ func recoverPartition(dir string, p *partition, committed producer) error {
 		if err := appendSegment(last, func(write func(*batch) error) error { return write(&b) }); err != nil {
 			return err
 		}
-		end = b.end()
+		end = b.End()
 	}
 	return nil
 }

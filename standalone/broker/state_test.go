@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/recordbatch"
 	"distributed-counter/likes"
 	"distributed-counter/processor/schema"
 )
@@ -127,7 +128,7 @@ func TestMarkersDoNotPileUp(t *testing.T) {
 		must(t, cl.EndTransaction(t.Context(), kgo.TryCommit))
 	}
 	b.cleanNow(time.Now())
-	if size := b.partitions()[0].size(); size > 10*headerBytes {
+	if size := b.partitions()[0].size(); size > 10*recordbatch.HeaderBytes {
 		t.Errorf("one video takes %d bytes after a cleaning", size)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"distributed-counter/internal/recordbatch"
 	"distributed-counter/likes"
 	"distributed-counter/processor/schema"
 )
@@ -121,7 +122,7 @@ func (f *forward) logsOf(topic string) (logs [topicPartitions]*partitionLog) {
 
 func (l *partitionLog) write(b *batch) {
 	b.FirstOffset = l.end
-	l.raw, l.index, l.end = b.encode(l.raw), appendIndex(l.index, b), b.end()
+	l.raw, l.index, l.end = b.encode(l.raw), appendIndex(l.index, b), b.End()
 }
 
 // commit writes a committed transaction. Its records are given as alternating keys and values.
@@ -130,7 +131,7 @@ func (f *forward) commit(l *partitionLog, records ...[]byte) {
 		return
 	}
 	b := plainBatch(0, 0)
-	b.Attributes, b.ProducerID, b.ProducerEpoch = transactionalBit, 1, 0
+	b.Attributes, b.ProducerID, b.ProducerEpoch = recordbatch.TransactionalBit, 1, 0
 	for i := 0; i < len(records); i += 2 {
 		b.add(newRecord(int64(i/2), f.now.UnixMilli(), records[i], records[i+1]))
 	}
