@@ -27,10 +27,10 @@ func mutations() []mutation {
 	return []mutation{
 		{
 			name: "state written before the commit",
-			file: "processor/pipeline/count.go",
-			from: `	c.last = c.addChunk(c.producer.begin(), chunk)
+			file: "processor/internal/count/lead.go",
+			from: `	c.last = c.addChunk(c.producer.Begin(), chunk)
 `,
-			to: `	c.last = c.addChunk(c.producer.begin(), chunk)
+			to: `	c.last = c.addChunk(c.producer.Begin(), chunk)
 	head, _, err := c.store.Head()
 	if err != nil {
 		return err
@@ -50,9 +50,9 @@ func mutations() []mutation {
 		},
 		{
 			name:  "no fence",
-			file:  "processor/pipeline/producer.go",
-			from:  `w.openProducer(ctx, cl, id)`,
-			to:    `w.openProducer(ctx, cl, fmt.Sprintf("%s/%d", id, time.Now().UnixNano()))`,
+			file:  "processor/internal/commit/producer.go",
+			from:  `s.openProducer(ctx, cl, id)`,
+			to:    `s.openProducer(ctx, cl, fmt.Sprintf("%s/%d", id, time.Now().UnixNano()))`,
 			chaos: (*world).zombie,
 		},
 	}

@@ -1,6 +1,7 @@
 package pipeline
 
 import (
+	"cmp"
 	"fmt"
 	"log/slog"
 	"time"
@@ -11,6 +12,9 @@ import (
 	"distributed-counter/internal/trace"
 	"distributed-counter/likes"
 	"distributed-counter/processor/group"
+	"distributed-counter/processor/internal/commit"
+	"distributed-counter/processor/internal/count"
+	"distributed-counter/processor/schema"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
 )
@@ -104,10 +108,6 @@ type Config struct {
 	// Tracer records traces of likes. May be nil.
 	Tracer *trace.Tracer
 
-	adopted  *adoptedTimeouts
-	throttle *throttle // a hook of all clients
-	lifetime kgo.Opt   // gives all clients one context; canceling that context makes their requests fail at once
-
 	// DataDir is the folder of the stores, or "" if the stores are in memory. The processor
 	// notes in this folder from which cluster and how many repartition partitions the stores were filled.
 	DataDir string
@@ -169,8 +169,8 @@ func (c *Config) validate() error {
 		{c.Keys.Window < time.Millisecond || c.Keys.Window > window.MaxKeyWindow,
 			fmt.Sprintf("a window for idempotency keys that is not between a millisecond and %v", window.MaxKeyWindow)},
 		{c.Keys.Most < 1, "Keys.Most, the limit on the number of idempotency keys, is below 1"},
-		{c.PartRecords < 0 || c.PartRecords > partRecords,
-			fmt.Sprintf("PartRecords is %d, expected 0 to %d", c.PartRecords, partRecords)},
+		{c.PartRecords < 0 || c.PartRecords > count.PartRecords,
+			fmt.Sprintf("PartRecords is %d, expected 0 to %d", c.PartRecords, count.PartRecords)},
 		{c.Dev && c.DevInterval <= 0, "Dev is set, but DevInterval is not positive"},
 		{c.Stores == nil, "no stores"},
 		{c.Log == nil, "no log"},
@@ -184,78 +184,45 @@ func (c *Config) validate() error {
 	return nil
 }
 
-// These bounds need no setting. [Config] can override transactionTimeout and
-// sessionTimeout.
-const (
-	// transactionTimeout matters only for a transaction whose owner is gone and
-	// has not been fenced.
-	transactionTimeout = 10 * time.Second
-	// commitTimeout bounds a transaction from its first record to its end. If it
-	// has not ended by then, its outcome is unknown.
-	commitTimeout = transactionTimeout
-	// requestTimeout bounds the initialization of a producer id, and every other
-	// single request that has no limit of its own.
-	requestTimeout = 10 * time.Second
-	// fetchWait is how long a broker may wait for records before it answers a
-	// fetch with none. A new task may have to wait that long for its first records,
-	// since a fetch that is already under way does not include the task's partition.
-	fetchWait = 200 * time.Millisecond
-	// handOverTimeout bounds how long a task goes on working after SIGTERM, or after the
-	// group has given its partition to another process. The task stops earlier if its
-	// successor fences it. It stops at once if there is no other process that could take over.
-	handOverTimeout = time.Second
-	// stopTimeout bounds a clean stop.
-	stopTimeout = 10 * time.Second
-	// abandonAfter is how long a clean stop waits for Kafka. Then all requests fail, so
-	// that tasks have time to close their stores, even if brokers hang.
-	abandonAfter = stopTimeout - handOverTimeout
-	// lastCommitTimeout takes the place of commitTimeout during a hand-over. With the longer
-	// commitTimeout, a task could still be waiting for its last transaction when stopTimeout expires.
-	lastCommitTimeout = stopTimeout - 2*handOverTimeout
-	// sessionTimeout is the shortest session timeout that brokers accept by default.
-	sessionTimeout    = 6 * time.Second
-	heartbeatInterval = time.Second
-	// rebalanceTimeout bounds how long a rebalance waits for a member that does
-	// not join it. Nothing slow runs in a group callback, so a live member joins
-	// at its next heartbeat. rebalanceTimeout also bounds how long a join that is
-	// under way can delay the end of a process.
-	rebalanceTimeout = sessionTimeout
-	// metadataMaxAge bounds how long a new partition goes unnoticed.
-	metadataMaxAge = 10 * time.Second
-	// partRecords is the approximate limit on the records in one transaction of a
-	// publication, unless Config.PartRecords sets a lower limit.
-	partRecords = 25_000
-	// keepSums is how long the repartition topic keeps a record, at least, unless
-	// Config.KeepSums is set. It is longer than unusedStoreAfter, the time after which a running
-	// processor deletes an unused store. So if a task begins with a store that is not yet deleted,
-	// the topic still has all records that the task needs to replay.
-	keepSums = time.Hour
-	// maxDuePanes is the number of due panes at which COUNT stops folding until it has
-	// published some of them. So a backlog of hours waits in Kafka, not in memory.
-	//
-	// The limit also matters at a takeover. A partition's new leader publishes nothing until it has
-	// folded everything that its predecessor may have folded. Otherwise the new leader's running
-	// counts could be lower than those of its predecessor. Once maxDuePanes
-	// panes are due, the new leader has folded enough and may publish: its predecessor obeyed the
-	// same limit, and so cannot have folded beyond that point.
-	maxDuePanes = 3
-	// againInterval is the least time between two restarts of a task after interruptions. Each attempt fences
-	// and restores, which costs the brokers work.
-	againInterval = 2 * time.Second
-	// minBackoff and maxBackoff bound the pause before a failed request is sent again.
-	minBackoff = 50 * time.Millisecond
-	maxBackoff = 2 * time.Second
-	// endsInterval is the time between two requests for the end offsets of the
-	// partitions that tasks read.
-	endsInterval = time.Second
-	// topicsInterval is the time between two checks of the settings of the topics.
-	topicsInterval = time.Minute
-	// offsetsInterval is the time between two commits of the group's offsets while
-	// the offsets change. Tools that measure lag read the offsets, and gateways use them to decide
-	// whether counts are fresh. Unchanged offsets are committed again after offsetsAgain, in
-	// case they were reset.
-	offsetsInterval = 500 * time.Millisecond
-	offsetsAgain    = 5 * time.Second
-	// unusedStoreAfter is how long a store without a task is kept.
-	unusedStoreAfter = 10 * time.Minute
-)
+// Memory bounds how much data a processor holds. Sizes are in bytes. If a field is zero, its default applies.
+type Memory struct {
+	// Fetches bounds the total size of the fetched records that wait for their tasks. Once this bound is reached,
+	// records are fetched only for tasks that have nothing left to process. The default is 128 MiB.
+	Fetches int64
+	// Fetch bounds the compressed size of the records that one fetch returns for one partition. The default is 1 MiB.
+	Fetch int32
+	// KeyFetch bounds the compressed size of a fetch when a partition's idempotency keys
+	// are read back from Kafka. The default is 1 MiB.
+	KeyFetch int32
+	// Transaction bounds the size of the keys and values that a task writes in one
+	// transaction. The default is 32 MiB.
+	Transaction int
+	// Sums bounds the number of sums that a task of PARTITION holds between two
+	// transactions. The default is [window.MaxSum].
+	Sums int
+	// Videos bounds the memory for videos with unpublished likes, in all tasks of
+	// COUNT together. If the videos need more, they are counted in several parts. Zero means no limit.
+	Videos int
+	// Restore is the size of the changes that a task of COUNT collects from the changelog before it applies them
+	// to its store. Large batches make a restore faster. Whatever this size is, a batch holds at least 10,000
+	// records, or Config.PartRecords if that is less.
+	Restore int
+}
+
+func (m Memory) withDefaults() Memory {
+	m.Fetches = cmp.Or(m.Fetches, 128<<20)
+	m.Fetch = cmp.Or(m.Fetch, 1<<20)
+	m.KeyFetch = cmp.Or(m.KeyFetch, 1<<20)
+	m.Transaction = cmp.Or(m.Transaction, commit.MostTransaction)
+	m.Sums = cmp.Or(m.Sums, window.MaxSum)
+	return m
+}
+
+// schema describes the topics that this processor needs.
+func (c *Config) schema() *schema.Config {
+	return &schema.Config{
+		Topics: c.Topics, IngestionPartitions: c.IngestionPartitions,
+		RepartitionPartitions: c.RepartitionPartitions, OutputPartitions: c.OutputPartitions,
+		Replication: c.Replication, IngestionRetention: c.IngestionRetention, CreateTime: c.CreateTime,
+	}
+}

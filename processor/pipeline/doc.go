@@ -6,8 +6,8 @@
 //
 // Callers need not care about groups, transactions, fences and restores in Kafka, or
 // about what can go wrong with them. Package window decides, without I/O, what is
-// counted. Package pipeline reads the input, writes the counts, and finds out which
-// counts are committed.
+// counted. The packages in processor/internal read the input, write the counts, and find
+// out which counts are committed. Package pipeline wires them.
 //
 // A task is the work on one partition in one stage: one goroutine and one transactional producer.
 // The group decides which process should run a task. The transactional id decides which process
@@ -33,9 +33,9 @@
 //
 // # Goroutines
 //
-//   - per process: [Run]; worker.watch, which lists end offsets once a second;
-//     watchTopics and watchIdentity, which look for topics that were changed or
-//     deleted; watchOutputs, which looks for open transactions in the topics of counts;
+//   - per process: [Run]; member.Groups.watch, which lists end offsets once a second;
+//     WatchSettings and WatchIdentity, which look for topics that were changed or
+//     deleted; watchOutputs and watchMarks, which look for open transactions and other fleets in the topics of counts;
 //     watchSession, which finds a session timeout that the brokers accept; two readers, which
 //     poll the ingestion topic and the processors' own topics for all tasks; a goroutine for each
 //     partition whose task is far behind; a goroutine for each partition that a reader's client cannot read
@@ -43,7 +43,7 @@
 //     in package group, with three goroutines for each peer
 //   - per stage: member.run, which commits offsets, and the group callbacks of
 //     the client
-//   - per task: task.run; while a transaction is under way, a second goroutine
+//   - per task: Task.Run; while a transaction is under way, a second goroutine
 //     that commits it; in COUNT, a goroutine that writes the store's write-back buffer
 //     to disk, and one that scrubs the changelog; in PARTITION, goroutines that read old idempotency keys, and
 //     now and then a short-lived one that looks at the brokers' clock; in
@@ -53,7 +53,7 @@
 //
 // No goroutine holds a lock while it waits for Kafka. If two locks are held at the
 // same time, member.mu is taken first. The second lock belongs to a value of type
-// stallDetector, holdUps, throttle or [Health]. A member holds both locks so that it can read
+// Stall, HoldUps or Throttle of package health, or to [Health]. A member holds both locks so that it can read
 // and report the state of its tasks in one step. Otherwise an older report could replace a
 // newer one. While a member is being created, member.mu is also held together with the lock
 // of the member's group.Membership. storeUse.mu is held while a store is deleted, so that no

@@ -19,7 +19,7 @@ import (
 	"distributed-counter/internal/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/disk"
-	"distributed-counter/processor/pipeline"
+	holdups "distributed-counter/processor/internal/health"
 )
 
 // holdUps has the cases of TestRemediesForHoldUps.
@@ -145,7 +145,7 @@ func TestEachHoldUpHasATest(t *testing.T) {
 		tested = append(tested, tc.cause)
 	}
 	slices.Sort(tested)
-	if diff := cmp.Diff(slices.Sorted(slices.Values(pipeline.Causes)), slices.Compact(tested)); diff != "" {
+	if diff := cmp.Diff(slices.Sorted(slices.Values(holdups.Causes)), slices.Compact(tested)); diff != "" {
 		t.Errorf("the metric's causes (-) differ from the cases of the test (+):\n%s", diff)
 	}
 }

@@ -1,0 +1,51 @@
+package commit
+
+import (
+	"sync/atomic"
+	"time"
+)
+
+// A like waits twice on its way to a running count: for a transaction of PARTITION, and for one of
+// COUNT. If each task kept its own pace, the like would wait half a commit interval each time, on average.
+// To save one of these waits, all tasks follow the same beat: time is divided into intervals. In each
+// interval, a task that has no backlog begins one transaction with sums or running counts. All PARTITION tasks
+// with likes to send commit together, at the start of an interval. A COUNT task commits as soon as the sums of
+// these PARTITION tasks have arrived.
+//
+// Only speed depends on the beat. If the processors' clocks differ, a like
+// waits as long as it would without a beat.
+
+// BeatOf returns the beginning of the interval that contains t. Like t, the result follows the
+// monotonic clock, so setting the system clock cannot prolong a wait.
+func BeatOf(t time.Time, interval time.Duration) time.Time {
+	return t.Add(-t.Sub(t.Truncate(interval)))
+}
+
+// NextBeat returns the beginning of the interval after the one that contains t.
+func NextBeat(t time.Time, interval time.Duration) time.Time {
+	return BeatOf(t, interval).Add(interval)
+}
+
+// Tempo chooses the interval of the beat. While transactions are quick, the brokers and this process have room
+// for more of them, so tasks use the short interval. Under load, transactions take longer, and tasks return to
+// the configured intervals. A tempo is safe for concurrent use.
+type Tempo struct {
+	Short time.Duration // pipeline.Config.ShortInterval
+	usual atomic.Int64  // moving average of the duration of this process's transactions
+}
+
+// Interval returns the interval to use now in place of a configured one. The short interval
+// must have room for two transactions in a row: one of PARTITION, and then one of COUNT.
+func (t *Tempo) Interval(configured time.Duration) time.Duration {
+	if 2*time.Duration(t.usual.Load()) < t.Short {
+		return min(t.Short, configured)
+	}
+	return configured
+}
+
+// Committed notes how long a transaction took. If two calls overlap, one of them may have no effect.
+func (t *Tempo) Committed(took time.Duration) {
+	usual := time.Duration(t.usual.Load())
+	took = min(took, 2*t.Short) // capped, so that a single pause of a broker is not mistaken for load
+	t.usual.Store(int64(usual + (took-usual)/16))
+}

@@ -1,0 +1,80 @@
+package commit
+
+import (
+	"testing"
+	"time"
+
+	"distributed-counter/processor/internal/health"
+)
+
+// On a link of any speed, transactions reach a size at which they commit in good time. Until then, a few transactions
+// may fail, but each failure happens at a smaller size than the previous failure.
+func TestTransactionSizeFitsTheLink(t *testing.T) {
+	for _, rate := range []int{20 << 10, 100 << 10, 1 << 20, 10 << 20, 1 << 30} { // bytes a second
+		var s Size
+		failedAt := 0
+		var took time.Duration
+		written := 0
+		for range 30 {
+			records := s.Records()
+			bytes := records * typicalRecord
+			took = time.Duration(bytes) * time.Second / time.Duration(rate)
+			failed := took > health.CommitTimeout
+			if failed && bytes >= failedAt && failedAt > 0 {
+				t.Errorf("%d bytes/s: failed at %d bytes, and tried again with %d", rate, failedAt, bytes)
+			}
+			if failed {
+				failedAt = bytes
+			} else {
+				written += bytes
+			}
+			s.Done(records, bytes, min(took, health.CommitTimeout), failed)
+		}
+		if took > slowTransaction {
+			t.Errorf("%d bytes/s: a transaction takes %v in the end", rate, took)
+		}
+		if s.Bytes < min(rate/8, MostTransaction) {
+			t.Errorf("%d bytes/s: the limit has settled at only %d bytes", rate, s.Bytes)
+		}
+	}
+}
+
+// After a link was slow for a while, the limit grows back. Small
+// transactions do not make the limit grow.
+func TestTransactionSizeGrowsBackWithNeed(t *testing.T) {
+	var s Size
+	for range 20 {
+		n := s.Records()
+		s.Done(n, n*typicalRecord, health.CommitTimeout, true)
+	}
+	if s.Bytes != LeastTransaction {
+		t.Errorf("the limit is %d bytes after many failures, want %d", s.Bytes, LeastTransaction)
+	}
+	s.Done(10, 10*typicalRecord, time.Millisecond, false)
+	if s.Bytes != LeastTransaction {
+		t.Errorf("a small transaction raised the limit to %d bytes", s.Bytes)
+	}
+	for range 20 {
+		n := s.Records()
+		s.Done(n, n*typicalRecord, time.Millisecond, false)
+	}
+	if s.Bytes != MostTransaction {
+		t.Errorf("%d bytes after quick transactions, want %d", s.Bytes, MostTransaction)
+	}
+}
+
+// Even if the limit allows only a few records, a full transaction updates the average size of a record.
+func TestTransactionSizeLearnsFromFewRecords(t *testing.T) {
+	var s Size
+	s.Done(10, 10*typicalRecord, health.CommitTimeout, false) // slow, as during the election of a partition's leader
+	if n := s.Records(); n >= 100 {
+		t.Fatalf("%d records are allowed, want fewer than 100 for this test", n)
+	}
+	for range 20 {
+		n := s.Records()
+		s.Done(n, n*typicalRecord/4, time.Millisecond, false)
+	}
+	if s.Bytes != MostTransaction {
+		t.Errorf("%d bytes after quick transactions, want %d", s.Bytes, MostTransaction)
+	}
+}

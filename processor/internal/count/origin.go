@@ -1,0 +1,227 @@
+package count
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"distributed-counter/likes"
+	"distributed-counter/processor/internal/health"
+	"distributed-counter/processor/window"
+)
+
+// origin names a changelog for people. A store knows only the topic id of its changelog, and an id
+// does not show whether a topic was lost, or is on another cluster. So the data folder has a file
+// for each such id, with the origin.
+type origin struct {
+	Cluster   string `json:"cluster"`
+	Changelog string `json:"changelog"`
+	Group     string `json:"group"`
+}
+
+func (o origin) String() string {
+	return fmt.Sprintf("topic %s of group %q on cluster %q", o.Changelog, o.Group, o.Cluster)
+}
+
+// same reports whether both origins name one topic. The group is left to task.CheckIdentity.
+func (o origin) same(p origin) bool { return o.Cluster == p.Cluster && o.Changelog == p.Changelog }
+
+const originSuffix = "-origin"
+
+func (s *stage) originFile(changelog window.TopicID) string {
+	return filepath.Join(s.DataDir, fmt.Sprintf("changelog-%x%s", changelog, originSuffix))
+}
+
+// readOrigin returns the origin in a file, or nil if there is no such file.
+func readOrigin(file string) (*origin, error) {
+	text, err := os.ReadFile(file)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	o := new(origin)
+	if err == nil {
+		err = json.Unmarshal(text, o)
+	}
+	if err != nil {
+		return nil, health.Stopf("cannot read %s (%v): check that COUNTER_DATA_DIR and KAFKA_BROKERS belong together, and then delete that file", file, err)
+	}
+	return o, nil
+}
+
+// originOf returns the origin of a changelog, or nil if it is not recorded.
+func (s *stage) originOf(changelog window.TopicID) (*origin, error) {
+	if s.DataDir == "" {
+		return nil, nil
+	}
+	return readOrigin(s.originFile(changelog))
+}
+
+// recordOrigin writes the origin of the present changelog, unless it is there.
+func (s *stage) recordOrigin() error {
+	if s.DataDir == "" {
+		return nil
+	}
+	file := s.originFile(s.TopicID(s.Topics.Changelog))
+	if _, err := os.Stat(file); err == nil {
+		return nil
+	}
+	f, err := os.CreateTemp(s.DataDir, "unfinished-*")
+	if err != nil {
+		return err
+	}
+	err = errors.Join(json.NewEncoder(f).Encode(s.origin), f.Sync(), f.Close())
+	if err == nil {
+		err = os.Rename(f.Name(), file)
+	}
+	if err != nil {
+		_ = os.Remove(f.Name())
+	}
+	return err
+}
+
+// CheckCluster learns the present origin. If the changelog is missing, it checks the data folder, so
+// that a processor that was pointed at the wrong cluster creates no topics there.
+func (s *stage) CheckCluster(ctx context.Context, listed kadm.TopicDetails) error {
+	cluster, err := s.Kafka.Admin.BrokerMetadata(ctx)
+	if err != nil {
+		return fmt.Errorf("ask for the cluster's id: %w", err)
+	}
+	s.origin = origin{Cluster: cluster.Cluster, Changelog: s.Topics.Changelog, Group: s.Group}
+	if errors.Is(listed[s.Topics.Changelog].Err, kerr.UnknownTopicOrPartition) {
+		return s.checkFolder()
+	}
+	return nil
+}
+
+// checkFolder returns an error that ends the process if the data folder has stores, and has never been
+// used with the present origin.
+func (s *stage) checkFolder() error {
+	if s.DataDir == "" {
+		return nil
+	}
+	stores, err := s.Stores.Partitions()
+	if err != nil || len(stores) == 0 {
+		return err
+	}
+	entries, err := os.ReadDir(s.DataDir)
+	if err != nil {
+		return fmt.Errorf("look for the origin of the stores: %w", err)
+	}
+	var other *origin
+	for _, e := range entries {
+		if !strings.HasSuffix(e.Name(), originSuffix) {
+			continue
+		}
+		other, err = readOrigin(filepath.Join(s.DataDir, e.Name()))
+		if err != nil || other == nil || other.same(s.origin) {
+			return err
+		}
+	}
+	if other == nil {
+		return nil
+	}
+	return s.otherOrigin(*other)
+}
+
+// otherOrigin returns the error for stores that would fill an empty changelog of another origin. Only
+// an operator knows whether their own changelog is lost, or whether a setting is wrong.
+func (s *stage) otherOrigin(o origin) error {
+	return health.Stopf("the stores in %s were filled from %v, but this processor is set to %v, which has no counts: correct KAFKA_BROKERS and the names of the topics, or give this processor a COUNTER_DATA_DIR of its own; if the counts should move for good, and no likes were copied to the new topics, delete the files changelog-*%s in that folder, and the stores will fill the new changelog",
+		s.DataDir, o, s.origin, originSuffix)
+}
+
+// A store that was filled from another topic than the present changelog may be the last copy of the
+// totals, or it may come from another cluster, another environment or a backup. Its position cannot be
+// compared with the changelog's. So such a store is never deleted, and it never rewrites a changelog
+// that has counts. It may only fill an empty changelog, and only one of its own cluster and name.
+
+// ofOtherChangelog reports whether a position was written to another topic than the present changelog.
+func (s *stage) ofOtherChangelog(pos *window.Position) bool {
+	return !pos.Incomplete() && pos.To != s.TopicID(s.Topics.Changelog)
+}
+
+// hasCounts reports whether a changelog whose last position is pos is the record of a fleet that has
+// begun to count. The position that writeFirstPosition writes does not make it one.
+func hasCounts(pos *window.Position) bool {
+	return !pos.Incomplete() && (pos.Published != likes.Never || len(pos.At.Ingestion) > 0)
+}
+
+// yieldTo handles a store of another changelog, given the last position of the present one, if it has
+// any. It reports whether the store was replaced by an empty one. If not, the store may fill the changelog.
+func (t *countTask) yieldTo(
+	ctx context.Context, r *restored, store, last *window.Position, found bool,
+) (replaced bool, err error) {
+	if found && !last.Incomplete() {
+		if err := t.CheckChangelogPosition(ctx, t.Partition, last); err != nil {
+			return false, err
+		}
+	}
+	if !found || !hasCounts(last) {
+		o, err := t.stage.originOf(store.To)
+		if err == nil && o != nil && !o.same(t.stage.origin) {
+			err = t.stage.otherOrigin(*o)
+		}
+		return false, err
+	}
+	if err := r.store.Close(); err != nil {
+		return false, fmt.Errorf("close store: %w", err)
+	}
+	t.differs = nil
+	if err := t.stage.setAside(t.Partition, store); err != nil {
+		return false, err
+	}
+	empty, _, err := t.openStore(ctx)
+	if err != nil {
+		return false, err
+	}
+	r.store = empty
+	return true, nil
+}
+
+// setAside moves the closed store of another changelog out of the way. pos is the store's position.
+func (s *stage) setAside(partition int32, pos *window.Position) error {
+	if s.SetAside == nil {
+		s.Log.Warn("rebuilding the store from the changelog: the old store was filled from another changelog",
+			"partition", partition)
+		return s.Stores.Destroy(int(partition))
+	}
+	from := fmt.Sprintf("the topic with id %s of group %q", kafkaID(pos.To), pos.Group)
+	if o, _ := s.originOf(pos.To); o != nil { // the store is moved whatever its origin is
+		from = o.String()
+	}
+	folder, err := s.SetAside(int(partition))
+	if err != nil {
+		return err
+	}
+	s.Log.Warn("a store was set aside, because it was filled from another changelog, and the present one has "+
+		"counts of its own: delete its folder once you have seen that the totals are right",
+		"partition", partition, "folder", folder, "store_origin", from, "present_origin", s.origin.String())
+	return nil
+}
+
+// discard deletes a closed store that no task needs, or sets it aside if it is of another changelog.
+func (s *stage) discard(partition int32) error {
+	store, err := s.Stores.Open(int(partition))
+	if err == nil {
+		head, _, headErr := store.Head()
+		err = errors.Join(headErr, store.Close())
+		if err == nil && head.HasPosition && s.ofOtherChangelog(&head.Position) {
+			return s.setAside(partition, &head.Position)
+		}
+	}
+	if err == nil || damaged(err) {
+		err = s.Stores.Destroy(int(partition))
+	}
+	if err == nil {
+		s.Log.Info("deleted unused store", "partition", partition)
+	}
+	return err
+}

@@ -1,0 +1,191 @@
+package count
+
+import (
+	"context"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"golang.org/x/sync/errgroup"
+
+	"distributed-counter/internal/wait"
+	"distributed-counter/processor/internal/fetch"
+	"distributed-counter/processor/internal/health"
+	"distributed-counter/processor/internal/topics"
+	"distributed-counter/processor/transaction"
+	"distributed-counter/processor/window"
+)
+
+// The topics of running and final counts have no positions that show whose they are, and a record of
+// another kind would disturb their readers. So the first record that a transaction writes to each of
+// their partitions has a header with a mark, and a task reads the newest mark before it writes.
+
+const markHeader = "fleet"
+
+// mark names the fleet that wrote to an output topic. It includes the id of that topic, so that a mark
+// that a mirror has copied claims nothing.
+type mark struct{ topic, changelog, group string }
+
+// kafkaID returns a topic id as Kafka's tools print it.
+func kafkaID(id window.TopicID) string { return base64.RawURLEncoding.EncodeToString(id[:]) }
+
+func (s *stage) markOf(topic string) mark {
+	return mark{kafkaID(s.TopicID(topic)), s.Topics.Changelog, s.Group}
+}
+
+func markIn(r *kgo.Record) (m mark, found bool) {
+	for _, h := range r.Headers {
+		if fields := strings.SplitN(string(h.Value), " ", 3); h.Key == markHeader && len(fields) == 3 {
+			return mark{fields[0], fields[1], fields[2]}, true
+		}
+	}
+	return m, false
+}
+
+// addCount adds a count to a partition of an output topic.
+func (s *stage) addCount(to *transaction.Partition, topic, video string, value []byte, headers []kgo.RecordHeader) {
+	if to.Empty() {
+		m := s.markOf(topic)
+		text := []byte(m.topic + " " + m.changelog + " " + m.group)
+		headers = append(headers, kgo.RecordHeader{Key: markHeader, Value: text})
+	}
+	if headers == nil {
+		to.Add(video, value)
+	} else {
+		to.AddRecord(&kgo.Record{Key: []byte(video), Value: value, Headers: headers})
+	}
+}
+
+// outputs returns the partitions to which the task of a repartition partition writes counts.
+func (s *stage) outputs(partition int32) []health.TopicPartition {
+	all := []health.TopicPartition{{Topic: s.Topics.Live, Partition: partition}}
+	for i, topic := range s.Topics.Aggregations {
+		for p := range int32(max(1, s.OutputPartitions[i])) {
+			all = append(all, health.TopicPartition{Topic: topic, Partition: p})
+		}
+	}
+	return all
+}
+
+// checkOutputs returns an error that ends the process if another fleet has written to one of the task's
+// output partitions. The group identifies a fleet, since a fleet can move its counts to a changelog of
+// another name. But a task that begins at 0 has not moved, and so refuses another changelog, too.
+func (t *countTask) checkOutputs(ctx context.Context, first bool) error {
+	s := t.stage
+	var g errgroup.Group
+	for _, at := range s.outputs(t.Partition) {
+		g.Go(func() error {
+			known, found := s.marks.Load(at)
+			m, _ := known.(mark)
+			if !found {
+				var err error
+				if m, err = s.lastMark(ctx, at); err != nil {
+					return err
+				}
+				s.marks.Store(at, m)
+			}
+			if own := s.markOf(at.Topic); m.topic == own.topic && (m.group != own.group || first && m != own) {
+				return s.otherFleet(at.Topic, m)
+			}
+			return nil
+		})
+	}
+	return g.Wait()
+}
+
+func (s *stage) otherFleet(topic string, m mark) error {
+	return health.Stopf("topic %s has the counts of another fleet, with group %q and changelog %s, but this processor has group %q and changelog %s: give each fleet topics of its own, with COUNTER_PREFIX",
+		topic, m.group, m.changelog, s.Group, s.Topics.Changelog)
+}
+
+// lastMark returns the newest mark in an output partition, or the zero mark. It gives up after more
+// records than a transaction writes, because earlier releases and other programs write no marks.
+func (s *stage) lastMark(ctx context.Context, at health.TopicPartition) (last mark, err error) {
+	// An open transaction may be that of a dead predecessor, so do not wait for it.
+	end, err := fetch.ListOffset(ctx, s.Kafka.Client, fetch.AtStable, at, window.NoEpoch)
+	if end == 0 || err != nil {
+		return last, err
+	}
+	start, err := fetch.ListOffset(ctx, s.Kafka.Client, fetch.AtStart, at, window.NoEpoch)
+	for back := int64(64); err == nil; back *= 32 {
+		from := max(start, end-back)
+		err = s.Kafka.ReadRange(ctx, at, from, end, func(r *kgo.Record) error {
+			if m, found := markIn(r); found {
+				last = m
+			}
+			return nil
+		})
+		if last != (mark{}) || from == start || back > PartRecords {
+			break
+		}
+	}
+	if errors.Is(err, kerr.TopicAuthorizationFailed) { // counting needs no permission to read these topics
+		if s.logged.Changed(at.Topic+" unreadable", "") {
+			s.Log.Info("cannot check that no other fleet writes to a topic: grant Read on it", "topic", at.Topic)
+		}
+		return mark{}, nil
+	}
+	if err != nil {
+		return mark{}, fmt.Errorf("find out which fleet writes to %s: %w", at.Topic, err)
+	}
+	return last, nil
+}
+
+// watchMarks reports another fleet that began on the same empty topics. The processor goes on counting:
+// its changelog is not affected, and the other fleet may be the intruder.
+func (s *stage) watchMarks(ctx context.Context) {
+	for shared := false; wait.Sleep(ctx, topics.SettingsInterval); {
+		var other error
+		for _, at := range s.outputs(0) {
+			m, _ := s.lastMark(ctx, at) // the tasks report what is wrong with Kafka
+			if own := s.markOf(at.Topic); m.topic == own.topic && m.group != own.group {
+				other = s.otherFleet(at.Topic, m)
+			}
+		}
+		if other != nil && !shared {
+			s.Log.Error("two fleets write counts to one topic, so its readers get wrong counts", "err", other)
+		}
+		if other != nil || shared {
+			s.Health.Set("outputs", other)
+		}
+		shared = other != nil
+	}
+}
+
+// outputsInterval is the time between two checks of the topics of final and running counts.
+const outputsInterval = 3 * time.Second
+
+// watchOutputs looks for a transaction that another program has left open in a topic of
+// final or running counts. Tasks can still write there. But readers of committed records
+// get none of the new counts, so watchOutputs reports the transaction.
+func (s *stage) watchOutputs(ctx context.Context) {
+	var h health.HoldUps
+	var logged health.Reminders // by topic
+	topics := append([]string{s.Topics.Live}, s.Topics.Aggregations[:]...)
+	for wait.Sleep(ctx, outputsInterval) {
+		ask, cancel := context.WithTimeout(ctx, health.RequestTimeout)
+		l, err := s.Kafka.Snapshot(ask, topics...)
+		cancel()
+		if err != nil {
+			continue // the supervisor reports an outage, and tasks report what they cannot write
+		}
+		h.Update(ctx, s.Kafka.Admin, &l)
+		var found *health.HoldUp
+		for at, txn := range h.Overdue() {
+			if found == nil || txn.Text < found.Text { // if several are open, always report the same one
+				found = &txn
+			}
+			if logged.Due(at.Topic) {
+				s.Log.Warn("readers get no new counts, because a transaction is still open in an output topic",
+					"cause", health.CauseTransaction, "err", txn.Text)
+			}
+		}
+		if s.hidden.Store(found); found == nil {
+			logged = nil
+		}
+	}
+}

@@ -1,0 +1,335 @@
+package count
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/wait"
+	"distributed-counter/likes"
+	"distributed-counter/processor/internal/commit"
+	"distributed-counter/processor/internal/health"
+	"distributed-counter/processor/internal/task"
+	"distributed-counter/processor/state"
+	"distributed-counter/processor/window"
+)
+
+// errStoreDiffers is the error for a store that does not fit the changelog: the
+// changelog has lost its end, or was deleted and created again. A store is written only after
+// a commit, so any counts that only the store has were once committed, and Kafka has lost them.
+var errStoreDiffers = errors.New("the store and the changelog differ")
+
+// fits returns errStoreDiffers if a position in the changelog shows that the store was not
+// built from this changelog. The last record that a store has applied is normally a
+// position; the exception is a store whose restore was interrupted. The next restore reads
+// this position again and passes it to fits, provided that compaction has not removed it.
+func fits(head *state.Head, offset int64, pos *window.Position) error {
+	if pos.Incomplete() && head.HasPosition && !head.Position.Incomplete() && !behind(&head.Position, pos) {
+		return fmt.Errorf("%w: a processor has begun to rewrite the changelog from its store", errStoreDiffers)
+	}
+	same := pos.Published == head.Position.Published && pos.Cursor == head.Position.Cursor
+	if !head.HasPosition || same || offset >= head.Changelog && !behind(pos, &head.Position) {
+		return nil
+	}
+	return fmt.Errorf("%w: the position at offset %d does not fit the store", errStoreDiffers, offset)
+}
+
+// behind reports whether position a has published less than position b.
+func behind(a, b *window.Position) bool {
+	return a.Published < b.Published || a.Published == b.Published && a.Cursor < b.Cursor
+}
+
+// reconcile handles a store that differs from the changelog. If the store is ahead, it is the
+// only copy of the totals and of what was published, so reconcile completes the changelog
+// from the store. If another processor has published in the meantime, the changelog is ahead,
+// and the store is restored from nothing. A store that was only partly brought up to date
+// is also restored from nothing, because it has newer counts than its position shows.
+//
+// A standby writes nothing to Kafka. If its store is ahead, the standby keeps the
+// store until it becomes the active task, or until the changelog is ahead.
+func (t *countTask) reconcile(ctx context.Context, r *restored, head state.Head) error {
+	topic, why := t.Topics.Changelog, t.differs
+	leads := t.Leads()
+	t.stage.rewrites.Add(1)
+	done := sync.OnceFunc(func() { t.stage.rewrites.Add(-1) })
+	defer done()
+	if leads {
+		producer, barrier, err := t.Fence(ctx, topic)
+		if err != nil {
+			return err
+		}
+		r.setProducer(producer)
+		// Read the barrier back: its timestamp shows the brokers' clock.
+		none := func(*kgo.Record) error { return nil }
+		if err := t.readTo(ctx, barrier, kgo.NewOffset().At(barrier.Offset), none); err != nil {
+			return err
+		}
+	}
+	last, found, err := t.LastPosition(ctx, t.Partition)
+	if err != nil {
+		return err
+	}
+	if head.HasPosition && t.stage.ofOtherChangelog(&head.Position) {
+		if replaced, err := t.yieldTo(ctx, r, &head.Position, &last, found); err != nil {
+			return err
+		} else if replaced {
+			done()
+			return t.follow(ctx, r, new(state.Head))
+		}
+	}
+	wipe := !head.HasPosition || found && !last.Incomplete() && !behind(&last, &head.Position)
+	var faults storeFaults
+	if leads && !wipe {
+		if faults, err = t.inspect(ctx, r.store, &head.Position); err != nil {
+			return err
+		}
+		if wipe = faults.partial; wipe && !found {
+			return t.noPosition("this processor's store of the partition is not up to date")
+		}
+	}
+	if wipe {
+		done() // awaitRewrites need not wait for the restore that follows
+		t.Log.Warn("rebuilding the store from the changelog: the old store does not match the changelog", "err", why)
+		if err := r.store.Wipe(); err != nil {
+			return err
+		}
+		t.differs = nil
+		return t.follow(ctx, r, new(state.Head))
+	}
+	store := fmt.Sprintf("the store count-%d", t.Partition)
+	if err := task.CheckIdentity(head.Position.Identity, t.countIdentity(), store); err != nil {
+		return err
+	}
+	if !leads {
+		return health.Holdf("%s/%d has lost counts that are still in this standby's store: the processor that leads the partition will write them again if its own store has them (%v)", topic, t.Partition, why)
+	}
+	if err := t.checkOwner(&head.Position, faults); err != nil {
+		return err
+	}
+	if found && last.Incomplete() && behind(&head.Position, &last) {
+		// An unfinished rewrite has filled the changelog from a newer store, which had videos that this
+		// store lacks. A replay from this store's position would count the likes of these videos again.
+		return t.unfinishedRewrite()
+	}
+	if !found || last.Incomplete() {
+		last.Published = likes.Never
+	}
+	newer, err := t.findWritten(ctx, &head.Position) // another processor may have published since
+	if err == nil && newer {
+		err = t.checkReplay(ctx, &head.Position)
+	}
+	if err != nil {
+		return err
+	}
+	if newer {
+		t.logWritten()
+	}
+	return t.complete(ctx, r, head, last.Published, why)
+}
+
+// awaitRewrites waits until no task of this process is reconciling its store with the changelog. A task calls
+// awaitRewrites before it ends the process. In a fleet, each processor may have the store of one partition,
+// and exit because it lacks the store of another. If these exits interrupted the rewrites of the changelog,
+// the changelog might never be complete again.
+func (s *stage) awaitRewrites(ctx context.Context) {
+	const interval = 100 * time.Millisecond
+	for s.rewrites.Load() > 0 && wait.Sleep(ctx, interval) {
+	}
+}
+
+// rewriteAll handles a changelog that has lost its newest records while this task was active.
+// The task has appended more records after the loss, so a later restore would not notice the gap. Therefore
+// all videos are written again. rewriteAll always returns an error, so that the
+// task begins again.
+func (c *countRun) rewriteAll(ctx context.Context) error {
+	head, _, err := c.store.Head()
+	if err != nil {
+		return err
+	}
+	lost := errors.New("the offsets of the changelog went backward")
+	if err := c.complete(ctx, c.restored, head, likes.Never, lost); err != nil {
+		return err
+	}
+	return lost
+}
+
+// complete repairs a changelog that has lost counts, and logs the loss. It copies from the store to the
+// changelog all videos that have counts in the given pane or in a later one.
+func (t *countTask) complete(ctx context.Context, r *restored, head state.Head, since likes.Pane, why error) error {
+	topic := t.Topics.Changelog
+	t.Log.Error("the changelog has lost counts that were published: writing them again from the store, so all counts are kept; find out whether a broker lost its disk or the topic was deleted",
+		"topic", topic, "err", why)
+	written, err := t.rewrite(ctx, r, head, since)
+	if err != nil {
+		return fmt.Errorf("complete the changelog from the store: %w", err)
+	}
+	t.Log.Info("the changelog is complete again", "topic", topic, "videos", written)
+	return nil
+}
+
+// rewrite copies videos from the store to the changelog. It copies every video that has counts
+// in the given pane or in a later one. Then it writes the store's position. If
+// the copy takes several transactions, each transaction except the last writes a position that is marked as
+// incomplete, so that no other processor starts from incomplete counts.
+func (t *countTask) rewrite(
+	ctx context.Context, r *restored, head state.Head, since likes.Pane,
+) (written int, err error) {
+	topic := t.Topics.Changelog
+	if err := t.TopicSet.CheckReplaced(ctx, topic); err != nil {
+		return 0, err
+	}
+	pos := head.Position
+	pos.To = t.TopicID(topic)
+	incomplete := pos
+	incomplete.To = window.TopicID{}
+	var records []*kgo.Record
+	commit := func(pos window.Position) (last *kgo.Record, err error) {
+		last = &kgo.Record{Topic: topic, Partition: t.Partition, Key: task.PositionKey, Value: pos.Append(nil)}
+		records = append(records, last)
+		began := time.Now()
+		err = r.producer.Commit(ctx, records)
+		t.Size.Done(len(records), commit.RecordBytes(records), time.Since(began), err != nil)
+		records = nil
+		return last, err
+	}
+	for after, more := "", true; more; {
+		page, err := r.store.List(after, restoreBatch)
+		if err != nil {
+			return written, err
+		}
+		more = len(page) == restoreBatch
+		for i := range page {
+			after = page[i].ID
+			if page[i].Video.Newest < since {
+				continue
+			}
+			if len(records) >= t.Size.Records() {
+				last, err := commit(incomplete)
+				if err != nil {
+					return written, err
+				}
+				next := last.Offset + 1
+				t.Stall.NoteRestore(topic, next, next, next)
+			}
+			records = append(records, &kgo.Record{
+				Topic: topic, Partition: t.Partition, Key: []byte(after), Value: page[i].Video.Append(nil),
+			})
+			written++
+		}
+	}
+	last, err := commit(pos)
+	if err != nil {
+		return written, err
+	}
+	var batch state.WriteBatch
+	r.repair.written = last.Offset
+	head = state.Head{Position: pos, HasPosition: true, Changelog: last.Offset + 1, Epoch: last.LeaderEpoch}
+	batch.SetHead(head)
+	if err := r.store.Apply(&batch); err != nil {
+		return written, err
+	}
+	return written, t.takePosition(ctx, r, head)
+}
+
+// unfinishedRewrite returns the error that ends the process if another processor began to rewrite
+// the changelog but did not finish, and this processor's store lacks some of the counts that are needed.
+func (t *countTask) unfinishedRewrite() error {
+	return health.Stopf("%s/%d is incomplete because another processor did not finish rewriting it: start that processor again with the same COUNTER_DATA_DIR; if that folder is lost, stop all processors, %[3]s, delete the topic %[1]s, and start the processors again to rebuild the topic from the remaining stores; if no processor has a store of some partition, the totals of that partition are then only in the saved file",
+		t.Topics.Changelog, t.Partition, t.SaveTotals())
+}
+
+// noStore is the usual reason that is passed to [countTask.noPosition].
+const noStore = "this processor has no store of the partition"
+
+// noPosition returns the error that ends the process if the changelog has no
+// position although something was published. Once this process has ended, the
+// partition goes to another processor, which may have a store of it. The
+// argument explains why this processor cannot repair the changelog.
+func (t *countTask) noPosition(why string) error {
+	topics := t.Topics
+	return health.Stopf("%s/%d has lost its position, and %s: to keep all counts, start another processor that has the folder count-%d in its COUNTER_DATA_DIR; if no other processor has that folder, the processors cannot continue the totals: stop them, %s, give them empty folders, delete the topics %s, %s, %s, %s and %s, delete the consumer group %s, and start the processors again to recount the likes that are still in %s",
+		topics.Changelog, t.Partition, why, t.Partition, t.SaveTotals(),
+		topics.Changelog, topics.Repartition, topics.Positions, topics.Live,
+		strings.Join(topics.Aggregations[:], ", "), t.Group, topics.Ingestion)
+}
+
+// checkEpoch returns errStoreDiffers if the changelog has lost records that the store
+// has. The leader epoch of the store's last record reveals such a loss (KIP-320), even if
+// the changelog has since grown beyond its old end. A store that an earlier version of the
+// program wrote has no epoch, so only its position is checked: see [fits].
+func (t *countTask) checkEpoch(ctx context.Context, head *state.Head) error {
+	if head.Changelog == 0 || head.Epoch == window.NoEpoch {
+		return nil
+	}
+	topic := t.Topics.Changelog
+	end, err := t.EpochEnd(ctx, topic, head.Epoch)
+	if err != nil || end < 0 || end >= head.Changelog {
+		return err
+	}
+	// The store's epoch ends before the store's last record, but that need not mean a loss. If the partition
+	// got a new leader right before a task wrote this record, the task noted the previous epoch in the store.
+	// In that case the record is still in the changelog, so look for it.
+	same, err := t.hasPosition(ctx, head)
+	if err != nil || same {
+		return err
+	}
+	return fmt.Errorf("%w: the store has the changelog up to offset %d, but Kafka has lost records before that offset", errStoreDiffers, head.Changelog)
+}
+
+// hasPosition reports whether the changelog still has the last record that the store
+// has applied. The record at that offset is taken to be the same record only if its value equals the store's position.
+func (t *countTask) hasPosition(ctx context.Context, head *state.Head) (same bool, err error) {
+	errFirst := errors.New("reading of the changelog stopped on purpose: only one record is needed")
+	err = t.Kafka.ReadCommitted(ctx, t.Topics.Changelog, t.Partition, head.Changelog-1, func(r *kgo.Record) error {
+		same = head.HasPosition && r.Offset == head.Changelog-1 && bytes.Equal(r.Value, head.Position.Append(nil))
+		return errFirst
+	})
+	if errors.Is(err, errFirst) {
+		err = nil
+	}
+	return same, err
+}
+
+// checkReplaceable returns nil if the changelog can replace a store whose layout this program
+// cannot read. Unlike a damaged store, such a store is of use to the version that wrote it, and may
+// be the last copy of the totals. So every record of the changelog must be readable, and its last
+// position must be complete and not behind the store's. Otherwise the error is a [health.HoldError].
+func (t *countTask) checkReplaceable(ctx context.Context, store *state.LayoutError) error {
+	topic := t.Topics.Changelog
+	t.Log.Info("reading the changelog before it replaces a store of another version", "layout", store.Version)
+	start, end, err := t.Kafka.Bounds(ctx, topic, t.Partition)
+	if err != nil {
+		return err
+	}
+	var last window.Position // incomplete, unless the changelog has a position
+	err = t.Kafka.ReadCommitted(ctx, topic, t.Partition, start, func(rec *kgo.Record) (err error) {
+		t.Stall.NoteRestore(topic, start, rec.Offset+1, end)
+		switch {
+		case rec.Attrs.IsControl() || !task.IsOurValue(rec.Value):
+		case string(rec.Key) == string(task.PositionKey):
+			last, err = window.ParsePosition(rec.Value)
+		case likes.CheckVideoID(rec.Key) == nil:
+			_, err = window.ParseVideo(rec.Value)
+		}
+		if err != nil {
+			return t.UnknownRecord(rec, err)
+		}
+		return nil
+	})
+	if err != nil {
+		return fmt.Errorf("keep the store count-%d, which has layout version %d: %w", t.Partition, store.Version, err)
+	}
+	if last.Incomplete() || store.Position != nil && behind(&last, store.Position) {
+		return health.Holdf("the store count-%d has layout version %d, which this processor cannot read, "+
+			"and %s/%[1]d lacks counts that the store may have: check KAFKA_BROKERS and COUNTER_DATA_DIR; "+
+			"to go on without these counts, move the folder count-%[1]d out of COUNTER_DATA_DIR, and keep it",
+			t.Partition, store.Version, topic)
+	}
+	return nil
+}

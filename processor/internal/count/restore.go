@@ -1,0 +1,378 @@
+package count
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/likes"
+	"distributed-counter/processor/internal/commit"
+	"distributed-counter/processor/internal/fetch"
+	"distributed-counter/processor/internal/health"
+	"distributed-counter/processor/internal/task"
+	"distributed-counter/processor/schema"
+	"distributed-counter/processor/state"
+	"distributed-counter/processor/window"
+)
+
+// restored holds the results of a restore. They are what a COUNT task needs to become active:
+// the position, a producer that has fenced all earlier producers, and a store that is
+// up to date with the changelog.
+type restored struct {
+	producer  *commit.Producer
+	store     state.Store
+	position  window.Position
+	headStart headStart // what the task has folded as a standby
+	repair    changelogRepair
+	resend    bool  // an operator wants running counts of all videos
+	epoch     int32 // leader epoch of the changelog's last position
+}
+
+// close closes the producer and the store. The store keeps its data for next
+// time.
+func (r *restored) close() error {
+	if r.producer != nil {
+		r.producer.Close()
+	}
+	if err := r.store.Close(); err != nil {
+		return fmt.Errorf("close store: %w", err)
+	}
+	return nil
+}
+
+// setProducer replaces the producer.
+func (r *restored) setProducer(p *commit.Producer) {
+	if r.producer != nil {
+		r.producer.Close()
+	}
+	r.producer = p
+}
+
+// restore keeps the store up to date with the changelog for as long as the task
+// is a standby. Then it fences the transactional id, and applies the rest of the changelog.
+// A store that is damaged or of another version is deleted and restored from nothing, since
+// it is only a copy. But a store is kept if it has counts that the changelog has lost.
+func (t *countTask) restore(ctx context.Context) (*restored, error) {
+	store, head, err := t.openStore(ctx)
+	if err != nil {
+		return nil, err
+	}
+	r := &restored{store: store, epoch: window.NoEpoch}
+	if head.Changelog > 0 && !head.HasPosition && !t.restoring {
+		// Without a position, a store does not show from which changelog it was filled, and
+		// that changelog may have been deleted since.
+		t.Log.Info("rebuilding the store from the changelog: an earlier process left the store half restored")
+		head, err = state.Head{}, store.Wipe()
+	}
+	t.restoring = true
+	if err == nil && t.differs == nil {
+		err = t.follow(ctx, r, &head)
+	}
+	for errors.Is(err, errErased) {
+		t.Log.Info("rebuilding the store from the changelog: an operator has erased videos")
+		head = state.Head{}
+		if err = r.store.Wipe(); err == nil {
+			err = t.follow(ctx, r, &head)
+		}
+	}
+	if t.differs != nil {
+		err = t.reconcile(ctx, r, head)
+	}
+	if err == nil {
+		t.differs = nil
+		return r, nil
+	}
+	// If the error ends the process, an empty store is deleted, so that the store cannot later be
+	// mistaken for a copy of the counts.
+	stop := (*health.StopError)(nil)
+	empty := errors.As(err, &stop) && isEmpty(r.store)
+	if err = errors.Join(err, r.close()); empty || damaged(err) {
+		err = errors.Join(err, t.stage.Stores.Destroy(int(t.Partition)))
+	}
+	if stop != nil {
+		t.stage.awaitRewrites(ctx)
+	}
+	return nil, err
+}
+
+// isEmpty reports whether a store has applied nothing of the changelog.
+func isEmpty(store state.Store) bool {
+	head, _, err := store.Head()
+	return err == nil && !head.HasPosition && head.Changelog == 0
+}
+
+// openStore opens the store. If the store is damaged, or is of another version and
+// the changelog can replace it, openStore replaces it with an empty one.
+func (t *countTask) openStore(ctx context.Context) (state.Store, state.Head, error) {
+	p := int(t.Partition)
+	store, err := t.stage.Stores.Open(p)
+	var head state.Head
+	if err == nil {
+		if head, _, err = store.Head(); err != nil {
+			err = errors.Join(err, store.Close())
+		}
+	}
+	if other := (*state.LayoutError)(nil); errors.As(err, &other) {
+		if err := t.checkReplaceable(ctx, other); err != nil {
+			return nil, head, err
+		}
+		if other.Position != nil && t.stage.ofOtherChangelog(other.Position) {
+			if err := t.stage.setAside(t.Partition, other.Position); err != nil {
+				return nil, head, err
+			}
+			return t.openStore(ctx)
+		}
+	}
+	if damaged(err) {
+		t.Log.Warn("rebuilding the store from the changelog: the old store is damaged, or has the format of another version", "err", err)
+		if err = t.stage.Stores.Destroy(p); err == nil {
+			head = state.Head{}
+			store, err = t.stage.Stores.Open(p)
+		}
+	}
+	if err != nil {
+		return nil, head, fmt.Errorf("open store: %w", err)
+	}
+	// These calls write files, so they come after Open has checked that the disk has space.
+	if err := t.stage.recordOrigin(); err != nil {
+		return nil, head, errors.Join(fmt.Errorf("record the origin of the stores: %w", err), store.Close())
+	}
+	t.stage.markPartitions()
+	return store, head, nil
+}
+
+// errErased means that an operator erased videos after the store was filled, so the
+// store may still hold them. The store cannot delete just these videos, since their rows
+// share storage blocks with the rows of other videos.
+var errErased = errors.New("videos were erased after the store was filled")
+
+// restoreBatch is the least number of changelog records that a restore applies to the store
+// at once, unless Options.PartRecords is smaller. It is also the number of videos
+// that are read from the store at once when the changelog is rewritten.
+const restoreBatch = 10_000
+
+// follow applies the changelog to the store, from where the store left off. While
+// the task is a standby, follow applies whatever is committed. Then it fences the
+// transactional id, and applies everything up to the barrier. A standby keeps *head
+// up to date with the store, since [countTask.restore] may need it after an error. If the
+// changelog has lost records that the store has, follow notes that in t.differs.
+func (t *countTask) follow(ctx context.Context, r *restored, head *state.Head) (err error) {
+	defer func() {
+		lost := (*kgo.ErrDataLoss)(nil)
+		if errors.Is(err, kerr.OffsetOutOfRange) || errors.Is(err, errStoreDiffers) || errors.As(err, &lost) {
+			t.differs = err
+		}
+	}()
+	topic := t.Topics.Changelog
+	if head.HasPosition && head.Position.To != t.TopicID(topic) {
+		return fmt.Errorf("%w: the changelog was deleted and created again", errStoreDiffers)
+	}
+	if err := t.checkEpoch(ctx, head); err != nil {
+		return err
+	}
+	from := kgo.NewOffset().At(head.Changelog - 1) // read the store's last record again, so that [fits] can check it
+	if head.Changelog == 0 {
+		from = kgo.NewOffset().AtStart()
+	}
+	sub := t.Kafka.Reader.SubscribeBriefly(topic, t.Partition, from, 0)
+	defer sub.Close()
+	var f *state.Follower
+	if !t.Leads() {
+		end, err := t.Offset(ctx, fetch.AtEnd, topic)
+		if err == nil {
+			f, err = t.newFollower(ctx, r, head, end)
+		}
+		if err == nil {
+			err = t.standBy(ctx, r, sub, head, f)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	producer, barrier, err := t.Fence(ctx, topic)
+	if err != nil {
+		return err
+	}
+	r.setProducer(producer)
+	r.repair.written = barrier.Offset
+	if barrier.Offset < head.Changelog {
+		return fmt.Errorf("%w: the store has the changelog up to offset %d, but the changelog ends at %d", errStoreDiffers, head.Changelog, barrier.Offset)
+	}
+	if f == nil {
+		if f, err = t.newFollower(ctx, r, head, barrier.Offset); err != nil {
+			return err
+		}
+	}
+	apply := func(rec *kgo.Record) error { return t.apply(r, rec, head, f) }
+	if err := t.ReadToBarrier(ctx, sub, barrier, apply); err != nil {
+		return err
+	}
+	last, records, err := f.End()
+	if err != nil {
+		return err
+	}
+	if r.resend {
+		last.Position.Running = window.TopicID{}
+	}
+	if records > restoreBatch {
+		t.Log.Info("restored from the changelog", "records", records)
+	}
+	if last.HasPosition && !last.Position.Incomplete() && r.epoch != barrier.LeaderEpoch {
+		if err := t.CheckChangelogPosition(ctx, t.Partition, &last.Position); err != nil {
+			return err // checkEnd would write to a changelog of another fleet
+		}
+		if err := t.checkEnd(ctx, r, &last); err != nil {
+			return err
+		}
+	}
+	return t.takePosition(ctx, r, last)
+}
+
+// newFollower returns a Follower for the changelog, whose end offset is end.
+//
+// If there is much to read, newFollower first finds out from the changelog's last position
+// which panes the store will keep. Otherwise a restore from nothing would write the last ten
+// panes of every video that was ever liked, and delete most of these rows at the end.
+func (t *countTask) newFollower(
+	ctx context.Context, r *restored, head *state.Head, end int64,
+) (*state.Follower, error) {
+	limit := restoreBatch
+	if n := t.stage.PartRecords; n > 0 {
+		limit = min(n, restoreBatch)
+	}
+	since := likes.Never
+	if end-head.Changelog > int64(limit) {
+		last, found, err := t.LastPosition(ctx, t.Partition)
+		if err != nil {
+			return nil, err
+		}
+		since = state.Head{Position: last, HasPosition: found}.FirstKept()
+	}
+	return state.Follow(r.store, *head, since, state.BatchSize{Records: limit, Bytes: t.stage.Restore}), nil
+}
+
+// apply applies one changelog record to the store. It skips records that other programs wrote,
+// and it skips records that the store already had before the restore.
+func (t *countTask) apply(r *restored, rec *kgo.Record, had *state.Head, f *state.Follower) error {
+	next := rec.Offset + 1
+	if string(rec.Key) == string(task.PositionKey) {
+		pos, err := window.ParsePosition(rec.Value)
+		if err != nil {
+			return t.PassRecord(rec, err)
+		}
+		r.epoch = rec.LeaderEpoch
+		if err := fits(had, rec.Offset, &pos); err != nil || rec.Offset < had.Changelog {
+			return err
+		}
+		// This position supersedes an operator's earlier request for running counts of all videos:
+		// the position itself shows whether these counts are still to be sent.
+		r.resend = false
+		return f.Position(pos, next, rec.LeaderEpoch)
+	}
+	if rec.Offset < had.Changelog {
+		return nil
+	}
+	if schema.IsNoCounts(rec) {
+		r.repair.add(rec.Key, false) // if this store has counts of the video, mend writes them to the changelog
+		return nil
+	}
+	until, erased := schema.ErasedUntil(rec)
+	switch {
+	case string(rec.Key) == string(schema.ResendKey):
+		r.resend = true
+		return nil
+	case (erased || string(rec.Key) == string(schema.ErasedKey)) && had.Changelog > 0:
+		return errErased
+	case erased:
+		return f.Erase(rec.Key, likes.PaneOf(until.UnixMilli(), t.Pane), next, rec.LeaderEpoch)
+	case string(rec.Key) == string(schema.ErasedKey):
+		return nil
+	}
+	if likes.CheckVideoID(rec.Key) != nil {
+		t.PassKey(rec)
+		return nil
+	}
+	v, err := window.ParseVideo(rec.Value)
+	if err != nil {
+		r.repair.add(rec.Key, true)
+		return t.PassRecord(rec, err)
+	}
+	if len(r.repair.videos) > 0 {
+		delete(r.repair.videos, string(rec.Key))
+	}
+	return f.Video(rec.Key, &v, next, rec.LeaderEpoch)
+}
+
+func (t *countTask) countIdentity() window.Identity {
+	return window.Identity{
+		Group: t.Group, Pane: t.Pane,
+		From: t.TopicID(t.Topics.Repartition), To: t.TopicID(t.Topics.Changelog),
+	}
+}
+
+// takePosition sets the position at which the task begins to lead. If there never
+// was a position, and nothing can have been published, takePosition writes the first
+// one, at the start of the repartition topic.
+func (t *countTask) takePosition(ctx context.Context, r *restored, head state.Head) error {
+	topics := t.Topics
+	start, end, err := t.Kafka.Bounds(ctx, topics.Repartition, t.Partition)
+	switch {
+	case head.HasPosition && head.Position.Incomplete():
+		return t.unfinishedRewrite()
+	case head.HasPosition:
+		r.position = head.Position
+		if err == nil {
+			err = t.CheckChangelogPosition(ctx, t.Partition, &r.position)
+		}
+		if err != nil {
+			return err
+		}
+		same := r.position.From == t.countIdentity().From
+		r.position.Identity = t.countIdentity()
+		// If the repartition topic has lost unpublished likes, the PARTITION tasks send these likes
+		// again. Either the tasks notice that the topic was replaced, or askForGaps sends them a request.
+		switch replay := r.position.Replay; {
+		case !same:
+			t.Log.Error("the repartition topic was deleted and created again: counting goes on with the likes that are not published yet, all counts are kept", "topic", topics.Repartition)
+			r.position.Replay = start
+		case replay < start || replay > end:
+			t.Log.Error("Kafka has lost a part of the repartition topic: counting goes on with the likes that are not published yet, all counts are kept", "topic", topics.Repartition, "offset", replay, "start", start, "end", end)
+			r.position.Replay = min(max(replay, start), end)
+		default:
+			return nil
+		}
+		return t.writePosition(ctx, r)
+	case err != nil:
+		return err
+	case head.Changelog > 0:
+		return t.noPosition(noStore)
+	case start > 0:
+		if err := t.stillOurs(ctx, r.producer, topics.Changelog); err != nil {
+			// If another processor has fenced this task, it may have published since, and deleted old sums.
+			// Then a start offset above 0 is no sign of a lost position.
+			return err
+		}
+		return t.noPosition(noStore)
+	}
+	return t.writeFirstPosition(ctx, r)
+}
+
+// writePosition writes the position to the changelog and the store.
+func (t *countTask) writePosition(ctx context.Context, r *restored) error {
+	if err := t.TopicSet.CheckReplaced(ctx, t.Topics.Changelog); err != nil {
+		return err
+	}
+	rec := &kgo.Record{Topic: t.Topics.Changelog, Partition: t.Partition, Key: task.PositionKey,
+		Value: r.position.Append(nil)}
+	if err := r.producer.Commit(ctx, []*kgo.Record{rec}); err != nil {
+		return fmt.Errorf("write position: %w", err)
+	}
+	r.repair.written = rec.Offset
+	var batch state.WriteBatch
+	batch.SetHead(state.Head{Position: r.position, HasPosition: true, Changelog: rec.Offset + 1,
+		Epoch: rec.LeaderEpoch})
+	return r.store.Apply(&batch)
+}

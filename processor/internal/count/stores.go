@@ -1,0 +1,289 @@
+package count
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/likes"
+	"distributed-counter/processor/internal/health"
+	"distributed-counter/processor/state"
+	"distributed-counter/processor/window"
+)
+
+// storeUse tracks which stores are in use, so that a store whose partition has
+// long been assigned elsewhere can be deleted.
+type storeUse struct {
+	mu      sync.Mutex          // guards the next three fields; held while a store is deleted
+	using   map[int32]int       // number of tasks, by repartition partition
+	unused  map[int32]time.Time // since when each store has had no task
+	checked time.Time           // the last time that [storeUse.expired] returned any stores
+
+	known atomic.Pointer[[]int32] // partitions that have a store, for callers that must not wait for mu
+}
+
+// use notes that a task has started (+1) or ended (−1) its work on a store.
+func (s *storeUse) use(partition int32, n int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.using == nil {
+		s.using, s.unused = make(map[int32]int), make(map[int32]time.Time)
+	}
+	s.using[partition] += n
+	delete(s.unused, partition)
+	if s.using[partition] == 0 {
+		delete(s.using, partition)
+		s.unused[partition] = time.Now()
+	}
+	s.note()
+}
+
+// note updates s.known. The caller holds mu.
+func (s *storeUse) note() {
+	all := slices.AppendSeq(slices.Collect(maps.Keys(s.using)), maps.Keys(s.unused))
+	s.known.Store(&all)
+}
+
+// all returns the partitions that have a store, or are about to have one. It never
+// waits.
+func (s *storeUse) all() []int32 {
+	if known := s.known.Load(); known != nil {
+		return *known
+	}
+	return nil
+}
+
+// find marks the stores that exist at the start as unused.
+func (s *storeUse) find(partitions []int) {
+	for _, p := range partitions {
+		s.use(int32(p), +1)
+		s.use(int32(p), -1)
+	}
+}
+
+// deleteUnused deletes stores that have been unused for long enough. It deletes
+// nothing while this process is outside its groups: after an outage, the process may
+// get its partitions back. If it still has their stores then, it need not restore them.
+//
+// A store is deleted only if another processor has published counts of its partition since the
+// store was last used. If the partition's new leader has published nothing, the reason may be a damaged
+// changelog. In that case, this store may be the only copy of the totals.
+func (s *stage) deleteUnused(ctx context.Context, joined bool) {
+	expired := s.stores.expired(joined)
+	if len(expired) == 0 {
+		return
+	}
+	s.Background(func() {
+		ctx, cancel := context.WithTimeout(ctx, unusedCheckInterval)
+		defer cancel()
+		for p, since := range expired {
+			// "counter resize" may have removed partition p, and moved its counts to the remaining partitions.
+			// In that case, the modulo selects one of the remaining partitions, whose position is checked instead.
+			last, found, err := s.LastPosition(ctx, p%int32(s.RepartitionPartitions))
+			had := likes.PaneOf(since.Add(-s.Grace).UnixMilli(), s.Pane) // the store has no later pane
+			if err == nil && found && !last.Incomplete() && last.Published > had {
+				if err := s.stores.delete(p, s.discard); err != nil {
+					s.Log.Warn("cannot delete unused store", "partition", p, "err", err)
+				}
+			}
+		}
+	})
+}
+
+// unusedCheckInterval is the least time between two attempts to delete unused stores.
+const unusedCheckInterval = time.Minute
+
+// expired returns the stores that have been unused for long enough, each with the time at which it
+// became unused. It returns stores at most once per unusedCheckInterval.
+func (s *storeUse) expired(joined bool) map[int32]time.Time {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	expired := make(map[int32]time.Time)
+	for p, since := range s.unused {
+		if !joined {
+			s.unused[p] = time.Now()
+		} else if time.Since(since) >= unusedStoreAfter && time.Since(s.checked) >= unusedCheckInterval {
+			expired[p] = since
+		}
+	}
+	if len(expired) > 0 {
+		s.checked = time.Now()
+	}
+	return expired
+}
+
+// delete calls discard for a store, unless a task uses it.
+func (s *storeUse) delete(partition int32, discard func(int32) error) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if _, unused := s.unused[partition]; !unused {
+		return nil
+	}
+	delete(s.unused, partition)
+	s.note()
+	return discard(partition)
+}
+
+// storeFaults are the reasons why a store cannot be used to repair a changelog that has lost counts.
+type storeFaults struct {
+	// partial reports that the store was only partly brought up to date. Such a store was
+	// filled from an incomplete changelog, or has newer counts than its position shows.
+	partial bool
+	// foreign reports that the store has a video of another partition. This field is valid
+	// only if the field partial is false.
+	foreign bool
+}
+
+// inspect reads all videos of a store once, and returns the store's faults.
+func (t *countTask) inspect(ctx context.Context, store state.Store, pos *window.Position) (storeFaults, error) {
+	faults := storeFaults{partial: pos.Incomplete()}
+	for after, more := "", true; more && !faults.partial; {
+		if err := ctx.Err(); err != nil {
+			return faults, err
+		}
+		page, err := store.List(after, restoreBatch)
+		if err != nil {
+			return faults, err
+		}
+		more = len(page) == restoreBatch
+		for i := range page {
+			after = page[i].ID
+			id := []byte(after)
+			faults.partial = faults.partial || page[i].Video.Newest >= pos.Unpublished(id)
+			faults.foreign = faults.foreign || likes.Partition(id, t.RepartitionPartitions) != int(t.Partition)
+		}
+	}
+	return faults, nil
+}
+
+// checkOwner checks that the number of partitions has not changed since a store was filled. A change
+// means that the topics were created again with a different number. Videos then belong to different
+// partitions, and some totals would never be found. So checkOwner returns an error that ends the process.
+func (t *countTask) checkOwner(pos *window.Position, faults storeFaults) error {
+	// If the new number of partitions is a divisor of the old number, the videos in the stores of the remaining
+	// partitions do not move. Then only two things reveal the change: the stores of partitions
+	// that no longer exist, and the marker file of the old changelog (see markerPrefix).
+	for _, p := range t.stage.stores.all() {
+		if int(p) >= t.RepartitionPartitions {
+			return health.Stopf("%s has lost counts and has only %d partitions, but this processor has the store count-%d: if counter resize has removed that partition, move the folder count-%[3]d out of COUNTER_DATA_DIR; otherwise stop all processors, %[5]s, delete the topics %[4]s and %[1]s, set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS to the previous number, and start them again",
+				t.Topics.Changelog, t.RepartitionPartitions, p, t.Topics.Repartition, t.SaveTotals())
+		}
+	}
+	changed, err := t.stage.hadOtherPartitions(pos.To)
+	if err != nil || !changed && !faults.foreign {
+		return err
+	}
+	return health.Stopf("the store count-%d was filled when %s had a different number of partitions than the present %d: stop all processors, %[5]s, delete the topics %[2]s and %[4]s, set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS to the previous number, and start them again",
+		t.Partition, t.Topics.Repartition, t.RepartitionPartitions, t.Topics.Changelog, t.SaveTotals())
+}
+
+// checkReplay checks that Kafka still has all likes that came after the position of an outdated
+// store. If some are gone, checkReplay returns an error that ends the process. If the task went on, the totals
+// would lack these likes, and a processor whose newer store still has them would later wipe that store.
+func (t *countTask) checkReplay(ctx context.Context, pos *window.Position) error {
+	topics := t.Topics
+	reached, enough, err := t.replayable(ctx, pos)
+	if err != nil || enough {
+		return err
+	}
+	starts, err := t.stage.startOffsets(ctx, topics.Ingestion)
+	if err != nil {
+		return err
+	}
+	for p, start := range starts[topics.Ingestion] {
+		next, same := int64(0), true
+		if int(p) < len(reached.Ingestion) && reached.Ingestion[p].Known {
+			at := reached.Ingestion[p]
+			next, same = at.Next-at.Origin.Base, at.Origin.In(t.TopicID(topics.Ingestion))
+		}
+		if !same || next < start.Offset {
+			return health.Stopf("%s/%d has lost its position or its end, and the store count-%[2]d is outdated: to keep all counts, start the processor that led the partition last; if its COUNTER_DATA_DIR is lost, %s, delete the topics %s, and start this processor again; the totals then lack the likes that are no longer in %s",
+				topics.Changelog, t.Partition, t.SaveTotals(), strings.Join(topics.Aggregations[:], ", "),
+				topics.Ingestion)
+		}
+	}
+	return nil
+}
+
+// replayable returns how far a replay from pos would get, given the current records of the repartition partition.
+// It also reports whether the replay would get far enough to rebuild all final counts in pos.Written.
+func (t *countTask) replayable(
+	ctx context.Context, pos *window.Position,
+) (reached window.Progress, enough bool, err error) {
+	topic, last := t.Topics.Repartition, likes.Never
+	reached = window.Progress{Ingestion: slices.Clone(pos.At.Ingestion), Frontier: pos.At.Frontier}
+	if pos.From != t.TopicID(topic) {
+		return reached, false, nil
+	}
+	for _, written := range pos.Written {
+		if written.Video != "" {
+			last = max(last, written.Pane)
+		}
+	}
+	errEnough := errors.New("reading of the repartition topic stopped on purpose: no more records are needed")
+	err = t.Kafka.ReadCommitted(ctx, topic, t.Partition, pos.Replay, func(r *kgo.Record) error {
+		if b, err := window.ParseBatch(r.Value); err == nil && !r.Attrs.IsControl() && b.For(pos.From) {
+			_ = reached.Fold(&b) // a batch that follows a gap changes nothing, as in a replay
+		}
+		if reached.Frontier > last {
+			return errEnough
+		}
+		return nil
+	})
+	if errors.Is(err, errEnough) {
+		return reached, true, nil
+	}
+	return reached, false, err
+}
+
+// markerPrefix returns the first part of the file name of a changelog's marker. A marker is an empty
+// file beside the stores. Its name ends with the number of partitions with which the changelog was used.
+// The name also includes the changelog's topic id. So if a processor starts with a new changelog and a wrong
+// number of partitions, it writes a second marker, and the old marker still shows the right number.
+func markerPrefix(changelog window.TopicID) string {
+	return fmt.Sprintf("changelog-%x-partitions-", changelog)
+}
+
+// markPartitions writes the marker of the present changelog. Counting does not depend
+// on the marker, so a failure is only logged.
+func (s *stage) markPartitions() {
+	if s.DataDir == "" {
+		return
+	}
+	name := markerPrefix(s.TopicID(s.Topics.Changelog)) + strconv.Itoa(s.RepartitionPartitions)
+	if err := os.WriteFile(filepath.Join(s.DataDir, name), nil, 0o644); err != nil {
+		s.Log.Warn("cannot record the number of partitions beside the stores", "err", err)
+	}
+}
+
+// hadOtherPartitions reports whether a changelog was used with a different number of partitions.
+// It returns true if the changelog has at least one marker, but no marker with the present number.
+func (s *stage) hadOtherPartitions(changelog window.TopicID) (bool, error) {
+	if s.DataDir == "" {
+		return false, nil
+	}
+	files, err := os.ReadDir(s.DataDir)
+	if err != nil {
+		return false, fmt.Errorf("look for the changelog's number of partitions: %w", err)
+	}
+	other := false
+	for _, f := range files {
+		n, found := strings.CutPrefix(f.Name(), markerPrefix(changelog))
+		if found && n == strconv.Itoa(s.RepartitionPartitions) {
+			return false, nil
+		}
+		other = other || found
+	}
+	return other, nil
+}

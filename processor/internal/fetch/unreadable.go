@@ -1,0 +1,230 @@
+package fetch
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/internal/recordbatch"
+	"distributed-counter/internal/wait"
+)
+
+// UnreadableBatch is a batch of records that no attempt can read: the batch is damaged, is too large once it is
+// decompressed, or has an unknown codec or unknown attributes.
+type UnreadableBatch struct {
+	First, Next int64     // offset of its first record, and the offset after its last record
+	Timestamp   time.Time // the timestamp of its newest record, according to the batch's header
+	Epoch       int32     // its leader epoch; window.NoEpoch if the header cannot be trusted
+	Bytes       []byte    // the batch as it is stored in Kafka
+	Intact      bool      // the checksum proves that these are the bytes that were written
+	Reason      error
+}
+
+// unreadable reports whether a fetch failed because of the bytes that it received, not
+// because of the broker or the connection to it.
+func unreadable(err error) bool {
+	var answer *kerr.Error
+	var loss *kgo.ErrDataLoss
+	return err != nil && !errors.As(err, &answer) && !errors.As(err, &loss) &&
+		!errors.Is(err, kgo.ErrClientClosed) && !errors.Is(err, context.Canceled)
+}
+
+// minStretch and maxStretch bound the bytes that a single request asks for. The
+// response has at least one whole batch, however large it is.
+const (
+	minStretch = 64 << 10
+	maxStretch = 1 << 20
+)
+
+// startAround stops the client from reading a partition, and runs the given function
+// (readAround or readBacklog) in a new goroutine. The polling goroutine calls startAround
+// between two polls, or after a poll that returned this partition.
+func (r *Reader) startAround(ctx context.Context, s *Subscription, read func(context.Context)) {
+	if s.around {
+		return
+	}
+	s.around = true
+	r.cl.RemoveConsumePartitions(s.partitions())
+	r.around.Go(func() { read(ctx) })
+}
+
+// SuspectAfter is how long a task waits for records that are known to
+// exist. After that time, the partition is read with single requests.
+const SuspectAfter = 5 * time.Second
+
+// FetchDirectly makes the reader read a partition with single requests for a while. It is called when no records arrive
+// although the partition has unread records. That happens if a batch has fewer records than its header states: the
+// client requests the batch again forever, without an error. There is a second, rare cause: the client can forget a
+// partition that is added while another partition is being removed.
+func (s *Subscription) FetchDirectly() {
+	s.r.mu.Lock()
+	defer s.r.mu.Unlock()
+	s.r.queue = append(s.r.queue, func(ctx context.Context) {
+		s.r.mu.Lock()
+		current := s.r.subs[s.At] == s
+		s.r.mu.Unlock()
+		if current {
+			s.r.startAround(ctx, s, s.readAround)
+		}
+	})
+	s.r.wake()
+}
+
+// readAround reads a partition with single requests, since the client never gets past a
+// batch that it cannot read. readAround delivers such a batch as an UnreadableBatch. It gives the
+// partition back to the client at the partition's end, or as soon as a request for
+// maxStretch bytes has returned no unreadable batch.
+func (s *Subscription) readAround(ctx context.Context) {
+	s.mu.Lock()
+	next, epoch := s.next, s.epoch
+	s.mu.Unlock()
+	next, leader, err := s.requests().Locate(ctx, next, epoch)
+	for size := int32(minStretch); err == nil; {
+		if !s.waitForTask(ctx, maxFetches) {
+			return
+		}
+		var f Fetched
+		from := next
+		f, next, err = s.requests().ReadStretch(ctx, leader, next, size, s.r.Memory)
+		f.memory = s.r.Memory.claim() // do not leave this to the next poll, which may not return for a long time
+		switch {
+		case errors.Is(err, ErrNoMemory):
+			err = nil
+			s.push(f) // next may have advanced past batches without records
+			wait.Sleep(ctx, memoryPause)
+			continue
+		case err != nil:
+		case f.Unreadable != nil:
+			size = minStretch
+		case next == from || size == maxStretch:
+			s.push(f)
+			s.returnToClient(next)
+			return
+		default:
+			size = min(2*size, maxStretch)
+		}
+		s.push(f)
+	}
+	s.push(Fetched{Err: err})
+}
+
+// returnToClient gives the partition back to the client.
+func (s *Subscription) returnToClient(next int64) {
+	s.mu.Lock()
+	from := kgo.NewOffset().At(next).WithEpoch(s.epoch)
+	s.mu.Unlock()
+	s.r.between(func(context.Context) {
+		s.r.mu.Lock()
+		current := s.r.subs[s.At] == s
+		s.r.mu.Unlock()
+		if current {
+			s.around = false
+			s.r.cl.AddConsumePartitions(map[string]map[int32]kgo.Offset{s.At.Topic: {s.At.Partition: from}})
+		}
+	})
+}
+
+// waitForTask waits until the task's queue holds fewer than n fetches. It returns false
+// if the partition is no longer read.
+func (s *Subscription) waitForTask(ctx context.Context, n int) bool {
+	for {
+		s.mu.Lock()
+		closed, room := s.closed, len(s.queue) < n
+		s.mu.Unlock()
+		if closed || ctx.Err() != nil {
+			return false
+		}
+		if room {
+			return true
+		}
+		select {
+		case <-s.room:
+		case <-ctx.Done():
+		}
+	}
+}
+
+// ReadStretch reads a partition with one request. The parameter size is the approximate limit in bytes. ReadStretch
+// stops early at the first batch that cannot be read. It returns the offset to continue at.
+func (r Requests) ReadStretch(
+	ctx context.Context, from Source, next int64, size int32, memory *Memory,
+) (Fetched, int64, error) {
+	got, err := r.Fetch(ctx, from, next, size)
+	if err != nil {
+		return Fetched{}, next, err
+	}
+	got.RecordBatches = recordbatch.TrimSkipped(got.RecordBatches, next)
+	if at, reason := r.firstRefused(got.RecordBatches); at == 0 {
+		b := firstBatch(got, next, from, reason)
+		return Fetched{Unreadable: b, next: b.Next, epoch: b.Epoch}, b.Next, nil
+	} else if at > 0 {
+		got.RecordBatches = got.RecordBatches[:at]
+	}
+	opts := kgo.ProcessFetchPartitionOpts{
+		KeepControlRecords: true, Offset: next, IsolationLevel: kgo.ReadCommitted(),
+		Topic: r.At.Topic, Partition: r.At.Partition,
+	}
+	read, after := kgo.ProcessFetchPartition(opts, got, memory, nil)
+	f := Fetched{Records: read.Records}
+	if after > next {
+		f.next, f.epoch = after, recordbatch.EpochBefore(got.RecordBatches, after)
+	}
+	stuck := after == next && len(got.RecordBatches) > 0 // fewer records than the header states
+	switch {
+	case errors.Is(read.Err, ErrNoMemory):
+		return f, after, ErrNoMemory
+	case after == next && unreadable(read.Err), read.Err == nil && stuck:
+		b := firstBatch(got, next, from, reasonOf(read.Err))
+		f.Unreadable, f.next, f.epoch, after = b, b.Next, b.Epoch, b.Next
+	case !unreadable(read.Err):
+		return f, after, read.Err
+	}
+	return f, after, nil
+}
+
+// firstRefused returns the position of the first batch of a response that the client must not decode, and the reason.
+// The position is -1 if there is none.
+func (r Requests) firstRefused(response []byte) (at int, reason error) {
+	for raw, rest := recordbatch.Cut(response); raw != nil; raw, rest = recordbatch.Cut(rest) {
+		switch {
+		case recordbatch.UnknownFormat(raw):
+			return at, errBatchFormat
+		case r.strict && recordbatch.Reserved(raw):
+			return at, errBatchReserved
+		}
+		at += len(raw)
+	}
+	return -1, nil
+}
+
+var (
+	errBatchTooLarge = fmt.Errorf("the batch has more than %d MiB once decompressed, or its records take more than %d MiB of memory",
+		maxBatchInflated>>20, maxBatchMemory>>20)
+	errBatchCut      = errors.New("the batch has fewer records than its header states")
+	errBatchFormat   = errors.New("the batch has an unknown format")
+	errBatchReserved = errors.New("the batch has unknown attributes")
+)
+
+func reasonOf(err error) error {
+	switch {
+	case err == nil:
+		return errBatchCut
+	case errors.Is(err, kgo.ErrMaxDecompress):
+		return errBatchTooLarge
+	}
+	return err
+}
+
+// firstBatch describes the first batch of a response to a fetch at the offset next, which cannot be read.
+func firstBatch(got *kmsg.FetchResponseTopicPartition, next int64, from Source, reason error) *UnreadableBatch {
+	u := recordbatch.Describe(got.RecordBatches, next, got.HighWatermark, from.epoch)
+	return &UnreadableBatch{
+		First: u.First, Next: u.End, Timestamp: u.Timestamp, Epoch: u.Epoch, Bytes: u.Bytes, Intact: u.Intact,
+		Reason: reason,
+	}
+}

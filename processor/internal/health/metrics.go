@@ -1,0 +1,165 @@
+package health
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"distributed-counter/processor/group"
+)
+
+// Metrics counts what a processor does. No label contains a video id.
+type Metrics struct {
+	Read, Dead, Lost, Ahead   prometheus.Counter // PARTITION
+	Truncated                 prometheus.Counter
+	Repeated                  prometheus.Counter
+	Counted, Late, Unlikes    prometheus.Counter // COUNT
+	Published, Running        prometheus.Counter
+	Interrupted, transactions *prometheus.CounterVec
+	PassedOver                *prometheus.CounterVec
+	Skew                      prometheus.Gauge
+	commitSeconds             *prometheus.HistogramVec
+	FinalDelay                prometheus.Histogram
+	Parts                     prometheus.Counter
+	Scrubs                    prometheus.Counter
+	DamagedChangelogs         prometheus.Gauge
+	Throttled                 prometheus.Counter
+	heldUp, Memory            *prometheus.GaugeVec
+	Tasks                     TaskMetrics
+	Peers                     *group.Metrics
+}
+
+func NewMetrics(r prometheus.Registerer) (*Metrics, error) {
+	counter := func(name, help string) prometheus.Counter {
+		return prometheus.NewCounter(prometheus.CounterOpts{Namespace: "likes", Name: name, Help: help})
+	}
+	m := &Metrics{
+		Read:      counter("read_total", "Ingestion records whose likes were summed."),
+		Dead:      counter("dead_letters_total", "Dead letters made from invalid records and unreadable batches."),
+		Repeated:  counter("repeated_total", "Ingestion records that repeat an earlier one with the same video and idempotency key."),
+		Lost:      counter("deleted_unread_total", "Ingestion records that retention deleted before they were read."),
+		Truncated: counter("truncated_records_total", "Ingestion records that Kafka lost after they were read."),
+		Ahead:     counter("timestamps_ahead_total", "Ingestion records whose timestamp was more than 5 s ahead of the clock."),
+		Counted:   counter("counted_total", "Likes that active tasks folded into panes, including likes that are read again after a restore."),
+		Late:      counter("late_total", "Likes counted in a later pane because their own pane had already closed."),
+		Unlikes:   counter("taken_back_total", "Unlikes that active tasks folded into panes, including unlikes that are read again after a restore."),
+		Published: counter("final_counts_total", "Final counts published."),
+		Running:   counter("running_counts_total", "Running counts sent."),
+		Skew: prometheus.NewGauge(prometheus.GaugeOpts{Namespace: "likes", Name: "clock_skew_seconds",
+			Help: "Lower bound on how far the local clock is ahead of the brokers' clock; negative if it is behind."}),
+		PassedOver: prometheus.NewCounterVec(prometheus.CounterOpts{Namespace: "likes", Name: "passed_over_total",
+			Help: "Batches that cannot be read, and records in our own topics that no processor wrote."}, []string{"topic"}),
+		Interrupted: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Namespace: "likes", Name: "tasks_interrupted_total",
+			Help: "Times that a task had to begin again."}, []string{"stage"}),
+		transactions: prometheus.NewCounterVec(prometheus.CounterOpts{Namespace: "likes", Name: "transactions_total",
+			Help: "Transactions committed."}, []string{"stage"}),
+		commitSeconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
+			Namespace: "likes", Name: "transaction_duration_seconds",
+			Help: "Time from the first record of a transaction to its end.", Buckets: prometheus.ExponentialBuckets(0.002, 2, 13)}, []string{"stage"}),
+		FinalDelay: prometheus.NewHistogram(prometheus.HistogramOpts{
+			Namespace: "likes", Name: "final_count_delay_seconds",
+			Help: "Time from the end of a window to the commit of its final counts.", Buckets: prometheus.ExponentialBuckets(1, 2, 16)}),
+		Parts:     counter("parts_total", "Times that the repartition topic was read again for another part of the videos, since not all videos fit into memory."),
+		Throttled: counter("throttled_seconds_total", "How long brokers have made this process wait because of a quota."),
+		Scrubs:    counter("scrubs_total", "Times that a partition of the changelog was checked from its start to its end."),
+		DamagedChangelogs: prometheus.NewGauge(prometheus.GaugeOpts{Namespace: "likes", Name: "damaged_changelogs",
+			Help: "Partitions of the changelog in which the scrub has found data that would stop a restore."}),
+		heldUp: prometheus.NewGaugeVec(prometheus.GaugeOpts{Namespace: "likes", Name: "held_up_tasks",
+			Help: "Tasks that are not ready, by cause. A stage that has not joined its group counts as one task."}, []string{"stage", "cause"}),
+		Memory: prometheus.NewGaugeVec(prometheus.GaugeOpts{Namespace: "likes", Name: "memory_bytes",
+			Help: "Memory taken by videos with unpublished likes (part=videos), and by fetched records that wait for their tasks (part=fetches)."}, []string{"part"}),
+		Tasks: newTaskMetrics(),
+		Peers: group.NewMetrics(),
+	}
+	for _, g := range m.Tasks.all() {
+		if err := r.Register(g); err != nil {
+			return nil, fmt.Errorf("register metrics: %w", err)
+		}
+	}
+	for _, c := range append(m.Peers.All(), m.Read, m.Dead, m.Lost, m.Truncated, m.Ahead, m.Repeated,
+		m.Counted, m.Late, m.Unlikes, m.Published,
+		m.Running, m.PassedOver, m.Skew, m.Interrupted, m.transactions, m.commitSeconds, m.FinalDelay,
+		m.Throttled, m.heldUp, m.Memory, m.Parts, m.Scrubs, m.DamagedChangelogs) {
+		if err := r.Register(c); err != nil {
+			return nil, fmt.Errorf("register metrics: %w", err)
+		}
+	}
+	return m, nil
+}
+
+func (m *Metrics) Committed(stage string, took time.Duration) {
+	m.transactions.WithLabelValues(stage).Inc()
+	m.commitSeconds.WithLabelValues(stage).Observe(took.Seconds())
+}
+
+// SetHeldUp sets the number of a stage's held-up tasks for each cause.
+func (m *Metrics) SetHeldUp(stage string, held map[string]int) {
+	for _, cause := range Causes {
+		m.heldUp.WithLabelValues(stage, cause).Set(float64(held[cause]))
+	}
+}
+
+// TaskMetrics are gauges with a value for each task. The values are set once a second, so that they keep rising while a
+// task stands still. A task's values are deleted when its partition is assigned to another processor.
+type TaskMetrics struct{ lag, unstable, restoring, estimate, age, standby *prometheus.GaugeVec }
+
+func newTaskMetrics() TaskMetrics {
+	gauge := func(name, help string) *prometheus.GaugeVec {
+		return prometheus.NewGaugeVec(prometheus.GaugeOpts{Namespace: "likes", Name: name, Help: help},
+			[]string{"stage", "partition"})
+	}
+	return TaskMetrics{
+		lag:       gauge("lag_records", "Records that a task still has to process, up to the partition's end."),
+		unstable:  gauge("unstable_records", "Records of a task's partition that cannot be read yet, because a transaction before them is open."),
+		restoring: gauge("restore_remaining_records", "Records that a task still has to read before it can start its work."),
+		estimate:  gauge("restore_remaining_seconds", "Estimated time until a task has read the records that it needs to start its work."),
+		age: gauge("watermark_age_seconds",
+			"For stage=partition, the age of an ingestion partition's watermark. "+
+				"For stage=count, the age of the frontier, which is the start of the first open pane."),
+		standby: gauge("standby_lag_records",
+			"Records that a standby task still has to read from the changelog (stage=count) "+
+				"or from the topic of positions (stage=partition). "+
+				"Only partitions that this process follows have a value."),
+	}
+}
+
+func (m *TaskMetrics) all() []*prometheus.GaugeVec {
+	return []*prometheus.GaugeVec{m.lag, m.unstable, m.restoring, m.estimate, m.age, m.standby}
+}
+
+// Forget deletes the gauges of a task.
+func (m *TaskMetrics) Forget(stage string, partition int32) {
+	for _, g := range m.all() {
+		g.DeleteLabelValues(stage, fmt.Sprint(partition))
+	}
+}
+
+// SetStandbyLag sets the lag gauge of a standby task.
+func (m *TaskMetrics) SetStandbyLag(stage string, partition int32, lag int64) {
+	m.standby.WithLabelValues(stage, fmt.Sprint(partition)).Set(float64(max(lag, 0)))
+}
+
+// Observe sets the gauges of a task. The argument l holds the offsets that the brokers have reported. If the brokers do
+// not report the partition's end, the gauges m.lag and m.unstable keep their values.
+func (m *TaskMetrics) Observe(stage, topic string, partition int32, stall *Stall, l *OffsetSnapshot) {
+	p := fmt.Sprint(partition)
+	end, known := OffsetOf(l.Ends, topic, partition)
+	if known {
+		next, ok := stall.Position()
+		if !ok {
+			next = end
+		}
+		m.lag.WithLabelValues(stage, p).Set(float64(max(end-next, 0)))
+	}
+	if stable, ok := OffsetOf(l.Stable, topic, partition); ok && known {
+		m.unstable.WithLabelValues(stage, p).Set(float64(max(end-stable, 0)))
+	}
+	records, rest := stall.remaining()
+	m.restoring.WithLabelValues(stage, p).Set(float64(records))
+	m.estimate.WithLabelValues(stage, p).Set(rest.Seconds())
+	if age, ok := stall.watermarkAge(); ok {
+		m.age.WithLabelValues(stage, p).Set(age.Seconds())
+	}
+}

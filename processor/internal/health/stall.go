@@ -1,0 +1,333 @@
+package health
+
+import (
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"distributed-counter/processor/state"
+	"distributed-counter/processor/window"
+)
+
+// A task is not ready if its work is overdue by more than LateAfter, whatever the cause, or if several attempts in
+// a row have failed. The process exits only if a restart can help: the task must have been stuck for ExitAfter.
+// A task is stuck if it makes no progress while three things are true: it has records to read; the brokers answer;
+// and it has either no error, or an error that a restart may fix.
+//
+// The task is observed once a second. Each observation adds at most maxUnseen to the time for which the task has been
+// stuck. A longer gap between two observations is not the task's fault: it means that a broker was unreachable or that
+// the process was suspended.
+const (
+	LateAfter = 20 * time.Second
+	ExitAfter = 60 * time.Second
+	maxUnseen = 2 * EndsInterval
+	// settledAfter is how long an attempt with nothing to commit must work
+	// before it counts as successful.
+	settledAfter = 2 * time.Second
+	// LogAgain is the time between two log lines about the same problem.
+	LogAgain = time.Minute
+)
+
+// Stall records the results of a task, and decides whether the task is behind, failing or stuck. It is safe for
+// concurrent use.
+type Stall struct {
+	mu    sync.Mutex // guards the other fields
+	known bool       // whether the field next was ever set
+	next  int64      // the next offset of the stage's topic to commit (in PARTITION) or to fold (in COUNT)
+
+	// done is an instant: the task has finished all work that was due by then. In PARTITION,
+	// all likes that the topic had at that instant are summed and committed. In COUNT,
+	// all batches that the topic had at that instant are folded, all windows that should
+	// have closed are published, and all running counts that were due are sent.
+	done   time.Time
+	judged bool      // whether upTo was called; if not, the field done holds the time when the task was assigned
+	waits  *Upstream // the ingestion partition that COUNT waits for; nil if it waits for none
+	// watermark is the committed watermark in PARTITION, and the frontier in
+	// COUNT; zero until there is one.
+	watermark time.Time
+
+	restoredAt time.Time // when this attempt finished restoring; zero until it has finished
+	worked     bool      // whether any attempt has finished restoring
+	restoring  restoring
+
+	full     bool  // the task waits because it has no room for another idempotency key
+	parts    bool  // the task lacks memory for all videos, so it counts only some of them at a time
+	failures int   // number of attempts that have failed since the last result; see [Stall.NoteResult]
+	failed   error // the error of the last failed attempt; the next result clears it
+	results  bool  // there was a result since the last failure
+	settled  bool  // the task has recovered from repeated failures, and the recovery is not logged yet
+
+	observedAt time.Time     // when observe was last called
+	stuck      time.Duration // how long the task had been stuck at observedAt
+}
+
+// failsAfter is the number of failures in a row after which a task is not ready.
+// A single failure is normal when a broker or another processor comes or goes.
+const failsAfter = 2
+
+// Upstream is an ingestion partition whose watermark holds back the frontier.
+type Upstream struct {
+	Partition int32
+	Watermark time.Time
+}
+
+func (u *Upstream) String() string {
+	if u.Watermark.IsZero() {
+		return fmt.Sprintf("ingestion partition %d, whose likes are not summed yet", u.Partition)
+	}
+	return fmt.Sprintf("ingestion partition %d, whose likes are summed up to %s", u.Partition,
+		u.Watermark.UTC().Format(time.DateTime))
+}
+
+// restoring is a task's progress through a partition that the task must read before it can work.
+type restoring struct {
+	topic            string
+	began            time.Time
+	first, next, end int64
+}
+
+// Assigned notes that the task has to lead from now on.
+func (d *Stall) Assigned() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.done, d.failures, d.failed, d.restoring = time.Now(), 0, nil, restoring{}
+}
+
+// Advance notes that everything before an offset has been processed.
+func (d *Stall) Advance(next int64) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.known, d.next = true, next
+}
+
+// Resume notes that the task has been restored, and begins its work at the given offset. It reports whether the
+// previous attempt failed.
+func (d *Stall) Resume(next int64) (failing bool) {
+	d.Advance(next)
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.restoredAt, d.worked, d.restoring, d.stuck = time.Now(), true, restoring{}, 0
+	return d.failed != nil
+}
+
+// NoteResult notes that the task has had a result, which means that it has committed some of its work.
+func (d *Stall) NoteResult() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.hasResult()
+}
+
+// hasResult does the work of the method result, for a caller that holds mu.
+func (d *Stall) hasResult() {
+	d.settled = d.settled || d.failures >= failsAfter
+	d.failures, d.failed, d.results, d.stuck = 0, nil, true, 0
+}
+
+// DoneUpTo notes that the task has finished all work that was due before the given instant. It also notes which
+// ingestion partition the task waits for, if any. The attempt counts as successful if the given instant is at least
+// settledAfter later than the end of the attempt's restore. In that case, upTo has the effect of [Stall.NoteResult].
+func (d *Stall) DoneUpTo(done time.Time, waits *Upstream) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.waits = waits
+	if done.After(d.done) || !d.judged {
+		d.done, d.judged, d.stuck = done, true, 0
+	}
+	if !d.restoredAt.IsZero() && done.Sub(d.restoredAt) >= settledAfter && !d.results {
+		d.hasResult()
+	}
+}
+
+// Interrupted notes that the attempt ended with an error, and reports whether
+// there had been a result since the previous error.
+func (d *Stall) Interrupted(reason error) bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	fresh := d.results
+	d.failures++
+	d.failed, d.results, d.settled, d.full, d.parts = reason, false, false, false, false
+	d.restoredAt, d.restoring = time.Time{}, restoring{}
+	return fresh
+}
+
+// WaitForKeys notes that the task has to wait: it has no room for another
+// idempotency key until the process is restarted with more memory for keys.
+func (d *Stall) WaitForKeys() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.full = true
+}
+
+// KeysFull reports whether the task waits for room for an idempotency key.
+func (d *Stall) KeysFull() bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.full
+}
+
+// SetMemoryFull notes whether the task lacks memory for all videos.
+func (d *Stall) SetMemoryFull(full bool) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.parts = full
+}
+
+func (d *Stall) MemoryFull() bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.parts
+}
+
+// Recovered reports whether, since the last call of settle, the task has recovered from repeated failures.
+func (d *Stall) Recovered() bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	settled := d.settled
+	d.settled = false
+	return settled
+}
+
+// Problem returns why the task cannot be relied on, or nil if it works.
+func (d *Stall) Problem() error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	late := time.Since(d.done)
+	// A task may fail again and again, but commit some work between the failures. Its count of failures then never
+	// reaches failsAfter. So the report for a late task names the last failure, even if the count is only 1.
+	failure := ""
+	if d.failed != nil && late > LateAfter {
+		failure = fmt.Sprintf("; its last attempt failed (%v)", d.failed)
+	}
+	switch {
+	case d.full:
+		return fmt.Errorf("waits: %w", window.ErrKeysFull)
+	case errors.Is(d.failed, state.ErrNoSpace):
+		return fmt.Errorf("waits: %w", d.failed)
+	case d.failures >= failsAfter:
+		return fmt.Errorf("begins again and again: %w", d.failed)
+	case d.restoredAt.IsZero() && (!d.worked || late > LateAfter):
+		return fmt.Errorf("is being restored%s%s", d.restoring, failure)
+	case late <= LateAfter:
+		return nil
+	case d.waits != nil:
+		return fmt.Errorf("is %v behind: it waits for %v%s", late.Round(time.Second), d.waits, failure)
+	}
+	return fmt.Errorf("is %v behind%s%s", late.Round(time.Second), d.restoring, failure)
+}
+
+// Late reports whether the task's work is overdue by more than LateAfter.
+func (d *Stall) Late() bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return time.Since(d.done) > LateAfter
+}
+
+// Failure returns the error of the last failed attempt, or nil if the task has had a result after that attempt.
+func (d *Stall) Failure() error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.failed
+}
+
+// WaitsFor returns the ingestion partition that a task of COUNT waits for. It returns false if the task waits for no
+// partition.
+func (d *Stall) WaitsFor() (int32, bool) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.waits == nil {
+		return 0, false
+	}
+	return d.waits.Partition, true
+}
+
+func (r restoring) String() string {
+	if r.end <= r.next {
+		return ""
+	}
+	part := float64(r.next-r.first) / float64(r.end-r.first)
+	return fmt.Sprintf(": %.0f %% of %s, about %v to go", 100*part, r.topic, r.rest().Round(time.Second))
+}
+
+// rest estimates how long the remaining records will take, at the speed so far.
+func (r restoring) rest() time.Duration {
+	if r.end <= r.next || r.next <= r.first {
+		return 0
+	}
+	return time.Duration(float64(time.Since(r.began)) * float64(r.end-r.next) / float64(r.next-r.first))
+}
+
+// NoteRestore notes the progress of a task that is being restored, or that counts only some of its
+// videos at a time. The arguments are the topic that the task reads, the offset at which it
+// began, the next offset, and the offset that it has to reach. Because the task has made
+// progress, read resets the time for which it has been stuck.
+func (d *Stall) NoteRestore(topic string, from, next, end int64) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.restoring.topic != topic || d.restoring.end != end {
+		d.restoring = restoring{topic: topic, began: time.Now(), first: from, end: end}
+	}
+	d.restoring.next, d.stuck = next, 0
+}
+
+// Reached notes the watermark that the task has reached.
+func (d *Stall) Reached(watermark time.Time) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.watermark = watermark
+}
+
+// watermarkAge returns the age of the watermark, and whether a watermark is known.
+func (d *Stall) watermarkAge() (time.Duration, bool) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return time.Since(d.watermark), !d.watermark.IsZero()
+}
+
+// remaining returns how many records a restoring task still has to read, and about how long
+// that will take.
+func (d *Stall) remaining() (int64, time.Duration) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return max(d.restoring.end-d.restoring.next, 0), d.restoring.rest()
+}
+
+// Position returns the next offset, and whether it is known.
+func (d *Stall) Position() (int64, bool) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.next, d.known
+}
+
+// Observe is called once a second, and returns how long the task has been stuck. The argument topic
+// is the stage's topic. Given a topic, the function readable returns the offset up to which the task's
+// partition of that topic can be read. It returns false if the brokers do not report the offset.
+func (d *Stall) Observe(topic string, readable func(topic string) (int64, bool)) time.Duration {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	now := time.Now()
+	gap := min(now.Sub(d.observedAt), maxUnseen)
+	d.observedAt = now
+	next := d.next
+	if d.restoredAt.IsZero() {
+		topic, next = d.restoring.topic, d.restoring.next
+	} else if d.restoring.topic == topic {
+		next = max(next, d.restoring.next) // while videos are counted in parts, only restoring.next moves
+	}
+	end, ok := readable(topic)
+	if !ok || end <= next || d.full || d.failed != nil && !restartHelps(d.failed) {
+		d.stuck = 0
+		return 0
+	}
+	d.stuck += gap
+	return d.stuck
+}
+
+// restartHelps reports whether a restart of the process may fix an error. After a
+// topic was deleted and created again, the clients of this process may still use
+// its old id.
+func restartHelps(err error) bool {
+	return errors.Is(err, kerr.UnknownTopicID) || errors.Is(err, kerr.InconsistentTopicID)
+}

@@ -1,0 +1,105 @@
+package member
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/internal/wait"
+	"distributed-counter/processor/internal/health"
+	"distributed-counter/processor/internal/task"
+)
+
+const (
+	// offsetsInterval is the time between two commits of the group's offsets while
+	// the offsets change. Tools that measure lag read the offsets, and gateways use them to decide
+	// whether counts are fresh. Unchanged offsets are committed again after offsetsAgain, in
+	// case they were reset.
+	offsetsInterval = 500 * time.Millisecond
+	offsetsAgain    = 5 * time.Second
+)
+
+// offsets returns the next offset of each task that no other process has taken over.
+func (m *member) offsets() map[int32]int64 {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	all := make(map[int32]int64, len(m.running))
+	for p, r := range m.running {
+		if at, ok := r.task.Stall.Position(); ok && !r.revoked && !r.task.Relieved.Load() {
+			all[p] = at
+		}
+	}
+	return all
+}
+
+// commitOffsets commits the offsets of the group. They are read by gateways, by tools that
+// measure lag, and by any other program that takes the group over. Exact counting does not
+// depend on these offsets.
+func (m *member) commitOffsets(ctx context.Context, offsets map[int32]int64) error {
+	id, generation := m.cl.GroupMetadata()
+	if id == "" || generation < 0 {
+		return nil // not in the group
+	}
+	return m.commitAs(ctx, id, generation, offsets)
+}
+
+// commitAs commits offsets as a given member. If the group has no members, Kafka also accepts offsets from a client
+// outside the group. Such a client passes an empty id and the generation -1.
+func (m *member) commitAs(ctx context.Context, id string, generation int32, offsets map[int32]int64) error {
+	if len(offsets) == 0 {
+		return nil
+	}
+	topic := kmsg.NewOffsetCommitRequestTopic()
+	// The request's version decides whether the topic's name or its id is sent.
+	topic.Topic, topic.TopicID = m.info.Topic, m.env.TopicID(m.info.Topic)
+	metadata := fmt.Sprintf("%s%s topic=%x", task.OurOffset, m.groups.AdminAddr, topic.TopicID)
+	for p, at := range offsets {
+		partition := kmsg.NewOffsetCommitRequestTopicPartition()
+		partition.Partition, partition.Offset, partition.Metadata = p, at, &metadata
+		topic.Partitions = append(topic.Partitions, partition)
+	}
+	ctx, cancel := context.WithTimeout(ctx, health.RequestTimeout)
+	defer cancel()
+	// The client's own commit waits for the end of a rebalance, behind a lock
+	// that no context can interrupt. So send a raw request. During a rebalance it
+	// may be refused, but then the next commit makes up for it.
+	req := kmsg.NewPtrOffsetCommitRequest()
+	req.Group, req.MemberID, req.Generation = m.info.ConsumerGroup, id, generation
+	req.Topics = append(req.Topics, topic)
+	resp, err := req.RequestWith(ctx, m.cl)
+	if err != nil {
+		return fmt.Errorf("commit offsets of group %s: %w", m.info.ConsumerGroup, err)
+	}
+	for _, t := range resp.Topics {
+		for _, p := range t.Partitions {
+			err = errors.Join(err, kerr.ErrorForCode(p.ErrorCode))
+		}
+	}
+	return err
+}
+
+// run commits the offsets whenever they have changed. It also repeats the commit of unchanged offsets, once per
+// offsetsAgain. It returns when ctx is done.
+func (m *member) run(ctx context.Context) {
+	var last map[int32]int64 // the offsets that were committed last
+	var at time.Time         // when that was
+	for wait.Sleep(ctx, offsetsInterval) {
+		now := m.offsets()
+		if maps.Equal(now, last) && time.Since(at) < offsetsAgain {
+			continue
+		}
+		if err := m.commitOffsets(ctx, now); err != nil {
+			if ctx.Err() == nil {
+				m.env.Log.Debug("cannot commit offsets", "group", m.info.ConsumerGroup, "err", err)
+			}
+			last = nil
+			continue
+		}
+		last, at = now, time.Now()
+	}
+}

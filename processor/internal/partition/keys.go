@@ -1,0 +1,313 @@
+package partition
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kbin"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/internal/recordbatch"
+	"distributed-counter/likes"
+	"distributed-counter/processor/internal/fetch"
+	"distributed-counter/processor/internal/health"
+	"distributed-counter/processor/window"
+)
+
+// manyKeys is the number of records above which reading their keys again is logged.
+const manyKeys = 10_000
+
+// readKeys restores the idempotency keys that a starting task must remember. It rereads the records before the task's
+// position, beginning with the oldest record whose key may still be needed. It takes only the keys from these records,
+// and does not count their likes.
+func (r *partitionRun) readKeys(ctx context.Context) error {
+	topic, from, next := r.Topics.Ingestion, r.combiner.KeysFrom(), r.combiner.Next()
+	if from == next {
+		return nil
+	}
+	start, err := r.Offset(ctx, fetch.AtTime(r.combiner.KeysSince()), topic)
+	if err != nil {
+		return err
+	}
+	began, epoch := time.Now(), r.combiner.Position().Epoch
+	end, err := r.OffsetSince(ctx, fetch.AtEnd, topic, epoch)
+	if err != nil {
+		return err
+	}
+	from, next = max(from, start), min(next, end) // Kafka may have lost records that were read
+	single := r.Kafka.Reader.Requests(health.TopicPartition{Topic: topic, Partition: r.Partition})
+	records := r.Kafka.CommittedReader(health.TopicPartition{Topic: topic, Partition: r.Partition})
+	for at := from; at < next; r.Stall.NoteRestore(topic, from, at, next) {
+		keys := keyReader{
+			requests: single, memory: r.Kafka.Reader.Memory, fetch: r.stage.KeyFetch,
+			combiner: r.combiner, from: at, next: next, epoch: epoch,
+		}
+		if at = keys.read(ctx, func(at int64) { r.Stall.NoteRestore(topic, from, at, next) }); at >= next {
+			break
+		}
+		if at, err = r.readKeysOfRecords(ctx, records, at, next, epoch); err != nil {
+			return fmt.Errorf("read idempotency keys: %w", err)
+		}
+	}
+	if next-from > manyKeys && r.Leads() {
+		r.Log.Info("idempotency keys read again", "records", next-from, "took",
+			time.Since(began).Round(time.Millisecond))
+	}
+	return nil
+}
+
+// readKeysOfRecords reads one fetch response, beginning at the offset where a keyReader has stopped. It remembers the
+// keys of the records before the task's position (the parameter next), and returns the offset at which reading
+// continues.
+func (r *partitionRun) readKeysOfRecords(
+	ctx context.Context, reader *fetch.CommittedReader, at, next int64, epoch int32,
+) (int64, error) {
+	reader.Next, reader.Epoch = at, window.NoEpoch
+	records, err := reader.Await(ctx)
+	if err != nil {
+		return at, err
+	}
+	hasher := r.combiner.KeyHasher()
+	var keys []window.OldKey
+	for _, rec := range records {
+		if rec.Offset >= next || epoch != window.NoEpoch && rec.LeaderEpoch > epoch {
+			// This record has not been counted yet. If its offset is before the position, Kafka has lost
+			// the record that was counted at that offset, and has reused the offset in a later epoch.
+			break
+		}
+		if h, err := keyAndCount(rec); err == nil {
+			if key, ok := hasher.OldKey(rec.Offset, rec.Timestamp.UnixMilli(), rec.Value, &h); ok {
+				keys = append(keys, key)
+			}
+		}
+	}
+	r.combiner.Remember(keys)
+	return reader.Next, nil
+}
+
+// keyAndCount parses the headers of an ingestion record.
+func keyAndCount(rec *kgo.Record) (h likes.Headers, err error) {
+	for _, x := range rec.Headers {
+		if err := h.Add(x.Key, x.Value); err != nil {
+			return h, err
+		}
+	}
+	return h, nil
+}
+
+// expectKeys announces to the combiner the idempotency keys of the records that are about to be added. It handles at
+// most window.MaxExpected records, and returns the offset after the last record that it has handled.
+func (r *partitionRun) expectKeys(records []*kgo.Record) int64 {
+	records = records[:min(len(records), window.MaxExpected)]
+	r.keys = r.keys[:0]
+	for _, rec := range records {
+		if h, err := keyAndCount(rec); err == nil && h.Key != nil {
+			r.keys = append(r.keys, window.RecordKey{Video: rec.Value, Key: h.Key})
+		}
+	}
+	r.combiner.ExpectKeys(r.keys)
+	return records[len(records)-1].Offset + 1
+}
+
+// addLikes adds a record with an event time in milliseconds. If the record is not counted, the returned error gives the
+// reason.
+func (r *partitionRun) addLikes(rec *kgo.Record, at int64) error {
+	if len(rec.Headers) == 0 {
+		return r.combiner.Add(rec.Offset, at, rec.Value)
+	}
+	if rec.Offset >= r.expected {
+		r.expected = r.expectKeys(r.rest)
+	}
+	h, err := keyAndCount(rec)
+	if err != nil {
+		r.combiner.Refuse(rec.Offset, at)
+		return err
+	}
+	if err := r.combiner.AddLikes(rec.Offset, at, rec.Value, &h); err != nil {
+		return err
+	}
+	r.traced.ReadLike(rec)
+	return nil
+}
+
+// waitForKeys stops the counting of the partition, because there is no room for the idempotency key of its next record.
+// Counting resumes only after a restart with different settings.
+func (r *partitionRun) waitForKeys() {
+	r.keysFull = true
+	r.Stall.WaitForKeys()
+}
+
+// keyReader extracts the idempotency keys from records that were already counted. It parses the batches of Kafka's
+// responses itself, without an allocation per record, so it needs only a fraction of the CPU time that kgo.Client would
+// need. It handles only simple batches, and stops at anything else, such as an aborted transaction or a damaged batch.
+// A [fetch.CommittedReader] then reads the batches at which the keyReader stopped.
+//
+// One goroutine fetches, one parses, and the caller's goroutine passes the keys
+// to the combiner.
+type keyReader struct {
+	requests fetch.Requests
+	memory   *fetch.Memory
+	fetch    int32 // bytes to request at a time
+	combiner *window.Combiner
+
+	from, next int64 // the first offset to read, and the offset after the last one
+	epoch      int32 // the position's leader epoch, or window.NoEpoch; records of later epochs are not counted yet
+
+	hasher window.KeyHasher
+	parsed chan parsedKeys
+	found  parsedKeys      // keys that still have to be sent on the channel above
+	spare  []window.OldKey // the array that was sent last; the combiner may still be reading it
+}
+
+// parsedKeys holds the keys of consecutive records. The constant mostParsed limits the number of keys.
+type parsedKeys struct {
+	keys  []window.OldKey
+	after int64 // if these are the last keys of a response, the offset after that response; otherwise 0
+}
+
+const mostParsed = 1024
+
+// read takes the keys of the records between the offsets k.from and k.next, and
+// returns the offset after the last record that it has read. It calls progress
+// after each response.
+func (k *keyReader) read(ctx context.Context, progress func(at int64)) int64 {
+	at := k.from
+	_, leader, err := k.requests.Locate(ctx, at, window.NoEpoch)
+	if err != nil {
+		return at
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	responses := make(chan []byte)
+	go k.fetchAll(ctx, leader, responses)
+	k.parsed, k.hasher = make(chan parsedKeys), k.combiner.KeyHasher()
+	go func() {
+		defer close(k.parsed)
+		for batches := range responses {
+			if ctx.Err() != nil {
+				continue // an earlier response could not be parsed, or the caller has canceled ctx
+			}
+			after, err := k.take(batches)
+			k.found.after = after
+			k.send()
+			if err != nil {
+				cancel()
+			}
+		}
+	}()
+	for found := range k.parsed { // the channel is closed once fetching and parsing have ended
+		k.combiner.Remember(found.keys)
+		if found.after > at {
+			at = found.after
+			progress(at)
+		}
+	}
+	return at
+}
+
+// fetchAll requests the records between the offsets k.from and k.next.
+func (k *keyReader) fetchAll(ctx context.Context, leader fetch.Source, responses chan<- []byte) {
+	defer close(responses)
+	for at := k.from; at < k.next; {
+		got, err := k.requests.Fetch(ctx, leader, at, k.fetch)
+		if err != nil || got.ErrorCode != 0 || len(got.AbortedTransactions) > 0 {
+			return
+		}
+		after := endOf(got.RecordBatches)
+		if after <= at {
+			return
+		}
+		select {
+		case responses <- got.RecordBatches:
+			at = after
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// take parses all whole batches of a response, and collects their keys in k.found. Whenever k.found is full, take calls
+// [keyReader.send]. The caller must send the remaining keys. The result is the offset after the last batch that could
+// be parsed, or 0 if no batch could be parsed.
+func (k *keyReader) take(batches []byte) (after int64, err error) {
+	for {
+		raw, rest := recordbatch.Cut(batches)
+		if raw == nil {
+			return after, nil
+		}
+		var b kmsg.RecordBatch
+		if !fetch.ParseBatch(raw, &b) {
+			return after, fetch.ErrNotSimple
+		}
+		if b.Attributes&fetch.AttrControl == 0 && (k.epoch == window.NoEpoch || b.PartitionLeaderEpoch <= k.epoch) {
+			if err := k.takeBatch(&b); err != nil {
+				return after, err
+			}
+		}
+		batches, after = rest, fetch.AfterBatch(&b)
+	}
+}
+
+func (k *keyReader) takeBatch(b *kmsg.RecordBatch) error {
+	records := b.Records
+	if codec := b.Attributes & fetch.AttrCodec; codec != 0 {
+		var err error
+		if records, err = k.memory.Lend(records, kgo.CompressionCodecType(codec)); err != nil {
+			return fetch.ErrNotSimple
+		}
+		defer k.memory.Release(int64(len(records)))
+	}
+	in := kbin.Reader{Src: records}
+	for range b.NumRecords {
+		r := kbin.Reader{Src: in.VarintBytes()}
+		r.Int8() // unused attributes
+		at := b.FirstTimestamp + r.Varlong()
+		if b.Attributes&fetch.AttrAppendTime != 0 {
+			at = b.MaxTimestamp
+		}
+		offset := b.FirstOffset + int64(r.Varint())
+		r.VarintBytes() // the record's key, which is not needed
+		video := r.VarintBytes()
+		var headers likes.Headers
+		var refused error
+		for range r.VarintArrayLen() {
+			name := r.UnsafeVarintString() // headers.Add does not keep the name
+			refused = errors.Join(refused, headers.Add(name, r.VarintBytes()))
+		}
+		if !in.Ok() || !r.Ok() {
+			return fetch.ErrNotSimple
+		}
+		if refused != nil || offset < k.from || offset >= k.next {
+			continue
+		}
+		if key, ok := k.hasher.OldKey(offset, at, video, &headers); ok {
+			if k.found.keys = append(k.found.keys, key); len(k.found.keys) == mostParsed {
+				k.send()
+			}
+		}
+	}
+	return nil
+}
+
+// send sends k.found to the goroutine that runs [keyReader.read]. Two arrays are used in turn: once
+// that goroutine has received one array, it no longer needs the other array, which can then be reused.
+func (k *keyReader) send() {
+	k.parsed <- k.found
+	k.found, k.spare = parsedKeys{keys: k.spare[:0]}, k.found.keys
+}
+
+// endOf returns the offset after the last whole batch, or 0 if there is none.
+func endOf(batches []byte) int64 {
+	var last []byte
+	for raw, rest := recordbatch.Cut(batches); raw != nil; raw, rest = recordbatch.Cut(rest) {
+		last = raw
+	}
+	var b kmsg.RecordBatch
+	if b.ReadFrom(last) != nil {
+		return 0
+	}
+	return fetch.AfterBatch(&b)
+}

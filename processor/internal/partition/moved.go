@@ -1,0 +1,148 @@
+package partition
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/likes"
+	"distributed-counter/processor/internal/commit"
+	"distributed-counter/processor/internal/fetch"
+	"distributed-counter/processor/internal/health"
+	"distributed-counter/processor/internal/task"
+	"distributed-counter/processor/window"
+)
+
+// An ingestion partition can change while a task depends on it: the partition's last records
+// are lost when a broker fails, retention deletes likes before they are read, or the topic
+// is deleted and created again. Then counting goes on with the records that were not counted
+// yet, whatever offsets they have, and nothing is counted twice.
+
+// truncated handles a partition that has lost its last records after they were
+// read. Every record that is now at or after the first lost offset is new.
+func (r *partitionRun) truncated(lost *kgo.ErrDataLoss) {
+	pos := r.combiner.Position()
+	if lost.ConsumedTo != pos.Next || lost.ResetTo >= pos.Next {
+		// The client had fetched beyond the task's position, so the loss may affect only records that are not
+		// counted yet. The task reads again from its position, and the client then reports any earlier loss.
+		return
+	}
+	r.move(pos.Next, lost.ResetTo, lost.ResetToEpoch)
+}
+
+// outOfRange handles a position that is before the partition's start or beyond its end.
+func (r *partitionRun) outOfRange(ctx context.Context) error {
+	topic, next := r.Topics.Ingestion, r.combiner.Next()
+	end, err := r.OffsetSince(ctx, fetch.AtEnd, topic, r.combiner.Position().Epoch)
+	if err != nil {
+		return err
+	}
+	start, err := r.Offset(ctx, fetch.AtStart, topic)
+	if err != nil {
+		return err
+	}
+	if start > next {
+		r.Log.Error("likes were deleted before they were counted, because the processors were down or too far behind; "+
+			"the ingestion topic must keep likes longer: raise its retention.ms or retention.bytes",
+			"topic", topic, "from", next, "to", start)
+		r.Metrics.Lost.Add(float64(start - next))
+		r.combiner.ReadEpoch(window.NoEpoch)
+		r.combiner.Skip(start - 1)
+		return nil
+	}
+	if end >= next {
+		return fmt.Errorf("read %s/%d: the broker refused offset %d as out of range, "+
+			"but the offset is in range now", topic, r.Partition, next)
+	}
+	// The broker does not know the leader epoch of the last record that was read. So the task cannot find out at which
+	// offset the loss began. The task therefore continues at the partition's end. Nothing is counted twice that way,
+	// because every counted record that still exists lies before the end.
+	r.move(next, end, window.NoEpoch)
+	return nil
+}
+
+func (r *partitionRun) move(from, to int64, epoch int32) {
+	topic := r.Topics.Ingestion
+	r.Log.Error("Kafka has lost likes that were counted already: "+
+		"counting goes on with the records that have replaced the lost ones, and nothing is counted twice; "+
+		"look for a broker that lost its disk, or an unclean leader election",
+		"topic", topic, "from", to, "to", from)
+	r.Metrics.Truncated.Add(float64(from - to))
+	r.combiner.Move(r.TopicID(topic), to, epoch)
+	r.caughtUpAt = health.EndOffset{} // the field held the partition's end offset from before the loss
+}
+
+// continueInNewTopic moves a position to an ingestion topic that was created after the position
+// was written. All records of such a topic are new, so the position moves to the topic's start.
+func (t *partitionTask) continueInNewTopic(
+	ctx context.Context, p *commit.Producer, pos *window.IngestionPosition,
+) error {
+	topic := t.Topics.Ingestion
+	start, err := t.Offset(ctx, fetch.AtStart, topic)
+	if err != nil {
+		return err
+	}
+	from := pos.Next
+	pos.Move(t.TopicID(topic), start, window.NoEpoch)
+	if err := p.Commit(ctx, []*kgo.Record{t.positionRecord(*pos)}); err != nil {
+		return err
+	}
+	t.Log.Error("the ingestion topic was deleted and created again: "+
+		"counting continues at the start of the new topic, and all counts are kept; "+
+		"unread likes in the old topic are lost",
+		"topic", topic, "read_up_to", from, "from", start)
+	return nil
+}
+
+// copyAge is how much older than the likes that were counted a like must be to count as a copy.
+const copyAge = 2 * time.Minute
+
+// checkSuccessor returns an error that ends the process unless the ingestion topic is a new topic that has
+// taken the place of the old one, whose likes were counted up to the given time, in Unix milliseconds.
+// A task counts such a topic from its start, which is wrong for a copy. And if the name is only a slip,
+// the old topic would be counted from its start after the slip is corrected.
+func (t *partitionTask) checkSuccessor(ctx context.Context, old window.TopicID, until int64) error {
+	topic := t.Topics.Ingestion
+	asked, cancel := context.WithTimeout(ctx, health.RequestTimeout)
+	defer cancel()
+	listed, err := t.Kafka.Admin.ListTopics(asked)
+	if err != nil {
+		return fmt.Errorf("list topics: %w", err)
+	}
+	for name, detail := range listed {
+		positions := likes.Topics{Ingestion: name}.WithInternal().Positions
+		if detail.ID == old && name != topic && listed.Has(positions) {
+			return health.Stopf("the counts in %s come from the likes in %s, but this processor is set to %s: correct VIDEO_EVENTS_INGESTION_TOPIC_NAME, or give this fleet topics of its own, with COUNTER_PREFIX; to move to the new topic for good, wait until the old one is counted, stop all processors, and delete the topic %s",
+				t.Topics.Changelog, name, topic, positions)
+		}
+	}
+	// With CreateTime, new likes may have old timestamps. A partition that was gone has no time.
+	if t.stage.CreateTime || until > time.Now().Add(task.ClocksAgree).UnixMilli() {
+		return nil
+	}
+	first, err := t.firstLike(ctx)
+	if first == nil || first.Attrs.TimestampType() != 0 || first.Timestamp.Add(copyAge).UnixMilli() >= until {
+		return err
+	}
+	return health.Stopf("topic %s was created again, and begins with a like of %s, so it seems to be a copy of likes that are counted already: to count only later likes, delete its records from before %s with kafka-delete-records.sh; if none of its likes is counted yet, set COUNTER_EVENT_TIME=create",
+		topic, first.Timestamp.UTC().Format(time.RFC3339), time.UnixMilli(until).UTC().Format(time.RFC3339))
+}
+
+// firstLike returns the first record of the ingestion partition, or nil.
+func (t *partitionTask) firstLike(ctx context.Context) (first *kgo.Record, err error) {
+	errFound := errors.New("reading of the ingestion topic stopped on purpose: only one record is needed")
+	err = t.Kafka.ReadCommitted(ctx, t.Topics.Ingestion, t.Partition, -1, func(r *kgo.Record) error {
+		if r.Attrs.IsControl() {
+			return nil
+		}
+		first = r
+		return errFound
+	})
+	if errors.Is(err, errFound) {
+		err = nil
+	}
+	return first, err
+}

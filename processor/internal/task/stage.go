@@ -1,0 +1,172 @@
+// Package task runs the work on one partition, whatever its stage: it repeats attempts, fences the
+// predecessor, reads up to the barrier, and passes over foreign data. A stage implements [Stage] and [Work].
+package task
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/trace"
+	"distributed-counter/likes"
+	"distributed-counter/processor/internal/commit"
+	"distributed-counter/processor/internal/fetch"
+	"distributed-counter/processor/internal/health"
+	"distributed-counter/processor/internal/topics"
+	"distributed-counter/processor/transaction"
+	"distributed-counter/processor/window"
+)
+
+// Stage is a kind of work that a consumer group spreads over the processors, one task for each partition.
+// A stage embeds [Info], which has a default for every method but NewWork. Several goroutines call the methods.
+type Stage interface {
+	Describe() *Info
+	// CheckCluster may forbid creating the missing topics. It gets the topics as the brokers list them.
+	CheckCluster(context.Context, kadm.TopicDetails) error
+	// Start is called once the topics are open, before the group is joined.
+	Start() error
+	// Serves reports whether a partition needs a task.
+	Serves(partition int32) bool
+	// NewWork returns the work of a new task. It must not wait.
+	NewWork(*Task) Work
+	// Kept returns the partitions whose state is on this processor's disk. It must not wait.
+	Kept() []int32
+	// DiskFull reports whether other processors should take the partitions over for lack of space.
+	DiskFull() bool
+	// Hidden returns why readers cannot see what the tasks write, or nil.
+	Hidden() *health.HoldUp
+	// Watch does the stage's background work. It returns at the latest when ctx is done.
+	Watch(ctx context.Context)
+	// Tick is called once a second; joined reports whether the processor is in all its groups.
+	Tick(ctx context.Context, joined bool)
+}
+
+// Work is what a stage does in one task, and what it remembers from one attempt to the next.
+type Work interface {
+	// Inherit gets the work of the partition's previous task in this process, which has ended.
+	Inherit(previous Work)
+	// Started is called before the first attempt.
+	Started()
+	// Promoted is called, by another goroutine, when the task has to lead. It must not wait.
+	Promoted()
+	// Attempt follows the partition as a standby until the task has to lead, and then leads. It returns the
+	// error that ended the attempt. Once ctx is done, that error is ignored.
+	Attempt(ctx context.Context) error
+	// Ended is called last, even if Started was not.
+	Ended()
+}
+
+// Info names a stage, its group and its topics. Its methods are the defaults of a [Stage].
+type Info struct {
+	Name          string // in logs and metrics
+	ConsumerGroup string
+	Topic         string // the topic whose partitions the group assigns
+	Positions     string // the topic that has the positions of the tasks
+}
+
+func (i *Info) Describe() *Info                                     { return i }
+func (*Info) CheckCluster(context.Context, kadm.TopicDetails) error { return nil }
+func (*Info) Start() error                                          { return nil }
+func (*Info) Serves(int32) bool                                     { return true }
+func (*Info) Kept() []int32                                         { return nil }
+func (*Info) DiskFull() bool                                        { return false }
+func (*Info) Hidden() *health.HoldUp                                { return nil }
+func (*Info) Watch(context.Context)                                 {}
+func (*Info) Tick(context.Context, bool)                            {}
+
+// Env holds the options and services that the tasks of all stages need. The options are those of pipeline.Config.
+type Env struct {
+	Topics                 likes.Topics
+	Group                  string
+	Brokers                []string // for the commands in remedies
+	RepartitionPartitions  int
+	Pane, Grace, IdleAfter time.Duration
+	MaxTransaction         int          // bytes
+	Hold                   func() error // may be nil
+
+	Kafka      *fetch.Cluster
+	Producers  *commit.Producers
+	TopicSet   *topics.Set
+	Clock      *commit.Clock
+	Tempo      *commit.Tempo
+	Compressor kgo.Compressor // nil if nothing is compressed
+	Throttle   *health.Throttle
+	Log        *slog.Logger
+	Metrics    *health.Metrics
+	Tracer     *trace.Tracer // may be nil
+
+	jobs          backgroundJobs
+	foreign       foreignData
+	skewLogged    health.LastValues
+	deleteRefused sync.Map // names of topics for which the missing permission Delete has been logged
+}
+
+// TopicID returns the id that a topic had when the work began.
+func (e *Env) TopicID(topic string) window.TopicID { return e.TopicSet.IDs[topic] }
+
+// LearnClock compares the clocks by the timestamp of a record that was written
+// between two instants of our clock. It ignores the record if its topic keeps the
+// producers' timestamps.
+func (e *Env) LearnClock(log *slog.Logger, rec *kgo.Record, before, after time.Time) {
+	if rec.Attrs.TimestampType() != commit.AppendTime {
+		return
+	}
+	skew := e.Clock.Learn(rec.Timestamp, before, after, e.MaxJump())
+	e.Metrics.Skew.Set(skew.Seconds())
+	if skew.Abs() > commit.MaxSkew && e.skewLogged.Changed("clock", time.Now().Truncate(time.Hour).String()) {
+		log.Warn("the clock of this machine differs from the broker's clock, which gives likes their timestamps: synchronize them",
+			"ahead", skew.Round(time.Millisecond))
+	}
+}
+
+// MaxJump returns how far a timestamp may be ahead of the brokers' clock before it
+// counts as a jump.
+func (e *Env) MaxJump() time.Duration { return max(e.Grace, commit.MinJump) }
+
+// A task is in a backlog when it lags by more than Grace + IdleAfter + behindAfter. Such a
+// task needs all CPU time to catch up, so it does not compress what it writes.
+const behindAfter = time.Minute
+
+// InBacklog reports whether a task that has reached the given event time is in a backlog.
+func (e *Env) InBacklog(reached time.Time) bool {
+	return time.Since(e.Clock.ToOurs(reached)) > e.Grace+e.IdleAfter+behindAfter
+}
+
+// Compress compresses what a task writes to a partition of an internal topic, unless the task is
+// behind. The caller passes the event time that the task has reached. The public topics
+// are never compressed, since some clients in other languages lack the codecs.
+func (e *Env) Compress(p *transaction.Partition, reached time.Time) {
+	if e.Compressor != nil && !e.InBacklog(reached) {
+		p.Compress(e.Compressor)
+	}
+}
+
+// maxJobs bounds the number of background jobs that run at the same time.
+// Further jobs are skipped. That is harmless, because a later job of the same kind does their work.
+const maxJobs = 8
+
+// backgroundJobs are short jobs. No task waits for them, but the process waits for them before it exits.
+type backgroundJobs struct {
+	sync.WaitGroup
+	running atomic.Int32
+}
+
+// Background runs a short job, unless maxJobs are running.
+func (e *Env) Background(f func()) {
+	if e.jobs.running.Add(1) > maxJobs {
+		e.jobs.running.Add(-1)
+		return
+	}
+	e.jobs.Go(func() {
+		defer e.jobs.running.Add(-1)
+		f()
+	})
+}
+
+// AwaitJobs waits for the background jobs.
+func (e *Env) AwaitJobs() { e.jobs.Wait() }

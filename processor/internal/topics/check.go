@@ -1,0 +1,273 @@
+package topics
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/internal/wait"
+	"distributed-counter/processor/internal/fetch"
+	"distributed-counter/processor/internal/health"
+	"distributed-counter/processor/schema"
+	"distributed-counter/processor/window"
+)
+
+// SettingsInterval is the time between two checks of the settings of the topics.
+const SettingsInterval = time.Minute
+
+// checkPartitions returns an error that ends the process if an existing
+// topic has the wrong number of partitions.
+func (t *Set) checkPartitions(listed kadm.TopicDetails) error {
+	count := func(topic string) int { return len(listed[topic].Partitions) }
+	if err := t.CheckPartitions(count, t.Brokers); err != nil {
+		return &health.StopError{Text: err.Error()}
+	}
+	if have := count(t.Topics.Ingestion); have > t.IngestionPartitions &&
+		t.logged.Changed("ingestion partitions", strconv.Itoa(have)) {
+		t.Log.Warn("the ingestion topic has more partitions than configured, "+
+			"so the processor may take more memory than COUNTER_MEMORY_MIB: "+
+			"set VIDEO_EVENTS_INGESTION_TOPIC_PARTITIONS to the topic's number of partitions",
+			"topic", t.Topics.Ingestion, "partitions", have, "setting", t.IngestionPartitions)
+	}
+	for _, topic := range []string{t.Topics.Repartition, t.Topics.Changelog} {
+		if have := count(topic); have > t.RepartitionPartitions &&
+			t.logged.Changed(topic+" partitions", strconv.Itoa(have)) {
+			t.Log.Warn("a topic has more partitions than are used for counts: the extra partitions stay empty",
+				"topic", topic, "partitions", have, "used", t.RepartitionPartitions)
+		}
+	}
+	return nil
+}
+
+// checkSettings compares the settings of existing topics with those that a processor would give to new topics. If
+// counts could be lost because of a setting, the returned error names the setting and the remedy. Any other
+// setting that is weaker than expected is logged once, as a warning.
+func (t *Set) checkSettings(specs []schema.Topic, configs kadm.ResourceConfigs) error {
+	var dangerous []error
+	for i := range specs {
+		found, err := specs[i].Differences(configs)
+		if err != nil {
+			return err
+		}
+		for _, d := range found {
+			if d.Dangerous {
+				dangerous = append(dangerous, health.Stopf("topic %s has %s=%s, expected %s, without which counts would be lost: run %s, or set %s_NAME to another topic", d.Topic.Name, d.Key, d.Have, d.Want, d.Mend(t.Brokers), d.Topic.Setting))
+				continue
+			}
+			if _, few := t.fewCopies.Load(d.Topic.Name); few && d.Key == "min.insync.replicas" {
+				// Do not advise raising min.insync.replicas. This topic has too few copies, so the
+				// expected value could stop all writes to it.
+				continue
+			}
+			if !t.logged.Changed(d.Topic.Name+" "+d.Key, d.Have) {
+				continue
+			}
+			attrs := []any{"topic", d.Topic.Name, "setting", d.Key, "value", d.Have, "expected", d.Want, "mend",
+				d.Mend(t.Brokers)}
+			if ignored := d.Ignored(&t.Config); ignored != "" {
+				attrs = append(attrs, "ignored", ignored)
+			}
+			t.Log.Warn("a setting of an existing topic is weaker than ours (the value for new topics); "+
+				"the processor does not change the setting", attrs...)
+		}
+	}
+	return errors.Join(dangerous...)
+}
+
+// checkExisting calls checkSettings for the topics that exist already. It returns nil if Kafka does
+// not describe them.
+func (t *Set) checkExisting(ctx context.Context, specs []schema.Topic, listed kadm.TopicDetails) error {
+	specs = slices.DeleteFunc(slices.Clone(specs), func(s schema.Topic) bool { return listed[s.Name].Err != nil })
+	if configs, err := t.describeTopics(ctx, specs); err == nil {
+		return t.checkSettings(specs, configs)
+	}
+	return nil
+}
+
+// WatchSettings runs until ctx is done, and checks once a minute whether the settings of topics have changed. If a
+// setting is dangerous, the processor reports that it is not ready. The processor keeps working, since stopping
+// would not change the setting.
+func (t *Set) WatchSettings(ctx context.Context) {
+	specs := t.All()
+	for wait.Sleep(ctx, SettingsInterval) {
+		asked, cancel := context.WithTimeout(ctx, health.RequestTimeout)
+		configs, err := t.describeTopics(asked, specs)
+		listed, _ := t.Admin.ListTopics(asked, NamesOf(specs)...) // on error, the configured copies are assumed
+		cancel()
+		if err != nil {
+			continue // the tasks report what is wrong with Kafka
+		}
+		for i, s := range specs {
+			specs[i].Copies = max(t.Replication, listed[s.Name].Partitions.NumReplicas())
+		}
+		err = t.checkSettings(specs, configs)
+		if stop := (*health.StopError)(nil); err != nil && !errors.As(err, &stop) {
+			continue
+		}
+		text := ""
+		if err != nil {
+			text = err.Error()
+		}
+		if t.logged.Changed("", text) {
+			if err != nil {
+				t.Log.Error("a setting of a topic was changed: counts could be lost", "err", err)
+			}
+			t.Health.Set("topics", err)
+		}
+	}
+}
+
+// warnOfFewCopies logs a warning for existing topics with fewer replicas than COUNTER_REPLICATION
+// requires. Such a topic loses its records after fewer broker failures than the operator expects.
+func (t *Set) warnOfFewCopies(listed kadm.TopicDetails) {
+	for _, detail := range listed.Sorted() {
+		if have := detail.Partitions.NumReplicas(); have >= t.Replication {
+			t.fewCopies.Delete(detail.Topic)
+		} else if _, known := t.fewCopies.Swap(detail.Topic, true); !known {
+			t.Log.Warn("a topic has fewer copies than COUNTER_REPLICATION: assign its partitions to more brokers with kafka-reassign-partitions.sh", "topic", detail.Topic, "copies", have, "expected", t.Replication)
+		}
+	}
+}
+
+// logIgnored logs each setting of the processor that an existing topic exceeds: the topic keeps likes longer, or has
+// more copies, than the setting asks for. The setting then has no effect, which does no harm. The opposite cases are
+// handled elsewhere: checkSettings warns of a retention that is too short, and warnOfFewCopies warns of too few copies.
+func (t *Set) logIgnored(listed kadm.TopicDetails, configs kadm.ResourceConfigs) {
+	topic := t.Topics.Ingestion
+	ignored := func(setting, topic string, value any) {
+		t.Log.Info("a setting has no effect on a topic that exists", "setting", setting, "topic", topic,
+			"topic_has", value)
+	}
+	described, _ := configs.On(topic, nil) // cannot fail, because checkSettings has already found the topic
+	for _, c := range described.Configs {
+		ms, err := strconv.ParseInt(c.MaybeValue(), 10, 64)
+		if c.Key == "retention.ms" && err == nil && (ms < 0 || ms > t.IngestionRetention.Milliseconds()) {
+			ignored("COUNTER_INGESTION_RETENTION", topic, "retention.ms="+c.MaybeValue())
+		}
+	}
+	for _, detail := range listed.Sorted() {
+		if have := detail.Partitions.NumReplicas(); have > t.Replication {
+			ignored("COUNTER_REPLICATION", detail.Topic, have)
+		}
+	}
+}
+
+// warnOfOldTransactions logs a warning if the brokers lack the transactions of KIP-890. On
+// such brokers, a request to commit that was delayed, and sent again meanwhile, can commit a
+// part of the producer's next transaction.
+func (t *Set) warnOfOldTransactions(ctx context.Context) {
+	resp, err := kmsg.NewPtrApiVersionsRequest().RequestWith(ctx, t.Client)
+	if err != nil {
+		return
+	}
+	for _, f := range resp.FinalizedFeatures {
+		if f.Name == "transaction.version" && f.MaxVersionLevel >= 2 {
+			return
+		}
+	}
+	t.Log.Warn("the brokers lack transaction.version 2 (KIP-890), so in rare cases they may commit only a part "+
+		"of a transaction: upgrade them to Kafka 4 if they are older, then run the command in the field mend",
+		"mend", "kafka-features.sh --bootstrap-server "+t.Brokers[0]+" upgrade --feature transaction.version=2")
+}
+
+const (
+	// identityInterval is the time between two checks for topics that were deleted or replaced.
+	identityInterval = 5 * time.Second
+	// missingFor is how long a topic has to be missing before processors create it. The delay gives an administrator
+	// time to create the topic first.
+	missingFor = 10 * time.Second
+)
+
+// WatchIdentity runs until ctx is done, and checks whether topics were deleted or "counter resize" has begun. In either
+// case, it sends an error on the channel fatal and returns.
+func (t *Set) WatchIdentity(ctx context.Context, fatal chan<- error) {
+	specs := t.All()
+	missing := make(map[string]time.Time) // for each missing topic, when its absence was first noticed
+	for wait.Sleep(ctx, identityInterval) {
+		asked, cancel := context.WithTimeout(ctx, health.RequestTimeout)
+		listed, err := t.listTopics(asked, specs)
+		resize := t.checkResize(asked)
+		cancel()
+		if stop := (*health.StopError)(nil); errors.As(resize, &stop) {
+			health.Fail(fatal, resize) // this process was suspended or cut off when the resize began
+			return
+		}
+		if err != nil {
+			continue // other goroutines report what is wrong with Kafka
+		}
+		var replaced []string
+		for _, s := range specs {
+			topic := listed[s.Name]
+			gone := errors.Is(topic.Err, kerr.UnknownTopicOrPartition)
+			if !gone {
+				delete(missing, s.Name)
+			} else if missing[s.Name].IsZero() {
+				missing[s.Name] = time.Now()
+			}
+			if gone && time.Since(missing[s.Name]) >= missingFor ||
+				topic.Err == nil && topic.ID != (window.TopicID{}) && topic.ID != t.IDs[s.Name] {
+				replaced = append(replaced, s.Name)
+			}
+		}
+		if len(replaced) > 0 {
+			health.Fail(fatal, &fetch.ReplacedError{Topics: replaced})
+			return
+		}
+	}
+}
+
+// CheckCopy checks that a position was written for the changelog in which it was found. If
+// the position names another changelog, then all topics were copied from elsewhere, for
+// example by mirroring a cluster. The offsets in positions are valid only for the original
+// topics. In that case CheckCopy returns an error that ends the process.
+func (t *Set) CheckCopy(ctx context.Context, pos *window.Position) error {
+	topic := t.Topics.Changelog
+	if pos.To == t.IDs[topic] {
+		return nil
+	}
+	if err := t.CheckReplaced(ctx, topic); err != nil {
+		return err
+	}
+	return health.Stopf("topic %s was copied from another topic, so the offsets that its records name are not valid here: stop the copying and all processors, and run counter adopt before you start the processors again", topic)
+}
+
+// CheckReplaced returns a fetch.ReplacedError error if a topic has been deleted and created again since the topics were
+// opened. A starting task calls CheckReplaced before writing a position. Without this check, the position could have
+// the id of the deleted changelog, and CheckCopy would later mistake the new changelog for a copy of the deleted one.
+func (t *Set) CheckReplaced(ctx context.Context, topic string) error {
+	ctx, cancel := context.WithTimeout(ctx, health.RequestTimeout)
+	defer cancel()
+	listed, err := t.Admin.ListTopics(ctx, topic)
+	if err != nil {
+		return fmt.Errorf("list topic %s: %w", topic, err)
+	}
+	if listed[topic].ID != t.IDs[topic] {
+		return &fetch.ReplacedError{Topics: []string{topic}}
+	}
+	return nil
+}
+
+// checkResize checks whether "counter resize" is changing the number of partitions, or was interrupted while it did so.
+// In either case, checkResize returns an error that ends the process. Without this check, a processor would create the
+// topics that the resize has deleted, and begin all counts at zero.
+func (t *Set) checkResize(ctx context.Context) error {
+	topic := t.Topics.Resize
+	listed, err := t.Admin.ListTopics(ctx, topic)
+	if err == nil {
+		err = listed[topic].Err
+	}
+	switch {
+	case errors.Is(err, kerr.UnknownTopicOrPartition):
+		return nil
+	case err != nil:
+		return fmt.Errorf("list topic %s: %w", topic, err)
+	}
+	return health.Stopf("topic %s exists: the counts are being moved to another number of partitions, or such a move was interrupted: start this processor when \"counter resize --partitions N\" has finished; to undo the move, run that command with the previous N", topic)
+}

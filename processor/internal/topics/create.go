@@ -1,0 +1,117 @@
+package topics
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"distributed-counter/processor/internal/health"
+	"distributed-counter/processor/schema"
+)
+
+// optionalSettings are the topic settings that some managed clusters do not allow, and that a processor can do
+// without. If the cluster's own value guarantees less, [Set.checkSettings] reports that.
+var optionalSettings = []string{
+	"segment.bytes", "segment.ms", "min.cleanable.dirty.ratio", "min.compaction.lag.ms", "delete.retention.ms",
+	"message.timestamp.after.max.ms", "message.timestamp.before.max.ms", "max.message.bytes",
+	"min.insync.replicas", "unclean.leader.election.enable",
+}
+
+// brokersWithin is how long a processor waits for enough brokers to hold all copies of a topic. After that, the
+// processor assumes that COUNTER_REPLICATION is too high.
+const brokersWithin = time.Minute
+
+// createTopic creates a topic that is missing. If the brokers refuse the topic's settings, createTopic tries again
+// without the optional settings that they refuse.
+func (t *Set) createTopic(ctx context.Context, s schema.Topic) error {
+	err := t.requestTopic(ctx, s)
+	if !errors.Is(err, kerr.InvalidReplicationFactor) {
+		t.fewSince = time.Time{}
+	}
+	switch {
+	case errors.Is(err, kerr.TopicAlreadyExists): // another processor has just created the topic
+		return nil
+	case errors.Is(err, kerr.InvalidReplicationFactor):
+		return t.fewBrokers(err)
+	case refusesSettings(err):
+		return t.createWithFewerSettings(ctx, s, err)
+	}
+	return err
+}
+
+func refusesSettings(err error) bool {
+	return errors.Is(err, kerr.PolicyViolation) || errors.Is(err, kerr.InvalidConfig)
+}
+
+// createWithFewerSettings creates a topic that the brokers have refused. Their answer does not reliably name the
+// refused settings, so it has them validate each optional one. If they refuse the rest as well, it leaves out all.
+func (t *Set) createWithFewerSettings(ctx context.Context, s schema.Topic, refusal error) error {
+	all, required := s.Settings, maps.Clone(s.Settings)
+	maps.DeleteFunc(required, func(key, _ string) bool { return slices.Contains(optionalSettings, key) })
+	allowed := maps.Clone(required)
+	for _, key := range optionalSettings {
+		if all[key] == "" {
+			continue
+		}
+		one := configOf(required)
+		one[key] = new(all[key])
+		answer, err := t.Admin.ValidateCreateTopics(ctx, int32(s.Partitions), int16(s.Copies), one, s.Name)
+		if err != nil {
+			return fmt.Errorf("%w; ask which settings are allowed: %w", refusal, err)
+		}
+		if !refusesSettings(answer.Error()) {
+			allowed[key] = all[key]
+		}
+	}
+	for _, s.Settings = range []map[string]string{allowed, required} {
+		switch err := t.requestTopic(ctx, s); {
+		case err == nil:
+			left := slices.DeleteFunc(slices.Sorted(maps.Keys(all)),
+				func(key string) bool { return s.Settings[key] != "" })
+			t.Log.Warn("a topic was created without its optional settings, since the brokers refuse at least one of them", "topic", s.Name, "left_out", left, "err", refusal)
+			return nil
+		case errors.Is(err, kerr.TopicAlreadyExists):
+			return nil
+		case !refusesSettings(err):
+			return err
+		}
+	}
+	return refusal // the first error names what is refused
+}
+
+func configOf(settings map[string]string) map[string]*string {
+	config := make(map[string]*string, len(settings))
+	for key, value := range settings {
+		config[key] = &value
+	}
+	return config
+}
+
+// requestTopic creates a topic. Its error contains the broker's message.
+func (t *Set) requestTopic(ctx context.Context, s schema.Topic) error {
+	created, err := t.Admin.CreateTopic(ctx, int32(s.Partitions), int16(s.Copies), configOf(s.Settings), s.Name)
+	if err != nil && created.ErrMessage != "" {
+		err = fmt.Errorf("%w: %s", err, created.ErrMessage)
+	}
+	if err != nil {
+		return fmt.Errorf("create topic %s: %w", s.Name, err)
+	}
+	return nil
+}
+
+// fewBrokers returns the error to report when the cluster has too few brokers to hold all copies of a topic. Once
+// brokers have been missing for the duration brokersWithin, the error ends the process.
+func (t *Set) fewBrokers(err error) error {
+	if t.fewSince.IsZero() {
+		t.fewSince = time.Now()
+	}
+	if time.Since(t.fewSince) < brokersWithin {
+		return fmt.Errorf("%w: waiting for more brokers", err)
+	}
+	return health.Stopf("%v: for a minute there have been fewer brokers than COUNTER_REPLICATION=%d: start more brokers, or lower COUNTER_REPLICATION", err, t.Replication)
+}

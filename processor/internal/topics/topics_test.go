@@ -1,0 +1,82 @@
+package topics
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/likes"
+	"distributed-counter/processor/internal/fetch"
+	"distributed-counter/processor/internal/health"
+	"distributed-counter/processor/schema"
+	"distributed-counter/processor/window"
+)
+
+// newSet returns a set that is not open yet, on a cluster of one broker.
+func newSet(t *testing.T) *Set {
+	network := new(kfake.VirtualNetwork)
+	cluster, err := kfake.NewCluster(kfake.Ports(9092), kfake.ListenFn(network.Listen))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(cluster.Close)
+	cl, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.Dialer(network.DialContext))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(cl.Close)
+	names := likes.Topics{Ingestion: "likes", Repartition: "sums", Live: "live", Aggregations: [3]string{"a", "b", "c"}}
+	return &Set{
+		Config: schema.Config{
+			Topics: names.WithInternal(), IngestionPartitions: 2, RepartitionPartitions: 1,
+			OutputPartitions: [3]int{1, 1, 1}, Replication: 1, IngestionRetention: time.Hour,
+		},
+		Brokers: cluster.ListenAddrs(), Client: cl, Admin: kadm.NewClient(cl), Log: slog.New(slog.DiscardHandler),
+		Health: noReports{}, IDs: make(map[string]window.TopicID),
+		BeforeCreate: func(context.Context, kadm.TopicDetails) error { return nil },
+		OnWait:       func(error) {}, OnConfigs: func(kadm.ResourceConfigs) {},
+	}
+}
+
+type noReports struct{}
+
+func (noReports) Set(string, error)   {}
+func (noReports) Note(string, string) {}
+
+func TestDeletedTopicIsNoticed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		set := newSet(t)
+		if err := set.Open(t.Context()); err != nil || len(set.IDs) != len(set.All()) || set.Summed() != 2 {
+			t.Fatalf("opened %d topics with %d summed partitions, %v; want all, and 2", len(set.IDs), set.Summed(), err)
+		}
+		if _, err := set.Admin.DeleteTopic(t.Context(), "sums"); err != nil {
+			t.Fatal(err)
+		}
+		fatal := make(chan error, 1)
+		set.WatchIdentity(t.Context(), fatal)
+		if got, ok := errors.AsType[*fetch.ReplacedError](<-fatal); !ok || !slices.Equal(got.Topics, []string{"sums"}) {
+			t.Errorf("got %v, want the error that sums was deleted", got)
+		}
+	})
+}
+
+func TestForbiddenClusterGetsNoTopics(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		set, refusal := newSet(t), health.Stopf("another cluster")
+		set.BeforeCreate = func(context.Context, kadm.TopicDetails) error { return refusal }
+		if err := set.Open(t.Context()); !errors.Is(err, refusal) {
+			t.Errorf("got %v, want %v", err, refusal)
+		}
+		if listed, err := set.Admin.ListTopics(t.Context()); err != nil || len(listed) > 0 {
+			t.Errorf("the cluster has the topics %v, %v; want none", listed.Names(), err)
+		}
+	})
+}
