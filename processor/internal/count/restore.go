@@ -276,7 +276,7 @@ func (t *countTask) apply(r *restored, rec *kgo.Record, had *state.Head, f *stat
 		return nil
 	}
 	if schema.IsNoCounts(rec) {
-		r.repair.add(rec.Key, false) // if this store has counts of the video, mend writes them to the changelog
+		r.repair.add(rec.Key, false) // if this store has counts of the video, repairChangelog writes them
 		return nil
 	}
 	until, erased := schema.ErasedUntil(rec)

@@ -177,7 +177,7 @@ func ListOffset(
 }
 
 // Unread estimates how many offsets of a partition can be read from the offset next on. It sends no
-// request, but uses the last look. It returns 0 if that look does not have the partition.
+// request, but uses the last snapshot. It returns 0 if that snapshot does not have the partition.
 func (c *Cluster) Unread(topic string, partition int32, next int64) int64 {
 	if l := c.LastSnapshot.Load(); l != nil {
 		if stable, ok := health.OffsetOf(l.Stable, topic, partition); ok {

@@ -19,7 +19,7 @@ import (
 	"distributed-counter/processor/window"
 )
 
-// onePartition is a worker that only reads, and a cluster with one partition.
+// onePartition is a Cluster that reads from a broker with one partition.
 type onePartition struct {
 	*testing.T
 	cluster *kfake.Cluster

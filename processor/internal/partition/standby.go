@@ -49,7 +49,7 @@ func (t *partitionTask) follow(ctx context.Context, sub *fetch.Subscription, las
 	t.Standby.Next.Store(0) // each attempt reads the topic of positions from its start
 	t.Log.Info("following the positions as a standby")
 	defer t.Standby.Current.Store(false)
-	readAt := time.Now() // when something was last read, or sub.suspect was last called
+	readAt := time.Now() // when something was last read, or sub.FetchDirectly was last called
 	for {
 		select {
 		case <-t.Lead:

@@ -33,16 +33,15 @@ func newSet(t *testing.T) *Set {
 		t.Fatal(err)
 	}
 	t.Cleanup(cl.Close)
-	names := likes.Topics{Ingestion: "likes", Repartition: "sums", Live: "live", Aggregations: [3]string{"a", "b", "c"}}
 	return &Set{
 		Config: schema.Config{
-			Topics: names.WithInternal(), IngestionPartitions: 2, RepartitionPartitions: 1,
+			Topics: likes.DefaultTopics(), IngestionPartitions: 2, RepartitionPartitions: 1,
 			OutputPartitions: [3]int{1, 1, 1}, Replication: 1, IngestionRetention: time.Hour,
 		},
 		Brokers: cluster.ListenAddrs(), Client: cl, Admin: kadm.NewClient(cl), Log: slog.New(slog.DiscardHandler),
 		Health: noReports{}, IDs: make(map[string]window.TopicID),
 		BeforeCreate: func(context.Context, kadm.TopicDetails) error { return nil },
-		OnWait:       func(error) {}, OnConfigs: func(kadm.ResourceConfigs) {},
+		OnWait:       func(err error) { t.Fatal(err) }, OnConfigs: func(kadm.ResourceConfigs) {},
 	}
 }
 
@@ -57,13 +56,16 @@ func TestDeletedTopicIsNoticed(t *testing.T) {
 		if err := set.Open(t.Context()); err != nil || len(set.IDs) != len(set.All()) || set.Summed() != 2 {
 			t.Fatalf("opened %d topics with %d summed partitions, %v; want all, and 2", len(set.IDs), set.Summed(), err)
 		}
-		if _, err := set.Admin.DeleteTopic(t.Context(), "sums"); err != nil {
+		if _, err := set.Admin.DeleteTopic(t.Context(), set.Topics.Repartition); err != nil {
 			t.Fatal(err)
 		}
 		fatal := make(chan error, 1)
-		set.WatchIdentity(t.Context(), fatal)
-		if got, ok := errors.AsType[*fetch.ReplacedError](<-fatal); !ok || !slices.Equal(got.Topics, []string{"sums"}) {
-			t.Errorf("got %v, want the error that sums was deleted", got)
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		set.WatchIdentity(ctx, fatal)
+		close(fatal)
+		if got, ok := errors.AsType[*fetch.ReplacedError](<-fatal); !ok || !slices.Equal(got.Topics, []string{set.Topics.Repartition}) {
+			t.Errorf("got %v, want the error that the repartition topic was deleted", got)
 		}
 	})
 }
