@@ -28,19 +28,26 @@ const markHeader = "fleet"
 
 // mark names the fleet that wrote to an output topic. It includes the id of that topic, so that a mark
 // that a mirror has copied claims nothing.
-type mark struct{ topic, changelog, group string }
+type mark struct{ topic, ingestion, changelog, group string }
+
+// excludes reports whether m claims its topic for another fleet than that of the mark own. A fleet can
+// move to an ingestion topic or to a changelog of another name, so it is enough that one of them agrees.
+func (m mark) excludes(own mark) bool {
+	return m.topic == own.topic && (m.group != own.group ||
+		m.ingestion != own.ingestion && m.changelog != own.changelog)
+}
 
 // kafkaID returns a topic id as Kafka's tools print it.
 func kafkaID(id window.TopicID) string { return base64.RawURLEncoding.EncodeToString(id[:]) }
 
 func (s *stage) markOf(topic string) mark {
-	return mark{kafkaID(s.TopicID(topic)), s.Topics.Changelog, s.Group}
+	return mark{kafkaID(s.TopicID(topic)), s.Topics.Ingestion, s.Topics.Changelog, s.Group}
 }
 
 func markIn(r *kgo.Record) (m mark, found bool) {
 	for _, h := range r.Headers {
-		if fields := strings.SplitN(string(h.Value), " ", 3); h.Key == markHeader && len(fields) == 3 {
-			return mark{fields[0], fields[1], fields[2]}, true
+		if fields := strings.SplitN(string(h.Value), " ", 4); h.Key == markHeader && len(fields) == 4 {
+			return mark{fields[0], fields[1], fields[2], fields[3]}, true
 		}
 	}
 	return m, false
@@ -50,7 +57,7 @@ func markIn(r *kgo.Record) (m mark, found bool) {
 func (s *stage) addCount(to *transaction.Partition, topic, video string, value []byte, headers []kgo.RecordHeader) {
 	if to.Empty() {
 		m := s.markOf(topic)
-		text := []byte(m.topic + " " + m.changelog + " " + m.group)
+		text := []byte(m.topic + " " + m.ingestion + " " + m.changelog + " " + m.group)
 		headers = append(headers, kgo.RecordHeader{Key: markHeader, Value: text})
 	}
 	if headers == nil {
@@ -72,8 +79,7 @@ func (s *stage) outputs(partition int32) []health.TopicPartition {
 }
 
 // checkOutputs returns an error that ends the process if another fleet has written to one of the task's
-// output partitions. The group identifies a fleet, since a fleet can move its counts to a changelog of
-// another name. But a task that begins at 0 has not moved, and so refuses another changelog, too.
+// output partitions. A task that begins at 0 has not moved its counts, and so refuses any other changelog.
 func (t *countTask) checkOutputs(ctx context.Context, first bool) error {
 	s := t.stage
 	var g errgroup.Group
@@ -88,13 +94,36 @@ func (t *countTask) checkOutputs(ctx context.Context, first bool) error {
 				}
 				s.marks.Store(at, m)
 			}
-			if own := s.markOf(at.Topic); m.topic == own.topic && (m.group != own.group || first && m != own) {
+			own := s.markOf(at.Topic)
+			moved := m.topic == own.topic && m.changelog != own.changelog
+			if m.excludes(own) || moved && first {
 				return s.otherFleet(at.Topic, m)
+			}
+			if moved {
+				return t.checkAbandoned(ctx, m.changelog)
 			}
 			return nil
 		})
 	}
 	return g.Wait()
+}
+
+// checkAbandoned returns an error that ends the process if the fleet has moved from the task's changelog
+// to the other one, and has published there. The task would write those final counts again.
+func (t *countTask) checkAbandoned(ctx context.Context, other string) error {
+	pos, found, err := t.LastPosition(ctx, t.Partition)
+	if err != nil || !found || !hasCounts(&pos) {
+		return err
+	}
+	if ahead, err := t.findWritten(ctx, &pos); err != nil || !ahead {
+		return err
+	}
+	// The partition's leader may have written those final counts since the position was read.
+	if now, _, err := t.LastPosition(ctx, t.Partition); err != nil || behind(&pos, &now) {
+		return err
+	}
+	return health.Stopf("the counts have moved to the changelog %s, but this processor is set to %s, which lacks final counts that are published: correct VIDEO_EVENTS_REPARTITIONED_TOPIC_NAME",
+		other, t.Topics.Changelog)
 }
 
 func (s *stage) otherFleet(topic string, m mark) error {
@@ -142,7 +171,7 @@ func (s *stage) watchMarks(ctx context.Context) {
 		var other error
 		for _, at := range s.outputs(0) {
 			m, _ := s.lastMark(ctx, at) // the tasks report what is wrong with Kafka
-			if own := s.markOf(at.Topic); m.topic == own.topic && m.group != own.group {
+			if m.excludes(s.markOf(at.Topic)) {
 				other = s.otherFleet(at.Topic, m)
 			}
 		}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/likes"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
@@ -102,22 +101,10 @@ const copyAge = 2 * time.Minute
 
 // checkSuccessor returns an error that ends the process unless the ingestion topic is a new topic that has
 // taken the place of the old one, whose likes were counted up to the given time, in Unix milliseconds.
-// A task counts such a topic from its start, which is wrong for a copy. And if the name is only a slip,
-// the old topic would be counted from its start after the slip is corrected.
+// A task counts such a topic from its start, which is wrong for a copy.
 func (t *partitionTask) checkSuccessor(ctx context.Context, old window.TopicID, until int64) error {
-	topic := t.Topics.Ingestion
-	asked, cancel := context.WithTimeout(ctx, health.RequestTimeout)
-	defer cancel()
-	listed, err := t.Kafka.Admin.ListTopics(asked)
-	if err != nil {
-		return fmt.Errorf("list topics: %w", err)
-	}
-	for name, detail := range listed {
-		positions := likes.Topics{Ingestion: name}.WithInternal().Positions
-		if detail.ID == old && name != topic && listed.Has(positions) {
-			return health.Stopf("the counts in %s come from the likes in %s, but this processor is set to %s: correct VIDEO_EVENTS_INGESTION_TOPIC_NAME, or give this fleet topics of its own, with COUNTER_PREFIX; to move to the new topic for good, wait until the old one is counted, stop all processors, and delete the topic %s",
-				t.Topics.Changelog, name, topic, positions)
-		}
+	if err := t.CheckRetired(ctx, old); err != nil {
+		return err
 	}
 	// With CreateTime, new likes may have old timestamps. A partition that was gone has no time.
 	if t.stage.CreateTime || until > time.Now().Add(task.ClocksAgree).UnixMilli() {
@@ -128,7 +115,8 @@ func (t *partitionTask) checkSuccessor(ctx context.Context, old window.TopicID, 
 		return err
 	}
 	return health.Stopf("topic %s was created again, and begins with a like of %s, so it seems to be a copy of likes that are counted already: to count only later likes, delete its records from before %s with kafka-delete-records.sh; if none of its likes is counted yet, set COUNTER_EVENT_TIME=create",
-		topic, first.Timestamp.UTC().Format(time.RFC3339), time.UnixMilli(until).UTC().Format(time.RFC3339))
+		t.Topics.Ingestion, first.Timestamp.UTC().Format(time.RFC3339),
+		time.UnixMilli(until).UTC().Format(time.RFC3339))
 }
 
 // firstLike returns the first record of the ingestion partition, or nil.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/likes"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
@@ -113,13 +114,56 @@ func (t *Task) PositionIn(topic string) string {
 var ResumeKey = []byte(window.ResumeKey)
 
 // CheckChangelogPosition returns an error that ends the process if a position in the changelog belongs
-// to another group, another pane length, or another topic.
+// to another group, another pane length, another changelog, or another ingestion topic.
 func (e *Env) CheckChangelogPosition(ctx context.Context, partition int32, pos *window.Position) error {
 	at := fmt.Sprintf("the position in %s/%d", e.Topics.Changelog, partition)
 	if err := CheckIdentity(pos.Identity, window.Identity{Group: e.Group, Pane: e.Pane}, at); err != nil {
 		return err
 	}
-	return e.TopicSet.CheckCopy(ctx, pos)
+	if err := e.TopicSet.CheckCopy(ctx, pos); err != nil {
+		return err
+	}
+	return e.checkIngestion(ctx, pos)
+}
+
+// checkIngestion returns an error that ends the process if the likes in a position of the changelog come
+// from another ingestion topic that is still in use. It looks at all partitions, since a task of a
+// partition that the other topic lacks has no progress of its own that would show the slip.
+func (e *Env) checkIngestion(ctx context.Context, pos *window.Position) error {
+	var old window.TopicID
+	for _, at := range pos.At.Ingestion {
+		if at.Known && at.Origin.Topic == e.TopicID(e.Topics.Ingestion) {
+			return nil
+		}
+		if at.Known && old == (window.TopicID{}) {
+			old = at.Origin.Topic
+		}
+	}
+	if old == (window.TopicID{}) {
+		return nil
+	}
+	return e.CheckRetired(ctx, old)
+}
+
+// CheckRetired returns an error that ends the process if the old ingestion topic exists under another name
+// than the present one, and still has its positions. If the present name is only a slip, the old topic would
+// be counted from its start after the slip is corrected.
+func (e *Env) CheckRetired(ctx context.Context, old window.TopicID) error {
+	topic := e.Topics.Ingestion
+	ctx, cancel := context.WithTimeout(ctx, health.RequestTimeout)
+	defer cancel()
+	listed, err := e.Kafka.Admin.ListTopics(ctx)
+	if err != nil {
+		return fmt.Errorf("list topics: %w", err)
+	}
+	for name, detail := range listed {
+		positions := likes.Topics{Ingestion: name}.WithInternal().Positions
+		if detail.ID == old && name != topic && listed.Has(positions) {
+			return health.Stopf("the counts in %s come from the likes in %s, but this processor is set to %s: correct VIDEO_EVENTS_INGESTION_TOPIC_NAME, or give this fleet topics of its own, with COUNTER_PREFIX; to move to the new topic for good, wait until the old one is counted, stop all processors, and delete the topic %s",
+				e.Topics.Changelog, name, topic, positions)
+		}
+	}
+	return nil
 }
 
 // LastPosition returns the last position of a COUNT task, and false if there is
