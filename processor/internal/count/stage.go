@@ -87,7 +87,9 @@ type stage struct {
 
 // New returns the stage COUNT.
 func New(e *task.Env, o Options) task.Stage {
-	info := task.Info{Name: "count", ConsumerGroup: e.Group + "-count", Topic: e.Topics.Repartition, Positions: e.Topics.Changelog}
+	info := task.Info{
+		Name: "count", ConsumerGroup: e.Group + "-count", Topic: e.Topics.Repartition, Positions: e.Topics.Changelog,
+	}
 	return &stage{Info: info, Env: e, Options: o, scrubTurn: make(chan struct{}, 1)}
 }
 

@@ -40,7 +40,9 @@ type stage struct {
 
 // New returns the stage PARTITION.
 func New(e *task.Env, o Options) task.Stage {
-	info := task.Info{Name: "partition", ConsumerGroup: e.Group, Topic: e.Topics.Ingestion, Positions: e.Topics.Positions}
+	info := task.Info{
+		Name: "partition", ConsumerGroup: e.Group, Topic: e.Topics.Ingestion, Positions: e.Topics.Positions,
+	}
 	return &stage{Info: info, Env: e, Options: o}
 }
 
