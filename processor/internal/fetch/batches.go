@@ -4,21 +4,10 @@ import (
 	"errors"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/recordbatch"
 	"distributed-counter/processor/internal/health"
-)
-
-// Attributes of a batch. See
-// https://kafka.apache.org/documentation/#recordbatch
-const (
-	AttrCodec         = 0b00_0111
-	AttrAppendTime    = 0b00_1000 // all records have the batch's maximum timestamp
-	attrTransactional = 0b01_0000
-	AttrControl       = 0b10_0000
 )
 
 // ErrNotSimple is the error for a response that only the client can decode.
@@ -27,12 +16,9 @@ var ErrNotSimple = errors.New("the fetch response is not simple enough for the p
 
 // ParseBatch parses the header of a whole batch. It reports false if the batch is damaged, has
 // reserved attributes, or is in a format from before Kafka 0.11.
-func ParseBatch(raw []byte, b *kmsg.RecordBatch) bool {
-	return b.ReadFrom(raw) == nil && b.Magic == 2 && recordbatch.Intact(raw) && !recordbatch.Reserved(raw)
+func ParseBatch(raw []byte, b *recordbatch.Batch) bool {
+	return b.Parse(raw) && !recordbatch.Reserved(raw)
 }
-
-// AfterBatch returns the offset after a batch.
-func AfterBatch(b *kmsg.RecordBatch) int64 { return b.FirstOffset + int64(b.LastOffsetDelta) + 1 }
 
 // plainBatches are batches that are whole, intact and not compressed.
 type plainBatches struct {
@@ -44,12 +30,12 @@ type plainBatches struct {
 // cutPlain returns the plain batches at the start of a response.
 func cutPlain(response []byte, from int64) plainBatches {
 	p := plainBatches{from: from, next: from}
-	var b kmsg.RecordBatch
+	var b recordbatch.Batch
 	for raw, rest := recordbatch.Cut(response); raw != nil; raw, rest = recordbatch.Cut(rest) {
-		if !ParseBatch(raw, &b) || b.Attributes&AttrCodec != 0 || b.NumRecords < 0 || AfterBatch(&b) <= p.next {
+		if !ParseBatch(raw, &b) || b.Codec() != kgo.CodecNone || b.NumRecords < 0 || b.End() <= p.next {
 			break
 		}
-		p.bytes, p.next, p.epoch = response[:len(response)-len(rest)], AfterBatch(&b), b.PartitionLeaderEpoch
+		p.bytes, p.next, p.epoch = response[:len(response)-len(rest)], b.End(), b.PartitionLeaderEpoch
 	}
 	return p
 }
@@ -60,8 +46,9 @@ const decodedRecords = 512
 
 // decoder decodes plain batches into records that it reuses.
 type decoder struct {
-	batches plainBatches     // the batches after the current one
-	batch   kmsg.RecordBatch // the current batch; Records and NumRecords cover only the records not yet decoded
+	batches plainBatches         // the batches after the current one
+	batch   recordbatch.Batch    // the current batch
+	in      recordbatch.Iterator // over its records
 	attrs   kgo.RecordAttrs
 
 	records []*kgo.Record
@@ -69,7 +56,7 @@ type decoder struct {
 }
 
 // more reports whether there may be more records.
-func (d *decoder) more() bool { return d.batch.NumRecords > 0 || len(d.batches.bytes) > 0 }
+func (d *decoder) more() bool { return d.in.Left > 0 || len(d.batches.bytes) > 0 }
 
 var errRecordCut = errors.New("a batch has a record that cannot be read")
 
@@ -86,7 +73,7 @@ func (d *decoder) next(at health.TopicPartition) ([]*kgo.Record, error) {
 	d.headers = d.headers[:0]
 	n := 0
 	for n < len(d.records) && d.more() {
-		if d.batch.NumRecords == 0 {
+		if d.in.Left == 0 {
 			d.nextBatch()
 			continue
 		}
@@ -108,37 +95,28 @@ func (d *decoder) nextBatch() {
 	raw, d.batches.bytes = recordbatch.Cut(d.batches.bytes)
 	b := &d.batch
 	_ = b.ReadFrom(raw) // cannot fail: cutPlain has parsed this batch before
+	d.in = b.Iterate(b.Records)
 	d.attrs = kgo.NewRecordAttrs(kgo.RecordAttrsOpts{
-		TimestampType: int8(b.Attributes & AttrAppendTime),
-		Transactional: b.Attributes&attrTransactional != 0, Control: b.Attributes&AttrControl != 0,
+		TimestampType: int8(b.Attributes & recordbatch.AppendTimeBit),
+		Transactional: b.Attributes&recordbatch.TransactionalBit != 0, Control: b.IsControl(),
 	})
 }
 
 // nextRecord decodes the next record of the batch, and reports whether the record is complete.
 func (d *decoder) nextRecord(r *kgo.Record) bool {
-	b := &d.batch
-	rest := kbin.Reader{Src: b.Records}
-	in := kbin.Reader{Src: rest.VarintBytes()}
-	b.Records = rest.Src
-	b.NumRecords--
-	in.Int8() // unused attributes
-	at := b.FirstTimestamp + in.Varlong()
-	if b.Attributes&AttrAppendTime != 0 {
-		at = b.MaxTimestamp
-	}
-	r.Timestamp, r.Offset = time.UnixMilli(at), b.FirstOffset+int64(in.Varint())
-	r.Key = in.VarintBytes()
-	r.Value = in.VarintBytes()
+	b, in := &d.batch, &d.in
+	in.Next()
+	r.Timestamp, r.Offset, r.Key, r.Value = time.UnixMilli(in.Timestamp), in.Offset, in.Key, in.Value
 	r.Attrs, r.LeaderEpoch = d.attrs, b.PartitionLeaderEpoch
 	r.ProducerID, r.ProducerEpoch = b.ProducerID, b.ProducerEpoch
 	r.Headers = nil
-	if n := int(in.VarintArrayLen()); n > 0 {
+	if in.Headers > 0 {
 		first := len(d.headers)
-		for range n {
-			name := in.UnsafeVarintString() // safe, since the bytes of the response never change
-			d.headers = append(d.headers, kgo.RecordHeader{Key: name, Value: in.VarintBytes()})
+		for range in.Headers {
+			name, value := in.Header() // the name stays valid, since the bytes of the response never change
+			d.headers = append(d.headers, kgo.RecordHeader{Key: name, Value: value})
 		}
 		r.Headers = d.headers[first:len(d.headers):len(d.headers)]
 	}
-	return rest.Ok() && in.Ok()
+	return in.Ok()
 }

@@ -45,13 +45,13 @@ func describe(r *kgo.Record) string {
 // records, the decoder fails too, and returns no wrong record before it fails.
 func FuzzDecoder(f *testing.F) {
 	f.Add(rawRecords(3), int32(3), int16(0), uint8(0))
-	f.Add(rawRecords(700), int32(700), int16(AttrAppendTime|attrTransactional), uint8(12))
-	f.Add(rawRecords(1), int32(1), int16(AttrControl|attrTransactional), uint8(10))
+	f.Add(rawRecords(700), int32(700), int16(recordbatch.AppendTimeBit|recordbatch.TransactionalBit), uint8(12))
+	f.Add(rawRecords(1), int32(1), int16(recordbatch.ControlBit|recordbatch.TransactionalBit), uint8(10))
 	f.Add([]byte{}, int32(0), int16(0), uint8(3))
 	f.Add(rawRecords(3), int32(4), int16(0), uint8(0))
 	f.Add(rawRecords(3)[:20], int32(3), int16(0), uint8(0))
 	f.Fuzz(func(t *testing.T, records []byte, n int32, attributes int16, from uint8) {
-		attributes &= AttrAppendTime | attrTransactional | AttrControl
+		attributes &= recordbatch.AppendTimeBit | recordbatch.TransactionalBit | recordbatch.ControlBit
 		first := rawBatch(0, 0, 10, rawRecords(10))
 		response := slices.Concat(first, rawBatch(10, attributes, n, records), first[:70]) // the last batch is cut off
 		batches := cutPlain(response, int64(from%10))

@@ -6,9 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/recordbatch"
 	"distributed-counter/likes"
@@ -238,52 +236,42 @@ func (k *keyReader) take(batches []byte) (after int64, err error) {
 		if raw == nil {
 			return after, nil
 		}
-		var b kmsg.RecordBatch
+		var b recordbatch.Batch
 		if !fetch.ParseBatch(raw, &b) {
 			return after, fetch.ErrNotSimple
 		}
-		if b.Attributes&fetch.AttrControl == 0 && (k.epoch == window.NoEpoch || b.PartitionLeaderEpoch <= k.epoch) {
+		if !b.IsControl() && (k.epoch == window.NoEpoch || b.PartitionLeaderEpoch <= k.epoch) {
 			if err := k.takeBatch(&b); err != nil {
 				return after, err
 			}
 		}
-		batches, after = rest, fetch.AfterBatch(&b)
+		batches, after = rest, b.End()
 	}
 }
 
-func (k *keyReader) takeBatch(b *kmsg.RecordBatch) error {
+func (k *keyReader) takeBatch(b *recordbatch.Batch) error {
 	records := b.Records
-	if codec := b.Attributes & fetch.AttrCodec; codec != 0 {
+	if codec := b.Codec(); codec != kgo.CodecNone {
 		var err error
-		if records, err = k.memory.Lend(records, kgo.CompressionCodecType(codec)); err != nil {
+		if records, err = k.memory.Lend(records, codec); err != nil {
 			return fetch.ErrNotSimple
 		}
 		defer k.memory.Release(int64(len(records)))
 	}
-	in := kbin.Reader{Src: records}
-	for range b.NumRecords {
-		r := kbin.Reader{Src: in.VarintBytes()}
-		r.Int8() // unused attributes
-		at := b.FirstTimestamp + r.Varlong()
-		if b.Attributes&fetch.AttrAppendTime != 0 {
-			at = b.MaxTimestamp
-		}
-		offset := b.FirstOffset + int64(r.Varint())
-		r.VarintBytes() // the record's key, which is not needed
-		video := r.VarintBytes()
+	for in := b.Iterate(records); in.Left > 0; {
+		in.Next()
 		var headers likes.Headers
 		var refused error
-		for range r.VarintArrayLen() {
-			name := r.UnsafeVarintString() // headers.Add does not keep the name
-			refused = errors.Join(refused, headers.Add(name, r.VarintBytes()))
+		for range in.Headers {
+			refused = errors.Join(refused, headers.Add(in.Header())) // Add does not keep the name
 		}
-		if !in.Ok() || !r.Ok() {
+		if !in.Ok() {
 			return fetch.ErrNotSimple
 		}
-		if refused != nil || offset < k.from || offset >= k.next {
+		if refused != nil || in.Offset < k.from || in.Offset >= k.next {
 			continue
 		}
-		if key, ok := k.hasher.OldKey(offset, at, video, &headers); ok {
+		if key, ok := k.hasher.OldKey(in.Offset, in.Timestamp, in.Value, &headers); ok {
 			if k.found.keys = append(k.found.keys, key); len(k.found.keys) == mostParsed {
 				k.send()
 			}
@@ -305,9 +293,9 @@ func endOf(batches []byte) int64 {
 	for raw, rest := recordbatch.Cut(batches); raw != nil; raw, rest = recordbatch.Cut(rest) {
 		last = raw
 	}
-	var b kmsg.RecordBatch
+	var b recordbatch.Batch
 	if b.ReadFrom(last) != nil {
 		return 0
 	}
-	return fetch.AfterBatch(&b)
+	return b.End()
 }
