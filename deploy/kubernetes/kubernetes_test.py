@@ -240,7 +240,7 @@ class Overlays(unittest.TestCase):
     def test_scaling_follows_a_metric_that_exists(self):
         (scaled,) = of_kind(built("production"), "ScaledObject")
         (metric,) = re.findall(r"likes_(\w+)", scaled["spec"]["triggers"][0]["metadata"]["query"])
-        self.assertIn(f'gauge("{metric}"', (ROOT / "processor/pipeline/metrics_task.go").read_text())
+        self.assertIn(f'gauge("{metric}"', (ROOT / "processor/internal/health/metrics.go").read_text())
 
     def test_alerts_are_those_of_prometheus(self):
         self.assertEqual((FOLDER / "monitoring/rules.yaml").read_text(), rules(), "rules.yaml is out of date: run scripts/run/sam.sh python deploy/kubernetes/kubernetes_test.py --rewrite")
