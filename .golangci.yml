@@ -77,7 +77,8 @@ linters:
   exclusions:
     rules:
       # A test may wait, send requests without a context, and write 200 instead of http.StatusOK.
-      - path: _test\.go$
+      # The simulator is test code, too.
+      - path: _test\.go$|^simulation/
         linters: [noctx, lll, bodyclose, containedctx, forbidigo, errcheck, usestdlibvars]
       # Requests of benchmarks and of the judge may last until the process ends.
       - path: ^(bench|chaos)/

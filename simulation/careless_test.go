@@ -1,20 +1,13 @@
-package simulation_test
+package simulation
 
 import (
 	"cmp"
-	"context"
 	"fmt"
-	"strings"
-	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kfake"
-
 	"distributed-counter/internal/race"
-	"distributed-counter/likes"
-	"distributed-counter/processor/pipeline"
 )
 
 // TestCarelessOperator runs worlds in which an operator makes slips, and corrects them.
@@ -48,17 +41,6 @@ func TestCarelessOperator(t *testing.T) {
 	}
 }
 
-// careless is the operator of a world.
-type careless struct {
-	*world
-	t      *testing.T
-	rng    random
-	others int // clusters and fleets so far, to give each a name of its own
-}
-
-// misconfiguration changes the settings of a starting processor, or the cluster that its wire leads to.
-type misconfiguration func(*pipeline.Config, *wire)
-
 func runCareless(t *testing.T, seed uint64, sum *counters) {
 	rng := (&world{plan: plan{seed: seed}}).rand("careless", 0)
 	o := &careless{t: t, rng: rng, world: newWorld(plan{
@@ -83,106 +65,5 @@ func runCareless(t *testing.T, seed uint64, sum *counters) {
 	defer o.counters.mu.Unlock()
 	for what, n := range o.counters.n {
 		sum.addN(what, n)
-	}
-}
-
-// launch starts the processors of a world, and sends likes until the returned function is called.
-func (o *careless) launch(w *world) (stopLikes func()) {
-	w.cfg.CommitInterval, w.cfg.LiveInterval = 500*time.Millisecond, 500*time.Millisecond // to save CPU
-	for _, h := range w.hosts {
-		h.swap(o.emptyFolder())
-	}
-	w.start(len(w.hosts))
-	ctx, stop := context.WithCancel(context.Background())
-	var liking sync.WaitGroup
-	liking.Go(func() { w.crowd.like(ctx, w.rand("crowd", 0), likePattern{every: time.Second, burst: 3}) })
-	o.settle(w)
-	return func() {
-		stop()
-		liking.Wait()
-		w.crowd.busy.Wait()
-	}
-}
-
-// settle starts all processors, waits until they are ready, and lets them publish a few panes.
-func (o *careless) settle(w *world) {
-	ready, enough := 0, 6+o.rng.IntN(6)
-	for end := time.Now().Add(3 * time.Minute); ready < enough; ready++ {
-		w.revive()
-		time.Sleep(time.Second)
-		if why := w.troubles(); len(why) > 0 || len(w.running()) < len(w.hosts) {
-			if ready = 0; time.Now().After(end) {
-				w.addViolation("I9: the fleet does not recover, although its settings are right: %q", why)
-				return
-			}
-		}
-	}
-}
-
-func (o *careless) wantExact(w *world) {
-	if verdict := w.verdict(); len(verdict) > 0 {
-		w.mu.Lock()
-		defer w.mu.Unlock()
-		o.t.Errorf("%s\n\nwhat happened:\n%s\n\nfor the whole story: go test ./simulation -run TestCarelessOperator -v -seed %d",
-			strings.Join(verdict[:min(len(verdict), 10)], "\n"),
-			strings.Join(w.notes[max(0, len(w.notes)-60):], "\n"), o.plan.seed)
-	}
-}
-
-// otherCluster returns a world on a cluster of its own, with the same names. Its processor is not started.
-func (o *careless) otherCluster() *world {
-	o.others++
-	w := &world{plan: o.plan, topics: likes.DefaultTopics(), began: o.began, verbose: o.verbose}
-	w.plan.seed, w.plan.hosts = o.rng.Uint64(), 1
-	var err error
-	w.cluster, err = kfake.NewCluster(kfake.Ports(9092), kfake.ListenFn(w.net.Listen),
-		kfake.ClusterID(fmt.Sprint("other-", o.others)),
-		kfake.BrokerConfigs(map[string]string{"log.cleaner.backoff.ms": "999999999999"}))
-	if err != nil {
-		panic(err)
-	}
-	w.populate()
-	w.hosts[0].name = "staging"
-	return w
-}
-
-// halt stops or kills the processors of some hosts, and waits until they have left their folders.
-func (o *careless) halt(hosts ...*host) {
-	for _, h := range hosts {
-		l := h.life()
-		if l == nil {
-			continue
-		}
-		if o.rng.oneIn(2) {
-			h.stop()
-		} else {
-			h.kill(restart{}) // lost writes could empty the only store of a changelog that is deleted next
-		}
-		<-l.done
-	}
-}
-
-// victims halts the hosts that a slip affects, and returns them: all, or the first of a rolling deployment.
-func (o *careless) victims() []*host {
-	hosts := o.hosts[:1+o.rng.IntN(len(o.hosts))]
-	o.halt(hosts...)
-	return hosts
-}
-
-// misrun runs halted hosts with wrong settings for a while. Processors that exit are started again, as
-// a supervisor would. Afterwards the hosts are halted, and their settings are right.
-func (o *careless) misrun(hosts []*host, wrong misconfiguration) {
-	for _, h := range hosts {
-		h.slip = wrong
-	}
-	for range 2 {
-		for _, h := range hosts {
-			h.start()
-		}
-		time.Sleep(o.rng.around(5 * time.Second))
-	}
-	o.halt(hosts...)
-	for _, h := range hosts {
-		h.slip = nil
 	}
 }

@@ -3,7 +3,7 @@
 // process: under fake time (testing/synctest), on an embedded broker (kfake)
 // and a network of pipes. A seed decides what goes wrong.
 //
-// The package contains only tests, and exports nothing.
+// The package exports nothing. Its files *_test.go are the scenarios, and the others are the simulator.
 //
 // # The world
 //
@@ -102,7 +102,7 @@
 // # What must hold
 //
 // The observer reads committed and uncommitted records, and reports every gap.
-// The oracle (oracle_test.go) shares no code with the processor: it works out
+// The oracle (oracle.go) shares no code with the processor: it works out
 // the final counts from the bytes of the repartition topic, and the judge
 // compares these counts with the output topics.
 //

@@ -1,4 +1,4 @@
-package simulation_test
+package simulation
 
 import (
 	"math/rand/v2"

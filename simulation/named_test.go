@@ -1,4 +1,4 @@
-package simulation_test
+package simulation
 
 import (
 	"fmt"
@@ -96,19 +96,6 @@ func TestLikeInTheRecordThatMakesItsPaneDue(t *testing.T) {
 	}
 }
 
-// killAtApply calls the given function at the n-th step from now on, counted from 0. Each call of the store's
-// Apply counts as two steps: an even step just before the call, and an odd step just after it.
-func (l *life) killAtApply(n int, die func()) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	n += 2 * l.applies
-	l.atApply = func(at int) {
-		if at == n {
-			die()
-		}
-	}
-}
-
 // zombie returns the story of a leader that hangs between two chunks of a
 // publication. It hangs for longer than its session timeout, so another processor
 // takes over. Then the delayed requests of the first leader arrive.
@@ -176,7 +163,7 @@ func TestZombieWhoseRecordsAreDeleted(t *testing.T) {
 
 // Again and again, the leader is killed while windows are open, and its store is
 // emptied. The next leader replays the repartition topic, from which older records
-// were deleted. No like is missing. positions_test.go checks that the replay offset
+// were deleted. No like is missing. positions.go checks that the replay offset
 // never goes back.
 func TestReplayAfterTruncation(t *testing.T) {
 	t.Parallel()

@@ -1,0 +1,148 @@
+package simulation
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/counter/fleet"
+	"distributed-counter/counter/resize"
+	"distributed-counter/processor/state"
+)
+
+// maxTries is the number of times that an operator starts a command before giving up.
+const maxTries = 10
+
+// errProcessorsFirst is the error of a command whose message asks the operator to
+// start the processors and to try again.
+var errProcessorsFirst = errors.New("start the processors")
+
+// operate runs a command as an operator would: again and again until it succeeds. Each
+// run may be killed or interrupted at any request. The only error that operate returns is
+// errProcessorsFirst.
+func (w *world) operate(rng random, name string, command func(ctx context.Context, f *fleet.Fleet, dial kgo.Opt) error) error {
+	try := func() error {
+		ctx, stop := context.WithTimeout(context.Background(), time.Minute+2*w.plan.pane)
+		defer stop()
+		wire := w.newWire()
+		if rng.oneIn(2) {
+			killed := rng.oneIn(2) // if false, the command is only interrupted, so it can still clean up
+			wire.add(&trigger{match: anyRequest.nth(rng.IntN(150)), after: rng.oneIn(2), fire: func() {
+				if killed {
+					wire.cut()
+				}
+				stop()
+			}})
+		}
+		dial := kgo.Dialer(wire.dial)
+		f, err := fleet.Open(fleet.Config{
+			Brokers: w.cfg.Brokers, Kafka: []kgo.Opt{dial}, Topics: w.topics, Group: w.cfg.Group,
+			Pane: w.plan.pane, Grace: w.plan.grace, IdleAfter: w.plan.idle,
+		})
+		if err != nil {
+			return err
+		}
+		defer f.Close()
+		return command(ctx, f, dial)
+	}
+	for range maxTries {
+		w.note("an operator starts the command: %s", name)
+		err := try()
+		if err == nil {
+			return nil
+		}
+		w.note("the command %s has failed: %v", name, err)
+		if strings.Contains(err.Error(), errProcessorsFirst.Error()) {
+			return errProcessorsFirst
+		}
+		w.counters.add("commands of an operator that did not finish")
+		time.Sleep(time.Second)
+	}
+	w.addViolation("%s did not finish in %d tries", name, maxTries)
+	return nil
+}
+
+// resize stops all processors, and runs "counter resize" with a random number of repartition
+// partitions. If the processors were stopped at a bad moment, the command refuses to resize,
+// and the processors have to run again before the next attempt.
+func (w *world) resize(rng random) {
+	to := 1 + rng.IntN(4)
+	for range maxTries {
+		var err error
+		if w.whileStopped(func() { err = w.tryResize(rng, to) }); err == nil {
+			return
+		}
+		w.waitUntilReady(resumed, "a resize that was refused")
+		time.Sleep(w.plan.pane)
+	}
+	w.addViolation("resize was refused %d times, although the processors ran in between", maxTries)
+}
+
+func (w *world) tryResize(rng random, to int) error {
+	replaced := []string{w.topics.Repartition, w.topics.Changelog, w.topics.Live}
+	ids := make(map[string][16]byte)
+	for _, t := range replaced {
+		w.observeAll(t)
+		ids[t] = w.cluster.TopicInfo(t).TopicID
+		w.observer.setAside(t, ids[t])
+	}
+	err := w.operate(rng, fmt.Sprintf("resize to %d partitions", to), func(ctx context.Context, f *fleet.Fleet, dial kgo.Opt) error {
+		r, err := resize.Open(resize.Config{
+			Brokers: w.cfg.Brokers, Kafka: []kgo.Opt{dial}, Topics: w.topics, Group: w.cfg.Group, Fence: f.Fence,
+		})
+		if err != nil {
+			return err
+		}
+		defer r.Close()
+		plan, err := r.Plan(ctx, to)
+		if err != nil {
+			return err
+		}
+		return r.Run(ctx, plan)
+	})
+	for _, t := range replaced {
+		if w.cluster.TopicInfo(t).TopicID == ids[t] {
+			w.observer.takeBack(t, ids[t])
+		} else {
+			w.observer.cl.AddConsumeTopics(t)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	w.useLogPartitions(to)
+	return nil
+}
+
+// useLogPartitions sets the number of repartition partitions for all processors that
+// start from now on.
+func (w *world) useLogPartitions(n int) {
+	w.cfg.RepartitionPartitions, w.plan.repartitionPartitions = n, n
+	for _, h := range w.hosts {
+		for p := range n {
+			if h.disks[p] == nil {
+				h.disks[p] = new(state.Disk)
+			}
+		}
+	}
+}
+
+// erase erases some videos while they are liked and counted.
+func (w *world) erase(rng random) {
+	var videos []string
+	w.crowd.mu.Lock()
+	for v := range w.crowd.acked {
+		videos = append(videos, v)
+	}
+	w.crowd.mu.Unlock()
+	slices.Sort(videos) // a seed must always pick the same videos, but the order of a map is random
+	videos = videos[:1+rng.IntN(len(videos))]
+	_ = w.operate(rng, fmt.Sprintf("erase %q", videos), func(ctx context.Context, f *fleet.Fleet, _ kgo.Opt) error {
+		return f.Erase(ctx, videos, func(fleet.Erasure) {})
+	})
+}

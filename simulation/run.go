@@ -1,0 +1,83 @@
+package simulation
+
+import (
+	"context"
+	"sync"
+	"time"
+)
+
+// runChaos runs a random world in five phases. Likes arrive in all phases but the last.
+//
+//   - Faults strike.
+//   - The faults end, and the world waits until every task works again.
+//   - An administrator interferes, or something holds up counting.
+//   - The world is calm: nothing goes wrong, and windows must close in time.
+//   - The likes stop, and the world waits until the longest window has closed.
+func (w *world) runChaos() []string {
+	defer w.close()
+	w.startGateways(w.plan.gateways)
+	w.startViewers(w.plan.viewers, true)
+	for _, h := range w.hosts[:max(2, len(w.hosts)-1)] {
+		h.start()
+	}
+	time.Sleep(5*time.Second + w.plan.farStart())
+	ctx, stop := context.WithCancel(context.Background())
+	var liking sync.WaitGroup
+	liking.Go(func() {
+		w.crowd.like(ctx, w.rand("crowd", 0), likePattern{every: w.plan.likeEvery, burst: w.plan.burst, odd: true})
+	})
+	var others sync.WaitGroup
+	others.Go(func() { w.injectGatewayFaults(w.plan.chaos) })
+	others.Go(w.moveLeaders)
+	others.Go(w.sendHostileBatches)
+	others.Go(w.fillDisk)
+	others.Go(w.floodLikes)
+	w.injectFaults(w.plan.chaos)
+	others.Wait()
+	w.heal()
+	for _, name := range w.plan.interferences {
+		w.interfere(name)
+	}
+	for _, name := range w.plan.holdUps {
+		// Wait until the backlog from the faults is gone. It would look like a second hold-up.
+		time.Sleep(w.plan.farRestore())
+		w.holdUp(name)
+	}
+	time.Sleep(w.plan.slack() + 2*time.Second) // meanwhile, the overdue windows are published
+	if len(w.plan.interferences) > 0 && w.plan.standbys > 0 {
+		time.Sleep(10 * time.Second) // partitions move to standbys that have caught up again
+	}
+	w.calm = time.Now()
+	w.calmSince.Store(&w.calm)
+	w.note("calm")
+	time.Sleep(max(10*time.Second, 3*w.plan.pane))
+	stop()
+	liking.Wait()
+	w.crowd.busy.Wait()
+	return w.verdict()
+}
+
+// verdict waits until all windows are final, stops the processors, and returns the
+// violations.
+func (w *world) verdict() []string {
+	w.waitForWindows()
+	w.calmSince.Store(nil)
+	w.stopProcessors()
+	w.compareStores()
+	return w.judge()
+}
+
+// waitForWindows waits until the longest window of the last like is final.
+func (w *world) waitForWindows() {
+	longest := 10 * w.plan.pane
+	end := w.brokerNow().Truncate(longest).Add(longest)
+	time.Sleep(end.Sub(w.brokerNow()) + w.plan.grace + w.plan.idle + 4*time.Second + w.plan.farRestore())
+}
+
+// stopProcessors stops all processors, and gives the observer time to read their last records.
+func (w *world) stopProcessors() {
+	for _, h := range w.hosts {
+		h.stop()
+	}
+	time.Sleep(5 * time.Second)
+}
