@@ -53,7 +53,7 @@ type Groups struct {
 	holdUps        health.HoldUps
 	away           atomic.Bool // true while no broker answers; [Groups.watch] logs the outage
 	logged         health.LastValues
-	sessionRefused chan error // gets a value when a group refuses the default session timeout
+	sessionRefused chan struct{} // gets a value when a group refuses the default session timeout
 }
 
 // Run joins the groups, runs the tasks until ctx is done or a fatal error occurs, and leaves the groups. If stopping
@@ -74,7 +74,7 @@ func (g *Groups) Run(ctx context.Context, abandon func()) error {
 	defer stopTasks()
 	fatal := make(chan error, 1)
 	var watching sync.WaitGroup
-	g.peers, g.sessionRefused = group.Listen(g.Peers), make(chan error, 1)
+	g.peers, g.sessionRefused = group.Listen(g.Peers), make(chan struct{}, 1)
 	members, err := g.joinAll(tasks, fatal)
 	for _, m := range members {
 		running.Go(func() { m.run(tasks) })

@@ -173,7 +173,10 @@ func (m *member) OnGroupManageError(err error) {
 	if errors.Is(err, kerr.InvalidSessionTimeout) {
 		err = withSessionRemedy(err)
 		if adopts = m.groups.SessionTimeout == 0; adopts {
-			health.Fail(m.groups.sessionRefused, err)
+			select {
+			case m.groups.sessionRefused <- struct{}{}:
+			default: // a refusal is waiting already
+			}
 		}
 	}
 	m.mu.Lock()
