@@ -1,8 +1,11 @@
 package main
 
 import (
+	"bytes"
 	"context"
+	"encoding/binary"
 	"io"
+	"net"
 	"regexp"
 	"strings"
 	"sync"
@@ -49,11 +52,11 @@ func TestRemediesOfResize(t *testing.T) {
 			return func() {}
 		})},
 		{resizeTo5, "has changed meanwhile: stop all processors, and try again", stopped(func(s *site) func() {
-			s.writeDuringResize(func(r *kgo.Record) bool { return r.Topic == s.topics.Resize && string(r.Key) == "cat" })
+			s.writeDuringResize(s.topics.Resize, "\x06cat")
 			return func() {}
 		})},
 		{resizeTo5, "stop all processors and other commands, and try again", stopped(func(s *site) func() {
-			s.writeDuringResize(func(r *kgo.Record) bool { return r.Topic == s.topics.Live })
+			s.writeDuringResize(s.topics.Live, "")
 			return func() {}
 		})},
 		{resizeTo5, `"counter transactions" shows whose it is, and --abort ends it`, stopped(func(s *site) func() {
@@ -61,7 +64,7 @@ func TestRemediesOfResize(t *testing.T) {
 			return func() { s.prints("transactions", "stranger"); s.prints("transactions --abort", "transaction aborted") }
 		})},
 		{resizeTo5, "no processor starts before you run this again", stopped(func(s *site) func() {
-			s.writeDuringResize(func(r *kgo.Record) bool { return r.Topic == s.topics.Resize && string(r.Key) == "cat" })
+			s.writeDuringResize(s.topics.Resize, "\x06cat")
 			return s.fault(kmsg.DeleteTopics, kfake.Fault{Topic: s.topics.Resize, Err: kerr.TopicDeletionDisabled})
 		})},
 	})
@@ -197,22 +200,35 @@ type meanwhile func()
 func (m meanwhile) Read([]byte) (int, error) { m(); return 0, io.EOF }
 
 // writeDuringResize lets another program write into the topic of running counts. The write happens as soon as
-// the next command produces a record for which the given function returns true.
-func (s *site) writeDuringResize(when func(*kgo.Record) bool) {
+// the next command is about to send a text to the given topic, which it has created. In a batch, "\x06cat" is the key "cat".
+func (s *site) writeDuringResize(topic, text string) {
 	write := sync.OnceFunc(func() {
 		s.cl.PurgeTopicsFromClient(s.topics.Live) // the resize may have created the topic again
 		s.produce(&kgo.Record{Topic: s.topics.Live, Partition: s.partitionOf("cat"), Key: []byte("stranger")})
 	})
-	s.hooks = []kgo.Hook{produceHook(func(r *kgo.Record) {
-		if when(r) {
+	old := s.cluster.TopicInfo(topic)
+	s.sends = func(request []byte) {
+		if len(request) < 6 || int16(binary.BigEndian.Uint16(request[4:])) != kmsg.Produce.Int16() {
+			return
+		}
+		to := s.cluster.TopicInfo(topic) // requests name a topic by its id
+		created := to != nil && (old == nil || old.TopicID != to.TopicID)
+		if created && bytes.Contains(request, to.TopicID[:]) && bytes.Contains(request, []byte(text)) {
 			write()
 		}
-	})}
+	}
 }
 
-type produceHook func(*kgo.Record)
+// watchedConn shows each request to a function before it is sent.
+type watchedConn struct {
+	net.Conn
+	sends func(request []byte)
+}
 
-func (h produceHook) OnProduceRecordBuffered(r *kgo.Record) { h(r) }
+func (c watchedConn) Write(request []byte) (int, error) {
+	c.sends(request)
+	return c.Conn.Write(request)
+}
 
 // afterAnswers is a hook that calls a function once a client has received a set number of ListOffsets responses.
 type afterAnswers struct {

@@ -46,10 +46,11 @@ type site struct {
 	stores  *siteStores // the stores of the first processor
 	running []func()    // functions that stop the processors
 
-	hooks   []kgo.Hook // hooks for the Kafka clients of the next command
-	input   io.Reader  // the input of the next command; if nil, the command reads "yes"
-	sent    int64      // likes of "cat" that must be counted
-	partial bool       // Kafka lacks likes that were counted, so an audit is expected to fail
+	hooks   []kgo.Hook           // hooks for the Kafka clients of the next command
+	sends   func(request []byte) // sees the requests of the next command
+	input   io.Reader            // the input of the next command; if nil, the command reads "yes"
+	sent    int64                // likes of "cat" that must be counted
+	partial bool                 // Kafka lacks likes that were counted, so an audit is expected to fail
 }
 
 // inSite runs a test in a site whose running processor has counted seven likes. Five of
@@ -264,8 +265,16 @@ func (s *site) execute(command string) (status int, printed string) {
 	ctx, cancel := context.WithTimeout(s.Context(), limit)
 	defer cancel()
 	var out siteLog
-	c := &console{in: s.input, out: &out, err: &out, environ: s.environ, network: []kgo.Opt{kgo.Dialer(s.dial), kgo.WithHooks(s.hooks...)}}
-	if s.input, s.hooks = nil, nil; c.in == nil {
+	sends := s.sends
+	dial := func(ctx context.Context, network, addr string) (net.Conn, error) {
+		conn, err := s.dial(ctx, network, addr)
+		if err != nil || sends == nil {
+			return conn, err
+		}
+		return watchedConn{conn, sends}, nil
+	}
+	c := &console{in: s.input, out: &out, err: &out, environ: s.environ, network: []kgo.Opt{kgo.Dialer(dial), kgo.WithHooks(s.hooks...)}}
+	if s.input, s.hooks, s.sends = nil, nil, nil; c.in == nil {
 		c.in = strings.NewReader("yes\n")
 	}
 	status = run(ctx, strings.Fields(command), c)
