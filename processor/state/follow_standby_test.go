@@ -61,7 +61,6 @@ func (s *standby) read(t *rapid.T, c *changelog, n int) {
 // the standby may be restarted at any time. Whenever it takes over, its store equals the
 // leader's store.
 func TestStandbyEqualsLeader(t *testing.T) {
-	settled := 0
 	rapid.Check(t, func(t *rapid.T) {
 		l := &leader{store: state.NewMemory(), videos: map[string]window.Video{}, pane: likes.Pane(rapid.IntRange(-15, 5).Draw(t, "first pane"))}
 		s := &standby{store: state.NewMemory()}
@@ -71,10 +70,15 @@ func TestStandbyEqualsLeader(t *testing.T) {
 			"compact": l.log.compact,
 			"read": func(t *rapid.T) {
 				s.read(t, &l.log, rapid.IntRange(1, 20).Draw(t, "records"))
-				if _, current, err := s.f.Settle(); err != nil {
+				if _, _, err := s.f.Settle(); err != nil {
 					t.Fatalf("settle: %v", err)
-				} else if current {
-					settled++
+				}
+			},
+			"catch up": func(t *rapid.T) {
+				s.read(t, &l.log, len(l.log.records))
+				s.f.Ends(int64(len(l.log.records)), s.now())
+				if _, current, err := s.f.Settle(); err != nil || !current {
+					t.Fatalf("a standby that has read everything: current %v, error %v", current, err)
 				}
 			},
 			"ask for the end": func(*rapid.T) { s.asked, s.end = s.now(), len(l.log.records) },
@@ -97,7 +101,4 @@ func TestStandbyEqualsLeader(t *testing.T) {
 			},
 		})
 	})
-	if settled == 0 {
-		t.Error("no standby was ever current")
-	}
 }

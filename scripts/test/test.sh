@@ -3,6 +3,7 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
+export RAPID_SEED=${RAPID_SEED:-1} # the same cases in every run; 0 draws new ones
 tier=all
 case ${1:-} in quick | all) tier=$1 && shift ;; esac
 programs=$(go list -f '{{if .GoFiles}}{{.ImportPath}}{{end}}' "$@") # go build refuses packages that have only tests
