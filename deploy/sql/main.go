@@ -2,7 +2,7 @@
 //
 //	DATABASE_URL=postgres://localhost/likes go run ./deploy/sql
 //
-// docs/using.md shows how to use it. It is an example of a consumer that counts every like exactly once: it
+// docs/sql.md shows how to use it. It is an example of a consumer that counts every like exactly once: it
 // reads committed records only, and stores how far it has read in the same transaction as the counts. It may
 // therefore be stopped or killed at any time. After a restart, it continues from the stored offsets.
 package main

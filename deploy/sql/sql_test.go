@@ -54,7 +54,7 @@ func TestCountsAreCopiedOnce(t *testing.T) {
 	}
 }
 
-// The export command in docs/using.md writes a Parquet file with all counts.
+// The export command in docs/sql.md writes a Parquet file with all counts.
 func TestParquet(t *testing.T) {
 	file := inFile(t, "duckdb", "likes.duckdb")
 	db, err := open(file)
