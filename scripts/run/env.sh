@@ -1,17 +1,112 @@
 #!/usr/bin/env bash
 # Runs a command with the settings of config/.env, if that file exists:
 #   scripts/run/env.sh COMMAND…
-# Variables that are already set take precedence over the file. Lines are NAME=value, taken literally:
-# nothing is expanded or executed.
+# Variables that are already set take precedence over the file. The syntax is that of Docker Compose, which is given
+# the same file, but nothing is expanded or executed: docs/settings.md describes it. This is a shell script, since
+# it also runs before anything is built. Its messages never show a value, which may be a password.
 set -euo pipefail
-file=$(dirname "${BASH_SOURCE[0]}")/../../config/.env
 
-if [ -e "$file" ]; then
-  while IFS= read -r line || [ -n "$line" ]; do
-    name=${line%%=*}
-    if [[ $line =~ ^[A-Za-z_][A-Za-z0-9_]*= ]] && [ -z "${!name+set}" ]; then
-      export "$name=${line#*=}"
+warn() { printf 'config/.env, line %d: %s\n' "$number" "$1" >&2; }
+refuse() { warn "$1"; exit 1; }
+
+# next_line moves the first line of $rest to $line, without its line break.
+next_line() {
+  line=${rest%%$'\n'*}
+  rest=${rest:${#line}+1}
+  line=${line%$'\r'}
+  number=$((number + 1))
+  [[ $line != *$'\r'*[![:space:]]* ]] || refuse "a carriage return is inside the line: save the file with LF or CRLF line ends"
+}
+
+# check_dollar TEXT warns if Compose would expand something in TEXT.
+check_dollar() {
+  local expanded='\$[A-Za-z_{$]'
+  [[ ! $1 =~ $expanded ]] ||
+    warn "make keeps the \$ in $name as it is, but Docker Compose expands it: put the value in single quotes"
+}
+
+# unquoted sets $value to $line, without a comment and the spaces around the value.
+unquoted() {
+  value=${line%%[[:blank:]]#*}
+  [[ $value == "$line" || ($value == *[![:space:]]* && ${line:${#value}:1} == " ") ]] ||
+    warn "make skips the comment after $name, but Docker Compose may take it for the value: give it a line of its own"
+  value=${value#"${value%%[![:space:]]*}"}
+  value=${value%"${value##*[![:space:]]}"}
+  check_dollar "$value"
+}
+
+# quoted QUOTE sets $value to the text up to the closing QUOTE, which is in $line or in a later line.
+quoted() {
+  local first=$number closed="^(([^\\$1]|\\\\.)*)$1(.*)\$" end='^[[:space:]]*(#.*)?$' text="" after
+  until [[ $line =~ $closed ]]; do
+    [ -n "$rest" ] || number=$first refuse "the value of $name has no closing $1"
+    text+=$line$'\n'
+    next_line
+  done
+  text+=${BASH_REMATCH[1]} after=${BASH_REMATCH[3]}
+  [[ $after =~ $end ]] ||
+    number=$first refuse "text follows the $1 that closes the value of $name: inside a value, write \\$1"
+  unescape "$1" "$text"
+}
+
+# unescape QUOTE TEXT sets $value to TEXT with its escapes replaced. In single quotes, the only escape is \'.
+unescape() {
+  local text=$2 bare="" escape='^([^\]*)\\(0[0-3][0-7][0-7]|.)(.*)$' character
+  value=""
+  while [[ $text =~ $escape ]]; do
+    value+=${BASH_REMATCH[1]} bare+="${BASH_REMATCH[1]} " character=${BASH_REMATCH[2]} text=${BASH_REMATCH[3]}
+    case $1$character in
+      \'\' | \"[\"\\$]) ;;
+      \"[abfnrtv] | \"0???) printf -v character %b "\\$character" ;;
+      *) character=\\$character ;;
+    esac
+    value+=$character
+  done
+  value+=$text
+  [ "$1" = "'" ] || check_dollar "$bare$text"
+}
+
+# read_settings FILE puts each NAME=value of FILE into the array _settings, the last one first.
+read_settings() {
+  local LC_ALL=C rest line name value number=0
+  local blank='^[[:space:]]*(#.*)?$' opening="^[[:space:]]*([\"'])(.*)\$"
+  local setting='^[[:space:]]*(export[[:space:]]+)?([][A-Za-z0-9_.-]+)[[:space:]]*([=:](.*))?$'
+  if IFS= read -r -d '' rest <"$1"; then # read has found a zero byte
+    rest=${rest//[!$'\n']/}
+    number=$((${#rest} + 1)) refuse "this looks like UTF-16, which Docker Compose cannot read either: save the file as UTF-8"
+  fi
+  rest=${rest#$'\xef\xbb\xbf'}
+  while [ -n "$rest" ]; do
+    next_line
+    [[ ! $line =~ $blank ]] || continue
+    [[ $line =~ $setting ]] || refuse "expected NAME=value, or a comment that begins with #"
+    name=${BASH_REMATCH[2]} line=${BASH_REMATCH[4]}
+    if [ -z "${BASH_REMATCH[3]}" ]; then # to Compose, a name alone means the value in the environment
+      warn "a name without a value sets nothing: write NAME=value"
+      continue
     fi
-  done <"$file"
+    if [[ $line =~ $opening ]]; then
+      line=${BASH_REMATCH[2]}
+      quoted "${BASH_REMATCH[1]}"
+    else
+      unquoted
+    fi
+    case $name in
+      [0-9]* | *[!A-Za-z0-9_]*) warn "the line is ignored: a setting's name has only letters, digits and underscores, and no digit first" ;;
+      *) _settings=("$name=$value" ${_settings[@]+"${_settings[@]}"}) ;;
+    esac
+  done
+}
+
+# The global names begin with an underscore, so that they do not hide variables of the file or of the environment.
+_settings=()
+_file=$(dirname "${BASH_SOURCE[0]}")/../../config/.env
+if [ -e "$_file" ]; then
+  [[ -r $_file && ! -d $_file ]] || { echo "config/.env is not a file that you may read" >&2; exit 1; }
+  read_settings "$_file"
 fi
+for _setting in ${_settings[@]+"${_settings[@]}"}; do
+  _name=${_setting%%=*}
+  [ -n "${!_name+set}" ] || export "${_setting?}"
+done
 exec "$@"
