@@ -24,6 +24,14 @@ PEERS  ?= ## set to 1 to also measure Kafka Streams, with the scripts in PEERS_D
 # Tests choose their own settings.
 ENV := scripts/run/env.sh
 
+# $(call text,NAME) is the variable NAME as one word for the shell, as the user typed it. $(call arg,NAME) is the
+# same, but expands references such as $(HOME). Both remove the space between a default and its comment.
+REFERENCES := $$( $${
+quote = '$(subst ','\'',$1)'
+text  = $(call quote,$(if $(filter file,$(origin $1)),$(strip $($1)),$(value $1)))
+arg   = $(if $(strip $(foreach r,$(REFERENCES),$(findstring $r,$(value $1)))),$(call quote,$($1)),$(call text,$1))
+unexport VIDEO # make would expand it for the environment of each command
+
 # Programs are compiled for the RocksDB of this machine, or without RocksDB: scripts/build/deps.sh decides,
 # and scripts/build/go.sh runs go accordingly. This applies to processor and standalone.
 # The API, the gateway and counter are always built without cgo.
@@ -53,7 +61,7 @@ demo: build ## the same as "make run", but windows last 2, 10 and 20 seconds, an
 
 .PHONY: like
 like: ## send a like for VIDEO, as curl would, and print the answer
-	@$(ENV) scripts/run/like.sh "$(strip $(VIDEO))"
+	@$(ENV) scripts/run/like.sh $(call text,VIDEO)
 
 .PHONY: test
 test: deps ## the quick tests, end to end on the embedded broker included: about two minutes
@@ -61,12 +69,12 @@ test: deps ## the quick tests, end to end on the embedded broker included: about
 
 .PHONY: install
 install: build ## copy the programs, except watch, to PREFIX/bin; they need nothing from this folder
-	@scripts/build/install.sh "$(DESTDIR)" "$(strip $(PREFIX))"
+	@scripts/build/install.sh $(call arg,DESTDIR) $(call arg,PREFIX)
 
 ##@ On a real Kafka, in containers or as processes; programs run until they are stopped
 
-START   = RUNNER=$(RUNNER) BROKERS=$(BROKERS) $(ENV)
-ON_HOST = [ "$$($(START) scripts/run/start.sh runner)" = docker ] ||
+START   = RUNNER=$(call arg,RUNNER) BROKERS=$(call arg,BROKERS) $(ENV)
+ON_HOST = runner=$$($(START) scripts/run/start.sh runner) || exit; [ "$$runner" = docker ] ||
 
 .PHONY: start-kafka
 start-kafka: ## Apache Kafka at localhost:9094; with BROKERS=3 also :9095 and :9096
@@ -75,6 +83,15 @@ start-kafka: ## Apache Kafka at localhost:9094; with BROKERS=3 also :9095 and :9
 .PHONY: stop-kafka
 stop-kafka: ## stop Kafka; its data stays
 	@$(ENV) deploy/kafka/stop.sh
+
+.PHONY: start-processor
+start-processor: ## processors 1 to N, each with its own state; they create the topics, so start them first; a processor that is already running is left alone
+	@$(ON_HOST) $(MAKE) --no-print-directory build
+	@$(START) scripts/run/start.sh processor $(call arg,N)
+
+.PHONY: stop-processor
+stop-processor: ## stop all processors
+	@scripts/run/stop.sh processor
 
 .PHONY: start-api start-producer
 start-api: ## the API on :3000, which writes likes to Kafka (the old name, start-producer, works too)
@@ -95,15 +112,6 @@ start-gateway: ## the gateway and the page on :8000; ready once it has read all 
 .PHONY: stop-gateway
 stop-gateway: ## stop the gateway
 	@scripts/run/stop.sh gateway
-
-.PHONY: start-processor
-start-processor: ## processors 1 to N, each with its own state; a processor that is already running is left alone
-	@$(ON_HOST) $(MAKE) --no-print-directory build
-	@$(START) scripts/run/start.sh processor $(N)
-
-.PHONY: stop-processor
-stop-processor: ## stop all processors
-	@scripts/run/stop.sh processor
 
 ##@ What is going on?
 
@@ -126,16 +134,16 @@ logs: ## follow the logs of all running programs, until Ctrl-C
 .PHONY: start-serverless
 start-serverless: ## run the Lambda with "serverless offline", at http://localhost:3000/dev; needs Node.js
 	@scripts/build/deps.sh go
-	@PORT=$(PORT) scripts/run/serverless.sh check
+	@PORT=$(call arg,PORT) scripts/run/serverless.sh check
 	@scripts/build/lambda.sh own dist/offline/videos
-	@PORT=$(PORT) $(ENV) scripts/run/serverless.sh
+	@PORT=$(call arg,PORT) $(ENV) scripts/run/serverless.sh
 
 .PHONY: start-sam
 start-sam: ## run the Lambda with AWS SAM, at http://localhost:3001; needs Docker and sam
 	@scripts/build/deps.sh go
-	@PORT=$(PORT) scripts/run/sam.sh check
+	@PORT=$(call arg,PORT) scripts/run/sam.sh check
 	@scripts/build/lambda.sh $$(uname -m) dist/sam-local/videos
-	@PORT=$(PORT) $(ENV) scripts/run/sam.sh
+	@PORT=$(call arg,PORT) $(ENV) scripts/run/sam.sh
 
 ##@ Is it right?
 
@@ -163,7 +171,7 @@ test-upgrade: deps ## under load, upgrade from the last release to this checkout
 
 .PHONY: soak
 soak: deps ## count 1,000 likes/s on a real Kafka for DURATION: do memory, goroutines or disk use grow?
-	$(GO) test ./chaos -run TestSoak -count 1 -timeout 0 -v -args -soak $(DURATION) -keep $(CURDIR)/data/soak
+	$(GO) test ./chaos -run TestSoak -count 1 -timeout 0 -v -args -soak $(DURATION) -keep $(call quote,$(CURDIR)/data/soak)
 
 .PHONY: test-clients
 test-clients: deps ## third-party Socket.IO clients, from their registries, against a real gateway
@@ -207,7 +215,7 @@ simulate: deps ## simulate SEEDS random runs with crashes, and check each run ag
 .PHONY: bench
 bench: build ## likes/s, CPU and memory; four workloads, compared with a plain consumer
 	@$(GO) build -o dist/bench ./bench/throughput
-	@PEERS=$(PEERS) scripts/bench/bench.sh bench $(BENCH)
+	@PEERS=$(call arg,PEERS) scripts/bench/bench.sh bench $(BENCH)
 
 .PHONY: bench-latency
 bench-latency: build ## the time from a like to its acknowledgement, and to its running count, at 5,000 likes/s
@@ -227,7 +235,7 @@ bench-videos: build ## 10,000,000 videos: a gateway's start, memory and answers
 .PHONY: bench-takeover
 bench-takeover: build ## how long running counts stand still when a processor is killed, stopped or frozen, or all are restarted
 	@$(GO) build -o dist/bench-takeover ./bench/takeover
-	@PEERS=$(PEERS) scripts/bench/bench.sh bench-takeover $(BENCH)
+	@PEERS=$(call arg,PEERS) scripts/bench/bench.sh bench-takeover $(BENCH)
 
 .PHONY: bench-pane
 bench-pane: build ## how long it takes to publish a pane with 1,000,000 videos, and how much that delays running counts
@@ -254,7 +262,7 @@ bench-function: ## the Lambda's start time, memory and time per like, compared w
 
 .PHONY: bench-compare
 bench-compare: deps ## measure this checkout and the commit OLD in turn, and compare them with benchstat
-	@scripts/build/go.sh scripts/bench/bench-compare.sh "$(strip $(OLD))" "$(strip $(WHAT))" "$(strip $(ROUNDS))" $(BENCH)
+	@scripts/build/go.sh scripts/bench/bench-compare.sh $(call arg,OLD) $(call arg,WHAT) $(call arg,ROUNDS) $(BENCH)
 
 ##@ Building and tidying up
 
@@ -283,11 +291,11 @@ build-lambda: ## dist/videos/bootstrap, videos.zip and videos.yaml: what Lambda 
 .PHONY: release
 release: ## build the release VERSION from the last commit, for Linux, macOS, Windows, containers and Lambda:  make release VERSION=v1.2.3
 	@scripts/build/deps.sh go
-	@scripts/release/release.sh "$(strip $(VERSION))"
+	@scripts/release/release.sh $(call arg,VERSION)
 
 .PHONY: test-release
 test-release: ## run the Linux programs that "make release" built; those for the other architecture run in an emulator
-	@scripts/release/test-release.sh "$(strip $(VERSION))"
+	@scripts/release/test-release.sh $(call arg,VERSION)
 
 .PHONY: clean
 clean: ## remove everything built or fetched: dist/

@@ -54,7 +54,7 @@ func remediesOfMakeRun(c *checkout) {
 }
 
 func remediesOfStartAndStop(c *checkout) {
-	c.prints("make logs", "make start-kafka start-api start-processor")
+	c.prints("make logs", "make start-kafka start-processor start-api")
 	c.prints("make like", "or make start-api, first")
 	c.prints("make start-api", "likes are answered with 503 until a broker is reachable (make start-kafka)")
 	c.works("make start-kafka start-api start-processor")

@@ -25,5 +25,5 @@ if has_docker && has_compose; then
     jobs+=($!)
   done
 fi
-[ ${#jobs[@]} -gt 0 ] || die "nothing is running, and there are no logs: make start-kafka start-api start-processor"
+[ ${#jobs[@]} -gt 0 ] || die "nothing is running, and there are no logs: make start-kafka start-processor start-api"
 wait
