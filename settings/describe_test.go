@@ -14,15 +14,44 @@ import (
 
 var rewrite = flag.Bool("rewrite", false, "rewrite docs/settings.md")
 
+// introduction is the text above the table, with ´ in place of a backtick.
+const introduction = `# Settings
+
+Programs read them from the environment, once, at the start. An empty value counts as not set.
+A value that is not accepted, or an unknown ´COUNTER_…´, stops the start with an error. An ´OTEL_…´ value that is not accepted is ignored, with a warning.
+This page is written by ´go test ./settings -rewrite´.
+
+## Spellings
+
+| kind | examples | note |
+|---|---|---|
+| choice | ´prod´, ´Production´, ´development´, ´AWS_MSK_IAM´ | letter case does not matter |
+| duration | ´250ms´, ´5 s´, ´1min´, ´1h30m´, ´7d´, ´2 weeks´ | ´90´ and ´1M´ are ambiguous, and refused |
+| size | ´512´, ´512MB´, ´512Mi´, ´1.5GiB´ | all prefixes are powers of 1024, so ´512MB´ is 512 MiB |
+| number | ´20000´, ´20,000´, ´20_000´ | |
+
+## config/.env
+
+´make´ and Docker Compose read this file, in Compose's syntax. It is UTF-8; a BOM and CRLF are fine. A line that cannot be read stops the start, with its number.
+
+    # The last value of a name wins. With make, the environment wins over the file.
+    export MODE = prod              # a comment follows a space
+    COUNTER_KAFKA_USER="a \"b\""    # escapes: \" \\ \$ \n \r \t
+    COUNTER_KAFKA_PASSWORD='pa$s'   # literal, except for \'
+
+A quoted value may span lines. ´make´ expands and executes nothing. Compose expands ´$NAME´, ´${NAME}´ and ´$$´ outside single quotes, so ´make´ warns of these.
+
+## All settings
+
+`
+
 // docs/settings.md lists every setting; "go test ./settings -rewrite" writes it.
 func TestSettingsPageIsUpToDate(t *testing.T) {
 	var table strings.Builder
 	if err := settings.Markdown(&table); err != nil {
 		t.Fatal(err)
 	}
-	want := "# Settings\n\nPrograms read them from the environment, once, at the start. An empty value counts as not set.\n" +
-		"A value that is not accepted, or an unknown `COUNTER_…`, stops the start with an error.\n" +
-		"This page is written by `go test ./settings -rewrite`.\n\n" + table.String()
+	want := strings.ReplaceAll(introduction, "´", "`") + table.String()
 	path := filepath.Join("..", "docs", "settings.md")
 	if *rewrite {
 		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {

@@ -7,6 +7,8 @@
 //
 // A value that is not accepted, or an unknown name that begins with COUNTER_, keeps the
 // program from starting. All such faults are reported together. Each fault gets one line,
-// which includes what was expected. An empty value counts as not set, since "${NAME:-}" in a
+// which includes what was expected. A variable that begins with OTEL_ only ever causes a warning.
+//
+// An empty value counts as not set, since "${NAME:-}" in a
 // compose file passes a missing variable as an empty one.
 package settings

@@ -23,8 +23,8 @@ type kind struct {
 	set     func(*Settings, string) error
 }
 
-// errNotAccepted is the only error that a kind returns. The loader adds the name,
-// the value and what was expected.
+// errNotAccepted is the usual error of a kind. The loader adds the name, the value and what
+// was expected. Any other error of a kind says why a value is ambiguous.
 var errNotAccepted = errors.New("not accepted")
 
 func row(name, value, users, meaning string, k kind) setting {
@@ -47,8 +47,11 @@ func duration(field func(*Settings) *time.Duration, low, high time.Duration) kin
 	return kind{
 		accepts: fmt.Sprintf("a duration from %s to %s in whole milliseconds, such as 250ms, 5s or 1m30s", short(low), short(high)),
 		set: func(s *Settings, v string) error {
-			d, err := time.ParseDuration(v)
-			if err != nil || d < low || d > high || d%time.Millisecond != 0 {
+			d, err := parseDuration(v)
+			if err != nil {
+				return err
+			}
+			if d < low || d > high || d%time.Millisecond != 0 {
 				return errNotAccepted
 			}
 			*field(s) = d
@@ -70,10 +73,28 @@ func short(d time.Duration) string {
 }
 
 func integer(field func(*Settings) *int, low, high int) kind {
+	return number(field, low, high, parseInteger)
+}
+
+// mebibytes accepts a number of MiB, or a size with a unit.
+func mebibytes(field func(*Settings) *int, low, high int) kind {
+	k := number(field, low, high, func(v string) (int, error) { return parseSize(v, 1<<20) })
+	k.accepts += ", in whole MiB or with a unit, such as 1GiB"
+	return k
+}
+
+// byteSize accepts a number of bytes, or a size with a unit.
+func byteSize(field func(*Settings) *int, low, high int) kind {
+	k := number(field, low, high, func(v string) (int, error) { return parseSize(v, 1) })
+	k.accepts += ", in bytes or with a unit, such as 64KiB"
+	return k
+}
+
+func number(field func(*Settings) *int, low, high int, read func(string) (int, error)) kind {
 	return kind{
 		accepts: fmt.Sprintf("a number from %d to %d", low, high),
 		set: func(s *Settings, v string) error {
-			n, err := strconv.Atoi(v)
+			n, err := read(v)
 			if err != nil || n < low || n > high {
 				return errNotAccepted
 			}
@@ -87,10 +108,25 @@ func oneOf(store func(*Settings, string), values ...string) kind {
 	return kind{
 		accepts: strings.Join(values, " or "),
 		set: func(s *Settings, v string) error {
-			if !slices.Contains(values, strings.ToLower(v)) {
+			i := slices.IndexFunc(values, func(choice string) bool { return isChoice(v, choice) })
+			if i < 0 {
 				return errNotAccepted
 			}
-			store(s, strings.ToLower(v))
+			store(s, values[i])
+			return nil
+		},
+	}
+}
+
+func boolean(field func(*Settings) *bool) kind {
+	return kind{
+		accepts: "on or off, true or false, yes or no, 1 or 0",
+		set: func(s *Settings, v string) error {
+			on, known := truths[strings.ToLower(v)]
+			if !known {
+				return errNotAccepted
+			}
+			*field(s) = on
 			return nil
 		},
 	}
@@ -101,10 +137,10 @@ func oneOf(store func(*Settings, string), values ...string) kind {
 func level(field func(*Settings) *slog.Level) kind {
 	names := map[string]slog.Level{
 		"debug": slog.LevelDebug, "info": slog.LevelInfo, "warn": slog.LevelWarn, "warning": slog.LevelWarn,
-		"error": slog.LevelError, "critical": slog.LevelError,
+		"error": slog.LevelError, "critical": slog.LevelError, "fatal": slog.LevelError, "trace": slog.LevelDebug,
 	}
 	return kind{
-		accepts: "debug, info, warn (or warning), error (or critical)",
+		accepts: "debug (or trace), info, warn (or warning), error (or critical, fatal)",
 		set: func(s *Settings, v string) error {
 			l, ok := names[strings.ToLower(v)]
 			if !ok {
@@ -175,7 +211,7 @@ func orOff(k kind, disable func(*Settings)) kind {
 	return kind{
 		accepts: "off, or " + k.accepts,
 		set: func(s *Settings, v string) error {
-			if strings.ToLower(v) == "off" {
+			if meansOff(v) {
 				disable(s)
 				return nil
 			}
@@ -232,10 +268,12 @@ func origins(field func(*Settings) *[]string) kind {
 		accepts: "* alone, none, or a list of origins such as https://example.com,http://localhost:8000",
 		set: func(s *Settings, v string) error {
 			list := split(v, ",")
-			if v == "none" {
+			if meansOff(v) {
 				list = nil
 			}
-			for _, o := range list {
+			for i, o := range list {
+				o = strings.TrimSuffix(strings.ToLower(o), "/") // as a browser sends it
+				list[i] = o
 				u, err := url.Parse(o)
 				good := err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != "" &&
 					o == u.Scheme+"://"+u.Host
@@ -255,7 +293,7 @@ func stages(field func(*Settings) *[]string) kind {
 		accepts: "none, or a list of up to 16 names of letters, digits, dashes and underscores; the names videos and likes are not allowed",
 		set: func(s *Settings, v string) error {
 			list := split(v, ",")
-			if v == "none" {
+			if strings.EqualFold(v, "none") {
 				list = nil
 			}
 			for _, stage := range list {

@@ -3,6 +3,7 @@ package settings
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 )
@@ -10,6 +11,10 @@ import (
 // prefix is reserved for this project's settings. So an unknown name with this prefix is taken to be misspelled.
 // Variables that Kubernetes has set are an exception: see ofService.
 const prefix = "COUNTER_"
+
+// tracePrefix begins OpenTelemetry's variables. A cluster may set them for all its programs, with values that
+// only others understand, so the standard demands a warning instead of an error.
+const tracePrefix = "OTEL_"
 
 // Load reads the settings from environ, which has the format of os.Environ. If a name
 // occurs more than once, its last value counts. Load reads nothing else.
@@ -59,6 +64,13 @@ func (l *loader) read(row setting) {
 		}
 		return
 	}
+	if name != "" && strings.HasPrefix(name, tracePrefix) {
+		if row.set(&l.settings, value) == nil {
+			return
+		}
+		l.warn(name, "is ignored: expected "+row.Accepts)
+		name = ""
+	}
 	if name == "" {
 		name, value = row.Name, row.Default
 		if row.derived != nil {
@@ -72,7 +84,11 @@ func (l *loader) read(row setting) {
 		if row.secret {
 			value = "(hidden)"
 		}
-		l.faults = append(l.faults, fmt.Errorf("%s is %q: expected %s", name, clip(value), row.Accepts))
+		fault := fmt.Errorf("%s is %q: expected %s", name, clip(value), row.Accepts)
+		if !errors.Is(err, errNotAccepted) {
+			fault = fmt.Errorf("%w; %w", fault, err)
+		}
+		l.faults = append(l.faults, fault)
 	}
 }
 
@@ -98,16 +114,23 @@ func (l *loader) note(name, text string) {
 	l.notes = append(l.notes, Note{Name: name, Text: text})
 }
 
+func (l *loader) warn(name, text string) {
+	l.notes = append(l.notes, Note{Name: name, Text: text, Warning: true})
+}
+
+// unknown reports the variables that look like settings, but are none.
 func (l *loader) unknown() {
-	var names []string
-	for name := range l.env {
-		if strings.HasPrefix(name, prefix) && !l.known[name] && !l.ofService(name) {
-			names = append(names, name)
+	for _, name := range slices.Sorted(maps.Keys(l.env)) {
+		switch upper := strings.ToUpper(name); {
+		case l.known[name]:
+		case strings.HasPrefix(name, prefix) && !l.ofService(name):
+			l.faults = append(l.faults, fmt.Errorf("%s: there is no such setting: %s", clip(name), l.nearest(name)))
+		case l.env[name] == "":
+		case l.known[upper] && l.env[upper] == "":
+			l.warn(name, "is ignored: write its name in capitals")
+		case strings.HasPrefix(name, tracePrefix) && l.settings.Traces.url() != "" && !l.ofService(name):
+			l.note(name, "has no use here and is ignored: traces are sent as OTLP over HTTP with protobuf")
 		}
-	}
-	slices.Sort(names)
-	for _, name := range names {
-		l.faults = append(l.faults, fmt.Errorf("%s: there is no such setting: %s", clip(name), l.nearest(name)))
 	}
 }
 

@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"context"
 	"io"
 	"log/slog"
 	"os"
@@ -42,6 +43,11 @@ func JSONLogger(w io.Writer, level slog.Leveler, names map[string]string) *slog.
 // Log logs each note. Programs call it once, right after the start.
 func Log(log *slog.Logger, notes []Note) {
 	for _, n := range notes {
-		log.Info("setting "+n.Text, "name", n.Name) //nolint:sloglint // a note is one of a few fixed texts
+		level := slog.LevelInfo
+		if n.Warning {
+			level = slog.LevelWarn
+		}
+		//nolint:sloglint // a note is one of a few fixed texts
+		log.Log(context.Background(), level, "setting "+n.Text, "name", n.Name)
 	}
 }

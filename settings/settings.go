@@ -100,4 +100,6 @@ type Partitions struct {
 type Note struct {
 	Name string // of the variable
 	Text string // such as "has no use here and is ignored"
+	// Warning is true if the variable is ignored although somebody probably relies on it.
+	Warning bool
 }

@@ -89,6 +89,8 @@ func another(row settings.Setting) string {
 		"COUNTER_GATEWAY_CACHE_MIB": "700", "COUNTER_KAFKA_TLS": "on", "COUNTER_KAFKA_SASL": "plain",
 		"OTEL_EXPORTER_OTLP_ENDPOINT": "http://localhost:4318", "OTEL_EXPORTER_OTLP_HEADERS": "api-key=abc",
 		"OTEL_TRACES_SAMPLER": "always_on", "OTEL_TRACES_SAMPLER_ARG": "0.5", "OTEL_SDK_DISABLED": "true",
+		"OTEL_EXPORTER_OTLP_TRACES_ENDPOINT": "http://localhost:4318/v1/traces", "OTEL_EXPORTER_OTLP_TRACES_HEADERS": "api-key=abc",
+		"OTEL_RESOURCE_ATTRIBUTES": "a.b=c", "OTEL_TRACES_EXPORTER": "none",
 	}
 	switch v, ok := special[row.Name]; {
 	case ok:
@@ -166,18 +168,21 @@ func TestFaults(t *testing.T) {
 		{"COUNTER_PAGE_API=:port/dev", "a URL such as"},
 		{"COUNTER_PAGE_API=ftp://example.com", "a URL such as"},
 		{"COUNTER_PAGE_API=https://example.com/dev/", "without a slash at the end"},
-		{"OTEL_EXPORTER_OTLP_ENDPOINT=localhost:4318", "a URL such as http://localhost:4318"},
-		{"OTEL_EXPORTER_OTLP_ENDPOINT=http://collector:4317", "not port 4317"},
-		{"OTEL_EXPORTER_OTLP_ENDPOINT=http://collector:4318/v1/traces", "without /v1/traces"},
-		{"OTEL_EXPORTER_OTLP_ENDPOINT=http://user:password@collector:4318", "a URL such as"},
-		{"OTEL_EXPORTER_OTLP_HEADERS=abc", "a list such as api-key=abc"},
-		{"OTEL_EXPORTER_OTLP_HEADERS=api-key=a%0Ab", `OTEL_EXPORTER_OTLP_HEADERS is "(hidden)"`},
-		{"OTEL_TRACES_SAMPLER=jaeger_remote", "always_on or always_off or traceidratio or"},
-		{"OTEL_TRACES_SAMPLER_ARG=5", "a share from 0 to 1"},
-		{"OTEL_TRACES_SAMPLER_ARG=NaN", "a share from 0 to 1"},
-		{"OTEL_SDK_DISABLED=yes", "false or true"},
-		{"MODE=production", "prod or dev"},
-		{"LOG_LEVEL=loud", "debug, info"},
+		{"MODE=staging", "prod or dev"},
+		{"COUNTER_KAFKA_TLS=maybe", "on or off"},
+		{"COUNTER_GRACE=5000", "could be seconds or milliseconds"},
+		{"COUNTER_PANE=1m30", "could be seconds or milliseconds"},
+		{"COUNTER_INGESTION_RETENTION=1M", "minutes or months"},
+		{"COUNTER_INGESTION_RETENTION=1 month", "a duration"},
+		{"COUNTER_INGESTION_RETENTION=99999999999999w", "a duration"},
+		{"COUNTER_GRACE=5,5s", "a duration"},
+		{"COUNTER_LIVE_BUDGET=5.000", "a number from"},
+		{"COUNTER_LIVE_BUDGET=5,00", "a number from"},
+		{"COUNTER_STANDBYS=1MB", "a number from"},
+		{"COUNTER_STORE_CACHE_MIB=1500KiB", "whole MiB"},
+		{"COUNTER_MEMORY_MIB=1,5GB", "whole MiB"},
+		{"COUNTER_MEMORY_MIB=2TB", "from 256 to 1048576"},
+		{"LOG_LEVEL=loud", "info, warn"},
 		{"KAFKA_BROKERS=http://localhost:9094", "localhost:9094"},
 		{"KAFKA_BROKERS=localhost:0", "KAFKA_BROKERS"},
 		{"KAFKA_BROKER_URL=,", "KAFKA_BROKER_URL"},
@@ -244,11 +249,12 @@ func TestNotes(t *testing.T) {
 	_, got, err := settings.Load([]string{
 		"KAFKA_BROKERS=a:1", "KAFKA_BROKER_URL=b:2",
 		"KAFKA_GROUP_ID_FOR_WORKER=g", "KAFKA_GROUP_ID_FOR_WORKDER=g",
-		"AGGREGATION_TABLE_NAME_5_MIN=five", "PATH=/bin", "UNRELATED=1",
+		"AGGREGATION_TABLE_NAME_5_MIN=five", "PATH=/bin", "UNRELATED=1", "counter_kafka_tls=on", "OTEL_PROPAGATORS=b3",
 	})
 	want := []settings.Note{
 		{Name: "KAFKA_BROKER_URL", Text: "is ignored: KAFKA_BROKERS is set too, and takes precedence"},
 		{Name: "AGGREGATION_TABLE_NAME_5_MIN", Text: "has no use here and is ignored: it named a table in the original counter"},
+		{Name: "counter_kafka_tls", Text: "is ignored: write its name in capitals", Warning: true},
 	}
 	if diff := cmp.Diff(want, got); err != nil || diff != "" {
 		t.Errorf("error %v, notes (-want +got):\n%s", err, diff)

@@ -83,16 +83,16 @@ func processRows() []setting {
 		row("COUNTER_STORE", "auto", processor, "where state is kept: with rocksdb, in the data directory; with memory, it is rebuilt from Kafka at each start; auto is rocksdb, or memory if the program was built without RocksDB",
 			oneOf(func(s *Settings, v string) { s.Store = v }, "auto", "rocksdb", "memory")),
 		row("COUNTER_MEMORY_MIB", "", processor, "the most memory that a processor may use; it is divided among buffers, caches and open windows. When one of these has used up its share, the processor waits or works in several passes",
-			integer(func(s *Settings) *int { return &s.MemoryMiB }, 256, 1<<20)).
+			mebibytes(func(s *Settings) *int { return &s.MemoryMiB }, 256, 1<<20)).
 			follows("the memory limit of its container, or 512 where there is none", later),
 		row("COUNTER_STORE_CACHE_MIB", "", processor, "the size of RocksDB's cache, which all stores of a processor share; it fills over hours and stays full",
-			integer(func(s *Settings) *int { return &s.StoreCacheMiB }, 1, 1<<16)).
+			mebibytes(func(s *Settings) *int { return &s.StoreCacheMiB }, 1, 1<<16)).
 			follows("an eighth of COUNTER_MEMORY_MIB", later),
 		row("COUNTER_STORE_WRITE_BUFFER_MIB", "", processor, "the size of RocksDB's write buffer, for the store of each repartition partition; while one buffer is written to disk, a second one fills",
-			integer(func(s *Settings) *int { return &s.StoreWriteBufferMiB }, 1, 1<<10)).
+			mebibytes(func(s *Settings) *int { return &s.StoreWriteBufferMiB }, 1, 1<<10)).
 			follows("an eighth of COUNTER_MEMORY_MIB, divided among all write buffers; at most 8 MiB per buffer", later),
 		row("COUNTER_DISK_RESERVE_MIB", "128", "processor, gateway", "the space that must stay free on the disk of COUNTER_DATA_DIR and on that of COUNTER_GATEWAY_DIR: if less is free, nothing is written to that disk. A processor then waits until there is space again, and a gateway keeps changes in memory",
-			integer(func(s *Settings) *int { return &s.DiskReserveMiB }, 1, 1<<20)),
+			mebibytes(func(s *Settings) *int { return &s.DiskReserveMiB }, 1, 1<<20)),
 	}
 }
 

@@ -3,7 +3,7 @@ package settings
 func kafkaRows() []setting {
 	return []setting{
 		row("COUNTER_KAFKA_TLS", "off", kafkaClients, "with on, connections to the brokers use TLS, and their certificates are checked",
-			oneOf(func(s *Settings, v string) { s.KafkaTLS = v == "on" }, "off", "on")),
+			boolean(func(s *Settings) *bool { return &s.KafkaTLS })),
 		row("COUNTER_KAFKA_TLS_CA", "", kafkaClients, "a PEM file of the certificate authorities that sign the brokers' certificates; without it, the authorities that the system trusts are used",
 			text(func(s *Settings) *string { return &s.KafkaTLSCA }, 4096)),
 		row("COUNTER_KAFKA_SASL", "none", kafkaClients, "how to authenticate to the brokers; plain sends the password itself, so use it with TLS only; aws-msk-iam authenticates with the AWS role of the function, container or machine, and needs TLS",

@@ -47,7 +47,7 @@ func timeRows() []setting {
 		row("COUNTER_DEDUPE_WINDOW", "10m", processor, "how long the idempotency key of a like is remembered: a like that is sent again within this time counts once. The value must not exceed COUNTER_INGESTION_RETENTION, since each processor reads the keys again from the ingestion topic when it starts",
 			duration(func(s *Settings) *time.Duration { return &s.DedupeWindow }, 100*time.Millisecond, 24*time.Hour)),
 		row("COUNTER_DEDUPE_MIB", "", processor, "the most memory for the idempotency keys of one ingestion partition, at 32 bytes per key; when this memory is full, that partition is not counted until the setting is raised, because forgetting a key could count a like twice",
-			integer(func(s *Settings) *int { return &s.DedupeMiB }, 1, 1<<16)).
+			mebibytes(func(s *Settings) *int { return &s.DedupeMiB }, 1, 1<<16)).
 			follows("an eighth of COUNTER_MEMORY_MIB for all partitions", later),
 		row("COUNTER_DEV_INTERVAL", "20s", processor, "the time between two likes that a processor generates with MODE=dev",
 			duration(func(s *Settings) *time.Duration { return &s.DevInterval }, 10*time.Millisecond, 24*time.Hour)),
@@ -74,7 +74,7 @@ func apiRows() []setting {
 			integer(func(s *Settings) *int { return &s.APIConnections }, 1, 1_000_000)),
 		row("COUNTER_API_CONNECTIONS_PER_ADDRESS", "2000", api, "how many connections may be open from one client address; further connections are closed at once; an IPv6 /64 network counts as one address; 0 sets no bound; an API behind a balancer or proxy may need the value 0, since all its clients then have the same address",
 			integer(func(s *Settings) *int { return &s.APIPerAddress }, 0, 1_000_000)),
-		row("COUNTER_VIDEOS_FILE", "", api, `the list of videos, a JSON file such as [{"unique_identifier":"…","title":"…"}]; without it, the list has three examples`,
+		row("COUNTER_VIDEOS_FILE", "", api, `the list of videos, a JSON file such as [{"unique_identifier":"…","title":"…"}] with up to 1,000,000 entries (see using.md); without it, the list has three examples`,
 			text(func(s *Settings) *string { return &s.VideosFile }, 4096)),
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 )
 
 // traceRows returns the settings for tracing. Their names and values follow the OpenTelemetry standard.
@@ -11,12 +12,19 @@ func traceRows() []setting {
 	return []setting{
 		row("OTEL_EXPORTER_OTLP_ENDPOINT", "", kafkaClients, "the OpenTelemetry collector that takes traces, by OTLP over HTTP; without it, no traces are recorded",
 			collector(func(s *Settings) *string { return &s.Traces.Endpoint })),
+		row("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "", kafkaClients, "the whole URL to which traces are sent; it takes precedence over OTEL_EXPORTER_OTLP_ENDPOINT",
+			collectorURL(func(s *Settings) *string { return &s.Traces.URL })),
 		row("OTEL_EXPORTER_OTLP_HEADERS", "", kafkaClients, "headers for the collector, such as an API key; they are never logged",
 			headers(func(s *Settings) *map[string]string { return &s.Traces.Headers })).
 			hidden(),
+		row("OTEL_EXPORTER_OTLP_TRACES_HEADERS", "", kafkaClients, "headers that replace those of OTEL_EXPORTER_OTLP_HEADERS",
+			headers(func(s *Settings) *map[string]string { return &s.Traces.Headers })).
+			hidden(),
+		row("OTEL_RESOURCE_ATTRIBUTES", "", kafkaClients, "attributes that describe the process in traces; they may replace host.name and service.instance.id, which is the host's name and the process id, or a Lambda's log stream",
+			resourceAttributes(func(s *Settings) *map[string]string { return &s.Traces.Resource })),
 		row("OTEL_SERVICE_NAME", "", kafkaClients, "the name of the program in traces",
 			text(func(s *Settings) *string { return &s.Traces.Service }, 255)).
-			follows("the name of the program's file, or of the function in AWS", later),
+			follows("service.name in OTEL_RESOURCE_ATTRIBUTES, or the name of the program's file, or of the function in AWS", later),
 		row("OTEL_TRACES_SAMPLER", "parentbased_traceidratio", kafkaClients, "which traces are recorded: all, none, or the share OTEL_TRACES_SAMPLER_ARG; with a parentbased sampler, a client that sends a traceparent header decides whether its own likes are traced. All programs must use the same sampler",
 			oneOf(func(s *Settings, v string) { s.Traces.Sampler = v },
 				"always_on", "always_off", "traceidratio", "parentbased_always_on", "parentbased_always_off",
@@ -24,21 +32,34 @@ func traceRows() []setting {
 		row("OTEL_TRACES_SAMPLER_ARG", "0.01", kafkaClients, "the share of likes whose traces are recorded",
 			share(func(s *Settings) *float64 { return &s.Traces.Share })),
 		row("OTEL_SDK_DISABLED", "false", kafkaClients, "with true, no traces are recorded",
-			oneOf(func(s *Settings, v string) { s.Traces.Disabled = v == "true" }, "false", "true")),
+			boolean(func(s *Settings) *bool { return &s.Traces.Disabled })),
+		row("OTEL_TRACES_EXPORTER", "otlp", kafkaClients, "with none, no traces are recorded",
+			oneOf(func(s *Settings, v string) { s.Traces.Disabled = s.Traces.Disabled || v == "none" }, "otlp", "none")),
 	}
 }
 
-// collector accepts the address of a collector that takes OTLP over HTTP.
-// It refuses port 4317, which is for gRPC: requests over HTTP would fail
-// there without a helpful error. An address with a password is
-// refused, since the address is logged.
+// collector accepts the address of a collector, to which the path for traces is yet to be added.
 func collector(field func(*Settings) *string) kind {
 	return kind{
 		accepts: "a URL such as http://localhost:4318, without /v1/traces; not port 4317, which is for gRPC",
 		set: func(s *Settings, v string) error {
+			if strings.HasSuffix(v, "/v1/traces") {
+				return errNotAccepted
+			}
+			return collectorURL(field).set(s, v)
+		},
+	}
+}
+
+// collectorURL accepts a URL that takes OTLP over HTTP. It refuses port 4317, which is for gRPC: requests over
+// HTTP would fail there without a helpful error. A URL with a password or a query is refused, since it is logged.
+func collectorURL(field func(*Settings) *string) kind {
+	return kind{
+		accepts: "a URL such as http://localhost:4318/v1/traces; not port 4317, which is for gRPC",
+		set: func(s *Settings, v string) error {
 			u, err := url.Parse(v)
 			if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || u.Port() == "4317" ||
-				u.User != nil || u.RawQuery != "" || u.Fragment != "" || strings.HasSuffix(u.Path, "/v1/traces") {
+				u.User != nil || u.RawQuery != "" || u.Fragment != "" {
 				return errNotAccepted
 			}
 			*field(s) = v
@@ -49,15 +70,26 @@ func collector(field func(*Settings) *string) kind {
 
 func headers(field func(*Settings) *map[string]string) kind {
 	name := header(func(*Settings) *string { return new(string) })
+	return pairs(field, "api-key=abc,x-tenant=likes", func(key string) bool { return name.set(nil, key) == nil })
+}
+
+func resourceAttributes(field func(*Settings) *map[string]string) kind {
+	return pairs(field, "service.namespace=shop,k8s.pod.name=api-1", func(key string) bool {
+		return key != "" && utf8.ValidString(key)
+	})
+}
+
+// pairs accepts a list of key=value whose keys are legal.
+func pairs(field func(*Settings) *map[string]string, example string, legal func(key string) bool) kind {
 	return kind{
-		accepts: "a list such as api-key=abc,x-tenant=likes; in a value, write a comma as %2C and a percent sign as %25",
+		accepts: "a list such as " + example + "; in a value, write a comma as %2C and a percent sign as %25",
 		set: func(s *Settings, v string) error {
 			all := make(map[string]string)
 			for _, pair := range split(v, ",") {
 				key, value, found := strings.Cut(pair, "=")
 				key = strings.TrimSpace(key)
 				decoded, err := url.PathUnescape(strings.TrimSpace(value))
-				if !found || err != nil || name.set(s, key) != nil || strings.ContainsAny(decoded, "\r\n\x00") {
+				if !found || err != nil || !legal(key) || strings.ContainsAny(decoded, "\r\n\x00") {
 					return errNotAccepted
 				}
 				all[key] = decoded

@@ -1,5 +1,7 @@
 package settings
 
+import "strings"
+
 // Value is a setting with the value that a process would use.
 type Value struct {
 	Name  string
@@ -19,6 +21,9 @@ func Values(environ []string) []Value {
 		from, value := l.lookup(row)
 		if row.set == nil {
 			continue
+		}
+		if strings.HasPrefix(from, tracePrefix) && row.set(new(Settings), value) != nil {
+			from = "" // Load ignores the value
 		}
 		if from == "" {
 			value = row.Default

@@ -22,7 +22,7 @@ func (e *temporaryError) Unwrap() error { return e.error }
 
 // send sends spans to the collector in one request.
 func (t *Tracer) send(ctx context.Context, spans []*Span) error {
-	body, err := encode(t.cfg.Service, spans)
+	body, err := encode(t.cfg.resource(), spans)
 	if err != nil {
 		return fmt.Errorf("encode spans: %w", err)
 	}
@@ -51,16 +51,27 @@ func (t *Tracer) send(ctx context.Context, spans []*Span) error {
 	return err
 }
 
+// resource returns the attributes that describe the process.
+func (c *Config) resource() []slog.Attr {
+	list := []slog.Attr{slog.String("service.name", c.Service)}
+	for key, value := range c.Resource {
+		if key != "service.name" {
+			list = append(list, slog.String(key, value))
+		}
+	}
+	return list
+}
+
 // encode returns spans as an ExportTraceServiceRequest. It marshals a TracesData instead,
 // because the two messages have the same encoding, and the package of TracesData does not import gRPC.
-func encode(service string, spans []*Span) ([]byte, error) {
+func encode(process []slog.Attr, spans []*Span) ([]byte, error) {
 	encoded := make([]*otlp.Span, len(spans))
 	for i, s := range spans {
 		encoded[i] = s.encode()
 	}
 	scope := &common.InstrumentationScope{Name: "distributed-counter"}
 	return proto.Marshal(&otlp.TracesData{ResourceSpans: []*otlp.ResourceSpans{{
-		Resource:   &resource.Resource{Attributes: attributes([]slog.Attr{slog.String("service.name", service)})},
+		Resource:   &resource.Resource{Attributes: attributes(process)},
 		ScopeSpans: []*otlp.ScopeSpans{{Scope: scope, Spans: encoded}},
 	}}})
 }

@@ -21,7 +21,9 @@ type Config struct {
 	Headers map[string]string
 	// Service is the name of this program in traces.
 	Service string
-	Sampler Sampler
+	// Resource holds further attributes of this process. Service takes precedence over its service.name.
+	Resource map[string]string
+	Sampler  Sampler
 	// Log receives a line when the collector refuses traces or does not answer, and another line
 	// when the collector accepts traces again.
 	Log     *slog.Logger

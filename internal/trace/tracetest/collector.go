@@ -29,10 +29,11 @@ type Span struct {
 type Collector struct {
 	URL string // for OTEL_EXPORTER_OTLP_ENDPOINT
 
-	mu     sync.Mutex // guards the rest
-	spans  []Span
-	answer int
-	header http.Header
+	mu       sync.Mutex // guards the rest
+	spans    []Span
+	answer   int
+	header   http.Header
+	resource map[string]string
 }
 
 // New starts a collector, which stops when the test ends.
@@ -65,6 +66,13 @@ func (c *Collector) Header() http.Header {
 	return c.header
 }
 
+// Resource returns the attributes of the process whose spans came last.
+func (c *Collector) Resource() map[string]string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.resource
+}
+
 // ServeHTTP takes the spans of one request.
 func (c *Collector) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	c.mu.Lock()
@@ -92,15 +100,13 @@ func (c *Collector) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 func (c *Collector) take(data *otlp.TracesData) {
 	for _, resource := range data.ResourceSpans {
-		service := ""
+		c.resource = make(map[string]string)
 		for _, a := range resource.Resource.Attributes {
-			if a.Key == "service.name" {
-				service = a.Value.GetStringValue()
-			}
+			c.resource[a.Key] = a.Value.GetStringValue()
 		}
 		for _, scope := range resource.ScopeSpans {
 			for _, s := range scope.Spans {
-				c.spans = append(c.spans, decode(service, s))
+				c.spans = append(c.spans, decode(c.resource["service.name"], s))
 			}
 		}
 	}
