@@ -14,6 +14,9 @@ import (
 // healthTimeout bounds how long a health check waits for the answer.
 const healthTimeout = 5 * time.Second
 
+// directClient ignores HTTP_PROXY, which is for the way out of a network.
+var directClient = &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
+
 // healthcheck asks a running program whether it is ready, and prints the answer. It takes
 // the program's address from COUNTER_ADMIN_ADDR in environ. It fails if the
 // program is not ready. A container's health check starts a second copy of the program with the
@@ -36,7 +39,7 @@ func healthcheck(ctx context.Context, environ []string, stdout io.Writer) error 
 	if err != nil {
 		return fmt.Errorf("healthcheck: %w", err)
 	}
-	resp, err := http.DefaultClient.Do(req)
+	resp, err := directClient.Do(req)
 	if err != nil {
 		return fmt.Errorf("healthcheck: is the program running? %w", err)
 	}

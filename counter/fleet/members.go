@@ -85,6 +85,10 @@ func isIP(host string, is func(net.IP) bool) bool {
 // healthTimeout bounds how long one process may take to answer.
 const healthTimeout = 2 * time.Second
 
+// directClient ignores HTTP_PROXY, which is for the way out of a network. A proxy would also hide
+// that a process refuses the connection.
+var directClient = &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
+
 // health requests the health of all processes, and sets their names.
 func (f *Fleet) health(ctx context.Context, s *sight) {
 	var asking sync.WaitGroup
@@ -128,7 +132,7 @@ func requestHealth(ctx context.Context, addr string) (Ready, []string) {
 	if err != nil {
 		return Unknown, nil
 	}
-	resp, err := http.DefaultClient.Do(req)
+	resp, err := directClient.Do(req)
 	if errors.Is(err, syscall.ECONNREFUSED) {
 		return Gone, nil
 	}
