@@ -24,6 +24,7 @@ type gatewayEvents struct {
 
 func newGatewayEvents(h http.Handler) *gatewayEvents {
 	plain := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		restore(r)
 		// Do not compress. A Lambda returns compressed bytes as base64, and a REST API that is not
 		// configured for binary types sends them to the client still encoded. An API
 		// Gateway can compress answers itself.
@@ -61,7 +62,8 @@ func (g *gatewayEvents) Invoke(ctx context.Context, payload []byte) ([]byte, err
 				// in the event of a function URL, the path is encoded
 				decoded: !strings.Contains(e.RequestContext.DomainName, ".lambda-url."),
 			}.sent()
-			e.RawQueryString, e.QueryStringParameters = "", nil // unused; a malformed query would fail the event
+			ctx = verbatim{query: e.RawQueryString, headers: e.Headers}.into(ctx)
+			e.RawQueryString, e.QueryStringParameters, e.Headers = "", nil, nil
 			return g.v2.ProxyWithContext(ctx, e)
 		})
 	case kind.HTTPMethod != "" && kind.RequestContext.ELB != nil:
@@ -77,7 +79,6 @@ func (g *gatewayEvents) Invoke(ctx context.Context, payload []byte) ([]byte, err
 				path: e.Path, route: e.Resource, params: e.PathParameters, stage: e.RequestContext.Stage,
 				decoded: kind.Version == "1.0" || simulated, // 1.0: an HTTP API with payload version 1
 			}.sent()
-			e.QueryStringParameters, e.MultiValueQueryStringParameters = nil, nil
 			return g.v1.ProxyWithContext(ctx, e)
 		})
 	}
@@ -99,7 +100,7 @@ func (g *gatewayEvents) answerBalancer(
 	if host := e.MultiValueHeaders["host"]; len(host) > 0 {
 		request.RequestContext.DomainName = host[0]
 	}
-	a, err := g.v1.ProxyWithContext(ctx, request)
+	a, err := g.v1.ProxyWithContext(verbatim{query: balancerQuery(e)}.into(ctx), request)
 	answer := events.ALBTargetGroupResponse{
 		StatusCode: a.StatusCode, StatusDescription: fmt.Sprintf("%d %s", a.StatusCode, http.StatusText(a.StatusCode)),
 		Body: a.Body, IsBase64Encoded: a.IsBase64Encoded,

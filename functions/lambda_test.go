@@ -81,6 +81,7 @@ func TestLambdaKeysAndCounts(t *testing.T) {
 			record string // the value and the headers of the expected record
 		}{
 			{"a key", withKeys(`"k1"`), 200, cat + " idempotency-key=k1"},
+			{"a key with a comma", withKeys(`"a,b"`), 200, cat + " idempotency-key=a,b"},
 			{"an unlike with a key", func(e map[string]any) {
 				withMethod("DELETE", "/videos/a/likes")(e)
 				withKeys("k2")(e)
