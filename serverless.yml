@@ -3,7 +3,7 @@
 # http://localhost:3000/dev.
 #
 #   make build-lambda ARCH=arm64
-#   npx serverless deploy --stage prod --param kafkaBrokers=HOST:PORT,…
+#   npx serverless deploy --stage prod --param runtime=provided.al2023 --param kafkaBrokers=HOST:PORT,…
 service: distributed-counter
 
 # --param NAME=VALUE changes one of these parameters.
@@ -26,7 +26,7 @@ params:
     # requests, and the API would answer them with status 500.
     requestsPerSecond: 4000
     burst: 100
-    origins: "*" # the websites whose pages may use the API from a browser
+    origins: "*" # the websites whose pages may use the API from a browser, separated by commas
 
     # host:port of some brokers, separated by commas. There is no default, since any default would be wrong. The plugin
     # serverless-offline uses the brokers in this machine's settings instead.
@@ -84,32 +84,37 @@ functions:
     description: Takes likes and puts each durably into Kafka; serves the list of videos.
     package:
       artifact: dist/videos.zip # make build-lambda ARCH=arm64
-    events:
+    events: # the function answers preflights (OPTIONS) itself, as the server does
       - http:
           path: videos/{video_id}/likes
           method: post
-          cors: &cors
-            origins: ["${param:origins}"]
-            # The same headers as in functions/api/cors.go.
-            headers: [accept, content-type, x-requested-with, traceparent, tracestate, baggage, sentry-trace, authorization, idempotency-key]
-            maxAge: 600
       - http:
           path: videos/{video_id}/likes
           method: delete
-          cors: *cors
+      - http:
+          path: videos/{video_id}/likes
+          method: options
       - http:
           path: likes
           method: post
-          cors: *cors
+      - http:
+          path: likes
+          method: options
       - http:
           path: videos/metadata
           method: get
-          cors: *cors
+      - http:
+          path: videos/metadata
+          method: head
+      - http:
+          path: videos/metadata
+          method: options
 
-resources: ${file(./deploy/lambda/resources.js)} # throttling, and resources that depend on the parameters
+resources: ${file(./deploy/lambda/resources.js)} # API Gateway's own errors, and what depends on the parameters
 
 plugins:
   - ./deploy/lambda/preflight.js # refuses to package a function that could not work
+  - ./deploy/lambda/throttle.js # throttles the stage after each deployment
   - ./functions/offline # runs the function, which serverless-offline cannot do; must be listed before serverless-offline
   - serverless-offline
 

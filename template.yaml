@@ -3,7 +3,8 @@
 #   make build-lambda                                 for this machine's architecture
 #   sam local start-api                               http://localhost:3001, without the stage in the path
 #   make build-lambda ARCH=arm64                      for AWS
-#   sam deploy --guided --stack-name likes            asks for each parameter; all but KafkaBrokers have defaults
+#   sam deploy --guided --stack-name likes --parameter-overrides LambdaRuntime=provided.al2023
+#                                                     asks for each parameter; all but KafkaBrokers have defaults
 #
 # "make build-lambda" generates dist/videos.yaml from this file. sam runs and deploys that file (see samconfig.toml).
 AWSTemplateFormatVersion: "2010-09-09"
@@ -81,7 +82,7 @@ Parameters:
   Origin:
     Type: String
     Default: "*"
-    Description: The origin whose pages may use the API from a browser; * allows all.
+    Description: The origins whose pages may use the API from a browser, separated by commas; * allows all.
   MemorySize:
     Type: Number
     Default: 256
@@ -198,27 +199,31 @@ Resources:
           Format: >-
             {"requestId":"$context.requestId","ip":"$context.identity.sourceIp","method":"$context.httpMethod",
             "path":"$context.path","status":"$context.status","milliseconds":"$context.responseLatency",
-            "error":"$context.error.messageString"}
+            "error":"$context.error.message"}
         - !Ref AWS::NoValue
-      Cors:
-        AllowOrigin: !Sub "'${Origin}'"
-        # AllowMethods is not set, so each path allows the methods that are defined for it.
-        # The headers must match the list in functions/api/cors.go.
-        AllowHeaders: "'accept,content-type,x-requested-with,traceparent,tracestate,baggage,sentry-trace,authorization,idempotency-key'"
-        MaxAge: "'600'"
-      # Pages must also be able to read the answers of API Gateway itself, such as 429. Without the header below, a page
-      # could not distinguish such an answer from a lost connection.
+      # No parameter may appear in the routes or in GatewayResponses: SAM deploys them to the stage only when their
+      # text changes, not when a parameter does.
+      #
+      # Pages must be able to read the errors of API Gateway itself, such as 429, to tell them from a lost connection.
+      # These errors hold nothing private, and API Gateway cannot match a list of origins, so every page may read them.
       GatewayResponses:
-        DEFAULT_4XX:
+        DEFAULT_4XX: &readable
           ResponseParameters:
-            Headers: {Access-Control-Allow-Origin: !Sub "'${Origin}'"}
-        DEFAULT_5XX:
-          ResponseParameters:
-            Headers: {Access-Control-Allow-Origin: !Sub "'${Origin}'"}
+            Headers:
+              Access-Control-Allow-Origin: method.request.header.Origin
+              Access-Control-Allow-Credentials: "'true'"
+              Access-Control-Expose-Headers: "'Retry-After'"
+              Vary: "'Origin'"
+        DEFAULT_5XX: *readable
         WAF_FILTERED:
           StatusCode: 429 # instead of 403: the client may try again later
           ResponseParameters:
-            Headers: {Access-Control-Allow-Origin: !Sub "'${Origin}'", Retry-After: "'60'"}
+            Headers:
+              Access-Control-Allow-Origin: method.request.header.Origin
+              Access-Control-Allow-Credentials: "'true'"
+              Access-Control-Expose-Headers: "'Retry-After'"
+              Vary: "'Origin'"
+              Retry-After: "'60'"
       MethodSettings:
         - ResourcePath: /*
           HttpMethod: "*"
@@ -282,19 +287,31 @@ Resources:
           COUNTER_API_STAGES: !Ref Stage
           COUNTER_API_ORIGINS: !Ref Origin
           OTEL_EXPORTER_OTLP_ENDPOINT: !Ref Collector
-      Events:
+      Events: # the function answers preflights (OPTIONS) itself, as the server does
         Like:
           Type: Api
           Properties: {RestApiId: !Ref Api, Path: "/videos/{video_id}/likes", Method: post}
         TakeBack:
           Type: Api
           Properties: {RestApiId: !Ref Api, Path: "/videos/{video_id}/likes", Method: delete}
+        LikePreflight:
+          Type: Api
+          Properties: {RestApiId: !Ref Api, Path: "/videos/{video_id}/likes", Method: options}
         Batch:
           Type: Api
           Properties: {RestApiId: !Ref Api, Path: /likes, Method: post}
+        BatchPreflight:
+          Type: Api
+          Properties: {RestApiId: !Ref Api, Path: /likes, Method: options}
         List:
           Type: Api
           Properties: {RestApiId: !Ref Api, Path: /videos/metadata, Method: get}
+        ListHead:
+          Type: Api
+          Properties: {RestApiId: !Ref Api, Path: /videos/metadata, Method: head}
+        ListPreflight:
+          Type: Api
+          Properties: {RestApiId: !Ref Api, Path: /videos/metadata, Method: options}
 
   # The role grants only the rights that the function needs.
   Role:

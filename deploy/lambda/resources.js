@@ -1,20 +1,23 @@
 'use strict';
 
 // serverless.yml uses this file to add two kinds of things to the CloudFormation template:
-//   - Things for which the framework has no setting: throttling of the API's stage, and headers of API Gateway's
-//     own errors.
+//   - Things for which the framework has no setting: headers of API Gateway's own errors, and the outputs from which
+//     throttle.js throttles the stage.
 //   - Things that exist only if a parameter is set: reserved concurrency, layers, a VPC, and the rights to read a
 //     secret or to write to Amazon MSK.
 // deploy/lambda/resources.test.js checks the result.
 
 const role = { Ref: 'IamRoleLambdaExecution' };
+const api = { Ref: 'ApiGatewayRestApi' };
 
 module.exports = async ({ resolveVariable }) => {
   const param = (name) => resolveVariable(`param:${name}`);
-  const rate = Number(await param('requestsPerSecond'));
-  const burst = Number(await param('burst'));
-  const concurrency = Number(await param('concurrency'));
-  const origin = await param('origins');
+  const whole = async (name) => {
+    const value = await param(name);
+    if (!/^\d+$/.test(value)) throw new Error(`${name} is "${value}": expected a whole number`);
+    return String(value);
+  };
+  const concurrency = Number(await whole('concurrency'));
   const layers = list(await param('kafkaTlsCaLayer'));
   const secret = await param('kafkaSecret');
   const subnets = list(await param('subnets'));
@@ -22,53 +25,74 @@ module.exports = async ({ resolveVariable }) => {
   // By default, Lambda logs three lines per request, and AWS charges more for these lines than for the request.
   // The log level WARN omits them.
   const properties = { LoggingConfig: { LogFormat: 'JSON', SystemLogLevel: 'WARN' } };
-  const Resources = { Refused: readable('DEFAULT_4XX', origin), Failed: readable('DEFAULT_5XX', origin) };
+  const errors = { Refused: readable('DEFAULT_4XX'), Failed: readable('DEFAULT_5XX') };
+  const policies = {};
   if (concurrency > 0) properties.ReservedConcurrentExecutions = concurrency; // 0 would block all requests
   if (secret) {
     layers.push(secretsExtension(await param('architecture')));
-    Resources.MayReadSecret = mayRead(secret, await param('kafkaSecretKey'));
+    policies.MayReadSecret = mayRead(secret, await param('kafkaSecretKey'));
   }
   if (layers.length > 0) properties.Layers = layers;
   if (subnets.length > 0) {
     properties.VpcConfig = { SubnetIds: subnets, SecurityGroupIds: list(await param('securityGroups')) };
-    Resources.MayEnterVpc = policy('enter-vpc', [
-      allow('*', 'ec2', 'CreateNetworkInterface', 'DescribeNetworkInterfaces', 'DescribeSubnets', 'DeleteNetworkInterface'),
-    ]);
+    policies.MayEnterVpc = mayEnterVpc();
   }
   if ((await param('kafkaSasl')) === 'aws-msk-iam') {
     const topic = await resolveVariable('self:provider.environment.VIDEO_EVENTS_INGESTION_TOPIC_NAME');
-    Resources.MayWriteLikes = mayWrite(await param('mskCluster'), `${await param('prefix')}${topic}`);
+    policies.MayWriteLikes = mayWrite(await param('mskCluster'), `${await param('prefix')}${topic}`);
   }
   return {
-    Resources,
+    Resources: { ...errors, ...policies },
+    Outputs: {
+      RestApiId: { Value: api },
+      RequestsPerSecond: { Value: await whole('requestsPerSecond') },
+      Burst: { Value: await whole('burst') },
+    },
     extensions: {
-      VideosLambdaFunction: { Properties: properties },
-      // The API's stage is described in the deployment resource. That resource's name ends in an id that Serverless
-      // chooses anew for each run.
-      [`ApiGatewayDeployment${await resolveVariable('sls:instanceId')}`]: {
-        Properties: { StageDescription: { MethodSettings: [throttle(rate, burst)] } },
-      },
+      // Lambda checks the role's rights in a VPC when it creates the function, and likes need the other rights at once.
+      VideosLambdaFunction: { Properties: properties, DependsOn: Object.keys(policies) },
+      // A deployment is a snapshot of the API, so it must wait for the errors' headers. Its name ends in an id that
+      // Serverless chooses anew for each run.
+      [`ApiGatewayDeployment${await resolveVariable('sls:instanceId')}`]: { DependsOn: Object.keys(errors) },
     },
   };
 };
 
-const throttle = (rate, burst) => ({
-  ResourcePath: '/*',
-  HttpMethod: '*',
-  ThrottlingRateLimit: rate,
-  ThrottlingBurstLimit: burst,
-});
-
-// The function "readable" returns a resource that adds a CORS header to one kind of API Gateway's own errors, such as
-// 4xx. Without the header, a web page could not distinguish these errors from a lost connection.
-const readable = (kind, origin) => ({
+// readable returns a resource that adds CORS headers to one kind of API Gateway's own errors, such as 4xx. Without
+// them, a page could not tell these errors from a lost connection. The errors hold nothing private, and API Gateway
+// cannot match a list of origins, so every page may read them.
+const readable = (kind) => ({
   Type: 'AWS::ApiGateway::GatewayResponse',
   Properties: {
-    RestApiId: { Ref: 'ApiGatewayRestApi' },
+    RestApiId: api,
     ResponseType: kind,
-    ResponseParameters: { 'gatewayresponse.header.Access-Control-Allow-Origin': `'${origin}'` },
+    ResponseParameters: {
+      'gatewayresponse.header.Access-Control-Allow-Origin': 'method.request.header.Origin',
+      'gatewayresponse.header.Access-Control-Allow-Credentials': "'true'",
+      'gatewayresponse.header.Access-Control-Expose-Headers': "'Retry-After'",
+      'gatewayresponse.header.Vary': "'Origin'",
+    },
   },
 });
+
+// mayEnterVpc returns a policy that lets Lambda manage the function's network interfaces. Only the Lambda service
+// needs these rights, so they are denied to the function's code.
+function mayEnterVpc() {
+  const interfaces = allow(
+    '*',
+    'ec2',
+    'CreateNetworkInterface',
+    'DescribeNetworkInterfaces',
+    'DescribeSubnets',
+    'DeleteNetworkInterface',
+    'AssignPrivateIpAddresses',
+    'UnassignPrivateIpAddresses',
+  );
+  return policy('enter-vpc', [
+    interfaces,
+    { ...interfaces, Effect: 'Deny', Condition: { Null: { 'lambda:SourceFunctionArn': 'false' } } },
+  ]);
+}
 
 // mayWrite returns a policy that lets the function connect to the cluster, describe the topic, and write to the topic
 // idempotently. If a cluster's ARN is …:cluster/NAME/ID, then the ARN of a topic in it is …:topic/NAME/ID/TOPIC.

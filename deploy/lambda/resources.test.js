@@ -36,7 +36,7 @@ before(() => {
   build(arm64);
 });
 
-// serverless runs "serverless package" with the parameters (NAME=VALUE each). It returns the template's resources.
+// serverless runs "serverless package" with the parameters (NAME=VALUE each). It returns the template.
 function serverless(...params) {
   const args = ['node_modules/.bin/serverless', 'package', '--stage', 'dev', '--package', 'packaged'];
   for (const param of params) args.push('--param', param);
@@ -44,10 +44,11 @@ function serverless(...params) {
   const env = { ...process.env, KAFKA_BROKERS: 'localhost:9094', KAFKA_BROKER_URL: 'kafka://localhost:9094' };
   execFileSync(process.execPath, args, { cwd: folder, env, stdio: ['ignore', 'pipe', 'pipe'], encoding: 'utf8' });
   const text = fs.readFileSync(path.join(folder, 'packaged', 'cloudformation-template-update-stack.json'), 'utf8');
-  return JSON.parse(text).Resources;
+  return JSON.parse(text);
 }
 
-const packaged = (...params) => serverless('kafkaBrokers=broker.example:9092', ...params);
+const template = (...params) => serverless('kafkaBrokers=broker.example:9092', ...params);
+const packaged = (...params) => template(...params).Resources;
 
 // refused asserts that packaging fails and prints the given message.
 const refused = (message, packaging) => assert.throws(packaging, ({ stdout, stderr }) => message.test(stdout + stderr));
@@ -55,7 +56,7 @@ const refused = (message, packaging) => assert.throws(packaging, ({ stdout, stde
 const ofType = (resources, type) => Object.values(resources).filter((each) => each.Type === type);
 
 test('without optional parameters', () => {
-  const resources = packaged();
+  const { Resources: resources, Outputs: outputs } = template();
   const { Properties: lambda } = resources.VideosLambdaFunction;
   // The plugin for serverless offline must not replace the handler in a deployment.
   assert.equal(lambda.Handler, 'bootstrap');
@@ -70,18 +71,12 @@ test('without optional parameters', () => {
   }
   assert.equal(lambda.Environment.Variables.KAFKA_BROKERS, 'broker.example:9092');
   assert.deepEqual(ofType(resources, 'AWS::IAM::RolePolicy'), []);
-  const [stage] = ofType(resources, 'AWS::ApiGateway::Deployment');
-  assert.equal(stage.Properties.StageName, 'dev');
-  assert.deepEqual(stage.Properties.StageDescription.MethodSettings, [
-    { ResourcePath: '/*', HttpMethod: '*', ThrottlingRateLimit: 4000, ThrottlingBurstLimit: 100 },
-  ]);
-  assert.deepEqual(ofType(resources, 'AWS::ApiGateway::Stage'), []); // a second stage would not be throttled
+  assert.deepEqual([outputs.RequestsPerSecond.Value, outputs.Burst.Value], ['4000', '100']);
 });
 
 test('in front of Amazon MSK', () => {
   const resources = packaged(
     'runtime=provided.al2023',
-    'burst=50',
     'kafkaTls=on',
     'kafkaTlsCaLayer=arn:aws:lambda:eu-central-1:123456789012:layer:ca:1',
     'kafkaSasl=aws-msk-iam',
@@ -94,15 +89,17 @@ test('in front of Amazon MSK', () => {
   assert.equal(lambda.Environment.Variables.COUNTER_KAFKA_SASL, 'aws-msk-iam');
   assert.deepEqual(lambda.Layers, ['arn:aws:lambda:eu-central-1:123456789012:layer:ca:1']);
   assert.deepEqual(lambda.VpcConfig, { SubnetIds: ['subnet-1', 'subnet-2'], SecurityGroupIds: ['sg-1'] });
-  assert.ok(resources.MayEnterVpc);
+  assert.deepEqual(resources.VideosLambdaFunction.DependsOn, ['VideosLogGroup', 'MayEnterVpc', 'MayWriteLikes']);
+  const [allowed, denied] = resources.MayEnterVpc.Properties.PolicyDocument.Statement;
+  const ofSam = fs.readFileSync(path.join(root, 'template.yaml'), 'utf8').match(/ec2:\w+/g);
+  assert.deepEqual([allowed.Effect, allowed.Action, denied.Effect, denied.Action], ['Allow', ofSam, 'Deny', ofSam]);
+  assert.deepEqual(denied.Condition, { Null: { 'lambda:SourceFunctionArn': 'false' } });
   const topic = 'arn:aws:kafka:eu-central-1:123456789012:topic/likes/abc-1/video_clicks_ingestion';
   const granted = resources.MayWriteLikes.Properties.PolicyDocument.Statement;
   assert.deepEqual(
     granted.find(({ Action }) => Action.includes('kafka-cluster:WriteData')).Resource,
     topic,
   );
-  const [stage] = ofType(resources, 'AWS::ApiGateway::Deployment');
-  assert.equal(stage.Properties.StageDescription.MethodSettings[0].ThrottlingBurstLimit, 50);
 });
 
 test('with a password', () => {
@@ -111,6 +108,7 @@ test('with a password', () => {
   const resources = packaged('kafkaTls=on', 'kafkaSasl=scram-sha-512', `kafkaSecret=${secret}`, `kafkaSecretKey=${key}`);
   const { Properties: lambda } = resources.VideosLambdaFunction;
   assert.equal(lambda.Environment.Variables.COUNTER_KAFKA_SECRET, secret);
+  assert.ok(resources.VideosLambdaFunction.DependsOn.includes('MayReadSecret'));
   assert.deepEqual(lambda.Layers, ['{{resolve:ssm:/aws/service/aws-parameters-and-secrets-lambda-extension/arm64/latest}}']);
   assert.deepEqual(
     resources.MayReadSecret.Properties.PolicyDocument.Statement.map(({ Action, Resource }) => [...Action, Resource]),
@@ -133,12 +131,43 @@ test('with a prefix', () => {
   refused(/prefix is "\*"/, () => packaged('prefix=*'));
 });
 
-test('web pages can read the error responses of API Gateway', () => {
-  const answers = ofType(packaged('origins=https://page.example'), 'AWS::ApiGateway::GatewayResponse');
-  assert.deepEqual(answers.map(({ Properties }) => [Properties.ResponseType, Properties.ResponseParameters]), [
-    ['DEFAULT_4XX', { 'gatewayresponse.header.Access-Control-Allow-Origin': "'https://page.example'" }],
-    ['DEFAULT_5XX', { 'gatewayresponse.header.Access-Control-Allow-Origin': "'https://page.example'" }],
-  ]);
+test('a second deployment, with other origins and limits', () => {
+  const origins = 'https://a.example,https://b.example';
+  const first = template('origins=https://page.example');
+  const second = template(`origins=${origins}`, 'requestsPerSecond=700', 'burst=30');
+  assert.equal(second.Resources.VideosLambdaFunction.Properties.Environment.Variables.COUNTER_API_ORIGINS, origins);
+  assert.deepEqual(
+    ['RestApiId', 'RequestsPerSecond', 'Burst'].map((name) => second.Outputs[name].Value),
+    [{ Ref: 'ApiGatewayRestApi' }, '700', '30'],
+  );
+  // Only the function knows the origins.
+  for (const kind of ['RestApi', 'Method', 'GatewayResponse']) {
+    assert.deepEqual(ofType(second.Resources, `AWS::ApiGateway::${kind}`), ofType(first.Resources, `AWS::ApiGateway::${kind}`));
+  }
+
+  // Once the stage exists, CloudFormation refuses a description of it, and a resource with its name.
+  const [deployment] = ofType(second.Resources, 'AWS::ApiGateway::Deployment');
+  assert.deepEqual(deployment.Properties, { RestApiId: { Ref: 'ApiGatewayRestApi' }, StageName: 'dev' });
+  assert.deepEqual(ofType(second.Resources, 'AWS::ApiGateway::Stage'), []);
+
+  // These are also the names of the framework's own preflights. A stack that has those updates them in place; under
+  // other names, they would be deleted only after the deployment had taken its snapshot.
+  for (const route of ['VideosVideoidVarLikes', 'Likes', 'VideosMetadata']) {
+    const name = `ApiGatewayMethod${route}Options`;
+    assert.equal(second.Resources[name].Properties.Integration.Type, 'AWS_PROXY', name);
+    assert.ok(deployment.DependsOn.includes(name), name);
+  }
+
+  for (const [name, kind] of [['Refused', 'DEFAULT_4XX'], ['Failed', 'DEFAULT_5XX']]) {
+    assert.ok(deployment.DependsOn.includes(name), name);
+    assert.equal(second.Resources[name].Properties.ResponseType, kind);
+    assert.deepEqual(second.Resources[name].Properties.ResponseParameters, {
+      'gatewayresponse.header.Access-Control-Allow-Origin': 'method.request.header.Origin',
+      'gatewayresponse.header.Access-Control-Allow-Credentials': "'true'",
+      'gatewayresponse.header.Access-Control-Expose-Headers': "'Retry-After'",
+      'gatewayresponse.header.Vary': "'Origin'",
+    });
+  }
 });
 
 test('no reserved concurrency', () => {
@@ -146,15 +175,7 @@ test('no reserved concurrency', () => {
   assert.ok(!('ReservedConcurrentExecutions' in lambda), JSON.stringify(lambda));
 });
 
-test('CORS allows exactly the HTTP methods that each path has', () => {
-  const methods = ofType(packaged(), 'AWS::ApiGateway::Method').map(({ Properties }) => Properties);
-  for (const { ResourceId: path, Integration } of methods.filter(({ HttpMethod }) => HttpMethod === 'OPTIONS')) {
-    const [{ ResponseParameters: headers }] = Integration.IntegrationResponses;
-    const allowed = headers['method.response.header.Access-Control-Allow-Methods'].slice(1, -1).split(',');
-    const exist = methods.filter(({ ResourceId }) => ResourceId.Ref === path.Ref).map(({ HttpMethod }) => HttpMethod);
-    assert.deepEqual(allowed.sort(), exist.sort());
-  }
-});
+test('a limit that is no number is refused', () => refused(/burst is "1k": expected a whole number/, () => packaged('burst=1k')));
 
 test('IAM without a cluster is refused', () => refused(/mskCluster is ""/, () => packaged('kafkaSasl=aws-msk-iam')));
 

@@ -127,19 +127,51 @@ class Template(unittest.TestCase):
         self.assertEqual(off.of_type("AWS::ApiGateway::Stage")[0]["MethodSettings"][0]["ThrottlingBurstLimit"], 8)
 
     def test_errors_of_the_gateway_are_readable_for_pages(self):
-        (api,) = Stack(Origin="https://page.example").of_type("AWS::ApiGateway::RestApi")
-        for kind in ("DEFAULT_4XX", "DEFAULT_5XX"):
+        (api,) = Stack().of_type("AWS::ApiGateway::RestApi")
+        cors = {
+            "Access-Control-Allow-Origin": "method.request.header.Origin",
+            "Access-Control-Allow-Credentials": "'true'",
+            "Access-Control-Expose-Headers": "'Retry-After'",
+            "Vary": "'Origin'",
+        }
+        for kind, headers in {"DEFAULT_4XX": cors, "DEFAULT_5XX": cors, "WAF_FILTERED": cors | {"Retry-After": "'60'"}}.items():
             self.assertEqual(
                 api["Body"]["x-amazon-apigateway-gateway-responses"][kind]["responseParameters"],
-                {"gatewayresponse.header.Access-Control-Allow-Origin": "'https://page.example'"},
+                {f"gatewayresponse.header.{name}": value for name, value in headers.items()},
             )
 
-    def test_pages_may_use_the_methods_that_exist(self):
-        (api,) = Stack().of_type("AWS::ApiGateway::RestApi")
+    def test_the_function_answers_preflights(self):
+        stack = Stack()
+        (api,) = stack.of_type("AWS::ApiGateway::RestApi")
+        permitted = " ".join(each["SourceArn"] for each in stack.of_type("AWS::Lambda::Permission")) + " "
+        self.assertEqual(len(api["Body"]["paths"]), 3)
         for path, methods in api["Body"]["paths"].items():
-            answer = methods["options"]["x-amazon-apigateway-integration"]["responses"]["default"]["responseParameters"]
-            allowed = answer["method.response.header.Access-Control-Allow-Methods"].strip("'").split(",")
-            self.assertEqual(sorted(allowed), sorted(method.upper() for method in methods), path)
+            self.assertEqual(methods["options"]["x-amazon-apigateway-integration"]["type"], "aws_proxy", path)
+            self.assertIn(f"/OPTIONS{path.replace('{video_id}', '*')} ", permitted)
+
+    def test_a_second_deployment_with_other_origins(self):
+        origins = "https://a.example,https://b.example"
+        first, second = Stack(Origin="https://page.example"), Stack(Origin=origins)
+        self.assertEqual(second.function()["Environment"]["Variables"]["COUNTER_API_ORIGINS"], origins)
+        # SAM does not deploy the API to its stage when only a parameter changes, so no parameter may shape the API.
+        self.assertEqual(first.of_type("AWS::ApiGateway::RestApi"), second.of_type("AWS::ApiGateway::RestApi"))
+        body = json.dumps(second.template["Resources"]["Api"]["Properties"]["Body"])
+        for name in [*second.parameters, *second.template["Conditions"]]:
+            self.assertNotRegex(body, rf'"Ref": "{name}"|\$\{{{name}\}}|"Fn::If": \["{name}"')
+
+    def test_runtimes(self):
+        self.assertEqual(Stack().function()["Runtime"], "provided.al2")
+        stack = Stack(LambdaRuntime="provided.al2023")
+        self.assertEqual(stack.function()["Runtime"], "provided.al2023")
+        self.assertIn("provided.al2023", stack.template["Parameters"]["LambdaRuntime"]["AllowedValues"])
+
+    def test_documented_deployments_choose_a_supported_runtime(self):
+        text = "".join((ROOT / name).read_text() for name in ("docs/aws.md", "template.yaml", "serverless.yml"))
+        for tool, choice in {"sam": "LambdaRuntime=provided.al2023", "npx serverless": "--param runtime=provided.al2023"}.items():
+            commands = re.findall(rf"^#? +{tool} deploy [^…].*", text, re.MULTILINE)
+            self.assertTrue(commands, tool)
+            for command in commands:
+                self.assertIn(choice, command)
 
     def test_brokers_have_no_default(self):
         template = yaml_parse((ROOT / "template.yaml").read_text())
@@ -194,6 +226,8 @@ class Template(unittest.TestCase):
         self.assertEqual(Stack().function()["TracingConfig"], {"Mode": "PassThrough"})
         (stage,) = Stack(AccessLog="on", Tracing="on").of_type("AWS::ApiGateway::Stage")
         self.assertEqual(json.loads(stage["AccessLogSetting"]["Format"])["status"], "$context.status")
+        # API Gateway puts quotes around messageString, so the line would not be JSON.
+        self.assertEqual(json.loads(stage["AccessLogSetting"]["Format"])["error"], "$context.error.message")
         self.assertTrue(stage["TracingEnabled"])
         self.assertEqual(Stack(Tracing="on").function()["TracingConfig"], {"Mode": "Active"})
 

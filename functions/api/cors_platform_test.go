@@ -11,8 +11,8 @@ import (
 	"distributed-counter/functions/api"
 )
 
-// API Gateway answers preflights in place of the Lambda. So template.yaml and serverless.yml must
-// each have the same routes, methods and allowed request headers as the API.
+// API Gateway passes on only the requests that have a route. So template.yaml and serverless.yml must each have
+// all routes and methods of the API, including OPTIONS for preflights.
 func TestTemplatesMatchTheAPI(t *testing.T) {
 	a := newAPI(t, api.Config{Brokers: []string{"127.0.0.1:1"}, Origins: []string{"*"}})
 	w := serve(a, request("OPTIONS", "/videos/x/likes", "", "Origin", "https://page.example", "Access-Control-Request-Method", "POST"))
@@ -38,33 +38,10 @@ func TestTemplatesMatchTheAPI(t *testing.T) {
 		for _, path := range []string{"videos/{video_id}/likes", "likes", "videos/metadata"} {
 			target := "/" + strings.ReplaceAll(path, "{video_id}", "x")
 			w := serve(a, request("OPTIONS", target, "", "Origin", "https://page.example", "Access-Control-Request-Method", "POST"))
-			for method := range strings.SplitSeq(w.Header().Get("Access-Control-Allow-Methods"), ", ") {
-				if method != "HEAD" && method != "OPTIONS" { // the templates need no routes for these methods
-					want[path] = append(want[path], method)
-				}
-			}
+			want[path] = strings.Split(w.Header().Get("Access-Control-Allow-Methods"), ", ")
 		}
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("%s: methods by path (-API +template):\n%s", file, diff)
-		}
-	}
-	for file, list := range map[string]*regexp.Regexp{
-		"template.yaml":  regexp.MustCompile(`AllowHeaders: "'(.*)'"`),
-		"serverless.yml": regexp.MustCompile(`headers: \[(.*)\]`),
-	} {
-		text, err := os.ReadFile("../../" + file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		found := list.FindAllSubmatch(text, -1)
-		if len(found) == 0 {
-			t.Errorf("%s: no list of headers matches %s", file, list)
-		}
-		for _, m := range found {
-			got := strings.Split(strings.ReplaceAll(string(m[1]), " ", ""), ",")
-			if diff := cmp.Diff(want, got); diff != "" {
-				t.Errorf("%s: allowed headers (-API +template):\n%s", file, diff)
-			}
 		}
 	}
 }
