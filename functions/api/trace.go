@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"net/http"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -17,6 +18,14 @@ var (
 	stateHeader  = http.CanonicalHeaderKey(trace.StateHeader)
 )
 
+// traceParent returns the traceparent header of a request, or "" unless there is just one and it is well-formed.
+func traceParent(h http.Header) string {
+	if values := h[parentHeader]; len(values) == 1 && trace.Valid(values[0]) {
+		return values[0]
+	}
+	return ""
+}
+
 // spanKey is the key of a request's span in its context.
 type spanKey struct{}
 
@@ -26,7 +35,7 @@ func (a *API) traceRequest(r *http.Request, res resource) (*http.Request, *trace
 	if a.tracer == nil || res.route == "" || r.Method == http.MethodOptions {
 		return r, nil
 	}
-	parent, recorded := a.tracer.Begin(r.Header.Get(parentHeader))
+	parent, recorded := a.tracer.Begin(traceParent(r.Header))
 	if !recorded {
 		return r, nil
 	}
@@ -40,7 +49,10 @@ func (a *API) traceRequest(r *http.Request, res resource) (*http.Request, *trace
 // for storing the likes.
 // Without a tracer, the record gets the client's trace context unchanged, and the span is nil.
 func (a *API) traceLike(r *http.Request, record *kgo.Record) (span *trace.Span) {
-	context := r.Header.Get(parentHeader)
+	context, state := traceParent(r.Header), ""
+	if context != "" { // a state belongs to its parent
+		state = strings.Join(r.Header[stateHeader], ",")
+	}
 	if a.tracer != nil {
 		request, _ := r.Context().Value(spanKey{}).(*trace.Span)
 		if request == nil {
@@ -58,6 +70,6 @@ func (a *API) traceLike(r *http.Request, record *kgo.Record) (span *trace.Span) 
 		}
 	}
 	add(trace.Header, context)
-	add(trace.StateHeader, r.Header.Get(stateHeader))
+	add(trace.StateHeader, state)
 	return span
 }

@@ -86,3 +86,24 @@ func traceOf(r *kgo.Record) (contexts []string) {
 	}
 	return contexts
 }
+
+// Without a tracer, a record gets a well-formed trace context with all of its state, and nothing of any other.
+func TestTraceContextIsPassedOn(t *testing.T) {
+	const parent = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"
+	for _, tc := range []struct {
+		parents []string
+		want    string
+	}{
+		{[]string{parent}, `"cat" traceparent=` + parent + " tracestate=a=1,b=2"},
+		{[]string{"00-nonsense"}, `"cat"`},
+		{[]string{parent, parent}, `"cat"`},
+		{nil, `"cat"`},
+	} {
+		kafka, r := broker(t), request("POST", "/videos/cat/likes", "")
+		r.Header["Traceparent"], r.Header["Tracestate"] = tc.parents, []string{"a=1", "b=2"}
+		serve(newAPI(t, api.Config{Brokers: kafka.ListenAddrs(), Deadline: patient}), r)
+		if got := line(records(t, kafka)[0]); got != tc.want {
+			t.Errorf("%q: %s, want %s", tc.parents, got, tc.want)
+		}
+	}
+}
