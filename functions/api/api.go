@@ -12,7 +12,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/internal/content"
 	"distributed-counter/internal/trace"
 	"distributed-counter/likes"
 )
@@ -44,6 +43,8 @@ type Config struct {
 	Stages []string
 	// Videos is the list of videos; the default is [DefaultVideos].
 	Videos []Video
+	// Catalog, if not nil, is served in place of Videos. It holds a long list in less memory.
+	Catalog *Catalog
 	// Log receives a line when likes begin to fail, another when the API begins to refuse
 	// likes without trying Kafka, and a third when likes are accepted again. Log also receives errors of
 	// the Kafka client and of the HTTP server. If nil, nothing is logged.
@@ -54,7 +55,7 @@ type Config struct {
 	// outcome is known.
 	Answered func(Outcome)
 	// Tracer records traces of likes. If it is nil, no traces are recorded, and the trace context of a request
-	// is copied unchanged into the like's record.
+	// is copied unchanged into the like's record, if it is well-formed.
 	Tracer *trace.Tracer
 	// Kafka holds further options for the Kafka client: a dialer, TLS, SASL, hooks.
 	Kafka []kgo.Opt
@@ -69,9 +70,9 @@ type Config struct {
 type API struct {
 	stages   map[string]bool
 	cors     cors
-	videos   *content.Content // the answer to GET /videos/metadata
-	inFlight places           // limits the number of likes that are waiting for Kafka
-	bodies   places           // limits the number of bytes that the bodies of batches occupy in memory
+	videos   *videoList
+	inFlight places // limits the number of likes that are waiting for Kafka
+	bodies   places // limits the number of bytes that the bodies of batches occupy in memory
 	producer *producer
 	metrics  *metrics
 	answered func(Outcome)
@@ -111,7 +112,7 @@ func New(cfg Config) (*API, error) {
 	if cfg.InFlight < 1 {
 		return nil, fmt.Errorf("the limit on likes in flight is %d: expected at least 1", cfg.InFlight)
 	}
-	videos, err := encodeVideos(cfg.Videos)
+	videos, err := newVideoList(cfg)
 	if err != nil {
 		return nil, err
 	}
@@ -129,7 +130,7 @@ func New(cfg Config) (*API, error) {
 	}
 	return &API{
 		stages: stages, cors: newCORS(cfg.Origins),
-		videos:   content.New(jsonType, "no-cache", videos), // browsers cache the list, but revalidate it
+		videos:   videos,
 		inFlight: places{most: cfg.InFlight}, bodies: places{most: maxBodies}, producer: p, metrics: m,
 		answered: cfg.Answered, tracer: cfg.Tracer,
 	}, nil
@@ -153,7 +154,7 @@ type resource struct {
 func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	begin := time.Now()
 	answer := &recorder{ResponseWriter: w, code: http.StatusOK}
-	res := a.resource(r.URL)
+	res := a.resource(r.Method, r.URL)
 	a.cors.allow(w.Header(), r)
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	r, span := a.traceRequest(r, res)
@@ -194,21 +195,33 @@ func allows(methods, method string) bool {
 // resource returns the resource that a URL's path names. The path is split before it is decoded, so
 // that an id may contain an encoded slash. Unlike [http.ServeMux], the API does not redirect a path
 // such as /a//b to its clean form, because a client may follow a redirect with a GET instead of a POST.
-func (a *API) resource(u *url.URL) resource {
+func (a *API) resource(method string, u *url.URL) resource {
 	segments := strings.Split(strings.TrimPrefix(u.EscapedPath(), "/"), "/")
 	if a.stages[segments[0]] {
 		segments = segments[1:]
 	}
 	switch {
 	case len(segments) == 2 && segments[0] == "videos" && segments[1] == "metadata":
-		return resource{name: "metadata", methods: "GET, HEAD, OPTIONS", serve: a.serveVideos}
+		return resource{name: "metadata", methods: readMethods, serve: a.videos.serve}
 	case len(segments) == 3 && segments[0] == "videos" && segments[2] == "likes":
 		return resource{name: "likes", route: "/videos/{id}/likes", methods: "POST, DELETE, OPTIONS", hint: countsHint,
 			serve: func(w http.ResponseWriter, r *http.Request) error { return a.serveLike(w, r, segments[1]) }}
 	case len(segments) == 1 && segments[0] == "likes":
 		return resource{name: "batch", route: "/likes", methods: "POST, OPTIONS", serve: a.serveBatch}
+	case len(segments) == 1 && (segments[0] == "healthz" || segments[0] == "" && allows(readMethods, method)):
+		return resource{name: "health", methods: readMethods, serve: serveHealth} // a POST to / has the wrong path
 	}
 	return resource{name: "none"}
+}
+
+const readMethods = "GET, HEAD, OPTIONS"
+
+// serveHealth answers the probes of load balancers. It does not ask Kafka: an outage hits all servers alike,
+// and their 503 tells a client more than a load balancer's.
+func serveHealth(w http.ResponseWriter, r *http.Request) error {
+	w.Header().Set("Cache-Control", "no-store")
+	writeBody(w, r, http.StatusOK, "text/plain; charset=utf-8", []byte("ok\n"))
+	return nil
 }
 
 // countsHint helps clients that request the counts of a video from the API instead

@@ -12,7 +12,7 @@ import (
 // Size limits of a batch, which is a request with several likes.
 const (
 	maxBatch     = 500       // likes
-	maxBatchBody = 256 << 10 // bytes; over twice the size of maxBatch likes with the longest ids and keys
+	maxBatchBody = 256 << 10 // bytes; enough for maxBatch likes with the longest ids and keys
 	maxBodies    = 64 << 20  // bytes of all batches that one process holds at a time
 	firstRead    = 1 << 10   // initial size in bytes of a batch's buffer, which doubles whenever it is full
 )

@@ -4,8 +4,10 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"testing"
 
+	"distributed-counter/internal/text"
 	"distributed-counter/likes"
 )
 
@@ -15,6 +17,7 @@ func FuzzParseBatch(f *testing.F) {
 	for _, seed := range []string{
 		`{"likes":[{"video":"cat","key":"k1","count":3},{"video":"\u732b\ud83d\udc31"}]}`,
 		`{"likes":[{"video":"a\"b\\","key":"]}"},{"video":"a","count":-1}]}`,
+		"\ufeff" + `{"likes":[{"video":42,"count":3.0}]}`,
 		`{"likes":[{"video":"\ud83d"}]}`, `{"likes":[[{}],null,1e3]}`, `{"a":{"b":["}"]},"likes":[]}`, ` { } `, `1`, ``,
 	} {
 		f.Add([]byte(seed))
@@ -28,12 +31,13 @@ func FuzzParseBatch(f *testing.F) {
 			return
 		}
 		type item struct {
-			Video string
+			Video any
 			Key   *string
-			Count *int64
+			Count *float64
 		}
 		var want struct{ Likes []item }
-		strict := json.NewDecoder(bytes.NewReader(body))
+		strict := json.NewDecoder(text.NewReader(bytes.NewReader(body)))
+		strict.UseNumber()
 		strict.DisallowUnknownFields()
 		if err := strict.Decode(&want); err != nil || len(want.Likes) != len(got) || len(got) > maxBatch {
 			t.Fatalf("%q: parseBatch accepted %d items; encoding/json decoded %d items, with error %v",
@@ -41,8 +45,8 @@ func FuzzParseBatch(f *testing.F) {
 		}
 		for i, w := range want.Likes {
 			g := got[i]
-			if string(g.video) != w.Video || (g.key == nil) != (w.Key == nil) || w.Key != nil && string(g.key) != *w.Key ||
-				w.Count == nil && g.count != 1 || w.Count != nil && g.count != *w.Count {
+			if string(g.video) != fmt.Sprint(w.Video) || (g.key == nil) != (w.Key == nil) || w.Key != nil && len(*w.Key) <= likes.MaxKey && string(g.key) != *w.Key ||
+				w.Count == nil && g.count != 1 || w.Count != nil && float64(g.count) != *w.Count {
 				t.Errorf("%q: item %d is %q, %q, %d; want %+v", body, i, g.video, g.key, g.count, w)
 			}
 			if likes.CheckAddressableID(g.video) != nil || g.key != nil && likes.CheckKey(g.key) != nil ||

@@ -1,12 +1,17 @@
 package api
 
 import (
+	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
+	"slices"
 	"unicode/utf8"
 
+	"distributed-counter/internal/text"
 	"distributed-counter/likes"
 )
 
@@ -34,10 +39,10 @@ const batchForm = `: send {"likes":[{"video":"cat","key":"k1","count":1},…]} w
 func parseBatch(body []byte) ([]batchItem, error) {
 	items := make([]batchItem, 0, 16)
 	var faults []itemError
-	err := validJSON(body)
+	body, err := decodeJSON(body)
 	if err == nil {
-		err = members(body, func(name string, value []byte) error {
-			if name != "likes" {
+		err = members(body, func(name, value []byte) error {
+			if string(name) != "likes" {
 				return fmt.Errorf("the body has the unknown member %.40q", name)
 			}
 			return elements(value, func(i int, value []byte) error {
@@ -46,12 +51,15 @@ func parseBatch(body []byte) ([]batchItem, error) {
 				}
 				item, err := parseItem(value)
 				if err != nil {
-					faults = append(faults, itemError{i, err.Error()})
+					faults = append(faults, itemError{i, lineOf(body, value) + err.Error()})
 				}
 				items = append(items, item)
 				return nil
 			})
 		})
+	}
+	if len(faults) == 0 {
+		faults = reusedKeys(items)
 	}
 	switch {
 	case err != nil:
@@ -66,28 +74,73 @@ func parseBatch(body []byte) ([]batchItem, error) {
 	return items, nil
 }
 
-func validJSON(text []byte) error {
-	switch {
-	case !utf8.Valid(text):
-		return errors.New("the body is not UTF-8")
-	case !json.Valid(text):
-		return errors.New("the body is not JSON")
+// decodeJSON returns a body as valid JSON in UTF-8. It copies only a body with a byte order mark or a fault.
+func decodeJSON(body []byte) ([]byte, error) {
+	if utf8.Valid(body) && json.Valid(body) {
+		return body, nil
 	}
-	return nil
+	body, err := io.ReadAll(text.NewReader(bytes.NewReader(body)))
+	if err != nil {
+		return nil, fmt.Errorf("the body is not UTF-8: %w", err)
+	}
+	if err := syntaxError(body, 1); err != nil {
+		return nil, fmt.Errorf("the body is not JSON: %w", err)
+	}
+	return body, nil
+}
+
+// lineOf returns a prefix such as "line 3: " for a slice of the body, or "" in the first line.
+func lineOf(body, part []byte) string {
+	if before := bytes.Count(body[:cap(body)-cap(part)], []byte("\n")); before > 0 {
+		return fmt.Sprintf("line %d: ", before+1)
+	}
+	return ""
+}
+
+// reusedKeys returns a fault for each item that has the video and the key of an earlier one, but another count.
+// The processors would drop it as a repetition.
+func reusedKeys(items []batchItem) (faults []itemError) {
+	if !slices.ContainsFunc(items, func(item batchItem) bool { return item.count != items[0].count }) {
+		return nil
+	}
+	keyed := make([]int, 0, len(items))
+	for i := range items {
+		if items[i].key != nil {
+			keyed = append(keyed, i)
+		}
+	}
+	compare := func(a, b int) int {
+		if c := bytes.Compare(items[a].key, items[b].key); c != 0 {
+			return c
+		}
+		return bytes.Compare(items[a].video, items[b].video)
+	}
+	slices.SortFunc(keyed, func(a, b int) int { return cmp.Or(compare(a, b), a-b) })
+	first := -1
+	for _, i := range keyed {
+		if first < 0 || compare(first, i) != 0 {
+			first = i
+		} else if items[i].count != items[first].count {
+			faults = append(faults, itemError{i, fmt.Sprintf("the like at index %d has the same video and key but another "+
+				"count, and only one of them would be counted: give each a key of its own", first)})
+		}
+	}
+	slices.SortFunc(faults, func(a, b itemError) int { return a.Index - b.Index })
+	return faults
 }
 
 func parseItem(value []byte) (batchItem, error) {
 	item := batchItem{count: 1}
-	err := members(value, func(name string, value []byte) (err error) {
-		switch name {
+	err := members(value, func(name, value []byte) (err error) {
+		switch string(name) {
 		case "video":
-			item.video, err = parseString(value)
+			item.video, err = parseStringOrInteger(value)
 		case "key":
 			if item.key, err = parseString(value); err == nil {
-				err = likes.CheckKey(item.key)
+				item.key, err = storedKey(item.key)
 			}
 		case "count":
-			item.count, err = likes.ParseCount(value)
+			item.count, err = likes.ParseCount(trimZeroFraction(value))
 		default:
 			err = errors.New("a like in a batch has no such member; its members are 'video', 'key' and 'count'")
 		}

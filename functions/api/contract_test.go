@@ -3,7 +3,6 @@ package api_test
 import (
 	"encoding/json"
 	"net/http"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -16,7 +15,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/functions/api"
-	"distributed-counter/likes"
 )
 
 func TestTheListHasTheSameIDsOnEachCall(t *testing.T) {
@@ -102,13 +100,7 @@ func TestStartsWithoutKafkaAndServesTheList(t *testing.T) {
 
 // The list of videos can come from a JSON file, which is checked at the start.
 func TestListFromAFile(t *testing.T) {
-	write := func(text string) string {
-		path := filepath.Join(t.TempDir(), "videos.json")
-		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		return path
-	}
+	write := func(text string) string { return listFile(t, text) }
 	videos, err := api.ReadVideos(write(`[{"unique_identifier":"a/b","title":"Cats & <dogs>","more":1}]`))
 	if diff := cmp.Diff([]api.Video{{ID: "a/b", Title: "Cats & <dogs>"}}, videos); err != nil || diff != "" {
 		t.Fatalf("ReadVideos: error %v (-want +got):\n%s", err, diff)
@@ -121,27 +113,18 @@ func TestListFromAFile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	many := make([]api.Video, 10_001)
-	for i := range many {
-		many[i] = api.Video{ID: likes.VideoID(strings.Repeat("a", i%128+1)), Title: "A"}
-	}
-	tooMany, err := json.Marshal(many)
-	if err != nil {
-		t.Fatal(err)
-	}
 	for _, tc := range []struct{ name, text, want string }{
 		{"not JSON", `videos`, `expected [{"unique_identifier"`},
 		{"not a list", `{"unique_identifier":"a","title":"A"}`, `expected [{"unique_identifier"`},
 		{"an empty list", `[]`, "0 videos"},
-		{"too many videos", string(tooMany), "10001 videos"},
-		{"too large a file", string(long), "longer than 4194304 bytes"},
-		{"no id", `[{"title":"A"}]`, "video 1: empty video id"},
-		{"a control character", `[{"unique_identifier":"a\n","title":"A"}]`, "video 1: control character"},
-		{"a dot", `[{"unique_identifier":"a","title":"A"},{"unique_identifier":".","title":"B"}]`, `video 2: video id "." or ".."`},
-		{"two dots", `[{"unique_identifier":"..","title":"A"}]`, `video 1: video id "." or ".."`},
-		{"no title", `[{"unique_identifier":"a"}]`, "title of video 1"},
+		{"too large an entry", string(long), "longer than 4194304 bytes"},
+		{"no id", `[{"title":"A"}]`, `video 1 (line 1): "unique_identifier" (or "id") is missing`},
+		{"a control character", `[{"unique_identifier":"a\n","title":"A"}]`, "video 1 (line 1): control character"},
+		{"a dot", `[{"unique_identifier":"a","title":"A"},{"unique_identifier":".","title":"B"}]`, `video 2 (line 1): video id "." or ".."`},
+		{"two dots", `[{"unique_identifier":"..","title":"A"}]`, `video 1 (line 1): video id "." or ".."`},
+		{"no title", `[{"unique_identifier":"a"}]`, `video 1 (line 1): "title" is missing`},
 		{"repeated id", `[{"unique_identifier":"a","title":"A"},{"unique_identifier":"a","title":"B"}]`,
-			"video 2 has the id of video 1"},
+			"video 2 (line 1) has the id of video 1"},
 	} {
 		if _, err := api.ReadVideos(write(tc.text)); err == nil || !strings.Contains(err.Error(), tc.want) {
 			t.Errorf("%s: %v, want an error with %q", tc.name, err, tc.want)

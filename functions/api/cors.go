@@ -55,7 +55,7 @@ func (c cors) allow(h http.Header, r *http.Request) {
 	default:
 		return
 	}
-	h.Set("Access-Control-Expose-Headers", "ETag, Retry-After")
+	h.Set("Access-Control-Expose-Headers", "ETag, Retry-After, Link, X-Total-Count")
 }
 
 // sameHost reports whether a page's origin is on the host to which the page sent the

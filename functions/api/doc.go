@@ -5,20 +5,22 @@
 //	DELETE [/{stage}]/videos/{id}/likes  takes a like back; answers as POST does
 //	POST   [/{stage}]/likes              200 {"stored":2}: up to 500 likes at once, as {"likes":[
 //	                                     {"video":"…","key":"…","count":3},{"video":"…"}]}
-//	GET    [/{stage}]/videos/metadata    200 [{"unique_identifier":"…","title":"…"}]
+//	GET    [/{stage}]/videos/metadata    200 [{"unique_identifier":"…","title":"…"}]: up to 10,000 videos,
+//	                                     chosen by the parameters offset, limit, q and ids
+//	GET    /healthz, /                   200, even without Kafka
 //	OPTIONS                              204, also as a CORS preflight
 //
 // An error is returned in the format of RFC 9457 (problem details). Its text states what to do:
 //
 //	400  the id is empty, longer than 128 bytes, not UTF-8, has control characters, or is "." or "..";
 //	     a malformed path or Idempotency-Key; a bad batch ("errors" has the index and the fault of
-//	     each bad like); a body that ended early
+//	     each bad like); a body that ended early; a bad parameter of the list
 //	404  no such resource
 //	405  the resource does not take this method; the header Allow lists the methods that it takes
 //	413  the body has more than 64 KiB (for a single like, whose body is ignored) or 256 KiB (for a batch);
 //	     or a batch has more likes than COUNTER_API_IN_FLIGHT
 //	429  the request would raise the number of likes that are waiting for Kafka above COUNTER_API_IN_FLIGHT;
-//	     or too many batches come at once
+//	     or too many batches or searches come at once
 //	503  Kafka did not confirm the like by the deadline, or refused it; or Kafka has stored no like for a
 //	     while, so the API refuses this like at once; or the API is shutting down
 //

@@ -1,16 +1,22 @@
 package api
 
 import (
+	"crypto/sha256"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	"distributed-counter/likes"
 )
 
+// maxKey is the length of the longest key that the API accepts, in bytes.
+const maxKey = 256
+
 // keyHint is appended to each error message about a malformed key.
-const keyHint = `: send 1 to 64 printable ASCII characters in double quotes, as in Idempotency-Key: "8e03978e-40d5"`
+const keyHint = `: send 1 to 256 printable ASCII characters in double quotes, as in Idempotency-Key: "8e03978e-40d5"`
 
 // requestKey returns the idempotency key of a request, or nil if it has none.
 func requestKey(h http.Header) ([]byte, error) {
@@ -27,11 +33,29 @@ func requestKey(h http.Header) ([]byte, error) {
 	if err != nil {
 		return nil, problem{status: http.StatusBadRequest, detail: "Idempotency-Key " + err.Error() + keyHint}
 	}
-	key := []byte(text)
-	if err := likes.CheckKey(key); err != nil {
+	key, err := storedKey([]byte(text))
+	if err != nil {
 		return nil, problem{status: http.StatusBadRequest, detail: err.Error() + keyHint}
 	}
 	return key, nil
+}
+
+// storedKey checks a client's key, and returns the key for its record. A key that is too long for a record is
+// replaced by its SHA-256 in lowercase hex, which just fits. That rule must never change, since a like and its
+// repetition may reach different releases.
+func storedKey(key []byte) ([]byte, error) {
+	if likes.CheckKey(key) == nil {
+		return key, nil
+	}
+	const form = "the key is not 1 to 256 printable ASCII characters"
+	if len(key) == 0 || len(key) > maxKey {
+		return nil, fmt.Errorf("%s: it has %d bytes", form, len(key))
+	}
+	if i := slices.IndexFunc(key, func(b byte) bool { return b < ' ' || b > '~' }); i >= 0 {
+		return nil, fmt.Errorf("%s: byte %d is 0x%02x", form, i, key[i])
+	}
+	sum := sha256.Sum256(key)
+	return hex.AppendEncode(nil, sum[:]), nil
 }
 
 // Errors of parseKey.

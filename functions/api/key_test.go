@@ -31,6 +31,7 @@ func TestKeysAndCounts(t *testing.T) {
 		{"escaped", "POST", `"a\"b\\c"`, []kgo.RecordHeader{header("idempotency-key", `a"b\c`)}},
 		{"quoted separators", "POST", `" a,b;c "`, []kgo.RecordHeader{header("idempotency-key", " a,b;c ")}},
 		{"spaces around the quotes", "POST", " \"k\"\t", []kgo.RecordHeader{header("idempotency-key", "k")}},
+		{"65 characters", "POST", strings.Repeat("k", 65), []kgo.RecordHeader{header("idempotency-key", "f39cdc2584758c99cf81c1f41d2572f54e17066afffc9d187aeafe5f7cbe2122")}},
 		{"64 characters", "POST", strings.Repeat("k", 64), []kgo.RecordHeader{header("idempotency-key", strings.Repeat("k", 64))}},
 		{"64 escaped characters", "POST", `"` + strings.Repeat(`\"`, 64) + `"`, []kgo.RecordHeader{header("idempotency-key", strings.Repeat(`"`, 64))}},
 	} {
@@ -71,8 +72,8 @@ func TestBadKeys(t *testing.T) {
 	}{
 		{"empty", []string{""}, "it has 0 bytes"},
 		{"empty in quotes", []string{`""`}, "it has 0 bytes"},
-		{"65 characters", []string{strings.Repeat("k", 65)}, "it has 65 bytes"},
-		{"65 characters in quotes", []string{`"` + strings.Repeat("k", 65) + `"`}, "it has 65 bytes"},
+		{"257 characters", []string{strings.Repeat("k", 257)}, "it has 257 bytes"},
+		{"a long key beyond ASCII", []string{`"` + strings.Repeat("k", 65) + `é"`}, "byte 65 is 0xc3"},
 		{"16,000 characters", []string{strings.Repeat("k", 16_000)}, "it has 16000 bytes"},
 		{"a letter beyond ASCII", []string{"clé"}, "0xc3"},
 		{"a control character", []string{"\"a\tb\""}, "0x09"},

@@ -30,6 +30,7 @@ func TestReference(t *testing.T) {
 		check := func(method, path, body string, headers ...string) {
 			t.Helper()
 			answer := serve(w.api, request(method, strings.ReplaceAll(path, "{id}", "cat"), body, headers...))
+			path, _, _ = strings.Cut(path, "?")
 			method = strings.ToLower(method)
 			operation := reference.API()["paths"].(map[string]any)[path].(map[string]any)[method].(map[string]any)
 			if operation["requestBody"] != nil && answer.Code == 200 {
@@ -53,6 +54,7 @@ func TestReference(t *testing.T) {
 			check("POST", batch, `{"likes":[{"video":"a","count":0},{"video":""}]}`)
 			check("POST", batch, strings.Repeat(" ", 256<<10+1))
 			check("GET", list, "")
+			check("GET", list+"?limit=0", "")
 			check("GET", list, "", "If-None-Match", serve(w.api, request("GET", list, "")).Header().Get("Etag"))
 		}
 		everything() // without Kafka
@@ -67,6 +69,8 @@ func TestReference(t *testing.T) {
 		time.Sleep(100 * time.Millisecond)
 		everything() // while the API is full: two likes are waiting for Kafka
 		waiting.Wait()
+		defer w.api.OccupySearches()()
+		check("GET", list+"?q=a", "")
 	})
 	if len(wanted) > 0 {
 		t.Errorf("the reference describes answers that the API never gave: %v", slices.Sorted(maps.Keys(wanted)))
@@ -103,9 +107,10 @@ func answered(document *conform.Document, path []string, operation map[string]an
 		response = reference.API()[path[0]].(map[string]any)[path[1]].(map[string]any)[path[2]].(map[string]any)
 	}
 	retry := answer.Header().Get("Retry-After")
-	if (response["headers"] != nil) != (retry != "") {
+	headers, _ := response["headers"].(map[string]any)
+	if (headers["Retry-After"] != nil) != (retry != "") {
 		return fmt.Errorf("%s: Retry-After is %q (in the reference: %t); want the header in both or in neither",
-			status, retry, response["headers"] != nil)
+			status, retry, headers["Retry-After"] != nil)
 	}
 	kind, _, _ := strings.Cut(answer.Header().Get("Content-Type"), ";")
 	content, _ := response["content"].(map[string]any)

@@ -19,17 +19,18 @@ const readTimeout = 10 * time.Second
 func (a *API) Serve(ctx context.Context, l net.Listener) error {
 	cfg := a.producer.cfg
 	server := &http.Server{
-		Handler:           a,
+		Handler:           closeIfAmbiguous(a),
+		ConnContext:       withConn,
 		ReadHeaderTimeout: 5 * time.Second,
 		ReadTimeout:       readTimeout,
 		WriteTimeout:      readTimeout + cfg.Deadline + 5*time.Second,
 		IdleTimeout:       2 * time.Minute,
-		MaxHeaderBytes:    16 << 10,
+		MaxHeaderBytes:    96 << 10, // maxIDs ids of the greatest length take 76 KiB if every byte is escaped
 		ConnState:         newConnections(cfg, a.metrics.refused).change,
 		ErrorLog:          slog.NewLogLogger(cfg.Log.Handler(), slog.LevelDebug),
 	}
 	failed := make(chan error, 1)
-	go func() { failed <- server.Serve(l) }()
+	go func() { failed <- server.Serve(watchedListener{l}) }()
 	select {
 	case err := <-failed:
 		return fmt.Errorf("serve likes: %w", err)

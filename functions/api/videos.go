@@ -1,12 +1,11 @@
 package api
 
 import (
-	"bytes"
-	"encoding/json"
+	"cmp"
+	"errors"
 	"fmt"
-	"io"
-	"net/http"
-	"os"
+	"net/url"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -17,79 +16,160 @@ import (
 // Video is an entry of the list of videos. Videos that are not in the list can be liked too.
 type Video struct {
 	ID    likes.VideoID `json:"unique_identifier"`
-	Title string        `json:"title"` // 1 to 200 bytes of UTF-8 without control characters
+	Title string        `json:"title"` // 1 to 1,000 characters of UTF-8 without control characters
+
+	// Thumbnail and Link are optional. Each is an http or https URL, or a path that begins with a single slash,
+	// of at most 2,048 bytes.
+	Thumbnail string `json:"thumbnail,omitempty"`
+	Link      string `json:"link,omitempty"`
 }
 
 // DefaultVideos returns the built-in list of videos. The list comes from an older program,
 // which this counter replaces. The ids are fixed.
 func DefaultVideos() []Video {
 	return []Video{
-		{"93f98662-8907-4f43-bb4c-280501481046", "Stream processing made simple"},
-		{"69e7266c-753e-4ed3-b7fc-9035133a293f", "Faust rocks"},
-		{"00000000-0000-4000-8000-000000000001", "How to create distributed counter"},
+		{ID: "93f98662-8907-4f43-bb4c-280501481046", Title: "Stream processing made simple"},
+		{ID: "69e7266c-753e-4ed3-b7fc-9035133a293f", Title: "Faust rocks"},
+		{ID: "00000000-0000-4000-8000-000000000001", Title: "How to create distributed counter"},
 	}
 }
 
 // Bounds of a list of videos.
 const (
-	maxVideos     = 10_000
-	maxTitle      = 200
-	maxVideosFile = 4 << 20 // bytes; a Lambda's answer is limited to 6 MB
+	maxVideos = 1_000_000
+	maxTitle  = 1000 // characters, so that all scripts have the same room
+	maxURL    = 2048 // bytes
 )
 
-// ReadVideos reads a list of 1 to 10,000 videos from a JSON file:
-// [{"unique_identifier":"…","title":"…"}]. Ids must be unique.
-func ReadVideos(path string) ([]Video, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, fmt.Errorf("open list of videos: %w", err)
-	}
-	defer f.Close()
-	text, err := io.ReadAll(io.LimitReader(f, maxVideosFile+1))
-	if err != nil {
-		return nil, fmt.Errorf("read list of videos: %w", err)
-	}
-	if len(text) > maxVideosFile {
-		return nil, fmt.Errorf("list of videos %s is longer than %d bytes", path, maxVideosFile)
-	}
-	var videos []Video
-	if err := json.Unmarshal(text, &videos); err != nil {
-		return nil, fmt.Errorf(`list of videos %s: expected [{"unique_identifier":"…","title":"…"}]: %w`, path, err)
-	}
-	if _, err := encodeVideos(videos); err != nil {
-		return nil, fmt.Errorf("list of videos %s: %w", path, err)
-	}
-	return videos, nil
+// Catalog is a checked list of 1 to 1,000,000 videos with unique ids. A video takes about 30 bytes more than its
+// text. A Catalog never changes, and is safe for concurrent use.
+type Catalog struct {
+	entries []entry // in the order of the list
+	byID    []int32 // indexes of entries, sorted by id
 }
 
-// encodeVideos checks a list of videos and returns it as JSON.
-func encodeVideos(videos []Video) ([]byte, error) {
-	if len(videos) == 0 || len(videos) > maxVideos {
-		return nil, fmt.Errorf("%d videos: expected 1 to %d", len(videos), maxVideos)
-	}
-	seen := make(map[likes.VideoID]int, len(videos))
+// entry holds the fields of a [Video], separated by NUL, which no field contains.
+type entry string
+
+func (e entry) id() string {
+	id, _, _ := strings.Cut(string(e), "\x00")
+	return id
+}
+
+func (e entry) video() (v Video) {
+	id, rest, _ := strings.Cut(string(e), "\x00")
+	v.ID = likes.VideoID(id)
+	v.Title, rest, _ = strings.Cut(rest, "\x00")
+	v.Thumbnail, v.Link, _ = strings.Cut(rest, "\x00")
+	return v
+}
+
+func newCatalog(videos []Video) (*Catalog, error) {
+	c := &Catalog{}
+	name := func(i int) string { return fmt.Sprint("video ", i+1) }
 	for i, v := range videos {
-		if err := likes.CheckAddressableID([]byte(v.ID)); err != nil {
-			return nil, fmt.Errorf("video %d: %w", i+1, err)
-		}
-		if first, ok := seen[v.ID]; ok {
-			return nil, fmt.Errorf("video %d has the id of video %d: %s", i+1, first, v.ID)
-		}
-		seen[v.ID] = i + 1
-		if v.Title == "" || len(v.Title) > maxTitle || !utf8.ValidString(v.Title) || strings.ContainsFunc(v.Title, unicode.IsControl) {
-			return nil, fmt.Errorf("title of video %d: expected 1 to %d bytes of UTF-8 without control characters", i+1, maxTitle)
+		if err := c.add(v); err != nil {
+			return nil, fmt.Errorf("%s: %w", name(i), err)
 		}
 	}
-	var body bytes.Buffer
-	enc := json.NewEncoder(&body)
-	enc.SetEscapeHTML(false)
-	if err := enc.Encode(videos); err != nil {
-		return nil, fmt.Errorf("encode list of videos: %w", err)
-	}
-	return bytes.TrimSpace(body.Bytes()), nil
+	return c, c.index(name)
 }
 
-func (a *API) serveVideos(w http.ResponseWriter, r *http.Request) error {
-	a.videos.ServeHTTP(w, r)
+// Len returns the number of videos.
+func (c *Catalog) Len() int { return len(c.entries) }
+
+// First returns the first n videos, or all if there are fewer.
+func (c *Catalog) First(n int) []Video {
+	videos := make([]Video, min(n, c.Len()))
+	for i := range videos {
+		videos[i] = c.entries[i].video()
+	}
+	return videos
+}
+
+// add checks a video and appends it.
+func (c *Catalog) add(v Video) error {
+	if c.Len() == maxVideos {
+		return fmt.Errorf("a list has at most %d videos; those that it leaves out can be liked too", maxVideos)
+	}
+	err := cmp.Or(likes.CheckAddressableID([]byte(v.ID)), checkTitle(v.Title),
+		checkURL("thumbnail", v.Thumbnail), checkURL("link", v.Link))
+	if err == nil {
+		c.entries = append(c.entries, entry(string(v.ID)+"\x00"+v.Title+"\x00"+v.Thumbnail+"\x00"+v.Link))
+	}
+	return err
+}
+
+// index completes a catalog after the last add. In its errors, name(i) stands for the video at index i.
+func (c *Catalog) index(name func(i int) string) error {
+	if c.Len() == 0 {
+		return fmt.Errorf("0 videos: expected 1 to %d", maxVideos)
+	}
+	c.byID = make([]int32, c.Len())
+	for i := range c.byID {
+		c.byID[i] = int32(i)
+	}
+	// Entries sort by id, since NUL sorts before all bytes of an id.
+	slices.SortFunc(c.byID, func(a, b int32) int { return strings.Compare(string(c.entries[a]), string(c.entries[b])) })
+	for i := 1; i < len(c.byID); i++ {
+		a, b := int(c.byID[i-1]), int(c.byID[i])
+		if id := c.entries[a].id(); id == c.entries[b].id() {
+			return fmt.Errorf("%s has the id of %s: %q", name(max(a, b)), name(min(a, b)), id)
+		}
+	}
 	return nil
+}
+
+// find returns the entries with the given ids, each once, in the order of the list.
+func (c *Catalog) find(ids []string) []entry {
+	var indexes []int32
+	compare := func(i int32, id string) int { return strings.Compare(c.entries[i].id(), id) }
+	for _, id := range ids {
+		if at, ok := slices.BinarySearchFunc(c.byID, id, compare); ok {
+			indexes = append(indexes, c.byID[at])
+		}
+	}
+	slices.Sort(indexes)
+	var found []entry
+	for _, i := range slices.Compact(indexes) {
+		found = append(found, c.entries[i])
+	}
+	return found
+}
+
+func checkTitle(title string) error {
+	switch n := utf8.RuneCountInString(title); {
+	case n == 0:
+		return errors.New(`"title" is missing or empty`)
+	case n > maxTitle:
+		return fmt.Errorf("the title has %d characters: shorten it to %d", n, maxTitle)
+	case !plainText(title):
+		return fmt.Errorf("the title %.60q: expected UTF-8 without line breaks, tabs or other control characters", title)
+	}
+	return nil
+}
+
+// checkURL returns an error unless the value of a member is empty, or safe for a page to load or link to.
+func checkURL(member, value string) error {
+	if len(value) > maxURL {
+		return fmt.Errorf("the %s has %d bytes: expected at most %d", member, len(value), maxURL)
+	}
+	if value == "" || plainText(value) && (isPath(value) || isWebURL(value)) {
+		return nil
+	}
+	return fmt.Errorf("the %s %.60q: expected an http or https URL, or a path that begins with a single /", member, value)
+}
+
+// isPath reports whether a reference stays on the page's host. Browsers read a backslash as a slash.
+func isPath(s string) bool {
+	return strings.HasPrefix(s, "/") && !strings.HasPrefix(s, "//") && !strings.HasPrefix(s, `/\`)
+}
+
+func isWebURL(s string) bool {
+	u, err := url.Parse(s)
+	return err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != ""
+}
+
+func plainText(s string) bool {
+	return utf8.ValidString(s) && !strings.ContainsFunc(s, unicode.IsControl)
 }

@@ -13,20 +13,22 @@ import (
 )
 
 // Config returns the API's Config for the settings. It reads the list of videos from
-// COUNTER_VIDEOS_FILE. The caller sets the field Kafka, and may set Registerer, Tracer and
-// Answered.
+// COUNTER_VIDEOS_FILE. If the list is longer than a page, Videos has the first page, and Catalog
+// has all. The caller sets the field Kafka, and may set Registerer, Tracer and Answered.
 func Config(s settings.Settings, log *slog.Logger) (api.Config, error) {
-	videos := api.DefaultVideos()
-	if s.VideosFile != "" {
-		var err error
-		if videos, err = api.ReadVideos(s.VideosFile); err != nil {
-			return api.Config{}, fmt.Errorf("COUNTER_VIDEOS_FILE: %w", err)
-		}
-	}
 	cfg := api.Config{
 		Brokers: s.Brokers, Topic: s.Topics.Ingestion, Deadline: s.APIDeadline, InFlight: s.APIInFlight,
 		Connections: s.APIConnections, ConnectionsPerAddress: s.APIPerAddress,
-		Origins: s.APIOrigins, Stages: s.APIStages, Videos: videos, Log: log,
+		Origins: s.APIOrigins, Stages: s.APIStages, Videos: api.DefaultVideos(), Log: log,
+	}
+	if s.VideosFile != "" {
+		catalog, err := api.ReadCatalog(s.VideosFile, log)
+		if err != nil {
+			return api.Config{}, fmt.Errorf("COUNTER_VIDEOS_FILE: %w", err)
+		}
+		if cfg.Videos = catalog.First(api.MaxPage); len(cfg.Videos) < catalog.Len() {
+			cfg.Catalog = catalog
+		}
 	}
 	if !s.KafkaTLS {
 		cfg.Dialer = settings.LoopbackDialer

@@ -16,26 +16,32 @@ import (
 const jsonSpace = " \t\r\n"
 
 // members calls f for each member of a JSON object. It returns an error if two members have the same name.
-func members(value []byte, f func(name string, value []byte) error) error {
+func members(value []byte, f func(name, value []byte) error) error {
+	seen := make([][]byte, 0, 4)
+	return allMembers(value, func(name, member []byte) error {
+		if slices.ContainsFunc(seen, func(other []byte) bool { return bytes.Equal(name, other) }) {
+			return fmt.Errorf("the member %.40q appears twice in one JSON object", name)
+		}
+		seen = append(seen, name)
+		return f(name, member)
+	})
+}
+
+// allMembers calls f for each member of a JSON object, even if its name is repeated.
+func allMembers(value []byte, f func(name, value []byte) error) error {
 	value = bytes.TrimLeft(value, jsonSpace)
 	if value[0] != '{' {
 		return errors.New("the JSON value is not an object")
 	}
-	var seen []string
 	for rest := bytes.TrimLeft(value[1:], jsonSpace); rest[0] != '}'; {
 		var quoted, member []byte
 		quoted, rest = cutValue(rest)
 		_, rest, _ = bytes.Cut(rest, []byte(":"))
 		member, rest = cutValue(bytes.TrimLeft(rest, jsonSpace))
-		text, err := parseString(quoted)
+		name, err := parseString(quoted)
 		if err != nil {
 			return err
 		}
-		name := string(text)
-		if slices.Contains(seen, name) {
-			return fmt.Errorf("the member %.40q appears twice in one JSON object", name)
-		}
-		seen = append(seen, name)
 		if err := f(name, member); err != nil {
 			return err
 		}
@@ -84,6 +90,26 @@ func cutValue(text []byte) (value, rest []byte) {
 			return text[:i+1], text[i+1:]
 		}
 	}
+}
+
+// parseStringOrInteger decodes a string, or returns the digits of an integer, however many there are.
+func parseStringOrInteger(value []byte) ([]byte, error) {
+	switch {
+	case value[0] != '-' && (value[0] < '0' || value[0] > '9'):
+		return parseString(value)
+	case bytes.ContainsAny(value, ".eE"):
+		return nil, fmt.Errorf("the number %.40s has a fraction or an exponent, so its digits are uncertain: "+
+			"write the exact text in quotes", value)
+	}
+	return value, nil
+}
+
+// trimZeroFraction turns 3.0 into 3, and leaves all other values as they are.
+func trimZeroFraction(value []byte) []byte {
+	if whole, ok := bytes.CutSuffix(bytes.TrimRight(value, "0"), []byte(".")); ok {
+		return whole
+	}
+	return value
 }
 
 // parseString decodes a JSON string. If the string has no escapes, the result aliases the argument.

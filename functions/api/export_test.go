@@ -1,0 +1,13 @@
+package api
+
+// OccupySearches makes requests for pages of the list wait, until release is called.
+func (a *API) OccupySearches() (release func()) {
+	for range cap(a.videos.turns) {
+		a.videos.turns <- struct{}{}
+	}
+	return func() {
+		for range cap(a.videos.turns) {
+			<-a.videos.turns
+		}
+	}
+}

@@ -1,0 +1,252 @@
+package api
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"os"
+	"strings"
+
+	"distributed-counter/internal/text"
+	"distributed-counter/likes"
+)
+
+// maxEntry is the greatest length of one entry in a file, in bytes, with the members that are ignored.
+const maxEntry = 4 << 20
+
+const listForm = `expected [{"unique_identifier":"…","title":"…"}]`
+
+// ReadVideos returns the videos that [ReadCatalog] reads. It logs to [slog.Default].
+func ReadVideos(path string) ([]Video, error) {
+	c, err := ReadCatalog(path, slog.Default())
+	if err != nil {
+		return nil, err
+	}
+	return c.First(c.Len()), nil
+}
+
+// ReadCatalog reads a list of videos from a JSON file in UTF-8 or UTF-16, one entry at a time:
+// [{"unique_identifier":"…","title":"…"}]. An id may be an integer, and may be named "id". Names may have any letter
+// case, and unknown members are ignored. An error names its line.
+//
+// A list that is exported from elsewhere may use "thumbnail" and "link" for other things. So a value that is
+// not allowed there is left out, with a warning in log, which may be nil.
+func ReadCatalog(path string, log *slog.Logger) (*Catalog, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, fmt.Errorf("open list of videos: %w", err)
+	}
+	defer f.Close()
+	r := listReader{src: bufio.NewReader(text.NewReader(f)), line: 1}
+	c, err := r.read()
+	if err != nil {
+		return nil, fmt.Errorf("list of videos %s: %w", path, err)
+	}
+	if r.leftOut > 0 && log != nil {
+		log.Warn("thumbnails or links in the list of videos are left out",
+			"file", path, "count", r.leftOut, "err", r.firstLeftOut)
+	}
+	return c, nil
+}
+
+// listReader reads a list of videos.
+type listReader struct {
+	src   *bufio.Reader
+	line  int     // of the next byte
+	lines []int32 // where each entry begins
+	entry []byte  // the text of the current entry
+
+	leftOut      int // thumbnails and links
+	firstLeftOut error
+}
+
+func (r *listReader) name(i int) string { return fmt.Sprintf("video %d (line %d)", i+1, r.lines[i]) }
+
+func (r *listReader) read() (*Catalog, error) {
+	c := &Catalog{}
+	if err := r.expect("[", listForm+", a JSON array"); err != nil {
+		return nil, err
+	}
+	for end := byte(','); end == ','; {
+		var err error
+		if end, err = r.nextEntry(); err != nil {
+			return nil, err
+		}
+		if len(r.entry) == 0 {
+			break
+		}
+		v, err := r.parseVideo()
+		if err == nil {
+			err = c.add(v)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", r.name(c.Len()), err)
+		}
+	}
+	if err := r.expect("", "the list has ended, but more text follows"); err != nil {
+		return nil, err
+	}
+	return c, c.index(r.name)
+}
+
+// skipSpace skips white space, and returns the next byte without consuming it. At the end, it returns "".
+func (r *listReader) skipSpace() (string, error) {
+	for {
+		b, err := r.src.ReadByte()
+		switch {
+		case errors.Is(err, io.EOF):
+			return "", nil
+		case err != nil:
+			return "", err
+		case b == '\n':
+			r.line++
+		case strings.IndexByte(jsonSpace, b) < 0:
+			return string([]byte{b}), r.src.UnreadByte()
+		}
+	}
+}
+
+// expect consumes white space and then want, which is one byte, or "" for the end.
+func (r *listReader) expect(want, otherwise string) error {
+	next, err := r.skipSpace()
+	if err != nil {
+		return err
+	}
+	if next != want {
+		return fmt.Errorf("line %d: %s", r.line, otherwise)
+	}
+	_, err = r.src.Discard(len(want))
+	return err
+}
+
+// nextEntry reads valid JSON into r.entry, and returns the comma or bracket after it. r.entry is empty only if
+// the list is.
+func (r *listReader) nextEntry() (end byte, err error) {
+	if _, err := r.skipSpace(); err != nil {
+		return 0, err
+	}
+	first := r.line
+	r.lines = append(r.lines, int32(first))
+	end, err = r.scanEntry()
+	switch {
+	case err != nil && !errors.Is(err, io.EOF):
+		return 0, err
+	case len(r.entry) == 0 && end == ']' && len(r.lines) == 1:
+		return end, nil
+	case len(r.entry) == 0 && end != 0:
+		return 0, fmt.Errorf("line %d: no video before %q: remove the extra comma", first, end)
+	case end != 0 && json.Valid(r.entry):
+		return end, nil
+	case end != 0:
+		return 0, syntaxError(append(r.entry, end), first)
+	}
+	// A missing quote or brace makes an entry swallow those after it, so look for that first.
+	if bad := syntaxError(r.entry, first); bad != nil && !errors.Is(bad, errEndsEarly) {
+		return 0, bad
+	}
+	if err != nil {
+		return 0, fmt.Errorf("line %d: the file ends before the list's closing ]", r.line)
+	}
+	return 0, fmt.Errorf("%s is longer than %d bytes", r.name(len(r.lines)-1), maxEntry)
+}
+
+// scanEntry reads r.entry up to a comma or bracket of the list itself, which it returns. It returns 0 if the entry
+// is too long.
+func (r *listReader) scanEntry() (end byte, err error) {
+	r.entry = r.entry[:0]
+	for depth, quoted, escaped := 0, false, false; len(r.entry) <= maxEntry; {
+		b, err := r.src.ReadByte()
+		switch {
+		case err != nil:
+			return 0, err
+		case b == '\n':
+			r.line++
+		case escaped:
+			escaped = false
+		case b == '"':
+			quoted = !quoted
+		case quoted:
+			escaped = b == '\\'
+		case depth <= 0 && (b == ',' || b == ']'):
+			return b, nil
+		case b == '{' || b == '[':
+			depth++
+		case b == '}' || b == ']':
+			depth--
+		}
+		r.entry = append(r.entry, b)
+	}
+	return 0, nil
+}
+
+// listMember holds what an entry has under one name, in any letter case.
+type listMember struct {
+	name     string
+	value    []byte // JSON; nil if the member is missing or null
+	conflict bool   // whether there are several values
+}
+
+func (m listMember) parse(parser func([]byte) ([]byte, error)) (string, error) {
+	switch {
+	case m.conflict:
+		return "", fmt.Errorf("%q appears twice with different values, perhaps in another letter case: keep one", m.name)
+	case m.value == nil:
+		return "", nil
+	}
+	value, err := parser(m.value)
+	if err != nil {
+		return "", fmt.Errorf("%q: %w", m.name, err)
+	}
+	return string(value), nil
+}
+
+// parseVideo parses r.entry.
+func (r *listReader) parseVideo() (Video, error) {
+	id, short := listMember{name: "unique_identifier"}, listMember{name: "id"}
+	title, thumbnail, link := listMember{name: "title"}, listMember{name: "thumbnail"}, listMember{name: "link"}
+	err := allMembers(r.entry, func(name, value []byte) error {
+		for _, m := range []*listMember{&id, &short, &title, &thumbnail, &link} {
+			if bytes.EqualFold(name, []byte(m.name)) && string(value) != "null" {
+				m.conflict = m.conflict || m.value != nil && !bytes.Equal(m.value, value)
+				m.value = value
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return Video{}, fmt.Errorf("%w: %s", err, listForm)
+	}
+	if id.value == nil { // beside "unique_identifier", "id" may be the number of a database's row
+		id = short
+	}
+	if id.value == nil {
+		return Video{}, errors.New(`"unique_identifier" (or "id") is missing`)
+	}
+	video, err := id.parse(parseStringOrInteger)
+	if err != nil {
+		return Video{}, err
+	}
+	v := Video{ID: likes.VideoID(video), Thumbnail: r.parseURL(thumbnail), Link: r.parseURL(link)}
+	v.Title, err = title.parse(parseStringOrInteger)
+	return v, err
+}
+
+// parseURL returns a thumbnail or a link, or "" if it must be left out.
+func (r *listReader) parseURL(m listMember) string {
+	value, err := m.parse(parseString)
+	value = strings.TrimSpace(value)
+	if err == nil {
+		err = checkURL(m.name, value)
+	}
+	if err == nil {
+		return value
+	}
+	if r.leftOut++; r.leftOut == 1 {
+		r.firstLeftOut = fmt.Errorf("%s: %w", r.name(len(r.lines)-1), err)
+	}
+	return ""
+}

@@ -1,0 +1,167 @@
+package api
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"runtime"
+	"strconv"
+	"sync"
+	"time"
+	"unicode"
+	"unicode/utf8"
+
+	"distributed-counter/internal/content"
+)
+
+// maxAnswer bounds a page as [lambdaSize] measures it. A Lambda may return 6 MiB, with headers.
+const maxAnswer = 6_000_000
+
+// turnTimeout is how long a request for the list waits for its turn.
+const turnTimeout = 5 * time.Second
+
+// videoList answers GET /videos/metadata.
+type videoList struct {
+	catalog *Catalog
+	first   func() page // the answer without parameters, built once
+	// turns limits the requests that search the list or encode a page, so that likes keep half of the CPUs.
+	turns chan struct{}
+}
+
+// page is one answer.
+type page struct {
+	body  *content.Content
+	total int // matches on all pages
+	next  int // offset of the next page; 0 if there is none
+}
+
+func newVideoList(cfg Config) (*videoList, error) {
+	l := &videoList{catalog: cfg.Catalog, turns: make(chan struct{}, max(runtime.GOMAXPROCS(0)/2, 1))}
+	l.first = sync.OnceValue(func() page { return l.page(listQuery{limit: MaxPage}) })
+	var err error
+	if l.catalog == nil {
+		l.catalog, err = newCatalog(cfg.Videos)
+	}
+	return l, err
+}
+
+func (l *videoList) serve(w http.ResponseWriter, r *http.Request) error {
+	q, err := parseListQuery(r.URL.RawQuery)
+	if err != nil {
+		return problem{status: http.StatusBadRequest, detail: err.Error()}
+	}
+	p, ok := l.await(r.Context().Done(), q)
+	if !ok {
+		return problem{status: http.StatusTooManyRequests, detail: "too many searches at once: try again in a second"}
+	}
+	w.Header().Set("X-Total-Count", strconv.Itoa(p.total))
+	if p.next > 0 {
+		q.offset = p.next
+		w.Header().Set("Link", fmt.Sprintf(`<?%s>; rel="next"`, q.encode()))
+	}
+	p.body.ServeHTTP(w, r)
+	return nil
+}
+
+// await returns a page, or false if the request ends or runs out of patience before its turn.
+func (l *videoList) await(ended <-chan struct{}, q listQuery) (page, bool) {
+	switch {
+	case q.ids != nil:
+		return l.page(q), true
+	case q.search == "" && q.offset == 0 && q.limit == MaxPage:
+		return l.first(), true
+	}
+	select {
+	case l.turns <- struct{}{}:
+		defer func() { <-l.turns }()
+		return l.page(q), true
+	case <-ended:
+	case <-time.After(turnTimeout):
+	}
+	return page{}, false
+}
+
+func (l *videoList) page(q listQuery) page {
+	entries := l.catalog.entries
+	if q.ids != nil {
+		entries = l.catalog.find(q.ids)
+	}
+	total := len(entries)
+	if q.search != "" {
+		entries, total = search(entries, q)
+	} else {
+		entries = entries[min(q.offset, total):]
+		entries = entries[:min(q.limit, len(entries))]
+	}
+	body, n := encodeEntries(entries)
+	p := page{body: content.New(jsonType, "no-cache", body), total: total} // browsers cache it, but revalidate it
+	if q.offset+n < total {
+		p.next = q.offset + n
+	}
+	return p
+}
+
+// search returns the requested page of the entries whose id or title contains q.search, and the number of all.
+func search(entries []entry, q listQuery) (found []entry, total int) {
+	wanted, scratch := appendFolded(nil, q.search), []byte(nil)
+	contains := func(s string) bool {
+		scratch = appendFolded(scratch[:0], s)
+		return bytes.Contains(scratch, wanted)
+	}
+	for _, e := range entries {
+		if v := e.video(); contains(v.Title) || contains(string(v.ID)) {
+			if total >= q.offset && len(found) < q.limit {
+				found = append(found, e)
+			}
+			total++
+		}
+	}
+	return found, total
+}
+
+// appendFolded appends a text in one letter case. The way through upper case also joins σ and ς.
+func appendFolded(dst []byte, s string) []byte {
+	for _, c := range s {
+		switch {
+		case c >= utf8.RuneSelf:
+			dst = utf8.AppendRune(dst, unicode.ToLower(unicode.ToUpper(c)))
+		case 'A' <= c && c <= 'Z':
+			dst = append(dst, byte(c-'A'+'a'))
+		default:
+			dst = append(dst, byte(c))
+		}
+	}
+	return dst
+}
+
+// encodeEntries returns a JSON array of as many entries as fit into an answer, and their number.
+func encodeEntries(entries []entry) (array []byte, n int) {
+	var one bytes.Buffer
+	enc := json.NewEncoder(&one)
+	enc.SetEscapeHTML(false)
+	array = []byte{'['}
+	for size := 0; n < len(entries); n++ {
+		one.Reset()
+		_ = enc.Encode(entries[n].video()) // cannot fail: it writes strings to memory
+		if size += lambdaSize(one.Bytes()); size > maxAnswer {
+			break
+		}
+		array = append(append(array, bytes.TrimSpace(one.Bytes())...), ',')
+	}
+	return append(bytes.TrimSuffix(array, []byte(",")), ']'), n
+}
+
+// lambdaSize returns the size of JSON within a Lambda's answer, where it is quoted once more.
+func lambdaSize(text []byte) int {
+	size := len(text)
+	for _, b := range text {
+		switch b {
+		case '"', '\\':
+			size++
+		case '<', '>', '&':
+			size += len(`\u003c`) - 1
+		}
+	}
+	return size
+}
