@@ -117,7 +117,8 @@ func (r *listReader) expect(want, otherwise string) error {
 		return err
 	}
 	if next != want {
-		return fmt.Errorf("line %d: %s", r.line, otherwise)
+		found, _ := r.src.Peek(80) // fewer bytes will do
+		return fmt.Errorf("line %d: %s; found %.20q", r.line, otherwise, found)
 	}
 	_, err = r.src.Discard(len(want))
 	return err
