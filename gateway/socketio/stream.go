@@ -39,6 +39,10 @@ func (n *Namespace) ServeEvents(w http.ResponseWriter, r *http.Request, entered 
 	return n.server.engine.ServeStream(w, r, open, appendEvent)
 }
 
+// SetHeartbeat sends m to a client of [Namespace.ServeEvents] now, and then at each ping interval, in place of the
+// comment that keeps the connection open. It does nothing for other clients.
+func (s *Socket) SetHeartbeat(m Message) { s.session.SetHeartbeat(m.engine) }
+
 // appendEvent appends an event packet, 2["name",argument], as a server-sent event. Both name and
 // argument are JSON without line breaks, so neither can accidentally end a field of the server-sent event.
 func appendEvent(dst, packet []byte) []byte {

@@ -1,6 +1,7 @@
 package engineio
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 )
@@ -12,7 +13,7 @@ func (s *Session) heartbeat() {
 		s.mu.Unlock()
 		return
 	}
-	late := s.awaiting
+	late, ping := s.awaiting, cmp.Or(s.ping, s.server.ping)
 	switch {
 	case late:
 	case s.stream: // a stream's client sends no pong; the ping keeps proxies from closing the connection
@@ -33,7 +34,7 @@ func (s *Session) heartbeat() {
 		s.Close(PingTimeout)
 		return
 	}
-	s.Send(s.server.ping)
+	s.Send(ping)
 }
 
 // overdue reports whether the pong is late, even if the timer has not fired yet. The caller

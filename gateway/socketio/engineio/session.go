@@ -36,6 +36,7 @@ type Session struct {
 	awaiting    bool        // a ping has not been answered
 	due         time.Time   // when the next ping, or the pong, is due
 	beat        *time.Timer // fires at the time s.due
+	ping        *Message    // replaces the server's ping on a stream; usually nil
 	connect     *time.Timer // fires after ConnectTimeout; is stopped once the session is established
 	bucket      bucket
 }

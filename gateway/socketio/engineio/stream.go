@@ -49,6 +49,18 @@ func (s *Server) ServeStream(w http.ResponseWriter, r *http.Request, open func(*
 	return nil
 }
 
+// SetHeartbeat sends m to the client of a stream now, and then in place of each ping. It does nothing on other
+// transports, whose clients must answer pings.
+func (s *Session) SetHeartbeat(m *Message) {
+	if !s.stream {
+		return
+	}
+	s.mu.Lock()
+	s.ping = m
+	s.mu.Unlock()
+	s.Send(m)
+}
+
 // writeEvents writes messages until the session ends. If the client is gone, writeEvents ends the session.
 func (s *Session) writeEvents(w http.ResponseWriter, r *http.Request, appendEvent func(dst, text []byte) []byte) {
 	h := w.Header()
