@@ -16,7 +16,7 @@ const badgeCache = "public, max-age=10"
 
 // serveBadge answers GET /videos/{id}/badge.svg with a picture of the total. The picture
 // contains no text from the request, so a video id cannot inject markup into it.
-func (g *gateway) serveBadge(w http.ResponseWriter, r *http.Request, segment string) error {
+func (g *gateway) serveBadge(w http.ResponseWriter, r *http.Request, segment string, _ query) error {
 	id, err := pathID(segment)
 	if err != nil {
 		return err

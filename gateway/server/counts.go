@@ -1,10 +1,8 @@
 package server
 
 import (
-	"fmt"
 	"net/http"
 	"net/url"
-	"strings"
 	"time"
 
 	"distributed-counter/gateway/feed"
@@ -87,7 +85,7 @@ func (g *gateway) video(id likes.VideoID) (feed.Video, error) {
 var unreadable = problem{http.StatusServiceUnavailable, "the gateway cannot read the counts of this video at the moment: try again"}
 
 // serveLikes answers GET /videos/{id}/likes.
-func (g *gateway) serveLikes(w http.ResponseWriter, r *http.Request, segment string) error {
+func (g *gateway) serveLikes(w http.ResponseWriter, r *http.Request, segment string, _ query) error {
 	id, err := pathID(segment)
 	if err != nil {
 		return err
@@ -107,8 +105,8 @@ func (g *gateway) serveLikes(w http.ResponseWriter, r *http.Request, segment str
 
 // serveManyLikes answers GET /videos/likes?ids=…: the counts of several videos, in the order
 // of the ids, all as of the same instant.
-func (g *gateway) serveManyLikes(w http.ResponseWriter, r *http.Request, _ string) error {
-	ids, err := queryIDs(r.URL.RawQuery, g.cfg.MaxRooms)
+func (g *gateway) serveManyLikes(w http.ResponseWriter, r *http.Request, _ string, q query) error {
+	list, err := q.ids(g.cfg.MaxRooms)
 	if err != nil {
 		return err
 	}
@@ -117,6 +115,7 @@ func (g *gateway) serveManyLikes(w http.ResponseWriter, r *http.Request, _ strin
 	}
 	state := g.feed.State()
 	now := moment(state)
+	ids := list.resolve(g.counted)
 	counts := make([]videoCounts, len(ids))
 	for i, id := range ids {
 		if counts[i], err = g.countsOf(id, now); err != nil {
@@ -139,36 +138,4 @@ func pathID(segment string) (likes.VideoID, error) {
 		return "", problem{http.StatusBadRequest, err.Error()}
 	}
 	return id, nil
-}
-
-// queryIDs returns the ids in a query's parameter "ids", a comma-separated list. It fails
-// if the list is empty or too long. It splits the list before decoding it, so that an
-// id may contain an encoded comma.
-func queryIDs(query string, most int) ([]likes.VideoID, error) {
-	form := fmt.Sprintf("ids: expected 1 to %d video ids, percent-encoded, with commas between them", most)
-	var list string
-	for pair := range strings.SplitSeq(query, "&") {
-		if value, is := strings.CutPrefix(pair, "ids="); is {
-			list = value
-			break
-		}
-	}
-	if list == "" {
-		return nil, problem{http.StatusBadRequest, form}
-	}
-	texts := strings.SplitN(list, ",", most+1)
-	if len(texts) > most {
-		return nil, problem{http.StatusBadRequest, fmt.Sprintf("%s; there are %d", form, 1+strings.Count(list, ","))}
-	}
-	ids := make([]likes.VideoID, len(texts))
-	for i, text := range texts {
-		text, err := url.QueryUnescape(text)
-		if err == nil {
-			ids[i], err = likes.ParseAddressableID([]byte(text))
-		}
-		if err != nil {
-			return nil, problem{http.StatusBadRequest, fmt.Sprintf("ids[%d]: %v", i, err)}
-		}
-	}
-	return ids, nil
 }

@@ -2,10 +2,11 @@ package server
 
 import (
 	"fmt"
+	"mime"
 	"net/http"
-	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	"distributed-counter/gateway/feed"
 	"distributed-counter/internal/content"
@@ -28,7 +29,7 @@ type history struct {
 }
 
 // serveHistory answers with the final counts of a video in closed windows, as JSON or CSV.
-func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, segment string) error {
+func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, segment string, q query) error {
 	if g.cfg.HistoryBytes == 0 {
 		return problem{http.StatusNotFound, "this gateway keeps no history: set COUNTER_GATEWAY_HISTORY_MIB"}
 	}
@@ -36,16 +37,16 @@ func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, segment s
 	if err != nil {
 		return err
 	}
-	window, err := windowOf(r)
+	window, err := single(q, "window", 0, parseWindow)
 	if err != nil {
 		return err
 	}
 	state := g.feed.State()
-	from, to, err := g.period(r, window, moment(state))
+	from, to, err := g.period(q, window, moment(state))
 	if err != nil {
 		return err
 	}
-	asCSV, err := wantsCSV(r)
+	asCSV, err := wantsCSV(r, q)
 	if err != nil {
 		return err
 	}
@@ -60,6 +61,7 @@ func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, segment s
 	fresh.setHeaders(w.Header())
 	w.Header().Add("Vary", "Accept")
 	if asCSV {
+		w.Header().Set("Content-Disposition", attachment(id, likes.Windows[window].Name))
 		content.New("text/csv; charset=utf-8", "no-cache", csv(h.Counts)).ServeHTTP(w, r)
 		return nil
 	}
@@ -73,23 +75,17 @@ func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, segment s
 
 // period returns the period that a query asks for. Without the parameter "to", the period ends at the given time.
 // Without the parameter "from", the period begins defaultHistory windows before its end.
-func (g *gateway) period(r *http.Request, window int, now time.Time) (from, to time.Time, err error) {
+func (g *gateway) period(q query, window int, now time.Time) (from, to time.Time, err error) {
 	length := time.Duration(likes.Windows[window].Panes) * g.cfg.Pane
-	to = now
-	query := r.URL.Query()
-	if query.Has("to") {
-		if to, err = instantOf(query.Get("to")); err != nil {
-			return from, to, problem{http.StatusBadRequest, "to: " + err.Error()}
-		}
+	if to, err = single(q, "to", now, parseInstant); err != nil {
+		return from, to, err
 	}
-	from = to.Add(-defaultHistory * length)
-	if query.Has("from") {
-		if from, err = instantOf(query.Get("from")); err != nil {
-			return from, to, problem{http.StatusBadRequest, "from: " + err.Error()}
-		}
+	if from, err = single(q, "from", to.Add(-defaultHistory*length), parseInstant); err != nil {
+		return from, to, err
 	}
 	if !from.Before(to) {
-		return from, to, problem{http.StatusBadRequest, "the parameter 'from' must be before the parameter 'to'"}
+		return from, to, badRequest("the parameter 'from' must be before the parameter 'to', which is now by default; " +
+			"a date alone means the beginning of that day in UTC")
 	}
 	if to.Sub(from) > feed.MaxHistory*length {
 		return from, to, problem{http.StatusBadRequest,
@@ -99,27 +95,17 @@ func (g *gateway) period(r *http.Request, window int, now time.Time) (from, to t
 	return from, to, nil
 }
 
-// instantOf parses an instant in a query. It limits the year, so that the
-// difference between two instants fits into a time.Duration.
-func instantOf(text string) (time.Time, error) {
-	at, err := time.Parse(time.RFC3339, text)
-	if err != nil || at.Year() < 1970 || at.Year() > 2200 {
-		return time.Time{}, fmt.Errorf("expected an instant such as 2026-11-27T12:00:00Z, in the years 1970 to 2200")
-	}
-	return at, nil
-}
-
 // wantsCSV reports whether a request asks for CSV. The query parameter "format"
 // decides; without that parameter, the Accept header decides.
-func wantsCSV(r *http.Request) (bool, error) {
-	switch format := r.URL.Query().Get("format"); format {
-	case "csv":
-		return true, nil
-	case "json":
-		return false, nil
-	case "":
-	default:
-		return false, problem{http.StatusBadRequest, "format: expected json or csv"}
+func wantsCSV(r *http.Request, q query) (bool, error) {
+	format, err := single(q, "format", "", func(text string) (string, error) {
+		if text == "" {
+			return "", nil
+		}
+		return oneOf("json", "csv")(text)
+	})
+	if format != "" || err != nil {
+		return format == "csv", err
 	}
 	for accepted := range strings.SplitSeq(strings.Join(r.Header.Values("Accept"), ","), ",") {
 		kind, _, _ := strings.Cut(accepted, ";")
@@ -144,16 +130,14 @@ func csv(counts []likes.Final) []byte {
 	return text
 }
 
-// windowOf returns the window length in a query, as an index into likes.Windows. The
-// default is 0, the shortest window.
-func windowOf(r *http.Request) (int, error) {
-	query := r.URL.Query()
-	if !query.Has("window") {
-		return 0, nil
-	}
-	window := slices.IndexFunc(likes.Windows[:], func(w likes.Window) bool { return w.Name == query.Get("window") })
-	if window < 0 {
-		return 0, problem{http.StatusBadRequest, "window: expected 1min, 5min or 10min"}
-	}
-	return window, nil
+// attachment returns the Content-Disposition of a history in CSV. The file's name has the id, with "_" in place of
+// each character that a file system or a shell might interpret.
+func attachment(id likes.VideoID, window string) string {
+	name := strings.Map(func(c rune) rune {
+		if unicode.In(c, unicode.Letter, unicode.Mark, unicode.Digit) || c == '-' || c == '.' {
+			return c
+		}
+		return '_'
+	}, string(id))
+	return mime.FormatMediaType("attachment", map[string]string{"filename": "likes-" + name + "-" + window + ".csv"})
 }

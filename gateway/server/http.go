@@ -2,7 +2,6 @@ package server
 
 import (
 	"net/http"
-	"net/url"
 	"strings"
 	"time"
 
@@ -21,7 +20,10 @@ func (g *gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	g.replicas.Notice(r)
 	limitBody(w, r)
 	w.Header().Set("X-Content-Type-Options", "nosniff")
-	if r.URL.Path == "/socket.io" || strings.HasPrefix(r.URL.Path, "/socket.io/") && !isClientFile(r.URL.Path) {
+	// Everything here is public. Without this header, a page with Cross-Origin-Embedder-Policy could not embed it.
+	w.Header().Set("Cross-Origin-Resource-Policy", "cross-origin")
+	err := checkSize(r)
+	if err == nil && isSocketIO(r.URL.Path) {
 		g.io.ServeHTTP(w, r)
 		return
 	}
@@ -35,13 +37,30 @@ func (g *gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	answer := &recorder{ResponseWriter: w, code: http.StatusOK}
 	found := g.resource(r)
 	g.cors.allow(w.Header(), r)
-	if err := g.dispatch(answer, r, found); err != nil {
+	if err == nil {
+		err = g.dispatch(answer, r, found)
+	}
+	if err != nil {
 		writeProblem(answer, r, err)
 	}
 	g.metrics.requests.WithLabelValues(found.name, codeLabel(answer.code)).Inc()
 	if !found.stream {
 		g.metrics.duration.WithLabelValues(found.name).Observe(time.Since(begin).Seconds())
 	}
+}
+
+// isSocketIO reports whether the Socket.IO server answers a path.
+func isSocketIO(path string) bool {
+	return path == "/socket.io" || strings.HasPrefix(path, "/socket.io/") && !isClientFile(path)
+}
+
+// sentPath returns the path of a request as it was sent. URL.EscapedPath alone would turn %2F into a slash
+// if the path also has a character that the client left unescaped, such as "|" or "ü".
+func sentPath(r *http.Request) string {
+	if r.URL.RawPath != "" {
+		return r.URL.RawPath
+	}
+	return r.URL.EscapedPath()
 }
 
 // resource is the resource at a path.
@@ -55,7 +74,7 @@ type resource struct {
 
 // resource returns the resource at the path of a request.
 func (g *gateway) resource(r *http.Request) resource {
-	path := r.URL.EscapedPath()
+	path := sentPath(r)
 	switch {
 	case path == "/config.json":
 		return resource{name: "config", serve: g.serveConfig}
@@ -73,8 +92,14 @@ func (g *gateway) resource(r *http.Request) resource {
 		return resource{name: "docs", serve: g.serveAsyncAPI}
 	}
 	if route, id := routeOf(path); route != nil {
-		serve := func(w http.ResponseWriter, r *http.Request) error { return route.serve(g, w, r, id) }
-		found := resource{name: route.name, stream: route.stream, serve: checked(serve)}
+		serve := func(w http.ResponseWriter, r *http.Request) error {
+			q, err := parseQuery(r.URL.RawQuery, route.query)
+			if err != nil {
+				return err
+			}
+			return route.serve(g, w, r, id, q)
+		}
+		found := resource{name: route.name, stream: route.stream, serve: serve}
 		if route.name == "likes" {
 			found.hint = "; likes are sent to the API, POST " + g.apiURL(r) + "/videos/{id}/likes"
 		}
@@ -108,18 +133,6 @@ func serveNoClient(http.ResponseWriter, *http.Request) error {
 	return problem{http.StatusNotFound, "the gateway does not serve the Socket.IO client library: " +
 		"take dist/socket.io.min.js of the npm package socket.io-client, " +
 		"version 4, or https://cdn.socket.io/4.8.1/socket.io.min.js"}
-}
-
-// checked returns a handler that refuses malformed queries, and passes all other requests to the given handler.
-// Without this check, net/url would drop the malformed parts, and the gateway would silently ignore parameters.
-func checked(serve func(http.ResponseWriter, *http.Request) error) func(http.ResponseWriter, *http.Request) error {
-	return func(w http.ResponseWriter, r *http.Request) error {
-		if _, err := url.ParseQuery(r.URL.RawQuery); err != nil {
-			return problem{http.StatusBadRequest,
-				"parse the query: " + err.Error() + ": expected percent-encoded name=value pairs with & between them"}
-		}
-		return serve(w, r)
-	}
 }
 
 func (g *gateway) serveReplica(w http.ResponseWriter, r *http.Request) error {

@@ -44,8 +44,8 @@ func TestLikesOfManyVideos(t *testing.T) {
 			want   string
 		}{
 			{"", 400, "ids: expected 1 to 5 video ids"},
-			{"?ids=", 400, "ids: expected 1 to 5 video ids"},
-			{"?id=cat", 400, "ids: expected 1 to 5 video ids"},
+			{"?ids=", 400, "ids[0]: empty video id"},
+			{"?id=cat", 200, `"id":"cat"`},
 			{"?ids=a,b,c,d,e", 200, `"id":"e"`},
 			{"?x=1&ids=a", 200, `"id":"a"`},
 			{"?ids=a,b,c,d,e,f,g", 400, "there are 7"},

@@ -99,7 +99,7 @@ func (p *page) has(path string) bool {
 
 // serve answers with a file, or with a short text if there is no page.
 func (p *page) serve(w http.ResponseWriter, r *http.Request) error {
-	if f := p.files[fileOf(r.URL.EscapedPath())]; f != nil {
+	if f := p.files[fileOf(sentPath(r))]; f != nil {
 		f.ServeHTTP(w, r)
 		return nil
 	}

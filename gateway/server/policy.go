@@ -18,7 +18,7 @@ var ipv6Host = regexp.MustCompile(`^\[[0-9A-Fa-f:.]+\](:[0-9]+)?$`)
 // thousands of likes, so the policy forbids other sites to show the page in a frame. With a frame, such a site could
 // trick a visitor into clicking the page's buttons.
 func (g *gateway) servePage(w http.ResponseWriter, r *http.Request) error {
-	if id, is := videoOf(r.URL.EscapedPath()); is {
+	if id, is := videoOf(sentPath(r)); is {
 		if _, err := pathID(id); err != nil {
 			return err
 		}
@@ -43,7 +43,7 @@ func (g *gateway) policy(r *http.Request) string {
 		"worker-src 'self'", // the like generator's timer is in a worker, so that it runs while the page is hidden
 		"style-src 'self'",
 		"font-src 'self'",
-		"img-src 'self'",
+		"img-src 'self' http: https:", // the list of videos may have thumbnails at any address
 		"manifest-src 'self'",
 		"connect-src " + connect,
 		"base-uri 'none'",

@@ -27,7 +27,7 @@ func TestPagePolicy(t *testing.T) {
 				if resp.StatusCode != http.StatusOK || !strings.Contains(policy, tc.want) || strings.Contains(policy, "unsafe") {
 					t.Errorf("%s of %s: %d with policy %q, want %q in it", path, tc.host, resp.StatusCode, policy, tc.want)
 				}
-				for _, part := range []string{"default-src 'none'", "script-src 'self'", "frame-ancestors 'self'", "base-uri 'none'"} {
+				for _, part := range []string{"default-src 'none'", "script-src 'self'", "frame-ancestors 'self'", "base-uri 'none'", "img-src 'self' http: https:;"} {
 					if !strings.Contains(policy, part) {
 						t.Errorf("%s of %s: policy %q, want %q in it", path, tc.host, policy, part)
 					}

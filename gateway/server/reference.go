@@ -40,7 +40,7 @@ func openAPI(base, api string) map[string]any {
 			if p.values != nil {
 				schema["enum"] = p.values
 			}
-			parameters = append(parameters, object{"name": p.Name, "in": "query", "required": p.required,
+			parameters = append(parameters, object{"name": p.Name, "in": "query", "style": "form", "explode": true,
 				"example": p.example, "description": p.Text, "schema": schema})
 		}
 		counts := object{"description": "The counts.", "content": route.content()}

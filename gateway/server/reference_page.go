@@ -64,8 +64,8 @@ func readingRequests(base string) ([]shownRequest, error) {
 		}
 		for _, p := range route.query {
 			shown.Parameters = append(shown.Parameters, reference.Parameter{Name: p.Name, Text: p.Text})
-			if p.required {
-				shown.Curl += "?" + p.Name + "=" + p.example.(string)
+			if p.shown != "" {
+				shown.Curl += "?" + p.Name + "=" + p.shown
 			}
 		}
 		shown.Curl += "'"

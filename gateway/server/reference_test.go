@@ -26,7 +26,6 @@ func TestResponsesMatchTheReference(t *testing.T) {
 		type operation struct {
 			Parameters []struct {
 				Name, In string
-				Required bool
 				Example  any
 				Schema   struct{ Enum []any }
 			}
@@ -96,17 +95,26 @@ func TestResponsesMatchTheReference(t *testing.T) {
 				if p.In != "query" {
 					continue
 				}
-				all.Set(p.Name, fmt.Sprint(p.Example))
-				if p.Required {
-					required.Set(p.Name, fmt.Sprint(p.Example))
+				examples, isList := p.Example.([]any)
+				if !isList {
+					examples = []any{p.Example}
 				}
+				for _, example := range examples {
+					all.Add(p.Name, fmt.Sprint(example))
+				}
+				if p.Name == "ids" {
+					required[p.Name] = all[p.Name]
+				}
+			}
+			if resp, _ := g.get("HEAD", strings.ReplaceAll(path, "{id}", "cat")+"?"+all.Encode()); resp.StatusCode != 200 {
+				t.Errorf("%s with the examples %s: got %d, want 200", path, all.Encode(), resp.StatusCode)
 			}
 			check(path, required.Encode(), item.Get)
 			check(path, all.Encode(), item.Get)
 			for _, p := range item.Get.Parameters {
 				for _, value := range append(p.Schema.Enum, "") { // "" is invalid for every parameter
 					query := required.Encode() + "&" + p.Name + "=" + url.QueryEscape(fmt.Sprint(value))
-					if p.In == "query" && (value != "" || !p.Required) {
+					if p.In == "query" {
 						check(path, query, item.Get)
 					}
 				}

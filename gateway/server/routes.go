@@ -2,6 +2,7 @@ package server
 
 import (
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -19,27 +20,39 @@ type route struct {
 	other   string // a media type other than JSON; if example is nil, the route has only this media type
 	sample  string // an example response in that media type
 	stream  bool   // whether the response goes on until the client disconnects
-	serve   func(g *gateway, w http.ResponseWriter, r *http.Request, segment string) error
+	serve   func(g *gateway, w http.ResponseWriter, r *http.Request, segment string, q query) error
 }
 
 // parameter is a parameter of a query.
 type parameter struct {
 	Name, Text string
 	example    any
-	values     []any // all allowed values; nil if they are too many to list
-	required   bool
+	values     []any    // the documented values; nil if they are too many to list
+	synonyms   []string // names that people guess; they are refused, since ignoring them would give a wrong answer
+	shown      string   // the value in the example on the reference page; "" leaves the parameter out
 }
 
 // These parameters are shared by several routes.
 var (
-	idsParameter = parameter{Name: "ids", example: "cat,dog", required: true,
-		Text: "Video ids with commas between them, each percent-encoded; at most COUNTER_GATEWAY_ROOMS, 200 by default."}
+	listParameters = []parameter{
+		{Name: "ids", example: []string{"cat", "dog"}, shown: "cat,dog",
+			synonyms: []string{"video", "videos", "video_id", "video_ids", "videoid", "videoids", "rooms"},
+			Text: "Video ids, each percent-encoded: ids=cat,dog or ids=cat&ids=dog. If an encoded comma or a space " +
+				"around an id allows two readings, the response may cover both. 'ids' and 'id' together " +
+				"must name at least one video, and at most COUNTER_GATEWAY_ROOMS, 200 by default."},
+		{Name: "id", example: []string{"Paris, Texas"},
+			Text: "One video id, exactly as it is, even with commas. Repeat the parameter for each video."}}
 	windowParameter = parameter{Name: "window", example: "1min", values: []any{"1min", "5min", "10min"},
-		Text: "The length of the windows. The default is 1min."}
+		synonyms: []string{"windows", "interval", "period", "step", "resolution", "granularity", "bucket"},
+		Text:     "The length of the windows. The default is 1min."}
 	trendingParameters = []parameter{windowParameter,
 		{Name: "of", example: "now", values: []any{"now", "last", "both"},
 			Text: "Which window is ranked: 'now' for the current window, whose ranking is empty at first; 'last' for the last closed window; 'both' for both windows. The default is 'now'."},
-		{Name: "limit", example: 10, Text: "The length of the ranking, from 1 to 100. The default is 10."}}
+		{Name: "limit", example: 10, synonyms: []string{"top", "count", "size", "max", "per_page", "page_size"},
+			Text: "The length of the ranking, from 1 to 100. The default is 10."}}
+	streamParameters = []parameter{{Name: "heartbeat", example: 1, values: []any{0, 1}, synonyms: []string{"heartbeats"},
+		Text: `With 1, the stream has the event 'heartbeat' in place of comments: once at the start, and then ` +
+			`at the interval that its data states in milliseconds, {"every":25000}. The default is 0.`}}
 )
 
 // routes is the read API.
@@ -52,7 +65,7 @@ var routes = []route{
 	{
 		path: "/videos/likes", name: "many_likes", serve: (*gateway).serveManyLikes,
 		summary: "The totals and the counts of several videos, in the order of the ids, all as of the same instant.",
-		query:   []parameter{idsParameter},
+		query:   listParameters,
 		example: manyAnswer{[]videoCounts{exampleCounts}, exampleFreshness},
 	},
 	{
@@ -60,7 +73,7 @@ var routes = []route{
 		summary: "A stream of server-sent events with the current counts of videos, and then each change. " +
 			"The events are feed_state, " +
 			"live_counts, and live_aggregations_1, _5 and _10 for windows that have closed.",
-		query: []parameter{idsParameter},
+		query: slices.Concat(listParameters, streamParameters),
 		other: "text/event-stream", sample: "event: live_counts\ndata: {\"video_uid\":\"cat\",\"total\":3461,…}\n\n",
 	},
 	{
@@ -70,10 +83,13 @@ var routes = []route{
 			"its events live_aggregations_1, _5 and _10 carry each new final count.",
 		query: []parameter{windowParameter,
 			{Name: "from", example: "2026-12-17T00:00:00Z",
-				Text: "The beginning of the period. The default is 60 windows before the end of the period. " +
-					"A period has at most 1,500 windows."},
-			{Name: "to", example: "2026-12-17T12:00:00Z", Text: "The end of the period. The default is now."},
-			{Name: "format", example: "json", values: []any{"json", "csv"},
+				synonyms: []string{"since", "start", "begin", "after", "start_time", "starttime", "start_date", "startdate"},
+				Text: "The beginning of the period: an instant with its offset, or a date, which means 00:00 UTC. " +
+					"The default is 60 windows before the end of the period. A period has at most 1,500 windows."},
+			{Name: "to", example: "2026-12-17T12:00:00Z",
+				synonyms: []string{"until", "till", "end", "before", "end_time", "endtime", "end_date", "enddate"},
+				Text:     "The end of the period, exclusive, written like 'from'. The default is now."},
+			{Name: "format", example: "json", values: []any{"json", "csv"}, synonyms: []string{"fmt", "output"},
 				Text: "The form of the response. By default, the Accept header decides; " +
 					"if that header names neither JSON nor CSV, the response is JSON."}},
 		example: history{ID: "cat", Window: "1min", From: exampleTime.Add(-time.Hour), To: exampleTime,
@@ -98,7 +114,7 @@ var routes = []route{
 		summary: "A stream of server-sent events with the current rankings of videos, and then each change, " +
 			"at most twice a second. The events are 'feed_state' and 'trending'. " +
 			"The event 'trending' carries the response to GET /videos/trending.",
-		query: trendingParameters,
+		query: slices.Concat(trendingParameters, streamParameters),
 		other: "text/event-stream", sample: "event: trending\ndata: " + string(encode(exampleTrending)) + "\n\n",
 	},
 }

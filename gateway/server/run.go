@@ -121,6 +121,7 @@ func (c *Config) engine() engineio.Config {
 	rooms := c.MaxRooms + int(int64(credit)/costOfRoom) // the largest burst that [pace] lets through
 	messages := rooms*(1+len(c.EventNames)) + spare
 	return engineio.Config{
+		PingInterval:  pingInterval,
 		MaxPayload:    c.MaxPayload,
 		MaxSessions:   c.MaxClients,
 		MaxPerAddress: c.MaxPerAddress,
@@ -166,7 +167,7 @@ func (g *gateway) serve(ctx context.Context) error {
 		Handler:           g,
 		ReadHeaderTimeout: 5 * time.Second, // no ReadTimeout: it would cut off long polls; see limitBody
 		IdleTimeout:       2 * time.Minute,
-		MaxHeaderBytes:    16 << 10,
+		MaxHeaderBytes:    maxRequest(g.cfg.MaxRooms),
 		ErrorLog:          slog.NewLogLogger(g.cfg.Log.Handler(), slog.LevelDebug),
 		ConnContext:       g.conns.accept,
 		ConnState:         g.conns.change,

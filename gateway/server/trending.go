@@ -1,9 +1,10 @@
 package server
 
 import (
+	"fmt"
 	"net/http"
-	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"distributed-counter/gateway/feed"
@@ -57,27 +58,24 @@ type trendingQuery struct {
 	limit int // the length of a ranking
 }
 
-func trendingQueryOf(r *http.Request) (trendingQuery, error) {
-	query := r.URL.Query()
-	window, err := windowOf(r)
-	if err != nil {
-		return trendingQuery{}, err
+func trendingQueryOf(q query) (t trendingQuery, err error) {
+	if t.window, err = single(q, "window", 0, parseWindow); err != nil {
+		return t, err
 	}
-	q := trendingQuery{window, "now", defaultLimit}
-	if query.Has("limit") {
-		q.limit, err = strconv.Atoi(query.Get("limit"))
-		if err != nil || q.limit < 1 || q.limit > feed.MaxTrending {
-			return q, problem{http.StatusBadRequest,
-				"limit: expected a number from 1 to " + strconv.Itoa(feed.MaxTrending)}
-		}
+	if t.limit, err = single(q, "limit", defaultLimit, parseLimit); err != nil {
+		return t, err
 	}
-	if query.Has("of") {
-		q.of = query.Get("of")
-		if !slices.Contains([]string{"last", "now", "both"}, q.of) {
-			return q, problem{http.StatusBadRequest, "of: expected last, now or both"}
-		}
+	t.of, err = single(q, "of", "now", oneOf("last", "now", "both"))
+	return t, err
+}
+
+// parseLimit parses the length of a ranking.
+func parseLimit(text string) (int, error) {
+	limit, err := strconv.Atoi(strings.TrimSpace(text))
+	if err != nil || limit < 1 || limit > feed.MaxTrending {
+		return 0, fmt.Errorf("expected a number from 1 to %d", feed.MaxTrending)
 	}
-	return q, nil
+	return limit, nil
 }
 
 // answer returns the current response to the query.
@@ -105,15 +103,15 @@ func (a trendingAnswer) lasting() trendingAnswer {
 }
 
 // serveTrending answers GET /videos/trending.
-func (g *gateway) serveTrending(w http.ResponseWriter, r *http.Request, _ string) error {
-	query, err := trendingQueryOf(r)
+func (g *gateway) serveTrending(w http.ResponseWriter, r *http.Request, _ string, q query) error {
+	asked, err := trendingQueryOf(q)
 	if err != nil {
 		return err
 	}
 	if err := caughtUp(g.feed); err != nil {
 		return err
 	}
-	answer := query.answer(g.feed)
+	answer := asked.answer(g.feed)
 	answer.setHeaders(w.Header())
 	return writeCounts(w, r, answer, answer.freshness)
 }

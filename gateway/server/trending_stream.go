@@ -42,12 +42,12 @@ func newTrends(r *rooms) *trends {
 }
 
 // serveTrendingStream answers GET /videos/trending/stream with server-sent events.
-func (g *gateway) serveTrendingStream(w http.ResponseWriter, r *http.Request, _ string) error {
-	query, err := trendingQueryOf(r)
+func (g *gateway) serveTrendingStream(w http.ResponseWriter, r *http.Request, _ string, q query) error {
+	asked, err := trendingQueryOf(q)
 	if err != nil {
 		return err
 	}
-	return g.stream(w, r, func(s *socketio.Socket) { g.trends.enter(s, query) })
+	return g.stream(w, r, q, func(s *socketio.Socket) { g.trends.enter(s, asked) })
 }
 
 func (q trendingQuery) room() string {

@@ -115,7 +115,7 @@ test('the Content Security Policy allows only files from the gateway’s origin,
   page.on('worker', (worker) => workers.push(worker.url()))
   const answer = await page.goto(here.origin)
   const policy = answer!.headers()['content-security-policy']
-  for (const part of ["default-src 'none'", "script-src 'self';", "style-src 'self';", "worker-src 'self';", "img-src 'self';"]) expect(policy).toContain(part)
+  for (const part of ["default-src 'none'", "script-src 'self';", "style-src 'self';", "worker-src 'self';", "img-src 'self' http: https:;"]) expect(policy).toContain(part)
   await ready(page)
   await card(page, here.ids[0]!).getByRole('button', { name: /^Like/ }).click()
   await eventually(() => total(page, here.ids[0]!)).toBe(1)

@@ -1,0 +1,135 @@
+package server
+
+import (
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+
+	"distributed-counter/gateway/feed"
+	"distributed-counter/likes"
+)
+
+// listed is an entry in a query's list of videos. An id may contain commas and begin with a space, so an entry of
+// the parameter "ids" can have two readings: cat%2Cdog is how URL libraries encode a list of two ids, and how the
+// client package encodes the one id "cat,dog".
+type listed struct {
+	whole likes.VideoID
+	parts []likes.VideoID // the other reading: split at commas, without spaces around ids; nil if there is none
+}
+
+// idList is the list of videos in a query.
+type idList []listed
+
+// ids returns the list in the parameters "id" and "ids". It fails if the list is empty, or has more than the given
+// number of entries.
+func (q query) ids(most int) (idList, error) {
+	form := fmt.Sprintf("ids: expected 1 to %d video ids, as ids=cat,dog or id=cat&id=dog", most)
+	var list idList
+	entries, parts := 0, 0
+	for _, a := range q {
+		if a.name != "id" && a.name != "ids" {
+			continue
+		}
+		for text, mayBeList := range a.entries {
+			if entries++; entries > most {
+				continue // only counted, for the error
+			}
+			id, err := likes.ParseAddressableID([]byte(text))
+			if err != nil {
+				return nil, badRequest("%s[%d]: %v", a.name, len(list), err)
+			}
+			entry := listed{whole: id}
+			if a.name == "ids" {
+				entry.parts = partsOf(text, mayBeList)
+			}
+			list, parts = append(list, entry), parts+len(entry.parts)
+		}
+	}
+	switch {
+	case entries == 0:
+		return nil, badRequest("%s", form)
+	case entries > most:
+		return nil, badRequest("%s; there are %d", form, entries)
+	case parts > max(most, likes.MaxVideoID/2): // the parts of a single id always fit
+		return nil, badRequest("%s; there are %d if encoded commas separate ids", form, parts)
+	}
+	return list, nil
+}
+
+// entries yields the decoded entries of an argument of "id" or "ids", and whether the commas in an entry may
+// separate ids.
+func (a argument) entries(yield func(text string, mayBeList bool) bool) {
+	switch {
+	case a.name == "id":
+		yield(a.value, false)
+	case strings.Contains(a.raw, ","): // whoever sends plain commas encodes only those within ids
+		for raw := range strings.SplitSeq(a.raw, ",") {
+			text, _ := url.QueryUnescape(raw) // cannot fail: parseQuery has decoded the whole value
+			if !yield(fitted(text), false) {
+				return
+			}
+		}
+	case len(a.value) > likes.MaxVideoID: // too long for one id
+		for text := range strings.SplitSeq(a.value, ",") {
+			if !yield(strings.TrimSpace(text), false) {
+				return
+			}
+		}
+	default:
+		yield(a.value, true)
+	}
+}
+
+// fitted removes the spaces around a text that is otherwise too long for an id.
+func fitted(text string) string {
+	if len(text) > likes.MaxVideoID {
+		return strings.TrimSpace(text)
+	}
+	return text
+}
+
+// partsOf returns the ids that an entry names if spaces around ids mean nothing and, optionally, commas separate
+// ids. It returns nil if that reading is no different.
+func partsOf(entry string, split bool) []likes.VideoID {
+	texts := []string{entry}
+	if split {
+		texts = strings.Split(entry, ",")
+	}
+	var parts []likes.VideoID
+	for _, text := range texts {
+		if id, err := likes.ParseAddressableID([]byte(strings.TrimSpace(text))); err == nil && string(id) != entry {
+			parts = append(parts, id)
+		}
+	}
+	return parts
+}
+
+// resolve returns the videos to answer for. An entry with two readings is replaced by its parts if only they have
+// counts. The other reading follows at the end, so that a client finds every id that it may have meant. The parts
+// are left out only if the whole id has counts and none of them has.
+func (l idList) resolve(counted func(likes.VideoID) bool) []likes.VideoID {
+	var ids, others []likes.VideoID
+	for _, entry := range l {
+		whole := entry.parts == nil || counted(entry.whole)
+		parts := slices.ContainsFunc(entry.parts, counted)
+		switch {
+		case whole && !parts:
+			ids = append(ids, entry.whole)
+		case parts && !whole:
+			ids, others = append(ids, entry.parts...), append(others, entry.whole)
+		default:
+			ids, others = append(ids, entry.whole), append(others, entry.parts...)
+		}
+	}
+	return append(ids, others...)
+}
+
+// counted reports whether a video is known to have counts.
+func (g *gateway) counted(id likes.VideoID) bool {
+	if caughtUp(g.feed) != nil {
+		return false
+	}
+	v, err := g.feed.Video(id)
+	return err == nil && v != feed.Video{}
+}
