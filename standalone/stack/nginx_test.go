@@ -1,0 +1,143 @@
+package stack_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"distributed-counter/gateway/socketio/sockettest"
+	"distributed-counter/internal/race"
+	"distributed-counter/internal/tool"
+	"distributed-counter/standalone/stack"
+)
+
+// The manual's configuration of nginx delivers every id as it was sent, to the API and to the gateway.
+func TestBehindNginx(t *testing.T) {
+	race.SkipShort(t)
+	program, err := exec.LookPath("nginx")
+	if err != nil {
+		tool.Missing(t, "nginx")
+	}
+	t.Parallel()
+	place, _ := start(t, small(t, t.TempDir()))
+	proxy := startNginx(t, program, place)
+	ask := func(method, path string) string {
+		t.Helper()
+		r, err := http.NewRequestWithContext(t.Context(), method, "http://"+proxy+path, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		resp, err := http.DefaultClient.Do(r)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer resp.Body.Close()
+		body, err := io.ReadAll(resp.Body)
+		if err != nil || resp.StatusCode != http.StatusOK {
+			t.Fatalf("%s %.100s: got %d %s and error %v, want 200", method, path, resp.StatusCode, body, err)
+		}
+		return string(body)
+	}
+
+	ids := []string{"/about/", "/blog/post/", "a/b", "a%2Fb", "//a/../b?c=d#e", "猫 +"}
+	for _, id := range ids {
+		video := "/videos/" + url.PathEscape(id)
+		if got, want := ask("POST", "/likes-api"+video+"/likes"), fmt.Sprintf(`{"new video":%q}`, id); got != want {
+			t.Errorf("like: got %s, want %s", got, want)
+		}
+	}
+	for _, id := range ids {
+		video, named := "/likes/videos/"+url.PathEscape(id), fmt.Sprintf(`{"id":%q,`, id)
+		watch(t, "http://"+proxy+"/likes/videos/likes/stream?id="+url.QueryEscape(id))
+		for path, want := range map[string]string{
+			video + "/likes":                   named + `"total":1,`,
+			video + "/likes/history?window=5m": named + `"window":"5min"`,
+			video + "/badge.svg":               "1 like",
+			"/likes/v/" + url.PathEscape(id):   "<html",
+		} {
+			if got := ask("GET", path); !strings.Contains(got, want) {
+				t.Errorf("%s: got %.200s, want %s in it", path, got, want)
+			}
+		}
+	}
+
+	for len(ids) < 200 {
+		ids = append(ids, strings.Repeat("é", 63)+string(rune(0x100+len(ids))))
+	}
+	list := url.Values{"id": ids}.Encode()
+	var many struct{ Videos []any }
+	if err := json.Unmarshal([]byte(ask("GET", "/likes/videos/likes?"+list)), &many); err != nil || len(many.Videos) != 200 {
+		t.Errorf("a long list: got %d videos and error %v, want 200 videos", len(many.Videos), err)
+	}
+	watch(t, "http://"+proxy+"/likes/videos/likes/stream?"+list)
+
+	socket, err := sockettest.Connect(t.Context(), sockettest.Options{URL: "ws://" + proxy + "/likes/socket.io/"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer socket.Close()
+	err = socket.Emit("register_room", map[string]any{"rooms": ids[:1]})
+	for e := (sockettest.Event{}); err == nil && e.Name != "live_counts"; {
+		e, err = socket.NextWithin(time.Minute)
+	}
+	if err != nil {
+		t.Errorf("counts over a WebSocket: %v", err)
+	}
+}
+
+// startNginx starts nginx with the configuration in the manual, and returns its address.
+func startNginx(t *testing.T, program string, place stack.Place) string {
+	t.Helper()
+	manual, err := os.ReadFile("../../docs/running.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, block, _ := strings.Cut(string(manual), "```nginx\n")
+	block, _, _ = strings.Cut(block, "```")
+	// nginx inherits the listener, so that nobody else can take the port, and early requests wait in the backlog.
+	listener, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+	inherited, err := listener.File()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer inherited.Close()
+	address := listener.Addr().String()
+	for documented, local := range map[string]string{
+		"listen 80;": "listen " + address + ";", "127.0.0.1:8000$": place.Page + "$", "127.0.0.1:3000$": place.API + "$",
+	} {
+		if strings.Count(block, documented) != 1 {
+			t.Fatalf("the manual's block must have %q once:\n%s", documented, block)
+		}
+		block = strings.Replace(block, documented, local, 1)
+	}
+	// Under root, the worker must stay root to reach the test's folder. Under other users, nginx ignores "user".
+	config := "daemon off; user root; pid pid; events {}\nhttp { access_log off;\n"
+	for _, kind := range []string{"client_body", "proxy", "fastcgi", "uwsgi", "scgi"} {
+		config += kind + "_temp_path " + kind + ";\n"
+	}
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, "nginx.conf"), []byte(config+block+"}\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	cmd := exec.CommandContext(t.Context(), program, "-p", dir, "-c", "nginx.conf", "-e", "stderr")
+	cmd.Env, cmd.ExtraFiles, cmd.Stderr = []string{"NGINX=3;"}, []*os.File{inherited}, os.Stderr
+	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) } // a killed master would leave its worker
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = cmd.Wait() }) // the test's context has ended, which stops nginx
+	return address
+}
