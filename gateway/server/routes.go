@@ -50,7 +50,8 @@ var (
 			Text: "Which window is ranked: 'now' for the current window, whose ranking is empty at first; 'last' for the last closed window; 'both' for both windows. The default is 'now'."},
 		{Name: "limit", example: 10, synonyms: []string{"top", "count", "size", "max", "per_page", "page_size"},
 			Text: "The length of the ranking, from 1 to 100. The default is 10."}}
-	streamParameters = []parameter{{Name: "heartbeat", example: 1, values: []any{0, 1}, synonyms: []string{"heartbeats"},
+	streamParameters = []parameter{{Name: "heartbeat", example: 1, values: []any{0, 1},
+		synonyms: []string{"heartbeats"},
 		Text: `With 1, the stream has the event 'heartbeat' in place of comments: once at the start, and then ` +
 			`at the interval that its data states in milliseconds, {"every":25000}. The default is 0.`}}
 )
@@ -83,7 +84,8 @@ var routes = []route{
 			"its events live_aggregations_1, _5 and _10 carry each new final count.",
 		query: []parameter{windowParameter,
 			{Name: "from", example: "2026-12-17T00:00:00Z",
-				synonyms: []string{"since", "start", "begin", "after", "start_time", "starttime", "start_date", "startdate"},
+				synonyms: []string{"since", "start", "begin", "after",
+					"start_time", "starttime", "start_date", "startdate"},
 				Text: "The beginning of the period: an instant with its offset, or a date, which means 00:00 UTC. " +
 					"The default is 60 windows before the end of the period. A period has at most 1,500 windows."},
 			{Name: "to", example: "2026-12-17T12:00:00Z",
