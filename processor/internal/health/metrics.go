@@ -6,6 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"distributed-counter/internal/suspect"
 	"distributed-counter/processor/group"
 )
 
@@ -17,7 +18,7 @@ type Metrics struct {
 	Counted, Late, Unlikes    prometheus.Counter // COUNT
 	Published, Running        prometheus.Counter
 	Interrupted, transactions *prometheus.CounterVec
-	PassedOver                *prometheus.CounterVec
+	PassedOver, Suspect       *prometheus.CounterVec
 	Skew                      prometheus.Gauge
 	commitSeconds             *prometheus.HistogramVec
 	FinalDelay                prometheus.Histogram
@@ -50,6 +51,8 @@ func NewMetrics(r prometheus.Registerer) (*Metrics, error) {
 			Help: "Lower bound on how far the local clock is ahead of the brokers' clock; negative if it is behind."}),
 		PassedOver: prometheus.NewCounterVec(prometheus.CounterOpts{Namespace: "likes", Name: "passed_over_total",
 			Help: "Batches that cannot be read, and records in our own topics that no processor wrote."}, []string{"topic"}),
+		Suspect: prometheus.NewCounterVec(prometheus.CounterOpts{Namespace: "likes", Name: "suspect_records_total",
+			Help: "Ingestion records that were counted, but probably not as their producer meant."}, []string{"kind"}),
 		Interrupted: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Namespace: "likes", Name: "tasks_interrupted_total",
 			Help: "Times that a task had to begin again."}, []string{"stage"}),
@@ -73,12 +76,15 @@ func NewMetrics(r prometheus.Registerer) (*Metrics, error) {
 		Tasks: newTaskMetrics(),
 		Peers: group.NewMetrics(),
 	}
+	for _, kind := range suspect.Kinds {
+		m.Suspect.WithLabelValues(kind.Name) // from 0, so that the first record is an increase
+	}
 	for _, g := range m.Tasks.all() {
 		if err := r.Register(g); err != nil {
 			return nil, fmt.Errorf("register metrics: %w", err)
 		}
 	}
-	for _, c := range append(m.Peers.All(), m.Read, m.Dead, m.Lost, m.Truncated, m.Ahead, m.Repeated,
+	for _, c := range append(m.Peers.All(), m.Read, m.Dead, m.Lost, m.Truncated, m.Ahead, m.Repeated, m.Suspect,
 		m.Counted, m.Late, m.Unlikes, m.Published,
 		m.Running, m.PassedOver, m.Skew, m.Interrupted, m.transactions, m.commitSeconds, m.FinalDelay,
 		m.Throttled, m.heldUp, m.Memory, m.Parts, m.Scrubs, m.DamagedChangelogs) {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/suspect"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
@@ -172,6 +173,9 @@ func (r *partitionRun) add() {
 		switch {
 		case err == nil:
 			n++
+			if suspect.Possible(rec) {
+				r.reportSuspect(rec)
+			}
 		case errors.Is(err, window.ErrRepeated):
 			r.Metrics.Repeated.Inc()
 		default:

@@ -51,9 +51,10 @@ func (s *stage) NewWork(t *task.Task) task.Work { return &partitionTask{Task: t,
 // partitionTask is a task of PARTITION.
 type partitionTask struct {
 	*task.Task
-	stage      *stage
-	known      knownKeys
-	deadLogged health.Reminder
+	stage         *stage
+	known         knownKeys
+	deadLogged    health.Reminder
+	suspectLogged health.Reminders
 }
 
 func (*partitionTask) Inherit(task.Work) {}
