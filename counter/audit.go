@@ -155,6 +155,7 @@ func auditLines(r *audit.Report, s terminal.Screen) []string {
 	if r.Findings > 0 {
 		lines = append(lines, "", s.Paint(terminal.Red, thousands(int64(r.Findings))+" findings"))
 		for _, f := range r.List[:min(len(r.List), 20)] {
+			f.Video = terminal.Visible(f.Video)
 			lines = append(lines, s.Wrap(f.String(), 2)...)
 		}
 		if r.Findings > 20 {

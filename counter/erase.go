@@ -42,7 +42,7 @@ The command asks for a confirmation first, unless --yes is given.`,
 			}
 			defer f.Close()
 			if err := c.confirm(cmd.Context(), fmt.Sprintf("This erases all counts of %s. It cannot be undone.\n"+
-				"The processors that own these videos will read their stores from Kafka again.", strings.Join(videos, ", ")), yes); err != nil {
+				"The processors that own these videos will read their stores from Kafka again.", visibleIDs(videos)), yes); err != nil {
 				return err
 			}
 			erased, known, unknown := []fleet.Erasure{}, 0, []string(nil)
@@ -70,4 +70,13 @@ The command asks for a confirmation first, unless --yes is given.`,
 	}
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask for a confirmation")
 	return cmd
+}
+
+// visibleIDs lists ids so that a reader can tell them from similar ones.
+func visibleIDs(videos []string) string {
+	shown := make([]string, len(videos))
+	for i, v := range videos {
+		shown[i] = terminal.Visible(v)
+	}
+	return strings.Join(shown, ", ")
 }

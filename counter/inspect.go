@@ -77,7 +77,8 @@ func (i inspection) finding() string {
 }
 
 func unknownVideo(video string) string {
-	return fmt.Sprintf("no likes of %+q have been counted: check the id, which is compared byte by byte", video)
+	return fmt.Sprintf("no likes of %s have been counted: check the id, which is compared byte by byte",
+		terminal.Quote(video))
 }
 
 func inspectLines(i inspection, s terminal.Screen) []string {
@@ -85,7 +86,7 @@ func inspectLines(i inspection, s terminal.Screen) []string {
 	if finding := i.finding(); finding != "" {
 		state = s.Paint(terminal.Red, finding)
 	}
-	lines := []string{fmt.Sprintf("%s  %s, in repartition partition %d", state, terminal.Plain(i.Video), i.Partition)}
+	lines := []string{fmt.Sprintf("%s  %s, in repartition partition %d", state, terminal.Visible(i.Video), i.Partition)}
 	for _, d := range i.Disagreements {
 		lines = append(lines, s.Wrap(d, 0)...)
 	}

@@ -73,6 +73,8 @@ func TestDeadLettersAreNotOK(t *testing.T) {
 		}
 		time.Sleep(2 * time.Second)
 		s.onlyProblem("U+000D")
+		s.finds("status", `partition 0, offset 11, begins with "cat\r"`)
+		s.finds("status", "remove the carriage returns")
 		if log := s.log.String(); strings.Count(log, "becomes a dead letter") != 1 || !strings.Contains(log, "U+000D") {
 			t.Error("want one log line about dead letters, with the reason")
 		}

@@ -25,7 +25,7 @@ still wait to be counted. It changes nothing.
 
 It asks Kafka, and requests /readyz from each processor that it can reach.
 The exit status is 0 if all is well, 1 if something is wrong, and 2 if Kafka
-does not answer.`,
+does not answer. A warning, such as one about an id in quotes, does not change it.`,
 		Example: "  counter status --watch\n  counter status --output json | jq .problems",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -110,6 +110,9 @@ func awayLines(err error, s terminal.Screen) []string {
 // statusLines lays out a status: what is wrong comes first.
 func statusLines(st *fleet.Status, s terminal.Screen) []string {
 	lines := append([]string{headline(st, s)}, problemLines(st.Problems, s)...)
+	if len(st.Warnings) > 0 {
+		lines = append(append(lines, "", s.Paint(terminal.Yellow, "WARNINGS")), problemLines(st.Warnings, s)...)
+	}
 	if len(st.Processors) > 0 {
 		lines = append(append(lines, ""), processorGrid(st).Lines(s, 0)...)
 	}
@@ -144,6 +147,12 @@ func headline(st *fleet.Status, s terminal.Screen) string {
 		state = s.Paint(terminal.Red, "1 PROBLEM")
 	case n > 1:
 		state = s.Paint(terminal.Red, fmt.Sprintf("%d PROBLEMS", n))
+	}
+	switch n := len(st.Warnings); {
+	case n == 1:
+		state += ", " + s.Paint(terminal.Yellow, "1 warning")
+	case n > 1:
+		state += ", " + s.Paint(terminal.Yellow, fmt.Sprintf("%d warnings", n))
 	}
 	final := "no count is final yet"
 	if !st.FinalUntil.IsZero() {

@@ -1,6 +1,7 @@
 package fleet
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"time"
@@ -8,14 +9,15 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/reader"
+	"distributed-counter/internal/terminal"
 )
 
-// recentLetters is how long a dead letter is reported.
-const recentLetters = 10 * time.Minute
+// recentMistakes is how long a dead letter or a suspect like is reported.
+const recentMistakes = 10 * time.Minute
 
 // deadLetters finds the newest dead letter, if it is recent.
 func (f *Fleet) deadLetters(ctx context.Context, s *sight) error {
-	topic, since := f.cfg.Topics.Dead, s.At.Add(-recentLetters)
+	topic, since := f.cfg.Topics.Dead, s.At.Add(-recentMistakes)
 	if len(s.stable[topic]) == 0 {
 		return nil
 	}
@@ -52,7 +54,13 @@ func (s *sight) letterProblems(add adder) {
 		return
 	}
 	remedy := fmt.Sprintf("correct the program that wrote them, and send those likes again: topic %s has the records; this problem ends %.0f minutes after the last one",
-		s.cfg.Topics.Dead, recentLetters.Minutes())
-	add(remedy, "records in %s are not likes, and were not counted; the last one, at %s, begins with %.40q: %.200q",
-		s.cfg.Topics.Ingestion, clock(s.letter.Timestamp), s.letter.Value, header(s.letter, "dead.reason"))
+		s.cfg.Topics.Dead, recentMistakes.Minutes())
+	if bytes.HasSuffix(s.letter.Value, []byte("\r")) {
+		remedy = `remove the carriage returns of Windows line ends (tr -d '\r'): ` + remedy
+	}
+	const shown = 40 // bytes
+	add(remedy, "records in %s are not likes, and were not counted; the last one, at %s in partition %.10s, offset %.20s, begins with %s: %.200q",
+		s.cfg.Topics.Ingestion, clock(s.letter.Timestamp),
+		terminal.Plain(header(s.letter, "dead.partition")), terminal.Plain(header(s.letter, "dead.offset")),
+		terminal.Quote(string(s.letter.Value[:min(len(s.letter.Value), shown)])), header(s.letter, "dead.reason"))
 }

@@ -91,6 +91,10 @@ func (f *Fleet) Look(ctx context.Context) (*Status, error) {
 	var looking errgroup.Group
 	looking.Go(func() error { return f.progress(ctx, s) })
 	looking.Go(func() error { return f.deadLetters(ctx, s) })
+	looking.Go(func() error {
+		f.sampleLikes(ctx, s)
+		return nil
+	})
 	looking.Go(func() (err error) {
 		s.Transactions, err = f.Transactions(ctx)
 		return err
@@ -163,6 +167,7 @@ type sight struct {
 	skew time.Duration
 	// letter is the newest dead letter, or nil if none is recent.
 	letter *kgo.Record
+	sample sample
 }
 
 // stage describes PARTITION or COUNT: the stage's consumer group, and the topic that the group reads.

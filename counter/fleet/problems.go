@@ -48,14 +48,17 @@ func (s *sight) build() {
 	}
 }
 
-// diagnose returns the problems of the fleet, one for each cause, and sets s.Blocking. It leaves out what
-// follows from another problem, such as overdue windows while no processor runs.
+// diagnose returns the problems of the fleet, one for each cause, and sets s.Blocking and s.Warnings.
+// It leaves out what follows from another problem, such as overdue windows while no processor runs.
 func (s *sight) diagnose() []Problem {
 	problems := []Problem{}
 	add := func(remedy, what string, args ...any) {
 		problems = append(problems, Problem{fmt.Sprintf(what, args...), remedy})
 	}
-	s.Blocking = nil
+	s.Blocking, s.Warnings = nil, []Problem{}
+	warn := func(remedy, what string, args ...any) {
+		s.Warnings = append(s.Warnings, Problem{fmt.Sprintf(what, args...), remedy})
+	}
 	block := func(remedy, what string, args ...any) {
 		add(remedy, what, args...)
 		s.Blocking = append(s.Blocking, problems[len(problems)-1])
@@ -84,6 +87,7 @@ func (s *sight) diagnose() []Problem {
 	}
 	s.clockProblems(add)
 	s.letterProblems(add)
+	s.sampleProblems(add, warn)
 	return problems
 }
 

@@ -11,7 +11,9 @@ type Status struct {
 	// zero if no window has closed yet.
 	FinalUntil time.Time `json:"final_until,omitzero"`
 	// Problems lists what is wrong, one for each cause.
-	Problems     []Problem     `json:"problems"`
+	Problems []Problem `json:"problems"`
+	// Warnings lists what may be wrong, but may also be meant.
+	Warnings     []Problem     `json:"warnings"`
 	Processors   []Processor   `json:"processors"`
 	Tasks        []Task        `json:"tasks"`
 	Transactions []Transaction `json:"transactions"`
