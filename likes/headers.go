@@ -13,7 +13,9 @@ const (
 	// KeyHeader identifies the like, so that the like is counted once even if it is sent
 	// again. The key has 1 to [MaxKey] printable ASCII characters. All records with
 	// the same key must go to the same partition, or else the like is counted several times.
-	// A producer that has no partitioning rule of its own should apply [Partition] to the key.
+	// The API applies [Partition] to the key. Another producer agrees with it if it also uses the key
+	// as the record's key, and partitions by murmur2: Java's client and franz-go do so by
+	// default, and librdkafka with partitioner=murmur2_random.
 	KeyHeader = "idempotency-key"
 	// CountHeader is the number of likes that the record stands for: an integer
 	// from −[MaxCount] to [MaxCount], and not 0. A negative number takes likes

@@ -1,0 +1,18 @@
+#!/usr/bin/env bash
+# Runs the producers of docs/topics.md against the embedded broker. It needs kcat, a JDK, Maven and Python.
+# The first time, it fetches Kafka's jars and confluent-kafka into dist/.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+
+confluent=confluent-kafka==2.16.2
+python=dist/clients/$confluent
+python=${python/==/-}
+if [ ! -e "$python/installed" ]; then
+  python3 -m venv "$python"
+  "$python/bin/pip" install --quiet --disable-pip-version-check "$confluent"
+  touch "$python/installed"
+fi
+version=$(deploy/kafka/bin/kafka-topics.sh --version) # fetches the jars
+
+PATH=$PWD/$python/bin:$PATH CLASSPATH="$PWD/dist/kafka/${version%% *}/*" \
+  scripts/build/go.sh go test -tags synctests ./counter -run TestProducersOfTheManual -count 1 -v -args -clients
