@@ -4,7 +4,7 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
-confluent=confluent-kafka==2.16.2
+confluent='confluent-kafka==2.16.2'
 python=dist/clients/$confluent
 python=${python/==/-}
 if [ ! -e "$python/installed" ]; then
