@@ -174,10 +174,11 @@ soak: deps ## count 1,000 likes/s on a real Kafka for DURATION: do memory, gorou
 	$(GO) test ./chaos -run TestSoak -count 1 -timeout 0 -v -args -soak $(DURATION) -keep $(call quote,$(CURDIR)/data/soak)
 
 .PHONY: test-clients
-test-clients: deps ## third-party Socket.IO clients, from their registries, against a real gateway
+test-clients: deps ## third-party Socket.IO and Kafka clients, from their registries, against the real programs
 	@scripts/build/deps.sh clients
 	@gateway/clients/run
 	$(GO) test ./gateway/server -run 'TestClients(Of|ComparedWith)The' -count 1 -timeout 10m -args -clients
+	@scripts/test/topic-clients.sh
 
 .PHONY: test-web
 test-web: build ## the page: unit tests, then Chromium against the real programs: two or three minutes

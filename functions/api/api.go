@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -196,7 +197,8 @@ func allows(methods, method string) bool {
 // that an id may contain an encoded slash. Unlike [http.ServeMux], the API does not redirect a path
 // such as /a//b to its clean form, because a client may follow a redirect with a GET instead of a POST.
 func (a *API) resource(method string, u *url.URL) resource {
-	segments := strings.Split(strings.TrimPrefix(u.EscapedPath(), "/"), "/")
+	// EscapedPath alone would decode %2F in a path that also has an unescaped letter such as ü.
+	segments := strings.Split(strings.TrimPrefix(cmp.Or(u.RawPath, u.EscapedPath()), "/"), "/")
 	if a.stages[segments[0]] {
 		segments = segments[1:]
 	}

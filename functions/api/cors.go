@@ -9,8 +9,7 @@ import (
 // requestHeaders are the headers that a page on another origin may send with a request. The list
 // has the headers that browsers and HTTP libraries add, the tracing headers (W3C Trace Context,
 // Sentry) and Idempotency-Key. It also has Authorization, which a proxy in front of the API may
-// require. API Gateway answers preflights itself, so template.yaml and serverless.yml
-// hold the same list.
+// require.
 var requestHeaders = []string{
 	"accept", "content-type", "x-requested-with",
 	"traceparent", "tracestate", "baggage", "sentry-trace",

@@ -34,8 +34,8 @@ func TestEventsMatchTheReference(t *testing.T) {
 		w.create()
 		g := w.gateway(func(c *server.Config) { c.Pane = pane })
 		defer g.stop()
-		v, s := g.connect(), g.stream("cat")
-		now, both := g.follow("/videos/trending/stream"), g.follow("/videos/trending/stream?of=both")
+		v, s := g.connect(), g.stream("cat&heartbeat=1")
+		now, both := g.follow("/videos/trending/stream"), g.follow("/videos/trending/stream?of=both&heartbeat=1")
 		defer v.leave()
 		v.register("cat")
 		if err := v.Emit("register_room", "cat"); err != nil {

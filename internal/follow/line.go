@@ -23,11 +23,11 @@ func Line(e Event) string {
 			fmt.Fprintf(&counts, "%s %d%s  ", windowName(w.Name, n.Start, n.End), n.Count, takenBack(n.Unlikes))
 		}
 		return fmt.Sprintf("%s  %-5s  %-36s  %stotal %d",
-			at, "live", terminal.Plain(string(e.Live.Video)), counts.String(), e.Live.Total)
+			at, "live", terminal.Visible(string(e.Live.Video)), counts.String(), e.Live.Total)
 	case e.Final != nil:
 		f := e.Final
 		line := fmt.Sprintf("%s  %-5s  %-36s  %d%s in [%s,%s)  total %d",
-			at, windowName(terminal.Plain(f.Type), f.Start, f.End), terminal.Plain(string(f.Video)),
+			at, windowName(terminal.Plain(f.Type), f.Start, f.End), terminal.Visible(string(f.Video)),
 			f.Count, takenBack(f.Unlikes), clockTime(f.Start), clockTime(f.End), f.Total)
 		if f.Late > 0 {
 			line += fmt.Sprintf("  late %d", f.Late)

@@ -39,6 +39,7 @@ step linters scripts/test/lint_test.sh
 step paths scripts/test/paths_test.sh
 step building scripts/build/build_test.sh
 step starting scripts/run/start_test.sh
+step settings scripts/run/env_test.sh
 step installing scripts/build/install_test.sh
 step architecture go test ./internal/lint ./docs/...
 [ ${#failed[@]} = 0 ] || die "make check: failed: ${failed[*]}"
