@@ -42,7 +42,7 @@ check() {
 
 need_node
 cd web
-need_packages "the packages that build the page (110 MB in web/node_modules)"
+need_packages "the packages that build the page (190 MB in web/node_modules)"
 case ${1:-} in
   start) tool vite ;;
   build) build dist ;;
