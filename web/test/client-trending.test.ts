@@ -67,7 +67,7 @@ test('rankings are pushed over one stream, no matter how many listeners there ar
   const second = follow(counter)
   await vi.advanceTimersByTimeAsync(100)
   const [stream, ...more] = FakeStream.all
-  expect(stream!.url).toBe('http://gateway.example/videos/trending/stream?window=10min&limit=5&of=both')
+  expect(stream!.url).toBe('http://gateway.example/videos/trending/stream?window=10min&limit=5&of=both&heartbeat=1')
   expect(more).toEqual([])
   stream!.send('feed_state', { stale: false, as_of: null })
   stream!.send('trending', answer(3))
@@ -98,6 +98,16 @@ test('if the stream fails, the client polls for rankings; if polling fails too, 
   await vi.advanceTimersByTimeAsync(100)
   expect(FakeStream.all.at(-1)!.readyState).toBe(FakeStream.CLOSED)
   expect(vi.getTimerCount()).toBe(0)
+})
+
+test('rankings become stale when their stream misses its heartbeats', async () => {
+  const { newest } = follow()
+  await vi.advanceTimersByTimeAsync(100)
+  FakeStream.all[0]!.send('heartbeat', { every: 15_000 })
+  FakeStream.all[0]!.send('trending', answer(3))
+  gateway.down = true
+  await vi.advanceTimersByTimeAsync(38_000)
+  expect([newest(), FakeStream.all.length]).toEqual([{ count: 3, stale: true }, 2])
 })
 
 test('in Node.js, which has no event streams, rankings are requested at once', async () => {

@@ -1,5 +1,5 @@
-import { execFileSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { execFileSync, spawnSync } from 'node:child_process'
+import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -23,7 +23,10 @@ function windows(count: number, now = Date.now()) {
 /** A gateway in which every video has the same counts. */
 const gateway = { total: 0, running: 0, stale: false, down: false, asked: [] as string[][] }
 
-const idsOf = (url: string) => new URL(url).searchParams.get('ids')!.split(',')
+function idsOf(url: string) {
+  const query = new URL(url).searchParams
+  return [...(query.get('ids')?.split(',') ?? []), ...query.getAll('id')]
+}
 
 class FakeStream extends EventTarget {
   static readonly CLOSED = 2
@@ -192,13 +195,110 @@ test('videos that do not fit into the stream are polled, in groups that fit into
   expect(gateway.asked.length).toBeGreaterThan(1)
 })
 
+test('an id that is not valid fails alone, once, with its reason', async () => {
+  const bad = [['é'.repeat(65), /130 bytes/], ['', /empty/], ['..', /no URL/], ['cat\r', /control/], ['\ud83d', /surrogate/],
+    [2 ** 53, /too large/], [1.5, /not whole/], [undefined, /neither/], [{}, /neither/]] as const
+  const [changed, failed] = [vi.fn(), vi.fn()]
+  const good = ['é'.repeat(64), '/blog/😺/', 0]
+  new LikeCounter('http://gateway.example').follow([...bad.map(([id]) => id as string), ...good], changed, failed)
+  await vi.advanceTimersByTimeAsync(20_000)
+  expect(changed.mock.calls.map(([{ id }]) => id as string)).toEqual(good.map(String))
+  expect(FakeStream.all[0]!.ids).toEqual(good.map(String))
+  expect(failed.mock.calls.map(([error, id]) => [id, error.message])).toEqual(
+    bad.map(([id, reason]) => [String(id), expect.stringMatching(reason)]))
+})
+
+test('if the first counts cannot be read, the reason is reported once, and the client keeps asking', async () => {
+  const [changed, failed] = [vi.fn(), vi.fn()]
+  gateway.down = true
+  new LikeCounter('http://gateway.example').follow('cat', changed, failed)
+  await vi.advanceTimersByTimeAsync(20_000)
+  expect(failed.mock.calls).toEqual([[new TypeError('fetch failed'), 'cat']])
+  gateway.down = false
+  await vi.advanceTimersByTimeAsync(8000)
+  expect(changed).toHaveBeenCalledWith(expect.objectContaining({ id: 'cat', stale: false }))
+})
+
+test('counts takes one id or many, and its videos never slip out of line unnoticed', async () => {
+  const counter = new LikeCounter('http://gateway.example')
+  const counted = async (...given: Parameters<LikeCounter['counts']>) => (await counter.counts(...given)).videos.map(({ id }) => id)
+  expect(await counted('cat')).toEqual(['cat'])
+  expect(await counted(['a,b', 7, 'cat', 7])).toEqual(['a,b', '7', 'cat', '7'])
+  await expect(counted(['..', 'cat'])).rejects.toThrow('video "..": no URL')
+  await expect(counter.history('..')).rejects.toThrow('no URL')
+  const failed = vi.fn()
+  expect(await counted(['..', 'cat'], failed)).toEqual(['cat'])
+  const answer = fetch
+  vi.stubGlobal('fetch', () => answer('http://gateway.example/?ids=dog,cat')) // one video too many, and one too few
+  expect(await counted(['cat', 'a,b'], failed)).toEqual(['cat'])
+  expect(failed.mock.calls.map(([, id]) => id as string)).toEqual(['..', 'a,b'])
+})
+
+test.each(["'", ',', '文'])('long ids full of %s are sent in URLs that proxies allow', async (character) => {
+  const [answer, urls] = [fetch, [] as string[]]
+  vi.stubGlobal('fetch', (url: string) => (urls.push(new URL(url).href), answer(url)))
+  const ids = Array.from({ length: 200 }, (_, i) => `${i}${character.repeat(40)}`)
+  const { videos } = await new LikeCounter('http://gateway.example').counts(ids)
+  expect(videos.map(({ id }) => id)).toEqual(ids)
+  expect(Math.max(...urls.map((url) => url.length))).toBeLessThan(7100)
+})
+
+test('a stream that misses its heartbeats is marked as stale and replaced', async () => {
+  const seen: [number, boolean][] = []
+  new LikeCounter('http://gateway.example').follow('cat', ({ total, stale }) => seen.push([total, stale]))
+  await vi.advanceTimersByTimeAsync(100)
+  FakeStream.all[0]!.like('cat', 7, 0)
+  for (let i = 0; i < 10; i++) {
+    FakeStream.all[0]!.send('heartbeat', { every: 15_000 })
+    await vi.advanceTimersByTimeAsync(15_000)
+  }
+  expect(FakeStream.all, 'a quiet stream with heartbeats is kept').toHaveLength(1)
+  gateway.total = 9
+  await vi.advanceTimersByTimeAsync(23_000)
+  expect(seen).toContainEqual([7, true])
+  expect(seen.at(-1)).toEqual([9, false])
+  expect(FakeStream.all.map(({ readyState }) => readyState)).toEqual([FakeStream.CLOSED, 0])
+  await vi.advanceTimersByTimeAsync(38_000)
+  expect(FakeStream.all, 'a stream that never connects is replaced too').toHaveLength(3)
+})
+
+test('the quiet stream of a gateway without heartbeats is kept', async () => {
+  const { newest } = follow('cat')
+  await vi.advanceTimersByTimeAsync(100)
+  FakeStream.all[0]!.like('cat', 7, 0)
+  await vi.advanceTimersByTimeAsync(10 * minute)
+  expect([FakeStream.all.length, newest.get('cat')!.stale]).toEqual([1, false])
+})
+
 test('the gateway’s badge has the same heart as the page and the element', () => {
   const badge = readFileSync(new URL('../../gateway/server/badge.go', import.meta.url), 'utf8')
   const [, path] = /const heart = "([^]*?)"\n\n/.exec(badge)!
   expect(path!.replace(/" \+\s*"/g, '')).toBe(heart)
 })
 
-test('the package that npm would publish works in Node', { timeout: 30_000 }, async () => {
+/** Compiles programs that use the package in dir/package: first without any framework, then with the three. */
+function checkTypes(dir: string) {
+  const installed = (name: string) => new URL(`../node_modules/${name}`, import.meta.url).pathname
+  const compile = (source: string, ...flags: string[]) => {
+    writeFileSync(join(dir, 'app.tsx'), `import 'like-counter/element'\n${source}`)
+    const args = [installed('typescript/bin/tsc'), '--noEmit', '--strict', '--jsx', 'react-jsx', ...flags, 'app.tsx']
+    expect(spawnSync(process.execPath, args, { cwd: dir, encoding: 'utf8' })).toMatchObject({ stdout: '', status: 0 })
+  }
+  mkdirSync(join(dir, 'node_modules'))
+  renameSync(join(dir, 'package'), join(dir, 'node_modules/like-counter'))
+  compile("document.createElement('like-counter').video = 7")
+  for (const name of ['@types', 'vue', 'svelte']) symlinkSync(installed(name), join(dir, 'node_modules', name))
+  compile(`
+    import type { SvelteHTMLElements } from 'svelte/elements'
+    import type { GlobalComponents } from 'vue'
+    const react = <like-counter key="a" className="b" video={7} onerror={(event) => event.message} />
+    const svelte: SvelteHTMLElements['like-counter'] = { class: 'b', video: 7, onerror: (event) => event.message }
+    const vue: InstanceType<GlobalComponents['like-counter']>['$props'] = { video: 7, onError: (event) => event.message }
+    // @ts-expect-error
+    const wrong = <like-counter video={{}} />`, '--skipLibCheck')
+}
+
+test('the package that npm would publish works in Node, and has types for frameworks', { timeout: 120_000 }, async () => {
   vi.useRealTimers()
   const dir = mkdtempSync(join(tmpdir(), 'like-counter-'))
   const client = new URL('../client', import.meta.url).pathname
@@ -217,6 +317,7 @@ test('the package that npm would publish works in Node', { timeout: 30_000 }, as
     expect((await counter.history('cat', { window: '10min' })).counts[0]!.count).toBe(12)
     await expect(counter.history('dog')).rejects.toThrow('like counter: no such window')
     await import(/* @vite-ignore */ join(dir, 'package/dist/element.js')) // a server can import this without a DOM
+    checkTypes(dir)
   } finally {
     server.close()
     rmSync(dir, { recursive: true })

@@ -1,4 +1,5 @@
 import type { Freshness, VideoCounts, WindowCount, WindowName } from './gateway.js'
+import { validIds, type ErrorListener, type VideoIds } from './ids.js'
 import { Stream } from './stream.js'
 
 /** The current likes of a video. `total` is below zero if more likes were taken back than sent. */
@@ -15,14 +16,17 @@ export type Listener = (likes: Likes) => void
 
 /** The functions through which the class Following uses a gateway. */
 type Source = {
-  counts: (ids: readonly string[]) => Promise<Freshness & { videos: VideoCounts[] }>
+  counts: (ids: readonly string[], failed: ErrorListener) => Promise<Freshness & { videos: VideoCounts[] }>
   /** Returns as many ids from the start of the list as one stream can carry. */
   streamable: (ids: readonly string[]) => readonly string[]
   /** Returns the URL of the stream of these videos. */
   url: (ids: readonly string[]) => string
 }
 
-type Video = { likes: Likes | undefined; listeners: Set<Listener>; pushed: number }
+/** One call of `follow`. `told` has the ids for which `failed` was called. */
+type Follower = { changed: Listener; failed: ErrorListener; told: Set<string> }
+
+type Video = { likes: Likes | undefined; followers: Set<Follower>; pushed: number }
 
 type Pushed = { video_uid: string; total: number; windows: Likes['windows']; as_of: string }
 
@@ -39,6 +43,7 @@ export class Following {
     end: () => this.#end(),
     url: () => this.#gateway.url([...this.#streamed]),
     events: { feed_state: (state: Freshness) => this.#fresh(state), live_counts: (live: Pushed) => this.#pushed(live) },
+    silent: () => this.#fresh({ stale: true, as_of: null }),
     // The stream sends nothing for a video without likes. So a video is also polled while its counts are unknown.
     poll: () => void this.#poll((id, { likes }) => !this.#stream.works || !this.#streamed.has(id) || !likes),
   })
@@ -52,19 +57,23 @@ export class Following {
     this.#gateway = gateway
   }
 
-  follow(ids: readonly string[], listener: Listener): () => void {
-    const called: Listener = (likes) => listener(likes) // the wrapper lets one function subscribe twice
+  follow(given: VideoIds, changed: Listener, failed: ErrorListener): () => void {
+    const follower: Follower = { changed, failed, told: new Set() }
+    // Errors are reported later, so that the caller can finish its setup first.
+    const reports: ReturnType<typeof setTimeout>[] = []
+    const ids = new Set(validIds(given, (error, id) => reports.push(setTimeout(() => tell(follower, error, id)))))
     for (const id of ids) {
-      const video = this.#videos.get(id) ?? { likes: undefined, listeners: new Set(), pushed: 0 }
+      const video = this.#videos.get(id) ?? { likes: undefined, followers: new Set(), pushed: 0 }
       this.#videos.set(id, video)
-      if (video.likes && !video.listeners.has(called)) called(video.likes)
-      video.listeners.add(called)
+      if (video.likes) changed(video.likes)
+      video.followers.add(follower)
     }
     this.#stream.update()
     return () => {
+      for (const report of reports) clearTimeout(report)
       for (const id of ids) {
         const video = this.#videos.get(id)
-        if (video?.listeners.delete(called) && video.listeners.size === 0) this.#videos.delete(id)
+        if (video?.followers.delete(follower) && video.followers.size === 0) this.#videos.delete(id)
       }
       this.#stream.update()
     }
@@ -101,7 +110,7 @@ export class Following {
     if (ids.length === 0) return
     const asked = Date.now()
     try {
-      const { videos, ...state } = await this.#gateway.counts(ids)
+      const { videos, ...state } = await this.#gateway.counts(ids, (error, id) => this.#fail(error, id))
       this.#fresh(state)
       for (const { id, total, windows: w } of videos) {
         const video = this.#videos.get(id)
@@ -109,9 +118,16 @@ export class Following {
         const windows = { '1min': w['1min'].running, '5min': w['5min'].running, '10min': w['10min'].running }
         this.#change(video, { id, total, windows, stale: state.stale })
       }
-    } catch {
+    } catch (error) {
       if (!this.#stream.works) this.#fresh({ stale: true, as_of: null })
+      for (const id of ids) this.#fail(error as Error, id)
     }
+  }
+
+  /** Reports why a video has no counts. A video that has counts keeps them, and becomes stale instead. */
+  #fail(error: Error, id: string): void {
+    const video = this.#videos.get(id)
+    if (video && !video.likes) for (const follower of [...video.followers]) tell(follower, error, id)
   }
 
   #fresh({ stale, as_of }: Freshness): void {
@@ -135,7 +151,7 @@ export class Following {
     if (!this.#stale) this.#rolls ??= this.#roll(likes)
     if (JSON.stringify(likes) === JSON.stringify(video.likes)) return
     video.likes = likes
-    for (const listener of [...video.listeners]) listener(likes)
+    for (const { changed } of [...video.followers]) changed(likes)
   }
 
   /**
@@ -158,4 +174,10 @@ export class Following {
       for (const video of this.#videos.values()) if (video.likes) this.#change(video, video.likes)
     }, left + 1)
   }
+}
+
+function tell({ failed, told }: Follower, error: Error, id: string): void {
+  if (told.has(id)) return
+  told.add(id)
+  failed(error, id)
 }

@@ -1,6 +1,8 @@
 // This module sends requests to a gateway. The types of the answers mirror the gateway's JSON. The gateway's page
 // /docs explains the fields.
 
+import { validIds, videoError, type ErrorListener, type VideoId, type VideoIds } from './ids.js'
+
 export type WindowName = '1min' | '5min' | '10min'
 
 /**
@@ -59,19 +61,27 @@ export class Gateway {
     this.#atOnce = atOnce
   }
 
-  /** Returns the counts of any number of videos, in the order of the ids. */
-  async counts(ids: readonly string[]): Promise<Freshness & { videos: VideoCounts[] }> {
+  /**
+   * Returns the counts of any number of videos, in the order of the ids. An id that is not valid is passed to `failed`
+   * and left out. Without `failed`, the call rejects instead, because the videos would not line up with the ids.
+   */
+  async counts(ids: VideoIds, failed: ErrorListener = raise): Promise<Freshness & { videos: VideoCounts[] }> {
+    const valid = validIds(ids, failed)
     const answers: (Freshness & { videos: VideoCounts[] })[] = []
-    for (const group of this.groups(ids)) answers.push(await this.#get(`videos/likes?ids=${listed(group)}`))
+    for (const group of this.groups(valid)) answers.push(await this.#get(`videos/likes?${listed(group)}`))
+    // An answer may have another order than the ids, and more videos.
+    const byId = new Map(answers.flatMap(({ videos }) => videos).map((video) => [video.id, video]))
+    for (const id of valid) if (!byId.has(id)) failed(videoError(id, 'the gateway left it out; it may be older than this client'), id)
     return {
-      videos: answers.flatMap(({ videos }) => videos),
+      videos: valid.flatMap((id) => byId.get(id) ?? []),
       as_of: answers.map(({ as_of }) => as_of ?? '').sort()[0] || null,
       stale: answers.some(({ stale }) => stale),
     }
   }
 
   /** Returns the final counts of a video's past windows, oldest first. The default is the last 60 windows. */
-  history(id: string, period: { window?: WindowName; from?: Date; to?: Date } = {}): Promise<History> {
+  async history(id: VideoId, period: { window?: WindowName; from?: Date; to?: Date } = {}): Promise<History> {
+    validIds([id], raise)
     const { window, from, to } = period
     return this.#get(`videos/${encodeURIComponent(id)}/likes/history`, { window, from: from?.toISOString(), to: to?.toISOString() })
   }
@@ -95,12 +105,12 @@ export class Gateway {
 
   /** Returns the URL of the stream of these videos. The ids must fit into one request. */
   protected stream(ids: readonly string[]): string {
-    return this.#at(`videos/likes/stream?ids=${listed(ids)}`)
+    return this.#at(`videos/likes/stream?${listed(ids)}&heartbeat=1`)
   }
 
   /** Returns the URL of a stream of rankings. The stream has the same data as the result of the method `trending`. */
   protected trendingStream({ window, limit }: { window?: WindowName; limit?: number }): string {
-    return this.#at('videos/trending/stream', { window, limit, of: 'both' })
+    return this.#at('videos/trending/stream', { window, limit, of: 'both', heartbeat: 1 })
   }
 
   /** Splits ids into groups that fit into one request each. */
@@ -108,7 +118,7 @@ export class Gateway {
     const all: string[][] = []
     let length = Infinity
     for (const id of ids) {
-      const more = encodeURIComponent(id).length + 1
+      const more = encoded(id).length + (id.includes(',') ? '&id=' : ',').length
       if (length + more > longest || all.at(-1)!.length === this.#atOnce) {
         all.push([])
         length = 0
@@ -120,4 +130,16 @@ export class Gateway {
   }
 }
 
-const listed = (ids: readonly string[]): string => ids.map(encodeURIComponent).join(',')
+function raise(error: Error): never {
+  throw error
+}
+
+// A browser encodes apostrophes in a query, so they must be counted at their encoded length.
+const encoded = (id: string): string => encodeURIComponent(id).replaceAll("'", '%27')
+
+/** Returns the query that names these videos. A comma would be ambiguous in `ids`, so such an id goes into `id`. */
+function listed(ids: readonly string[]): string {
+  const plain = ids.filter((id) => !id.includes(',')).map(encoded)
+  const single = ids.filter((id) => id.includes(',')).map((id) => `id=${encoded(id)}`)
+  return [...(plain.length > 0 ? [`ids=${plain.join(',')}`] : []), ...single].join('&')
+}

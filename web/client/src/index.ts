@@ -2,15 +2,16 @@
 
 import { Following, type Likes, type Listener } from './follow.js'
 import { Gateway } from './gateway.js'
+import type { ErrorListener, VideoId, VideoIds } from './ids.js'
 import { FollowingTrending, type Trending, type TrendingListener, type TrendingQuery } from './trending.js'
 
 export type * from './gateway.js'
-export type { Likes, Listener, Trending, TrendingListener, TrendingQuery }
+export type { ErrorListener, Likes, Listener, Trending, TrendingListener, TrendingQuery, VideoId, VideoIds }
 
 /** Reads the counts of a gateway, once or as they change. */
 export class LikeCounter extends Gateway {
   readonly #following = new Following({
-    counts: (ids) => this.counts(ids),
+    counts: (ids, failed) => this.counts(ids, failed),
     streamable: (ids) => this.groups(ids)[0] ?? [],
     url: (ids) => this.stream(ids),
   })
@@ -21,9 +22,12 @@ export class LikeCounter extends Gateway {
    * calls the listener at once. Returns a function that unsubscribes.
    * If the gateway cannot push the counts, the client polls every few seconds.
    * All videos that one LikeCounter follows share one connection.
+   *
+   * `failed` is called once for each id that is not valid, and for each video whose first counts cannot be read; the
+   * client keeps asking for the latter. Other videos are not affected. By default, the error goes to the console.
    */
-  follow(ids: readonly string[], changed: Listener): () => void {
-    return this.#following.follow(ids, changed)
+  follow(ids: VideoIds, changed: Listener, failed: ErrorListener = (error) => console.error(error)): () => void {
+    return this.#following.follow(ids, changed, failed)
   }
 
   /**

@@ -1,22 +1,30 @@
-import { createContext, useContext, useEffect, useState } from 'react'
+import { createContext, useContext, useEffect, useRef, useState } from 'react'
+import { listOf, type ErrorListener, type VideoIds } from './ids.js'
 import { LikeCounter, type Likes, type Trending, type TrendingQuery } from './index.js'
+
+export type { LikeCounterProps } from '../frameworks.js'
 
 /** The LikeCounter that the hooks use. By default, it reads from the gateway at the page's own origin. */
 export const LikeCounterContext = createContext(new LikeCounter())
 
 /**
  * Returns the likes of videos in the order of the ids, and redraws when they change. An entry is undefined until that
- * video's likes are known. Example: const [cat, dog] = useLikes(['cat', 'dog'])
+ * video's likes are known. `failed` is that of LikeCounter.follow.
+ * Example: const [cat, dog] = useLikes(['cat', 'dog'])
  */
-export function useLikes(ids: readonly string[]): readonly (Likes | undefined)[] {
+export function useLikes(ids: VideoIds, failed: ErrorListener = (error) => console.error(error)): readonly (Likes | undefined)[] {
   const counter = useContext(LikeCounterContext)
   const [known, setKnown] = useState<ReadonlyMap<string, Likes>>(new Map())
-  const list = JSON.stringify(ids) // the array may be new in each render; this string changes only with the ids
-  useEffect(
-    () => counter.follow(JSON.parse(list) as string[], (likes) => setKnown((all) => new Map(all).set(likes.id, likes))),
-    [counter, list],
-  )
-  return ids.map((id) => known.get(id))
+  const list = listOf(ids)
+  const names = list.map(String)
+  // The arguments may be new in each render. The subscription changes only with the ids.
+  const newest = useRef({ list, failed })
+  useEffect(() => void (newest.current = { list, failed }))
+  useEffect(() => {
+    const changed = (likes: Likes) => setKnown((all) => new Map(all).set(likes.id, likes))
+    return counter.follow(newest.current.list, changed, (error, id) => newest.current.failed(error, id))
+  }, [counter, JSON.stringify(names)])
+  return names.map((id) => known.get(id))
 }
 
 /**

@@ -13,15 +13,30 @@ export type Reader = {
   url: () => string
   /** The handlers, by event name. Each receives the event's parsed data. */
   events: Record<string, (data: never) => void>
+  /** Is called if a stream that worked has missed its heartbeats. A new stream and a call of `poll` follow. */
+  silent?: () => void
   /** Requests the data that the stream does not deliver. It is called regularly, even while the stream works. */
   poll: () => void
 }
 
 const gather = 20 // milliseconds that `update` waits, so that components that mount together share one stream
 const sleptAfter = 5000 // milliseconds; if a timer is overdue by more than this, the computer has slept
+const connectsIn = 30_000 // milliseconds; a stream that delivers no first event in this time is replaced
+const missedBeats = 2 // a stream is dead once it has been silent for this many intervals between heartbeats
 
 const closed = 2 // EventSource.CLOSED, which Node.js does not have
 const page = typeof document === 'undefined' ? undefined : document
+
+/**
+ * Reports whether this document may open a stream. A page and its first frame may; other frames only poll. Over
+ * HTTP/1.1, six streams would take all of a browser's connections to the gateway. Frames cannot share a stream through
+ * Web Locks or a BroadcastChannel if they are sandboxed or differ in origin, but any frame can see its own position.
+ */
+function mayStream(): boolean {
+  if (typeof EventSource === 'undefined') return false
+  const top = globalThis.window?.top
+  return !top || top === window || (top.length > 0 && top[0] === window)
+}
 
 /**
  * Keeps a stream of server-sent events open, and lets its reader poll. While the page is hidden, the stream is
@@ -34,6 +49,7 @@ export class Stream {
   readonly #reader: Reader
   readonly #pollEvery: number
   #source: EventSource | undefined
+  #deadAt = Infinity // when the stream counts as dead, unless an event arrives before
   #begins: ReturnType<typeof setTimeout> | undefined
   #polls: ReturnType<typeof setTimeout> | undefined
 
@@ -56,23 +72,32 @@ export class Stream {
     this.#begins ??= setTimeout(this.#begin, gather)
   }
 
-  /** Opens a new stream, and closes the previous one. Returns false if EventSource is missing, as in Node.js. */
+  /** Opens a new stream, and closes the previous one. Returns false if only polling is possible, as in Node.js. */
   open(): boolean {
-    this.#source?.close()
-    this.works = false
+    this.#close()
     this.pollLater()
-    if (typeof EventSource === 'undefined') return false
+    if (!mayStream()) return false
     const source = new EventSource(this.#reader.url())
     this.#source = source
+    this.#deadAt = Date.now() + connectsIn
+    let beatEvery = Infinity // an older gateway sends no heartbeats, so its silence means nothing
+    const heard = () => (this.#deadAt = Date.now() + missedBeats * beatEvery)
+    source.addEventListener('heartbeat', ({ data }: MessageEvent<string>) => {
+      beatEvery = (JSON.parse(data) as { every: number }).every
+      heard()
+    })
     for (const [event, read] of Object.entries(this.#reader.events)) {
       source.addEventListener(event, ({ data }: MessageEvent<string>) => {
         this.works = true
+        heard()
         read(JSON.parse(data) as never)
       })
     }
     source.onerror = () => {
       if (this.works) this.pollLater(Math.random() * 1000)
       this.works = false
+      beatEvery = Infinity // the browser reconnects, perhaps to another gateway
+      this.#deadAt = Date.now() + connectsIn
     }
     return true
   }
@@ -83,11 +108,20 @@ export class Stream {
     clearTimeout(this.#polls)
     this.#polls = setTimeout(() => {
       this.pollLater()
-      // Open a new stream in the two cases in which the browser does not reconnect by itself: the server has refused
-      // the stream, or the computer has slept. After sleep, a dead connection still looks open.
-      if (this.#source?.readyState === closed || Date.now() > due + sleptAfter) this.open()
+      // Open a new stream in the cases in which the browser does not reconnect by itself: the server has refused the
+      // stream, the stream is silent, or the computer has slept. A dead connection still looks open.
+      const dead = Date.now() > this.#deadAt
+      if (dead && this.works) this.#reader.silent?.()
+      if (dead || this.#source?.readyState === closed || Date.now() > due + sleptAfter) this.open()
       this.#reader.poll()
     }, wait)
+  }
+
+  #close(): void {
+    this.#source?.close()
+    this.#source = undefined
+    this.#deadAt = Infinity
+    this.works = false
   }
 
   readonly #begin = (): void => {
@@ -96,9 +130,7 @@ export class Stream {
     page?.removeEventListener('visibilitychange', this.#begin)
     if (wanted) page?.addEventListener('visibilitychange', this.#begin)
     if (wanted && !page?.hidden) return this.#reader.begin()
-    this.#source?.close()
-    this.#source = undefined
-    this.works = false
+    this.#close()
     clearTimeout(this.#polls)
     this.#polls = undefined
     this.#reader.end?.()

@@ -35,6 +35,7 @@ export class FollowingTrending {
       feed_state: ({ stale }: Freshness) => this.#fresh(stale),
       trending: (trending: Trending) => this.#change(trending),
     },
+    silent: () => this.#fresh(true),
     poll: () => void this.#poll(),
   })
   #newest: Trending | undefined
