@@ -3,6 +3,9 @@
 # wait until morning. The thresholds assume that COUNTER_PANE is one minute, which is the default.
 # Prometheus must scrape at least once a minute, as it does by default.
 #
+# One bad sample can keep a condition true for the whole of its range, such as [3m]. Where "for" is meant to hide a short
+# problem, the range is therefore at least two minutes shorter than "for". The range of a rate must hold two scrapes.
+#
 # increase() misses the value that a counter already had at the first scrape. That value matters, because a processor
 # may find and count some problems right at its start. The alerts for these problems therefore add
 # "or (X > 0 unless X offset 1h)", which fires if the counter X is above 0 and did not exist an hour ago.
@@ -45,7 +48,7 @@ groups:
           summary: 'No gateway reports metrics: nobody sees counts'
           remedy: 'Start the gateways. If they are already running, then Prometheus cannot reach them.'
       - alert: LikesNotStored
-        expr: rate(likes_api_requests_total{code="503"}[5m]) > 0
+        expr: rate(likes_api_requests_total{code="503"}[3m]) > 0
         for: 5m # so that the restart of a broker pages nobody
         labels: {severity: page}
         annotations:
@@ -66,15 +69,15 @@ groups:
           summary: 'A window that began {{ $value | humanizeDuration }} ago is still open'
           remedy: 'Run counter status. The check "count" in /readyz names the ingestion partition that a task waits for.'
       - alert: FinalCountsLate
-        expr: histogram_quantile(0.99, rate(likes_final_count_delay_seconds_bucket[10m])) > 60
+        expr: histogram_quantile(0.99, rate(likes_final_count_delay_seconds_bucket[3m])) > 60
         for: 5m
         labels: {severity: ticket}
         annotations:
           summary: '{{ $labels.instance }} publishes final counts {{ $value | humanizeDuration }} after their windows have ended'
           remedy: 'Run counter status --watch to see whether a backlog is being counted. If there is no backlog, Kafka is slow or is throttling the processors.'
       - alert: TransactionOpen
-        expr: min_over_time(likes_unstable_records[5m]) > 0
-        for: 1m
+        expr: min_over_time(likes_unstable_records[2m]) > 0
+        for: 4m
         labels: {severity: page}
         annotations:
           summary: 'A transaction has been open for minutes, and hides the records after it'

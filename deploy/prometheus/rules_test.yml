@@ -138,5 +138,45 @@ tests:
     input_series:
       - {series: 'likes_watermark_age_seconds{instance="p",stage="partition",partition="0"}', values: '1x80'}
       - {series: 'likes_api_requests_total{instance="a",code="503"}', values: '3x20 50x60'}
-    promql_expr_test:
+      - {series: 'likes_api_requests_total{instance="b",code="503"}', values: '3x20 50 90x60'}
+      - {series: 'likes_api_requests_total{instance="c",code="503"}', values: '3x20 10+10x5 60x60'} # for 90 seconds
+    promql_expr_test: &never
       - {expr: 'count_over_time(ALERTS{alertstate="firing"}[20m])', eval_time: 20m, exp_samples: []}
+  - name: a broker restarts during a scrape, and scrapes are a minute apart
+    interval: 1m
+    input_series:
+      - {series: 'likes_watermark_age_seconds{instance="p",stage="partition",partition="0"}', values: '1x20'}
+      - {series: 'likes_api_requests_total{instance="a",code="503"}', values: '3x5 50 90x15'}
+    promql_expr_test: *never
+  - name: the final counts of one window are late
+    interval: 1m
+    input_series:
+      - {series: 'likes_watermark_age_seconds{instance="p",stage="partition",partition="0"}', values: '1x20'}
+      - {series: 'likes_final_count_delay_seconds_bucket{instance="p",le="30"}', values: '0+1x5 5+1x15'}
+      - {series: 'likes_final_count_delay_seconds_bucket{instance="p",le="120"}', values: '0+1x20'}
+      - {series: 'likes_final_count_delay_seconds_bucket{instance="p",le="+Inf"}', values: '0+1x20'}
+    promql_expr_test: *never
+  - name: a processor is scraped once during a transaction, and then hands the partition over
+    interval: 15s
+    input_series:
+      - {series: 'likes_watermark_age_seconds{instance="p",stage="partition",partition="0"}', values: '1x80'}
+      - {series: 'likes_unstable_records{instance="p",stage="count",partition="0"}', values: '_x20 5 stale'}
+    promql_expr_test: *never
+  - name: a backlog builds up for two minutes, and is then counted
+    interval: 15s
+    input_series:
+      - {series: 'likes_watermark_age_seconds{instance="p",stage="partition",partition="0"}', values: '1x80'}
+      - {series: 'likes_lag_records{instance="p",stage="count"}', values: '1x20 1+1000x8 8001-500x16 1x40'}
+    promql_expr_test: *never
+  - name: lasting problems are reported within seven minutes
+    interval: 15s
+    input_series:
+      - {series: 'likes_watermark_age_seconds{instance="p",stage="partition",partition="0"}', values: '1x80'}
+      - {series: 'likes_api_requests_total{instance="a",code="503"}', values: '0x20 1+1x60'}
+      - {series: 'likes_unstable_records{instance="p",stage="count",partition="0"}', values: '0x19 5x60'}
+    promql_expr_test:
+      - expr: 'group by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 12m
+        exp_samples:
+          - {labels: '{alertname="LikesNotStored"}', value: 1}
+          - {labels: '{alertname="TransactionOpen"}', value: 1}

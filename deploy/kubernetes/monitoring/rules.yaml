@@ -35,7 +35,7 @@ spec:
             summary: 'No gateway reports metrics: nobody sees counts'
             remedy: 'Start the gateways. If they are already running, then Prometheus cannot reach them.'
         - alert: LikesNotStored
-          expr: rate(likes_api_requests_total{code="503"}[5m]) > 0
+          expr: rate(likes_api_requests_total{code="503"}[3m]) > 0
           for: 5m # so that the restart of a broker pages nobody
           labels: {severity: page}
           annotations:
@@ -56,15 +56,15 @@ spec:
             summary: 'A window that began {{ $value | humanizeDuration }} ago is still open'
             remedy: 'Run counter status. The check "count" in /readyz names the ingestion partition that a task waits for.'
         - alert: FinalCountsLate
-          expr: histogram_quantile(0.99, rate(likes_final_count_delay_seconds_bucket[10m])) > 60
+          expr: histogram_quantile(0.99, rate(likes_final_count_delay_seconds_bucket[3m])) > 60
           for: 5m
           labels: {severity: ticket}
           annotations:
             summary: '{{ $labels.instance }} publishes final counts {{ $value | humanizeDuration }} after their windows have ended'
             remedy: 'Run counter status --watch to see whether a backlog is being counted. If there is no backlog, Kafka is slow or is throttling the processors.'
         - alert: TransactionOpen
-          expr: min_over_time(likes_unstable_records[5m]) > 0
-          for: 1m
+          expr: min_over_time(likes_unstable_records[2m]) > 0
+          for: 4m
           labels: {severity: page}
           annotations:
             summary: 'A transaction has been open for minutes, and hides the records after it'
