@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"debug/buildinfo"
 	"encoding/base64"
@@ -68,7 +69,7 @@ func goModules(program string) ([]component, error) {
 	return all, nil
 }
 
-// debianFile returns the source package of a .deb file.
+// debianFile returns the source package of a .deb file, and its distribution.
 func debianFile(file string) ([]component, error) { return debianSource("dpkg-deb", file) }
 
 // debianSource asks dpkg-deb or dpkg-query for the source package of pkg. The bill of materials lists
@@ -81,9 +82,36 @@ func debianSource(tool, pkg string) ([]component, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", tool, err)
 	}
+	system, err := operatingSystem()
+	if err != nil {
+		return nil, err
+	}
 	name, version, _ := strings.Cut(string(out), " ")
-	purl := "pkg:deb/debian/" + name + "@" + url.QueryEscape(version) + "?arch=source"
-	return []component{{Name: name, Version: version, URL: purl}}, nil
+	purl := fmt.Sprintf("pkg:deb/%s/%s@%s?arch=source&distro=%s", system.Name, name, url.QueryEscape(version), system.Ref)
+	return []component{system, {Name: name, Version: version, URL: purl}}, nil
+}
+
+// osRelease is the file that names this machine's distribution. Tests replace it.
+var osRelease = "/etc/os-release"
+
+// operatingSystem returns this machine's distribution, from which the Debian packages come. Vulnerabilities
+// are tracked for each release of a distribution, so scanners skip a package whose release they do not know.
+func operatingSystem() (component, error) {
+	text, err := os.ReadFile(osRelease)
+	if err != nil {
+		return component{}, err
+	}
+	fields := make(map[string]string)
+	for line := range strings.Lines(string(text)) {
+		key, value, _ := strings.Cut(strings.TrimSpace(line), "=")
+		fields[key] = strings.Trim(value, `"'`)
+	}
+	// Debian testing has no number.
+	name, version := fields["ID"], cmp.Or(fields["VERSION_ID"], fields["VERSION_CODENAME"])
+	if name == "" || version == "" {
+		return component{}, fmt.Errorf("%s does not name a distribution and its release", osRelease)
+	}
+	return component{Ref: name + "-" + version, Type: "operating-system", Name: name, Version: version}, nil
 }
 
 // npmPackages returns the packages that dist/licences.txt lists, with their versions from package-lock.json.

@@ -9,6 +9,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"flag"
@@ -69,15 +70,15 @@ func run(w io.Writer, version, page, installed string, files []string) error {
 
 // write prints the document, with each component once.
 func write(w io.Writer, version string, all []component) error {
-	byURL := make(map[string]component)
+	byRef := make(map[string]component)
 	for _, c := range all {
-		c.Ref, c.Type = c.URL, "library"
-		byURL[c.URL] = c
+		c.Ref, c.Type = cmp.Or(c.Ref, c.URL), cmp.Or(c.Type, "library")
+		byRef[c.Ref] = c
 	}
-	urls := slices.Sorted(maps.Keys(byURL))
-	components := make([]component, len(urls))
-	for i, url := range urls {
-		components[i] = byURL[url]
+	refs := slices.Sorted(maps.Keys(byRef))
+	components := make([]component, len(refs))
+	for i, ref := range refs {
+		components[i] = byRef[ref]
 	}
 	whole := component{Ref: product, Type: "application", Name: product, Version: version}
 	type object = map[string]any
@@ -90,6 +91,6 @@ func write(w io.Writer, version string, all []component) error {
 		"version":      1,
 		"metadata":     object{"component": whole},
 		"components":   components,
-		"dependencies": []object{{"ref": product, "dependsOn": urls}},
+		"dependencies": []object{{"ref": product, "dependsOn": refs}},
 	})
 }

@@ -78,13 +78,41 @@ func TestDebianPackage(t *testing.T) {
 	if out, err := pack.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	const purl = "pkg:deb/debian/zlib@1%3A1.2-1?arch=source"
-	want := []component{{Ref: purl, Type: "library", Name: "zlib", Version: "1:1.2-1", URL: purl}}
+	runOn(t, "NAME=\"Debian GNU/Linux\"\nVERSION_ID=\"12\"\nVERSION_CODENAME=bookworm\nID=debian\n")
+	const purl = "pkg:deb/debian/zlib@1%3A1.2-1?arch=source&distro=debian-12"
+	want := []component{
+		{Ref: "debian-12", Type: "operating-system", Name: "debian", Version: "12"},
+		{Ref: purl, Type: "library", Name: "zlib", Version: "1:1.2-1", URL: purl},
+	}
 	if diff := cmp.Diff(want, listed(t, "", "", file)); diff != "" {
 		t.Errorf("components (-want +got):\n%s", diff)
 	}
-	if got := listed(t, "", "dpkg", file); len(got) != 2 || !strings.HasPrefix(got[0].URL, "pkg:deb/debian/dpkg@1.") {
-		t.Errorf("components with the installed package dpkg: %+v, want dpkg and zlib", got)
+	if got := listed(t, "", "dpkg", file); len(got) != 3 || !strings.HasPrefix(got[1].URL, "pkg:deb/debian/dpkg@1.") {
+		t.Errorf("components with the installed package dpkg: %+v, want Debian, dpkg and zlib", got)
+	}
+}
+
+// runOn replaces this machine's os-release with text, until the test ends.
+func runOn(t *testing.T, text string) {
+	t.Helper()
+	original := osRelease
+	t.Cleanup(func() { osRelease = original })
+	osRelease = filepath.Join(t.TempDir(), "os-release")
+	if err := os.WriteFile(osRelease, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestOperatingSystem(t *testing.T) {
+	for text, want := range map[string]string{
+		"ID=ubuntu\nID_LIKE=debian\nVERSION_ID=\"24.04\"\n": "ubuntu-24.04",
+		"ID=debian\nVERSION_CODENAME=forky\n":               "debian-forky",
+		"ID=debian\n":                                       "",
+	} {
+		runOn(t, text)
+		if got, err := operatingSystem(); got.Ref != want || (err != nil) != (want == "") {
+			t.Errorf("%q: got %q and %v, want %q", text, got.Ref, err, want)
+		}
 	}
 }
 
