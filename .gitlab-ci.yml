@@ -35,16 +35,13 @@ build:
   stage: build
   timeout: 1h
   rules: [{if: $CI_COMMIT_TAG =~ /^v\d/}]
-  script: [make release test-release STORE=rocksdb "VERSION=$CI_COMMIT_TAG"]
-  artifacts: {paths: [dist/release]}
-
-images:
-  stage: release
-  rules: [{if: $CI_COMMIT_TAG =~ /^v\d/}]
   script:
+    - make release test-release STORE=rocksdb "VERSION=$CI_COMMIT_TAG"
     - apt-get update -qq && apt-get install -y -qq --no-install-recommends skopeo
     - echo "$CI_REGISTRY_PASSWORD" | skopeo login "$CI_REGISTRY" --username "$CI_REGISTRY_USER" --password-stdin
     - scripts/release/push-images.sh "$CI_COMMIT_TAG" "$CI_REGISTRY_IMAGE"
+    - scripts/release/upload-gitlab.sh "dist/release/$CI_COMMIT_TAG"/* >dist/release/links.json
+  artifacts: {paths: [dist/release/links.json, dist/release/*/notes.md]}
 
 release:
   stage: release
@@ -52,4 +49,4 @@ release:
   rules: [{if: $CI_COMMIT_TAG =~ /^v\d/}]
   script:
     - glab auth login --hostname "$CI_SERVER_HOST" --job-token "$CI_JOB_TOKEN"
-    - glab release create "$CI_COMMIT_TAG" "dist/release/$CI_COMMIT_TAG"/* --notes-file "dist/release/$CI_COMMIT_TAG/notes.md" --use-package-registry
+    - glab release create "$CI_COMMIT_TAG" --notes-file "dist/release/$CI_COMMIT_TAG/notes.md" --assets-links "$(cat dist/release/links.json)"

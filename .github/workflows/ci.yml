@@ -49,7 +49,10 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     permissions: {contents: write, packages: write}
-    env: {VERSION: "${{ github.ref_name }}", GH_TOKEN: "${{ github.token }}"}
+    env:
+      VERSION: ${{ github.ref_name }}
+      PRERELEASE: ${{ contains(github.ref_name, '-') }} # v1.2.3-rc.1 must not become the latest release
+      GH_TOKEN: ${{ github.token }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: {persist-credentials: false}
@@ -59,4 +62,4 @@ jobs:
           golang:1.26-bookworm make release test-release STORE=rocksdb "VERSION=$VERSION"
       - run: skopeo login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
       - run: scripts/release/push-images.sh "$VERSION" "ghcr.io/${GITHUB_REPOSITORY,,}"
-      - run: gh release create "$VERSION" --verify-tag --title "$VERSION" --notes-file "dist/release/$VERSION/notes.md" "dist/release/$VERSION"/*
+      - run: gh release create "$VERSION" --verify-tag --prerelease="$PRERELEASE" --title "$VERSION" --notes-file "dist/release/$VERSION/notes.md" "dist/release/$VERSION"/*

@@ -1,0 +1,2 @@
+// Package release holds the tests of the scripts that publish a release.
+package release
