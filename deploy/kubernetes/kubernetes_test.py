@@ -213,6 +213,24 @@ class Overlays(unittest.TestCase):
         self.assertIn(paths["api"], [f"/{stage}" for stage in stages.split(",")])
         self.assertEqual(environment(resources, pods(resources)["gateway"])["COUNTER_PAGE_API"], f":443{paths['api']}")
 
+    def test_contour_keeps_streams_open(self):
+        (ingress,) = of_kind(built("production"), "Ingress")
+        (path,) = [each["path"] for each in ingress["spec"]["rules"][0]["http"]["paths"] if each["backend"]["service"]["name"] == "gateway"]
+        self.assertEqual(ingress["metadata"]["annotations"]["projectcontour.io/websocket-routes"], path)
+        self.assertEqual(ingress["metadata"]["annotations"]["projectcontour.io/response-timeout"], "infinity")
+
+    def test_kafka_is_spread_over_zones_and_nodes(self):
+        pools = of_kind(built("production"), "KafkaNodePool")
+        self.assertEqual({role for pool in pools for role in pool["spec"]["roles"]}, {"broker", "controller"})
+        for pool in pools:
+            # Strimzi gives these labels to the pods of this pool, and to no others.
+            own = {"strimzi.io/cluster": pool["metadata"]["labels"]["strimzi.io/cluster"], "strimzi.io/pool-name": pool["metadata"]["name"]}
+            rule = {"maxSkew": 1, "whenUnsatisfiable": "DoNotSchedule", "labelSelector": {"matchLabels": own}}
+            self.assertCountEqual(
+                pool["spec"]["template"]["pod"]["topologySpreadConstraints"],
+                [rule | {"topologyKey": key} for key in ("topology.kubernetes.io/zone", "kubernetes.io/hostname")],
+            )
+
     def test_the_network_is_open_where_programs_connect(self):
         resources = built("production")
         policy = named(resources, "NetworkPolicy", "likes")["spec"]

@@ -3,7 +3,9 @@ kind: Kafka
 metadata: {name: likes}
 spec:
   kafka:
-    rack: {type: topology-label, topologyKey: topology.kubernetes.io/zone} # the copies of a record are in different zones
+    # Kafka puts the copies of a record into different zones, if it has brokers there. Strimzi does not spread the
+    # pods over zones: the constraints of the node pools do.
+    rack: {type: topology-label, topologyKey: topology.kubernetes.io/zone}
     listeners:
       - {name: tls, port: 9093, type: internal, tls: true, authentication: {type: scram-sha-512}}
     authorization: {type: simple}
@@ -30,6 +32,14 @@ spec:
   storage:
     type: jbod
     volumes: [{id: 0, type: persistent-claim, size: 100Gi}]
+  template:
+    pod:
+      topologySpreadConstraints: # required, not preferred: a pod stays in the zone of its first disk
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: DoNotSchedule
+          labelSelector: &brokers {matchLabels: {strimzi.io/cluster: likes, strimzi.io/pool-name: broker}}
+        - {topologyKey: kubernetes.io/hostname, maxSkew: 1, whenUnsatisfiable: DoNotSchedule, labelSelector: *brokers}
 ---
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaNodePool
@@ -41,3 +51,11 @@ spec:
   storage:
     type: jbod
     volumes: [{id: 0, type: persistent-claim, size: 10Gi, kraftMetadata: shared}]
+  template:
+    pod:
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: DoNotSchedule
+          labelSelector: &controllers {matchLabels: {strimzi.io/cluster: likes, strimzi.io/pool-name: controller}}
+        - {topologyKey: kubernetes.io/hostname, maxSkew: 1, whenUnsatisfiable: DoNotSchedule, labelSelector: *controllers}

@@ -1,8 +1,12 @@
-# Any Ingress controller will do. You need not raise its timeouts, because WebSockets and event streams are never silent
-# for longer than 25 seconds. You do not need sticky sessions either, because gateways forward requests to each other.
+# The controller must pass WebSockets, and must not limit how long a response takes. docs/kubernetes.md has the settings
+# for each controller.
 apiVersion: networking.k8s.io/v1
 kind: Ingress
-metadata: {name: likes}
+metadata:
+  name: likes
+  annotations: # other controllers ignore these
+    projectcontour.io/response-timeout: infinity
+    projectcontour.io/websocket-routes: /
 spec:
   tls: [{hosts: [likes.example.com], secretName: likes-tls}]
   rules:
