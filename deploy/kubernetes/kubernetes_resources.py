@@ -1,7 +1,10 @@
 """Helpers for the tests of deploy/kubernetes. They build that folder with kustomize, and look up its resources."""
 
 import functools
+import json
+import os
 import pathlib
+import re
 import shutil
 import subprocess
 
@@ -11,6 +14,10 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 FOLDER = ROOT / "deploy/kubernetes"
 OVERLAYS = ["dev", "production"]
 KUSTOMIZE = "sigs.k8s.io/kustomize/kustomize/v5@v5.8.1"  # used if kubectl is missing
+OPERATORS = {
+    "github.com/kedacore/keda/v2@v2.20.2": "config/crd/bases",
+    "github.com/prometheus-operator/prometheus-operator@v0.93.0": "example/prometheus-operator-crd",
+}
 
 
 @functools.cache
@@ -19,6 +26,17 @@ def built(overlay):
     command = ["kubectl", "kustomize"] if shutil.which("kubectl") else ["go", "run", KUSTOMIZE, "build"]
     output = subprocess.run([*command, FOLDER / overlay], cwd=ROOT, stdout=subprocess.PIPE, check=True).stdout
     return list(yaml.safe_load_all(output))
+
+
+def definitions(kinds):
+    """Yields the CustomResourceDefinitions of these kinds, from OPERATORS and from the folder that CRDS names."""
+    folders = [pathlib.Path(os.environ["CRDS"])] if os.environ.get("CRDS") else []
+    for module, folder in OPERATORS.items():
+        output = subprocess.run(["go", "mod", "download", "-json", module], cwd=ROOT, stdout=subprocess.PIPE, check=True).stdout
+        folders.append(pathlib.Path(json.loads(output)["Dir"], folder))
+    for text in (file.read_text() for folder in folders for file in folder.glob("*.yaml")):
+        if kinds.intersection(re.findall(r"(?m)^    kind: (\w+)$", text)):  # parse no others: some are large
+            yield yaml.load(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader))
 
 
 def of_kind(resources, *kinds):

@@ -7,25 +7,18 @@ CustomResourceDefinitions (install/cluster-operator in Strimzi's repository):  C
 
 import collections
 import json
-import os
-import pathlib
 import re
 import subprocess
 import sys
 import unittest
 import zipfile
 
-import yaml
 from jsonschema import Draft202012Validator
-from kubernetes_resources import OVERLAYS, ROOT, built
+from kubernetes_resources import OVERLAYS, ROOT, built, definitions
 from referencing import Registry, Resource
 
 # The version of the package kubernetes-validate. Version X of the package has the schemas of Kubernetes up to X.
 KUBERNETES = "1.37.0"
-OPERATORS = {
-    "github.com/kedacore/keda/v2@v2.20.2": "config/crd/bases",
-    "github.com/prometheus-operator/prometheus-operator@v0.93.0": "example/prometheus-operator-crd",
-}
 
 
 def kubernetes_validators(resources):
@@ -50,15 +43,8 @@ def kubernetes_validators(resources):
 
 def operators_validators(resources):
     """Returns a dict from (version, kind) to validators, for the resources that Kubernetes operators define."""
-    folders = [pathlib.Path(os.environ["CRDS"])] if os.environ.get("CRDS") else []
-    for module, folder in OPERATORS.items():
-        output = subprocess.run(["go", "mod", "download", "-json", module], cwd=ROOT, stdout=subprocess.PIPE, check=True).stdout
-        folders.append(pathlib.Path(json.loads(output)["Dir"], folder))
     validators = {}
-    for text in (file.read_text() for folder in folders for file in folder.glob("*.yaml")):
-        if {kind for _, kind in resources}.isdisjoint(re.findall(r"(?m)^    kind: (\w+)$", text)):
-            continue  # skip definitions that we do not use: some are large
-        definition = yaml.load(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader))
+    for definition in definitions({kind for _, kind in resources}):
         for version in definition["spec"]["versions"]:
             key = f"{definition['spec']['group']}/{version['name']}", definition["spec"]["names"]["kind"]
             validators[key] = [Draft202012Validator(strict(version["schema"]["openAPIV3Schema"]))]

@@ -7,6 +7,7 @@
 #               compose is missing, the library compose-go reads the files instead
 #   kubernetes  builds deploy/kubernetes with kustomize, and checks the result against the schemas and the programs
 #   types       decodes deploy/kubernetes strictly into the Go types of Kubernetes. It compiles these types once
+#   apiserver   applies deploy/kubernetes to a real Kubernetes API server on loopback. It runs only if it is named
 # All steps run, even if one fails. The exit status shows whether any step failed.
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.." || exit 1
@@ -27,6 +28,26 @@ risks() {
   "$folder/bin/checkov" --config-file deploy/lambda/checkov.yaml
 }
 
+# The function apiserver installs Kubernetes' programs and etcd, and runs the test that starts them.
+apiserver() {
+  local release=1.34.3
+  local folder=${KUBERNETES_BIN:-$PWD/dist/tools/kubernetes-$release/bin} program
+  if [ -z "${KUBERNETES_BIN:-}" ] && [ ! -e "$folder/complete" ]; then
+    if ! command -v micromamba >/dev/null; then
+      say "the step apiserver needs kube-apiserver, kubectl and etcd: install micromamba (https://mamba.readthedocs.io), which then fetches them, or set KUBERNETES_BIN to a folder that has them" >&2
+      return 1
+    fi
+    say "fetching Kubernetes $release and etcd from conda-forge into ${folder%/bin}, once"
+    rm -rf "${folder%/bin}"
+    micromamba create --yes --quiet --prefix "${folder%/bin}" --override-channels --channel conda-forge \
+      "kubernetes-server=$release" "kubernetes-client=$release" etcd && touch "$folder/complete" || return
+  fi
+  for program in "$folder"/{kube-apiserver,kubectl,etcd} openssl; do
+    command -v "$program" >/dev/null || { say "the step apiserver needs $program, which is missing" >&2; return 1; }
+  done
+  PATH=$folder:$PATH scripts/run/sam.sh python deploy/kubernetes/apiserver_test.py --verbose
+}
+
 failed=()
 for step in "$@"; do
   case $step in
@@ -36,7 +57,8 @@ for step in "$@"; do
     compose) scripts/run/sam.sh python deploy/docker/compose_test.py || failed+=(compose) ;;
     kubernetes) scripts/run/sam.sh python -m unittest discover --start-directory deploy/kubernetes --pattern 'kubernetes*_test.py' || failed+=(kubernetes) ;;
     types) scripts/run/sam.sh python deploy/kubernetes/decode_test.py || failed+=(types) ;;
-    *) die "$step: expected sam, checkov, serverless, compose, kubernetes or types" ;;
+    apiserver) apiserver || failed+=(apiserver) ;;
+    *) die "$step: expected sam, checkov, serverless, compose, kubernetes, types or apiserver" ;;
   esac
 done
 [ ${#failed[@]} = 0 ] || die "scripts/test/check-platform.sh: failed: ${failed[*]}"

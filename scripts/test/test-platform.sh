@@ -5,12 +5,15 @@
 # record on, recounts the likes, and compares its counts with the likes that were acknowledged. The script also checks
 # the totals that the two gateways show.
 # platform/ has the other checks: the images of both architectures, recorded events, an outage, and Prometheus.
-# The script first runs make check-platform, then the Go tests of features that the containers do not exercise. At the
-# end, it lists the checks that this machine could not run.
+# The script first applies the manifests to a Kubernetes API server, which needs no Docker. It then runs
+# make check-platform, and the Go tests of features that the containers do not exercise. At the end, it lists the checks
+# that this machine could not run.
 #   LIKES  likes to send through each entry point (150)
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . scripts/lib/process.sh
+
+scripts/test/check-platform.sh apiserver
 
 need() { command -v "$1" >/dev/null || die "make test-platform needs $1: $2"; }
 need docker "a Docker engine with compose 2, https://docs.docker.com/engine/install"
@@ -30,8 +33,9 @@ export FLEET=distributed-counter-test-$$ NETWORK=counter-test-$$ SUBNET=172.31.$
 compose() { scripts/run/compose.sh --file "$dir/loopback.yml" --progress quiet "$@"; }
 echo 'networks: {main-net: {driver_opts: {com.docker.network.bridge.host_binding_ipv4: 127.0.0.1}}}' >"$dir/loopback.yml"
 
-untried=("AWS, a cluster of Kubernetes, and Grafana: see \"What is untested\" in docs/guarantees.md")
+untried=("AWS, the nodes and operators of Kubernetes, and Grafana: see \"What is untested\" in docs/guarantees.md")
 untried() { untried+=("$1"); }
+[ -n "${CRDS:-}" ] || untried "the fields of Strimzi's resources: CRDS is not set, see CONTRIBUTING.md"
 
 # take VARIABLE… sets each variable to a different free port.
 taken=()
