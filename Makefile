@@ -194,7 +194,7 @@ check-platform: ## check what would be deployed: template.yaml, serverless.yml, 
 	@scripts/test/check-platform.sh
 
 .PHONY: test-platform
-test-platform: ## check-platform, then the images, and the fleet in containers with the Lambda; needs Docker, sam and Node.js
+test-platform: ## the manifests on a Kubernetes API server, check-platform, then the fleet in containers; needs micromamba, Docker and Node.js
 	@scripts/build/deps.sh go
 	@scripts/test/test-platform.sh
 

@@ -42,6 +42,9 @@ func (g *gatewayEvents) Invoke(ctx context.Context, payload []byte) ([]byte, err
 		Version        string `json:"version"`
 		HTTPMethod     string `json:"httpMethod"`
 		RequestContext struct {
+			HTTP struct {
+				Method string `json:"method"`
+			} `json:"http"`
 			ELB *struct{} `json:"elb"`
 		} `json:"requestContext"`
 	}
@@ -49,7 +52,7 @@ func (g *gatewayEvents) Invoke(ctx context.Context, payload []byte) ([]byte, err
 		return nil, fmt.Errorf("read event: %w", err)
 	}
 	switch {
-	case kind.Version == "2.0":
+	case kind.Version == "2.0" && kind.RequestContext.HTTP.Method != "":
 		return invoke(ctx, payload, func(
 			ctx context.Context, e events.APIGatewayV2HTTPRequest,
 		) (events.APIGatewayV2HTTPResponse, error) {

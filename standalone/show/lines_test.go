@@ -33,7 +33,7 @@ func TestLine(t *testing.T) {
 		{"late likes, short window", show.Event{Time: at, Final: final("cat", 2, 300*time.Millisecond)},
 			"10:05:05.112  300ms  cat                                   12 in [10:05:00,10:05:00.3)  total 3468  late 2"},
 		{"an id that reverses the line's direction", show.Event{Time: at, Final: final("\u202ecat", 0, time.Minute)},
-			"10:05:05.112  1min   ?cat                                  12 in [10:05:00,10:06:00)  total 3468"},
+			`10:05:05.112  1min   "\u202ecat"                           12 in [10:05:00,10:06:00)  total 3468`},
 		{"a record without counts", show.Event{Time: at, Err: errors.New("t/0 offset 7: what\x1b[2J")},
 			"10:05:05.112  ?      t/0 offset 7: what?[2J"},
 	} {
