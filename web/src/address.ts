@@ -43,6 +43,16 @@ export class Address {
     return new URL(path, this.#base).href
   }
 
+  /** Returns the address of a video's thumbnail or link, if it is http(s). A path is relative to the list's page. */
+  ofEntry(text: string | undefined): URL | undefined {
+    try {
+      const url = text ? new URL(text, this.#base) : undefined
+      return url && /^https?:$/.test(url.protocol) ? url : undefined
+    } catch {
+      return undefined
+    }
+  }
+
   async load(): Promise<void> {
     for (;;) {
       const answer = await this.#ask().catch(() => undefined)

@@ -1,4 +1,5 @@
 import type { Address } from './address'
+import { encoded, groups } from './ids'
 import { recall, remember } from './storage'
 import { readVideos, type Video } from './types'
 import { Store } from './store'
@@ -19,11 +20,15 @@ export type Health =
  */
 export type Outcome = { is: 'counted' } | { is: 'refused' | 'unanswered'; why: string; again: number | undefined }
 
+/** Consecutive videos of the list, or of those that match a search. `total` is the number of all matches. */
+export type Part = { videos: readonly Video[]; total: number }
+
 type Trouble = { is: 'refusing' | 'away' | 'blocked'; why: string }
 
 const likeTimeout = 10_000
 const listTimeout = 10_000
 const probeTimeout = 3000
+const idsAtOnce = 200
 const listEvery = 30_000
 const longestAdvice = 60_000 // milliseconds; the limit for Retry-After, because a proxy may ask for a wait of hours
 const listRetry = { first: 1000, last: 10_000 }
@@ -34,8 +39,13 @@ const listRetry = { first: 1000, last: 10_000 }
  */
 export class Api {
   readonly health = new Store<Health>({ is: 'connecting' })
-  /** The list of videos. Until the API answers, it is the list stored during the last visit, if any. */
+  /**
+   * The list of videos, or the beginning of a long list. Until the API answers, it is the list stored during the last
+   * visit, if any.
+   */
   readonly videos = new Store<readonly Video[] | undefined>(recall('local', 'videos', readVideos))
+  /** How many videos the list has after those in `videos`. Only `find` and `lookUp` reach them. */
+  readonly more = new Store(recall('local', 'more', Number) || 0)
   readonly #address: Address
   #timer: ReturnType<typeof setTimeout> | undefined
   #fails = 0
@@ -94,6 +104,26 @@ export class Api {
     return { is: answer.status === 429 ? 'refused' : 'unanswered', why, again }
   }
 
+  /** Requests a part of the videos whose title or id contains `q`. The message of an error is the reason to show. */
+  find({ q, offset, limit }: { q: string; offset: number; limit: number }): Promise<Part> {
+    return this.#part(new URLSearchParams({ ...(q && { q }), offset: String(offset), limit: String(limit) }).toString())
+  }
+
+  /** Requests the videos that have these ids. Ids that are not in the list are left out. */
+  async lookUp(ids: readonly string[]): Promise<Video[]> {
+    const queries = groups(ids, idsAtOnce).map((group) => group.map((id) => `ids=${encoded(id)}`).join('&'))
+    return (await Promise.all(queries.map((query) => this.#part(query)))).flatMap(({ videos }) => videos)
+  }
+
+  async #part(query: string): Promise<Part> {
+    const url = `${this.#base()}/videos/metadata?${query}`
+    const answer = await fetch(url, { signal: AbortSignal.timeout(listTimeout) }).catch(() => undefined)
+    if (!answer?.ok) throw new Error(answer ? await detail(answer) : 'the API does not answer')
+    const videos = readVideos(await answer.json().catch(() => undefined))
+    if (!videos) throw new Error('the API answers without a list of videos')
+    return { videos, total: total(answer, videos) }
+  }
+
   async #list(): Promise<void> {
     let wait = listEvery
     const trouble = await this.#ask()
@@ -122,8 +152,10 @@ export class Api {
     const list: unknown = await answer.json().catch(() => undefined)
     const videos = readVideos(list)
     if (!videos) return { is: 'away', why: `the API at ${this.#base()} answers without a list of videos` }
+    this.more.set(total(answer, videos) - videos.length)
     if (JSON.stringify(videos) !== JSON.stringify(this.videos.get())) this.videos.set(videos)
     remember('local', 'videos', list)
+    remember('local', 'more', this.more.get())
     return undefined
   }
 
@@ -178,6 +210,11 @@ export class Api {
       this.#timer = setTimeout(() => void this.#list(), listRetry.first)
     }
   }
+}
+
+/** Returns the number of all videos that match a request. An API without X-Total-Count sends them all. */
+function total(answer: Response, videos: readonly Video[]): number {
+  return Math.max(Number(answer.headers.get('x-total-count')) || 0, videos.length)
 }
 
 /** Converts a Retry-After header (seconds or a date) to milliseconds. Returns 1000 if it is missing or malformed. */

@@ -1,6 +1,7 @@
-import { Gateway, type VideoCounts } from '../client/src/gateway'
+import type { VideoCounts } from '../client/src/gateway'
 import { Stream } from '../client/src/stream'
 import { Pulse } from './pulse'
+import { Reader } from './reader'
 import { Store } from './store'
 import { readFeedState, readFinal, readLive, windowNames, type Config, type FeedState, type Final, type Live } from './types'
 
@@ -25,7 +26,7 @@ const pushedIn = 1000 // milliseconds by which a working stream may lag behind t
  * Fallback polls. A dead stream looks like a quiet one, so the Fallback polls even while the stream seems to work, and
  * compares the answers with the events. A Fallback that was stopped cannot be used again.
  */
-export class Fallback extends Gateway {
+export class Fallback extends Reader {
   /** How counts arrive. It is undefined before the gateway's first answer, and while the gateway does not answer. */
   readonly way = new Store<Way | undefined>(undefined)
   /** When the gateway last answered, by this computer's clock. */
@@ -56,7 +57,7 @@ export class Fallback extends Gateway {
       end: () => this.#ids && this.way.set(undefined), // hiding the page ends the stream and the polling
       // A stream of counts needs at least one video. If no video is followed, use the stream of rankings,
       // which also sends the event feed_state.
-      url: () => (this.#streamed.length > 0 ? this.stream(this.#streamed) : this.trendingStream({ limit: 1 })),
+      url: () => (this.#streamed.length > 0 ? this.streamOf(this.#streamed) : this.trendingStream({ limit: 1 })),
       events,
       poll: () => void this.#poll(),
     }, pollEvery)
@@ -79,7 +80,7 @@ export class Fallback extends Gateway {
   }
 
   #begin(): void {
-    this.#streamed = this.groups(this.#ids!)[0] ?? []
+    this.#streamed = this.streamable(this.#ids!)
     for (const known of [this.#pushedAt, this.#totals, this.#finalUntil]) known.clear()
     this.#stream.open()
     void this.#poll()
@@ -106,18 +107,20 @@ export class Fallback extends Gateway {
     const ids = this.#ids
     if (!ids || this.#asking) return
     const waiting = this.#waiting.splice(0)
-    // `streamed` is the number of videos, at the start of `ids`, whose counts the stream is expected to deliver.
-    const streamed = this.#stream.works && waiting.length === 0 ? this.#streamed.length : 0
+    // `streamed` has the videos whose counts the stream is expected to deliver.
+    const streamed = new Set(this.#stream.works && waiting.length === 0 ? this.#streamed : [])
     const asked = Date.now()
     this.#asking = true
-    const request = ids.length > 0 ? this.counts(ids) : this.trending({ limit: 1 }).then((state) => ({ ...state, videos: [] }))
+    const request = ids.length > 0 ? this.countsOf(ids) : this.trending({ limit: 1 }).then((state) => ({ ...state, videos: [] }))
     const answer = await request.catch(() => undefined)
     this.#asking = false
     const received = answer !== undefined && this.#ids !== undefined
     if (received) {
-      for (const counts of this.#notPushed(answer.videos.slice(streamed), asked)) this.#pass(counts)
-      this.#receiver.received(ids.slice(streamed))
-      if (streamed > 0) setTimeout(() => ids === this.#ids && this.#compare(answer.videos.slice(0, streamed), asked), pushedIn)
+      const polled = answer.videos.filter(({ id }) => !streamed.has(id))
+      const expected = answer.videos.filter(({ id }) => streamed.has(id))
+      for (const counts of this.#notPushed(polled, asked)) this.#pass(counts)
+      this.#receiver.received(polled.map(({ id }) => id))
+      if (expected.length > 0) setTimeout(() => ids === this.#ids && this.#compare(expected, asked), pushedIn)
       const feed = readFeedState(answer)
       this.#heard(feed && { ...feed, reason: this.#stream.works ? this.way.get()?.feed?.reason : undefined })
     } else if (this.#ids && (!this.#stream.works || waiting.length > 0)) {

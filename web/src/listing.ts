@@ -1,4 +1,6 @@
-import type { Gateway, VideoCounts } from '../client/src/gateway'
+import type { VideoCounts } from '../client/src/gateway'
+import type { Api, Part } from './api'
+import type { Reader } from './reader'
 import { recall, remember } from './storage'
 import { Store } from './store'
 import { net, windowNames, type Video } from './types'
@@ -11,35 +13,54 @@ export const views = ['cards', 'table'] as const
 export type View = (typeof views)[number]
 
 const renewEvery = 30_000 // milliseconds between two requests for the counts of all videos
+const typingPause = 250 // milliseconds without a keystroke until the API is searched
+const retryAfter = 5000 // milliseconds
+const nearby = 200 // how many videos are requested before and after the shown ones, so that most page turns are instant
+const longestPart = 10_000 // the API's limit
 
-/** The listed videos that match the search, sorted in the chosen order. */
+/** The videos that match `search`. The field `videos` holds those from the index `offset` on that the page has. */
+export type Found = Part & { offset: number; search: string }
+
+/**
+ * The listed videos that match the search, sorted in the chosen order. If the page holds only the beginning of the
+ * list, the API does the search, and the videos keep the list's order.
+ */
 export class Listing {
-  readonly videos = new Store<readonly Video[]>([])
+  readonly found = new Store<Found>({ videos: [], total: 0, offset: 0, search: '' })
   readonly search = new Store('')
   readonly order = new Store<Order>(recall('local', 'order', oneOf(orders)) ?? 'list')
   readonly view = new Store<View>(recall('local', 'view', oneOf(views)) ?? 'cards')
-  /**
-   * Explains why the videos are not ordered by their current counts. It is undefined if there is nothing to explain.
-   */
+  /** Explains why the videos are not yet the wanted ones, or not in the wanted order. It is undefined if they are. */
   readonly note = new Store<string | undefined>(undefined)
   readonly #all: Store<readonly Video[] | undefined>
-  readonly #gateway: () => Gateway
+  readonly #api: Pick<Api, 'more' | 'find'>
+  readonly #gateway: () => Reader
+  #needed = { from: 0, n: 0 }
+  #requested: object | undefined // the newest request to the API; answers to older ones are ignored
+  #outdated = false // whether the list has changed since `found` was set
+  #request: ReturnType<typeof setTimeout> | undefined
   #ordered: Order | undefined // the order for which #likes were requested
   #likes: ReadonlyMap<string, number> = new Map()
   #timer: ReturnType<typeof setTimeout> | undefined
 
   /**
-   * The argument `all` holds the whole list of videos. The function `gateway` returns the gateway whose counts decide
-   * the order.
+   * The argument `all` holds the list of videos, or its beginning. The function `gateway` returns the gateway whose
+   * counts decide the order.
    */
-  constructor(all: Store<readonly Video[] | undefined>, gateway: () => Gateway) {
+  constructor(all: Store<readonly Video[] | undefined>, api: Pick<Api, 'more' | 'find'>, gateway: () => Reader) {
     this.#all = all
+    this.#api = api
     this.#gateway = gateway
   }
 
   start(): void {
-    this.#all.subscribe(() => void this.#renew())
-    this.search.subscribe(() => this.#arrange())
+    for (const each of [this.#all, this.#api.more]) {
+      each.subscribe(() => {
+        this.#outdated = true
+        void this.#renew()
+      })
+    }
+    this.search.subscribe(() => this.#arrange(typingPause))
     this.order.subscribe(() => {
       remember('local', 'order', this.order.get())
       void this.#renew()
@@ -49,16 +70,33 @@ export class Listing {
     void this.#renew()
   }
 
+  /** Makes `found` hold the n videos from the index `from` on: at once, or when the API has answered. */
+  need(from: number, n: number): void {
+    if (from === this.#needed.from && n === this.#needed.n) return
+    this.#needed = { from, n }
+    if (this.#long()) this.#arrange()
+  }
+
+  /** Returns the n videos from the index `from` on, or undefined if they have not arrived. */
+  slice(from: number, n: number): readonly Video[] | undefined {
+    return within(this.found.get(), from, n)
+  }
+
+  #long(): boolean {
+    return this.#api.more.get() > 0
+  }
+
   /** Requests the counts that the order needs, sorts the videos, and schedules its own next call. */
   async #renew(): Promise<void> {
     clearTimeout(this.#timer)
     const [order, all] = [this.order.get(), this.#all.get() ?? []]
     this.#arrange() // sort at once, by the counts that are already known
+    if (this.#long()) return
     if (order === 'list' || order === 'title' || all.length === 0 || document.hidden) return this.note.set(undefined)
     this.#timer = setTimeout(() => void this.#renew(), renewEvery)
     if (order !== this.#ordered) this.note.set('Counting…')
     try {
-      const { videos } = await this.#gateway().counts(all.map(({ id }) => id))
+      const { videos } = await this.#gateway().countsOf(all.map(({ id }) => id))
       if (order !== this.order.get()) return
       this.#likes = new Map(videos.map((counts) => [counts.id, likesOf(counts, order)]))
       this.#ordered = order
@@ -69,14 +107,53 @@ export class Listing {
     }
   }
 
-  #arrange(): void {
-    const found = matching(this.#all.get() ?? [], this.search.get())
+  /** Updates `found`. A request to the API, if one is needed, is sent after `wait` milliseconds. */
+  #arrange(wait = 0): void {
+    clearTimeout(this.#request)
+    this.#requested = undefined
+    const [all, search] = [this.#all.get() ?? [], this.search.get().trim()]
+    if (!this.#long()) return this.#set({ ...this.#sorted(matching(all, search)), offset: 0, search })
+    const { from, n } = this.#needed
+    const beginning = { videos: all, total: all.length + this.#api.more.get(), offset: 0, search: '' }
+    const known = [beginning, ...(this.#outdated ? [] : [this.found.get()])]
+    const enough = known.find((found) => found.search === search && within(found, from, n))
+    this.note.set(enough || search === this.found.get().search ? undefined : 'Searching…')
+    if (enough) return this.#set(enough)
+    this.#request = setTimeout(() => void this.#ask(search), wait)
+  }
+
+  async #ask(search: string): Promise<void> {
+    const { from, n } = this.#needed
+    const request = { q: search, offset: Math.max(0, from - nearby), limit: Math.min(n + 2 * nearby, longestPart) }
+    this.#requested = request
+    const part = await this.#api.find(request).catch((error: Error) => error)
+    if (request !== this.#requested) return
+    if (part instanceof Error) {
+      this.#request = setTimeout(() => void this.#ask(search), retryAfter)
+      return this.note.set(`${search ? 'The search has failed' : 'These videos have not loaded'}: ${part.message}. The page keeps trying.`)
+    }
+    this.note.set(undefined)
+    this.#set({ ...part, offset: request.offset, search })
+  }
+
+  #sorted(found: Video[]): Part {
     const order = this.order.get()
     if (order === 'title') found.sort((a, b) => alphabet.compare(a.title, b.title))
     else if (order !== 'list') found.sort((a, b) => (this.#likes.get(b.id) ?? 0) - (this.#likes.get(a.id) ?? 0))
-    const before = this.videos.get()
-    if (found.length !== before.length || found.some((video, i) => video !== before[i])) this.videos.set(found)
+    return { videos: found, total: found.length }
   }
+
+  #set(found: Found): void {
+    this.#outdated = false
+    const { videos, total, offset, search } = this.found.get()
+    const same = found.total === total && found.offset === offset && found.search === search && found.videos.length === videos.length
+    if (!same || found.videos.some((video, i) => video !== videos[i])) this.found.set(found)
+  }
+}
+
+function within({ videos, offset, total }: Found, from: number, n: number): readonly Video[] | undefined {
+  const end = Math.min(from + n, total)
+  return from >= offset && end <= offset + videos.length ? videos.slice(from - offset, end - offset) : undefined
 }
 
 const alphabet = new Intl.Collator(undefined, { numeric: true, sensitivity: 'base' })

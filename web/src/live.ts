@@ -2,6 +2,7 @@ import { io, type Socket } from 'socket.io-client'
 import type { Clock } from './clock'
 import { Fallback } from './fallback'
 import { History } from './history'
+import { addressable } from './ids'
 import { Pulse } from './pulse'
 import { readFeedState, readFinal, readLive, type Config, type FeedState, type Final, type Live } from './types'
 import { Store } from './store'
@@ -136,7 +137,7 @@ export class LiveCounts {
    * sent the current counts of each video, or false if it failed to send them.
    */
   watch(ids: readonly string[]): Promise<boolean> {
-    const list = ids.slice(0, this.#config.maxRooms)
+    const list = ids.filter(addressable).slice(0, this.#config.maxRooms)
     const same = list.length === this.#watched.length && list.every((id, i) => id === this.#watched[i])
     const watched = new Set(list)
     for (const id of this.#watched) if (!watched.has(id)) this.#video(id).leftAt = this.#clock.now()

@@ -114,13 +114,14 @@ function Videos() {
   const videos = useStore(services.videos)
   const view = useStore(services.listing.view)
   const order = useStore(services.listing.order)
+  const more = useStore(services.api.more)
   return (
     <section id="videos" aria-labelledby="videos-title" tabIndex={-1}>
       <div className="heading">
         <h2 id="videos-title">Videos</h2>
         {videos && <Shown />}
       </div>
-      {videos && (videos.length > few || view === 'table' || order !== 'list') && <ListingControls />}
+      {videos && (videos.length + more > few || view === 'table' || order !== 'list') && <ListingControls />}
       {videos ? <Listed /> : <Waiting />}
     </section>
   )
@@ -134,22 +135,23 @@ const few = 6
 
 function Listed() {
   const services = useServices()
-  const listed = useStore(services.listing.videos)
+  useStore(services.listing.found)
   const view = useStore(services.listing.view)
   useStore(services.wanted)
   useStore(services.first)
   useStore(services.address.config)
   const { from, n } = services.shown()
   const drawn = useGrowing(n, 2) // two cards per frame, because a phone draws them slowly
-  const shown = listed.slice(from, from + n)
+  const shown = services.listing.slice(from, n)
   return (
     <>
       <Pager name="Pages" />
       {view === 'table' ? (
-        <VideoTable videos={shown} />
+        <VideoTable videos={shown ?? []} />
       ) : (
-        <ul className="cards" data-many={n > few}>
-          {shown.map((video, i) => (
+        <ul className="cards" data-many={n > few} aria-busy={!shown}>
+          {!shown && Array.from({ length: n }, (_, i) => <li key={i} className="card" />)}
+          {shown?.map((video, i) => (
             <VideoCard key={video.id} video={video} drawn={i < drawn} few={n <= few} />
           ))}
         </ul>

@@ -1,17 +1,18 @@
 import { createContext, useContext } from 'react'
-import { Gateway } from '../client/src/gateway'
 import { Address } from './address'
 import { Api } from './api'
+import { Catalog } from './catalog'
 import { Clock } from './clock'
 import { Hearts } from './hearts'
 import { Listing } from './listing'
 import { LiveCounts } from './live'
+import { Reader } from './reader'
 import { recall, remember } from './storage'
 import { Route } from './route'
 import { Trending } from './trending'
 import type { Video } from './types'
 import { Store } from './store'
-import { plain } from './format'
+import { number, plain } from './format'
 
 const firstShown = 12
 const tableRows = 50
@@ -38,13 +39,15 @@ export class Services {
   readonly api = new Api(this.address)
   readonly hearts = new Hearts((request) => this.api.like(request))
   /**
-   * The videos of the API's list. If the API has never answered, the value holds the videos that are being liked now,
-   * without titles. The value is undefined until one of these two lists is known.
+   * The API's list of videos, or its beginning. If the API has never answered, the value holds the videos that are
+   * being liked now, without titles. The value is undefined until one of these two lists is known.
    */
   readonly videos = new Store<readonly Video[] | undefined>(undefined)
   readonly trending = new Trending(this.videos, () => this.gateway())
   /** The videos that the search finds, in the chosen order. */
-  readonly listing = new Listing(this.videos, () => this.gateway())
+  readonly listing = new Listing(this.videos, this.api, () => this.gateway())
+  /** The most liked videos and the video whose page is shown, if they are beyond the beginning of a long list. */
+  readonly catalog = new Catalog(this.api)
   /** How many videos the user wants to see at a time. The method `shown` returns how many are actually shown. */
   readonly wanted = new Store(recallShown())
   /** The index of the first shown video in the listing. */
@@ -62,16 +65,20 @@ export class Services {
     this.#connect()
     this.route.start()
     this.route.view.subscribe(() => void this.watch())
-    this.listing.start()
+    // This subscription precedes the listing's own, so that the listing's last step is to wait for more typing.
     this.listing.search.subscribe(() => this.first.set(0))
+    this.listing.start()
+    this.#announceSearches()
     this.listing.order.subscribe(() => this.first.set(0))
-    for (const each of [this.listing.videos, this.listing.view]) each.subscribe(() => void this.watch())
+    for (const each of [this.listing.found, this.listing.view]) each.subscribe(() => void this.watch())
     this.api.videos.subscribe(() => this.#listed())
     this.trending.list.subscribe(() => this.#listed())
     this.api.health.subscribe(() => this.#listed())
     this.wanted.subscribe(() => void this.watch())
     this.first.subscribe(() => void this.watch())
     this.followed.subscribe(() => void this.watch())
+    for (const each of [this.videos, this.api.more]) each.subscribe(() => this.catalog.renew())
+    for (const each of [this.videos, this.api.more, this.trending.list, this.route.view]) each.subscribe(() => this.#lookUp())
     this.#listed()
     void this.address.load()
     if (this.address.config.get().api !== '') this.api.start()
@@ -91,7 +98,7 @@ export class Services {
    * the number of shown videos. The field `most` is the largest number of videos that can be shown at a time.
    */
   shown(): { from: number; n: number; most: number } {
-    const all = this.listing.videos.get().length
+    const all = this.listing.found.get().total
     const most = Math.min(all, this.address.config.get().maxRooms)
     const wanted = this.listing.view.get() === 'table' ? tableRows : this.wanted.get()
     const n = Math.max(Math.min(wanted, most), Math.min(1, most))
@@ -103,6 +110,8 @@ export class Services {
    * gateway has sent the current counts, or false if it failed to send them.
    */
   watch(): Promise<boolean> {
+    const { from, n } = this.shown()
+    if (this.route.view.get() === 'list') this.listing.need(from, n)
     return this.live.watch([...new Set([...this.#inView(), ...this.followed.get()])])
   }
 
@@ -111,17 +120,38 @@ export class Services {
     if (view === 'generator') return []
     if (view !== 'list') return [view.video]
     const { from, n } = this.shown()
-    return this.listing.videos.get().slice(from, from + n).map(({ id }) => id)
+    return this.listing.slice(from, n)?.map(({ id }) => id) ?? []
   }
 
   /** Returns a client that sends HTTP requests to the gateway. */
-  gateway(): Gateway {
-    return new Gateway(this.address.of(''), this.address.config.get().maxRooms)
+  gateway(): Reader {
+    return new Reader(this.address.of('.'), this.address.config.get().maxRooms)
+  }
+
+  /** Returns a video's entry in the list, if the page has it. */
+  videoOf(id: string): Video | undefined {
+    const is = (video: Video) => video.id === id
+    return this.videos.get()?.find(is) ?? this.catalog.videos.get().get(id) ?? this.listing.found.get().videos.find(is)
   }
 
   /** Returns a video's title. If the video is not in the list, returns its id. */
   titleOf(id: string): string {
-    return this.videos.get()?.find((video) => video.id === id)?.title ?? plain(id)
+    return this.videoOf(id)?.title ?? plain(id)
+  }
+
+  #lookUp(): void {
+    const [view, held] = [this.route.view.get(), this.videos.get()]
+    const ids = typeof view === 'object' ? [view.video] : (this.trending.list.get()?.videos.map(({ id }) => id) ?? [])
+    this.catalog.want(held && this.api.more.get() > 0 ? ids.filter((id) => !held.some((video) => video.id === id)) : [])
+  }
+
+  #announceSearches(): void {
+    let announced = ''
+    this.listing.found.subscribe(() => {
+      const { search, total } = this.listing.found.get()
+      if (search !== announced) this.statusText.set(`${number(total)} videos found.`)
+      announced = search
+    })
   }
 
   #listed(): void {

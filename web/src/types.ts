@@ -22,8 +22,8 @@ export type Live = { id: string; total: number; windows: Bounded[]; asOf: number
 /** The final count of a window, published once. */
 export type Final = Bounded & { id: string; window: number; late: number; total: number }
 
-/** An entry of the list of videos. */
-export type Video = { id: string; title: string }
+/** An entry of the list of videos. `thumbnail` and `link` are unchecked: read them through Address.ofEntry. */
+export type Video = { id: string; title: string; thumbnail?: string; link?: string }
 
 /**
  * The page's configuration from the gateway. `windows` is in the order of windowNames. `generator` is true if
@@ -82,9 +82,9 @@ export function readFinal(value: unknown): Final | undefined {
 export function readVideos(value: unknown): Video[] | undefined {
   if (!Array.isArray(value)) return undefined
   const videos = value.map((v) => {
-    const { unique_identifier: id, title } = members(v)
+    const { unique_identifier: id, title, thumbnail, link } = members(v)
     if (!isText(id) || !isText(title)) return undefined
-    return { id, title: plain(title) || plain(id) || 'Untitled' }
+    return { id, title: plain(title) || plain(id) || 'Untitled', ...(isText(thumbnail) && { thumbnail }), ...(isText(link) && { link }) }
   })
   return videos.includes(undefined) ? undefined : (videos as Video[])
 }

@@ -33,3 +33,15 @@ test('a gateway that hangs during the first visit is asked again', async () => {
   await vi.advanceTimersByTimeAsync(10_000)
   expect(address.config.get().api).toBe(config.api)
 })
+
+test.each([
+  ['https://films.example/a?b', 'https://films.example/a?b'],
+  ['/a.jpg', 'https://counter.example/a.jpg'],
+  ['a.jpg', 'https://counter.example/likes/a.jpg'],
+  [' JavaScript:alert(1)', undefined],
+  ['data:image/png,', undefined],
+  ['http://', undefined],
+  ['', undefined],
+])('the thumbnail or link %j leads to %s', (text, want) => {
+  expect(new Address('https://counter.example/likes/', new Clock()).ofEntry(text)?.href).toBe(want)
+})

@@ -7,9 +7,10 @@ import { Choice } from './choice'
 /** Searches and orders the videos, and chooses between cards and a table. */
 export function ListingControls() {
   const services = useServices()
-  const { listing, statusText } = services
-  const all = useStore(services.videos)?.length ?? 0
-  const found = useStore(listing.videos).length
+  const { listing } = services
+  const more = useStore(services.api.more)
+  const all = (useStore(services.videos)?.length ?? 0) + more
+  const found = useStore(listing.found)
   const search = useStore(listing.search)
   const order = useStore(listing.order)
   const view = useStore(listing.view)
@@ -23,10 +24,7 @@ export function ListingControls() {
     '5min': `Most likes in ${length(windows[1]!.ms)}`,
     '10min': `Most likes in ${length(windows[2]!.ms)}`,
   }
-  const find = (text: string) => {
-    listing.search.set(text)
-    statusText.set(`${number(listing.videos.get().length)} videos found.`)
-  }
+  const none = `No title or id has ${more > 0 ? 'this text' : 'these words'}.`
   return (
     <div className="listing" role="search">
       <input
@@ -34,19 +32,21 @@ export function ListingControls() {
         aria-label="Search videos"
         placeholder={`Search ${number(all)} videos`}
         value={search}
-        onChange={(event) => find(event.currentTarget.value)}
+        onChange={(event) => listing.search.set(event.currentTarget.value)}
       />
-      <select aria-label="Order" value={order} onChange={(event) => listing.order.set(event.currentTarget.value as Order)}>
-        {orders.map((each) => (
-          <option key={each} value={each}>
-            {names[each]}
-          </option>
-        ))}
-      </select>
+      {more === 0 && (
+        <select aria-label="Order" value={order} onChange={(event) => listing.order.set(event.currentTarget.value as Order)}>
+          {orders.map((each) => (
+            <option key={each} value={each}>
+              {names[each]}
+            </option>
+          ))}
+        </select>
+      )}
       <Choice name="Show as" options={['Cards', 'Table']} chosen={views.indexOf(view)} choose={(i) => listing.view.set(views[i]!)} />
-      {search && (
+      {search && found.search === search.trim() && (
         <p className="quiet">
-          {found === 0 ? 'No title or id has these words.' : `${number(found)} of ${number(all)} found`}
+          {found.total === 0 ? none : `${number(found.total)} of ${number(all)} found`}
         </p>
       )}
       {note && <p className="quiet">{note}</p>}

@@ -3,22 +3,23 @@ import { useServices } from '../services'
 import { number } from '../format'
 
 /**
- * Shows buttons for the previous and the next page of videos, unless all videos fit on one page. A long list has one
- * pager above it and one below it, and the property `name` distinguishes them.
+ * Shows buttons for the previous and the next page of videos, unless all videos fit on one page. There may be one
+ * pager above the list and one below it, and the property `name` distinguishes them.
  */
 export function Pager({ name }: { name: string }) {
   const services = useServices()
-  const videos = useStore(services.listing.videos)
+  const { total } = useStore(services.listing.found)
+  const long = useStore(services.api.more) > 0
   useStore(services.listing.view)
   useStore(services.wanted)
   useStore(services.first)
   const { maxRooms } = useStore(services.address.config)
   const { from, n } = services.shown()
-  if (n >= videos.length) return null
+  if (n >= total) return null
   const turn = (first: number) => {
     services.first.set(first)
     const now = services.shown()
-    services.statusText.set(`Videos ${now.from + 1} to ${now.from + now.n} are shown.`)
+    services.statusText.set(`Videos ${number(now.from + 1)} to ${number(now.from + now.n)} are shown.`)
   }
   return (
     <nav className="pager" aria-label={name}>
@@ -29,11 +30,16 @@ export function Pager({ name }: { name: string }) {
         <b>
           {number(from + 1)}–{number(from + n)}
         </b>{' '}
-        of {number(videos.length)}
+        of {number(total)}
       </span>
-      <button type="button" onClick={() => turn(from + n)} disabled={from + n >= videos.length}>
+      <button type="button" onClick={() => turn(from + n)} disabled={from + n >= total}>
         Next
       </button>
+      {long && (
+        <form action={(form) => turn(Number(form.get('place')) - 1)}>
+          <input name="place" type="number" min={1} max={total} required placeholder="Go to no." aria-label="Go to video number" enterKeyHint="go" />
+        </form>
+      )}
       {n >= maxRooms && <span className="quiet">A page can receive the counts of only {maxRooms} videos at a time.</span>}
     </nav>
   )

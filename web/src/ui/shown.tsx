@@ -9,14 +9,14 @@ import { ViewLink } from './view-link'
  */
 export function Shown() {
   const services = useServices()
-  const of = useStore(services.listing.videos).length
+  const of = useStore(services.listing.found).total
   const view = useStore(services.listing.view)
   useStore(services.wanted)
   const { generator } = useStore(services.address.config)
   const { n, most } = services.shown()
   const show = (wanted: number) => {
     services.show(wanted)
-    services.statusText.set(`${services.shown().n} of ${of} videos are shown.`)
+    services.statusText.set(`${services.shown().n} of ${number(of)} videos are shown.`)
   }
   return (
     <div className="heading-end">

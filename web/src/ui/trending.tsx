@@ -20,6 +20,8 @@ export function Trending() {
   const [row, setRow] = useState(2)
   const list = useStore(trending.list)
   const known = useStore(videos)
+  const more = useStore(services.api.more)
+  useStore(services.catalog.videos)
   const failing = useStore(trending.failing)
   const { at: now } = useCountsTime(true)
   useEffect(() => trending.start(row), [trending, row])
@@ -35,11 +37,12 @@ export function Trending() {
     .map((v) => ({ ...v, count: Math.max(v.count, pushed(live.newest(v.id), shownRow, pushedUntil)) }))
     .sort((a, b) => b.count - a.count)
   const most = ranked[0]?.count ?? 1
+  const among = more > 0 ? ` among the first ${number(known?.length)} videos` : ''
   let period = `in the window ${bounds(windowAt(now, windows[row]!.ms))}`
   if (ranking && ranking.window !== ranking.row) period = `in a longer window, ${bounds(ranking)}`
   else if (ranking) period = `${running ? 'in the window' : 'in the last window,'} ${bounds(ranking)}`
-  else if (ranked.length > 0) period = 'of all time; no recent likes'
-  const compared = list !== undefined && 'among' in list && list.among > 0
+  else if (ranked.length > 0) period = `of all time${among}; no recent likes`
+  const compared = list !== undefined && 'among' in list && list.among > 0 && more === 0
   const none = compared ? 'None of these videos has a like yet.' : 'No recent likes.'
   return (
     <aside className="trending" aria-labelledby="trending-title">

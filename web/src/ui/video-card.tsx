@@ -5,8 +5,8 @@ import type { Video } from '../types'
 import { number, shortTitle } from '../format'
 import { useCounts } from './counts'
 import { LikeButton } from './like-button'
-import { Picture } from './picture'
 import { RateChart } from './rate-chart'
+import { Thumbnail, WatchLink } from './video-media'
 import { VideoLink } from './view-link'
 import { WindowNumber } from './window-number'
 
@@ -25,7 +25,8 @@ export const VideoCard = memo(function VideoCard({ video, drawn, few }: Props) {
     <li className="card" ref={card} data-video={video.id}>
       {drawn && (
         <article aria-label={title}>
-          <Picture id={video.id} />
+          <Thumbnail video={video} />
+          <WatchLink video={video} />
           <div className="card-head">
             <h3 dir="auto" title={title}>
               <VideoLink id={video.id}>{title}</VideoLink>

@@ -1,13 +1,14 @@
-import { useEffect, useRef, type CSSProperties } from 'react'
+import { useEffect, useLayoutEffect, useRef, useState, type CSSProperties } from 'react'
 import { useStore, useTitle } from '../hooks'
 import { useServices } from '../services'
+import type { Video } from '../types'
 import { number } from '../format'
 import { CountsTrouble } from './connections'
 import { useCounts } from './counts'
 import { LikeButton } from './like-button'
 import { PastChart } from './past-chart'
-import { Picture } from './picture'
 import { Share } from './share'
+import { Thumbnail, WatchLink } from './video-media'
 import { Back } from './view-link'
 import { WindowNumber } from './window-number'
 
@@ -15,12 +16,17 @@ import { WindowNumber } from './window-number'
 export function VideoPage({ id }: { id: string }) {
   const services = useServices()
   const sheet = useRef<HTMLDivElement>(null)
-  const known = useStore(services.videos) !== undefined
+  const listed = useStore(services.videos) !== undefined
+  const long = useStore(services.api.more) > 0
+  const lookedUp = useStore(services.catalog.videos).has(id)
   const failed = 'why' in useStore(services.api.health)
+  const entry = services.videoOf(id)
+  const known = entry !== undefined || (long ? lookedUp : listed)
   const title = services.titleOf(id)
+  const video = entry ?? { id, title }
   useTitle(title)
   useEffect(() => services.live.look(id), [services, id])
-  // Wait for the list of videos: a title that arrived later would push down the content below it.
+  // Wait for the video's entry: a title that arrived later would push down the content below it.
   if (!known && !failed) return null
   return (
     <>
@@ -34,20 +40,51 @@ export function VideoPage({ id }: { id: string }) {
           )}
         </div>
         <div className="video-sheet" ref={sheet}>
-          <Picture id={id} />
+          <Thumbnail video={video} />
           <div className="video-head">
-            <h1 id="video-title" dir="auto" tabIndex={-1}>
-              {title}
-            </h1>
+            <VideoTitle video={video} />
             <LikeButton id={id} title={title} />
           </div>
           <VideoNumbers id={id} />
           <CountsTrouble />
         </div>
       </section>
-      <PastChart id={id} />
+      <PastChart id={id} title={title} />
       <Share id={id} />
     </>
+  )
+}
+
+/** The title and the link. A long title is cut after three lines, and a button shows the rest. */
+function VideoTitle({ video }: { video: Video }) {
+  const heading = useRef<HTMLHeadingElement>(null)
+  const [whole, setWhole] = useState(false)
+  const [cut, setCut] = useState(false)
+  useLayoutEffect(() => {
+    const h1 = heading.current!
+    // Tall letters overflow a little even if no line is hidden.
+    const measure = () => setCut(h1.scrollHeight > h1.clientHeight + Number.parseFloat(getComputedStyle(h1).lineHeight) / 2)
+    const observer = new ResizeObserver(measure)
+    observer.observe(h1)
+    measure()
+    return () => observer.disconnect()
+  }, [video.title])
+  const toggle = () => {
+    setWhole(!whole)
+    setCut(true) // keeps the button, and so the focus, until the title is measured again
+  }
+  return (
+    <div className="video-name">
+      <h1 id="video-title" dir="auto" tabIndex={-1} ref={heading} data-whole={whole}>
+        {video.title}
+      </h1>
+      {(cut || whole) && (
+        <button type="button" className="link" aria-expanded={whole} aria-controls="video-title" onClick={toggle}>
+          {whole ? 'Shorten the title' : 'Whole title'}
+        </button>
+      )}
+      <WatchLink video={video} />
+    </div>
   )
 }
 

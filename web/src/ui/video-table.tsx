@@ -8,11 +8,11 @@ import type { Order } from '../listing'
 import { useCounts } from './counts'
 import { LikeButton } from './like-button'
 import { useCountsTime } from './now'
-import { Picture } from './picture'
 import { RateChart } from './rate-chart'
+import { Thumbnail } from './video-media'
 import { VideoLink } from './view-link'
 
-/** The videos as a dense table. A click on a column's heading changes the order. */
+/** The videos as a dense table. A click on a column's heading changes the order, unless the list is too long to sort. */
 export function VideoTable({ videos }: { videos: readonly Video[] }) {
   const { address } = useServices()
   const { windows } = useStore(address.config)
@@ -43,14 +43,19 @@ export function VideoTable({ videos }: { videos: readonly Video[] }) {
 }
 
 function Heading({ order, name }: { order: Order; name: string }) {
-  const { listing } = useServices()
-  const chosen = useStore(listing.order) === order
+  const { listing, api } = useServices()
+  const sortable = useStore(api.more) === 0
+  const chosen = useStore(listing.order) === order && sortable
   const sort = order === 'title' ? 'ascending' : 'descending'
   return (
     <th scope="col" data-column={order} aria-sort={chosen ? sort : undefined}>
-      <button type="button" className="link" onClick={() => listing.order.set(chosen ? 'list' : order)}>
-        {name}
-      </button>
+      {sortable ? (
+        <button type="button" className="link" onClick={() => listing.order.set(chosen ? 'list' : order)}>
+          {name}
+        </button>
+      ) : (
+        name
+      )}
     </th>
   )
 }
@@ -67,7 +72,7 @@ const Row = memo(function Row({ video }: { video: Video }) {
   return (
     <tr ref={row} data-video={video.id} data-stale={!fresh}>
       <th scope="row">
-        <Picture id={video.id} />
+        <Thumbnail video={video} />
         <span dir="auto" title={title}>
           <VideoLink id={video.id}>{title}</VideoLink>
         </span>
