@@ -1,5 +1,5 @@
 import type { Address } from './address'
-import { encoded, groups } from './ids'
+import { addressable } from './ids'
 import { recall, remember } from './storage'
 import { readVideos, type Video } from './types'
 import { Store } from './store'
@@ -28,7 +28,6 @@ type Trouble = { is: 'refusing' | 'away' | 'blocked'; why: string }
 const likeTimeout = 10_000
 const listTimeout = 10_000
 const probeTimeout = 3000
-const idsAtOnce = 200
 const listEvery = 30_000
 const longestAdvice = 60_000 // milliseconds; the limit for Retry-After, because a proxy may ask for a wait of hours
 const listRetry = { first: 1000, last: 10_000 }
@@ -106,16 +105,16 @@ export class Api {
 
   /** Requests a part of the videos whose title or id contains `q`. The message of an error is the reason to show. */
   find({ q, offset, limit }: { q: string; offset: number; limit: number }): Promise<Part> {
-    return this.#part(new URLSearchParams({ ...(q && { q }), offset: String(offset), limit: String(limit) }).toString())
+    return this.#part(new URLSearchParams({ ...(q && { q }), offset: String(offset), limit: String(limit) }))
   }
 
-  /** Requests the videos that have these ids. Ids that are not in the list are left out. */
-  async lookUp(ids: readonly string[]): Promise<Video[]> {
-    const queries = groups(ids, idsAtOnce).map((group) => group.map((id) => `ids=${encoded(id)}`).join('&'))
-    return (await Promise.all(queries.map((query) => this.#part(query)))).flatMap(({ videos }) => videos)
+  /** Requests the listed videos among these ids. Any 16 ids fit into a URL of 8 KB. */
+  async lookUp(ids: readonly string[]): Promise<readonly Video[]> {
+    const query = ids.filter(addressable).map((id) => ['ids', id])
+    return query.length > 0 ? (await this.#part(new URLSearchParams(query))).videos : []
   }
 
-  async #part(query: string): Promise<Part> {
+  async #part(query: URLSearchParams): Promise<Part> {
     const url = `${this.#base()}/videos/metadata?${query}`
     const answer = await fetch(url, { signal: AbortSignal.timeout(listTimeout) }).catch(() => undefined)
     if (!answer?.ok) throw new Error(answer ? await detail(answer) : 'the API does not answer')

@@ -1,7 +1,6 @@
-import type { VideoCounts } from '../client/src/gateway'
+import { Gateway, type VideoCounts } from '../client/src/gateway'
 import { Stream } from '../client/src/stream'
 import { Pulse } from './pulse'
-import { Reader } from './reader'
 import { Store } from './store'
 import { readFeedState, readFinal, readLive, windowNames, type Config, type FeedState, type Final, type Live } from './types'
 
@@ -26,7 +25,7 @@ const pushedIn = 1000 // milliseconds by which a working stream may lag behind t
  * Fallback polls. A dead stream looks like a quiet one, so the Fallback polls even while the stream seems to work, and
  * compares the answers with the events. A Fallback that was stopped cannot be used again.
  */
-export class Fallback extends Reader {
+export class Fallback extends Gateway {
   /** How counts arrive. It is undefined before the gateway's first answer, and while the gateway does not answer. */
   readonly way = new Store<Way | undefined>(undefined)
   /** When the gateway last answered, by this computer's clock. */
@@ -57,7 +56,7 @@ export class Fallback extends Reader {
       end: () => this.#ids && this.way.set(undefined), // hiding the page ends the stream and the polling
       // A stream of counts needs at least one video. If no video is followed, use the stream of rankings,
       // which also sends the event feed_state.
-      url: () => (this.#streamed.length > 0 ? this.streamOf(this.#streamed) : this.trendingStream({ limit: 1 })),
+      url: () => (this.#streamed.length > 0 ? this.stream(this.#streamed) : this.trendingStream({ limit: 1 })),
       events,
       poll: () => void this.#poll(),
     }, pollEvery)
@@ -80,7 +79,7 @@ export class Fallback extends Reader {
   }
 
   #begin(): void {
-    this.#streamed = this.streamable(this.#ids!)
+    this.#streamed = this.groups(this.#ids!)[0] ?? []
     for (const known of [this.#pushedAt, this.#totals, this.#finalUntil]) known.clear()
     this.#stream.open()
     void this.#poll()
@@ -111,7 +110,7 @@ export class Fallback extends Reader {
     const streamed = new Set(this.#stream.works && waiting.length === 0 ? this.#streamed : [])
     const asked = Date.now()
     this.#asking = true
-    const request = ids.length > 0 ? this.countsOf(ids) : this.trending({ limit: 1 }).then((state) => ({ ...state, videos: [] }))
+    const request = ids.length > 0 ? this.counts(ids) : this.trending({ limit: 1 }).then((state) => ({ ...state, videos: [] }))
     const answer = await request.catch(() => undefined)
     this.#asking = false
     const received = answer !== undefined && this.#ids !== undefined

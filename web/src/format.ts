@@ -63,14 +63,8 @@ const unsafe = /[\u0000-\u001f\u007f-\u009f\u202a-\u202e\u2066-\u2069]/g
 export const plain = (text: string): string => text.replace(unsafe, '').trim()
 
 /** Returns a video's title. If the title is only the id, returns “Video” and the beginning of the id. */
-export const shortTitle = ({ id, title }: { id: string; title: string }): string => (title === id ? `Video ${first(id, 8)}` : title)
-
-/** Returns the first n characters of a text, without splitting a surrogate pair. */
-const first = (text: string, n: number): string => [...text].slice(0, n).join('')
-
-/** Turns a title into a part of a file name that any file system accepts: at most 200 bytes, and no punctuation. */
-export const fileName = (title: string): string =>
-  first(title.match(/[\p{L}\p{M}\p{N}]+/gu)?.join('-') ?? 'video', 50).replace(/-$/, '')
+export const shortTitle = ({ id, title }: { id: string; title: string }): string =>
+  title === id ? `Video ${[...id].slice(0, 8).join('')}` : title
 
 /** Quotes a title for use in a sentence, and isolates it so that its writing direction does not affect the sentence. */
 export const quoted = (title: string): string => `“\u2068${title}\u2069”`

@@ -1,6 +1,6 @@
-import type { VideoCounts } from '../client/src/gateway'
+import type { Gateway, VideoCounts } from '../client/src/gateway'
 import type { Api, Part } from './api'
-import type { Reader } from './reader'
+import { addressable } from './ids'
 import { recall, remember } from './storage'
 import { Store } from './store'
 import { net, windowNames, type Video } from './types'
@@ -34,7 +34,7 @@ export class Listing {
   readonly note = new Store<string | undefined>(undefined)
   readonly #all: Store<readonly Video[] | undefined>
   readonly #api: Pick<Api, 'more' | 'find'>
-  readonly #gateway: () => Reader
+  readonly #gateway: () => Gateway
   #needed = { from: 0, n: 0 }
   #requested: object | undefined // the newest request to the API; answers to older ones are ignored
   #outdated = false // whether the list has changed since `found` was set
@@ -47,7 +47,7 @@ export class Listing {
    * The argument `all` holds the list of videos, or its beginning. The function `gateway` returns the gateway whose
    * counts decide the order.
    */
-  constructor(all: Store<readonly Video[] | undefined>, api: Pick<Api, 'more' | 'find'>, gateway: () => Reader) {
+  constructor(all: Store<readonly Video[] | undefined>, api: Pick<Api, 'more' | 'find'>, gateway: () => Gateway) {
     this.#all = all
     this.#api = api
     this.#gateway = gateway
@@ -96,7 +96,7 @@ export class Listing {
     this.#timer = setTimeout(() => void this.#renew(), renewEvery)
     if (order !== this.#ordered) this.note.set('Counting…')
     try {
-      const { videos } = await this.#gateway().countsOf(all.map(({ id }) => id))
+      const { videos } = await this.#gateway().counts(all.map(({ id }) => id).filter(addressable))
       if (order !== this.order.get()) return
       this.#likes = new Map(videos.map((counts) => [counts.id, likesOf(counts, order)]))
       this.#ordered = order

@@ -1,4 +1,5 @@
 import { createContext, useContext } from 'react'
+import { Gateway } from '../client/src/gateway'
 import { Address } from './address'
 import { Api } from './api'
 import { Catalog } from './catalog'
@@ -6,7 +7,6 @@ import { Clock } from './clock'
 import { Hearts } from './hearts'
 import { Listing } from './listing'
 import { LiveCounts } from './live'
-import { Reader } from './reader'
 import { recall, remember } from './storage'
 import { Route } from './route'
 import { Trending } from './trending'
@@ -124,8 +124,8 @@ export class Services {
   }
 
   /** Returns a client that sends HTTP requests to the gateway. */
-  gateway(): Reader {
-    return new Reader(this.address.of('.'), this.address.config.get().maxRooms)
+  gateway(): Gateway {
+    return new Gateway(this.address.of(''), this.address.config.get().maxRooms)
   }
 
   /** Returns a video's entry in the list, if the page has it. */

@@ -1,4 +1,5 @@
-import type { Reader } from './reader'
+import type { Gateway } from '../client/src/gateway'
+import { addressable } from './ids'
 import { newestRanking, readRankings, windowNames, type Ranked, type Trending as Ranking, type Video } from './types'
 import { Store } from './store'
 
@@ -21,7 +22,7 @@ export class Trending {
   /** Whether the last request failed. */
   readonly failing = new Store(false)
   readonly #listed: Store<readonly Video[] | undefined>
-  readonly #gateway: () => Reader
+  readonly #gateway: () => Gateway
   #row = 0
   #turn = 0 // the number of the newest request; answers to older requests are ignored
   // The videos of the most recent ranking of a window. The method #totals includes them, even if they are not in the
@@ -30,7 +31,7 @@ export class Trending {
   #allTime: { list: AllTime; at: number } | undefined
   #timer: ReturnType<typeof setTimeout> | undefined
 
-  constructor(listed: Store<readonly Video[] | undefined>, gateway: () => Reader) {
+  constructor(listed: Store<readonly Video[] | undefined>, gateway: () => Gateway) {
     this.#listed = listed
     this.#gateway = gateway
     listed.subscribe(() => {
@@ -78,8 +79,8 @@ export class Trending {
   async #totals(): Promise<AllTime> {
     if (this.#allTime && Date.now() - this.#allTime.at < totalsEvery) return this.#allTime.list
     const listed = this.#listed.get()
-    const ids = [...new Set([...(listed ?? []), ...this.#ranked].map(({ id }) => id))]
-    const { videos } = await this.#gateway().countsOf(ids)
+    const ids = [...new Set([...(listed ?? []), ...this.#ranked].map(({ id }) => id))].filter(addressable)
+    const { videos } = await this.#gateway().counts(ids)
     const liked = videos.filter(({ total }) => total > 0).sort((a, b) => b.total - a.total)
     const list = { videos: liked.slice(0, places).map(({ id, total }) => ({ id, count: total, total })), among: ids.length }
     if (listed === this.#listed.get()) this.#allTime = { list, at: Date.now() }

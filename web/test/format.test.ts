@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { readVideos } from '../src/types'
-import { bounds, fileName, left, length, part, plain, quoted } from '../src/format'
+import { bounds, left, length, part, plain, quoted } from '../src/format'
 
 const second = 1000
 const minute = 60 * second
@@ -37,13 +37,4 @@ test('a title cannot reverse the text beside it', () => {
   expect(titles('x\u202ey')).toBe('xy')
   expect(titles('\u202e'), 'the id replaces a title that is empty after cleaning').toBe('v')
   expect(titles('\u202e', '\u202e')).toBe('Untitled')
-})
-
-test.each([
-  ['../Cats: "the" movie?', 'Cats-the-movie'],
-  ['हिन्दी गीत', 'हिन्दी-गीत'],
-  ['𠮷'.repeat(300), '𠮷'.repeat(50)],
-  ['???', 'video'],
-])('a file is named after a title (%#)', (title, want) => {
-  expect(fileName(title)).toBe(want)
 })

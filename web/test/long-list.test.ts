@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import type { Gateway } from '../client/src/gateway'
 import type { Address } from '../src/address'
 import { Api } from '../src/api'
 import { Catalog } from '../src/catalog'
 import { Listing } from '../src/listing'
-import type { Reader } from '../src/reader'
 import { Store } from '../src/store'
 import type { Config } from '../src/types'
 
@@ -34,7 +34,7 @@ async function listed(length: number, { counts = true } = {}) {
     return Response.json(part, { headers: counts ? { 'X-Total-Count': String(all.length) } : {} })
   })
   const api = new Api({ config: new Store({ api: 'http://api.example' } as Config) } as Address)
-  const listing = new Listing(api.videos, api, () => ({}) as Reader)
+  const listing = new Listing(api.videos, api, () => ({}) as Gateway)
   listing.start()
   listing.need(0, 2)
   api.start()

@@ -5,7 +5,7 @@ import { ceiling, slots, ticks, type Slot } from '../past'
 import { useServices } from '../services'
 import { windowNames } from '../types'
 import { windowAt } from '../windows'
-import { bounds, clock, fileName, length, likes, number, part } from '../format'
+import { bounds, clock, length, likes, number, part } from '../format'
 import { Choice } from './choice'
 import { useCountsTime } from './now'
 
@@ -16,7 +16,7 @@ const spans = [
 ] as const
 
 /** The likes of a video's past windows, with the current one at the right. */
-export function PastChart({ id, title }: { id: string; title: string }) {
+export function PastChart({ id }: { id: string }) {
   const { live, address } = useServices()
   const { windows } = useStore(address.config)
   const [chosen, choose] = useState(1)
@@ -37,9 +37,7 @@ export function PastChart({ id, title }: { id: string; title: string }) {
       <Plot shown={shown} key={row} />
       <p className="quiet past-note">
         <span>{trouble ?? since(history, shown) ?? `One bar per ${each}. The last bar is still growing.`}</span>
-        <a href={csv} download={`${fileName(title)}-likes-${windowNames[row]}.csv`}>
-          As CSV
-        </a>
+        <a href={csv}>As CSV</a>
       </p>
     </section>
   )

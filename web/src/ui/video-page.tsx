@@ -49,7 +49,7 @@ export function VideoPage({ id }: { id: string }) {
           <CountsTrouble />
         </div>
       </section>
-      <PastChart id={id} title={title} />
+      <PastChart id={id} />
       <Share id={id} />
     </>
   )
