@@ -1,12 +1,12 @@
 import { test } from 'vitest'
-import { World, type Place, type MoreSettings } from './world'
+import { World, type Entry, type Place, type MoreSettings } from './world'
 
 /**
- * Returns a `test` function that gives each test its own Place: an API, a gateway, and the given number of videos.
+ * Returns a `test` function that gives each test its own Place: an API, a gateway, and the given videos (or so many).
  * The tests of a file share one World: a browser, Kafka and a processor. The tests may run concurrently, because
  * each test has its own videos.
  */
-export const storiesWith = (videos: number, more?: MoreSettings) =>
+export const storiesWith = (videos: number | readonly Entry[], more?: MoreSettings) =>
   test.extend<{ world: World; here: Place }>({
     world: [
       async ({}, use) => {

@@ -21,6 +21,9 @@ export const patience = 60_000
  */
 export type MoreSettings = (port: { api: number; gateway: number }) => Record<'api' | 'gateway', Record<string, string | undefined>>
 
+/** An entry of the file of videos. */
+export type Entry = { unique_identifier: string; title: string; thumbnail?: string; link?: string }
+
 /** A World holds what the tests of one file share: Chromium, and one process that runs Kafka and a processor. */
 export class World {
   readonly kafka: Program
@@ -59,10 +62,10 @@ export class World {
     rmSync(this.#dir, { recursive: true, force: true })
   }
 
-  /** Returns a new Place with the given number of videos. */
-  async place(videos: number, moreSettings?: MoreSettings): Promise<Place> {
+  /** Returns a new Place with the given videos, or with the given number of videos. */
+  async place(videos: number | readonly Entry[], moreSettings?: MoreSettings): Promise<Place> {
     const n = ++this.#places
-    const list = Array.from({ length: videos }, (_, i) => ({
+    const list = typeof videos !== 'number' ? videos : Array.from({ length: videos }, (_, i) => ({
       unique_identifier: `video-${n}-${i + 1}`,
       title: titles[i] ?? `Video number ${i + 1}`,
     }))

@@ -78,12 +78,14 @@ function VideoTitle({ video }: { video: Video }) {
       <h1 id="video-title" dir="auto" tabIndex={-1} ref={heading} data-whole={whole}>
         {video.title}
       </h1>
-      {(cut || whole) && (
-        <button type="button" className="link" aria-expanded={whole} aria-controls="video-title" onClick={toggle}>
-          {whole ? 'Shorten the title' : 'Whole title'}
-        </button>
-      )}
-      <WatchLink video={video} />
+      <p>
+        {(cut || whole) && (
+          <button type="button" className="link" aria-expanded={whole} aria-controls="video-title" onClick={toggle}>
+            {whole ? 'Shorten the title' : 'Whole title'}
+          </button>
+        )}
+        <WatchLink video={video} />
+      </p>
     </div>
   )
 }
