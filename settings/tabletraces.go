@@ -34,7 +34,8 @@ func traceRows() []setting {
 		row("OTEL_SDK_DISABLED", "false", kafkaClients, "with true, no traces are recorded",
 			boolean(func(s *Settings) *bool { return &s.Traces.Disabled })),
 		row("OTEL_TRACES_EXPORTER", "otlp", kafkaClients, "with none, no traces are recorded",
-			oneOf(func(s *Settings, v string) { s.Traces.Disabled = s.Traces.Disabled || v == "none" }, "otlp", "none")),
+			oneOf(func(s *Settings, v string) { s.Traces.Disabled = s.Traces.Disabled || v == "none" },
+				"otlp", "none")),
 	}
 }
 

@@ -87,7 +87,8 @@ func debianSource(tool, pkg string) ([]component, error) {
 		return nil, err
 	}
 	name, version, _ := strings.Cut(string(out), " ")
-	purl := fmt.Sprintf("pkg:deb/%s/%s@%s?arch=source&distro=%s", system.Name, name, url.QueryEscape(version), system.Ref)
+	purl := fmt.Sprintf("pkg:deb/%s/%s@%s?arch=source&distro=%s",
+		system.Name, name, url.QueryEscape(version), system.Ref)
 	return []component{system, {Name: name, Version: version, URL: purl}}, nil
 }
 
