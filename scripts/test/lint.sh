@@ -33,7 +33,8 @@ from_pypi() {
   if [ ! -e "$folder/complete" ]; then
     say "fetching $1 $2 into $folder, once"
     scripts/build/deps.sh python
-    python3 -m venv --clear "$folder"
+    mkdir -p "$folder"
+    python3 -m venv --clear "$(cd "$folder" && pwd -P)" # its programs remember the path, and a link may go
     "$folder/bin/pip" install --quiet --disable-pip-version-check "$1==$2" || die "pip could not install $1 $2: see above"
     touch "$folder/complete"
   fi
