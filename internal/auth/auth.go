@@ -1,0 +1,141 @@
+// Package auth finds out who sends a request: nobody in particular, a server that has a key, or a viewer who
+// has a token (a JWT). Both come as "Authorization: Bearer …". The API and gateways share this package.
+package auth
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"strings"
+)
+
+// Config configures a [Verifier]. With the zero value, every caller is anonymous.
+type Config struct {
+	// ServerKeys lists the keys of servers, each as name:hash. See [NewServerKey].
+	ServerKeys []string
+	// Issuer and Audience must be in the claims iss and aud of each token.
+	Issuer, Audience string
+	// Keys is the issuer's key set: a URL, a file, or the JSON itself.
+	Keys string
+	// Secret verifies tokens that are signed with HS256. It excludes Keys, so a token cannot choose.
+	Secret string
+	// ReadSecret, if not nil, returns the current secret, in place of Secret.
+	ReadSecret func(context.Context) (string, error)
+	// Log receives failures to read keys. If nil, nothing is logged.
+	Log *slog.Logger
+}
+
+// Check returns an error if the fields do not fit together. It reads nothing.
+func (c Config) Check() error {
+	sources := 0
+	for _, set := range []bool{c.Keys != "", c.Secret != "", c.ReadSecret != nil} {
+		if set {
+			sources++
+		}
+	}
+	switch {
+	case sources > 1:
+		return errors.New("tokens can be verified in one way only: keep one of COUNTER_TOKEN_KEYS, COUNTER_TOKEN_SECRET and COUNTER_TOKEN_SECRET_ID")
+	case sources == 0 && c.Issuer+c.Audience != "":
+		return errors.New("there is no key to verify tokens with: set COUNTER_TOKEN_KEYS or COUNTER_TOKEN_SECRET, or remove COUNTER_TOKEN_ISSUER and COUNTER_TOKEN_AUDIENCE")
+	case sources == 1 && (c.Issuer == "" || c.Audience == ""):
+		return errors.New("the issuer or the audience of tokens is missing: set COUNTER_TOKEN_ISSUER and COUNTER_TOKEN_AUDIENCE to the tokens' claims iss and aud")
+	}
+	return nil
+}
+
+// Caller is who sent a request. Exactly one field is set. Its JSON is the answer to GET /whoami.
+type Caller struct {
+	Server    string `json:"server,omitempty"` // the name of the key
+	Viewer    string `json:"viewer,omitempty"` // the token's claim sub
+	Anonymous bool   `json:"anonymous,omitempty"`
+}
+
+// Refusal is the answer to a request that may not proceed. It never quotes a key or a token.
+type Refusal struct {
+	Status int
+	Detail string // what is wrong, and what to do
+	// Challenge is the value of the header WWW-Authenticate. It is set if the status is 401.
+	Challenge string
+}
+
+func (r Refusal) Error() string { return r.Detail }
+
+// invalid refuses the credentials of a request.
+func invalid(format string, args ...any) error {
+	return Refusal{http.StatusUnauthorized, fmt.Sprintf(format, args...), `Bearer error="invalid_token"`}
+}
+
+// missing refuses a request without credentials.
+func missing(detail string) error { return Refusal{http.StatusUnauthorized, detail, "Bearer"} }
+
+// digest is the SHA-256 of a key or a token. Looking up digests reveals nothing by its timing.
+type digest = [sha256.Size]byte
+
+// Verifier turns requests into callers. It is safe for concurrent use.
+type Verifier struct {
+	servers map[digest]string
+	tokens  *tokens // nil if none are accepted
+}
+
+// New returns a Verifier. It reads a key set from a file at once, and one at a URL in the background.
+func New(cfg Config) (*Verifier, error) {
+	if err := cfg.Check(); err != nil {
+		return nil, err
+	}
+	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
+	servers, err := ParseServerKeys(cfg.ServerKeys)
+	if err != nil {
+		return nil, fmt.Errorf("COUNTER_API_KEYS: %w", err)
+	}
+	v := &Verifier{servers: servers}
+	if cfg.Issuer != "" {
+		if v.tokens, err = newTokens(cfg); err != nil {
+			return nil, err
+		}
+	}
+	return v, nil
+}
+
+// Configured reports whether there are server keys or tokens. If not, the header Authorization is ignored.
+func (v *Verifier) Configured() bool { return len(v.servers) > 0 || v.tokens != nil }
+
+// maxCredential is the length of the longest token, in bytes.
+const maxCredential = 8 << 10
+
+// Identify returns the caller of a request, or a [Refusal]: 401 for credentials that are wrong, and 503 for a
+// token whose key cannot be fetched.
+func (v *Verifier) Identify(r *http.Request) (Caller, error) {
+	headers := r.Header["Authorization"]
+	if len(headers) == 0 || !v.Configured() {
+		return Caller{Anonymous: true}, nil
+	}
+	scheme, credential, _ := strings.Cut(strings.TrimSpace(headers[0]), " ")
+	credential = strings.TrimSpace(credential)
+	switch {
+	case len(headers) > 1:
+		return Caller{}, invalid("the request has %d Authorization headers: send one", len(headers))
+	case scheme == "", strings.EqualFold(scheme, "Basic"): // a password is meant for a proxy
+		return Caller{Anonymous: true}, nil
+	case !strings.EqualFold(scheme, "Bearer") || credential == "":
+		return Caller{}, invalid("the header Authorization has the wrong form: send the word Bearer, a space, and the key or token")
+	case len(credential) > maxCredential:
+		return Caller{}, invalid("the token has %d bytes: send one of at most %d", len(credential), maxCredential)
+	}
+	sum := sha256.Sum256([]byte(credential))
+	if name, is := v.servers[sum]; is {
+		return Caller{Server: name}, nil
+	}
+	switch {
+	case strings.Count(credential, ".") != 2:
+		return Caller{}, invalid("this is neither a key of COUNTER_API_KEYS nor a signed JWT: send a token, or the key that `counter key` printed (not its name or hash)")
+	case v.tokens == nil:
+		return Caller{}, invalid("this server accepts no tokens: set COUNTER_TOKEN_ISSUER, COUNTER_TOKEN_AUDIENCE, and COUNTER_TOKEN_KEYS or COUNTER_TOKEN_SECRET")
+	}
+	viewer, err := v.tokens.viewer(r.Context(), credential, sum)
+	return Caller{Viewer: viewer}, err
+}

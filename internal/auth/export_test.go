@@ -1,0 +1,12 @@
+package auth
+
+// AwaitRead waits for the running read of the keys, if there is one.
+func (v *Verifier) AwaitRead() {
+	k := v.tokens.keys
+	k.mu.Lock()
+	done := k.reading
+	k.mu.Unlock()
+	if done != nil {
+		<-done
+	}
+}
