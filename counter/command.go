@@ -85,7 +85,8 @@ func newRoot(c *console) *cobra.Command {
 	root.PersistentFlags().VarP(&c.output, "output", "o", "table for people, json for programs")
 	_ = root.RegisterFlagCompletionFunc("output", cobra.FixedCompletions(outputFormats, cobra.ShellCompDirectiveNoFileComp))
 	root.AddCommand(statusCommand(c), auditCommand(c), inspectCommand(c), transactionsCommand(c), watchCommand(c),
-		settingsCommand(c), resizeCommand(c), republishCommand(c), eraseCommand(c), adoptCommand(c), idleCommand())
+		settingsCommand(c), resizeCommand(c), republishCommand(c), eraseCommand(c), adoptCommand(c), keyCommand(c),
+		tokenCommand(c), idleCommand())
 	return root
 }
 

@@ -115,7 +115,7 @@ func TestLambdaMetricsWithoutKafka(t *testing.T) {
 // expect. The logger uses the log level that is set for the function in AWS.
 func TestLambdaLog(t *testing.T) {
 	lambda := newRuntime(t)
-	p := start(t, lambda.environ("KAFKA_BROKERS=127.0.0.1:1", "AWS_LAMBDA_LOG_LEVEL=WARN", "AGGREGATION_TABLE_NAME_1_MIN=ignored",
+	p := start(t, lambda.environ("KAFKA_BROKERS=127.0.0.1:1", "AWS_LAMBDA_LOG_LEVEL=WARN", "COUNTER_ANONYMOUS=single", "AGGREGATION_TABLE_NAME_1_MIN=ignored",
 		"COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s")...)
 	lambda.invoke("the-invocation", event(t, "rest-api.json", nil), time.Second)
 	line := p.line(`"message":"likes are refused"`)

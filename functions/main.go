@@ -43,6 +43,10 @@ func runLambda() error {
 	if err != nil {
 		return err
 	}
+	if cfg.Rate > 0 {
+		log.Warn("COUNTER_API_RATE is ignored, since instances of a Lambda share no memory: use a rate rule of AWS WAF")
+		cfg.Rate = 0
+	}
 	if cfg.Kafka, err = s.KafkaOptions(); err != nil {
 		return err
 	}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
-	"net/url"
 	"regexp"
 	"slices"
 	"strconv"
@@ -13,6 +12,8 @@ import (
 	"time"
 	"unicode"
 	"unicode/utf8"
+
+	"distributed-counter/internal/remote"
 )
 
 // kind describes the accepted values of a setting, in words and as a function that checks
@@ -265,20 +266,19 @@ func brokers(field func(*Settings) *[]string) kind {
 
 func origins(field func(*Settings) *[]string) kind {
 	return kind{
-		accepts: "* alone, none, or a list of origins such as https://example.com,http://localhost:8000",
+		accepts: "* alone, none, or a list of origins such as https://example.com,https://*.example.com,http://localhost:8000",
 		set: func(s *Settings, v string) error {
 			list := split(v, ",")
 			if meansOff(v) {
 				list = nil
 			}
 			for i, o := range list {
-				o = strings.TrimSuffix(strings.ToLower(o), "/") // as a browser sends it
-				list[i] = o
-				u, err := url.Parse(o)
-				good := err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != "" &&
-					o == u.Scheme+"://"+u.Host
-				if !good && (o != "*" || len(list) > 1) {
-					return errNotAccepted
+				if o == "*" && len(list) == 1 {
+					break
+				}
+				var err error
+				if list[i], err = remote.ParseOrigin(o); err != nil {
+					return err
 				}
 			}
 			*field(s) = list

@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	secretPatience = 2 * time.Second // how long readSecret retries after errNotStarted
+	secretPatience = 2 * time.Second // how long readSecretString retries after errNotStarted
 	secretPause    = 20 * time.Millisecond
 	maxSecret      = 256 << 10 // limit of a response, in bytes; AWS allows 64 KiB for the secret itself
 )
@@ -36,31 +36,43 @@ var localClient = &http.Client{Transport: &http.Transport{
 // credentials holds the user name and the password that are read from a secret.
 type credentials struct{ Username, Password string }
 
-// readSecret returns the JSON fields "username" and "password" of a secret in AWS Secrets
-// Manager. It asks the AWS Parameters and Secrets extension, which runs beside a Lambda
-// and caches the secret. The Kafka client calls readSecret for each new connection, so that a new
-// password takes effect without a restart.
-func readSecret(ctx context.Context, id string) (credentials, error) {
+// readSecret returns the JSON fields "username" and "password" of a secret. The Kafka client calls
+// readSecret for each new connection, so that a new password takes effect without a restart.
+func readSecret(ctx context.Context, id string) (c credentials, err error) {
+	value, err := readSecretString(ctx, id)
+	if err != nil {
+		return c, err
+	}
+	if json.Unmarshal([]byte(value), &c) != nil || c.Username == "" || c.Password == "" {
+		// Leave out the error of the parser, because it may quote the secret.
+		return credentials{}, fmt.Errorf(`read secret %s: expected {"username":"…","password":"…"} as the value of the secret`, id)
+	}
+	return c, nil
+}
+
+// readSecretString returns the value of a secret in AWS Secrets Manager. It asks the AWS Parameters and
+// Secrets extension, which runs beside a Lambda and caches the secret.
+func readSecretString(ctx context.Context, id string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, secretPatience)
 	defer cancel()
 	for {
-		c, err := requestSecret(ctx, id)
+		value, err := requestSecret(ctx, id)
 		if err == nil {
-			return c, nil
+			return value, nil
 		}
 		err = fmt.Errorf("read secret %s: %w", id, err)
 		if !errors.Is(err, errNotStarted) {
-			return c, err
+			return "", err
 		}
 		select {
 		case <-ctx.Done():
-			return c, err
+			return "", err
 		case <-time.After(secretPause):
 		}
 	}
 }
 
-func requestSecret(ctx context.Context, id string) (c credentials, err error) {
+func requestSecret(ctx context.Context, id string) (string, error) {
 	port := os.Getenv("PARAMETERS_SECRETS_EXTENSION_HTTP_PORT")
 	if port == "" {
 		port = "2773"
@@ -68,31 +80,25 @@ func requestSecret(ctx context.Context, id string) (c credentials, err error) {
 	address := "http://localhost:" + port + "/secretsmanager/get?secretId=" + url.QueryEscape(id)
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
-		return c, err
+		return "", err
 	}
 	request.Header.Set("X-Aws-Parameters-Secrets-Token", os.Getenv("AWS_SESSION_TOKEN"))
 	response, err := localClient.Do(request)
 	if err != nil {
-		return c, fmt.Errorf("%w: does the Lambda function have the layer with this extension? %w", errNotStarted, err)
+		return "", fmt.Errorf("%w: does the Lambda function have the layer with this extension? %w", errNotStarted, err)
 	}
 	defer response.Body.Close()
 	text, err := io.ReadAll(io.LimitReader(response.Body, maxSecret))
 	switch {
 	case err != nil:
-		return c, err
+		return "", err
 	case response.StatusCode == http.StatusBadRequest && bytes.Contains(text, []byte("not ready")):
-		return c, errNotStarted
+		return "", errNotStarted
 	case response.StatusCode != http.StatusOK:
-		return c, fmt.Errorf("AWS answered %s: %s: may the Lambda function's role read the secret?",
+		return "", fmt.Errorf("AWS answered %s: %s: may the Lambda function's role read the secret?",
 			response.Status, clip(string(text)))
 	}
 	var answer struct{ SecretString string }
-	if err = json.Unmarshal(text, &answer); err == nil {
-		err = json.Unmarshal([]byte(answer.SecretString), &c)
-	}
-	if err != nil || c.Username == "" || c.Password == "" {
-		// Leave out err, because it may quote the secret.
-		return credentials{}, errors.New(`expected {"username":"…","password":"…"} as the value of the secret`)
-	}
-	return c, nil
+	_ = json.Unmarshal(text, &answer) // callers refuse an empty value, and the error may quote the secret
+	return answer.SecretString, nil
 }

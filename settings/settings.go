@@ -71,6 +71,16 @@ type Settings struct {
 	APIPerAddress  int           // upper limit on the open connections from one address; 0 sets no bound
 	VideosFile     string        // a JSON list of videos; empty: the built-in list
 
+	Anonymous        string   // what callers without a server key may write: "open", "single" or "off"
+	APIKeys          []string // the keys of servers, each as name:hash
+	APIRate          int      // writes per second and client address; 0 sets no limit
+	APIAddressHeader string   // if set, the client's address is taken from the last entry of this header
+	TokenIssuer      string   // the claim iss of viewers' tokens
+	TokenAudience    string   // their claim aud
+	TokenKeys        string   // the issuer's key set: a URL, a file, or the JSON itself
+	TokenSecret      string   // for HS256, instead of TokenKeys
+	TokenSecretID    string   // the id of a secret in AWS Secrets Manager, used instead of TokenSecret
+
 	EventNames [len(likes.Windows)]string // the gateway's Socket.IO events for final counts, indexed like likes.Windows
 
 	GatewayOrigins       []string // origins whose pages may read counts; "*": all; empty: only the gateway's own

@@ -39,6 +39,7 @@ func table() []setting {
 	rows = append(rows, topicRows()...)
 	rows = append(rows, timeRows()...)
 	rows = append(rows, apiRows()...)
+	rows = append(rows, accessRows()...)
 	rows = append(rows, gatewayRows()...)
 	rows = append(rows, traceRows()...)
 	return append(rows, originalRows()...)

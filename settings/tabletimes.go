@@ -58,7 +58,7 @@ func apiRows() []setting {
 	return []setting{
 		row("COUNTER_API_DEADLINE", "4s", api, "a like that Kafka has not confirmed within this time is answered 503; must be shorter than COUNTER_GRACE",
 			duration(func(s *Settings) *time.Duration { return &s.APIDeadline }, 10*time.Millisecond, 29*time.Second)),
-		row("COUNTER_API_ORIGINS", "", api, "the origins whose pages may use the API from a browser (CORS). Pages on the API's own host are always allowed, whatever their port. The API reads no cookies",
+		row("COUNTER_API_ORIGINS", "", api, "the origins whose pages may use the API from a browser (CORS); a write from another origin gets status 403. Pages on the API's own host are always allowed, whatever their port. The API reads no cookies",
 			origins(func(s *Settings) *[]string { return &s.APIOrigins })).
 			follows("* with MODE=dev, otherwise the page at the gateway's default address", func(s *Settings) string {
 				if s.Dev {

@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"context"
+	cryptorand "crypto/rand"
 	"encoding/binary"
 	"encoding/hex"
 	"fmt"
@@ -16,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/bench/program"
+	"distributed-counter/internal/auth"
 )
 
 // Bounds of the HTTP client.
@@ -28,7 +30,12 @@ const (
 type viewer struct {
 	url    string
 	client *http.Client
+	bearer string // the header Authorization; may be empty
 }
+
+// tokens is how the API under test verifies tokens.
+var tokens = auth.Config{Issuer: "https://login.example", Audience: "likes",
+	Secret: cryptorand.Text() + cryptorand.Text()}
 
 func newViewer(url string) *viewer {
 	return &viewer{url: url, client: &http.Client{
@@ -46,6 +53,9 @@ func (v *viewer) post(ctx context.Context, path string, body []byte) error {
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, v.url+path, bytes.NewReader(body))
 	if err != nil {
 		return fmt.Errorf("post a like: %w", err)
+	}
+	if v.bearer != "" {
+		req.Header.Set("Authorization", v.bearer)
 	}
 	resp, err := v.client.Do(req)
 	if err != nil {
@@ -143,6 +153,12 @@ func acknowledgements(ctx context.Context, o options, url string, pid int) error
 	}
 	defer floor.stop()
 	api, videos := newViewer(url), ids(ofOthers, o.videos)
+	token, err := tokens.Sign(videos[0], time.Now().Add(24*time.Hour)) // any UUID serves as a viewer's id
+	if err != nil {
+		return err
+	}
+	holder := newViewer(url)
+	holder.bearer = "Bearer " + token
 	liking := func(v *viewer) func(context.Context, int) error {
 		return func(ctx context.Context, n int) error { return v.like(ctx, videos[n%len(videos)]) }
 	}
@@ -157,6 +173,7 @@ func acknowledgements(ctx context.Context, o options, url string, pid int) error
 		}},
 		{"constant", floor.cmd.Process.Pid, 1, []int{1, 200}, liking(newViewer(floor.url))},
 		{"API", pid, 1, []int{1, 200}, liking(api)},
+		{"API token", pid, 1, []int{1, 200}, liking(holder)},
 		{"API batches", pid, batchLikes, []int{1, 8}, func(ctx context.Context, _ int) error {
 			return api.post(ctx, "/likes", batch)
 		}},

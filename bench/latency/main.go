@@ -113,7 +113,9 @@ func measure(ctx context.Context, o options) (err error) {
 	}
 	api, err := program.Start(ctx, program.Config{
 		Path: o.functions, Log: filepath.Join(dir, "api.log"),
-		Env: []string{"KAFKA_BROKERS=" + o.broker, "COUNTER_API_ADDR=" + addr},
+		Env: []string{"KAFKA_BROKERS=" + o.broker, "COUNTER_API_ADDR=" + addr,
+			"COUNTER_TOKEN_ISSUER=" + tokens.Issuer, "COUNTER_TOKEN_AUDIENCE=" + tokens.Audience,
+			"COUNTER_TOKEN_SECRET=" + tokens.Secret},
 	})
 	if err != nil {
 		return err

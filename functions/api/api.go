@@ -13,6 +13,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/auth"
+	"distributed-counter/internal/remote"
 	"distributed-counter/internal/trace"
 	"distributed-counter/likes"
 )
@@ -38,8 +40,18 @@ type Config struct {
 	ConnectionsPerAddress int
 	// Origins lists the origins whose pages may use the API from a browser. By default, the list is empty.
 	// A list that holds only "*" allows every origin. Pages on the API's own host, on any
-	// port, are always allowed. The list does not restrict clients other than browsers.
+	// port, are always allowed. A write from any other origin gets 403. An entry may stand for
+	// subdomains, as https://*.example.com does. The list does not restrict clients other than browsers.
 	Origins []string
+	// Auth configures server keys and tokens. By default, every caller is anonymous.
+	Auth auth.Config
+	// Anonymous says what callers without a server key may write; by default, everything.
+	Anonymous auth.Anonymous
+	// Rate limits the writes per second of a client address without a server key. By default, there is no limit.
+	Rate int
+	// AddressHeader names a header, such as X-Forwarded-For, whose last entry is the client's address. If it
+	// is set, all connections come from a proxy, so ConnectionsPerAddress does not apply.
+	AddressHeader string
 	// Stages lists optional path prefixes; the default is dev and prod.
 	Stages []string
 	// Videos is the list of videos; the default is [DefaultVideos].
@@ -71,6 +83,7 @@ type Config struct {
 type API struct {
 	stages   map[string]bool
 	cors     cors
+	access   access
 	videos   *videoList
 	inFlight places // limits the number of likes that are waiting for Kafka
 	bodies   places // limits the number of bytes that the bodies of batches occupy in memory
@@ -117,6 +130,10 @@ func New(cfg Config) (*API, error) {
 	if err != nil {
 		return nil, err
 	}
+	access, err := newAccess(cfg)
+	if err != nil {
+		return nil, err
+	}
 	m, err := newMetrics(cfg.Registerer)
 	if err != nil {
 		return nil, err
@@ -130,7 +147,7 @@ func New(cfg Config) (*API, error) {
 		stages[s] = true
 	}
 	return &API{
-		stages: stages, cors: newCORS(cfg.Origins),
+		stages: stages, cors: cors{remote.NewOrigins(cfg.Origins)}, access: access,
 		videos:   videos,
 		inFlight: places{most: cfg.InFlight}, bodies: places{most: maxBodies}, producer: p, metrics: m,
 		answered: cfg.Answered, tracer: cfg.Tracer,
@@ -210,6 +227,8 @@ func (a *API) resource(method string, u *url.URL) resource {
 			serve: func(w http.ResponseWriter, r *http.Request) error { return a.serveLike(w, r, segments[1]) }}
 	case len(segments) == 1 && segments[0] == "likes":
 		return resource{name: "batch", route: "/likes", methods: "POST, OPTIONS", serve: a.serveBatch}
+	case len(segments) == 1 && segments[0] == "whoami":
+		return resource{name: "whoami", methods: readMethods, serve: a.serveCaller}
 	case len(segments) == 1 && (segments[0] == "healthz" || segments[0] == "" && allows(readMethods, method)):
 		return resource{name: "health", methods: readMethods, serve: serveHealth} // a POST to / has the wrong path
 	}
@@ -233,7 +252,7 @@ const countsHint = "; the counts of a video are read from the gateway, on port 8
 // errNoResource lists the resources, for clients that mistyped a path.
 var errNoResource = error(problem{status: http.StatusNotFound,
 	detail: "no such resource: use POST /videos/{id}/likes, DELETE /videos/{id}/likes, " +
-		"POST /likes or GET /videos/metadata, optionally with a stage prefix such as /dev; " +
+		"POST /likes, GET /whoami or GET /videos/metadata, optionally with a stage prefix such as /dev; " +
 		"write a slash within an id as %2F"})
 
 // asProblem returns the error of type problem that err wraps. If there is none, it returns a problem with status 500.
@@ -241,6 +260,9 @@ func asProblem(err error) problem {
 	var p problem
 	if errors.As(err, &p) {
 		return p
+	}
+	if refusal, is := errors.AsType[auth.Refusal](err); is {
+		return problem{status: refusal.Status, detail: refusal.Detail, challenge: refusal.Challenge}
 	}
 	return problem{status: http.StatusInternalServerError, detail: "the API failed with an internal error"}
 }

@@ -21,6 +21,9 @@ const (
 // some of them, it answers 503 with their indexes. It checks all likes before it sends any of
 // them to Kafka.
 func (a *API) serveBatch(w http.ResponseWriter, r *http.Request) error {
+	if err := a.permit(r, false); err != nil {
+		return err
+	}
 	if len(r.Header["Idempotency-Key"]) > 0 {
 		return problem{status: http.StatusBadRequest,
 			detail: "a batch takes no Idempotency-Key header: give each like a key of its own, in its member 'key'"}

@@ -13,7 +13,8 @@ import (
 // BenchmarkLike measures the time and the memory that a like costs the API and the broker together.
 func BenchmarkLike(b *testing.B) {
 	kafka := broker(b, kfake.BlackholeProduce())
-	a := newAPI(b, api.Config{Brokers: kafka.ListenAddrs(), Deadline: patient})
+	cfg, _, viewer := credentials(b)
+	a := newAPI(b, api.Config{Brokers: kafka.ListenAddrs(), Deadline: patient, Auth: cfg})
 	for _, bc := range []struct {
 		name, target, body string
 		headers            []string
@@ -21,6 +22,7 @@ func BenchmarkLike(b *testing.B) {
 	}{
 		{"keyless", "/dev/videos/" + cat + "/likes", "{}", nil, 1},
 		{"keyed", "/dev/videos/" + cat + "/likes", "{}", []string{"Idempotency-Key", `"8e03978e-40d5-43e8-bc93-6894a57f9324"`}, 1},
+		{"token", "/dev/videos/" + cat + "/likes", "{}", []string{"Authorization", viewer}, 1},
 		{"batch", "/dev/likes", batchOf(500), nil, 500},
 	} {
 		b.Run(bc.name, func(b *testing.B) {

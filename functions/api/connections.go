@@ -3,10 +3,11 @@ package api
 import (
 	"net"
 	"net/http"
-	"net/netip"
 	"sync"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"distributed-counter/internal/remote"
 )
 
 // connections bounds the open connections of a server, in total and per address.
@@ -24,6 +25,9 @@ type connections struct {
 }
 
 func newConnections(cfg Config, refused *prometheus.CounterVec) *connections {
+	if cfg.AddressHeader != "" {
+		cfg.ConnectionsPerAddress = 0 // all connections come from a proxy
+	}
 	return &connections{most: cfg.Connections, perAddress: cfg.ConnectionsPerAddress, refused: refused,
 		open: make(map[net.Conn]string), byAddress: make(map[string]int)}
 }
@@ -39,7 +43,7 @@ func (c *connections) change(conn net.Conn, state http.ConnState) {
 }
 
 func (c *connections) enter(conn net.Conn) {
-	address := addressOf(conn)
+	address := remote.Client(conn.RemoteAddr().String())
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var bound string
@@ -68,18 +72,4 @@ func (c *connections) leave(conn net.Conn) {
 	if c.byAddress[address]--; c.byAddress[address] == 0 {
 		delete(c.byAddress, address)
 	}
-}
-
-// addressOf returns the address under which a connection is counted. An IPv6 /64
-// network counts as one address, since a client usually has the whole network.
-func addressOf(conn net.Conn) string {
-	remote := conn.RemoteAddr().String()
-	host, _, err := net.SplitHostPort(remote)
-	if err != nil {
-		return remote
-	}
-	if ip, err := netip.ParseAddr(host); err == nil && ip.Is6() && !ip.Is4In6() {
-		return netip.PrefixFrom(ip.WithZone(""), 64).Masked().String()
-	}
-	return host
 }

@@ -1,15 +1,17 @@
 package api
 
 import (
+	"fmt"
 	"net/http"
 	"net/url"
 	"strings"
+
+	"distributed-counter/internal/remote"
 )
 
 // requestHeaders are the headers that a page on another origin may send with a request. The list
 // has the headers that browsers and HTTP libraries add, the tracing headers (W3C Trace Context,
-// Sentry) and Idempotency-Key. It also has Authorization, which a proxy in front of the API may
-// require.
+// Sentry) and Idempotency-Key. It also has Authorization, for tokens.
 var requestHeaders = []string{
 	"accept", "content-type", "x-requested-with",
 	"traceparent", "tracestate", "baggage", "sentry-trace",
@@ -23,21 +25,42 @@ var requestHeaders = []string{
 // Even if all origins are allowed, the answer names the request's origin instead of "*", and
 // allows credentials. The reason is that navigator.sendBeacon and requests that set
 // withCredentials always send credentials, and browsers do not accept "*" for such requests.
-// Allowing credentials is safe because the API reads no cookies or other credentials, and
-// answers all clients alike. If a proxy in front of the API authenticates users by cookies,
+// Allowing credentials is safe because the API reads no cookies, and a browser never adds
+// a token by itself. If a proxy in front of the API authenticates users by cookies,
 // operators should list the allowed origins instead of using "*".
-type cors struct {
-	all     bool
-	origins map[string]bool
+type cors struct{ origins remote.Origins }
+
+// checkWrite refuses a write from a page whose origin is not allowed. The headers of CORS alone would only hide
+// the answer: browsers send a plain POST without asking first.
+func (c cors) checkWrite(r *http.Request) error {
+	origin := r.Header.Get("Origin")
+	if origin == "" || c.origins.Has(origin) || sameHost(origin, r.Host) || ownPageBehindProxy(origin, r) {
+		return nil
+	}
+	remedy := "add the origin to COUNTER_API_ORIGINS, or let a proxy on that host pass on the header Host"
+	if origin == "null" {
+		remedy = "serve the page over HTTP, outside a sandbox, from an origin in COUNTER_API_ORIGINS"
+	}
+	return problem{status: http.StatusForbidden,
+		detail: fmt.Sprintf("pages of the origin %.200q may not send likes, and nothing is stored: %s", origin, remedy)}
 }
 
-func newCORS(origins []string) cors {
-	c := cors{origins: make(map[string]bool, len(origins))}
-	for _, o := range origins {
-		c.all = c.all || o == "*"
-		c.origins[o] = true
+// ownPageBehindProxy reports whether a page has sent a request to its own site, whose proxy has replaced the
+// header Host. A foreign page can forge none of the headers that are used here.
+func ownPageBehindProxy(origin string, r *http.Request) bool {
+	site := r.Header.Get("Sec-Fetch-Site")
+	host, _, _ := strings.Cut(r.Header.Get("X-Forwarded-Host"), ",")
+	switch {
+	case site == "same-origin", sameHost(origin, strings.TrimSpace(host)):
+		return true
+	case site != "", host != "":
+		return false
 	}
-	return c
+	// Over plain HTTP, browsers do not send Sec-Fetch-Site. But a foreign page could send this method or header
+	// only after a preflight, which it does not pass.
+	return strings.HasPrefix(origin, "http://") && r.Header.Get("X-Forwarded-For") != "" &&
+		(r.Method != http.MethodPost || r.Header.Get("Idempotency-Key") != "" ||
+			strings.HasPrefix(r.Header.Get("Content-Type"), "application/json"))
 }
 
 // allow permits the page that sent the request to read the answer, if the page's origin
@@ -46,10 +69,10 @@ func (c cors) allow(h http.Header, r *http.Request) {
 	h.Add("Vary", "Origin") // caches must not reuse the answer for another origin
 	origin := r.Header.Get("Origin")
 	switch {
-	case origin != "" && (c.all || c.origins[origin] || sameHost(origin, r.Host)):
+	case origin != "" && (c.origins.Has(origin) || sameHost(origin, r.Host)):
 		h.Set("Access-Control-Allow-Origin", origin)
 		h.Set("Access-Control-Allow-Credentials", "true")
-	case origin == "" && c.all:
+	case origin == "" && c.origins.All():
 		h.Set("Access-Control-Allow-Origin", "*") // a cache or proxy may have removed the header Origin
 	default:
 		return

@@ -7,6 +7,7 @@
 //	                                     {"video":"…","key":"…","count":3},{"video":"…"}]}
 //	GET    [/{stage}]/videos/metadata    200 [{"unique_identifier":"…","title":"…"}]: up to 10,000 videos,
 //	                                     chosen by the parameters offset, limit, q and ids
+//	GET    [/{stage}]/whoami             200 {"server":"…"}, {"viewer":"…"} or {"anonymous":true}
 //	GET    /healthz, /                   200, even without Kafka
 //	OPTIONS                              204, also as a CORS preflight
 //
@@ -15,12 +16,14 @@
 //	400  the id is empty, longer than 128 bytes, not UTF-8, has control characters, or is "." or "..";
 //	     a malformed path or Idempotency-Key; a bad batch ("errors" has the index and the fault of
 //	     each bad like); a body that ended early; a bad parameter of the list
+//	401  the key or token is wrong, or COUNTER_ANONYMOUS demands a server key
+//	403  the page's origin is not allowed, or a viewer's token is sent where a server key is needed
 //	404  no such resource
 //	405  the resource does not take this method; the header Allow lists the methods that it takes
 //	413  the body has more than 64 KiB (for a single like, whose body is ignored) or 256 KiB (for a batch);
 //	     or a batch has more likes than COUNTER_API_IN_FLIGHT
 //	429  the request would raise the number of likes that are waiting for Kafka above COUNTER_API_IN_FLIGHT;
-//	     or too many batches or searches come at once
+//	     or too many batches or searches come at once; or the client exceeds COUNTER_API_RATE
 //	503  Kafka did not confirm the like by the deadline, or refused it; or Kafka has stored no like for a
 //	     while, so the API refuses this like at once; or the API is shutting down
 //

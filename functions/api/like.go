@@ -25,6 +25,9 @@ const jsonType = "application/json; charset=utf-8"
 // serveLike stores a like (for POST) or an unlike (for DELETE), and answers 200 once it is durable.
 // All checks come before the record is produced, so that a refused like is never stored.
 func (a *API) serveLike(w http.ResponseWriter, r *http.Request, escapedID string) error {
+	if err := a.permit(r, r.Method == http.MethodPost); err != nil {
+		return err
+	}
 	id, err := parseID(escapedID)
 	if err != nil {
 		return err
@@ -149,9 +152,7 @@ var errLikeTooLarge = error(problem{status: http.StatusRequestEntityTooLarge,
 
 // readBody reads and discards a body of up to [maxBody] bytes, since a connection can be reused
 // only once a request has been read completely. The content type is ignored, because
-// navigator.sendBeacon can send any type, and some tools send a type without a body. Checking the type would
-// not protect against cross-site request forgery either. To support sendBeacon, the API would still have to
-// accept forms and plain text, and browsers send these two types to other origins without a preflight.
+// navigator.sendBeacon can send any type, and some tools send a type without a body.
 func readBody(w http.ResponseWriter, r *http.Request) error {
 	if r.ContentLength > maxBody {
 		return errLikeTooLarge

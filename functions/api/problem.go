@@ -12,6 +12,7 @@ import (
 type problem struct {
 	status      int
 	detail      string
+	challenge   string      // for a 401, the header WWW-Authenticate
 	errors      []itemError // for a batch, the bad items and what is wrong with each
 	unconfirmed []int       // for a batch, the indexes of the items that Kafka has not confirmed
 }
@@ -26,6 +27,9 @@ func writeProblem(w http.ResponseWriter, r *http.Request, err error) {
 	p := asProblem(err)
 	if p.status == http.StatusServiceUnavailable || p.status == http.StatusTooManyRequests {
 		w.Header().Set("Retry-After", retryAfter)
+	}
+	if p.challenge != "" {
+		w.Header().Set("WWW-Authenticate", p.challenge)
 	}
 	writeJSON(w, r, p.status, "application/problem+json", struct {
 		Type        string      `json:"type"`

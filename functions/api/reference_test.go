@@ -26,7 +26,7 @@ func TestReference(t *testing.T) {
 	wanted := described(t)
 	const like, batch, list = "/videos/{id}/likes", "/likes", "/videos/metadata"
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(t, func(c *api.Config) { c.InFlight = 2 })
+		w := newWorld(t, func(c *api.Config) { c.InFlight, c.Auth = 2, testTokens })
 		check := func(method, path, body string, headers ...string) {
 			t.Helper()
 			answer := serve(w.api, request(method, strings.ReplaceAll(path, "{id}", "cat"), body, headers...))
@@ -53,6 +53,10 @@ func TestReference(t *testing.T) {
 			check("POST", batch, `{"likes":[{"video":"a","key":"k","count":3},{"video":"b"}]}`)
 			check("POST", batch, `{"likes":[{"video":"a","count":0},{"video":""}]}`)
 			check("POST", batch, strings.Repeat(" ", 256<<10+1))
+			for _, write := range [][2]string{{"POST", like}, {"DELETE", like}, {"POST", batch}} {
+				check(write[0], write[1], "", "Authorization", "Bearer wrong")
+				check(write[0], write[1], "", "Origin", "https://foreign.example")
+			}
 			check("GET", list, "")
 			check("GET", list+"?limit=0", "")
 			check("GET", list, "", "If-None-Match", serve(w.api, request("GET", list, "")).Header().Get("Etag"))

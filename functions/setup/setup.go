@@ -9,6 +9,7 @@ import (
 	"log/slog"
 
 	"distributed-counter/functions/api"
+	"distributed-counter/internal/auth"
 	"distributed-counter/settings"
 )
 
@@ -20,6 +21,10 @@ func Config(s settings.Settings, log *slog.Logger) (api.Config, error) {
 		Brokers: s.Brokers, Topic: s.Topics.Ingestion, Deadline: s.APIDeadline, InFlight: s.APIInFlight,
 		Connections: s.APIConnections, ConnectionsPerAddress: s.APIPerAddress,
 		Origins: s.APIOrigins, Stages: s.APIStages, Videos: api.DefaultVideos(), Log: log,
+		Auth: s.Auth(log), Anonymous: auth.Anonymous(s.Anonymous), Rate: s.APIRate, AddressHeader: s.APIAddressHeader,
+	}
+	if cfg.Anonymous == auth.Open && !s.Dev && log != nil {
+		log.Warn("anybody who reaches the API can add or remove 500,000,000 likes with one request: set COUNTER_ANONYMOUS to single or off")
 	}
 	if s.VideosFile != "" {
 		catalog, err := api.ReadCatalog(s.VideosFile, log)

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"strconv"
 
+	"distributed-counter/internal/auth"
 	"distributed-counter/internal/content"
 )
 
@@ -29,16 +30,22 @@ type problemDetails struct {
 
 // writeProblem answers a request with an error.
 func writeProblem(w http.ResponseWriter, r *http.Request, err error) {
+	h := w.Header()
+	h.Set("Cache-Control", "no-store")
 	var p problem
-	if !errors.As(err, &p) {
+	if refusal, is := errors.AsType[auth.Refusal](err); is {
+		p = problem{refusal.Status, refusal.Detail}
+		h.Set("Cache-Control", private)
+		if refusal.Challenge != "" {
+			h.Set("WWW-Authenticate", refusal.Challenge)
+		}
+	} else if !errors.As(err, &p) {
 		p = problem{http.StatusInternalServerError, "internal error"}
 	}
-	h := w.Header()
 	if p.status == http.StatusServiceUnavailable || p.status == http.StatusTooManyRequests {
 		h.Set("Retry-After", "1")
 	}
 	h.Set("Content-Type", "application/problem+json")
-	h.Set("Cache-Control", "no-store")
 	body := encode(problemDetails{"about:blank", http.StatusText(p.status), p.status, p.detail})
 	writeBody(w, r, p.status, body)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/gateway/feed"
+	"distributed-counter/internal/auth"
 	"distributed-counter/internal/trace"
 	"distributed-counter/likes"
 )
@@ -37,6 +38,8 @@ type Config struct {
 	// gateway's own page is always allowed. Clients other than browsers send no Origin header and are always
 	// served.
 	Origins []string
+	// Auth configures server keys and tokens. Counts are public, whatever it says.
+	Auth auth.Config
 	// Page holds the files served at /, index.html among them. Files below assets/ must have names
 	// that change with their content. If Page is nil, a short text is served instead. Run reads the files
 	// once.

@@ -8,6 +8,8 @@ import (
 	"sync"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"distributed-counter/internal/remote"
 )
 
 // connectionsPerClient is the factor by which MaxClients and MaxPerAddress are multiplied to
@@ -82,9 +84,9 @@ func newConnections(cfg Config, isPeer func(host string) bool) *connections {
 // accept handles a new connection. If a bound is reached and no idle connection can be evicted,
 // accept closes the new connection before anything is read from it. The http.Server calls accept.
 func (c *connections) accept(ctx context.Context, conn net.Conn) context.Context {
-	remote := conn.RemoteAddr().String()
-	address, bounded := clientOf(remote), c.perAddress > 0
-	if host, _, err := net.SplitHostPort(remote); err == nil && bounded {
+	from := conn.RemoteAddr().String()
+	address, bounded := remote.Client(from), c.perAddress > 0
+	if host, _, err := net.SplitHostPort(from); err == nil && bounded {
 		bounded = !c.isPeer(host)
 	}
 	k := &connection{conn: conn}

@@ -1,31 +1,42 @@
 package server
 
-import "net/http"
+import (
+	"net/http"
+	"net/url"
+	"time"
 
-// cors decides which pages may read the counts over HTTP from a browser. The Socket.IO server gets the
-// same list of origins and decides for itself.
-type cors struct {
-	all     bool
-	origins map[string]bool
-}
+	"distributed-counter/internal/remote"
+)
 
-func newCORS(origins []string) cors {
-	c := cors{origins: make(map[string]bool, len(origins))}
-	for _, o := range origins {
-		c.all = c.all || o == "*"
-		c.origins[o] = true
+// cors decides which pages may read the counts from a browser.
+type cors struct{ origins remote.Origins }
+
+// admitsSocket reports whether a request may reach the Socket.IO server. If not, it answers as Engine.IO
+// does. Browsers do not apply CORS to WebSockets, so leaving out its headers would not be enough.
+func (c cors) admitsSocket(w http.ResponseWriter, r *http.Request) bool {
+	origin := r.Header.Get("Origin")
+	if origin == "" || c.origins.Has(origin) {
+		return true
 	}
-	return c
+	w.Header().Add("Vary", "Origin")
+	if page, err := url.Parse(origin); err == nil && page.Host != "" && page.Host == r.Host {
+		r.Header.Del("Origin") // the gateway's own page needs no headers of CORS
+		return true
+	}
+	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(answerTimeout))
+	w.Header().Set("Content-Type", "application/json")
+	writeBody(w, r, http.StatusForbidden, []byte(`{"code":4,"message":"Forbidden"}`))
+	return false
 }
 
 // allow sets the headers that let the requesting page read the response, even if the
 // response is an error. If all origins are allowed, the method sends the request's origin
 // instead of "*", because browsers refuse "*" for requests with credentials. The gateway itself
-// needs no credentials, but a request may carry a balancer's cookie, and a cookie counts as a credential.
+// reads no cookies, but a request may carry a balancer's cookie, and a cookie counts as a credential.
 func (c cors) allow(h http.Header, r *http.Request) {
 	h.Add("Vary", "Origin") // a cache must not reuse the response for a different origin
 	origin := r.Header.Get("Origin")
-	if origin == "" || !c.all && !c.origins[origin] {
+	if origin == "" || !c.origins.Has(origin) {
 		return
 	}
 	h.Set("Access-Control-Allow-Origin", origin)

@@ -20,11 +20,13 @@ func (g *gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	g.replicas.Notice(r)
 	limitBody(w, r)
 	w.Header().Set("X-Content-Type-Options", "nosniff")
-	// Everything here is public. Without this header, a page with Cross-Origin-Embedder-Policy could not embed it.
+	// Counts are public. Without this header, a page with Cross-Origin-Embedder-Policy could not embed it.
 	w.Header().Set("Cross-Origin-Resource-Policy", "cross-origin")
 	err := checkSize(r)
 	if err == nil && isSocketIO(r.URL.Path) {
-		g.io.ServeHTTP(w, r)
+		if g.cors.admitsSocket(w, r) {
+			g.io.ServeHTTP(w, r)
+		}
 		return
 	}
 	// The deadline also applies to what net/http writes after the handler has returned. The next
@@ -82,6 +84,8 @@ func (g *gateway) resource(r *http.Request) resource {
 		return resource{name: "none", none: true, serve: serveNoClient}
 	case path == "/replica":
 		return resource{name: "replica", serve: g.serveReplica}
+	case path == "/whoami":
+		return resource{name: "whoami", serve: g.serveCaller}
 	case g.page.has(path):
 		return resource{name: "page", serve: g.servePage}
 	case path == "/docs":

@@ -67,11 +67,16 @@ func openAPI(base, api string) map[string]any {
 	}
 	for _, route := range ownRoutes {
 		responses := object{"200": object{"description": "The answer.", "content": route.content()}}
-		if route.example != nil {
+		get := object{"operationId": route.name, "summary": route.summary, "responses": responses}
+		if route.name == "whoami" {
+			get["security"] = []object{{}, {"serverKey": []string{}}, {"viewerToken": []string{}}}
+			responses["401"] = object{"$ref": "#/components/responses/unauthorized"}
+			responses["503"] = object{"description": "The token's key cannot be fetched: try again later.",
+				"content": errorContent}
+		} else if route.example != nil {
 			responses["304"] = object{"description": "The client already has this answer: its entity tag is in If-None-Match."}
 		}
-		paths[route.path] = object{"get": object{"operationId": route.name, "summary": route.summary,
-			"responses": responses}}
+		paths[route.path] = object{"get": get}
 	}
 	writing := reference.API()
 	for path, item := range writing["paths"].(object) {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"distributed-counter/internal/auth"
 	"distributed-counter/likes"
 )
 
@@ -132,6 +133,12 @@ var ownRoutes = []route{
 		example: pageConfig{API: "http://localhost:3000/dev", Live: liveEvent, MaxRooms: 200, Generator: true,
 			Windows: []pageWindow{{"1min", "live_aggregations_1", 60_000}, {"5min", "live_aggregations_5", 300_000},
 				{"10min", "live_aggregations_10", 600_000}}},
+	},
+	{
+		path: "/whoami", name: "whoami",
+		summary: "Who the header Authorization says that the caller is. The answer has one member: 'server' with the " +
+			"name of a key, 'viewer' with the subject of a token, or 'anonymous'. The API answers this request, too.",
+		example: auth.Caller{Viewer: "ann"},
 	},
 	{
 		path: "/replica", name: "replica",

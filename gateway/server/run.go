@@ -5,11 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"net"
 	"net/http"
-	"net/netip"
 	"runtime"
-	"strings"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -18,6 +15,8 @@ import (
 	"distributed-counter/gateway/replicas"
 	"distributed-counter/gateway/socketio"
 	"distributed-counter/gateway/socketio/engineio"
+	"distributed-counter/internal/auth"
+	"distributed-counter/internal/remote"
 )
 
 // shutdownTimeout is how long a stopping gateway waits for running requests to end.
@@ -35,6 +34,7 @@ type gateway struct {
 	metrics  *metrics
 	page     *page
 	cors     cors
+	verifier *auth.Verifier
 	ready    *readiness // nil if cfg.Health is nil
 }
 
@@ -64,7 +64,10 @@ func newGateway(cfg Config) (*gateway, error) {
 	if err != nil {
 		return nil, err
 	}
-	g := &gateway{cfg: cfg, cors: newCORS(cfg.Origins)}
+	g := &gateway{cfg: cfg, cors: cors{remote.NewOrigins(cfg.Origins)}}
+	if g.verifier, err = auth.New(cfg.Auth); err != nil {
+		return nil, err
+	}
 	if g.page, err = newPage(cfg.Page, cfg.Generator); err != nil {
 		return nil, err
 	}
@@ -127,39 +130,13 @@ func (c *Config) engine() engineio.Config {
 		MaxPerAddress: c.MaxPerAddress,
 		MaxQueue:      messages,
 		MaxQueueBytes: messages * countBytes,
-		Origins:       c.Origins,
+		Origins:       []string{"*"}, // cors.admitsSocket has checked the origin
 		ClientAddress: c.address,
 	}
 }
 
 // address returns the client's address. Clients with the same address count together toward MaxPerAddress.
-func (c *Config) address(r *http.Request) string {
-	if c.AddressHeader != "" {
-		if values := r.Header.Values(c.AddressHeader); len(values) > 0 {
-			last := values[len(values)-1]
-			return clientOf(strings.TrimSpace(last[strings.LastIndexByte(last, ',')+1:])) // some proxies add the port
-		}
-	}
-	return clientOf(r.RemoteAddr)
-}
-
-// clientOf returns the part of an address to which the bound MaxPerAddress applies: the whole IPv4 address, or the
-// /64 network of an IPv6 address. A single IPv6 client usually has a whole /64 network. The argument may have a
-// port.
-func clientOf(address string) string {
-	host, _, err := net.SplitHostPort(address)
-	if err != nil {
-		host = strings.Trim(address, "[]")
-	}
-	ip, err := netip.ParseAddr(host)
-	if err != nil {
-		return host
-	}
-	if ip = ip.Unmap(); ip.Is6() {
-		return netip.PrefixFrom(ip.WithZone(""), 64).Masked().String()
-	}
-	return ip.String()
-}
+func (c *Config) address(r *http.Request) string { return remote.Address(r, c.AddressHeader) }
 
 // serve answers requests until ctx is done, and then finishes those that have begun.
 func (g *gateway) serve(ctx context.Context) error {

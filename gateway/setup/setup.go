@@ -20,6 +20,7 @@ func Config(p *process.Process) server.Config {
 		Pane:       s.Pane,
 		EventNames: s.EventNames,
 		Origins:    s.GatewayOrigins,
+		Auth:       s.Auth(p.Log),
 		APIURL:     s.PageAPI,
 		Generator:  s.Dev,
 

@@ -94,6 +94,12 @@ export class Api {
       this.#ready()
       return { is: 'counted' }
     }
+    // This page has neither a key nor a token, so the API's advice to send one is of no use to a viewer.
+    if (answer.status === 401 && answer.headers.get('content-type') === 'application/problem+json') {
+      void answer.body?.cancel().catch(() => undefined)
+      const why = `only the site’s own servers may ${back ? 'take likes back' : 'send likes'} here (COUNTER_ANONYMOUS)`
+      return { is: 'refused', why, again: undefined }
+    }
     // Remove the API's advice to send the like again, because this page does that by itself.
     const why = (await detail(answer)).replace(/: send it again with the same Idempotency-Key.*/, '')
     const temporary = answer.status === 429 || answer.status >= 500

@@ -1,0 +1,61 @@
+package main
+
+import (
+	"errors"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"distributed-counter/internal/auth"
+	"distributed-counter/internal/terminal"
+)
+
+func keyCommand(c *console) *cobra.Command {
+	return &cobra.Command{
+		Use:   "key [NAME]",
+		Short: "Make a key with which a server of yours sends likes",
+		Long: `Prints a new random key, and its entry for COUNTER_API_KEYS. The entry holds only
+the name and a hash, so the key cannot be shown again. Nothing is stored or sent.
+NAME is "server" by default.`,
+		Args:              cobra.MaximumNArgs(1),
+		PersistentPreRunE: func(*cobra.Command, []string) error { return nil }, // it needs no settings
+		RunE: func(_ *cobra.Command, args []string) error {
+			key, entry, err := auth.NewServerKey(append(args, "server")[0])
+			if err != nil {
+				return err
+			}
+			return c.print(map[string]string{"key": key, "entry": entry}, func(terminal.Screen) []string {
+				return []string{
+					"Your server sends this header. Keep it secret; it cannot be shown again:", "",
+					"    Authorization: Bearer " + key, "",
+					"Give the API and the gateways this setting. Separate several entries by commas:", "",
+					"    COUNTER_API_KEYS=" + entry,
+				}
+			})
+		},
+	}
+}
+
+func tokenCommand(c *console) *cobra.Command {
+	var lifetime time.Duration
+	cmd := &cobra.Command{
+		Use:   "token VIEWER",
+		Short: "Make a viewer's token, for trying things out",
+		Long: `Prints a token for a viewer, signed with COUNTER_TOKEN_SECRET. That setting,
+COUNTER_TOKEN_ISSUER and COUNTER_TOKEN_AUDIENCE must be as the API has them.`,
+		Example: `  curl -H "Authorization: Bearer $(counter token ann)" localhost:3000/whoami`,
+		Args:    cobra.ExactArgs(1),
+		RunE: func(_ *cobra.Command, args []string) error {
+			if lifetime < time.Second {
+				return errors.New("the token would expire at once: use --for with 1s or more")
+			}
+			token, err := c.settings.Auth(nil).Sign(args[0], time.Now().Add(lifetime))
+			if err != nil {
+				return err
+			}
+			return c.print(map[string]string{"token": token}, func(terminal.Screen) []string { return []string{token} })
+		},
+	}
+	cmd.Flags().DurationVar(&lifetime, "for", time.Hour, "how long the token is valid")
+	return cmd
+}

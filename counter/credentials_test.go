@@ -1,0 +1,39 @@
+package main
+
+import (
+	"encoding/json"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"distributed-counter/internal/auth"
+	"distributed-counter/settings"
+)
+
+func TestKeyAndTokenAreAccepted(t *testing.T) {
+	_, out, _ := execute(t, []string{"COUNTER_PANE=x"}, "key", "shop", "-o", "json")
+	var made struct{ Key, Entry string }
+	if err := json.Unmarshal([]byte(out), &made); err != nil {
+		t.Fatal(err)
+	}
+	env := []string{"COUNTER_API_KEYS=" + made.Entry, "COUNTER_TOKEN_ISSUER=site", "COUNTER_TOKEN_AUDIENCE=likes",
+		"COUNTER_TOKEN_SECRET=" + strings.Repeat("hush", 8)}
+	_, token, _ := execute(t, env, "token", "ann")
+	s, _, _ := settings.Load(env)
+	v, err := auth.New(s.Auth(nil))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for credential, want := range map[string]auth.Caller{made.Key: {Server: "shop"}, token: {Viewer: "ann"}} {
+		r := httptest.NewRequest("GET", "/", nil)
+		r.Header.Set("Authorization", "Bearer "+credential)
+		if got, err := v.Identify(r); got != want {
+			t.Errorf("got %+v, %v; want %+v", got, err, want)
+		}
+	}
+	for _, env := range [][]string{env, {"COUNTER_API_KEYS=hush", "COUNTER_TOKEN_SECRET=hush", "COUNTER_TOKEN_KEYS=hush"}} {
+		if _, out, errOut := execute(t, env, "settings"); strings.Contains(out+errOut, "hush") {
+			t.Errorf("a secret is shown: %s%s", out, errOut)
+		}
+	}
+}

@@ -1,0 +1,63 @@
+package api
+
+import (
+	"fmt"
+	"net/http"
+
+	"distributed-counter/internal/auth"
+	"distributed-counter/internal/remote"
+)
+
+// access decides who may write, and how often.
+type access struct {
+	verifier      *auth.Verifier
+	anonymous     auth.Anonymous
+	limiter       *remote.Limiter // nil if there is no limit
+	tooFast       error
+	addressHeader string
+}
+
+func newAccess(cfg Config) (access, error) {
+	verifier, err := auth.New(cfg.Auth)
+	a := access{verifier: verifier, anonymous: cfg.Anonymous, addressHeader: cfg.AddressHeader}
+	if cfg.Rate > 0 {
+		a.limiter = remote.NewLimiter(cfg.Rate)
+		a.tooFast = problem{status: http.StatusTooManyRequests, detail: fmt.Sprintf(
+			"this address sends more than %d requests a second (COUNTER_API_RATE): send this again in a second", cfg.Rate)}
+	}
+	return a, err
+}
+
+// writer returns the caller of a write, unless its origin, its rate or its credentials forbid the request.
+func (a *API) writer(r *http.Request) (auth.Caller, error) {
+	// The origin comes first, so that a foreign page cannot use up the rate of its visitors.
+	if err := a.cors.checkWrite(r); err != nil {
+		return auth.Caller{}, err
+	}
+	caller, err := a.access.verifier.Identify(r)
+	if limiter := a.access.limiter; limiter != nil && caller.Server == "" &&
+		!limiter.Allow(remote.Address(r, a.access.addressHeader)) {
+		return auth.Caller{}, a.access.tooFast
+	}
+	return caller, err
+}
+
+// permit returns an error unless a request may store likes. The argument 'single' says that it is one like.
+func (a *API) permit(r *http.Request, single bool) error {
+	caller, err := a.writer(r)
+	if err != nil {
+		return err
+	}
+	return a.access.anonymous.Permit(caller, single)
+}
+
+// serveCaller answers GET /whoami.
+func (a *API) serveCaller(w http.ResponseWriter, r *http.Request) error {
+	w.Header().Set("Cache-Control", "private, no-store")
+	caller, err := a.access.verifier.Identify(r)
+	if err != nil {
+		return err
+	}
+	writeJSON(w, r, http.StatusOK, jsonType, caller)
+	return nil
+}

@@ -1,0 +1,79 @@
+package settings
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"strings"
+
+	"distributed-counter/internal/auth"
+)
+
+// Auth returns how callers are identified. [Load] does not check that these settings are complete, since a
+// processor may share an environment that lacks the secret.
+func (s Settings) Auth(log *slog.Logger) auth.Config {
+	cfg := auth.Config{ServerKeys: s.APIKeys, Issuer: s.TokenIssuer, Audience: s.TokenAudience,
+		Keys: s.TokenKeys, Secret: s.TokenSecret, Log: log}
+	if s.TokenSecretID != "" {
+		cfg.ReadSecret = func(ctx context.Context) (string, error) {
+			secret, err := readSecretString(ctx, s.TokenSecretID)
+			return strings.TrimSpace(secret), err
+		}
+	}
+	return cfg
+}
+
+func accessRows() []setting {
+	const both = "api, gateway"
+	return []setting{
+		row("COUNTER_ANONYMOUS", "open", api, "what callers without a server key may write: with open, everything; with single, one like per request, but no batches or unlikes; with off, nothing (see access.md)",
+			oneOf(func(s *Settings, v string) { s.Anonymous = v }, "open", "single", "off")),
+		row("COUNTER_API_KEYS", "", both, "the keys of your servers, which may write anything at any rate; `counter key` makes a key and its entry",
+			serverKeys()).
+			hidden(),
+		row("COUNTER_TOKEN_ISSUER", "", both, "the claim iss of viewers' tokens, letter for letter",
+			text(func(s *Settings) *string { return &s.TokenIssuer }, 2048)),
+		row("COUNTER_TOKEN_AUDIENCE", "", both, "a value that the claim aud of viewers' tokens must have",
+			text(func(s *Settings) *string { return &s.TokenAudience }, 2048)),
+		row("COUNTER_TOKEN_KEYS", "", both, "the issuer's public keys (a JWKS), for tokens that are signed with RS256, ES256 or EdDSA",
+			kind{"an https URL, a file, or the key set's JSON", func(s *Settings, v string) error {
+				s.TokenKeys = v
+				return nil
+			}}).
+			hidden(),
+		row("COUNTER_TOKEN_SECRET", "", both, "the secret of tokens that your site signs with HS256, instead of COUNTER_TOKEN_KEYS; it is never logged",
+			tokenSecret()).
+			hidden(),
+		row("COUNTER_TOKEN_SECRET_ID", "", api, "a secret in AWS Secrets Manager whose whole value a Lambda uses instead of COUNTER_TOKEN_SECRET",
+			text(func(s *Settings) *string { return &s.TokenSecretID }, 2048)),
+		row("COUNTER_API_RATE", "0", api, "how many writes a second one API server takes from one client address, in bursts of up to ten times as many; further writes get status 429; a batch is one write; callers with a server key are exempt; 0 sets no limit; a Lambda ignores it",
+			integer(func(s *Settings) *int { return &s.APIRate }, 0, 1_000_000)),
+		row("COUNTER_API_ADDRESS_HEADER", "", api, "the name of a header, such as X-Forwarded-For, whose last entry is the client's address. Set this only behind a proxy that always sets the header. COUNTER_API_CONNECTIONS_PER_ADDRESS then does not apply",
+			header(func(s *Settings) *string { return &s.APIAddressHeader })),
+	}
+}
+
+func serverKeys() kind {
+	return kind{
+		accepts: "a list of name:hash, where hash is the SHA-256 of a key in hex",
+		set: func(s *Settings, v string) error {
+			s.APIKeys = split(v, ",\n")
+			_, err := auth.ParseServerKeys(s.APIKeys)
+			return err
+		},
+	}
+}
+
+func tokenSecret() kind {
+	const longest = 1024
+	k := text(func(s *Settings) *string { return &s.TokenSecret }, longest)
+	return kind{
+		accepts: fmt.Sprintf("a random text of %d to %d bytes without control characters", auth.MinSecret, longest),
+		set: func(s *Settings, v string) error {
+			if len(v) < auth.MinSecret {
+				return errNotAccepted
+			}
+			return k.set(s, v)
+		},
+	}
+}
