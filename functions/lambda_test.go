@@ -122,7 +122,7 @@ func (a answer) header(name string) string {
 // without the stage in the path.
 func TestLambda(t *testing.T) {
 	kafka, lambda := broker(t), newRuntime(t)
-	p := start(t, lambda.environ("KAFKA_BROKERS="+kafka.ListenAddrs()[0], "COUNTER_API_ORIGINS=https://page.example",
+	p := start(t, lambda.environ("KAFKA_BROKERS="+kafka.ListenAddrs()[0], "COUNTER_API_ORIGINS=http://localhost:8000",
 		"COUNTER_API_DEADLINE=25s", "COUNTER_GRACE=40s")...)
 	want := map[string]int{}
 	for _, tc := range []struct {
@@ -179,7 +179,7 @@ func TestLambda(t *testing.T) {
 		if a.failed != "" || a.StatusCode != tc.code || !strings.Contains(a.Body, tc.body) || tc.body == "" && a.Body != "" {
 			t.Errorf("%s: %d %s, error %q; want %d with %q", tc.name, a.StatusCode, a.Body, a.failed, tc.code, tc.body)
 		}
-		if got := a.header("Access-Control-Allow-Origin"); got != "https://page.example" {
+		if got := a.header("Access-Control-Allow-Origin"); got != "http://localhost:8000" {
 			t.Errorf("%s: allowed origin %q, want that of the page", tc.name, got)
 		}
 		if tc.liked != "" {

@@ -61,6 +61,7 @@ func runLambda() error {
 	if err != nil {
 		return err
 	}
+	setup.WarnIfOpen(s, log)
 	go warm(context.Background(), a, cfg.Log) // runs beside the first request; ends when the API is closed
 	lambda.StartWithOptions(newGatewayEvents(sendTraces(a, cfg.Tracer)), lambda.WithEnableSIGTERM(func() {
 		if metrics != nil {

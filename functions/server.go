@@ -42,6 +42,7 @@ func run(ctx context.Context, p *process.Process) error {
 	})
 	p.Opened()
 	p.Log.Info("taking likes", "addr", listener.Addr().String(), "brokers", cfg.Brokers, "topic", cfg.Topic)
+	setup.WarnIfOpen(p.Settings, p.Log)
 	go warm(ctx, a, p.Log) // ends when ctx does, or when the API is closed
 	return a.Serve(ctx, listener)
 }

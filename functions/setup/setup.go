@@ -23,9 +23,6 @@ func Config(s settings.Settings, log *slog.Logger) (api.Config, error) {
 		Origins: s.APIOrigins, Stages: s.APIStages, Videos: api.DefaultVideos(), Log: log,
 		Auth: s.Auth(log), Anonymous: auth.Anonymous(s.Anonymous), Rate: s.APIRate, AddressHeader: s.APIAddressHeader,
 	}
-	if cfg.Anonymous == auth.Open && !s.Dev && log != nil {
-		log.Warn("anybody who reaches the API can add or remove 500,000,000 likes with one request: set COUNTER_ANONYMOUS to single or off")
-	}
 	if s.VideosFile != "" {
 		catalog, err := api.ReadCatalog(s.VideosFile, log)
 		if err != nil {
@@ -39,4 +36,12 @@ func Config(s settings.Settings, log *slog.Logger) (api.Config, error) {
 		cfg.Dialer = settings.LoopbackDialer
 	}
 	return cfg, nil
+}
+
+// WarnIfOpen logs what anonymous callers can do, if they may write everything in production. Programs call it
+// once the API has started.
+func WarnIfOpen(s settings.Settings, log *slog.Logger) {
+	if auth.Anonymous(s.Anonymous) == auth.Open && !s.Dev {
+		log.Warn("anybody who reaches the API can add or remove 500,000,000 likes with one request: set COUNTER_ANONYMOUS to single or off")
+	}
 }

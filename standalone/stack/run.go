@@ -126,6 +126,7 @@ func (c *Config) run(ctx context.Context, on *ports, kafka *broker.Broker, dir *
 	if err != nil {
 		return err
 	}
+	apisetup.WarnIfOpen(p.Settings, p.Log)
 	counter := setup.Config(p, dir, guard)
 	// Counting must wait while the disk is full, even with stores in memory, because the embedded broker
 	// writes to that disk.

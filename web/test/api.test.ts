@@ -63,6 +63,14 @@ test.each(['.', '..'])('the id %j, which no browser can address, is refused and 
   expect(asked).toEqual([])
 })
 
+test.each([
+  [401, 'only the site’s own servers may take likes back here (COUNTER_ANONYMOUS)'],
+  [403, 'the reason'],
+])('after a %d, the page gives a reason and does not try again', async (status, why) => {
+  browser(() => new Response('{"detail":"the reason"}', { status, headers: { 'Content-Type': 'application/problem+json' } }))
+  expect(await new Api(address).like({ id: 'v', key: 'k', back: true })).toEqual({ is: 'refused', why, again: undefined })
+})
+
 test('likes that fail together share one diagnosis', async () => {
   const { asked } = browser(() => 'fails')
   const it = new Api(address)
