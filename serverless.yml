@@ -26,7 +26,23 @@ params:
     # requests, and the API would answer them with status 500.
     requestsPerSecond: 4000
     burst: 100
-    origins: "*" # the websites whose pages may use the API from a browser, separated by commas
+    # How many requests AWS WAF lets through from one address in five minutes; further requests get status 429. The
+    # firewall costs money, and 0 creates none. Any other value must be at least 10.
+    requestsPerAddress: 0
+    origins: "*" # the websites whose pages may use the API from a browser, separated by commas, such as https://*.example.com
+
+    # Who may like (docs/access.md). Pass these at every deployment: one without them lets anybody in again.
+    anonymous: open # without a server key, a request may write anything (open), one like (single), or nothing (off)
+    apiKeys: "" # NAME:HASH of each server key, as "counter key" prints it, separated by commas
+    tokenIssuer: "" # the claim iss of viewers' tokens
+    tokenAudience: "" # their claim aud
+    # The URL of the issuer's key set. A function in a VPC reaches it only through a NAT gateway. Without one, pass the
+    # key set's JSON, or a file such as /opt/keys.json from tokenKeysLayer.
+    tokenKeys: ""
+    tokenKeysLayer: "" # the ARN of a version of the Lambda layer that contains the file tokenKeys
+    # Instead of tokenKeys: the ARN of a secret in Secrets Manager whose text signs tokens with HS256. The secret must be
+    # encrypted with the default key of Secrets Manager.
+    tokenSecret: ""
 
     # host:port of some brokers, separated by commas. There is no default, since any default would be wrong. The plugin
     # serverless-offline uses the brokers in this machine's settings instead.
@@ -71,11 +87,17 @@ provider:
     COUNTER_KAFKA_USER: ${param:kafkaUser}
     COUNTER_KAFKA_PASSWORD: ${param:kafkaPassword}
     COUNTER_KAFKA_SECRET: ${param:kafkaSecret}
-    SECRETS_MANAGER_TTL: "10" # seconds for which AWS's Lambda extension for secrets caches kafkaSecret
+    SECRETS_MANAGER_TTL: "10" # seconds for which AWS's Lambda extension for secrets caches a secret
     COUNTER_PREFIX: ${param:prefix}
     VIDEO_EVENTS_INGESTION_TOPIC_NAME: ${env:VIDEO_EVENTS_INGESTION_TOPIC_NAME, 'video_clicks_ingestion'}
     COUNTER_API_STAGES: ${sls:stage}
     COUNTER_API_ORIGINS: ${param:origins}
+    COUNTER_ANONYMOUS: ${param:anonymous}
+    COUNTER_API_KEYS: ${param:apiKeys}
+    COUNTER_TOKEN_ISSUER: ${param:tokenIssuer}
+    COUNTER_TOKEN_AUDIENCE: ${param:tokenAudience}
+    COUNTER_TOKEN_KEYS: ${param:tokenKeys}
+    COUNTER_TOKEN_SECRET_ID: ${param:tokenSecret}
     OTEL_EXPORTER_OTLP_ENDPOINT: ${param:collector}
 
 functions:
@@ -108,6 +130,15 @@ functions:
           method: head
       - http:
           path: videos/metadata
+          method: options
+      - http:
+          path: whoami
+          method: get
+      - http:
+          path: whoami
+          method: head
+      - http:
+          path: whoami
           method: options
 
 resources: ${file(./deploy/lambda/resources.js)} # API Gateway's own errors, and what depends on the parameters

@@ -82,7 +82,44 @@ Parameters:
   Origin:
     Type: String
     Default: "*"
-    Description: The origins whose pages may use the API from a browser, separated by commas; * allows all.
+    Description: >-
+      The origins whose pages may use the API from a browser, separated by commas. The value * allows all, and
+      https://*.example.com allows the subdomains of example.com.
+  Anonymous:
+    Type: String
+    Default: open
+    AllowedValues: [open, single, "off"]
+    Description: >-
+      What a request without a server key may do. With open, it may add or remove any number of likes; with single, it
+      may add one like; with "off", it may write nothing. See docs/access.md.
+  ApiKeys:
+    Type: String
+    Default: ""
+    AllowedPattern: '( *[a-zA-Z0-9._-]{1,64}:[0-9a-fA-F]{64} *(,|$))*'
+    ConstraintDescription: NAME:HASH of each server key, as "counter key" prints it, separated by commas
+    Description: NAME:HASH of each server key, as "counter key" prints it, separated by commas. Never enter the key itself.
+  TokenIssuer:
+    Type: String
+    Default: ""
+    Description: The claim iss of viewers' tokens. Also set TokenAudience, and TokenKeys or TokenSecret.
+  TokenAudience:
+    Type: String
+    Default: ""
+    Description: The claim aud of viewers' tokens.
+  TokenKeys:
+    Type: String
+    Default: ""
+    Description: >-
+      The URL of the issuer's key set. A function in a VPC reaches it only through a NAT gateway. Without one, save the
+      key set as dist/videos/keys.json, and enter keys.json.
+  TokenSecret:
+    Type: String
+    Default: ""
+    AllowedPattern: "(arn:[a-z-]+:secretsmanager:.+)?"
+    ConstraintDescription: the ARN of a secret in Secrets Manager, not the secret itself
+    Description: >-
+      Instead of TokenKeys, the ARN of a secret in Secrets Manager whose text signs tokens with HS256. The secret must be
+      encrypted with the default key of Secrets Manager.
   MemorySize:
     Type: Number
     Default: 256
@@ -166,9 +203,26 @@ Parameters:
       goes off in those minutes, the old version gets all requests again. Alarms exist only if AlarmTopic is set.
   # versions]
 
+# With these parameters the function would refuse to start, so CloudFormation refuses them first.
+Rules:
+  Tokens:
+    RuleCondition: !Or [!Not [!Equals [!Ref TokenKeys, ""]], !Not [!Equals [!Ref TokenSecret, ""]]]
+    Assertions:
+      - Assert: !Or [!Equals [!Ref TokenKeys, ""], !Equals [!Ref TokenSecret, ""]]
+        AssertDescription: Set TokenKeys or TokenSecret, not both.
+      - Assert: !And [!Not [!Equals [!Ref TokenIssuer, ""]], !Not [!Equals [!Ref TokenAudience, ""]]]
+        AssertDescription: Tokens need TokenIssuer and TokenAudience.
+  NoTokens:
+    RuleCondition: !And [!Equals [!Ref TokenKeys, ""], !Equals [!Ref TokenSecret, ""]]
+    Assertions:
+      - Assert: !And [!Equals [!Ref TokenIssuer, ""], !Equals [!Ref TokenAudience, ""]]
+        AssertDescription: TokenIssuer and TokenAudience need TokenKeys or TokenSecret.
+
 Conditions:
   HasSecret: !Not [!Equals [!Ref KafkaSecret, ""]]
   HasSecretKey: !Not [!Equals [!Ref KafkaSecretKey, ""]]
+  HasTokenSecret: !Not [!Equals [!Ref TokenSecret, ""]]
+  ReadsSecrets: !Or [!Condition HasSecret, !Condition HasTokenSecret]
   OnArm: !Equals [!Ref Architecture, arm64]
   ByMskIam: !Equals [!Ref KafkaSasl, aws-msk-iam]
   InVpc: !Not [!Equals [!Join ["", !Ref Subnets], ""]]
@@ -265,10 +319,10 @@ Resources:
         - InVpc
         - {SubnetIds: !Ref Subnets, SecurityGroupIds: !Ref SecurityGroups}
         - !Ref AWS::NoValue
-      # The layer is the newest version of the AWS extension that reads the secret.
+      # The layer is the newest version of the AWS extension that reads secrets.
       Layers:
         - !If
-          - HasSecret
+          - ReadsSecrets
           - !If
             - OnArm
             - "{{resolve:ssm:/aws/service/aws-parameters-and-secrets-lambda-extension/arm64/latest}}"
@@ -281,11 +335,18 @@ Resources:
           COUNTER_KAFKA_TLS_CA: !Ref KafkaTlsCa
           COUNTER_KAFKA_SASL: !Ref KafkaSasl
           COUNTER_KAFKA_SECRET: !Ref KafkaSecret
-          SECRETS_MANAGER_TTL: "10" # seconds for which the extension keeps the secret
+          SECRETS_MANAGER_TTL: "10" # seconds for which the extension keeps a secret
           COUNTER_PREFIX: !Ref Prefix
           VIDEO_EVENTS_INGESTION_TOPIC_NAME: !Ref IngestionTopic
           COUNTER_API_STAGES: !Ref Stage
           COUNTER_API_ORIGINS: !Ref Origin
+          COUNTER_ANONYMOUS: !Ref Anonymous
+          COUNTER_API_KEYS: !Ref ApiKeys
+          COUNTER_TOKEN_ISSUER: !Ref TokenIssuer
+          COUNTER_TOKEN_AUDIENCE: !Ref TokenAudience
+          COUNTER_TOKEN_KEYS: !Ref TokenKeys
+          COUNTER_TOKEN_SECRET_ID: !Ref TokenSecret
+          COUNTER_TOKEN_SECRET: "" # "sam local" passes on this machine's value only if the variable is listed here
           OTEL_EXPORTER_OTLP_ENDPOINT: !Ref Collector
       Events: # the function answers preflights (OPTIONS) itself, as the server does
         Like:
@@ -312,6 +373,15 @@ Resources:
         ListPreflight:
           Type: Api
           Properties: {RestApiId: !Ref Api, Path: /videos/metadata, Method: options}
+        Whoami:
+          Type: Api
+          Properties: {RestApiId: !Ref Api, Path: /whoami, Method: get}
+        WhoamiHead:
+          Type: Api
+          Properties: {RestApiId: !Ref Api, Path: /whoami, Method: head}
+        WhoamiPreflight:
+          Type: Api
+          Properties: {RestApiId: !Ref Api, Path: /whoami, Method: options}
 
   # The role grants only the rights that the function needs.
   Role:
@@ -338,6 +408,14 @@ Resources:
                   - HasSecretKey
                   - {Effect: Allow, Action: "kms:Decrypt", Resource: !Ref KafkaSecretKey}
                   - !Ref AWS::NoValue
+          - !Ref AWS::NoValue
+        - !If
+          - HasTokenSecret
+          - PolicyName: read-token-secret
+            PolicyDocument:
+              Version: "2012-10-17"
+              Statement:
+                - {Effect: Allow, Action: "secretsmanager:GetSecretValue", Resource: !Ref TokenSecret}
           - !Ref AWS::NoValue
         - !If
           - ByMskIam
@@ -410,7 +488,8 @@ Resources:
       Description: Bounds the requests of one address.
       Scope: REGIONAL
       DefaultAction: {Allow: {}}
-      VisibilityConfig: &visible {CloudWatchMetricsEnabled: true, SampledRequestsEnabled: true, MetricName: likes}
+      # No samples: they hold a request's headers, and so its server key or token.
+      VisibilityConfig: &visible {CloudWatchMetricsEnabled: true, SampledRequestsEnabled: false, MetricName: likes}
       Rules:
         - Name: per-address
           Priority: 0

@@ -1,7 +1,8 @@
 'use strict';
 
 // This Serverless plugin refuses to package a function that could not work after deployment. It checks that the
-// bootstrap was built for the function's architecture, that KAFKA_BROKERS is set, and that the prefix is valid.
+// bootstrap was built for the function's architecture, that KAFKA_BROKERS is set, and that the prefix and the
+// settings of access are valid.
 // The command "serverless offline" does not package anything, so it does not call this plugin.
 
 const fs = require('node:fs');
@@ -34,8 +35,29 @@ module.exports = class Preflight {
     if (!/^[\w.-]{0,64}$/.test(prefix)) {
       throw new classes.Error(`prefix is "${prefix}": expected up to 64 letters, digits, dots, dashes and underscores`);
     }
+    const fault = faultOfAccess(provider.environment);
+    if (fault) throw new classes.Error(fault);
   }
 };
+
+// faultOfAccess returns what is wrong with the settings of who may like, if anything. It quotes no secret.
+function faultOfAccess(variables) {
+  if (!['open', 'single', 'off'].includes(variables.COUNTER_ANONYMOUS)) {
+    return `anonymous is "${variables.COUNTER_ANONYMOUS}": expected open, single or off`;
+  }
+  if (!/^( *[\w.-]{1,64}:[0-9a-fA-F]{64} *(,|$))*$/.test(variables.COUNTER_API_KEYS)) {
+    return 'apiKeys: expected NAME:HASH of each server key, as "counter key" prints it, separated by commas';
+  }
+  const [issuer, audience, keys, secret] = ['ISSUER', 'AUDIENCE', 'KEYS', 'SECRET_ID'].map((name) => variables[`COUNTER_TOKEN_${name}`]);
+  if (secret && !/^arn:[a-z-]+:secretsmanager:./.test(secret)) {
+    return 'tokenSecret: expected the ARN of a secret in Secrets Manager, not the secret itself';
+  }
+  const complete = issuer && audience && Boolean(keys) !== Boolean(secret);
+  if (!complete && (issuer || audience || keys || secret)) {
+    return 'tokens need tokenIssuer, tokenAudience, and either tokenKeys or tokenSecret';
+  }
+  return undefined;
+}
 
 // architectureOf returns AWS's name for the architecture of the bootstrap in a zip file. It returns undefined if the
 // zip file is missing or contains no bootstrap.

@@ -3,8 +3,8 @@
 // serverless.yml uses this file to add two kinds of things to the CloudFormation template:
 //   - Things for which the framework has no setting: headers of API Gateway's own errors, and the outputs from which
 //     throttle.js throttles the stage.
-//   - Things that exist only if a parameter is set: reserved concurrency, layers, a VPC, and the rights to read a
-//     secret or to write to Amazon MSK.
+//   - Things that exist only if a parameter is set: reserved concurrency, layers, a VPC, a firewall, and the rights to
+//     read a secret or to write to Amazon MSK.
 // deploy/lambda/resources.test.js checks the result.
 
 const role = { Ref: 'IamRoleLambdaExecution' };
@@ -18,8 +18,11 @@ module.exports = async ({ resolveVariable }) => {
     return String(value);
   };
   const concurrency = Number(await whole('concurrency'));
-  const layers = list(await param('kafkaTlsCaLayer'));
+  const perAddress = Number(await whole('requestsPerAddress'));
+  if (perAddress > 0 && perAddress < 10) throw new Error(`requestsPerAddress is ${perAddress}: expected 0, or at least 10`);
+  const layers = [...new Set([...list(await param('kafkaTlsCaLayer')), ...list(await param('tokenKeysLayer'))])];
   const secret = await param('kafkaSecret');
+  const tokenSecret = await param('tokenSecret');
   const subnets = list(await param('subnets'));
 
   // By default, Lambda logs three lines per request, and AWS charges more for these lines than for the request.
@@ -28,10 +31,9 @@ module.exports = async ({ resolveVariable }) => {
   const errors = { Refused: readable('DEFAULT_4XX'), Failed: readable('DEFAULT_5XX') };
   const policies = {};
   if (concurrency > 0) properties.ReservedConcurrentExecutions = concurrency; // 0 would block all requests
-  if (secret) {
-    layers.push(secretsExtension(await param('architecture')));
-    policies.MayReadSecret = mayRead(secret, await param('kafkaSecretKey'));
-  }
+  if (secret) policies.MayReadSecret = mayRead('read-secret', secret, await param('kafkaSecretKey'));
+  if (tokenSecret) policies.MayReadTokenSecret = mayRead('read-token-secret', tokenSecret);
+  if (secret || tokenSecret) layers.push(secretsExtension(await param('architecture')));
   if (layers.length > 0) properties.Layers = layers;
   if (subnets.length > 0) {
     properties.VpcConfig = { SubnetIds: subnets, SecurityGroupIds: list(await param('securityGroups')) };
@@ -41,8 +43,15 @@ module.exports = async ({ resolveVariable }) => {
     const topic = await resolveVariable('self:provider.environment.VIDEO_EVENTS_INGESTION_TOPIC_NAME');
     policies.MayWriteLikes = mayWrite(await param('mskCluster'), `${await param('prefix')}${topic}`);
   }
+  // The deployment's name ends in an id that Serverless chooses anew for each run.
+  const deployment = `ApiGatewayDeployment${await resolveVariable('sls:instanceId')}`;
+  let guards = {};
+  if (perAddress > 0) {
+    errors.Filtered = filtered();
+    guards = firewall(perAddress, await resolveVariable('sls:stage'), deployment);
+  }
   return {
-    Resources: { ...errors, ...policies },
+    Resources: { ...errors, ...policies, ...guards },
     Outputs: {
       RestApiId: { Value: api },
       RequestsPerSecond: { Value: await whole('requestsPerSecond') },
@@ -51,9 +60,8 @@ module.exports = async ({ resolveVariable }) => {
     extensions: {
       // Lambda checks the role's rights in a VPC when it creates the function, and likes need the other rights at once.
       VideosLambdaFunction: { Properties: properties, DependsOn: Object.keys(policies) },
-      // A deployment is a snapshot of the API, so it must wait for the errors' headers. Its name ends in an id that
-      // Serverless chooses anew for each run.
-      [`ApiGatewayDeployment${await resolveVariable('sls:instanceId')}`]: { DependsOn: Object.keys(errors) },
+      // A deployment is a snapshot of the API, so it must wait for the errors' headers.
+      [deployment]: { DependsOn: Object.keys(errors) },
     },
   };
 };
@@ -74,6 +82,46 @@ const readable = (kind) => ({
     },
   },
 });
+
+// filtered returns the answer to a request that the firewall blocks: 429 instead of 403, since the client may try again.
+function filtered() {
+  const response = readable('WAF_FILTERED');
+  response.Properties.StatusCode = '429';
+  response.Properties.ResponseParameters['gatewayresponse.header.Retry-After'] = "'60'";
+  return response;
+}
+
+// firewall returns the resources that bound the requests of one address in five minutes.
+function firewall(limit, stage, deployment) {
+  // No samples: they hold a request's headers, and so its server key or token.
+  const visible = { CloudWatchMetricsEnabled: true, SampledRequestsEnabled: false, MetricName: 'likes' };
+  const rule = {
+    Name: 'per-address',
+    Priority: 0,
+    Action: { Block: {} },
+    Statement: { RateBasedStatement: { AggregateKeyType: 'IP', Limit: limit } },
+    VisibilityConfig: visible,
+  };
+  return {
+    Firewall: {
+      Type: 'AWS::WAFv2::WebACL',
+      Properties: { Scope: 'REGIONAL', DefaultAction: { Allow: {} }, VisibilityConfig: visible, Rules: [rule] },
+    },
+    FirewallOfApi: {
+      Type: 'AWS::WAFv2::WebACLAssociation',
+      DependsOn: [deployment], // which creates the stage
+      Properties: {
+        WebACLArn: { 'Fn::GetAtt': ['Firewall', 'Arn'] },
+        ResourceArn: {
+          'Fn::Join': [
+            '',
+            ['arn:', { Ref: 'AWS::Partition' }, ':apigateway:', { Ref: 'AWS::Region' }, '::/restapis/', api, `/stages/${stage}`],
+          ],
+        },
+      },
+    },
+  };
+}
 
 // mayEnterVpc returns a policy that lets Lambda manage the function's network interfaces. Only the Lambda service
 // needs these rights, so they are denied to the function's code.
@@ -109,10 +157,10 @@ function mayWrite(cluster, topic) {
 const secretsExtension = (architecture) =>
   `{{resolve:ssm:/aws/service/aws-parameters-and-secrets-lambda-extension/${architecture === 'arm64' ? 'arm64' : 'x86'}/latest}}`;
 
-function mayRead(secret, key) {
+function mayRead(name, secret, key) {
   const statements = [allow(secret, 'secretsmanager', 'GetSecretValue')];
   if (key) statements.push(allow(key, 'kms', 'Decrypt'));
-  return policy('read-secret', statements);
+  return policy(name, statements);
 }
 
 const policy = (name, statements) => ({

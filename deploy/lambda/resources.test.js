@@ -55,6 +55,12 @@ const refused = (message, packaging) => assert.throws(packaging, ({ stdout, stde
 
 const ofType = (resources, type) => Object.values(resources).filter((each) => each.Type === type);
 
+// access returns a function's settings of who may like.
+const access = ({ Environment }) =>
+  ['ANONYMOUS', 'API_KEYS', 'TOKEN_ISSUER', 'TOKEN_AUDIENCE', 'TOKEN_KEYS', 'TOKEN_SECRET_ID'].map(
+    (name) => Environment.Variables[`COUNTER_${name}`],
+  );
+
 test('without optional parameters', () => {
   const { Resources: resources, Outputs: outputs } = template();
   const { Properties: lambda } = resources.VideosLambdaFunction;
@@ -72,6 +78,8 @@ test('without optional parameters', () => {
   assert.equal(lambda.Environment.Variables.KAFKA_BROKERS, 'broker.example:9092');
   assert.deepEqual(ofType(resources, 'AWS::IAM::RolePolicy'), []);
   assert.deepEqual([outputs.RequestsPerSecond.Value, outputs.Burst.Value], ['4000', '100']);
+  assert.deepEqual(access(lambda), ['open', '', '', '', '', '']);
+  assert.deepEqual(ofType(resources, 'AWS::WAFv2::WebACL'), []);
 });
 
 test('in front of Amazon MSK', () => {
@@ -121,6 +129,41 @@ test('with a password in the parameters', () => {
   assert.deepEqual([Variables.COUNTER_KAFKA_USER, Variables.COUNTER_KAFKA_PASSWORD], ['api', 'p=w']);
 });
 
+test('with server keys, a token secret and a firewall', () => {
+  const keys = `old:${'0a'.repeat(32)},new:${'1b'.repeat(32)}`;
+  const secret = 'arn:aws:secretsmanager:eu-central-1:123456789012:secret:tokens';
+  const tokens = ['tokenIssuer=site', 'tokenAudience=likes', `tokenSecret=${secret}`];
+  const resources = packaged('anonymous=off', `apiKeys=${keys}`, ...tokens, 'requestsPerAddress=600');
+  const { Properties: lambda } = resources.VideosLambdaFunction;
+  assert.deepEqual(access(lambda), ['off', keys, 'site', 'likes', '', secret]);
+  assert.match(lambda.Layers.join(), /secrets-lambda-extension/);
+  assert.deepEqual(resources.MayReadTokenSecret.Properties.PolicyDocument.Statement, [
+    { Effect: 'Allow', Action: ['secretsmanager:GetSecretValue'], Resource: secret },
+  ]);
+
+  const { Firewall, FirewallOfApi, Filtered } = resources;
+  assert.deepEqual(Firewall.Properties.Rules[0].Statement, { RateBasedStatement: { AggregateKeyType: 'IP', Limit: 600 } });
+  assert.doesNotMatch(JSON.stringify(Firewall), /"SampledRequestsEnabled":true/);
+  assert.equal(FirewallOfApi.Properties.ResourceArn['Fn::Join'][1].at(-1), '/stages/dev');
+  const deployment = resources[FirewallOfApi.DependsOn[0]];
+  assert.equal(deployment.Properties.StageName, 'dev');
+  assert.ok(deployment.DependsOn.includes('Filtered'));
+  assert.deepEqual([Filtered.Properties.ResponseType, Filtered.Properties.StatusCode], ['WAF_FILTERED', '429']);
+});
+
+test('with a key set in a parameter', () => {
+  const keys = '{"keys":[{"kty":"OKP","crv":"Ed25519","x":"a"}]}';
+  const { Properties: lambda } = packaged('tokenIssuer=site', 'tokenAudience=likes', `tokenKeys=${keys}`).VideosLambdaFunction;
+  assert.deepEqual(access(lambda), ['open', '', 'site', 'likes', keys, '']);
+});
+
+test('parameters with which the function would not start are refused', () => {
+  refused(/anonymous is "closed"/, () => packaged('anonymous=closed'));
+  refused(/apiKeys: expected NAME:HASH/, () => packaged('apiKeys=the-key-itself'));
+  refused(/tokenSecret: expected the ARN/, () => packaged('tokenSecret=the-secret-itself'));
+  refused(/tokens need tokenIssuer/, () => packaged('tokenKeys=/opt/keys.json'));
+});
+
 test('with a prefix', () => {
   const resources = packaged('prefix=staging.', 'kafkaSasl=aws-msk-iam', 'mskCluster=arn:aws:kafka:eu-central-1:1:cluster/likes/a');
   assert.equal(resources.VideosLambdaFunction.Properties.Environment.Variables.COUNTER_PREFIX, 'staging.');
@@ -132,7 +175,7 @@ test('with a prefix', () => {
 });
 
 test('a second deployment, with other origins and limits', () => {
-  const origins = 'https://a.example,https://b.example';
+  const origins = 'https://a.example,https://*.b.example';
   const first = template('origins=https://page.example');
   const second = template(`origins=${origins}`, 'requestsPerSecond=700', 'burst=30');
   assert.equal(second.Resources.VideosLambdaFunction.Properties.Environment.Variables.COUNTER_API_ORIGINS, origins);
@@ -152,7 +195,7 @@ test('a second deployment, with other origins and limits', () => {
 
   // These are also the names of the framework's own preflights. A stack that has those updates them in place; under
   // other names, they would be deleted only after the deployment had taken its snapshot.
-  for (const route of ['VideosVideoidVarLikes', 'Likes', 'VideosMetadata']) {
+  for (const route of ['VideosVideoidVarLikes', 'Likes', 'VideosMetadata', 'Whoami']) {
     const name = `ApiGatewayMethod${route}Options`;
     assert.equal(second.Resources[name].Properties.Integration.Type, 'AWS_PROXY', name);
     assert.ok(deployment.DependsOn.includes(name), name);

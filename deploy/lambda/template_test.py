@@ -23,6 +23,7 @@ from samcli.yamlhelper import yaml_parse
 from samtranslator.translator.transform import transform
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
+TOKEN_SECRET = "arn:aws:secretsmanager:eu-central-1:123456789012:secret:tokens"
 NOTHING = object()  # the value of !Ref AWS::NoValue
 
 
@@ -71,6 +72,13 @@ class Stack:
             for action in ([statement["Action"]] if isinstance(statement["Action"], str) else statement["Action"])
         }
 
+    def accepted(self):
+        """Reports whether the parameters fit their patterns and the template's rules."""
+        declared = self.template["Parameters"]
+        patterns = [re.fullmatch(declared[name].get("AllowedPattern", ".*"), str(each)) for name, each in self.parameters.items()]
+        rules = [rule for rule in self.value(self.template["Rules"]).values() if rule["RuleCondition"]]
+        return all(patterns) and all(each["Assert"] for rule in rules for each in rule["Assertions"])
+
     def condition(self, name):
         return self.value(self.template["Conditions"][name])
 
@@ -92,6 +100,10 @@ class Stack:
                 return str(self.value(argument[0])) == str(self.value(argument[1]))
             if name == "Fn::Not":
                 return not self.value(argument[0])
+            if name in ("Fn::And", "Fn::Or"):
+                return (all if name == "Fn::And" else any)(self.value(argument))
+            if name == "Condition" and isinstance(argument, str):
+                return self.condition(argument)
             if name == "Fn::Join":
                 parts = self.value(argument[1])
                 return argument[0].join(parts if isinstance(parts, list) else parts.split(","))
@@ -144,20 +156,63 @@ class Template(unittest.TestCase):
         stack = Stack()
         (api,) = stack.of_type("AWS::ApiGateway::RestApi")
         permitted = " ".join(each["SourceArn"] for each in stack.of_type("AWS::Lambda::Permission")) + " "
-        self.assertEqual(len(api["Body"]["paths"]), 3)
+        self.assertEqual(len(api["Body"]["paths"]), 4)
         for path, methods in api["Body"]["paths"].items():
             self.assertEqual(methods["options"]["x-amazon-apigateway-integration"]["type"], "aws_proxy", path)
             self.assertIn(f"/OPTIONS{path.replace('{video_id}', '*')} ", permitted)
 
     def test_a_second_deployment_with_other_origins(self):
-        origins = "https://a.example,https://b.example"
+        origins = "https://a.example,https://*.b.example"
         first, second = Stack(Origin="https://page.example"), Stack(Origin=origins)
         self.assertEqual(second.function()["Environment"]["Variables"]["COUNTER_API_ORIGINS"], origins)
+        self.assertTrue(second.accepted())
         # SAM does not deploy the API to its stage when only a parameter changes, so no parameter may shape the API.
         self.assertEqual(first.of_type("AWS::ApiGateway::RestApi"), second.of_type("AWS::ApiGateway::RestApi"))
         body = json.dumps(second.template["Resources"]["Api"]["Properties"]["Body"])
         for name in [*second.parameters, *second.template["Conditions"]]:
             self.assertNotRegex(body, rf'"Ref": "{name}"|\$\{{{name}\}}|"Fn::If": \["{name}"')
+
+    def test_who_may_like(self):
+        names = {
+            "Anonymous": "COUNTER_ANONYMOUS",
+            "ApiKeys": "COUNTER_API_KEYS",
+            "TokenIssuer": "COUNTER_TOKEN_ISSUER",
+            "TokenAudience": "COUNTER_TOKEN_AUDIENCE",
+            "TokenKeys": "COUNTER_TOKEN_KEYS",
+            "TokenSecret": "COUNTER_TOKEN_SECRET_ID",
+        }
+        default = Stack().function()["Environment"]["Variables"]
+        self.assertEqual([default[each] for each in names.values()], ["open", "", "", "", "", ""])
+        variables = Stack(**{name: name.lower() for name in names}).function()["Environment"]["Variables"]
+        self.assertEqual([variables[each] for each in names.values()], [name.lower() for name in names])
+        self.assertEqual(variables["COUNTER_TOKEN_SECRET"], "")
+
+    def test_parameters_with_which_the_function_would_not_start_are_refused(self):
+        claims, digest = {"TokenIssuer": "site", "TokenAudience": "likes"}, "0a" * 32
+        for accepted, parameters in [
+            (True, {}),
+            (True, {"ApiKeys": f"old:{digest}, new:{digest}"}),
+            (True, claims | {"TokenKeys": "keys.json"}),
+            (True, claims | {"TokenSecret": TOKEN_SECRET}),
+            (False, {"ApiKeys": "the-key-itself"}),
+            (False, claims),
+            (False, {"TokenIssuer": "site", "TokenKeys": "keys.json"}),
+            (False, claims | {"TokenSecret": "the secret itself"}),
+            (False, claims | {"TokenKeys": "keys.json", "TokenSecret": TOKEN_SECRET}),
+        ]:
+            self.assertEqual(Stack(**parameters).accepted(), accepted, parameters)
+
+    def test_the_token_secret_is_read_while_running(self):
+        stack = Stack(TokenSecret=TOKEN_SECRET)
+        self.assertEqual(stack.allowed(), Stack().allowed() | {"secretsmanager:GetSecretValue": TOKEN_SECRET})
+        self.assertEqual(stack.function()["Layers"], Stack(KafkaSecret="other").function()["Layers"])
+        self.assertEqual(len(Stack(TokenSecret=TOKEN_SECRET, KafkaSecret="other").function()["Layers"]), 1)
+
+    def test_the_firewall_bounds_an_address_and_keeps_no_credentials(self):
+        (firewall,) = Stack(RequestsPerAddress=600).of_type("AWS::WAFv2::WebACL")
+        (rule,) = firewall["Rules"]
+        self.assertEqual(rule["Statement"], {"RateBasedStatement": {"AggregateKeyType": "IP", "Limit": 600}})
+        self.assertEqual([each["VisibilityConfig"]["SampledRequestsEnabled"] for each in (firewall, rule)], [False, False])
 
     def test_runtimes(self):
         self.assertEqual(Stack().function()["Runtime"], "provided.al2")

@@ -16,6 +16,7 @@ module.exports = `
       const own = { id, pid: process.pid, served: ++served, left };
       switch (event.do ?? event.path.split('/').at(-1)) {
         case 'answer': await post('invocation/' + id + '/response', JSON.stringify(event.do ? own : { statusCode: 200, body: JSON.stringify(own) })); break;
+        case 'access': await post('invocation/' + id + '/response', JSON.stringify({ statusCode: 200, body: JSON.stringify([event.headers.Authorization, process.env.COUNTER_ANONYMOUS]) })); break;
         case 'nothing': await post('invocation/' + id + '/response', ''); break;
         case 'garble': await post('invocation/' + id + '/response', '{'); break;
         case 'flood': await post('invocation/' + id + '/response', '"' + 'x'.repeat(6 * 1024 * 1024) + '"'); break;

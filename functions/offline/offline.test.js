@@ -62,7 +62,7 @@ before(async () => {
     path.join(dir, 'serverless.yml'),
     JSON.stringify({
       service: 'obedient',
-      provider: { name: 'aws', runtime: 'provided.al2', stage: 'dev', region: 'eu-central-1' },
+      provider: { name: 'aws', runtime: 'provided.al2', stage: 'dev', region: 'eu-central-1', environment: { COUNTER_ANONYMOUS: 'open' } },
       functions: {
         patient: { handler: 'bootstrap', timeout: 60, events: [{ http: { path: 'patient/{what}', method: 'post' } }] },
         hurried: { handler: 'bootstrap', timeout: 8, events: [{ http: { path: 'hurried/{what}', method: 'post' } }] },
@@ -73,7 +73,7 @@ before(async () => {
   const [http, lambda, alb] = [await freePort(), await freePort(), await freePort()];
   url = `http://localhost:${http}`;
   const args = ['node_modules/.bin/serverless', 'offline', 'start', '--httpPort', http, '--lambdaPort', lambda, '--albPort', alb];
-  offline = spawn(process.execPath, args, { cwd: dir, env: { ...process.env, SLS_TELEMETRY_DISABLED: '1' } });
+  offline = spawn(process.execPath, args, { cwd: dir, env: { ...process.env, SLS_TELEMETRY_DISABLED: '1', COUNTER_ANONYMOUS: 'off' } });
   ended = new Promise((resolve) => offline.once('exit', resolve));
   for (const stream of [offline.stdout, offline.stderr]) stream.on('data', (text) => (log += text));
   await until('serverless offline does not answer', () => ask('patient/answer').then((r) => r.ok, () => offline.exitCode !== null));
@@ -92,6 +92,11 @@ const answer = async (name) => {
   const own = await response.json();
   seen.add(own.pid);
 };
+
+test("the function gets a request's credentials, and this machine's settings", async () => {
+  const response = await fetch(`${url}/dev/patient/access`, { method: 'POST', headers: { Authorization: 'Bearer key' } });
+  assert.deepEqual(await response.json(), ['Bearer key', 'off']);
+});
 
 // A call fails after an error, a crash or a timeout. It also fails if the
 // function's answer is too large or is not an HTTP response.

@@ -9,7 +9,8 @@
 # The Lambda answers at http://localhost:3001, without the stage in the path. Build it first:
 #   scripts/build/lambda.sh $(uname -m) dist/sam-local/videos
 # The Lambda finds Kafka on the network main-net. Start Kafka with "make start-kafka RUNNER=docker" or
-# "docker compose up".
+# "docker compose up". A variable of this machine, such as COUNTER_ANONYMOUS, overrides the one that template.yaml gives
+# the Lambda. The container has none of this machine's files, so give COUNTER_TOKEN_KEYS as JSON.
 #   LAMBDA_RUNTIME  provided.al2 (default) or provided.al2023
 #   PORT            3001
 set -euo pipefail
