@@ -7,6 +7,7 @@ import pathlib
 import re
 import shutil
 import subprocess
+import tempfile
 
 import yaml
 
@@ -26,6 +27,16 @@ def built(overlay):
     command = ["kubectl", "kustomize"] if shutil.which("kubectl") else ["go", "run", KUSTOMIZE, "build"]
     output = subprocess.run([*command, FOLDER / overlay], cwd=ROOT, stdout=subprocess.PIPE, check=True).stdout
     return list(yaml.safe_load_all(output))
+
+
+@functools.cache
+def with_access():
+    """Returns the resources of the overlay production, with its line for the component access switched on."""
+    with tempfile.TemporaryDirectory() as folder:
+        shutil.copytree(FOLDER.parent, folder, dirs_exist_ok=True)  # the overlay also takes dashboards from there
+        file = pathlib.Path(folder, "kubernetes/production/kustomization.yaml")
+        file.write_text(file.read_text().replace("# - ../access", "- ../access"))
+        return built(file.parent)
 
 
 def definitions(kinds):
@@ -67,7 +78,7 @@ def environment(resources, template):
     program = container(template)
     variables = {}
     for source in program["envFrom"]:
-        if "configMapRef" in source:  # the other source is an optional Secret, which the overlays do not create
+        if "configMapRef" in source:  # the other sources are Secrets, which the overlays do not create
             variables |= named(resources, "ConfigMap", source["configMapRef"]["name"])["data"]
     return variables | {each["name"]: each.get("value", "1") for each in program.get("env", [])}
 

@@ -15,7 +15,7 @@ import tempfile
 import unittest
 
 import certifi
-from kubernetes_resources import FOLDER, OVERLAYS, ROOT, built, container, environment, matches, named, of_kind, pods
+from kubernetes_resources import FOLDER, OVERLAYS, ROOT, built, container, environment, matches, named, of_kind, pods, with_access
 
 PROGRAMS = {"processor", "api", "gateway"}  # the programs that serve /livez, /readyz and /metrics
 ADMIN = (ROOT / "admin/server.go").read_text()
@@ -112,6 +112,9 @@ class Overlays(unittest.TestCase):
 
     @each_pod
     def test_programs_accept_their_settings(self, resources, name, template):
+        self.check_settings(resources, name, template)
+
+    def check_settings(self, resources, name, template):
         variables = environment(resources, template)
         mounted = [each["mountPath"] for each in container(template).get("volumeMounts", [])]
         limit = variables.pop("GOMEMLIMIT", None)
@@ -279,6 +282,20 @@ class Overlays(unittest.TestCase):
             }
             with self.subTest(user["metadata"]["name"]):
                 self.assertEqual(granted, table[user["metadata"]["name"]])
+
+    def test_access_is_limited_only_by_its_component(self):
+        self.assertNotIn("COUNTER_ANONYMOUS", environment(built("production"), pods(built("production"))["api"]))
+        resources = with_access()
+        self.assertEqual(environment(resources, pods(resources)["api"])["COUNTER_ANONYMOUS"], "single")
+        holders = {name for name, each in pods(resources).items() if {"secretRef": {"name": "access"}} in container(each)["envFrom"]}
+        self.assertEqual(holders, {"api", "gateway", "counter"})
+        policy = named(resources, "NetworkPolicy", "issuer")["spec"]
+        self.assertEqual(policy["egress"], [{"ports": [{"port": 443}]}])
+        selected = {name for name, each in pods(resources).items() if matches(policy["podSelector"], each["metadata"]["labels"])}
+        self.assertEqual(selected, {"api", "gateway"})
+
+    def test_the_api_accepts_the_settings_of_access(self):
+        self.check_settings(with_access(), "api", pods(with_access())["api"])
 
     def test_passwords_are_those_of_the_users(self):
         resources = built("production")

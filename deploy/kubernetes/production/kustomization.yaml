@@ -8,6 +8,7 @@ components:
   - ../kafka # needs Strimzi. Leave it out if you already have brokers
   - ../monitoring # needs the Prometheus Operator
   - ../keda # needs KEDA, and ../monitoring
+  # - ../access # needs the Secret "access". Without this line, anybody may add or remove any number of likes
 configMapGenerator:
   - name: settings
     behavior: merge
