@@ -15,6 +15,11 @@
 # Settings come from config/.env.prod. If config/.env exists, its settings take precedence. The settings in this file
 # override both files. With RUNNER=docker, the Makefile uses this compose project, so you can mix make and
 # docker compose commands. deploy/docker/three.yml is the same fleet with three brokers.
+#
+# By default, anybody who reaches port 3000 may add or remove any number of likes. To prevent that, copy the settings
+# under "Who may like" from config/.env.prod to config/.env, which neither git nor an image takes in, and run "up" again.
+# "docker compose run --rm counter key" makes a server key. The containers have none of this machine's files, so give
+# COUNTER_TOKEN_KEYS as a URL or as JSON.
 name: distributed-counter
 
 # The restart policy is "unless-stopped", so that the containers start again after a reboot. The policy
