@@ -119,7 +119,8 @@ func New(cfg Config) (*Feed, error) {
 		cfg.Health = noHealth{}
 	}
 	f := &Feed{cfg: cfg, values: newTable(cfg.Store), created: time.Now(), ready: make(chan struct{}),
-		next: make(offsets), history: history{bound: cfg.HistoryBytes, pane: cfg.Pane, store: cfg.Store}}
+		next:    make(offsets),
+		history: history{bound: cfg.HistoryBytes, pane: cfg.Pane, store: cfg.Store, log: cfg.Log}}
 	f.history.clear()
 	f.erasures.seed = maphash.MakeSeed()
 	m, err := newMetrics(cfg.Metrics, f)

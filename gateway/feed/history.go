@@ -2,6 +2,7 @@ package feed
 
 import (
 	"cmp"
+	"log/slog"
 	"maps"
 	"math"
 	"slices"
@@ -50,6 +51,7 @@ type history struct {
 	bound int // bytes; 0: nothing is kept
 	pane  time.Duration
 	store Store // nil: everything stays in memory
+	log   *slog.Logger
 
 	mu      sync.Mutex // guards the rest
 	periods map[period]*videoRows
@@ -113,7 +115,7 @@ func (h *history) change(p period, id likes.VideoID, by func(row []byte) []byte)
 	if r.inMemory[id] = after; len(after) == 0 && h.store == nil {
 		delete(r.inMemory, id)
 	}
-	grown := rowSize(after) - rowSize(before)
+	grown := rowSize(id, after) - rowSize(id, before)
 	r.size += grown
 	h.size += grown
 	return nil
@@ -161,6 +163,11 @@ func (h *history) dropOldest() {
 	h.unsaved -= len(r.inMemory)
 	delete(h.periods, oldest)
 	h.dropped[oldest.window] = begin(period{oldest.window, oldest.number + 1})
+	if until := at(h.dropped[oldest.window]); until.After(time.Now()) {
+		h.log.Warn("the history is too small for so many videos: it keeps no counts of these windows for a while",
+			"window", likes.Windows[oldest.window].Name, "until", until,
+			"remedy", "raise COUNTER_GATEWAY_HISTORY_MIB")
+	}
 }
 
 // read calls the function 'use' with each count of a video in the windows [begin,

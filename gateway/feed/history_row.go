@@ -27,11 +27,14 @@ func (p period) key(id likes.VideoID) []byte {
 // bytesPerRow is the measured memory that a row takes in addition to its counts. A test checks this number.
 const bytesPerRow = 150
 
-func rowSize(row []byte) int {
+// typicalID is the length of id that bytesPerRow includes: that of a UUID.
+const typicalID = 36
+
+func rowSize(id likes.VideoID, row []byte) int {
 	if len(row) == 0 {
 		return 0
 	}
-	return bytesPerRow + len(row)
+	return bytesPerRow + max(len(id)-typicalID, 0) + len(row)
 }
 
 // closedCount is a final count in a row. It is encoded as one byte with the index of the
