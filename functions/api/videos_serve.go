@@ -18,6 +18,9 @@ import (
 // maxAnswer bounds a page as [lambdaSize] measures it. A Lambda may return 6 MiB, with headers.
 const maxAnswer = 6_000_000
 
+// maxUnread bounds the bytes of all pages that clients have requested and not yet read.
+const maxUnread = 64 << 20
+
 // turnTimeout is how long a request for the list waits for its turn.
 const turnTimeout = 5 * time.Second
 
@@ -27,18 +30,26 @@ type videoList struct {
 	first   func() page // the answer without parameters, built once
 	// turns limits the requests that search the list or encode a page, so that likes keep half of the CPUs.
 	turns chan struct{}
+	// unread limits the bytes of the pages that are being written, since slow clients keep them in memory.
+	unread places
 }
 
 // page is one answer.
 type page struct {
 	body  *content.Content
+	own   int // bytes that this answer shares with no other
 	total int // matches on all pages
 	next  int // offset of the next page; 0 if there is none
 }
 
 func newVideoList(cfg Config) (*videoList, error) {
 	l := &videoList{catalog: cfg.Catalog, turns: make(chan struct{}, max(runtime.GOMAXPROCS(0)/2, 1))}
-	l.first = sync.OnceValue(func() page { return l.page(listQuery{limit: MaxPage}) })
+	l.unread.most = maxUnread
+	l.first = sync.OnceValue(func() page {
+		p := l.page(listQuery{limit: MaxPage})
+		p.own = 0
+		return p
+	})
 	var err error
 	if l.catalog == nil {
 		l.catalog, err = newCatalog(cfg.Videos)
@@ -52,9 +63,10 @@ func (l *videoList) serve(w http.ResponseWriter, r *http.Request) error {
 		return problem{status: http.StatusBadRequest, detail: err.Error()}
 	}
 	p, ok := l.await(r.Context().Done(), q)
-	if !ok {
+	if !ok || !l.unread.take(p.own) {
 		return problem{status: http.StatusTooManyRequests, detail: "too many searches at once: try again in a second"}
 	}
+	defer l.unread.give(p.own)
 	w.Header().Set("X-Total-Count", strconv.Itoa(p.total))
 	if p.next > 0 {
 		q.offset = p.next
@@ -96,6 +108,7 @@ func (l *videoList) page(q listQuery) page {
 	}
 	body, n := encodeEntries(entries)
 	p := page{body: content.New(jsonType, "no-cache", body), total: total} // browsers cache it, but revalidate it
+	p.own = cap(body)
 	if q.offset+n < total {
 		p.next = q.offset + n
 	}

@@ -1,0 +1,55 @@
+package api
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"distributed-counter/likes"
+)
+
+// slowClient calls a function while its answer is still unread.
+type slowClient struct {
+	http.ResponseWriter
+	meanwhile func(unread int)
+}
+
+func (c slowClient) Write(body []byte) (int, error) {
+	c.meanwhile(len(body))
+	return len(body), nil
+}
+
+func TestUnreadPagesAreBounded(t *testing.T) {
+	videos := make([]Video, 2000)
+	for i := range videos {
+		videos[i] = Video{ID: likes.VideoID(fmt.Sprint(i)), Title: strings.Repeat("x", maxTitle)}
+	}
+	l, err := newVideoList(Config{Videos: videos})
+	if err != nil {
+		t.Fatal(err)
+	}
+	get := func(w http.ResponseWriter, query string) error {
+		return l.serve(w, httptest.NewRequest(http.MethodGet, "/videos/metadata"+query, nil))
+	}
+	held := 0
+	var request func(int)
+	request = func(unread int) {
+		if held += unread; held > 64<<20 {
+			t.Fatalf("slow clients hold %d bytes", held)
+		}
+		if err := get(slowClient{httptest.NewRecorder(), request}, "?offset=1"); err != nil {
+			if got := asProblem(err).status; got != http.StatusTooManyRequests {
+				t.Errorf("got status %d, want 429", got)
+			}
+			if err := get(httptest.NewRecorder(), ""); err != nil {
+				t.Errorf("the first page, which all clients share: %v", err)
+			}
+		}
+	}
+	request(0)
+	if err := get(httptest.NewRecorder(), "?offset=1"); err != nil {
+		t.Errorf("after the slow clients have left: %v", err)
+	}
+}
