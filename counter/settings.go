@@ -99,6 +99,9 @@ func (c *console) showSettings() error {
 	if err == nil {
 		err = c.load() // unlike settings.Load, this reads the file that COUNTER_KAFKA_TLS_CA names
 	}
+	if err == nil {
+		err = c.settings.Auth(nil).Check()
+	}
 	if err != nil {
 		report.Refused = err.Error()
 	}

@@ -70,6 +70,7 @@ type Settings struct {
 	APIConnections int           // upper limit on the open connections of one API process
 	APIPerAddress  int           // upper limit on the open connections from one address; 0 sets no bound
 	VideosFile     string        // a JSON list of videos; empty: the built-in list
+	ListedOnly     bool          // only the videos in that list can be liked
 
 	Anonymous        string   // what callers without a server key may write: "open", "single" or "off"
 	APIKeys          []string // the keys of servers, each as name:hash

@@ -87,7 +87,7 @@ func another(row settings.Setting) string {
 		"COUNTER_GATEWAY_ORIGINS": "https://example.com", "COUNTER_PAGE_API": "https://example.com/prod", "COUNTER_GATEWAY_MAX_PAYLOAD": "5000",
 		"COUNTER_ANONYMOUS": "off", "COUNTER_API_KEYS": "shop:" + strings.Repeat("ab", 32), "COUNTER_TOKEN_SECRET": strings.Repeat("s", 32),
 		"COUNTER_GRACE": "7s", "COUNTER_MEMORY_MIB": "700", "COUNTER_INGESTION_RETENTION": "48h",
-		"COUNTER_GATEWAY_CACHE_MIB": "700", "COUNTER_KAFKA_TLS": "on", "COUNTER_KAFKA_SASL": "plain",
+		"COUNTER_GATEWAY_CACHE_MIB": "700", "COUNTER_KAFKA_TLS": "on", "COUNTER_LISTED_ONLY": "on", "COUNTER_KAFKA_SASL": "plain",
 		"OTEL_EXPORTER_OTLP_ENDPOINT": "http://localhost:4318", "OTEL_EXPORTER_OTLP_HEADERS": "api-key=abc",
 		"OTEL_TRACES_SAMPLER": "always_on", "OTEL_TRACES_SAMPLER_ARG": "0.5", "OTEL_SDK_DISABLED": "true",
 		"OTEL_EXPORTER_OTLP_TRACES_ENDPOINT": "http://localhost:4318/v1/traces", "OTEL_EXPORTER_OTLP_TRACES_HEADERS": "api-key=abc",

@@ -76,6 +76,9 @@ func apiRows() []setting {
 			integer(func(s *Settings) *int { return &s.APIPerAddress }, 0, 1_000_000)),
 		row("COUNTER_VIDEOS_FILE", "", api, `the list of videos, a JSON file such as [{"unique_identifier":"…","title":"…"}] with up to 1,000,000 entries (see using.md); without it, the list has three examples`,
 			text(func(s *Settings) *string { return &s.VideosFile }, 4096)),
+		row("COUNTER_LISTED_ONLY", "off", api,
+			"with on, a request with a like of a video that is not in the list of videos gets 404, and stores nothing",
+			boolean(func(s *Settings) *bool { return &s.ListedOnly })),
 	}
 }
 

@@ -58,6 +58,8 @@ type Config struct {
 	Videos []Video
 	// Catalog, if not nil, is served in place of Videos. It holds a long list in less memory.
 	Catalog *Catalog
+	// ListedOnly refuses likes and unlikes of videos that are not in the list.
+	ListedOnly bool
 	// Log receives a line when likes begin to fail, another when the API begins to refuse
 	// likes without trying Kafka, and a third when likes are accepted again. Log also receives errors of
 	// the Kafka client and of the HTTP server. If nil, nothing is logged.

@@ -62,8 +62,11 @@ type likeAnswer struct {
 }
 
 // send produces the records, and returns a failure for each record that Kafka has not confirmed.
-// The only error that it returns is a 429; in that case it has produced nothing.
+// If it returns an error, it has produced nothing.
 func (a *API) send(r *http.Request, records []*kgo.Record) ([]failure, error) {
+	if err := a.checkListed(records); err != nil {
+		return nil, err
+	}
 	n := len(records)
 	if !a.inFlight.take(n) {
 		a.count(0, slices.Repeat([]string{"busy"}, n), 0)

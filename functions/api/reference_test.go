@@ -75,6 +75,10 @@ func TestReference(t *testing.T) {
 		waiting.Wait()
 		defer w.api.OccupySearches()()
 		check("GET", list+"?q=a", "")
+		w = newWorld(t, func(c *api.Config) { c.ListedOnly = true })
+		check("POST", like, "")
+		check("DELETE", like, "")
+		check("POST", batch, `{"likes":[{"video":"cat"}]}`)
 	})
 	if len(wanted) > 0 {
 		t.Errorf("the reference describes answers that the API never gave: %v", slices.Sorted(maps.Keys(wanted)))

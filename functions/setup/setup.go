@@ -20,7 +20,7 @@ func Config(s settings.Settings, log *slog.Logger) (api.Config, error) {
 	cfg := api.Config{
 		Brokers: s.Brokers, Topic: s.Topics.Ingestion, Deadline: s.APIDeadline, InFlight: s.APIInFlight,
 		Connections: s.APIConnections, ConnectionsPerAddress: s.APIPerAddress,
-		Origins: s.APIOrigins, Stages: s.APIStages, Videos: api.DefaultVideos(), Log: log,
+		ListedOnly: s.ListedOnly, Origins: s.APIOrigins, Stages: s.APIStages, Videos: api.DefaultVideos(), Log: log,
 		Auth: s.Auth(log), Anonymous: auth.Anonymous(s.Anonymous), Rate: s.APIRate, AddressHeader: s.APIAddressHeader,
 	}
 	if s.VideosFile != "" {
