@@ -2,7 +2,9 @@ package window
 
 import (
 	"errors"
+	"fmt"
 	"slices"
+	"time"
 
 	"distributed-counter/likes"
 )
@@ -10,9 +12,8 @@ import (
 var (
 	// ErrRepeated is the error of AddLikes for a record that repeats an earlier one.
 	ErrRepeated = errors.New("the like has the idempotency key of an earlier like")
-	// ErrKeysFull is the error of AddLikes if there is no room for a record's key. The Combiner
-	// does not forget another key to make room, because a repeat of the like with the forgotten key would then be
-	// counted again.
+	// ErrKeysFull is the error of AddLikes if there is no room for a record's key, and [KeyConfig] allows neither
+	// a disk nor forgetting. The error of a disk that has failed wraps it too.
 	ErrKeysFull = errors.New("no room for another idempotency key")
 )
 
@@ -41,6 +42,9 @@ func (c *Combiner) addKey(offset, eventTime int64, video, key []byte) error {
 		return ErrKeysFull
 	}
 	s.add(hash, offset, eventTime)
+	if s.err != nil {
+		return c.KeysErr()
+	}
 	if repeated {
 		return ErrRepeated
 	}
@@ -58,7 +62,7 @@ func (c *Combiner) KeysFrom() int64 { return max(c.keysFrom, c.flushed.Next-c.fl
 // at or after the position of c. After the call, only two uses of the other Combiner are allowed: reading its
 // position, and passing it to TakeKeys of a third Combiner.
 func (c *Combiner) TakeKeys(from *Combiner, next int64) {
-	if c.flushed.Keys > 0 { // otherwise all keys are older than KeyConfig.Window
+	if c.flushed.Keys > 0 && from.KeysErr() == nil { // without Keys, all keys are older than KeyConfig.Window
 		c.keys, c.keysFrom = from.keys, next
 	}
 }
@@ -66,7 +70,36 @@ func (c *Combiner) TakeKeys(from *Combiner, next int64) {
 // KeysSince returns the event time, in milliseconds since the epoch, of the oldest keys that
 // can still be needed. When the caller reads keys for Remember, it need not begin at the offset
 // KeysFrom. It may skip ahead to the first record whose event time is KeysSince or later.
-func (c *Combiner) KeysSince() int64 { return c.newest - c.cfg.Keys.Window.Milliseconds() }
+func (c *Combiner) KeysSince() int64 { return c.cfg.Keys.first(c.newest) }
+
+// KeysErr returns an error that wraps [ErrKeysFull] if [KeyConfig.Disk] has failed, in AddLikes or in Remember.
+// The Combiner then lacks keys, and must be dropped without a Flush.
+func (c *Combiner) KeysErr() error {
+	if c.keys == nil || c.keys.err == nil {
+		return nil
+	}
+	return fmt.Errorf("%w: %w", ErrKeysFull, c.keys.err)
+}
+
+var errKeysClosed = errors.New("the keys are closed")
+
+// CloseKeys deletes the Combiner's keys and their files, unless heir, which may be nil, has taken them
+// with TakeKeys.
+func (c *Combiner) CloseKeys(heir *Combiner) {
+	if c.keys != nil && (heir == nil || heir.keys != c.keys) {
+		c.keys.clear()
+		c.keys.err = errKeysClosed
+	}
+}
+
+// KeyWindow returns how far back from the watermark keys are remembered. It is less than [KeyConfig.Window]
+// only while [KeyConfig.Forget] shortens the window.
+func (c *Combiner) KeyWindow() time.Duration {
+	if c.keys == nil || c.keys.forgotten.keys == 0 {
+		return c.cfg.Keys.Window
+	}
+	return time.Duration(min(max(c.pos.Watermark-c.keys.first, 0), c.keys.window)) * time.Millisecond
+}
 
 // An OldKey is the idempotency key of a record that was added before a Combiner's
 // position.

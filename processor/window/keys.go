@@ -1,8 +1,10 @@
 package window
 
 import (
+	"cmp"
 	"hash/maphash"
 	"math/bits"
+	"slices"
 	"time"
 
 	"distributed-counter/likes"
@@ -13,8 +15,16 @@ type KeyConfig struct {
 	// Window is how long a key is remembered, in event time. It must be between a millisecond and
 	// [MaxKeyWindow].
 	Window time.Duration
-	// Most is the greatest number of keys that are remembered. It must be at least 1.
+	// Most is the greatest number of keys in memory. It must be at least 1. Disk and Forget say what happens to
+	// further keys. With neither, they are refused with [ErrKeysFull].
 	Most int
+	// Disk, if not nil, takes the keys that do not fit into memory. See [Combiner.CloseKeys].
+	Disk KeyDisk
+	// Forget, if there is no Disk, shortens the window to make room. Event time is divided into slices of a
+	// 1024th of Window, and a key belongs to the slice of its latest record. While there are more than Most
+	// keys, the oldest slice is forgotten, with the keys that it gets later. What is remembered thus depends
+	// only on the records and on Most, not on their order or on restarts.
+	Forget bool
 }
 
 const (
@@ -39,11 +49,18 @@ type keySet struct {
 	slice  int64 // the length of a keySlice, in ms
 	hasher KeyHasher
 	tables [keyTables]keyTable
-	newest int64 // greatest event time so far, in ms
-	next   int64 // the event time at which the next keySlice begins
-	swept  int   // index of the table from which advance will next remove expired keys
-	keys   int   // number of keys in all keySlice intervals
-	slices []keySlice
+	newest int64      // greatest event time so far, in ms
+	next   int64      // the event time at which the next keySlice begins
+	first  int64      // the event time at which the oldest keySlice that is kept begins
+	swept  int        // number of keySlice intervals since the first table was swept
+	keys   int        // number of keys in all keySlice intervals
+	slices []keySlice // in the order of time
+
+	// forgotten is the latest keySlice that was forgotten to make room; it has no keys if there is none.
+	// A set that is rebuilt must get its records too, in order to overflow in the same way.
+	forgotten keySlice
+	buf       []byte // for reading and writing runs
+	err       error  // why the set lacks keys, and must not be used
 
 	expected []expectedKey // in the order of their records
 	waited   uint64        // written, but never read; see [keySet.touch]
@@ -68,15 +85,23 @@ type keySlice struct {
 
 const (
 	keyTables = 256
-	keySlices = 16
+	keySlices = 1024
 )
 
 func newKeySet(cfg KeyConfig) *keySet {
-	window := cfg.Window.Milliseconds()
 	return &keySet{
-		cfg: cfg, window: window, slice: max(1, window/keySlices),
+		cfg: cfg, window: cfg.Window.Milliseconds(), slice: cfg.slice(), first: earliest,
 		hasher: KeyHasher{maphash.MakeSeed(), maphash.MakeSeed()}, newest: earliest, next: earliest,
 	}
+}
+
+// slice returns the length of a keySlice, in ms.
+func (c *KeyConfig) slice() int64 { return max(1, c.Window.Milliseconds()/keySlices) }
+
+// first returns the start of the oldest keySlice that a window which ends at newest can reach.
+func (c *KeyConfig) first(newest int64) int64 {
+	slice := c.slice()
+	return roundDown(newest, slice) - (c.Window.Milliseconds()+slice-1)/slice*slice
 }
 
 // keyHash is the hash of a video and a key.
@@ -112,6 +137,10 @@ func (s *keySet) expect(next []RecordKey) {
 func (s *keySet) touch(h keyHash) {
 	if t := &s.tables[h.table]; len(t.slots) > 0 {
 		s.waited += t.slots[t.home(h.high)].high // the compiler would omit a read whose result is unused
+		if t.run != nil {
+			word, _ := t.run.filter.place(keySlot{high: h.high})
+			s.waited += *word
+		}
 	}
 }
 
@@ -126,31 +155,43 @@ func (s *keySet) hashOf(video, key []byte) keyHash {
 	return s.hasher.hash(video, key)
 }
 
-// seen reports whether a key was seen within the window.
-func (s *keySet) seen(h keyHash) bool {
-	slot, found := s.tables[h.table].find(h)
-	return found && s.timeOf(slot.seen) >= s.newest-s.window
+// seen reports whether a key was seen within the window. It sets s.err if the disk fails.
+func (s *keySet) seen(h keyHash) (seen bool) {
+	t, since := &s.tables[h.table], max(s.newest-s.window, s.first)
+	slot, found := t.find(h)
+	seen = found && s.timeOf(slot.seen) >= since
+	if !seen && t.run != nil && s.err == nil {
+		seen, s.err = t.run.has(h, since, s.buf)
+	}
+	return seen
 }
 
-// room reports whether another key can be remembered.
-func (s *keySet) room() bool { return s.keys < s.cfg.Most }
+// room reports whether another key can be added.
+func (s *keySet) room() bool { return s.keys < s.cfg.Most || s.cfg.Disk != nil || s.cfg.Forget }
+
+// keeps reports whether a slot has a key of a keySlice that is kept.
+func (s *keySet) keeps(slot keySlot) bool { return slot.high != 0 && s.timeOf(slot.seen) >= s.first }
 
 // add remembers the key of the record with the given offset and event time.
-// This event time must not be after s.newest.
+// This event time must not be after s.newest. It sets s.err if the disk fails.
 func (s *keySet) add(h keyHash, offset, at int64) {
-	if at < s.newest-s.window {
+	if at < s.first || s.err != nil {
 		return // the key has already left the window, so no later record can count as a repeat of this one
 	}
 	t := &s.tables[h.table]
 	slot, found := t.find(h)
 	if !found {
 		if t.used >= len(t.slots)*4/5 {
-			t.rebuild(s, 1)
+			if !s.crowded(t) {
+				t.rebuild(s, 1)
+			} else if s.err = s.spill(t); s.err != nil {
+				return
+			}
 			slot, _ = t.find(h)
 		}
 		slot.high, slot.low = h.high, h.low
 		t.used++
-	} else if before := s.timeOf(slot.seen); before >= s.newest-s.window {
+	} else if before := s.timeOf(slot.seen); before >= s.first {
 		if before >= at {
 			return
 		}
@@ -160,23 +201,47 @@ func (s *keySet) add(h keyHash, offset, at int64) {
 	slot.seen = uint32(at)
 	s.sliceOf(at, offset).keys++
 	s.keys++
+	for s.keys > s.cfg.Most && s.cfg.Forget && s.cfg.Disk == nil {
+		s.forgotten = s.slices[0]
+		s.dropBefore(s.forgotten.begin + s.slice)
+	}
 }
 
-// sliceOf returns the keySlice for the event time of the record at offset. A linear search is enough: s.slices is
-// short, and the result is nearly always its last element.
+// dropBefore forgets every keySlice that begins before an event time.
+func (s *keySet) dropBefore(first int64) {
+	s.first = max(s.first, first)
+	for ; len(s.slices) > 0 && s.slices[0].begin < first; s.slices = s.slices[1:] {
+		s.keys -= s.slices[0].keys
+	}
+}
+
+// sliceOf returns the keySlice for the event time of the record at offset. It is nearly always the last one.
 func (s *keySet) sliceOf(at, offset int64) *keySlice {
-	for i := len(s.slices) - 1; i >= 0; i-- {
-		if slice := &s.slices[i]; uint64(at-slice.begin) < uint64(s.slice) {
-			slice.from = min(slice.from, offset)
-			return slice
+	i := len(s.slices) - 1
+	if i < 0 || uint64(at-s.slices[i].begin) >= uint64(s.slice) {
+		var found bool
+		i, found = slices.BinarySearchFunc(s.slices, s.begin(at), func(slice keySlice, begin int64) int {
+			return cmp.Compare(slice.begin, begin)
+		})
+		if !found {
+			s.slices = slices.Insert(s.slices, i, keySlice{begin: s.begin(at), from: offset})
 		}
 	}
-	s.slices = append(s.slices, keySlice{begin: s.begin(at), from: offset})
-	return &s.slices[len(s.slices)-1]
+	slice := &s.slices[i]
+	slice.from = min(slice.from, offset)
+	return slice
 }
 
 // begin returns the start of the keySlice that contains the given event time.
-func (s *keySet) begin(at int64) int64 { return at - (at-earliest)%s.slice } // at is never below earliest
+func (s *keySet) begin(at int64) int64 { return roundDown(at, s.slice) }
+
+func roundDown(n, unit int64) int64 {
+	rest := n % unit
+	if rest < 0 {
+		rest += unit
+	}
+	return n - rest
+}
 
 // timeOf returns the event time whose low 32 bits are given. These bits are enough, because a key's time is at most
 // two window lengths before s.newest. The method advance removes all older keys.
@@ -190,31 +255,31 @@ func (s *keySet) advance(newest int64) {
 		s.newest = max(s.newest, newest)
 		return
 	}
-	if newest-s.newest > s.window { // even the newest key has left the window
-		s.tables, s.slices, s.keys = [keyTables]keyTable{}, nil, 0
+	first, begin := s.cfg.first(newest), s.begin(newest)
+	if s.newest < first { // even the newest key has left the window
+		s.clear()
 	}
-	begin := s.begin(newest)
 	steps := (begin-s.next)/s.slice + 1
 	s.newest, s.next = newest, begin+s.slice
-	first := s.begin(max(earliest, newest-s.window))
-	kept := s.slices[:0]
-	for _, slice := range s.slices {
-		if slice.begin >= first {
-			kept = append(kept, slice)
-		} else {
-			s.keys -= slice.keys
-		}
+	s.dropBefore(first)
+	if s.forgotten.begin < first {
+		s.forgotten = keySlice{}
 	}
-	s.slices = kept
-	for range min(steps, keySlices) * keyTables / keySlices {
-		s.tables[s.swept].rebuild(s, 0)
-		s.swept = (s.swept + 1) % keyTables
+	const slicesPerTable = keySlices / keyTables
+	for range min(steps, keySlices) {
+		if s.swept%slicesPerTable == 0 {
+			s.tables[s.swept/slicesPerTable].sweep(s)
+		}
+		s.swept = (s.swept + 1) % keySlices
 	}
 }
 
 // from returns the offset of the first record whose key is still
 // remembered. If there is no such record, it returns the argument next.
 func (s *keySet) from(next int64) int64 {
+	if s.forgotten.keys > 0 {
+		next = min(next, s.forgotten.from)
+	}
 	for _, slice := range s.slices {
 		next = min(next, slice.from)
 	}
@@ -227,6 +292,7 @@ func (s *keySet) from(next int64) int64 {
 type keyTable struct {
 	slots []keySlot
 	used  int
+	run   *keyRun // the keys on disk, or nil; a key may be in both places
 }
 
 // keySlot is a slot of a keyTable. A slot is free if its field high is 0.
@@ -263,23 +329,41 @@ func (t *keyTable) home(high uint64) int {
 	return int(home)
 }
 
+// slotsFor returns the size of a table that is rebuilt with so many keys.
+func slotsFor(keys int) int { return max(leastKeySlots, keys*9/5) }
+
+// live returns the number of keys in memory that have not left the window.
+func (t *keyTable) live(s *keySet) (n int) {
+	for _, slot := range t.slots {
+		if s.keeps(slot) {
+			n++
+		}
+	}
+	return n
+}
+
+// sweep frees the memory of the keys that have left the window, and the run if all its keys have.
+func (t *keyTable) sweep(s *keySet) {
+	if t.run != nil && t.run.newest < s.first {
+		t.run.close()
+		t.run = nil
+	}
+	if t.live(s) < t.used {
+		t.rebuild(s, 0)
+	}
+}
+
 // rebuild drops the keys that have left the window, and makes room for new
 // keys. The argument more is the number of keys that are about to be added.
 func (t *keyTable) rebuild(s *keySet, more int) {
-	live, first := 0, s.newest-s.window
-	for _, slot := range t.slots {
-		if slot.high != 0 && s.timeOf(slot.seen) >= first {
-			live++
-		}
-	}
-	old := t.slots
-	*t = keyTable{used: live}
-	if live+more == 0 {
+	old, live := t.slots, t.live(s)
+	t.used, t.slots = live, nil
+	if t.used+more == 0 {
 		return
 	}
-	t.slots = make([]keySlot, max(leastKeySlots, (live+more)*9/5))
+	t.slots = make([]keySlot, slotsFor(t.used+more))
 	for _, slot := range old {
-		if slot.high != 0 && s.timeOf(slot.seen) >= first {
+		if s.keeps(slot) {
 			free, _ := t.find(keyHash{low: slot.low, high: slot.high})
 			*free = slot
 		}
