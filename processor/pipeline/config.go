@@ -70,7 +70,7 @@ type Config struct {
 	SessionTimeout, TransactionTimeout time.Duration
 
 	// Keys bounds how many idempotency keys each ingestion partition remembers,
-	// and for how long.
+	// and for how long. Without Keys.Disk, the oldest keys are forgotten to make room, whatever Keys.Forget is.
 	Keys window.KeyConfig
 
 	// Compress makes tasks compress the repartition topic and the changelog. It is not

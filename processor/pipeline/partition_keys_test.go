@@ -3,14 +3,18 @@ package pipeline_test
 import (
 	"errors"
 	"fmt"
+	"log/slog"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/race"
+	"distributed-counter/processor/disk"
 )
 
 // likeWithKey appends a like of the video "cat" with an idempotency key.
@@ -178,27 +182,87 @@ func TestKeysOfATruncatedPartition(t *testing.T) {
 	})
 }
 
-// If there is no room for another key, the partition's task waits and reports the reason. It
-// continues when the process is restarted with more memory for keys. Nothing is lost, and
-// nothing is counted twice.
+// Without a disk, the oldest keys are forgotten and counting goes on. A restart forgets the same keys.
 func TestNoRoomForKeys(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
 		s := newStorage(t)
-		s.cfg.Keys.Most = 2
-		s.start()
-		for _, key := range []string{"a", "b", "b", "c", "a", "d"} {
-			s.likeWithKey(key)
+		s.cfg.Keys.Most, s.cfg.Keys.Window = 2, time.Minute
+		send := func(keys ...string) {
+			for _, key := range keys {
+				s.likeWithKey(key)
+				time.Sleep(time.Second)
+			}
 		}
-		time.Sleep(5 * time.Minute)
-		s.wantLine("cause=\"keys full\"", 5) // one a minute
-		if held(t, s.cfg, "partition", "keys full") == 0 {
-			t.Error("the metric of held-up tasks does not name the cause \"keys full\"")
+		shortened := func() bool {
+			families, err := s.cfg.Metrics.(prometheus.Gatherer).Gather()
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, f := range families {
+				if f.GetName() == "likes_shortened_key_window_seconds" {
+					return true
+				}
+			}
+			return false
+		}
+		s.start()
+		send("a", "b", "b", "c", "a", "d")
+		time.Sleep(10 * time.Second)
+		s.wantLine("idempotency keys are forgotten early", 1)
+		if !shortened() {
+			t.Error("the metric does not show the shortened window")
 		}
 		s.stop()
-		s.cfg.Keys.Most = 4
 		s.start()
+		send("a", "d", "c")
+		time.Sleep(90 * time.Second)
+		s.want("cat", 5+1)
+		if shortened() {
+			t.Error("the metric shows a shortened window, although the forgotten keys would have expired")
+		}
+	})
+}
+
+// manyKeys sends 4,000 likes with keys. That is more than the smallest tables in memory hold.
+func (s *storage) manyKeys() int {
+	s.t.Helper()
+	records := make([]*kgo.Record, 4000)
+	for i := range records {
+		records[i] = &kgo.Record{Topic: s.cfg.Topics.Ingestion, Value: []byte("cat"),
+			Headers: []kgo.RecordHeader{{Key: "idempotency-key", Value: fmt.Append(nil, i)}}}
+	}
+	if err := s.cl.ProduceSync(s.t.Context(), records...).FirstErr(); err != nil {
+		s.t.Fatal(err)
+	}
+	return len(records)
+}
+
+// Keys beyond their memory wait for a full disk, go to the disk, and stay exact across a restart.
+func TestKeysOnDisk(t *testing.T) {
+	race.SkipSlow(t)
+	synctest.Test(t, func(t *testing.T) {
+		s, dir := newStorage(t), t.TempDir()
+		var free atomic.Uint64
+		guard, err := disk.New(disk.Config{Dir: dir, Reserve: 1, Metrics: prometheus.NewRegistry(),
+			Log: slog.New(slog.DiscardHandler), Free: func(string) (uint64, error) { return free.Load(), nil }})
+		if err != nil {
+			t.Fatal(err)
+		}
+		s.cfg.Keys.Most, s.cfg.Keys.Disk = 2, disk.Keys(dir, guard)
+		s.start()
+		s.manyKeys()
+		time.Sleep(15 * time.Second)
+		if held(t, s.cfg, "partition", "disk full") == 0 {
+			t.Error("no task waits for the full disk")
+		}
+		free.Store(1 << 30)
+		s.manyKeys()
+		time.Sleep(30 * time.Second)
+		s.stop()
+		s.start()
+		s.manyKeys()
 		time.Sleep(time.Minute)
-		s.want("cat", 4)
+		s.want("cat", 4000)
 	})
 }

@@ -2,6 +2,8 @@ package pipeline_test
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"sync/atomic"
 	"testing"
@@ -86,13 +88,17 @@ var holdUps = []struct {
 		r.start()
 		return func() { r.stop(); undo(); r.start() }
 	}},
+	{"keys full", "repair the disk", func(r *repair) func() {
+		dir := r.tooManyKeys()
+		return func() {
+			if err := os.Mkdir(dir, 0o755); err != nil {
+				r.t.Fatal(err)
+			}
+		}
+	}},
 	{"keys full", "raise COUNTER_DEDUPE_MIB", func(r *repair) func() {
 		r.tooManyKeys()
-		return func() { r.cfg.Keys.Most *= 2; r.restart() }
-	}},
-	{"keys full", "lower COUNTER_DEDUPE_WINDOW", func(r *repair) func() {
-		r.tooManyKeys()
-		return func() { r.cfg.Keys.Window = 3 * time.Second; r.restart() }
+		return func() { r.cfg.Keys.Most = 1 << 20; r.restart() }
 	}},
 	{"memory full", "raise COUNTER_MEMORY_MIB", func(r *repair) func() {
 		return r.tooManyVideos(func() { r.cfg.Memory.Videos *= 3; r.restart() })
@@ -197,17 +203,16 @@ func damaged(topic string) func(*repair) func() {
 	}
 }
 
-// tooManyKeys sends four likes with keys to a processor that has room for two keys. Each
-// like is sent twice.
-func (r *repair) tooManyKeys() {
-	r.cfg.Keys.Most = 2
+// tooManyKeys sends more keys than fit into memory, each twice. It returns the folder for keys, which is missing.
+func (r *repair) tooManyKeys() string {
+	dir := filepath.Join(r.t.TempDir(), "missing")
+	r.cfg.Keys.Most, r.cfg.Keys.Disk = 2, disk.Keys(dir, nil)
 	r.restart()
-	for _, key := range []string{"a", "b", "c", "d"} {
-		r.likeWithKey(key)
-		r.likeWithKey(key)
+	r.manyKeys()
+	for range r.manyKeys() {
 		r.sent++
-		time.Sleep(5 * time.Second)
 	}
+	return dir
 }
 
 // tooManyVideos sends likes until the test ends. Each pane gets more videos than fit into a processor's

@@ -34,6 +34,7 @@ func Disk(p *process.Process, free func(dir string) (uint64, error)) (*disk.Guar
 func Config(p *process.Process, dir *state.Dir, guard *disk.Guard) pipeline.Config {
 	s, memory := p.Settings, divide(p.Settings)
 	var stores pipeline.Stores = dir
+	keys := window.KeyConfig{Window: s.DedupeWindow, Most: memory.keys / window.KeyBytes}
 	var dataDir string
 	var setAside func(int) (string, error)
 	if dir.Kind() == state.InMemory {
@@ -42,6 +43,7 @@ func Config(p *process.Process, dir *state.Dir, guard *disk.Guard) pipeline.Conf
 		p.Health.Check("store").ReadyWith(note)
 	} else {
 		stores, dataDir, setAside = guard.Stores(dir), dir.Path(), dir.SetAside
+		keys.Disk = disk.Keys(dir.Path(), guard)
 	}
 	return pipeline.Config{
 		Brokers: s.Brokers,
@@ -68,7 +70,7 @@ func Config(p *process.Process, dir *state.Dir, guard *disk.Guard) pipeline.Conf
 		LiveInterval:   s.LiveInterval,
 		ShortInterval:  s.ShortInterval,
 		LiveBudget:     s.LiveBudget,
-		Keys:           window.KeyConfig{Window: s.DedupeWindow, Most: memory.keys / window.KeyBytes},
+		Keys:           keys,
 		Memory:         memory.pipeline,
 		Compress:       true,
 

@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/processor/state"
+	"distributed-counter/processor/window"
 )
 
 // HoldUp is the reason why a task makes no progress. For example, something outside this process may keep a partition
@@ -61,6 +62,8 @@ func HoldUpOf(err error) HoldUp {
 		return HoldUp{causeData, ""}
 	case is(state.ErrNoSpace):
 		return HoldUp{causeDisk, ""}
+	case is(window.ErrKeysFull):
+		return HoldUp{CauseKeys, "repair the disk, or raise COUNTER_DEDUPE_MIB until the keys fit into memory"}
 	case is(kerr.TopicAuthorizationFailed, kerr.GroupAuthorizationFailed,
 		kerr.TransactionalIDAuthorizationFailed, kerr.ClusterAuthorizationFailed):
 		return HoldUp{causePermission, "grant this user the missing permission: docs/running.md lists what a processor needs"}
@@ -203,6 +206,9 @@ func (h *HoldUps) Overdue() map[TopicPartition]HoldUp {
 	}
 	return found
 }
+
+// RemedyKeys is the remedy if idempotency keys are forgotten early.
+const RemedyKeys = "raise COUNTER_DEDUPE_MIB, or keep state in RocksDB"
 
 // RemedyMemory is the remedy if the videos do not fit into memory.
 const RemedyMemory = "raise COUNTER_MEMORY_MIB, or add processors"

@@ -109,7 +109,7 @@ func (m *Metrics) SetHeldUp(stage string, held map[string]int) {
 
 // TaskMetrics are gauges with a value for each task. The values are set once a second, so that they keep rising while a
 // task stands still. A task's values are deleted when its partition is assigned to another processor.
-type TaskMetrics struct{ lag, unstable, restoring, estimate, age, standby *prometheus.GaugeVec }
+type TaskMetrics struct{ lag, unstable, restoring, estimate, age, standby, keys *prometheus.GaugeVec }
 
 func newTaskMetrics() TaskMetrics {
 	gauge := func(name, help string) *prometheus.GaugeVec {
@@ -124,6 +124,9 @@ func newTaskMetrics() TaskMetrics {
 		age: gauge("watermark_age_seconds",
 			"For stage=partition, the age of an ingestion partition's watermark. "+
 				"For stage=count, the age of the frontier, which is the start of the first open pane."),
+		keys: gauge("shortened_key_window_seconds",
+			"For how long an ingestion partition remembers idempotency keys. "+
+				"Only partitions that forget keys early, for lack of memory, have a value."),
 		standby: gauge("standby_lag_records",
 			"Records that a standby task still has to read from the changelog (stage=count) "+
 				"or from the topic of positions (stage=partition). "+
@@ -132,7 +135,7 @@ func newTaskMetrics() TaskMetrics {
 }
 
 func (m *TaskMetrics) all() []*prometheus.GaugeVec {
-	return []*prometheus.GaugeVec{m.lag, m.unstable, m.restoring, m.estimate, m.age, m.standby}
+	return []*prometheus.GaugeVec{m.lag, m.unstable, m.restoring, m.estimate, m.age, m.standby, m.keys}
 }
 
 // Forget deletes the gauges of a task.
@@ -161,6 +164,11 @@ func (m *TaskMetrics) Observe(stage, topic string, partition int32, stall *Stall
 	}
 	if stable, ok := OffsetOf(l.Stable, topic, partition); ok && known {
 		m.unstable.WithLabelValues(stage, p).Set(float64(max(end-stable, 0)))
+	}
+	if kept, short := stall.KeyWindow(); short {
+		m.keys.WithLabelValues(stage, p).Set(kept.Seconds())
+	} else {
+		m.keys.DeleteLabelValues(stage, p)
 	}
 	records, rest := stall.remaining()
 	m.restoring.WithLabelValues(stage, p).Set(float64(records))

@@ -9,7 +9,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"distributed-counter/processor/state"
-	"distributed-counter/processor/window"
 )
 
 // A task is not ready if its work is overdue by more than LateAfter, whatever the cause, or if several attempts in
@@ -53,7 +52,9 @@ type Stall struct {
 	worked     bool      // whether any attempt has finished restoring
 	restoring  restoring
 
-	full     bool  // the task waits because it has no room for another idempotency key
+	keyWindow time.Duration // for how long PARTITION remembers idempotency keys
+	keysShort bool          // whether that is less than configured
+
 	parts    bool  // the task lacks memory for all videos, so it counts only some of them at a time
 	failures int   // number of attempts that have failed since the last result; see [Stall.NoteResult]
 	failed   error // the error of the last failed attempt; the next result clears it
@@ -148,24 +149,23 @@ func (d *Stall) Interrupted(reason error) bool {
 	defer d.mu.Unlock()
 	fresh := d.results
 	d.failures++
-	d.failed, d.results, d.settled, d.full, d.parts = reason, false, false, false, false
+	d.failed, d.results, d.settled, d.parts = reason, false, false, false
 	d.restoredAt, d.restoring = time.Time{}, restoring{}
 	return fresh
 }
 
-// WaitForKeys notes that the task has to wait: it has no room for another
-// idempotency key until the process is restarted with more memory for keys.
-func (d *Stall) WaitForKeys() {
+// NoteKeyWindow notes for how long the task remembers idempotency keys, and whether that is less than configured.
+func (d *Stall) NoteKeyWindow(kept time.Duration, short bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.full = true
+	d.keyWindow, d.keysShort = kept, short
 }
 
-// KeysFull reports whether the task waits for room for an idempotency key.
-func (d *Stall) KeysFull() bool {
+// KeyWindow returns what [Stall.NoteKeyWindow] has noted.
+func (d *Stall) KeyWindow() (kept time.Duration, short bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.full
+	return d.keyWindow, d.keysShort
 }
 
 // SetMemoryFull notes whether the task lacks memory for all videos.
@@ -202,8 +202,6 @@ func (d *Stall) Problem() error {
 		failure = fmt.Sprintf("; its last attempt failed (%v)", d.failed)
 	}
 	switch {
-	case d.full:
-		return fmt.Errorf("waits: %w", window.ErrKeysFull)
 	case errors.Is(d.failed, state.ErrNoSpace):
 		return fmt.Errorf("waits: %w", d.failed)
 	case d.failures >= failsAfter:
@@ -317,7 +315,7 @@ func (d *Stall) Observe(topic string, readable func(topic string) (int64, bool))
 		next = max(next, d.restoring.next) // while videos are counted in parts, only restoring.next moves
 	}
 	end, ok := readable(topic)
-	if !ok || end <= next || d.full || d.failed != nil && !restartHelps(d.failed) {
+	if !ok || end <= next || d.failed != nil && !restartHelps(d.failed) {
 		d.stuck = 0
 		return 0
 	}

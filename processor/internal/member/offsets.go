@@ -37,6 +37,18 @@ func (m *member) offsets() map[int32]int64 {
 	return all
 }
 
+// keyNote returns the part of an offset's metadata that tells "counter status" of a shortened window for keys.
+func (m *member) keyNote(partition int32) string {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if r := m.running[partition]; r != nil {
+		if kept, short := r.task.Stall.KeyWindow(); short {
+			return fmt.Sprint(" keys=", kept.Truncate(time.Second))
+		}
+	}
+	return ""
+}
+
 // commitOffsets commits the offsets of the group. They are read by gateways, by tools that
 // measure lag, and by any other program that takes the group over. Exact counting does not
 // depend on these offsets.
@@ -57,8 +69,8 @@ func (m *member) commitAs(ctx context.Context, id string, generation int32, offs
 	topic := kmsg.NewOffsetCommitRequestTopic()
 	// The request's version decides whether the topic's name or its id is sent.
 	topic.Topic, topic.TopicID = m.info.Topic, m.env.TopicID(m.info.Topic)
-	metadata := fmt.Sprintf("%s%s topic=%x", task.OurOffset, m.groups.AdminAddr, topic.TopicID)
 	for p, at := range offsets {
+		metadata := fmt.Sprintf("%s%s%s topic=%x", task.OurOffset, m.groups.AdminAddr, m.keyNote(p), topic.TopicID)
 		partition := kmsg.NewOffsetCommitRequestTopicPartition()
 		partition.Partition, partition.Offset, partition.Metadata = p, at, &metadata
 		topic.Partitions = append(topic.Partitions, partition)

@@ -93,9 +93,6 @@ func (m *member) warnIfOutside(why error) {
 
 // holdUpOf returns the reason why the task t is not ready.
 func (m *member) holdUpOf(t *task.Task) health.HoldUp {
-	if t.Stall.KeysFull() {
-		return health.HoldUp{Cause: health.CauseKeys, Text: "raise COUNTER_DEDUPE_MIB, or lower COUNTER_DEDUPE_WINDOW, and start again"}
-	}
 	if h, ok := m.groups.holdUps.Of(t.Partition, m.info.Topic, m.info.Positions); ok {
 		return h
 	}

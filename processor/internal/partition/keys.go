@@ -43,12 +43,16 @@ func (r *partitionRun) readKeys(ctx context.Context) error {
 			requests: single, memory: r.Kafka.Reader.Memory, fetch: r.stage.KeyFetch,
 			combiner: r.combiner, from: at, next: next, epoch: epoch,
 		}
-		if at = keys.read(ctx, func(at int64) { r.Stall.NoteRestore(topic, from, at, next) }); at >= next {
+		at = keys.read(ctx, func(at int64) { r.Stall.NoteRestore(topic, from, at, next) })
+		if at >= next || r.combiner.KeysErr() != nil {
 			break
 		}
 		if at, err = r.readKeysOfRecords(ctx, records, at, next, epoch); err != nil {
 			return fmt.Errorf("read idempotency keys: %w", err)
 		}
+	}
+	if err := r.combiner.KeysErr(); err != nil {
+		return fmt.Errorf("read idempotency keys: %w", err)
 	}
 	if next-from > manyKeys && r.Leads() {
 		r.Log.Info("idempotency keys read again", "records", next-from, "took",
@@ -131,11 +135,20 @@ func (r *partitionRun) addLikes(rec *kgo.Record, at int64) error {
 	return nil
 }
 
-// waitForKeys stops the counting of the partition, because there is no room for the idempotency key of its next record.
-// Counting resumes only after a restart with different settings.
-func (r *partitionRun) waitForKeys() {
-	r.keysFull = true
-	r.Stall.WaitForKeys()
+// reportKeyWindow shows for how long keys are remembered, and logs when that time becomes too short.
+func (r *partitionRun) reportKeyWindow() {
+	kept, keys := r.combiner.KeyWindow(), &r.stage.Keys
+	short := kept < keys.Window
+	r.Stall.NoteKeyWindow(kept, short)
+	if !short {
+		return
+	}
+	// Near the limit, the window is short now and then. That is one problem, and gets one line.
+	if time.Since(r.shortAt) > keys.Window {
+		r.Log.Warn("the oldest idempotency keys are forgotten early: a like that is sent again late counts twice",
+			"kept_for", kept, "window", keys.Window, "keys", keys.Most, "remedy", health.RemedyKeys)
+	}
+	r.shortAt = time.Now()
 }
 
 // keyReader extracts the idempotency keys from records that were already counted. It parses the batches of Kafka's
@@ -197,7 +210,9 @@ func (k *keyReader) read(ctx context.Context, progress func(at int64)) int64 {
 		}
 	}()
 	for found := range k.parsed { // the channel is closed once fetching and parsing have ended
-		k.combiner.Remember(found.keys)
+		if k.combiner.Remember(found.keys); k.combiner.KeysErr() != nil {
+			cancel()
+		}
 		if found.after > at {
 			at = found.after
 			progress(at)

@@ -1,6 +1,7 @@
 package partition
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"math"
@@ -34,7 +35,6 @@ type partitionRun struct {
 	traced    task.TracedLikes
 	dead      []*kgo.Record
 	deadBytes int
-	keysFull  bool               // see waitForKeys
 	keys      []window.RecordKey // reused by expectKeys
 	expected  int64              // expectKeys has passed the keys before this offset to the combiner
 
@@ -118,7 +118,7 @@ func (r *partitionRun) read(ctx context.Context) (err error) {
 
 // full reports whether the task must commit before it adds more records.
 func (r *partitionRun) full() bool {
-	return r.keysFull || r.combiner.Full() || r.deadBytes >= min(maxDeadBytes, r.Size.Bytes)
+	return r.combiner.Full() || r.deadBytes >= min(maxDeadBytes, r.Size.Bytes)
 }
 
 // fetch adds the remaining records of the last fetch. If none remain, it adds the records of the next fetch.
@@ -126,12 +126,12 @@ func (r *partitionRun) fetch() error {
 	if len(r.rest) > 0 || r.unreadable != nil {
 		r.add()
 		r.sub.Signal()
-		return nil
+		return r.combiner.KeysErr()
 	}
 	f := r.sub.Take()
 	r.rest, r.unreadable = f.Records, f.Unreadable
 	r.add()
-	return r.sub.Failed(f)
+	return cmp.Or(r.combiner.KeysErr(), r.sub.Failed(f))
 }
 
 // add passes records of the last fetch to the combiner, until none remain or [partitionRun.full] reports true.
@@ -166,8 +166,7 @@ func (r *partitionRun) add() {
 		}
 		err := r.addLikes(rec, at)
 		if errors.Is(err, window.ErrKeysFull) {
-			r.waitForKeys()
-			break
+			break // the disk has failed; fetch ends the attempt
 		}
 		r.rest = r.rest[1:]
 		switch {
@@ -212,6 +211,7 @@ func (r *partitionRun) advanceWatermark() {
 func (r *partitionRun) commit(ctx context.Context) {
 	r.txnBegan, r.upTo, r.sums = time.Now(), r.caughtUpTo, r.combiner.Sums()
 	flush := r.combiner.Flush(r.TopicSet.Summed())
+	r.reportKeyWindow()
 	records := r.dead
 	for p, batches := range flush.Batches {
 		for _, b := range batches {

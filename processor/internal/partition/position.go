@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strconv"
 	"sync"
 	"time"
 
@@ -17,9 +18,16 @@ import (
 	"distributed-counter/processor/window"
 )
 
+// keyLimitHeader is the header of a position that states the limit beyond which its writer forgets keys, in
+// decimal. The audit needs it to forget the same keys.
+const keyLimitHeader = "key-limit"
+
 func (t *partitionTask) positionRecord(pos window.IngestionPosition) *kgo.Record {
-	return &kgo.Record{Topic: t.Topics.Positions, Partition: t.Partition, Key: task.PositionKey,
-		Value: pos.Append(nil)}
+	r := &kgo.Record{Topic: t.Topics.Positions, Partition: t.Partition, Key: task.PositionKey, Value: pos.Append(nil)}
+	if keys := &t.stage.Keys; keys.Forget {
+		r.Headers = []kgo.RecordHeader{{Key: keyLimitHeader, Value: strconv.AppendInt(nil, int64(keys.Most), 10)}}
+	}
+	return r
 }
 
 // committedPosition holds the last position that the topic of positions contains for a partition.

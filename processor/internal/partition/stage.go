@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"math/rand/v2"
+	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -15,6 +16,7 @@ import (
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/task"
+	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
 )
 
@@ -36,6 +38,7 @@ type stage struct {
 	*task.Env
 	Options
 	progress sharedProgress
+	noSpace  atomic.Bool // keys have found the disk full, and it has not had space since
 }
 
 // New returns the stage PARTITION.
@@ -43,7 +46,17 @@ func New(e *task.Env, o Options) task.Stage {
 	info := task.Info{
 		Name: "partition", ConsumerGroup: e.Group, Topic: e.Topics.Ingestion, Positions: e.Topics.Positions,
 	}
+	o.Keys.Forget = o.Keys.Disk == nil
 	return &stage{Info: info, Env: e, Options: o}
+}
+
+// DiskFull reports whether keys wait for space. A full disk is no obstacle while all keys fit into memory.
+func (s *stage) DiskFull() bool {
+	disk, ok := s.Keys.Disk.(interface{ Space() error })
+	if s.noSpace.Load() && (!ok || disk.Space() == nil) {
+		s.noSpace.Store(false)
+	}
+	return s.noSpace.Load()
 }
 
 func (s *stage) NewWork(t *task.Task) task.Work { return &partitionTask{Task: t, stage: s} }
@@ -53,6 +66,7 @@ type partitionTask struct {
 	*task.Task
 	stage         *stage
 	known         knownKeys
+	shortAt       time.Time // when the window for keys was last seen to be shortened
 	deadLogged    health.Reminder
 	suspectLogged health.Reminders
 }
@@ -60,12 +74,25 @@ type partitionTask struct {
 func (*partitionTask) Inherit(task.Work) {}
 func (*partitionTask) Started()          {}
 func (*partitionTask) Promoted()         {}
-func (*partitionTask) Ended()            {}
+
+func (t *partitionTask) Ended() {
+	if t.known.in != nil {
+		t.known.in.CloseKeys(nil)
+	}
+}
 
 // Attempt runs one attempt of a PARTITION task. It finds the task's position, and reads likes from there. Likes are
 // summed in memory. A transaction is open only for as long as it takes to write the sums and to commit them. The
 // transaction has to be short, because COUNT cannot read past an open transaction in the repartition topic.
 func (t *partitionTask) Attempt(ctx context.Context) error {
+	err := t.attempt(ctx)
+	if errors.Is(err, window.ErrKeysFull) && errors.Is(err, state.ErrNoSpace) {
+		t.stage.noSpace.Store(true)
+	}
+	return err
+}
+
+func (t *partitionTask) attempt(ctx context.Context) error {
 	if err := t.TopicSet.AwaitPartition(ctx, t.Partition); err != nil {
 		return err
 	}
@@ -97,6 +124,7 @@ func (t *partitionTask) Attempt(ctx context.Context) error {
 	// r.known may refer to the set of idempotency keys that the combiner now uses. The combiner is about to add
 	// the keys of uncommitted likes to this set. Drop the reference, so that no later attempt reuses the set.
 	r.known = knownKeys{}
+	defer r.combiner.CloseKeys(nil)
 	t.Resume("reading likes", pos.Next)
 	if t.stage.Dev && t.Partition == 0 {
 		creating, stop := context.WithCancel(ctx)

@@ -147,10 +147,14 @@ func (r *partitionRun) findKeys(ctx context.Context) error {
 		if fit {
 			r.combiner.TakeKeys(known.in, known.next)
 		}
+		known.in.CloseKeys(r.combiner)
 	}
 	// Save the keys now, so that a later call can reuse them even if readKeys fails.
 	*known = knownKeys{r.combiner, r.combiner.KeysFrom()}
 	if err := r.readKeys(ctx); err != nil {
+		if r.combiner.KeysErr() != nil {
+			r.combiner.CloseKeys(nil) // they are incomplete, and their space may be needed
+		}
 		return err
 	}
 	known.next = r.combiner.Next()
