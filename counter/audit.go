@@ -63,7 +63,7 @@ func (c *console) auditable(cfg *audit.Config) {
 	cfg.Brokers, cfg.Kafka, cfg.Keys = c.settings.Brokers, c.kafka, c.settings.DedupeWindow
 	cfg.Topics = audit.Topics{
 		Ingestion: t.Ingestion, Repartition: t.Repartition, Changelog: t.Changelog, Live: t.Live, Dead: t.Dead,
-		Finals: t.Aggregations,
+		Finals: t.Aggregations, Positions: t.Positions,
 	}
 }
 

@@ -36,6 +36,8 @@ type Config struct {
 type Topics struct {
 	Ingestion, Repartition, Changelog, Live, Dead string
 	Finals                                        [len(windows)]string
+	// Positions is where the audit learns whether processors forget keys early. If it is empty, they must not.
+	Positions string
 }
 
 // Report is the result of an audit. The counts are exact if there are no findings.
@@ -148,7 +150,16 @@ func (a *auditor) run(ctx context.Context) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
+	limits, err := a.keyLimits(ctx)
+	if err != nil {
+		return nil, err
+	}
 	r := newRecount(c, p, &a.cfg)
+	for i := range r.keys {
+		if most, ok := limits[i]; ok {
+			r.keys[i].limit = newKeyLimit(most, r.window)
+		}
+	}
 	if err := r.read(ctx, &a.cfg); err != nil {
 		return nil, err
 	}

@@ -13,6 +13,7 @@ type keys struct {
 	newest int64 // the latest timestamp of any record so far, in ms
 	swept  int64 // the value of the field "newest" when old keys were last forgotten
 	seen   map[keyHash]int64
+	limit  *keyLimit // nil if processors forget no key early
 }
 
 // keyHash holds the hashes of a video and of a key. If memory is short, the ledger audits ("balances") only
@@ -41,6 +42,8 @@ func (r *recount) repeats(rec *kgo.Record, likes int64) (repeats bool) {
 		}
 		like := r.hash(rec.Value, h.Value)
 		before, known := k.seen[like]
+		kept := k.limit.keeps(before)
+		k.limit.add(like, at, max(k.newest, at))
 		for !known && like.video&r.ledger.mask == 0 && r.keyCount >= keysPerVideo*r.ledger.limit {
 			if !r.forgetUnbalanced() {
 				r.ledger.halve()
@@ -50,7 +53,7 @@ func (r *recount) repeats(rec *kgo.Record, likes int64) (repeats bool) {
 			r.ledger.sums.Unchecked++
 			continue
 		}
-		repeats = known && before >= k.newest-r.window
+		repeats = known && kept && before >= k.newest-r.window
 		if k.seen == nil {
 			k.seen = make(map[keyHash]int64)
 		}

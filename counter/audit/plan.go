@@ -120,7 +120,8 @@ func (a *auditor) kept(ctx context.Context, c *cut, p *plan) error {
 func (a *auditor) narrow(ctx context.Context, c *cut, p *plan) error {
 	if p.panes.from != record.Never {
 		begin := time.UnixMilli(p.panes.from * c.pane.Milliseconds())
-		begin = begin.Add(-a.cfg.Keys) // an audited like may repeat the idempotency key of an earlier record
+		// An audited like may repeat the idempotency key of an earlier record. A keyLimit counts whole slices.
+		begin = begin.Add(-a.cfg.Keys - 2*a.cfg.Keys/keySlices)
 		if err := a.from(ctx, p.ingestion, begin); err != nil {
 			return err
 		}

@@ -88,6 +88,7 @@ func (s *sight) diagnose() []Problem {
 	s.clockProblems(add)
 	s.letterProblems(add)
 	s.sampleProblems(add, warn)
+	s.keyProblems(warn)
 	return problems
 }
 

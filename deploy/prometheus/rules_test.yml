@@ -55,6 +55,7 @@ tests:
       - {series: 'likes_passed_over_total{instance="p",topic="video_clicks_ingestion"}', values: '0x40 7x40'}
       - {series: 'likes_damaged_changelogs{instance="p"}', values: '1x80'}
       - {series: 'likes_clock_skew_seconds{instance="p"}', values: '-3x80'}
+      - {series: 'likes_shortened_key_window_seconds{instance="p",stage="partition",partition="0"}', values: '90x80'}
       - {series: 'likes_disk_free_bytes{instance="p"}', values: '1000000x80'}
       - {series: 'likes_gateway_kafka_up{instance="g"}', values: '0x80'}
       - {series: 'likes_gateway_staleness_seconds{instance="g"}', values: '20x80'}
@@ -70,6 +71,7 @@ tests:
           - {labels: '{alertname="FinalCountsLate"}', value: 1}
           - {labels: '{alertname="GatewayStale"}', value: 1}
           - {labels: '{alertname="GatewayWithoutKafka"}', value: 1}
+          - {labels: '{alertname="KeysForgotten"}', value: 1}
           - {labels: '{alertname="LikesDeletedUnread"}', value: 1}
           - {labels: '{alertname="LikesHeldUp"}', value: 1}
           - {labels: '{alertname="LikesLate"}', value: 1}
