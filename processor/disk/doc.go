@@ -8,5 +8,5 @@
 // keeps a reserve of free space. While less space than this reserve is free, no store is
 // opened and no write batch is applied. The reserve leaves room for open stores to
 // flush what they have in memory. Nothing is lost: what was not applied can
-// still be read from Kafka.
+// still be read from Kafka. The scratch files of [Keys] keep the same reserve.
 package disk

@@ -348,9 +348,7 @@ func (t *keyTable) sweep(s *keySet) {
 		t.run.close()
 		t.run = nil
 	}
-	if t.live(s) < t.used {
-		t.rebuild(s, 0)
-	}
+	t.rebuild(s, 0)
 }
 
 // rebuild drops the keys that have left the window, and makes room for new
@@ -361,7 +359,7 @@ func (t *keyTable) rebuild(s *keySet, more int) {
 	if t.used+more == 0 {
 		return
 	}
-	t.slots = make([]keySlot, slotsFor(t.used+more))
+	t.slots = make([]keySlot, slotsFor(min(live+more, s.share(t))))
 	for _, slot := range old {
 		if s.keeps(slot) {
 			free, _ := t.find(keyHash{low: slot.low, high: slot.high})

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
-	"io"
+	"math"
 	"math/bits"
 	"slices"
 )
@@ -17,11 +17,12 @@ type KeyDisk interface {
 	Create() (KeyFile, error)
 }
 
-// A KeyFile is scratch space that is written once, from its start. Close deletes it.
+// A KeyFile is scratch space that is written once, from its start. Its methods behave as in package io.
+// Close deletes it.
 type KeyFile interface {
-	io.Writer
-	io.ReaderAt
-	io.Closer
+	Write(b []byte) (int, error)
+	ReadAt(b []byte, offset int64) (int, error)
+	Close() error
 }
 
 // keyRun is the part of a keyTable that is on disk: slots in the order of their hashes, in blocks. A look-up
@@ -175,18 +176,21 @@ func (w *runWriter) merge(fresh []keySlot, old *keyRun, first int64, buf []byte)
 	return w.err
 }
 
-// share returns how many keys one table has memory for. A table with a run gives half of that to its filter.
-func (s *keySet) share() int { return max(1, s.cfg.Most/keyTables) }
+// share returns for how many keys a table may be sized. With a disk, the tables divide the memory evenly, and a
+// table with a run gives half of its part to the filter.
+func (s *keySet) share(t *keyTable) int {
+	switch {
+	case s.cfg.Disk == nil:
+		return math.MaxInt
+	case t.run == nil:
+		return s.cfg.Most / keyTables
+	}
+	return s.cfg.Most / keyTables / 2
+}
 
-// crowded reports whether a table that is about to grow has to move its keys to disk instead.
+// crowded reports whether a full table has to move its keys to disk instead of growing.
 func (s *keySet) crowded(t *keyTable) bool {
-	if s.cfg.Disk == nil {
-		return false
-	}
-	if t.run != nil {
-		return t.live(s) >= s.share()/2
-	}
-	return t.live(s) >= s.share()
+	return s.cfg.Disk != nil && t.used > 0 && t.live(s) >= s.share(t)
 }
 
 // spill merges the keys of a table with its run into a new run, and empties the table. One table at a time
@@ -203,19 +207,19 @@ func (s *keySet) spill(t *keyTable) error {
 	old, fresh := t.run, slices.DeleteFunc(t.slots, func(slot keySlot) bool { return !s.keeps(slot) })
 	slices.SortFunc(fresh, compareSlots)
 	if old == nil {
-		w.filter = make(keyFilter, s.share()*KeyBytes/2/8)
+		w.filter = make(keyFilter, max(1, s.share(t)*KeyBytes/2/8))
 	} else {
 		w.filter = old.filter
 		clear(w.filter)
 	}
 	err = w.merge(fresh, old, s.first, s.buf[:mergeBytes])
 	old.close()
-	if size := slotsFor(s.share() / 2); len(t.slots) == size {
+	t.used, t.run = 0, w.keyRun
+	if size := slotsFor(s.share(t)); len(t.slots) == size {
 		clear(t.slots)
 	} else {
 		t.slots = make([]keySlot, size)
 	}
-	t.used, t.run = 0, w.keyRun
 	if err != nil {
 		return fmt.Errorf("move keys to disk: %w", err)
 	}
