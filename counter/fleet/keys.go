@@ -22,8 +22,8 @@ func (s *sight) keyProblems(warn adder) {
 	}
 	if len(short) > 0 {
 		warn("raise COUNTER_DEDUPE_MIB, or keep state in RocksDB",
-			"idempotency keys of ingestion partitions %v do not fit into memory, and are remembered for as little as %v: "+
-				"a like that is sent again later counts twice",
+			"idempotency keys of ingestion partitions %v do not fit into memory, "+
+				"and are remembered for as little as %v: a like that is sent again later counts twice",
 			slices.Sorted(maps.Keys(short)), slices.Min(slices.Collect(maps.Values(short))))
 	}
 }
