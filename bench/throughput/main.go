@@ -45,6 +45,8 @@ func main() {
 	flag.StringVar(&o.profile, "cpuprofile", "", "file for a CPU profile of the processor; each run replaces it")
 	flag.DurationVar(&o.profiled, "cputime", 10*time.Second, "length of the profile, which starts when the processor is ready")
 	flag.StringVar(&o.audit, "audit", "", "path of the command for operators, such as dist/counter; if set, it audits each run of our processor")
+	flag.BoolVar(&o.late, "late-retries", false, "in the workload keyed, retries come up to half of the run later")
+	flag.BoolVar(&o.kill, "kill", false, "kill our processor once it has summed half of the likes, and start it again")
 	flag.BoolVar(&o.growth, "growth", false, "measure only our processor, with growing numbers of videos and partitions")
 	flag.StringVar(&o.ceiling, "ceiling", "", "count the likes of this topic in maps, and exit (used by bench itself)")
 	program.Main("bench", func(ctx context.Context) error { return run(ctx, o) })
@@ -71,6 +73,8 @@ type options struct {
 	profiled  time.Duration
 	audit     string
 	growth    bool
+	late      bool
+	kill      bool
 	ceiling   string
 }
 

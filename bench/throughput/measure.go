@@ -123,14 +123,17 @@ func measureCeiling(ctx context.Context, o options, w *workload, n names) (resul
 }
 
 func measureOurs(ctx context.Context, o options, w *workload, n names) (result, error) {
-	want := w.expected()
 	dir, err := os.MkdirTemp(o.dir, "bench-")
 	if err != nil {
 		return result{}, err
 	}
 	defer func() { _ = os.RemoveAll(dir) }() // a failure to clean up must not fail the benchmark
-	p, err := program.Start(ctx, program.Config{Path: o.processor, Env: environment(o, n, dir),
-		Log: filepath.Join(dir, "log")})
+	cfg := program.Config{Path: o.processor, Env: environment(o, n, dir), Log: filepath.Join(dir, "log")}
+	if o.kill {
+		return measureKilled(ctx, o, w, n, cfg)
+	}
+	want := w.expected()
+	p, err := program.Start(ctx, cfg)
 	if err != nil {
 		return result{}, err
 	}

@@ -16,6 +16,7 @@ type workload struct {
 	videos [][]byte
 	pick   func(r *rand.Rand) func() int
 	keyed  bool
+	late   bool      // retries come long after their likes, whose keys may be on disk by then
 	start  time.Time // event time of the first like
 	span   time.Duration
 	answer answer // the result of expected, once that is computed
@@ -38,7 +39,7 @@ const (
 
 func newWorkload(name string, o options) (*workload, error) {
 	start := time.Now().Add(-o.span - 10*time.Minute).Truncate(10 * time.Minute)
-	w := &workload{name: name, likes: o.likes, start: start, span: o.span}
+	w := &workload{name: name, likes: o.likes, start: start, span: o.span, late: o.late}
 	n := o.videos
 	switch name {
 	case "zipf", "keyed":
@@ -95,15 +96,22 @@ func newRandom() *rand.Rand { return rand.New(rand.NewSource(2)) }
 // error.
 func (w *workload) each(f func(i int, l like) error) error {
 	next := w.pick(newRandom())
-	var sent [retryAfter]int // the videos of the last likes
+	kept := retryAfter
+	if w.late {
+		kept = w.likes
+	}
+	sent := make([]int32, kept) // the videos of the last likes
 	for i := range w.likes {
 		since := time.Duration(float64(w.span) * float64(i) / float64(w.likes))
 		l := like{at: w.start.Add(since).Truncate(time.Millisecond)}
 		video, key := next(), i
 		if w.keyed && i >= retryAfter && i%retryEvery == 0 {
-			video, key, l.repeats = sent[i%retryAfter], i-retryAfter, true
+			if key = i - retryAfter; w.late {
+				key = i/2 + 1 // odd, so it is no retry itself
+			}
+			video, l.repeats = int(sent[key%kept]), true
 		}
-		sent[i%retryAfter] = video
+		sent[i%kept] = int32(video)
 		l.id = w.videos[video]
 		if w.keyed {
 			l.key = fmt.Appendf(nil, "5f2b0f5e-0a8e-4d0c-8a36-%012d", key)
