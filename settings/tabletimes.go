@@ -46,7 +46,7 @@ func timeRows() []setting {
 			follows("10s, or less if the brokers require it", later),
 		row("COUNTER_DEDUPE_WINDOW", "10m", processor, "how long the idempotency key of a like is remembered: a like that is sent again within this time counts once. The value must not exceed COUNTER_INGESTION_RETENTION, since each processor reads the keys again from the ingestion topic when it starts",
 			duration(func(s *Settings) *time.Duration { return &s.DedupeWindow }, 100*time.Millisecond, 24*time.Hour)),
-		row("COUNTER_DEDUPE_MIB", "", processor, "the most memory for the idempotency keys of one ingestion partition, at 32 bytes per key; when this memory is full, that partition is not counted until the setting is raised, because forgetting a key could count a like twice",
+		row("COUNTER_DEDUPE_MIB", "", processor, "the most memory for the idempotency keys of one ingestion partition, at 32 bytes per key; further keys go to the disk of COUNTER_DATA_DIR. If state is kept in memory, the oldest keys are forgotten instead, so give all processors the same value",
 			mebibytes(func(s *Settings) *int { return &s.DedupeMiB }, 1, 1<<16)).
 			follows("an eighth of COUNTER_MEMORY_MIB for all partitions", later),
 		row("COUNTER_DEV_INTERVAL", "20s", processor, "the time between two likes that a processor generates with MODE=dev",

@@ -64,7 +64,8 @@ func (v *Verifier) Viewer(c Caller, named string) (string, error) {
 	case c.Viewer != "" && (named == me || named == c.Viewer):
 		return c.Viewer, nil
 	case c.Viewer != "":
-		return "", Refusal{Status: http.StatusForbidden, Detail: "a token acts for its own viewer only: use /viewers/me"}
+		return "", Refusal{Status: http.StatusForbidden,
+			Detail: "a token acts for its own viewer only: use /viewers/me"}
 	case c.Server == "" && v.Configured():
 		return "", missing("this request needs a viewer's token or a server key: send it as Authorization: Bearer …")
 	case named == me:
