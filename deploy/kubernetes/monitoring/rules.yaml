@@ -124,6 +124,13 @@ spec:
           annotations:
             summary: 'The changelog is damaged: the stores of {{ $labels.instance }} are the only copy of some counts'
             remedy: 'Keep the stores, and follow the advice in the line "a restore would fail" in the log of {{ $labels.instance }}.'
+        - alert: KeysForgotten
+          expr: likes_shortened_key_window_seconds
+          for: 1m
+          labels: {severity: ticket}
+          annotations:
+            summary: '{{ $labels.instance }} remembers idempotency keys for only {{ $value | humanizeDuration }}'
+            remedy: 'Likes that are sent again later count twice. Raise COUNTER_DEDUPE_MIB, or keep state in RocksDB.'
         - alert: ClockWrong
           expr: abs(likes_clock_skew_seconds) > 1
           for: 5m
