@@ -31,6 +31,7 @@ func NewReader(r io.Reader) io.Reader { return &reader{src: bufio.NewReader(r), 
 type reader struct {
 	src    *bufio.Reader
 	decode decoder // nil until the byte order mark has been looked for
+	wide   bool    // UTF-16
 	line   int
 	out    bytes.Buffer // decoded, but not yet read
 	err    error        // returned once out is empty
@@ -65,6 +66,11 @@ func (r *reader) fill() error {
 	in, _ = r.src.Peek(r.src.Buffered())
 	out, used := r.out.AvailableBuffer(), 0
 	for len(in)-used >= longest || ended && used < len(in) {
+		if n := r.plain(in[used:]); n > 0 {
+			r.line += bytes.Count(in[used:used+n], []byte{'\n'})
+			out, used = append(out, in[used:used+n]...), used+n
+			continue
+		}
 		c, size, cause := r.decode(in[used:])
 		if c == 0 {
 			if cause == "" {
@@ -83,6 +89,14 @@ func (r *reader) fill() error {
 	return err
 }
 
+// plain returns how many of the first bytes need no decoding.
+func (r *reader) plain(in []byte) (n int) {
+	for !r.wide && n < len(in) && in[n] != 0 && in[n] < utf8.RuneSelf {
+		n++
+	}
+	return n
+}
+
 // readMark chooses the decoder by the first bytes of the input, and skips a byte order mark.
 func (r *reader) readMark(first []byte) error {
 	begins := func(mark string) bool { return bytes.HasPrefix(first, []byte(mark)) }
@@ -98,6 +112,7 @@ func (r *reader) readMark(first []byte) error {
 	case begins("\xfe\xff"):
 		size, r.decode = 2, decodeUTF16(binary.BigEndian)
 	}
+	r.wide = size == 2
 	_, err := r.src.Discard(size)
 	return err
 }
