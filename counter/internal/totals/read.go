@@ -1,103 +1,221 @@
-// Package totals reads and writes the files of counter import and counter export.
+// Package totals reads and writes the files of counter import and counter export. See docs/files.md.
 package totals
 
 import (
+	"bufio"
 	"bytes"
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
-	"encoding/csv"
 	"errors"
 	"fmt"
 	"io"
 	"math/big"
-	"os"
+	"slices"
 	"strconv"
+	"time"
 
 	"github.com/spf13/pflag"
 
+	"distributed-counter/counter/internal/table"
 	"distributed-counter/internal/spool"
-	"distributed-counter/internal/text"
-	"distributed-counter/likes"
 )
 
-// Options say how to read a file.
+// Max is the greatest magnitude of a total.
+const Max = table.MaxNumber
+
+// progressRows is how many rows pass between reports of progress.
+const progressRows = 1 << 14
+
+// Options say how to read a file. The zero value reads any file that leaves no doubt.
 type Options struct {
-	VideoColumn, TotalColumn string
-	Progress                 func(rows, bytes int64)
+	table.Options
+	VideoColumn, TotalColumn string // a name, or a number from 1
+	DecimalMark              string // point or comma
+	Duplicates               string // sum, max or last
+	ExactIDs                 bool   // take ids as they stand
+
+	// Progress, if set, is told the rows and the bytes of the file that have been read.
+	Progress func(rows, bytes int64)
 }
 
 // Flags defines the options as flags.
 func (o *Options) Flags(f *pflag.FlagSet) {
-	f.StringVar(&o.VideoColumn, "video-column", "", "the name or number of the column of video ids")
-	f.StringVar(&o.TotalColumn, "total-column", "", "the name or number of the column of totals")
+	f.StringVar(&o.VideoColumn, "video-column", "", "the column of video ids: its name, or its number from 1")
+	f.StringVar(&o.TotalColumn, "total-column", "", "the column of totals: its name, or its number from 1")
+	f.StringVar(&o.DecimalMark, "decimal-mark", "", "point if 1,000 is a thousand, comma if 1.000 is")
+	f.StringVar(&o.Duplicates, "duplicates", "", "the total of a video that is listed twice: sum, max or last")
+	f.BoolVar(&o.ExactIDs, "exact-ids", false, "take ids as they stand, even if they look padded, escaped or mangled")
+	o.Options.Flags(f)
 }
 
-// A File holds checked totals. It must be closed.
-type File struct {
-	Videos int64
-	Sum    *big.Int
-	Digest [32]byte // of the sorted ids and totals
-	Notes  []string // how the file was read
-	rows   spool.Sorter
-}
-
-// Read checks the whole file. The path "-" means stdin.
-func Read(ctx context.Context, path string, stdin io.Reader, _ Options) (*File, error) {
-	if path != "-" {
-		in, err := os.Open(path)
-		if err != nil {
-			return nil, err
-		}
-		defer in.Close()
-		stdin = in
+func (o *Options) check() error {
+	if !slices.Contains([]string{"", "point", "comma"}, o.DecimalMark) {
+		return fmt.Errorf("--decimal-mark %q: choose point or comma", o.DecimalMark)
 	}
-	f := &File{Sum: new(big.Int)}
-	r := csv.NewReader(text.NewReader(stdin))
-	r.FieldsPerRecord = 2
-	for first := true; ; first = false {
-		row, err := r.Read()
+	if !slices.Contains([]string{"", "sum", "max", "last"}, o.Duplicates) {
+		return fmt.Errorf("--duplicates %q: choose sum, max or last", o.Duplicates)
+	}
+	return nil
+}
+
+func (o *Options) columns() []table.Column {
+	return []table.Column{
+		{Flag: "--video-column", Choice: o.VideoColumn, Names: [][]string{
+			{"video", "videoid", "videouuid"}, {"id", "uuid", "slug"},
+		}},
+		{Flag: "--total-column", Choice: o.TotalColumn, Fits: table.Cell.Numeric, Names: [][]string{
+			{"total", "totals", "likes", "likecount", "likescount", "totallikes", "likestotal", "numlikes"},
+			{"count", "sum"},
+		}},
+	}
+}
+
+// A File holds the checked totals of a file. It must be closed.
+type File struct {
+	Videos   int64
+	Sum      *big.Int
+	Digest   [32]byte  // of the sorted ids and totals, so it is independent of spelling and order
+	Notes    []string  // how the file was read, for people; text from the file is quoted
+	Manifest *Manifest // the one beside the file, or nil
+
+	rows       spool.Sorter // by id; the value is the doubtful mark, the total and the line
+	decimal    byte
+	duplicates string
+}
+
+// Read checks a whole file. The path "-" means stdin. An error names the line and the cause, but not the file.
+func Read(ctx context.Context, path string, stdin io.Reader, o Options) (*File, error) {
+	if err := o.check(); err != nil {
+		return nil, err
+	}
+	in, err := table.Open(ctx, path, stdin, o.Options, o.columns()...)
+	if err != nil {
+		return nil, err
+	}
+	defer in.Close()
+	f := &File{Sum: new(big.Int), Notes: in.Notes, Manifest: in.Manifest, duplicates: o.Duplicates}
+	if m := f.Manifest; m != nil {
+		f.notef("matches its manifest: an export as of %s", m.AsOf.Format(time.RFC3339))
+	}
+	if err := f.read(ctx, in, o); err != nil {
+		f.Close()
+		return nil, err
+	}
+	return f, nil
+}
+
+func (f *File) notef(format string, args ...any) {
+	f.Notes = append(f.Notes, fmt.Sprintf(format, args...))
+}
+
+func (f *File) read(ctx context.Context, in *table.Reader, o Options) error {
+	c := newChecker(f, o)
+	var rows int64
+	report := func() error {
+		if o.Progress != nil {
+			o.Progress(rows, in.Bytes())
+		}
+		return ctx.Err()
+	}
+	for {
+		cells, err := in.Next()
 		if errors.Is(err, io.EOF) {
 			break
+		} else if err != nil {
+			return err
 		}
-		if err = errors.Join(err, ctx.Err()); err != nil {
-			return nil, err
+		if err := c.row(in.Line(), cells[0], cells[1]); err != nil {
+			return fmt.Errorf("line %d: %w", in.Line(), err)
 		}
-		if first && row[1] == "total" {
-			continue
-		}
-		n, err := strconv.ParseInt(row[1], 10, 64)
-		if err = errors.Join(err, likes.CheckVideoID([]byte(row[0]))); err != nil {
-			line, _ := r.FieldPos(0)
-			return nil, fmt.Errorf("line %d: %w", line, err)
-		}
-		if err := f.rows.Add([]byte(row[0]), binary.AppendVarint(nil, n)); err != nil {
-			return nil, err
+		if rows++; rows%progressRows == 0 {
+			if err := report(); err != nil {
+				return err
+			}
 		}
 	}
-	h := sha256.New()
-	var last []byte
-	err := f.Each(func(video []byte, total int64) error {
-		if bytes.Equal(last, video) {
-			return fmt.Errorf("video %q is listed twice", video)
-		}
-		last = append(last[:0], video...)
-		f.Videos++
-		f.Sum.Add(f.Sum, big.NewInt(total))
-		_, err := fmt.Fprintf(h, "%s\t%d\n", video, total)
+	if err := errors.Join(report(), c.finish(in.Commas())); err != nil {
 		return err
+	}
+	if err := f.summarize(report); err != nil {
+		return err
+	}
+	if merged := c.added - f.Videos; merged > 0 {
+		f.notef("rows merged by --duplicates %s: %d", f.duplicates, merged)
+	}
+	return nil
+}
+
+// summarize sets Videos, Sum and Digest. Systems remember digests, so the hashed text must never change.
+func (f *File) summarize(report func() error) error {
+	h := sha256.New()
+	w := bufio.NewWriter(h)
+	var n big.Int
+	err := f.Each(func(video []byte, total int64) error {
+		f.Sum.Add(f.Sum, n.SetInt64(total))
+		line := append(append(w.AvailableBuffer(), video...), '\t')
+		_, _ = w.Write(append(strconv.AppendInt(line, total, 10), '\n')) // a hash never fails
+		if f.Videos++; f.Videos%progressRows == 0 {
+			return report()
+		}
+		return nil
 	})
+	_ = w.Flush()
 	h.Sum(f.Digest[:0])
-	return f, err
+	return err
 }
 
-// Each calls see for every video, in the order of the ids.
+func (f *File) add(video []byte, n table.Number, line int64) error {
+	value := append(make([]byte, 0, 1+2*binary.MaxVarintLen64), n.Doubt)
+	return f.rows.Add(video, binary.AppendVarint(binary.AppendVarint(value, n.Value), line))
+}
+
+// settle returns the value of a number, now that the decimal mark is known.
+func (f *File) settle(n table.Number) int64 {
+	if n.Doubt != 0 && n.Doubt == f.decimal {
+		return n.Value / 1000
+	}
+	return n.Value
+}
+
+// Each calls see once for every video, in the order of the ids, and stops at its first error. The id is valid
+// during the call only. Each may be called again.
 func (f *File) Each(see func(video []byte, total int64) error) error {
-	return f.rows.Each(func(key, value []byte) error {
-		n, _ := binary.Varint(value)
-		return see(key, n)
+	var video []byte
+	var total, first int64
+	err := f.rows.Each(func(key, value []byte) error {
+		raw, size := binary.Varint(value[1:])
+		line, _ := binary.Varint(value[1+size:])
+		n := f.settle(table.Number{Value: raw, Doubt: value[0]})
+		if !bytes.Equal(key, video) {
+			if first > 0 {
+				if err := see(video, total); err != nil {
+					return err
+				}
+			}
+			video, total, first = append(video[:0], key...), n, line
+			return nil
+		}
+		switch f.duplicates {
+		case "sum":
+			if total += n; total > Max || total < -Max {
+				return fmt.Errorf("line %d: the totals of %q add up to more than the limit of ±2^53", line, key)
+			}
+		case "max":
+			total = max(total, n)
+		case "last":
+			total = n
+		default:
+			return fmt.Errorf("line %d: video %q is listed twice, with %d here and %d on line %d: delete one, or pass --duplicates sum, max or last",
+				line, key, n, total, first)
+		}
+		return nil
 	})
+	if err != nil || first == 0 {
+		return err
+	}
+	return see(video, total)
 }
 
-// Close releases the file.
+// Close releases the memory and the temporary file.
 func (f *File) Close() { f.rows.Close() }

@@ -1,63 +1,48 @@
 package totals
 
 import (
-	"encoding/csv"
-	"errors"
+	"fmt"
 	"io"
-	"os"
-	"strconv"
 	"time"
+
+	"distributed-counter/counter/internal/table"
+	"distributed-counter/likes"
 )
 
 // A Manifest describes an export.
-type Manifest struct {
-	Version  int       `json:"version"`
-	AsOf     time.Time `json:"as_of"`
-	Rows     int64     `json:"rows"`
-	Checksum string    `json:"checksum"`
-}
+type Manifest = table.Manifest
 
-// A Writer writes an export.
-type Writer struct {
-	csv  *csv.Writer
-	file *os.File
-	path string
-	rows int64
-}
+// ManifestPath returns the path of the manifest beside an export.
+func ManifestPath(path string) string { return table.ManifestPath(path) }
 
-// Create begins an export. The paths "" and "-" mean stdout.
-func Create(path string, stdout io.Writer, _ string) (w *Writer, err error) {
-	w = &Writer{path: path}
-	if path != "" && path != "-" {
-		if w.file, err = os.Create(path + ".part"); err != nil {
-			return nil, err
-		}
-		stdout = w.file
+// A Writer writes an export, which ends with Finish or Abort.
+type Writer struct{ table *table.Writer }
+
+// Create begins an export. The paths "" and "-" mean stdout. The format is "csv", "jsonl", or "" to follow the
+// extension. A path that ends in .gz is compressed.
+func Create(path string, stdout io.Writer, format string) (*Writer, error) {
+	t, err := table.Create(path, stdout, format, "video", "total")
+	if err != nil {
+		return nil, err
 	}
-	w.csv = csv.NewWriter(stdout)
-	return w, w.csv.Write([]string{"video", "total"})
+	return &Writer{t}, nil
 }
 
-// Write adds a row.
+// Write adds a video. It refuses what [Read] would refuse, so that a backup fails now and not in a restore.
 func (w *Writer) Write(video []byte, total int64) error {
-	w.rows++
-	return w.csv.Write([]string{string(video), strconv.FormatInt(total, 10)})
+	if err := likes.CheckVideoID(video); err != nil {
+		return fmt.Errorf("export %q: %w", video, err)
+	}
+	if total > Max || total < -Max {
+		return fmt.Errorf("export %q: its total of %d is beyond the limit of ±2^53", video, total)
+	}
+	w.table.ID(video)
+	w.table.Number(total)
+	return w.table.EndRow()
 }
 
-// Finish completes the export.
-func (w *Writer) Finish(asOf time.Time) (Manifest, error) {
-	w.csv.Flush()
-	err := w.csv.Error()
-	if err == nil && w.file != nil {
-		err = errors.Join(w.file.Close(), os.Rename(w.file.Name(), w.path))
-	}
-	return Manifest{Version: 1, AsOf: asOf.UTC(), Rows: w.rows}, err
-}
+// Finish completes the export. A file gets its name and its manifest, and is on disk afterwards.
+func (w *Writer) Finish(asOf time.Time) (Manifest, error) { return w.table.Finish(asOf) }
 
-// Abort discards an unfinished export.
-func (w *Writer) Abort() {
-	if w.file != nil {
-		_ = w.file.Close()
-		_ = os.Remove(w.file.Name())
-	}
-}
+// Abort discards an unfinished file. After Finish it does nothing.
+func (w *Writer) Abort() { w.table.Abort() }

@@ -1,0 +1,145 @@
+package table
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"unicode/utf8"
+)
+
+// beginJSON finds the columns among the members of the first object.
+func (r *Reader) beginJSON(w wanted) error {
+	rest := r.data[len(jsonObject.FindSubmatch(r.data)[1]):]
+	line := rest[:lineSize(rest)]
+	var names, values []Cell
+	err := eachMember(line, func(name []byte, value Cell) error {
+		names, values = append(names, Cell{name, jsonString}), append(values, value)
+		return nil
+	})
+	if err == nil {
+		r.places, err = w.place(names, []sampled{{cells: values}}, len(names))
+	}
+	if err != nil {
+		return fmt.Errorf("line %d: %w", 1+lines(r.data[:len(r.data)-len(rest)]), err)
+	}
+	r.notef("JSON Lines")
+	for i, place := range r.places {
+		r.members = append(r.members, string(names[place].Text))
+		r.notef("%s: %.40q", w[i].Flag, r.members[i])
+	}
+	return nil
+}
+
+// lineSize returns the size of the first line, with its end.
+func lineSize(data []byte) int {
+	for i, c := range data {
+		if c == '\n' || c == '\r' && i+1 < len(data) && data[i+1] != '\n' {
+			return i + 1
+		}
+	}
+	return len(data)
+}
+
+// readObject is readRow for JSON Lines.
+func (r *Reader) readObject() (n int, isData bool, err error) {
+	if n = lineSize(r.data); n == len(r.data) && !r.ended {
+		return 0, false, errMore
+	}
+	line := trim(r.data[:n])
+	if len(line) == 0 || line[0] != '{' && (remark.Match(line) || bytes.HasPrefix(line, []byte("//"))) {
+		return n, false, nil
+	}
+	clear(r.cells)
+	err = eachMember(line, func(name []byte, value Cell) error {
+		for i, member := range r.members {
+			switch {
+			case member != string(name):
+			case r.cells[i].Kind != bare:
+				return fmt.Errorf("the member %q occurs twice", member)
+			case value.Kind == jsonOther && bytes.IndexByte([]byte("{[tf"), value.Text[0]) >= 0:
+				return fmt.Errorf("the member %q is neither a string nor a number", member)
+			default:
+				r.cells[i] = value
+			}
+		}
+		return nil
+	})
+	for i, c := range r.cells {
+		if err == nil && c.Kind == bare {
+			err = fmt.Errorf("the member %q is missing", r.members[i])
+		}
+	}
+	return n, true, err
+}
+
+// eachMember calls see for the members of an object. Unlike a decoder, it shows a member that occurs twice,
+// and allocates only for escapes.
+func eachMember(line []byte, see func(name []byte, value Cell) error) error {
+	if !json.Valid(line) || line[0] != '{' {
+		return errors.New("the line is not one whole JSON object: write one per line, as jq -c does")
+	}
+	for rest := line[1:]; ; {
+		if rest = bytes.TrimLeft(rest, " \t\r,"); rest[0] == '}' {
+			return nil
+		}
+		name, n, err := jsonValue(rest)
+		if err != nil {
+			return err
+		}
+		rest = bytes.TrimLeft(rest[n:], " \t\r:")
+		value, n, err := jsonValue(rest)
+		if err == nil {
+			err = see(name.Text, value)
+		}
+		if err != nil {
+			return err
+		}
+		rest = rest[n:]
+	}
+}
+
+// jsonValue returns the first value in the rest of a valid object, and its size.
+func jsonValue(data []byte) (Cell, int, error) {
+	n, depth, inString := 0, 0, false
+	for ; inString || depth > 0 || data[n] != ',' && data[n] != '}' && data[n] != ':'; n++ {
+		switch c := data[n]; {
+		case c == '"':
+			inString = !inString
+		case c == '\\':
+			n++
+		case inString:
+		case c == '{' || c == '[':
+			depth++
+		case c == '}' || c == ']':
+			depth--
+		}
+	}
+	raw := trim(data[:n])
+	if raw[0] != '"' {
+		return Cell{raw, jsonOther}, n, nil
+	}
+	if bytes.IndexByte(raw, '\\') < 0 {
+		return Cell{raw[1 : len(raw)-1], jsonString}, n, nil
+	}
+	var s string
+	err := json.Unmarshal(raw, &s)
+	text, unknown := []byte(s), []byte(string(utf8.RuneError))
+	// The decoder replaces half of a surrogate pair. Keep such text invalid, so that it passes for no id.
+	if bytes.Count(text, unknown) > bytes.Count(raw, unknown)+bytes.Count(bytes.ToLower(raw), []byte(`\ufffd`)) {
+		text = bytes.ReplaceAll(text, unknown, []byte{0xff})
+	}
+	return Cell{text, jsonString}, n, err
+}
+
+// appendJSON appends text, which is UTF-8 without control characters, as a string.
+func appendJSON(to, text []byte) []byte {
+	to = append(to, '"')
+	for _, c := range text {
+		if c == '"' || c == '\\' {
+			to = append(to, '\\')
+		}
+		to = append(to, c)
+	}
+	return append(to, '"')
+}

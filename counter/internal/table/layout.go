@@ -1,0 +1,251 @@
+package table
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+)
+
+// A Column describes a column that the caller wants.
+type Column struct {
+	Flag   string          // the option that chooses it, for messages
+	Choice string          // that option's value: a name, a number from 1, or ""
+	Names  [][]string      // usual names in lower case, letters and digits only; an earlier list wins
+	Fits   func(Cell) bool // tells its values from a header or a title; nil if any text fits
+}
+
+// normal returns a name in the form of [Column.Names].
+func normal(name string) string {
+	return strings.Map(func(c rune) rune {
+		if unicode.IsLetter(c) || unicode.IsDigit(c) {
+			return unicode.ToLower(c)
+		}
+		return -1
+	}, name)
+}
+
+// named returns the places in a header that have the column's name.
+func (c Column) named(header []Cell) []int {
+	find := func(match func(name string) bool) (places []int) {
+		for i, cell := range header {
+			if match(string(trim(cell.Text))) {
+				places = append(places, i)
+			}
+		}
+		return places
+	}
+	lists := c.Names
+	if c.Choice != "" {
+		if exact := find(func(name string) bool { return name == c.Choice }); exact != nil {
+			return exact
+		}
+		lists = [][]string{{normal(c.Choice)}}
+	}
+	for _, list := range lists {
+		places := find(func(name string) bool { return normal(name) != "" && slices.Contains(list, normal(name)) })
+		if places != nil {
+			return places
+		}
+	}
+	return nil
+}
+
+// number returns the number by which the column was chosen, or 0.
+func (c Column) number() int {
+	n, _ := strconv.Atoi(c.Choice)
+	return max(n, 0)
+}
+
+// sampled is one of the first rows of a file.
+type sampled struct {
+	cells  []Cell
+	line   int64
+	offset int
+}
+
+// sample returns the first rows that are not fillers, and the fault that it stopped at, if any.
+func (d dialect) sample(data []byte, ended bool, line int64) (rows []sampled, fault error) {
+	for at := 0; at < len(data) && len(rows) < sampleRows; {
+		var r row
+		n, err := d.split(data[at:], ended, &r)
+		if errors.Is(err, errMore) {
+			break
+		}
+		if end := bytes.IndexByte(data[at:], '\n'); errors.Is(err, errStray) && len(rows) == 0 && end > 0 &&
+			!bytes.ContainsAny(data[at:at+end], separators) { // a title that begins with a quote
+			r.cells, n, err = []Cell{{Text: data[at : at+end]}}, end+1, nil
+		}
+		if err != nil {
+			return rows, fmt.Errorf("line %d: %w", line, err)
+		}
+		if !filler(r.cells, data[at:at+n]) {
+			rows = append(rows, sampled{r.cells, line, at})
+		}
+		line += lines(data[at : at+n])
+		at += n
+	}
+	return rows, nil
+}
+
+// wanted are the columns that the caller wants.
+type wanted []Column
+
+// names counts the columns that a row names.
+func (w wanted) names(cells []Cell) (n int) {
+	for _, c := range w {
+		if c.number() == 0 && c.named(cells) != nil {
+			n++
+		}
+	}
+	return n
+}
+
+// data reports whether a row could be data, whichever cells the columns are in.
+func (w wanted) data(cells []Cell) bool {
+	for _, c := range w {
+		if c.Fits != nil && !slices.ContainsFunc(cells, c.Fits) {
+			return false
+		}
+	}
+	return filled(cells) >= len(w)
+}
+
+// score says how much rows look like a table of the wanted columns.
+func (w wanted) score(rows []sampled) int {
+	widths := map[int]int{}
+	header, best := 0, 0
+	for _, r := range rows {
+		if w.names(r.cells) == len(w) {
+			header = 2 * sampleRows
+		}
+		if len(r.cells) >= len(w) {
+			if widths[len(r.cells)]++; w.data(r.cells) {
+				widths[len(r.cells)]++
+			}
+			best = max(best, widths[len(r.cells)])
+		}
+	}
+	return header + best
+}
+
+// divide returns the index of the header, or -1, and that of the first row of data.
+func (w wanted) divide(rows []sampled) (header, first int) {
+	if i := slices.IndexFunc(rows, func(r sampled) bool { return w.names(r.cells) == len(w) }); i >= 0 {
+		return i, i + 1
+	}
+	first = slices.IndexFunc(rows, func(r sampled) bool { return w.data(r.cells) })
+	if first < 0 {
+		first = len(rows)
+	}
+	header = slices.IndexFunc(rows[:first], func(r sampled) bool {
+		return filled(r.cells) >= len(w) && w.names(r.cells) > 0
+	})
+	if header >= 0 {
+		return header, header + 1
+	}
+	// Without a known name, only the first full row can be the header: a faulty row must not pass for a title.
+	i := slices.IndexFunc(rows, func(r sampled) bool { return filled(r.cells) >= len(w) })
+	if i < 0 {
+		return -1, len(rows)
+	}
+	if i < first && !slices.ContainsFunc(rows[i].cells, notAName) {
+		return i, i + 1
+	}
+	return -1, i
+}
+
+// notAName reports whether a cell is rather a faulty value than the name of a column.
+func notAName(c Cell) bool {
+	text := trim(c.Text)
+	return len(text) > 0 && (strings.IndexByte("0123456789-#?\\", text[0]) >= 0 ||
+		slices.Contains([]string{"null", "na", "nan", "none", "inf"}, normal(string(text))))
+}
+
+// place finds each column: by its number, by its name, or as the only one that is left.
+func (w wanted) place(header []Cell, rows []sampled, width int) ([]int, error) {
+	places := make([]int, len(w))
+	var open []int
+	for i, c := range w {
+		found := c.named(header)
+		if n := c.number(); n > 0 && n <= width {
+			found = []int{n - 1}
+		}
+		switch {
+		case len(found) > 1:
+			return nil, fmt.Errorf("columns %s and %s could both be meant: choose one with %s",
+				title(header, found[0]), title(header, found[1]), c.Flag)
+		case len(found) == 1 && slices.Contains(places[:i], found[0]):
+			return nil, fmt.Errorf("column %s is wanted twice: choose another with %s", title(header, found[0]), c.Flag)
+		case len(found) == 1:
+			places[i] = found[0]
+		case c.Choice != "":
+			return nil, fmt.Errorf("%s %q: no such column; there are %s", c.Flag, c.Choice, titles(header, width))
+		default:
+			places[i], open = -1, append(open, i)
+		}
+	}
+	if len(open) == 0 {
+		return places, nil
+	}
+	free := freeColumns(places, header, rows, width)
+	if len(free) != len(open) {
+		var flags []string
+		for _, i := range open {
+			flags = append(flags, w[i].Flag)
+		}
+		return nil, fmt.Errorf("cannot tell which columns to read: choose with %s among %s",
+			strings.Join(flags, " and "), titles(header, width))
+	}
+	if last := w[open[len(open)-1]]; len(open) == 2 && !last.fitsMost(rows, free[1]) && last.fitsMost(rows, free[0]) {
+		slices.Reverse(free)
+	}
+	for n, i := range open {
+		places[i] = free[n]
+	}
+	return places, nil
+}
+
+// freeColumns returns the columns that are neither taken nor empty.
+func freeColumns(taken []int, header []Cell, rows []sampled, width int) (free []int) {
+	for i := range width {
+		used := func(r sampled) bool { return i < len(r.cells) && len(trim(r.cells[i].Text)) > 0 }
+		if !slices.Contains(taken, i) && (used(sampled{cells: header}) || slices.ContainsFunc(rows, used)) {
+			free = append(free, i)
+		}
+	}
+	return free
+}
+
+func (c Column) fitsMost(rows []sampled, place int) bool {
+	n := 0
+	for _, r := range rows {
+		if place < len(r.cells) && (c.Fits == nil || c.Fits(r.cells[place])) {
+			n++
+		}
+	}
+	return 2*n > len(rows)
+}
+
+// title names a column for people.
+func title(header []Cell, place int) string {
+	if place >= len(header) {
+		return strconv.Itoa(place + 1)
+	}
+	return fmt.Sprintf("%d (%.40q)", place+1, trim(header[place].Text))
+}
+
+func titles(header []Cell, width int) string {
+	const most = 30
+	var all []string
+	for i := range min(width, most) {
+		all = append(all, title(header, i))
+	}
+	if width > most {
+		all = append(all, "…")
+	}
+	return "the columns " + strings.Join(all, ", ")
+}

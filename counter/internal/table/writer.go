@@ -1,0 +1,210 @@
+package table
+
+import (
+	"bufio"
+	"compress/gzip"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"hash"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// A Writer writes CSV or JSON Lines. A file appears under its name only when it is complete.
+type Writer struct {
+	names []string
+	json  bool
+	row   []byte
+	cells int // in row
+	rows  int64
+
+	out  *bufio.Writer
+	gzip *gzip.Writer // or nil
+	hash hash.Hash
+	file *draft // nil for stdout
+}
+
+// Create begins a table with the given columns. The paths "" and "-" mean stdout. The format is "csv",
+// "jsonl", or "" to follow the extension. A path that ends in .gz is compressed.
+func Create(path string, stdout io.Writer, format string, names ...string) (*Writer, error) {
+	name, packed := strings.CutSuffix(strings.ToLower(path), ".gz")
+	w := &Writer{names: names, hash: sha256.New()}
+	var err error
+	if w.json, err = isJSON(format, filepath.Ext(name)); err != nil {
+		return nil, err
+	}
+	if path != "" && path != "-" {
+		if w.file, err = newDraft(path); err != nil {
+			return nil, err
+		}
+		stdout = w.file
+	}
+	to := io.MultiWriter(stdout, w.hash)
+	if packed {
+		w.gzip, _ = gzip.NewWriterLevel(to, gzip.BestSpeed) // the level is valid
+		to = w.gzip
+	}
+	w.out = bufio.NewWriterSize(to, 256<<10)
+	if !w.json {
+		_, _ = w.out.WriteString(strings.Join(names, ",") + "\n") // Flush returns the error
+	}
+	return w, nil
+}
+
+func isJSON(format, extension string) (bool, error) {
+	switch strings.ToLower(format) {
+	case "csv":
+		return false, nil
+	case "jsonl":
+		return true, nil
+	case "":
+	default:
+		return false, fmt.Errorf("the format %q is unknown: choose csv or jsonl", format)
+	}
+	switch extension {
+	case ".jsonl", ".ndjson", ".json":
+		return true, nil
+	case ".xlsx", ".xls", ".ods", ".tsv", ".parquet", ".zip", ".zst", ".xz", ".bz2":
+		return false, fmt.Errorf("cannot write a %s file: end the name in .csv or .jsonl, and add .gz to compress", extension)
+	}
+	return false, nil
+}
+
+func (w *Writer) beginCell() {
+	if w.cells > 0 {
+		w.row = append(w.row, ',')
+	} else if w.json {
+		w.row = append(w.row, '{')
+	}
+	if w.json {
+		w.row = append(append(append(w.row, '"'), w.names[w.cells]...), '"', ':')
+	}
+	w.cells++
+}
+
+// ID adds a cell of text, which must be UTF-8 without control characters.
+func (w *Writer) ID(text []byte) {
+	if w.beginCell(); w.json {
+		w.row = appendJSON(w.row, text)
+	} else {
+		w.row = appendCSV(w.row, text)
+	}
+}
+
+// Number adds a cell that holds a number.
+func (w *Writer) Number(n int64) {
+	w.beginCell()
+	w.row = strconv.AppendInt(w.row, n, 10)
+}
+
+// EndRow writes the row.
+func (w *Writer) EndRow() error {
+	if w.json {
+		w.row = append(w.row, '}')
+	}
+	w.row = append(w.row, '\n')
+	_, err := w.out.Write(w.row)
+	w.row, w.cells = w.row[:0], 0
+	w.rows++
+	return err
+}
+
+// Finish completes the table. A regular file gets its name and its manifest, and is on disk afterwards.
+func (w *Writer) Finish(asOf time.Time) (Manifest, error) {
+	defer w.Abort()
+	err := w.out.Flush()
+	if err == nil && w.gzip != nil {
+		err = w.gzip.Close()
+	}
+	m := Manifest{version, asOf.UTC(), w.rows, checksum(w.hash)}
+	switch {
+	case err != nil || w.file == nil:
+		return m, err
+	case w.file.target == "":
+		return m, w.file.Close()
+	}
+	return m, w.publish(m)
+}
+
+func (w *Writer) publish(m Manifest) error {
+	beside, err := newDraft(ManifestPath(w.file.path))
+	if err != nil {
+		return err
+	}
+	defer beside.discard()
+	if err := errors.Join(json.NewEncoder(beside).Encode(m), beside.Sync(), w.file.Sync()); err != nil {
+		return err
+	}
+	// The old manifest goes first: a crash may leave a file without one, but never with a wrong one.
+	if err := os.Remove(beside.target); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if err := w.file.rename(); err != nil {
+		return err
+	}
+	return beside.rename()
+}
+
+// Abort discards an unfinished file, and leaves an older one of that name alone. After Finish it does nothing.
+func (w *Writer) Abort() {
+	if w.file != nil {
+		w.file.discard()
+	}
+}
+
+// A draft is a file that is written under a temporary name.
+type draft struct {
+	*os.File
+	path   string
+	target string // path without links, or "" for a pipe or a device, which is written in place
+}
+
+func newDraft(path string) (*draft, error) {
+	old, err := os.Stat(path)
+	if err == nil && !old.Mode().IsRegular() {
+		file, err := os.OpenFile(path, os.O_WRONLY, 0)
+		return &draft{File: file, path: path}, err
+	}
+	d := &draft{path: path, target: path}
+	mode := fs.FileMode(0o666)
+	if err == nil {
+		if d.target, err = filepath.EvalSymlinks(path); err != nil {
+			return nil, err
+		}
+		mode = old.Mode().Perm()
+	}
+	d.File, err = os.OpenFile(d.target+"."+rand.Text()[:8]+".part", os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
+	if err != nil {
+		return nil, fmt.Errorf("create %s: %w", path, errors.Unwrap(err))
+	}
+	return d, nil
+}
+
+func (d *draft) rename() error {
+	if err := d.Close(); err != nil {
+		return err
+	}
+	if err := os.Rename(d.Name(), d.target); err != nil {
+		return err
+	}
+	if folder, err := os.Open(filepath.Dir(d.target)); err == nil {
+		_ = folder.Sync() // some file systems cannot sync a folder
+		_ = folder.Close()
+	}
+	return nil
+}
+
+func (d *draft) discard() {
+	_ = d.Close()
+	if d.target != "" {
+		_ = os.Remove(d.Name())
+	}
+}
