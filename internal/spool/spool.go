@@ -26,15 +26,18 @@ type Sorter struct {
 }
 
 // span locates a key and its value in Sorter.data.
-type span struct{ key, value, end uint32 }
+type span struct {
+	key, value, end uint32
+	head            uint64 // while sorting, the first bytes in which keys can differ
+}
 
-const spanBytes = 12
+const spanBytes = 24
 
 // Add copies a record.
 func (s *Sorter) Add(key, value []byte) error {
 	at := len(s.data)
 	s.data = append(append(s.data, key...), value...)
-	s.spans = append(s.spans, span{uint32(at), uint32(at + len(key)), uint32(len(s.data))})
+	s.spans = append(s.spans, span{key: uint32(at), value: uint32(at + len(key)), end: uint32(len(s.data))})
 	if len(s.data)+spanBytes*len(s.spans) < cmp.Or(s.Memory, 32<<20) {
 		return nil
 	}
@@ -42,11 +45,34 @@ func (s *Sorter) Add(key, value []byte) error {
 }
 
 func (s *Sorter) sort() {
+	shared := s.sharedPrefix()
+	for i, r := range s.spans {
+		var head [8]byte
+		copy(head[:], s.data[r.key+shared:r.value])
+		s.spans[i].head = binary.BigEndian.Uint64(head[:])
+	}
 	slices.SortFunc(s.spans, func(a, b span) int {
+		if a.head != b.head { // spares most comparisons two cache misses
+			return cmp.Compare(a.head, b.head)
+		}
 		// An empty record begins where its successor does, so the end decides between them.
 		return cmp.Or(bytes.Compare(s.data[a.key:a.value], s.data[b.key:b.value]),
 			cmp.Compare(a.key, b.key), cmp.Compare(a.end, b.end))
 	})
+}
+
+// sharedPrefix returns how many first bytes all keys in memory have in common.
+func (s *Sorter) sharedPrefix() uint32 {
+	if len(s.spans) == 0 {
+		return 0
+	}
+	prefix := s.data[s.spans[0].key:s.spans[0].value]
+	for _, r := range s.spans {
+		for !bytes.HasPrefix(s.data[r.key:r.value], prefix) {
+			prefix = prefix[:len(prefix)-1]
+		}
+	}
+	return uint32(len(prefix))
 }
 
 // spill writes the records in memory as one more run.
