@@ -56,14 +56,13 @@ func (d dialect) cell(data []byte, ended bool, r *row) (Cell, int, error) {
 	if at < len(data) && data[at] == '=' {
 		at++
 	}
-	tabs := d.separator == '\t'
-	if at < len(data) && data[at] == '"' && !(tabs && d.escapes) {
+	if at < len(data) && data[at] == '"' {
 		cell, n, err := d.quoted(data, at+1, ended, r)
 		if at > 0 && data[at-1] == '=' {
 			cell.Kind = formula
 		}
 		// Databases write tabs and bars without quoting, so there a quote may be just the first character.
-		unsure := tabs || d.separator == '|'
+		unsure := d.separator == '\t' || d.separator == '|'
 		if err == nil || errors.Is(err, errMore) || !unsure {
 			return cell, n, err
 		}

@@ -66,6 +66,7 @@ func TestFilesAsPeopleHaveThem(t *testing.T) {
 		{"cat;1’234\ndog;=\"5\"\n", "", usual},
 		{"{\"n\":[{\"a\":\"}\"}], \"total\" : 1.234e3, \"video\":\"c\\u0061t\"}\r\n\n{\"video\":\"dog\",\"total\":\"5\"}", "", usual},
 		{"```json\r// likes\r{\"id\":\"cat\",\"likes\":1234}\r{\"id\":\"dog\",\"likes\":5}\r```\r", "", usual},
+		{"\"cat\"\t1234\t\\N\n\"dog\"\t5\t\"a\\\"\"\n", "--video-column 1 --total-column 2", usual},
 		{"cat,1230\ndog,5\ncat,4\n", "--duplicates sum", usual},
 		{"cat,1234\ndog,5\ncat,4\n", "--duplicates max", usual},
 		{"cat,9999\ndog,5\ncat,1234\n", "--duplicates last", usual},
