@@ -104,6 +104,9 @@ func inspectLines(i inspection, s terminal.Screen) []string {
 	grid := terminal.Grid{Columns: []terminal.Column{{Name: "WHAT"}, {Name: "LIKES", Right: true}, {Name: "WHEN"}}}
 	grid.Add("running total", running, "")
 	grid.Add("published", thousands(i.Published), until)
+	if i.Imported != 0 {
+		grid.Add("of these imported", thousands(i.Imported), "")
+	}
 	grid.Add("open", thousands(i.Open), "")
 	for _, f := range i.Finals {
 		grid.Add("last "+f.Type, thousands(int64(f.Count)-int64(f.Unlikes)), fmt.Sprintf("%s to %s, total %s",

@@ -163,6 +163,9 @@ func (a *auditor) run(ctx context.Context) (*Report, error) {
 	if err := r.read(ctx, &a.cfg); err != nil {
 		return nil, err
 	}
+	if err := a.explainJumps(ctx, r.ledger); err != nil {
+		return nil, err
+	}
 	for at, n := range c.pending {
 		r.ledger.pending([]byte(at.video), at.pane, n)
 	}

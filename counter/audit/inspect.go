@@ -22,6 +22,8 @@ type Inspection struct {
 	// Until is the end of the newest pane in that total, or zero if no pane is published yet.
 	Published int64     `json:"published"`
 	Until     time.Time `json:"until,omitzero"`
+	// Imported is the part of Published that "counter import" has added.
+	Imported int64 `json:"imported,omitempty"`
 	// Open is the net count, likes minus unlikes, that is summed but not
 	// published yet.
 	Open int64 `json:"open"`
@@ -33,6 +35,8 @@ type Inspection struct {
 	Disagreements []string `json:"disagreements"`
 	// Unknown is true if no stage has a record of the video, not even of its erasure.
 	Unknown bool `json:"unknown,omitempty"`
+
+	importedSince int64 // the part of Imported that no final count has yet
 }
 
 // Stages can disagree for a moment, because running counts lag slightly, and the fleet goes on
@@ -96,7 +100,10 @@ func (a *auditor) inspect(ctx context.Context, video string) (*Inspection, error
 	}
 	i.Partition = record.Partition(video, len(c.owners))
 	if published != nil {
-		i.Published = published.Ever.Net()
+		i.Imported, i.importedSince = published.Imported, published.ImportedSince
+		i.Published = published.Ever.Net() + i.Imported
+	}
+	if published != nil && published.Newest != record.Never {
 		i.Until = time.UnixMilli((published.Newest + 1) * c.pane.Milliseconds()).UTC()
 	}
 	i.compare()
@@ -144,9 +151,9 @@ func (i *Inspection) compare() {
 		differ("the running total is %d, but %d likes are published and %d open", *i.Running, i.Published, i.Open)
 	}
 	for _, f := range i.Finals {
-		if f.End.Equal(i.Until) && f.Total != i.Published {
+		if f.End.Equal(i.Until) && f.Total != i.Published-i.importedSince {
 			differ("the total is %d in the newest %s final count, but %d in the changelog",
-				f.Total, f.Type, i.Published)
+				f.Total, f.Type, i.Published-i.importedSince)
 		}
 	}
 }

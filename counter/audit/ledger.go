@@ -44,7 +44,8 @@ type ledger struct {
 	state []video
 	open  map[cell]balance
 
-	erased map[string]bool // videos that are not balanced, since an operator has erased them
+	erased map[string]bool   // videos that are not balanced, since an operator has erased them
+	jumps  map[string]*jumps // by video; nil if nothing was ever imported
 
 	sums     Sums
 	findings findings
@@ -220,8 +221,8 @@ func (l *ledger) final(f *record.Final, window int, first int64) {
 		return
 	}
 	v := &l.state[n]
-	if want := v.total + count - unlikes; f.Total != want && (v.counted || !l.earlier) {
-		l.found(cell{n, 0, first}, TotalOff, f.Total-want)
+	if want := v.total + count - unlikes; v.counted || !l.earlier {
+		l.jump(n, first, f.Total-want)
 	}
 	v.total, v.counted = f.Total, true
 	v.late += late

@@ -34,6 +34,9 @@ func newRecount(c *cut, p *plan, cfg *Config) *recount {
 		dead: make([]letters, len(p.ingestion)),
 		keys: make([]keys, len(p.ingestion)), keySeed: maphash.MakeSeed(), window: cfg.Keys.Milliseconds(),
 	}
+	if c.hasImports() {
+		r.ledger.jumps = make(map[string]*jumps)
+	}
 	r.ledger.sums.Waiting = p.waiting
 	for i := range p.ingestion {
 		low, _ := c.bounds(int32(i))

@@ -115,7 +115,7 @@ func (c *copies) readTotals(ctx context.Context, q int32, o *copiedOwner) error 
 			delete(o.beyond, id) // erased
 		}
 		v, err := window.ParseVideo(rec.Value)
-		if err != nil || likes.CheckVideoID(rec.Key) != nil {
+		if err != nil || likes.CheckVideoID(rec.Key) != nil || !v.Liked() {
 			return
 		}
 		at := place{v.Newest, id}
@@ -223,7 +223,7 @@ func (c *copies) findMissing(ctx context.Context) error {
 		}
 		err = c.read(ctx, topic, int32(q), offsets[int32(q)].Offset, func(rec *kgo.Record) {
 			v, err := window.ParseVideo(rec.Value)
-			if err != nil || likes.CheckVideoID(rec.Key) != nil {
+			if err != nil || likes.CheckVideoID(rec.Key) != nil || !v.Liked() {
 				return
 			}
 			for pane := v.Newest - likes.LongestWindow + 1; pane <= v.Newest; pane++ {

@@ -117,6 +117,10 @@ func (f *Fleet) eraseIn(
 	}
 	e.Videos = slices.DeleteFunc(videos, func(v string) bool { return slices.Contains(e.Unknown, v) })
 	if len(e.Videos) > 0 {
+		var positions []*window.Position
+		if positions, err = f.positions(ctx); err != nil {
+			return e, err
+		}
 		err = f.takeOver(ctx, p, func() ([]*kgo.Record, error) {
 			if pos, err = f.newestPosition(ctx, p); err == nil && pos == nil {
 				err = errors.New(`the changelog has no record of what was published: "counter status" shows the reason`)
@@ -124,7 +128,8 @@ func (f *Fleet) eraseIn(
 			if err != nil {
 				return nil, fmt.Errorf("read the position again: %w", err)
 			}
-			return f.tombstones(p, e.Videos, pos, finals), nil
+			spared, err := f.spare(p, *pos, window.UnfinishedImports(positions), e.Videos)
+			return append(f.tombstones(p, e.Videos, pos, finals), spared...), err
 		})
 	}
 	if err == nil {

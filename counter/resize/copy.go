@@ -265,6 +265,9 @@ func divide(parts []partition, ingestion []window.IngestionPosition, n int, to w
 	maxBatch int) (*window.Resized, error) {
 	rest := make([]*window.Unpublished, len(parts))
 	for i := range parts {
+		if parts[i].parcels {
+			return nil, fmt.Errorf("imported totals wait in repartition partition %d: %s", i, settle)
+		}
 		rest[i] = parts[i].rest
 	}
 	to.Group, to.Pane = parts[0].pos.Group, parts[0].pos.Pane

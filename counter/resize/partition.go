@@ -17,6 +17,7 @@ type partition struct {
 	pos      window.Position // the last position; pos.Group is empty if the changelog has no position
 	replaced map[string]bool // videos whose last record was written by another program
 	resend   bool            // an operator has asked for running counts of all videos
+	parcels  bool            // imported totals wait to be applied
 	rest     *window.Unpublished
 }
 
@@ -77,4 +78,11 @@ func (p *partition) begin(number int, repartition, changelog window.TopicID, has
 // fold takes in a record of the repartition partition. Like a processor, it skips
 // any record that cannot be folded. If a skipped record held likes, this partition's progress will
 // differ from the progress of the other partitions. [divide] detects that difference and returns an error.
-func (p *partition) fold(rec *kgo.Record) { _ = p.rest.Fold(rec.Offset, rec.Value) }
+func (p *partition) fold(rec *kgo.Record) {
+	if string(rec.Key) == window.ParcelKey {
+		parcel, err := window.ParseParcel(rec.Value)
+		p.parcels = p.parcels || err == nil && parcel.Continues(&p.pos.Imports)
+		return
+	}
+	_ = p.rest.Fold(rec.Offset, rec.Value)
+}

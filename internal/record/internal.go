@@ -88,20 +88,32 @@ type Published struct {
 	Ever   Count     // the sum over all panes; Ever.Late is always 0
 	Newest int64     // the number of the video's newest published pane
 	Counts [10]Count // the counts of the panes Newest, Newest−1, …
+
+	HasImport     bool
+	Imported      int64 // the sum of imported totals, which Ever lacks
+	ImportedSince int64 // the part of Imported that came after the pane Newest was published
 }
 
 // ParsePublished parses a Published. The value has these fields, in order:
 //
-//   - the version, 2
+//   - the version, 2 or 3
+//   - only in version 3: Imported (signed) and 8 bytes; a video that has no counts ends here
 //   - Ever
 //   - Newest (signed)
 //   - a mask of two bytes, little endian; bit i is set if the pane Newest−i has a count
-//   - one count for each bit that is set, beginning with the lowest bit
+//   - one count for each bit that is set, beginning with the lowest bit. In version 3,
+//     each is followed by what was imported while its pane was the newest (signed).
 //
 // In version 1, Ever is a plain number of likes, and each count is two plain numbers: likes and late likes.
 func ParsePublished(value []byte) (p Published, err error) {
 	err = parse("changelog record", value, func(f *fields) {
-		version := f.version(2)
+		version := f.version(3)
+		if p.HasImport = version == 3; p.HasImport {
+			p.Imported, p.Newest = f.signed(), Never
+			if f.bytes(8); len(*f) == 0 {
+				return
+			}
+		}
 		p.Ever, p.Newest = f.sum(version), f.signed()
 		mask := binary.LittleEndian.Uint16(f.bytes(2))
 		f.must(mask < 1<<len(p.Counts))
@@ -112,6 +124,11 @@ func ParsePublished(value []byte) (p Published, err error) {
 			if p.Counts[i] = f.sum(version); version == 1 {
 				p.Counts[i].Late = f.unsigned()
 				f.must(p.Counts[i].Late <= p.Counts[i].Likes)
+			}
+			if p.HasImport && i == 0 {
+				p.ImportedSince = f.signed()
+			} else if p.HasImport {
+				f.signed()
 			}
 		}
 	})
@@ -136,6 +153,8 @@ type Position struct {
 	// Frontier and Ingestion hold the values that they had just before COUNT read the record at the offset Replay.
 	Frontier  int64 // the first open pane; Never if it was not known
 	Ingestion []IngestionProgress
+
+	HasImports bool
 }
 
 // IngestionProgress is the progress of an ingestion partition in the repartition
@@ -150,20 +169,22 @@ type IngestionProgress struct {
 
 // ParsePosition parses the value of a position record of the changelog. The value has these fields, in order:
 //
-//   - the version, 2 or 3
+//   - the version, 2 to 4
 //   - the name of the group, PaneMS, and two topic ids of 16 bytes each
 //   - Published (signed), Cursor, Replay and Frontier (signed)
 //   - the number of ingestion partitions
 //   - for each ingestion partition: Known, as 0 or 1. A 1 is followed by Watermark (signed),
 //     Next, Topic (16 bytes), Base (signed) and the leader epoch (signed).
 //   - the id of the topic of running counts (16 bytes)
-//   - only in version 3, for each of the three window lengths: the pane (signed) and the
+//   - from version 3 on, for each of the three window lengths: the pane (signed) and the
 //     video of the last final count that Kafka has
+//   - only in version 4: a number, the number of receipts of imports, and for each of these
+//     16 bytes, two numbers and a video
 //
 // Version 1 lacks Topic, Base, the leader epoch and the id of the topic of running counts.
 func ParsePosition(value []byte) (p Position, err error) {
 	err = parse("position", value, func(f *fields) {
-		version := f.version(3)
+		version := f.version(4)
 		f.text()
 		p.PaneMS = int64(f.unsigned())
 		f.must(p.PaneMS > 0)
@@ -181,14 +202,28 @@ func ParsePosition(value []byte) (p Position, err error) {
 		if version > 1 {
 			f.bytes(16)
 		}
-		if version == 3 {
+		if version >= 3 {
 			for range 3 {
 				f.signed()
 				f.text()
 			}
 		}
+		if p.HasImports = version == 4; p.HasImports {
+			f.receipts()
+		}
 	})
 	return p, err
+}
+
+// receipts skips what a position says of imports.
+func (f *fields) receipts() {
+	f.unsigned()
+	for n := f.unsigned(); n > 0; n-- {
+		f.bytes(16)
+		f.unsigned()
+		f.unsigned()
+		f.text()
+	}
 }
 
 // version parses a version, from 1 to newest.

@@ -91,7 +91,7 @@ func (b *WriteBatch) Publish(id string, v *window.Video, p likes.Pane) {
 		b.endSingles() // rows from Put go first, so that a block replaces such a row if their keys are equal
 		b.endBlock()
 	}
-	b.block.add(p, id, v.At(p), v.TotalAt(p))
+	b.block.add(p, id, v.At(p), v.PublishedTotal(p))
 	b.has(p)
 }
 
@@ -114,7 +114,7 @@ func (b *WriteBatch) Put(id string, v *window.Video, since likes.Pane) {
 		}
 		b.scratch = appendRowKey(b.scratch[:0], p, id)
 		n := len(b.scratch)
-		b.scratch = appendRow(b.scratch, c, v.TotalAt(p))
+		b.scratch = appendRow(b.scratch, c, v.PublishedTotal(p))
 		run := &b.single[uint64(p)%uint64(len(b.single))]
 		*run = appendRecord(*run, recordPut, b.scratch[:n], b.scratch[n:])
 		b.singles++

@@ -61,6 +61,8 @@ type Position struct {
 	// with those positions. For each of [likes.Windows], Written names the last final count in that window's topic.
 	// Publishing continues from this position, and skips the final counts that are in their topics already.
 	Written [len(likes.Windows)]LastFinal
+	// Imports is what "counter import" has added to the published totals.
+	Imports Imports
 }
 
 // LastFinal is the last final count that a COUNT task has written for a window length. Final
@@ -115,15 +117,16 @@ func (p *Position) Unpublished(id []byte) likes.Pane {
 const maxIngestionPartitions = 1 << 16
 
 // A position whose field Written is set has its own version, since an older program, which does not know that field,
-// must not continue from such a position.
+// must not continue from such a position. The same holds for Imports.
 const (
 	positionVersion        = 2
 	positionWrittenVersion = 3
+	positionImportsVersion = 4
 )
 
 // Append appends the encoding of p to dst:
 //
-//	byte     version: 3 if there is anything in Written, otherwise 2
+//	byte     version: 4 if there are imports, else 3 if there is anything in Written, otherwise 2
 //	         identity: uvarint length and bytes of the group, uvarint pane
 //	         length in ms, 16 bytes repartition topic, 16 bytes changelog topic
 //	varint   first pane that is not fully published, or the least int64 if none is published
@@ -141,10 +144,15 @@ const (
 //
 //	varint   pane of the last final count in its topic
 //	uvarint  length of its video's id, 0 for none, and its bytes
+//
+// Version 4 is version 3, whose Written may be empty, followed by the [Imports].
 func (p *Position) Append(dst []byte) []byte {
 	version := byte(positionVersion)
 	if p.Written != ([len(likes.Windows)]LastFinal{}) {
 		version = positionWrittenVersion
+	}
+	if p.Imports.Steps > 0 {
+		version = positionImportsVersion
 	}
 	dst = append(dst, version)
 	dst = p.Identity.append(dst)
@@ -164,11 +172,14 @@ func (p *Position) Append(dst []byte) []byte {
 		dst = m.Origin.append(dst)
 	}
 	dst = append(dst, p.Running[:]...)
-	if version == positionWrittenVersion {
+	if version >= positionWrittenVersion {
 		for _, l := range p.Written {
 			dst = binary.AppendVarint(dst, int64(l.Pane))
 			dst = appendBytes(dst, l.Video)
 		}
+	}
+	if version == positionImportsVersion {
+		dst = p.Imports.append(dst)
 	}
 	return dst
 }
@@ -181,9 +192,9 @@ func ParsePosition(b []byte) (Position, error) {
 	}
 	r := reader{b: b}
 	version := r.byte()
-	if version != positionVersion && version != positionWrittenVersion && r.err == nil {
+	if (version < positionVersion || version > positionImportsVersion) && r.err == nil {
 		return Position{}, fmt.Errorf("parse position: version %d, this program supports 1 to %d: %w",
-			version, positionWrittenVersion, errCorrupt)
+			version, positionImportsVersion, errCorrupt)
 	}
 	p := Position{
 		Identity:  r.identity(),
@@ -208,11 +219,13 @@ func ParsePosition(b []byte) (Position, error) {
 		p.At.Ingestion = append(p.At.Ingestion, m)
 	}
 	r.copy(p.Running[:])
-	if version == positionWrittenVersion {
+	if version >= positionWrittenVersion {
 		for i := range p.Written {
 			p.Written[i] = LastFinal{likes.Pane(r.varint()), string(r.bytes(likes.MaxVideoID))}
 		}
-		if p.Written == ([len(likes.Windows)]LastFinal{}) {
+		if version == positionImportsVersion {
+			p.Imports = r.imports()
+		} else if p.Written == ([len(likes.Windows)]LastFinal{}) {
 			r.fail()
 		}
 	}

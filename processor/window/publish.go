@@ -75,7 +75,7 @@ func (c *Counter) Plan(published Table, limit int) (*Chunk, error) {
 		return nil, nil
 	}
 	chunk := c.newChunk()
-	chunk.Position = Position{Identity: c.pos.Identity, Running: c.pos.Running}
+	chunk.Position = Position{Identity: c.pos.Identity, Running: c.pos.Running, Imports: c.pos.Imports}
 	from := c.pos.Published
 	for {
 		number, ok, err := c.firstDue(chunk, published, from)

@@ -96,10 +96,12 @@ func Resize(from []*Unpublished, ingestion []IngestionPosition, partitions int, 
 	r.end.reportGone(to.Pane)
 	r.collect(from, partitions)
 	all := &Resized{Shares: make([]Share, partitions), Ingestion: slices.Clone(ingestion)}
+	imports := mergeImports(from)
 	for i := range all.Shares {
 		all.Shares[i] = Share{
 			Position: Position{
 				Identity: to, Published: from[0].counter.pos.Published, At: r.begin.clone(), Running: running,
+				Imports: imports,
 			},
 			Batches: r.batches(&r.open[i]),
 		}

@@ -98,12 +98,14 @@ func (c *Counter) lookUp(published Table, videos []*tally) ([]*Video, error) {
 // its counts in unpublished panes.
 func (c *Counter) running(id string, v *Video, open paneCounts) RunningCounts {
 	r := RunningCounts{ID: id, Pane: c.newest, Total: v.Total()}
-	if v.Published() {
+	if v.Liked() {
 		r.Pane = max(r.Pane, v.Newest) // c.newest can be older, for example if nothing has been folded yet
+	} else if r.Pane == likes.Never {
+		r.Pane = max(c.progress.Frontier, 0) // a total that was only imported has no pane
 	}
 	for i, w := range likes.Windows {
 		first := w.First(r.Pane)
-		if v.Published() {
+		if v.Liked() {
 			for p := max(first, v.Newest-likes.LongestWindow+1); p <= v.Newest && p-first < likes.Pane(w.Panes); p++ {
 				r.Counts[i].add(v.At(p))
 			}

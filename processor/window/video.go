@@ -17,15 +17,20 @@ import (
 type Video struct {
 	_              [0]func() // not comparable: == would compare the pointers in the field rare, not the counts
 	Likes, Unlikes uint64
-	Newest         likes.Pane                  // the newest pane with a count; meaningless in the zero Video
+	Imported       int64                       // the sum of imported totals, which are in no pane
+	mark           uint64                      // of the last import; 0 if there was none
+	Newest         likes.Pane                  // the newest pane with a count; meaningless unless [Video.Liked]
 	panes          [likes.LongestWindow]uint64 // likes by pane; see also the field rare
-	// rare holds the late likes and the unlikes of the panes. It is nil if
+	// rare holds the late likes, unlikes and imports of the panes. It is nil if
 	// there are none, which is true of nearly all videos. Copies of the
 	// Video share the array, so the array must never be changed in place.
 	rare *[likes.LongestWindow]rareCounts
 }
 
-type rareCounts struct{ late, unlikes uint64 }
+type rareCounts struct {
+	late, unlikes uint64
+	imported      int64 // while this pane was the newest, and so after it was published
+}
 
 // in returns the count in the given slot of the array v.panes.
 func (v *Video) in(slot int) Count {
@@ -39,7 +44,17 @@ func (v *Video) in(slot int) Count {
 // set changes the count in the given slot of the array v.panes.
 func (v *Video) set(slot int, c Count) {
 	v.panes[slot] = c.Likes
-	rare := rareCounts{c.Late, c.Unlikes}
+	v.setRare(slot, rareCounts{late: c.Late, unlikes: c.Unlikes})
+}
+
+func (v *Video) rareIn(slot int) rareCounts {
+	if v.rare == nil {
+		return rareCounts{}
+	}
+	return v.rare[slot]
+}
+
+func (v *Video) setRare(slot int, rare rareCounts) {
 	if v.rare == nil && rare == (rareCounts{}) || v.rare != nil && v.rare[slot] == rare {
 		return
 	}
@@ -53,11 +68,31 @@ func (v *Video) set(slot int, c Count) {
 	}
 }
 
-// Published reports whether the video has ever been published.
-func (v *Video) Published() bool { return v.Likes|v.Unlikes != 0 }
+// Published reports whether the video has ever been published or imported.
+func (v *Video) Published() bool { return v.Likes|v.Unlikes|v.mark != 0 }
 
-// Total returns the likes minus the unlikes.
-func (v *Video) Total() int64 { return int64(v.Likes) - int64(v.Unlikes) }
+// Liked reports whether the video has a count in any pane.
+func (v *Video) Liked() bool { return v.Likes|v.Unlikes != 0 }
+
+// Total returns the likes minus the unlikes, plus the imported totals.
+func (v *Video) Total() int64 { return int64(v.Likes) - int64(v.Unlikes) + v.Imported }
+
+// Import adds an imported total, unless it was the last one added. That happens if a copy of
+// the changelog, or an interrupted restore, has the video's record without the receipt that followed it.
+func (v *Video) Import(id ImportID, total int64) {
+	if v.mark == id.mark() {
+		return
+	}
+	v.mark = id.mark()
+	v.Imported += total
+	if !v.Liked() {
+		v.Newest = likes.Never
+		return
+	}
+	rare := v.rareIn(slot(v.Newest))
+	rare.imported += total
+	v.setRare(slot(v.Newest), rare)
+}
 
 // At returns the count in pane p. The count is zero if p is after the newest pane, or is too old to be remembered.
 func (v *Video) At(p likes.Pane) Count {
@@ -75,7 +110,7 @@ func (v *Video) fits(c Count) bool {
 // Add adds the count of pane p. It panics if the count is zero or too large, or
 // if p is older than the newest pane.
 func (v *Video) Add(p likes.Pane, c Count) {
-	if !v.Published() {
+	if !v.Liked() {
 		v.Newest = p
 	}
 	if p < v.Newest || c == (Count{}) || !v.fits(c) {
@@ -96,7 +131,7 @@ func (v *Video) Add(p likes.Pane, c Count) {
 	v.set(slot(p), c)
 }
 
-// TotalAt returns the lifetime total as of the end of pane p. A Video remembers
+// TotalAt returns the lifetime total as of the end of pane p, with all imported totals. A Video remembers
 // only the ten panes that end with v.Newest, so p must not be older than those panes.
 func (v *Video) TotalAt(p likes.Pane) int64 {
 	total := v.Total()
@@ -104,6 +139,15 @@ func (v *Video) TotalAt(p likes.Pane) int64 {
 		if q := v.Newest - i; q > p {
 			total -= v.At(q).Net()
 		}
+	}
+	return total
+}
+
+// PublishedTotal returns the total that was published with pane p: [Video.TotalAt] without later imports.
+func (v *Video) PublishedTotal(p likes.Pane) int64 {
+	total := v.TotalAt(p)
+	for i := likes.Pane(0); v.rare != nil && i < likes.LongestWindow && v.Newest-i >= p; i++ {
+		total -= v.rare[slot(v.Newest-i)].imported
 	}
 	return total
 }
@@ -116,20 +160,35 @@ func slot(p likes.Pane) int {
 	return int(s)
 }
 
-const videoVersion = 2
+// Only a video with an imported total has the later version, so earlier programs can read all others.
+const (
+	videoVersion         = 2
+	videoImportedVersion = 3
+)
 
 var errCorrupt = errors.New("the bytes are corrupt, or in a format that this program does not know")
 
 // Append appends the encoding of v to dst. The video must have been published.
 //
-//	byte     version, 2
+//	byte     version: 3 if a total was imported, otherwise 2
+//	only in version 3:
+//	  varint   sum of imported totals
+//	  uint64   mark of the last import, little endian; a video without likes and unlikes ends here
 //	         lifetime likes and unlikes, as a Count
 //	varint   newest pane
 //	uint16   which panes follow, little endian: bit i is pane newest−i
 //	per set bit, lowest first:
 //	         Count
+//	  varint   only in version 3: what was imported while this pane was the newest
 func (v *Video) Append(dst []byte) []byte {
-	dst = append(dst, videoVersion)
+	if v.mark == 0 {
+		dst = append(dst, videoVersion)
+	} else {
+		dst = binary.AppendVarint(append(dst, videoImportedVersion), v.Imported)
+		if dst = binary.LittleEndian.AppendUint64(dst, v.mark); !v.Liked() {
+			return dst
+		}
+	}
 	dst = Count{Likes: v.Likes, Unlikes: v.Unlikes}.Append(dst)
 	dst = binary.AppendVarint(dst, int64(v.Newest))
 	at, mask := len(dst), uint16(0)
@@ -137,7 +196,9 @@ func (v *Video) Append(dst []byte) []byte {
 	for i, s := 0, slot(v.Newest); i < likes.LongestWindow; i++ {
 		if v.panes[s] != 0 || v.rare != nil && v.rare[s].unlikes != 0 {
 			mask |= 1 << i
-			dst = v.in(s).Append(dst)
+			if dst = v.in(s).Append(dst); v.mark != 0 {
+				dst = binary.AppendVarint(dst, v.rareIn(s).imported)
+			}
 		}
 		if s--; s < 0 {
 			s = likes.LongestWindow - 1
@@ -153,12 +214,31 @@ func ParseVideo(b []byte) (Video, error) {
 		b = translateVideo(b)
 	}
 	r := reader{b: b}
-	if version := r.byte(); version != videoVersion && r.err == nil {
+	var v Video
+	switch version := r.byte(); {
+	case version == videoImportedVersion:
+		var mark [8]byte
+		v.Imported, v.Newest = r.varint(), likes.Never
+		r.copy(mark[:])
+		if v.mark = binary.LittleEndian.Uint64(mark[:]); v.mark == 0 {
+			r.fail()
+		}
+	case version != videoVersion && r.err == nil:
 		return Video{}, fmt.Errorf("parse video: version %d, this program supports 1 to %d: %w", version,
-			videoVersion, errCorrupt)
+			videoImportedVersion, errCorrupt)
 	}
+	if v.mark == 0 || len(r.b) > 0 {
+		v.parseCounts(&r)
+	}
+	if err := r.end(); err != nil {
+		return Video{}, fmt.Errorf("parse video: %w", err)
+	}
+	return v, nil
+}
+
+func (v *Video) parseCounts(r *reader) {
 	ever := r.count()
-	v := Video{Likes: ever.Likes, Unlikes: ever.Unlikes, Newest: likes.Pane(r.varint())}
+	v.Likes, v.Unlikes, v.Newest = ever.Likes, ever.Unlikes, likes.Pane(r.varint())
 	mask := r.uint16()
 	if mask&1 == 0 || mask>>likes.LongestWindow != 0 || ever.Late > 0 || v.Newest < likes.Never+likes.LongestWindow {
 		r.fail()
@@ -171,10 +251,9 @@ func ParseVideo(b []byte) (Video, error) {
 		}
 		ever.Likes -= c.Likes
 		ever.Unlikes -= c.Unlikes
-		v.set(slot(v.Newest-likes.Pane(bits.TrailingZeros16(mask))), c)
+		s := slot(v.Newest - likes.Pane(bits.TrailingZeros16(mask)))
+		if v.set(s, c); v.mark != 0 {
+			v.setRare(s, rareCounts{c.Late, c.Unlikes, r.varint()})
+		}
 	}
-	if err := r.end(); err != nil {
-		return Video{}, fmt.Errorf("parse video: %w", err)
-	}
-	return v, nil
 }

@@ -42,7 +42,7 @@ func (c *countRun) nextPart() {
 	c.Metrics.Parts.Inc()
 	c.runningFrom = max(c.runningFrom, c.folded)
 	c.batches.Close()
-	c.counter, c.folded, c.rest = next, 0, fetch.Fetched{}
+	c.counter, c.folded, c.rest, c.parcel = next, 0, fetch.Fetched{}, nil
 	c.subscribe(kgo.NewOffset().At(next.Next()))
 }
 

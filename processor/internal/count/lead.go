@@ -49,6 +49,9 @@ type countRun struct {
 	batch    state.WriteBatch
 	value    []byte // reused buffer for the value of a record
 
+	parcel *window.Parcel     // imported totals that are not all applied yet, or nil
+	step   *window.ImportStep // what the transaction under way applies of them, or nil
+
 	gaps      gaps
 	deleteTo  int64     // the replay offset at the last deletion; the next deletion stops there at the latest
 	deletedAt time.Time // the time of the last deletion
@@ -77,7 +80,7 @@ func (c *countRun) lead(ctx context.Context) error {
 			}
 		}
 		ready := c.batches.Ready
-		if c.full() || c.counter.Full() {
+		if c.paused() {
 			ready = nil // folding pauses until a pane is published or the transaction under way has ended
 		}
 		select {
@@ -118,8 +121,11 @@ func (c *countRun) lead(ctx context.Context) error {
 // full reports whether so many panes are due that folding has to wait for a publication.
 func (c *countRun) full() bool { return c.counter.DuePanes() >= maxDuePanes }
 
+// paused reports whether folding has to wait for a transaction.
+func (c *countRun) paused() bool { return c.full() || c.counter.Full() || c.parcel != nil }
+
 // fold folds what remains of the last fetch of the repartition topic or, if nothing
-// remains, the next fetch. It stops early if maxDuePanes panes are due or the counter is full.
+// remains, the next fetch. It stops early if folding has to pause.
 func (c *countRun) fold() error {
 	c.fetchedAt = time.Now()
 	topic := c.Topics.Repartition
@@ -133,7 +139,7 @@ func (c *countRun) fold() error {
 	var sum window.FoldResult
 	partitions := c.counter.IngestionPartitions()
 	for i, rec := range f.Records {
-		if c.full() || c.counter.Full() {
+		if c.paused() {
 			c.rest, f = f, fetch.Fetched{Records: f.Records[:i]}
 			c.rest.Records = c.rest.Records[i:] // at least one
 			c.batches.Signal()
@@ -141,6 +147,10 @@ func (c *countRun) fold() error {
 		}
 		c.folded = rec.Offset + 1
 		if rec.Attrs.IsControl() {
+			continue
+		}
+		if string(rec.Key) == window.ParcelKey {
+			c.takeParcel(rec)
 			continue
 		}
 		folded, err := c.counter.Fold(rec.Offset, rec.Value)
@@ -247,6 +257,9 @@ func (c *countRun) write(ctx context.Context) error {
 	if err := c.repairChangelog(ctx); err != nil || c.txnDone != nil {
 		return err
 	}
+	if c.parcel != nil {
+		return c.importParcel(ctx)
+	}
 	first, second := c.sendRunning, c.publish
 	if c.sentRunning {
 		first, second = second, first
@@ -320,6 +333,9 @@ func (c *countRun) finishTxn(ctx context.Context, err error) error {
 		c.repair.mended = nil
 		c.producer.Locate(mended[len(mended)-1])
 		return c.checkChangelog(ctx, mended[len(mended)-1], len(mended))
+	}
+	if c.step != nil {
+		return c.finishImport(ctx)
 	}
 	if !c.inParts && (chunk == nil || len(chunk.Running) > 0) {
 		c.runningSentAt = time.Now()

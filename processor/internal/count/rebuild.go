@@ -2,6 +2,7 @@ package count
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -33,16 +34,17 @@ func fits(head *state.Head, offset int64, pos *window.Position) error {
 	if pos.Incomplete() && head.HasPosition && !head.Position.Incomplete() && !behind(&head.Position, pos) {
 		return fmt.Errorf("%w: a processor has begun to rewrite the changelog from its store", errStoreDiffers)
 	}
-	same := pos.Published == head.Position.Published && pos.Cursor == head.Position.Cursor
+	same := !behind(pos, &head.Position) && !behind(&head.Position, pos)
 	if !head.HasPosition || same || offset >= head.Changelog && !behind(pos, &head.Position) {
 		return nil
 	}
 	return fmt.Errorf("%w: the position at offset %d does not fit the store", errStoreDiffers, offset)
 }
 
-// behind reports whether position a has published less than position b.
+// behind reports whether position a has published less than position b, or the same with fewer imports.
 func behind(a, b *window.Position) bool {
-	return a.Published < b.Published || a.Published == b.Published && a.Cursor < b.Cursor
+	return cmp.Or(cmp.Compare(a.Published, b.Published), cmp.Compare(a.Cursor, b.Cursor),
+		cmp.Compare(a.Imports.Steps, b.Imports.Steps)) < 0
 }
 
 // reconcile handles a store that differs from the changelog. If the store is ahead, it is the
@@ -117,8 +119,8 @@ func (t *countTask) reconcile(ctx context.Context, r *restored, head state.Head)
 		// store lacks. A replay from this store's position would count the likes of these videos again.
 		return t.unfinishedRewrite()
 	}
-	if !found || last.Incomplete() {
-		last.Published = likes.Never
+	if !found || last.Incomplete() || last.Imports.Steps+head.Position.Imports.Steps > 0 {
+		last.Published = likes.Never // no pane tells which videos an import has changed
 	}
 	newer, err := t.findWritten(ctx, &head.Position) // another processor may have published since
 	if err == nil && newer {

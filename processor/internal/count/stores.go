@@ -160,7 +160,7 @@ func (t *countTask) inspect(ctx context.Context, store state.Store, pos *window.
 		for i := range page {
 			after = page[i].ID
 			id := []byte(after)
-			faults.partial = faults.partial || page[i].Video.Newest >= pos.Unpublished(id)
+			faults.partial = faults.partial || page[i].Video.Liked() && page[i].Video.Newest >= pos.Unpublished(id)
 			faults.foreign = faults.foreign || likes.Partition(id, t.RepartitionPartitions) != int(t.Partition)
 		}
 	}

@@ -1,0 +1,144 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/big"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"distributed-counter/counter/fleet"
+	"distributed-counter/counter/internal/totals"
+	"distributed-counter/internal/terminal"
+	"distributed-counter/processor/window"
+)
+
+type importFlags struct {
+	totals.Options
+	yes, dryRun bool
+}
+
+func importCommand(c *console) *cobra.Command {
+	var flags importFlags
+	cmd := &cobra.Command{
+		Use:   "import FILE",
+		Short: "Add totals from a file, without changing any window",
+		Long: `Adds the totals in a CSV file to the totals of its videos, while counting goes on.
+No window, history or trending list of a period changes. The file has the columns
+video and total; "-" is standard input. It is checked before anything is written.
+
+The same totals imported twice are added once. If the command is interrupted, run
+it again. If no processor is running, the totals wait in Kafka until one starts.
+Upgrade all processors first: earlier versions cannot read imported totals.
+
+The command asks for a confirmation first, unless --yes is given.`,
+		Example: "  counter import --dry-run totals.csv\n  counter import totals.csv",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := c.importFile(cmd.Context(), args[0], flags); err != nil {
+				return fmt.Errorf("import: %w", err)
+			}
+			return nil
+		},
+	}
+	flags.Flags(cmd.Flags())
+	cmd.Flags().BoolVar(&flags.yes, "yes", false, "do not ask for a confirmation")
+	cmd.Flags().BoolVar(&flags.dryRun, "dry-run", false, "check the file and show the plan, but change nothing")
+	return cmd
+}
+
+// imported is the result of "counter import".
+type imported struct {
+	ID     string   `json:"id"`
+	Videos int64    `json:"videos"`
+	Sum    *big.Int `json:"sum"`
+	Result string   `json:"result"` // imported, queued, repeated or planned
+}
+
+func (c *console) importFile(ctx context.Context, path string, flags importFlags) error {
+	if path == "-" && !flags.yes && !flags.dryRun {
+		return errors.New("standard input cannot hold both the totals and a confirmation: add --yes or --dry-run")
+	}
+	f, err := c.fleet()
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	report := c.everyFewSeconds()
+	flags.Progress = func(rows, _ int64) { report("checked " + thousands(rows) + " rows") }
+	file, err := totals.Read(ctx, path, c.in, flags.Options)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	plan, err := f.PlanImport(ctx, window.ImportID(file.Digest[:]))
+	if err != nil {
+		return err
+	}
+	result := imported{ID: fmt.Sprintf("%x", plan.ID), Videos: file.Videos, Sum: file.Sum}
+	switch {
+	case plan.Finished:
+		return c.printImport(result, "repeated", "these totals were imported before, so nothing was changed")
+	case flags.dryRun:
+		fmt.Fprintln(c.err, describeImport(file, plan))
+		return c.printImport(result, "planned", "this was a dry run, so nothing was changed")
+	}
+	if err := c.confirm(ctx, describeImport(file, plan), flags.yes); err != nil {
+		return err
+	}
+	if err := c.sendTotals(ctx, f, plan, file); err != nil {
+		return fmt.Errorf("%w; some totals may be added: run the command again to add the rest", err)
+	}
+	c.done("totals imported", "id", result.ID, "videos", file.Videos, "sum", file.Sum, "queued", plan.Queued)
+	if plan.Queued {
+		return c.printImport(result, "queued", "the totals wait in Kafka: start the processors, "+
+			"and run the command again to see that all are added")
+	}
+	return c.printImport(result, "imported", "imported the totals of "+thousands(file.Videos)+" videos")
+}
+
+func (c *console) sendTotals(ctx context.Context, f *fleet.Fleet, plan *fleet.Import, file *totals.File) error {
+	show, end := c.progress()
+	defer end()
+	if report := c.everyFewSeconds(); show == nil {
+		show = func(done, all int64) { report("sent " + thousands(done) + " of " + thousands(all) + " totals") }
+	}
+	return f.Import(ctx, plan, file.Each, func(done int64) { show(done, file.Videos) })
+}
+
+// everyFewSeconds returns a function that prints a line of progress, unless it has just done so.
+func (c *console) everyFewSeconds() func(line string) {
+	last := time.Now()
+	return func(line string) {
+		if time.Since(last) >= 3*time.Second {
+			last = time.Now()
+			fmt.Fprintln(c.err, line)
+		}
+	}
+}
+
+func (c *console) printImport(i imported, result, line string) error {
+	i.Result = result
+	return c.print(i, func(s terminal.Screen) []string { return s.Wrap(line, 0) })
+}
+
+func describeImport(file *totals.File, plan *fleet.Import) string {
+	sum := file.Sum.String()
+	if file.Sum.IsInt64() {
+		sum = thousands(file.Sum.Int64())
+	}
+	lines := append([]string(nil), file.Notes...)
+	lines = append(lines,
+		fmt.Sprintf("This adds %s likes to the totals of %s videos. No window changes.", sum, thousands(file.Videos)),
+		"Afterwards, processors of versions without this command cannot count here.")
+	if plan.Begun {
+		lines = append(lines, "An earlier run has added a part of these totals. Only the rest is added.")
+	}
+	if plan.Queued {
+		lines = append(lines, "No processor is running, so the totals wait in Kafka until one starts.")
+	}
+	return strings.Join(lines, "\n")
+}

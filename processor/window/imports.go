@@ -1,0 +1,179 @@
+package window
+
+import (
+	"cmp"
+	"encoding/binary"
+	"slices"
+
+	"distributed-counter/likes"
+)
+
+// ImportID identifies the content of an import.
+type ImportID [16]byte
+
+// mark returns what the import leaves in a [Video]. It is never 0.
+func (id ImportID) mark() uint64 { return binary.LittleEndian.Uint64(id[:]) | 1 }
+
+const (
+	// AllVideos sorts after every video id, since UTF-8 has no such byte.
+	AllVideos = "\xff"
+	// MaxImported bounds the magnitude of an imported total.
+	MaxImported = 1 << 53
+	// MaxImports bounds the number of imports. Each stays in every position, and their sum must not overflow.
+	MaxImports = 500
+)
+
+// A Receipt states which videos an import must not change again: those up to and including Through that
+// belong to the given partition, out of Partitions. It therefore stays true after a resize. If Partitions is 0, it
+// covers only the video Through, which was erased while the import was unfinished.
+type Receipt struct {
+	Import                ImportID
+	Partitions, Partition int
+	Through               string
+}
+
+func (r *Receipt) covers(video string) bool {
+	if r.Partitions == 0 {
+		return video == r.Through
+	}
+	return video <= r.Through && likes.Partition([]byte(video), r.Partitions) == r.Partition
+}
+
+// Imports is what a partition has imported. Positions share the receipts, so these are never changed in place.
+type Imports struct {
+	Steps    uint64 // grows with each change, which orders positions that have published the same
+	Receipts []Receipt
+}
+
+// Through returns the last video up to which an import is applied in a partition: "" before
+// it begins, and [AllVideos] once it is finished.
+func (m *Imports) Through(id ImportID, partition, partitions int) string {
+	through := ""
+	for _, r := range m.Receipts {
+		if r.Import == id && (r.Partitions == 1 || r.Partitions == partitions && r.Partition == partition) {
+			through = max(through, r.Through)
+		}
+	}
+	return through
+}
+
+// Admits reports whether an import is known already, or is within [MaxImports].
+func (m *Imports) Admits(id ImportID) bool {
+	all := map[ImportID]bool{id: true}
+	for _, r := range m.Receipts {
+		all[r.Import] = true
+	}
+	return len(all) <= MaxImports
+}
+
+// With returns m and more receipts, without those that others make needless.
+func (m *Imports) With(more ...Receipt) Imports {
+	all := slices.Concat(m.Receipts, more)
+	slices.SortFunc(all, func(a, b Receipt) int {
+		return cmp.Or(slices.Compare(a.Import[:], b.Import[:]), cmp.Compare(a.Partitions, b.Partitions),
+			cmp.Compare(a.Partition, b.Partition), cmp.Compare(b.Through, a.Through))
+	})
+	all = slices.CompactFunc(all, func(a, b Receipt) bool {
+		return a.Import == b.Import && a.Partitions == b.Partitions && a.Partition == b.Partition &&
+			(a.Partitions > 0 || a.Through == b.Through)
+	})
+	return Imports{Steps: m.Steps + 1, Receipts: all}
+}
+
+// UnfinishedImports returns the imports that are running, or were interrupted. It takes the
+// positions of all partitions, in order, with nil for a partition that has none.
+func UnfinishedImports(positions []*Position) []ImportID {
+	var ids []ImportID
+	seen := make(map[ImportID]bool)
+	for _, pos := range positions {
+		if pos == nil {
+			continue
+		}
+		for _, r := range pos.Imports.Receipts {
+			if !seen[r.Import] && !ImportFinished(positions, r.Import) {
+				ids = append(ids, r.Import)
+			}
+			seen[r.Import] = true
+		}
+	}
+	return ids
+}
+
+// ImportFinished reports whether all partitions have applied all of an import. See [UnfinishedImports].
+func ImportFinished(positions []*Position, id ImportID) bool {
+	for p, pos := range positions {
+		if pos == nil || pos.Imports.Through(id, p, len(positions)) != AllVideos {
+			return false
+		}
+	}
+	return true
+}
+
+// mergeImports returns what each partition has imported after a resize. A finished import keeps one receipt.
+func mergeImports(from []*Unpublished) Imports {
+	positions := make([]*Position, len(from))
+	for p, u := range from {
+		positions[p] = &u.counter.pos
+	}
+	unfinished := UnfinishedImports(positions)
+	var all Imports
+	for _, pos := range positions {
+		all.Steps += pos.Imports.Steps
+		for _, r := range pos.Imports.Receipts {
+			if !slices.Contains(unfinished, r.Import) {
+				r = Receipt{Import: r.Import, Partitions: 1, Through: AllVideos}
+			}
+			all.Receipts = append(all.Receipts, r)
+		}
+	}
+	if all.Steps == 0 {
+		return Imports{}
+	}
+	return all.With()
+}
+
+// append appends the encoding of m to dst:
+//
+//	uvarint  steps, at least 1
+//	uvarint  number of receipts
+//	per receipt:
+//	  16 bytes  import
+//	  uvarint   partitions
+//	  uvarint   partition
+//	  uvarint   length of Through, then its bytes
+func (m *Imports) append(dst []byte) []byte {
+	dst = binary.AppendUvarint(dst, m.Steps)
+	dst = binary.AppendUvarint(dst, uint64(len(m.Receipts)))
+	for i := range m.Receipts {
+		dst = m.Receipts[i].append(dst)
+	}
+	return dst
+}
+
+func (r *Receipt) append(dst []byte) []byte {
+	dst = append(dst, r.Import[:]...)
+	dst = binary.AppendUvarint(dst, uint64(r.Partitions))
+	dst = binary.AppendUvarint(dst, uint64(r.Partition))
+	return appendBytes(dst, r.Through)
+}
+
+func (r *reader) imports() Imports {
+	m := Imports{Steps: r.uvarint()}
+	if m.Steps == 0 {
+		r.fail()
+	}
+	for n := r.uvarint(); n > 0 && r.err == nil; n-- {
+		m.Receipts = append(m.Receipts, r.receipt())
+	}
+	return m
+}
+
+func (r *reader) receipt() (c Receipt) {
+	r.copy(c.Import[:])
+	partitions, partition := r.uvarint(), r.uvarint()
+	if partitions > maxIngestionPartitions || partition >= max(partitions, 1) {
+		r.fail()
+	}
+	c.Partitions, c.Partition, c.Through = int(partitions), int(partition), string(r.bytes(likes.MaxVideoID))
+	return c
+}
