@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -12,6 +13,7 @@ import (
 
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
+	"distributed-counter/processor/group"
 	"distributed-counter/processor/window"
 )
 
@@ -56,16 +58,37 @@ func (f *Fleet) PlanImport(ctx context.Context, id window.ImportID) (*Import, er
 			plan.through[p] = pos.Imports.Through(id, p, len(positions))
 		}
 	}
+	for began := time.Now(); ; {
+		plan.Queued, err = f.checkImporters(ctx)
+		if !errors.Is(err, errRebalancing) || time.Since(began) > importPatience || !wait.Sleep(ctx, time.Second) {
+			return plan, err
+		}
+	}
+}
+
+var errRebalancing = errors.New(`the processors do not finish dividing their partitions: see "counter status"`)
+
+// checkImporters reports whether no processor runs. It refuses processors that would stop at imported totals.
+func (f *Fleet) checkImporters(ctx context.Context) (none bool, err error) {
 	name := f.cfg.Group + "-count"
 	groups, err := f.admin.DescribeGroups(ctx, name)
 	if err == nil {
 		err = groups.Error()
 	}
 	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
-		return nil, fmt.Errorf("describe group %s: %w", name, err)
+		return false, fmt.Errorf("describe group %s: %w", name, err)
 	}
-	plan.Queued = len(groups[name].Members) == 0
-	return plan, nil
+	for _, m := range groups[name].Members {
+		joined, ok := m.Join.AsConsumer()
+		if !ok || len(joined.Topics) == 0 {
+			return false, errRebalancing // brokers leave out the members' data meanwhile
+		}
+		if !group.ReadsImports(joined.UserData) {
+			return false, fmt.Errorf("the processor %s on %s cannot read imported totals: upgrade all processors first",
+				m.ClientID, strings.TrimPrefix(m.ClientHost, "/"))
+		}
+	}
+	return len(groups[name].Members) == 0, nil
 }
 
 // positions returns the newest position of each repartition partition, or nil where there is none.
@@ -213,7 +236,7 @@ func (s *shipment) await(ctx context.Context, p int, through string) error {
 			return nil
 		case time.Since(moved) > importPatience:
 			return fmt.Errorf("no processor has applied the totals of partition %d for %v: "+
-				`upgrade all processors to the version of this command, and see "counter status"`, p, importPatience)
+				`"counter status" shows the reason`, p, importPatience)
 		case time.Since(sent) > resendAfter:
 			if sent, err = time.Now(), s.send(ctx, p); err != nil {
 				return err
@@ -250,4 +273,17 @@ func (f *Fleet) spare(p int32, pos window.Position, imports []window.ImportID, v
 	return []*kgo.Record{
 		{Topic: f.cfg.Topics.Changelog, Partition: p, Key: []byte(window.PositionKey), Value: pos.Append(nil)},
 	}, nil
+}
+
+// importWarnings names the imports that are begun, but not finished.
+func (s *sight) importWarnings(warn func(remedy, what string, args ...any)) {
+	t := &s.cfg.Topics
+	positions := make([]*window.Position, min(len(s.stable[t.Repartition]), len(s.stable[t.Changelog])))
+	for p := range positions {
+		positions[p] = s.positions[int32(p)]
+	}
+	for _, id := range window.UnfinishedImports(positions) {
+		warn("if counter import is no longer running, run it again with the same file",
+			"import %x has added only a part of its totals", id)
+	}
 }

@@ -17,6 +17,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"distributed-counter/likes"
+	"distributed-counter/processor/window"
 )
 
 // Config describes the fleet to look at.
@@ -156,6 +157,8 @@ type sight struct {
 	watermarks map[int32]time.Time
 	// published holds the times up to which counts are final, by repartition partition.
 	published map[int32]time.Time
+	// positions holds the newest positions, by repartition partition.
+	positions map[int32]*window.Position
 	// pane is the length of the processors' panes, or 0 if nothing was published yet. The
 	// operator's COUNTER_PANE may differ from this length.
 	pane time.Duration

@@ -63,6 +63,7 @@ func (s *sight) diagnose() []Problem {
 		add(remedy, what, args...)
 		s.Blocking = append(s.Blocking, problems[len(problems)-1])
 	}
+	s.importWarnings(warn)
 	s.replicaProblems(add, block)
 	before := len(problems) // replicas that are only behind explain no delay
 	switch {

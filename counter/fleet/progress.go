@@ -28,6 +28,7 @@ const (
 // whether it can go on. It does not depend on a processor being alive.
 func (f *Fleet) progress(ctx context.Context, s *sight) error {
 	s.published, s.watermarks = make(map[int32]time.Time), make(map[int32]time.Time)
+	s.positions = make(map[int32]*window.Position)
 	var mu sync.Mutex // guards what the goroutines write to s
 	var reading errgroup.Group
 	reading.SetLimit(lookAtOnce)
@@ -74,6 +75,7 @@ func (s *sight) notePosition(partition int32, pos *window.Position) {
 	if pos == nil {
 		return
 	}
+	s.positions[partition] = pos
 	if pos.Published >= 0 {
 		s.published[partition], s.pane = pos.Published.Start(pos.Pane), pos.Pane
 	}

@@ -107,8 +107,14 @@ func appendUnable(b []byte, unable bool) []byte {
 	if unable {
 		return append(b, 1)
 	}
-	return b
+	return append(b, 0)
 }
+
+// readsImports ends the data of a member. Together with the byte before it, it is no valid list of copies.
+const readsImports = "imports"
+
+// ReadsImports reports whether the member that has joined with this data can read imported totals.
+func ReadsImports(userData []byte) bool { return bytes.HasSuffix(userData, []byte(readsImports)) }
 
 // parseUnable takes the same bytes as parseCopies. A single byte is too short for a list of copies.
 func parseUnable(b []byte) bool {

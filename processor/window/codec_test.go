@@ -66,7 +66,22 @@ func goldens(t *testing.T) []golden {
 	taken := ingestion
 	taken.First = 400
 	silent := window.IngestionPosition{Identity: codecIdentity, Epoch: window.NoEpoch}
+	id := window.ImportID{2, 4, 6}
+	imported, only := video, window.Video{}
+	imported.Import(window.ImportID{8}, 1_000_804)
+	imported.Add(7, window.Count{Likes: 1})
+	imported.Import(id, -4)
+	only.Import(id, window.MaxImported)
+	receipt := window.Receipt{Import: id, Partitions: 1, Through: "dog"}
+	importing := pos
+	importing.Imports = pos.Imports.With(receipt, window.Receipt{Import: id, Through: "owl"},
+		window.Receipt{Import: id, Partitions: 3, Partition: 2, Through: window.AllVideos})
+	parcel := window.Parcel{Receipt: receipt, After: "ant", Totals: []window.ImportedTotal{{ID: "cat", Total: 1_000_804}, {ID: "dog", Total: -4}}}
 	return []golden{
+		{"video-imported", imported.Append(nil)},
+		{"video-only-imported", only.Append(nil)},
+		{"position-imports", importing.Append(nil)},
+		{"parcel", parcel.Append(nil)},
 		{"batch", exampleBatches(t)[0]},
 		{"video", video.Append(nil)},
 		{"position", pos.Append(nil)},
@@ -198,6 +213,8 @@ func FuzzParseBatch(f *testing.F) {
 func FuzzParseVideo(f *testing.F) {
 	v := exampleVideo()
 	f.Add(v.Append(nil))
+	v.Import(window.ImportID{1}, 5)
+	f.Add(v.Append(nil))
 	f.Fuzz(func(t *testing.T, value []byte) {
 		v, err := window.ParseVideo(value)
 		if err != nil {
@@ -213,6 +230,8 @@ func FuzzParsePosition(f *testing.F) {
 	pos := examplePosition()
 	f.Add(pos.Append(nil))
 	pos.Written[1] = window.LastFinal{Pane: 29_879_889, Video: "cat"}
+	f.Add(pos.Append(nil))
+	pos.Imports = pos.Imports.With(window.Receipt{Partitions: 2, Through: "cat"})
 	f.Add(pos.Append(nil))
 	f.Fuzz(func(t *testing.T, value []byte) {
 		pos, err := window.ParsePosition(value)

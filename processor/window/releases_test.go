@@ -43,6 +43,8 @@ func TestBytesOfEveryRelease(t *testing.T) {
 // What parse returns does not depend on the version of the encoding.
 func parse(name string, value []byte) (any, error) {
 	switch kind, _, _ := strings.Cut(name, "-"); kind {
+	case "parcel":
+		return window.ParseParcel(value)
 	case "batch":
 		b, err := window.ParseBatch(value)
 		all := []string{fmt.Sprint(b.Topic, b.Pane, b.IngestionPartition, b.IngestionPartitions, b.From, b.To, b.Last, b.Watermark, b.Origin)}

@@ -1,0 +1,300 @@
+package fleet_test
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/counter/audit"
+	"distributed-counter/counter/fleet"
+	"distributed-counter/counter/reader"
+	"distributed-counter/counter/resize"
+	"distributed-counter/internal/race"
+	"distributed-counter/internal/record"
+	"distributed-counter/likes"
+	"distributed-counter/processor/pipeline"
+	"distributed-counter/processor/state"
+	"distributed-counter/processor/window"
+)
+
+// importSite is a site with the totals that it must have.
+type importSite struct {
+	*site
+	fleet  *fleet.Fleet
+	random *rand.Rand
+	want   map[string]int64
+	likes  int64
+}
+
+func inImportSite(t *testing.T, seed uint64, test func(*importSite)) {
+	race.SkipSlow(t)
+	synctest.Test(t, func(t *testing.T) {
+		s := &importSite{site: newSite(t), random: rand.New(rand.NewPCG(seed, 1)), want: map[string]int64{}}
+		s.cfg.Pane, s.cfg.Grace = 2*time.Second, time.Second
+		s.cfg.CommitInterval, s.cfg.LiveInterval = 250*time.Millisecond, 250*time.Millisecond
+		var err error
+		s.fleet, err = fleet.Open(fleet.Config{Brokers: s.cfg.Brokers, Kafka: s.cfg.Client, Topics: s.cfg.Topics,
+			Group: "g", Pane: s.cfg.Pane, Grace: s.cfg.Grace, IdleAfter: s.cfg.IdleAfter})
+		s.must(err)
+		defer s.fleet.Close()
+		test(s)
+	})
+}
+
+func (s *importSite) must(err error) {
+	s.Helper()
+	if err != nil {
+		s.Fatal(err)
+	}
+}
+
+// start starts a processor on the stores of a site, and waits until it counts.
+func (s *importSite) start(stores *site) (stop func()) {
+	ctx, cancel := context.WithCancel(s.Context())
+	cfg, ended := s.cfg, make(chan error, 1)
+	cfg.Metrics, cfg.Stores = prometheus.NewRegistry(), stores
+	go func() { ended <- pipeline.Run(ctx, cfg) }()
+	stop = sync.OnceFunc(func() {
+		cancel()
+		if err := <-ended; err != nil {
+			s.Error(err)
+		}
+	})
+	s.Cleanup(stop)
+	time.Sleep(5 * time.Second)
+	return stop
+}
+
+func (s *importSite) like(d time.Duration) {
+	for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(time.Duration(s.random.IntN(300)) * time.Millisecond) {
+		video := fmt.Sprintf("v%02d", s.random.IntN(12)*3)
+		s.produce(&kgo.Record{Topic: s.cfg.Topics.Ingestion, Partition: s.random.Int32N(2), Value: []byte(video)})
+		s.want[video]++
+		s.likes++
+	}
+}
+
+// file returns totals, and expects them to be added once.
+func (s *importSite) file() map[string]int64 {
+	file := map[string]int64{"huge": window.MaxImported, "negative": -3, "zero": 0}
+	for i := range 30 {
+		file[fmt.Sprintf("v%02d", i)] = 1 + s.random.Int64N(1e9)
+	}
+	for video, n := range file {
+		s.want[video] += n
+	}
+	return file
+}
+
+func (s *importSite) send(ctx context.Context, id byte, file map[string]int64) error {
+	plan, err := s.fleet.PlanImport(ctx, window.ImportID{0, id})
+	if err != nil {
+		return err
+	}
+	return s.fleet.Import(ctx, plan, func(see func([]byte, int64) error) error {
+		for _, video := range slices.Sorted(maps.Keys(file)) {
+			if err := see([]byte(video), file[video]); err != nil {
+				return err
+			}
+		}
+		return nil
+	}, func(int64) {})
+}
+
+// sendPart leaves what a command leaves that is killed once one partition has got the totals up to a video.
+func (s *importSite) sendPart(id byte, file map[string]int64, partition int, through string) {
+	n := s.cfg.RepartitionPartitions
+	p := window.Parcel{Receipt: window.Receipt{Import: window.ImportID{0, id}, Partitions: n, Partition: partition, Through: through}}
+	for _, video := range slices.Sorted(maps.Keys(file)) {
+		if video <= through && likes.Partition([]byte(video), n) == partition {
+			p.Totals = append(p.Totals, window.ImportedTotal{ID: video, Total: file[video]})
+		}
+	}
+	s.produce(&kgo.Record{Topic: s.cfg.Topics.Repartition, Partition: int32(partition), Key: []byte(window.ParcelKey), Value: p.Append(nil)})
+}
+
+func (s *importSite) totals(topic string, total func([]byte) (int64, error)) map[string]int64 {
+	ends, err := kadm.NewClient(s.cl).ListCommittedOffsets(s.Context(), topic)
+	s.must(err)
+	got := map[string]int64{}
+	for p, end := range ends[topic] {
+		r := reader.Range{Topic: topic, Partition: p, To: end.Offset}
+		s.must(reader.All(s.Context(), s.cfg.Client, s.cfg.Brokers, r, func(rec *kgo.Record) (err error) {
+			if rec.Value == nil {
+				delete(got, string(rec.Key))
+			} else if record.IsLike(rec.Key) {
+				got[string(rec.Key)], err = total(rec.Value)
+			}
+			return err
+		}))
+	}
+	return got
+}
+
+// check compares the running counts and the changelog with the expected totals, and audits the windows.
+func (s *importSite) check() {
+	s.Helper()
+	time.Sleep(25 * time.Second)
+	delete(s.want, "zero")
+	running := s.totals(s.cfg.Topics.Live, func(b []byte) (int64, error) { r, err := record.ParseRunning(b); return r.Total, err })
+	stored := s.totals(s.cfg.Topics.Changelog, func(b []byte) (int64, error) {
+		p, err := record.ParsePublished(b)
+		return p.Ever.Net() + p.Imported, err
+	})
+	if !maps.Equal(running, s.want) || !maps.Equal(stored, s.want) {
+		s.Errorf("running %v\nstored  %v\nwant    %v", running, stored, s.want)
+	}
+	if r, err := audit.Run(s.Context(), s.audit()); err != nil || r.Findings > 0 || r.Counted != s.likes {
+		s.Errorf("audit: %+v, %v; want %d likes and no findings", r, err, s.likes)
+	}
+	for _, video := range []string{"v01", "v03"} {
+		if i, err := audit.Inspect(s.Context(), s.audit(), video); err != nil || i.Published != s.want[video] || len(i.Disagreements) > 0 {
+			s.Errorf("inspect: %+v, %v; want %d", i, err, s.want[video])
+		}
+	}
+}
+
+// Commands and processors end at random moments, while likes come and two imports run twice each.
+func TestImportInterrupted(t *testing.T) {
+	for seed := range uint64(4) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { inImportSite(t, seed, testImportInterrupted) })
+	}
+}
+
+func testImportInterrupted(s *importSite) {
+	s.cfg.Standbys, s.cfg.Memory.Transaction = 1, 128<<s.random.IntN(6)
+	s.cfg.Memory.Videos = s.random.IntN(2) * 600 // so small that videos are counted in parts
+	stop := s.start(s.site)
+	stopOther := s.start(&site{})
+	s.like(5 * time.Second)
+	var importing sync.WaitGroup
+	for id, file := range []map[string]int64{s.file(), s.file()} {
+		s.sendPart(byte(id), file, s.random.IntN(3), fmt.Sprintf("v%02d", s.random.IntN(30)))
+		for range 2 {
+			delay, life := time.Duration(s.random.IntN(4000))*time.Millisecond, time.Duration(s.random.IntN(30))*time.Millisecond
+			importing.Go(func() {
+				time.Sleep(delay)
+				killed, cancel := context.WithTimeout(s.Context(), life)
+				defer cancel()
+				_ = s.send(killed, byte(id), file)
+				if err := s.send(s.Context(), byte(id), file); err != nil {
+					s.Error(err)
+				}
+			})
+		}
+	}
+	s.like(time.Duration(s.random.IntN(4000)) * time.Millisecond)
+	stop()
+	s.like(5 * time.Second)
+	importing.Wait()
+	stopOther()
+	defer s.start(&site{})() // restores from nothing, in the middle of the long windows
+	s.like(3 * time.Second)
+	s.check()
+}
+
+func TestImportBeforeTheFirstStart(t *testing.T) {
+	inImportSite(t, 0, func(s *importSite) {
+		names := s.cfg.Topics
+		admin, compact := kadm.NewClient(s.cl), map[string]*string{"cleanup.policy": new("compact")}
+		for _, topic := range []struct {
+			partitions int32
+			config     map[string]*string
+			names      []string
+		}{
+			{3, compact, []string{names.Changelog, names.Live}},
+			{3, map[string]*string{"retention.ms": new("-1")}, []string{names.Repartition}},
+			{2, map[string]*string{"retention.ms": new("-1")}, []string{names.Ingestion, names.Positions}},
+			{1, nil, append(names.Aggregations[:], names.Dead)},
+		} {
+			_, err := admin.CreateTopics(s.Context(), topic.partitions, 1, topic.config, topic.names...)
+			s.must(err)
+		}
+		s.like(5 * time.Second)
+		file := s.file()
+		s.must(s.send(s.Context(), 1, file))
+		s.must(s.send(s.Context(), 1, file))
+		defer s.start(s.site)()
+		s.check()
+	})
+}
+
+// Receipts survive an erasure, a resize, and the loss of the changelog.
+func TestImportIsRemembered(t *testing.T) {
+	inImportSite(t, 0, func(s *importSite) {
+		stop := s.start(s.site)
+		s.like(4 * time.Second)
+		finished, begun := s.file(), s.file()
+		s.must(s.send(s.Context(), 1, finished))
+		s.sendPart(2, begun, 0, window.AllVideos)
+		s.sendPart(2, begun, 1, "v15")
+		time.Sleep(time.Second)
+		status, err := s.fleet.Look(s.Context())
+		s.must(err)
+		if !slices.ContainsFunc(status.Warnings, func(p fleet.Problem) bool { return strings.Contains(p.What, "import") }) {
+			s.Errorf("warnings %v, want one of an unfinished import", status.Warnings)
+		}
+		erased := []string{"v01", "v02", "v04", "v05", "v25", "v26", "v28", "v29"}
+		s.must(s.fleet.Erase(s.Context(), erased, func(fleet.Erasure) {}))
+		for _, video := range erased {
+			delete(s.want, video)
+		}
+		time.Sleep(10 * time.Second)
+		stop()
+
+		s.must(s.resize(2))
+		s.cfg.RepartitionPartitions, s.disk = 2, [3]state.Disk{}
+		s.start(s.site)()
+		_, err = kadm.NewClient(s.cl).DeleteTopic(s.Context(), s.cfg.Topics.Changelog)
+		s.must(err)
+		stop = s.start(s.site)
+		s.must(s.send(s.Context(), 2, begun))
+		s.must(s.send(s.Context(), 1, finished))
+		s.like(3 * time.Second)
+		s.check()
+
+		stop()
+		s.must(s.send(s.Context(), 3, begun))
+		if err := s.resize(3); err == nil || !strings.Contains(err.Error(), "imported totals wait") {
+			s.Errorf("a resize that would drop queued totals: %v", err)
+		}
+	})
+}
+
+func (s *importSite) resize(n int) error {
+	r, err := resize.Open(resize.Config{Brokers: s.cfg.Brokers, Kafka: s.cfg.Client, Topics: s.cfg.Topics, Group: "g",
+		Fence: func(context.Context, string) error { return nil }}) // the processors have stopped cleanly
+	s.must(err)
+	defer r.Close()
+	plan, err := r.Plan(s.Context(), n)
+	if err != nil {
+		return err
+	}
+	return r.Run(s.Context(), plan)
+}
+
+// A member without the mark of this version would stop at the first imported total.
+func TestImportRefusesEarlierProcessors(t *testing.T) {
+	inImportSite(t, 0, func(s *importSite) {
+		s.start(s.site)()
+		old, err := kgo.NewClient(append(s.cfg.Client, kgo.SeedBrokers(s.cfg.Brokers...), kgo.ConsumerGroup("g-count"),
+			kgo.ConsumeTopics(s.cfg.Topics.Repartition))...)
+		s.must(err)
+		defer old.Close()
+		time.Sleep(10 * time.Second)
+		if err := s.send(s.Context(), 1, s.file()); err == nil || !strings.Contains(err.Error(), "upgrade") {
+			s.Errorf("got %v, want a refusal", err)
+		}
+	})
+}
