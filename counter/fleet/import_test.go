@@ -298,3 +298,46 @@ func TestImportRefusesEarlierProcessors(t *testing.T) {
 		}
 	})
 }
+
+// A copy of the changelog may end anywhere in the transaction of an import. A rerun adds only what is missing.
+func TestImportIntoATornCopy(t *testing.T) {
+	for without := 1; without <= 3; without++ {
+		inImportSite(t, uint64(without), func(s *importSite) {
+			stop := s.start(s.site)
+			s.like(3 * time.Second)
+			time.Sleep(30 * time.Second)
+			stop()
+			file := s.file()
+			s.must(s.send(s.Context(), 1, file))
+			s.cfg.Grace = time.Hour // the imports stay the last records of the changelog
+			s.start(s.site)()
+			s.cfg.Grace = time.Second
+			from, to, topics := s.site, newSite(s.T), s.cfg.Topics
+			for _, topic := range append(topics.Aggregations[:], topics.Ingestion) {
+				from.copy(to, topic, 0)
+			}
+			from.copy(to, topics.Changelog, without)
+			cfg := from.cfg
+			cfg.Brokers, cfg.Client = to.cfg.Brokers, to.cfg.Client
+			s.site, to.cfg = to, cfg
+			if s.run(time.Minute) == nil {
+				s.Fatal("a processor counts in topics that are not adopted")
+			}
+			var err error
+			s.fleet, err = fleet.Open(fleet.Config{Brokers: cfg.Brokers, Kafka: cfg.Client, Topics: topics, Group: "g"})
+			s.must(err)
+			defer s.fleet.Close()
+			time.Sleep(time.Minute) // the group forgets the processor
+			plan, err := s.fleet.PlanAdoption(s.Context())
+			s.must(err)
+			s.must(s.fleet.Adopt(s.Context(), plan))
+			defer s.start(s.site)()
+			if again, err := s.fleet.PlanImport(s.Context(), window.ImportID{0, 1}); err != nil || again.Finished {
+				s.Fatalf("got %+v, %v; want a copy that lacks a receipt", again, err)
+			}
+			s.must(s.send(s.Context(), 1, file))
+			s.like(3 * time.Second)
+			s.check()
+		})
+	}
+}
