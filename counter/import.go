@@ -67,6 +67,9 @@ func (c *console) importFile(ctx context.Context, path string, flags importFlags
 		return err
 	}
 	defer f.Close()
+	if err := f.CheckTopics(ctx); err != nil { // before the file, whose check may take long
+		return err
+	}
 	report := c.everyFewSeconds()
 	flags.Progress = func(rows, _ int64) { report("checked " + thousands(rows) + " rows") }
 	file, err := totals.Read(ctx, path, c.in, flags.Options)

@@ -38,6 +38,12 @@ type Import struct {
 	through []string // by partition, the last video that is applied
 }
 
+// CheckTopics returns an error unless Kafka answers, and has all topics.
+func (f *Fleet) CheckTopics(ctx context.Context) error {
+	_, err := f.owners(ctx)
+	return err
+}
+
 // PlanImport finds out how much of some content is imported already. It changes nothing.
 func (f *Fleet) PlanImport(ctx context.Context, id window.ImportID) (*Import, error) {
 	positions, err := f.positions(ctx)
