@@ -1,0 +1,120 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"distributed-counter/counter/internal/export"
+	"distributed-counter/counter/internal/totals"
+	"distributed-counter/internal/terminal"
+)
+
+func exportCommand(c *console) *cobra.Command {
+	var format string
+	var wait bool
+	cmd := &cobra.Command{
+		Use:   "export [FILE]",
+		Short: "Write all totals, as of one instant, to a file",
+		Long: `Writes the total of every video to FILE, or to standard output, sorted by id.
+Totals of 0 are left out. Counting goes on, and nothing in Kafka changes.
+
+All totals are as of one instant: the end of the newest minute whose counts are
+final. So the likes of the last minute or two are missing. With --wait, the command
+first waits until every like so far is final, and fails if that takes too long.
+
+The instant, the number of rows and a checksum go to standard error, and into a
+small file beside FILE, which "counter import" checks. FILE is replaced only by a
+complete export. Many totals are sorted in a temporary file in TMPDIR.`,
+		Example: "  counter export --wait totals.csv\n  counter export --format jsonl | jq .total",
+		Args:    cobra.MaximumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			path := "-"
+			if len(args) > 0 {
+				path = args[0]
+			}
+			switch {
+			case path == "":
+				return errors.New("the name of the file is empty: leave it out to write to standard output")
+			case path == "-" && c.output == outputJSON:
+				return errors.New("--output json describes an export to a file: name a file, or use --format jsonl")
+			}
+			err := c.export(cmd.Context(), path, format, wait)
+			if errors.Is(err, context.Canceled) {
+				return errors.New("interrupted, so the export is not complete")
+			}
+			return err
+		},
+	}
+	cmd.Flags().StringVar(&format, "format", "", "csv or jsonl (default: by the name of FILE, otherwise csv)")
+	cmd.Flags().BoolVar(&wait, "wait", false, "include every like so far: first wait until they are final")
+	return cmd
+}
+
+func (c *console) export(ctx context.Context, path, format string, wait bool) error {
+	w, err := totals.Create(path, c.out, format) // first, so that a wrong path costs no waiting
+	if err != nil {
+		return err
+	}
+	defer w.Abort()
+	if wait {
+		if err := c.awaitFinal(ctx); err != nil {
+			return fmt.Errorf("wait for the likes so far: %w", err)
+		}
+	}
+	show, end := c.progress()
+	all, err := export.Read(ctx, export.Config{
+		Brokers: c.settings.Brokers, Kafka: c.kafka, Topics: c.settings.Topics, Progress: show,
+	})
+	end()
+	if err != nil {
+		return fmt.Errorf("export: %w", err)
+	}
+	defer all.Close()
+	note := c.exportNote(all, time.Since(all.AsOf), wait) // before writing, which takes as long as a pipe likes
+	err = all.Each(func(video []byte, total int64) error {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		return w.Write(video, total)
+	})
+	if err != nil {
+		return fmt.Errorf("export: %w", err)
+	}
+	manifest, err := w.Finish(all.AsOf)
+	if err != nil {
+		return fmt.Errorf("export: %w", err)
+	}
+	fmt.Fprintf(c.err, "exported %d totals as of %s, checksum %s\n%s\n",
+		manifest.Rows, all.AsOf.Format(time.RFC3339Nano), manifest.Checksum, note)
+	if c.output != outputJSON {
+		return nil
+	}
+	return c.print(manifest, func(terminal.Screen) []string { return nil })
+}
+
+func (c *console) awaitFinal(ctx context.Context) error {
+	f, err := c.fleet()
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	fmt.Fprintf(c.err, "waiting until the likes so far are final: about %s at most\n",
+		age(c.settings.Pane+c.settings.Grace+c.settings.IdleAfter))
+	return f.AwaitFinal(ctx)
+}
+
+// exportNote says which likes an export of the given age lacks.
+func (c *console) exportNote(all *export.Totals, old time.Duration, waited bool) string {
+	const slack = 30 * time.Second
+	switch {
+	case waited:
+		return "Every like from before this command is included."
+	case old > 2*all.Pane+c.settings.Grace+c.settings.IdleAfter+slack:
+		return fmt.Sprintf(`Warning: that was %s ago, and later likes are not included. Counting is stopped or behind: "counter status" shows the reason.`, age(old))
+	}
+	return fmt.Sprintf("That was %s ago. Later likes are not included: --wait includes all likes so far.", age(max(old, 0)))
+}

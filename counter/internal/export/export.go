@@ -1,0 +1,193 @@
+// Package export reads all totals as of one instant from the changelog, while counting goes on. It writes nothing
+// to Kafka.
+//
+// The instant is chosen after reading: it is the end of the newest pane that all partitions have published. A video's
+// record holds its last ten panes, so the panes after the instant can be subtracted. Choosing the instant first
+// would limit the reading to ten panes, since compaction removes the older records meanwhile.
+package export
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/counter/reader"
+	"distributed-counter/internal/spool"
+	"distributed-counter/likes"
+)
+
+// Config says where the totals are.
+type Config struct {
+	Brokers []string
+	Kafka   []kgo.Opt // how to reach the brokers
+	Topics  likes.Topics
+	// Progress is called with the number of offsets read so far, and the number known to exist. It may be nil.
+	Progress func(done, all int64)
+}
+
+// Totals holds all totals at an instant, in a temporary file if there are many. It must be closed.
+type Totals struct {
+	AsOf time.Time
+	Pane time.Duration // the length of the processors' panes
+
+	snapshot *snapshot
+	cut      cut
+	sorter   spool.Sorter
+}
+
+// Each calls see for every video whose total is not 0, in the order of the ids. The id is valid during the call.
+func (t *Totals) Each(see func(video []byte, total int64) error) error {
+	return t.snapshot.each(t.cut, see)
+}
+
+// Close releases the temporary file.
+func (t *Totals) Close() { t.sorter.Close() }
+
+const (
+	maxRounds     = 100 // each round reads what was written during the one before
+	listTimeout   = 10 * time.Second
+	progressEvery = 50_000 // offsets
+)
+
+// Read reads the changelog. It fails if the totals cannot be known exactly.
+func Read(ctx context.Context, cfg Config) (*Totals, error) {
+	cl, err := kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(cfg.Brokers...),
+		kgo.ClientID("distributed-counter-operator"), kgo.MetadataMinAge(10 * time.Millisecond)}, cfg.Kafka...)...)
+	if err != nil {
+		return nil, fmt.Errorf("create client: %w", err)
+	}
+	defer cl.Close()
+	t, r := new(Totals), source{Config: cfg, admin: kadm.NewClient(cl)}
+	if r.layout, err = r.look(ctx); err != nil {
+		return nil, err
+	}
+	t.snapshot = newSnapshot(cfg.Topics.Changelog, r.layout.id, r.layout.owners, r.layout.partitions, &t.sorter)
+	if err = r.readWhole(ctx, t.snapshot); err == nil {
+		t.cut, err = t.snapshot.cut()
+	}
+	if err != nil {
+		t.Close()
+		return nil, err
+	}
+	t.AsOf, t.Pane = t.cut.instant().UTC(), t.cut.pane
+	return t, nil
+}
+
+// source is the changelog in Kafka.
+type source struct {
+	Config
+	admin  *kadm.Client
+	layout layout
+	done   int64 // offsets read
+}
+
+// layout is what must not change while the changelog is read.
+type layout struct {
+	id                 [16]byte
+	owners, partitions int
+}
+
+// look returns the layout, or an error if a command is changing the totals.
+func (r *source) look(ctx context.Context) (layout, error) {
+	ctx, cancel := context.WithTimeout(ctx, listTimeout)
+	defer cancel()
+	t := r.Topics
+	listed, err := r.admin.ListTopics(ctx, t.Changelog, t.Repartition, t.Resize)
+	if err != nil {
+		return layout{}, fmt.Errorf("list the topics at %v: %w", r.Brokers, err)
+	}
+	changelog := listed[t.Changelog]
+	switch {
+	case listed[t.Resize].Err == nil:
+		return layout{}, errors.New("the counts are being moved to another number of partitions: finish counter resize first")
+	case errors.Is(changelog.Err, kerr.UnknownTopicOrPartition):
+		return layout{}, fmt.Errorf("there is no topic %s at %v: check KAFKA_BROKERS and the names of the topics", t.Changelog, r.Brokers)
+	case changelog.Err != nil:
+		return layout{}, fmt.Errorf("list topic %s: %w", t.Changelog, changelog.Err)
+	}
+	l := layout{id: changelog.ID, owners: len(changelog.Partitions), partitions: len(changelog.Partitions)}
+	if n := len(listed[t.Repartition].Partitions); n > 0 {
+		l.owners = min(l.owners, n)
+	}
+	return l, nil
+}
+
+func (r *source) unchanged(ctx context.Context) error {
+	now, err := r.look(ctx)
+	if err == nil && now != r.layout {
+		err = fmt.Errorf("topic %s was replaced or got more partitions while it was read: try again", r.Topics.Changelog)
+	}
+	return err
+}
+
+// readWhole reads all partitions to their ends, again and again until they are whole.
+func (r *source) readWhole(ctx context.Context, s *snapshot) error {
+	for range maxRounds {
+		whole, err := r.readRound(ctx, s)
+		if ctx.Err() != nil {
+			return ctx.Err()
+		}
+		if changed := r.unchanged(ctx); changed != nil { // it explains a failed round, too
+			return changed
+		}
+		if err != nil || whole {
+			return err
+		}
+	}
+	return fmt.Errorf("topic %s is compacted faster than it can be read: raise its min.compaction.lag.ms", r.Topics.Changelog)
+}
+
+func (r *source) readRound(ctx context.Context, s *snapshot) (whole bool, err error) {
+	ranges, all, err := r.unread(ctx, s)
+	if err != nil {
+		return false, err
+	}
+	whole = true
+	for p, unread := range ranges {
+		at := unread.From
+		err := reader.AllIntact(ctx, r.Kafka, r.Brokers, unread, func(rec *kgo.Record) error {
+			if rec.Offset >= at+progressEvery && r.Progress != nil {
+				at = rec.Offset
+				r.Progress(r.done+at-unread.From, all)
+			}
+			return s.add(rec)
+		})
+		if _, damaged := errors.AsType[*reader.UnreadableError](err); damaged {
+			return false, fmt.Errorf("%w: let another replica lead the partition; if there is none, follow the remedy in the processors' log", err)
+		}
+		if err != nil {
+			return false, err
+		}
+		r.done += unread.To - unread.From
+		whole = s.readTo(p, unread.To) && whole
+	}
+	return whole, nil
+}
+
+// unread returns each partition's range up to its last stable offset, and the number of offsets, read or not.
+func (r *source) unread(ctx context.Context, s *snapshot) (ranges []reader.Range, all int64, err error) {
+	ctx, cancel := context.WithTimeout(ctx, listTimeout)
+	defer cancel()
+	topic := r.Topics.Changelog
+	starts, startErr := r.admin.ListStartOffsets(ctx, topic)
+	ends, endErr := r.admin.ListCommittedOffsets(ctx, topic)
+	if err := errors.Join(startErr, endErr, starts.Error(), ends.Error()); err != nil {
+		return nil, 0, fmt.Errorf("list offsets of %s: %w", topic, err)
+	}
+	all = r.done
+	for i, p := range s.partitions {
+		end, listed := ends.Lookup(topic, int32(i))
+		if !listed || end.Offset < p.next {
+			return nil, 0, fmt.Errorf("%s/%d has lost its end while it was read: try again", topic, i)
+		}
+		from := max(p.next, starts[topic][int32(i)].Offset)
+		ranges = append(ranges, reader.Range{Topic: topic, Partition: int32(i), From: from, To: end.Offset})
+		all += end.Offset - from
+	}
+	return ranges, all, nil
+}
