@@ -13,9 +13,13 @@ import (
 	"distributed-counter/internal/terminal"
 )
 
+type exportFlags struct {
+	format              string
+	wait, partialImport bool
+}
+
 func exportCommand(c *console) *cobra.Command {
-	var format string
-	var wait bool
+	var flags exportFlags
 	cmd := &cobra.Command{
 		Use:   "export [FILE]",
 		Short: "Write all totals, as of one instant, to a file",
@@ -42,30 +46,35 @@ complete export. Many totals are sorted in a temporary file in TMPDIR.`,
 			case path == "-" && c.output == outputJSON:
 				return errors.New("--output json describes an export to a file: name a file, or use --format jsonl")
 			}
-			err := c.export(cmd.Context(), path, format, wait)
+			err := c.export(cmd.Context(), path, flags)
 			if errors.Is(err, context.Canceled) {
 				return errors.New("interrupted, so the export is not complete")
 			}
 			return err
 		},
 	}
-	cmd.Flags().StringVar(&format, "format", "", "csv or jsonl (default: by the name of FILE, otherwise csv)")
-	cmd.Flags().BoolVar(&wait, "wait", false, "include every like so far: first wait until they are final")
+	cmd.Flags().StringVar(&flags.format, "format", "", "csv or jsonl (default: by the name of FILE, otherwise csv)")
+	cmd.Flags().BoolVar(&flags.wait, "wait", false, "include every like so far: first wait until they are final")
+	cmd.Flags().BoolVar(&flags.partialImport, "allow-partial-import", false, "export although an import is unfinished")
 	return cmd
 }
 
-func (c *console) export(ctx context.Context, path, format string, wait bool) error {
-	w, err := totals.Create(path, c.out, format) // first, so that a wrong path costs no waiting
+func (c *console) export(ctx context.Context, path string, flags exportFlags) error {
+	w, err := totals.Create(path, c.out, flags.format) // first, so that a wrong path costs no waiting
 	if err != nil {
 		return err
 	}
 	defer w.Abort()
-	if wait {
+	if flags.wait {
 		if err := c.awaitFinal(ctx); err != nil {
 			return fmt.Errorf("wait for the likes so far: %w", err)
 		}
 	}
 	show, end := c.progress()
+	report := c.everyFewSeconds()
+	if show == nil {
+		show = func(done, all int64) { report("read " + thousands(done) + " of " + thousands(all) + " records") }
+	}
 	all, err := export.Read(ctx, export.Config{
 		Brokers: c.settings.Brokers, Kafka: c.kafka, Topics: c.settings.Topics, Progress: show,
 	})
@@ -74,17 +83,11 @@ func (c *console) export(ctx context.Context, path, format string, wait bool) er
 		return fmt.Errorf("export: %w", err)
 	}
 	defer all.Close()
-	note := c.exportNote(all, time.Since(all.AsOf), wait) // before writing, which takes as long as a pipe likes
-	err = all.Each(func(video []byte, total int64) error {
-		if err := ctx.Err(); err != nil {
-			return err
-		}
-		return w.Write(video, total)
-	})
-	if err != nil {
-		return fmt.Errorf("export: %w", err)
+	if all.PartialImport && !flags.partialImport {
+		return errors.New("an import has added only some of its totals: wait for it, or run it again if it was interrupted; if its file is lost, add --allow-partial-import")
 	}
-	manifest, err := w.Finish(all.AsOf)
+	note := c.exportNote(all, time.Since(all.AsOf), flags.wait) // before writing, which a pipe may hold up
+	manifest, err := writeTotals(ctx, w, all, report)
 	if err != nil {
 		return fmt.Errorf("export: %w", err)
 	}
@@ -94,6 +97,24 @@ func (c *console) export(ctx context.Context, path, format string, wait bool) er
 		return nil
 	}
 	return c.print(manifest, func(terminal.Screen) []string { return nil })
+}
+
+func writeTotals(ctx context.Context, w *totals.Writer, all *export.Totals, say func(string)) (totals.Manifest, error) {
+	const checkEvery = 10_000
+	var rows int64
+	err := all.Each(func(video []byte, total int64) error {
+		if rows++; rows%checkEvery == 0 {
+			if err := ctx.Err(); err != nil {
+				return err
+			}
+			say("wrote " + thousands(rows) + " totals")
+		}
+		return w.Write(video, total)
+	})
+	if err != nil {
+		return totals.Manifest{}, err
+	}
+	return w.Finish(all.AsOf)
 }
 
 func (c *console) awaitFinal(ctx context.Context) error {

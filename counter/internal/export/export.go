@@ -34,6 +34,8 @@ type Config struct {
 type Totals struct {
 	AsOf time.Time
 	Pane time.Duration // the length of the processors' panes
+	// PartialImport is set if an import is running or was interrupted, so that only some totals include it.
+	PartialImport bool
 
 	snapshot *snapshot
 	cut      cut
@@ -74,7 +76,7 @@ func Read(ctx context.Context, cfg Config) (*Totals, error) {
 		t.Close()
 		return nil, err
 	}
-	t.AsOf, t.Pane = t.cut.instant().UTC(), t.cut.pane
+	t.AsOf, t.Pane, t.PartialImport = t.cut.instant().UTC(), t.cut.pane, t.snapshot.importing()
 	return t, nil
 }
 

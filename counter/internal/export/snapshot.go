@@ -121,9 +121,6 @@ type cut struct {
 
 func (c cut) instant() time.Time { return c.before.Start(c.pane) }
 
-// errNothingPublished means that there is no instant at which all totals are known.
-var errNothingPublished = errors.New("has published nothing yet: if processors are running, use --wait")
-
 // cut returns the newest cut before which all partitions have published everything. The partitions must be whole.
 // If it succeeds, so does each.
 func (s *snapshot) cut() (c cut, err error) {
@@ -139,6 +136,15 @@ func (s *snapshot) cut() (c cut, err error) {
 		err = s.each(c, func([]byte, int64) error { return nil })
 	}
 	return c, err
+}
+
+// importing reports whether an import has added only some of its totals. It is valid once cut has succeeded.
+func (s *snapshot) importing() bool {
+	positions := make([]*window.Position, s.owners)
+	for i := range positions {
+		positions[i] = s.partitions[i].position
+	}
+	return len(window.UnfinishedImports(positions)) > 0
 }
 
 // reaches reports whether a video with the given newest pane remembers all of its panes after the cut.
@@ -160,7 +166,7 @@ func (s *snapshot) usable(partition int) error {
 	case pos.Pane != s.partitions[0].position.Pane:
 		return fmt.Errorf("has panes of %v, but partition 0 has panes of %v", pos.Pane, s.partitions[0].position.Pane)
 	case pos.Published == likes.Never:
-		return errNothingPublished
+		return errors.New("has published nothing yet: if processors are running, use --wait")
 	}
 	return nil
 }

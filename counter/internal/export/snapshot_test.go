@@ -281,3 +281,31 @@ func TestChangelogsOfReleases(t *testing.T) {
 		}
 	}
 }
+
+func TestImports(t *testing.T) {
+	id := window.ImportID{1}
+	var v window.Video
+	v.Import(id, 40)
+	for _, through := range []string{"", "cat", window.AllVideos} { // how far the second partition has come
+		s := newSnapshot("changelog", changelogID, 2, 2, new(inMemory))
+		owner := likes.Partition([]byte("cat"), 2)
+		records := []*kgo.Record{{Key: []byte("cat"), Value: v.Append(nil), Partition: int32(owner)}}
+		for p, through := range map[int]string{owner: window.AllVideos, 1 - owner: through} {
+			rec := position(6, func(pos *window.Position) {
+				if through != "" {
+					pos.Imports = pos.Imports.With(window.Receipt{Import: id, Partitions: 2, Partition: p, Through: through})
+				}
+			})
+			rec.Partition = int32(p)
+			records = append(records, rec)
+		}
+		for _, rec := range records {
+			if err := s.add(rec); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if _, got, err := totalsOf(s); err != nil || got["cat"] != 40 || s.importing() != (through != window.AllVideos) {
+			t.Errorf("through %q: got %v, %v, importing: %v", through, got, err, s.importing())
+		}
+	}
+}
