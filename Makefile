@@ -233,6 +233,11 @@ bench-videos: build ## 10,000,000 videos: a gateway's start, memory and answers
 	@$(GO) build -o dist/bench-videos ./bench/videos
 	@scripts/bench/bench.sh bench-videos $(BENCH)
 
+.PHONY: bench-transfer
+bench-transfer: build ## 1,000,000 and 10,000,000 totals: the time and memory of counter import and counter export
+	@$(GO) build -o dist/bench-transfer ./bench/transfer
+	@scripts/bench/bench.sh bench-transfer $(BENCH)
+
 .PHONY: bench-takeover
 bench-takeover: build ## how long running counts stand still when a processor is killed, stopped or frozen, or all are restarted
 	@$(GO) build -o dist/bench-takeover ./bench/takeover
