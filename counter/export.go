@@ -123,7 +123,7 @@ func (c *console) awaitFinal(ctx context.Context) error {
 		return err
 	}
 	defer f.Close()
-	fmt.Fprintf(c.err, "waiting until the likes so far are final: about %s at most\n",
+	fmt.Fprintf(c.err, "waiting until the likes so far are final: usually within %s\n",
 		age(c.settings.Pane+c.settings.Grace+c.settings.IdleAfter))
 	return f.AwaitFinal(ctx)
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"maps"
 	"os"
 	"os/exec"
@@ -119,11 +120,18 @@ func TestExport(t *testing.T) {
 		t.Errorf("after an erasure: status %d, %s%s", status, out, errOut)
 	}
 
-	cl, err := kgo.NewClient(s.kafka()...)
+	cl, err := kgo.NewClient(s.kafka(kgo.TransactionalID("open"), kgo.DefaultProduceTopic(likes.DefaultTopics().Changelog))...)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer cl.Close()
+	if err := errors.Join(cl.BeginTransaction(), cl.ProduceSync(t.Context(), kgo.KeyStringRecord("cat", "x")).FirstErr()); err != nil {
+		t.Fatal(err)
+	}
+	if status, out, errOut := execute(t, s.environ, "export"); status != exitGood || out != onlyCat {
+		t.Errorf("with an open transaction: status %d, %s%s", status, out, errOut)
+	}
+
 	if _, err := kadm.NewClient(cl).CreateTopic(t.Context(), 1, 1, nil, likes.DefaultTopics().Resize); err != nil {
 		t.Fatal(err)
 	}
