@@ -25,7 +25,8 @@
 // a feed goes on from these offsets. Even after a crash, the counts in the store match its offsets. If the
 // store does not match the topics in Kafka, the feed clears the store.
 //
-// The history, which holds the final counts of past windows, takes as much space as Config.HistoryBytes
-// allows. After the start, the feed reads past windows from Kafka in the background until that
+// The history, which holds the final counts of past windows and their sums by hour and day, takes as much space
+// as Config.HistoryBytes allows.
+// After the start, the feed reads past windows from Kafka in the background until that
 // space is full. A feed with a store does not read these windows again after a restart.
 package feed

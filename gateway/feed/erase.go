@@ -52,7 +52,7 @@ func (f *Feed) takeErasure(r *kgo.Record) (bool, error) {
 	}
 	running := r.Topic == f.cfg.Topics.Live
 	f.saving.away.add(id, until, running)
-	if err := f.values.change(id, func(v *values) { v.erase(until, running) }); err != nil {
+	if err := f.changeTotal(id, func(v *values) { v.erase(until, running) }); err != nil {
 		return true, err
 	}
 	for i := range f.boards {

@@ -82,7 +82,9 @@ type Feed struct {
 	metrics  *metrics
 	values   *table
 	boards   [len(likes.Windows)]board
+	allTime  allTime
 	history  history
+	rankings rankings
 	erasures erasures
 
 	created time.Time

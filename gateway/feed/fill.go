@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -25,7 +26,8 @@ type past struct {
 	begin time.Time           // the feed's main reader gets the counts of all windows that end after this time
 	from  offsets             // the offsets at which the main reader begins; the past ends there
 	left  map[partition]*span // what has not been read yet; nil before the first attempt
-	since time.Time           // once the past is read, the history has every window that begins after this time
+	// Once the past is read, the history has every window that begins after the time in since for its length.
+	since [len(likes.Windows)]time.Time
 	done  bool
 
 	decoder likes.Decoder
@@ -33,6 +35,7 @@ type past struct {
 
 // span is a range of offsets.
 type span struct {
+	window    int // an index of likes.Windows
 	next, end int64
 	started   bool
 	whole     bool // the span begins with the first record that the partition ever had
@@ -113,10 +116,15 @@ func (f *Feed) readPast(ctx context.Context) error {
 		for f.history.isFull() && wait.Sleep(ctx, pollEvery) {
 		}
 	}
-	p.done = true
-	f.history.setFilled(p.since, true)
-	f.cfg.Log.Info("read the final counts of past windows", "complete_since", p.since.UTC())
+	f.finishPast()
 	return nil
+}
+
+func (f *Feed) finishPast() {
+	f.past.done = true
+	f.history.setFilled(f.past.since, true)
+	f.cfg.Log.Info("read the final counts of past windows",
+		"complete_since", slices.MaxFunc(f.past.since[:], time.Time.Compare).UTC())
 }
 
 // planPast decides which records to read: about as many as fit into the history.
@@ -139,12 +147,12 @@ func (f *Feed) planPast(ctx context.Context, kafka *kadm.Client) error {
 			if at.topic != topic || !is {
 				continue // a partition that was added later has no past
 			}
-			s := &span{next: max(start, end-most), end: end}
+			s := &span{window: i, next: max(start, end-most), end: end}
 			s.whole = s.next == 0
 			if s.next < end {
 				left[at] = s
 			} else if start > 0 {
-				f.past.since = f.past.begin
+				f.past.since[i] = f.past.begin
 			}
 		}
 	}
@@ -159,8 +167,11 @@ const bytesPerCount = 16
 
 // historyCounts returns how many final counts of one window length fit into the
 // history. Shorter windows are more numerous, so they get a proportionally larger
-// share of the space. As a result, the history goes back equally far for all lengths.
+// share of the space. The counts that days are summed from are needed for as many days as fit.
 func (f *Feed) historyCounts(window int) int64 {
+	if h := &f.history; window == source && HasSums(h.pane) {
+		return int64(h.bound) * int64(shares[days]) / 100 / bytesPerCount * (h.length(days) / h.length(source))
+	}
 	all := 0.0
 	for _, w := range likes.Windows {
 		all += 1 / float64(w.Panes)
@@ -173,8 +184,8 @@ func (f *Feed) historyCounts(window int) int64 {
 // store. After an error, it is safe to call takePast again with the same records.
 func (f *Feed) takePast(s *span, records []*kgo.Record) error {
 	for _, r := range records {
-		if !s.started && !s.whole && r.Timestamp.After(f.past.since) {
-			f.past.since = r.Timestamp // older records are not read, so the history is complete only from here on
+		if !s.started && !s.whole && r.Timestamp.After(f.past.since[s.window]) {
+			f.past.since[s.window] = r.Timestamp // older records are not read
 		}
 		s.started = true
 		if r.Offset < s.end && !r.Attrs.IsControl() {
@@ -199,11 +210,18 @@ func (f *Feed) takePast(s *span, records []*kgo.Record) error {
 // 'begin'. The argument 'saved' describes the history in the store, or is nil if there is
 // none. If that history already contains the whole past, the past is not read again.
 func (f *Feed) resetPast(begin time.Time, saved *savedHistory) {
-	f.past = past{begin: begin, since: time.Unix(0, 0), from: maps.Clone(f.next)}
+	f.past = past{begin: begin, since: forAll(time.Unix(0, 0)), from: maps.Clone(f.next)}
 	if f.history.clear(); saved != nil {
 		f.history.resume(saved)
 	}
 	if f.past.done = saved != nil && saved.Done; !f.past.done {
-		f.history.setFilled(begin, false)
+		f.history.setFilled(forAll(begin), false)
 	}
+}
+
+func forAll(t time.Time) (all [len(likes.Windows)]time.Time) {
+	for i := range all {
+		all[i] = t
+	}
+	return all
 }

@@ -1,12 +1,11 @@
 package feed
 
 import (
-	"cmp"
 	"log/slog"
 	"maps"
 	"math"
-	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"distributed-counter/likes"
@@ -43,8 +42,8 @@ func (f *Feed) History(window int, id likes.VideoID, from, to time.Time) (Histor
 }
 
 // history keeps the final counts of closed windows. A row has the counts of one video in one period, which
-// is a series of 32 windows of one length. When the size of all rows exceeds the field 'bound', the rows of
-// the oldest period are dropped for all videos.
+// is a series of 32 windows of one length. When the size of all rows exceeds the field 'bound', old windows
+// are dropped for all videos: see [history.makeRoom].
 //
 // With a store, only the rows that have changed since the last save are in memory.
 type history struct {
@@ -53,14 +52,17 @@ type history struct {
 	store Store // nil: everything stays in memory
 	log   *slog.Logger
 
+	version atomic.Uint64 // grows with each change
+
 	mu      sync.Mutex // guards the rest
 	periods map[period]*videoRows
 	saving  map[period]map[likes.VideoID][]byte // rows that are being written to the store; read-only
 	size    int                                 // estimated bytes of all rows, including those in the store
 	unsaved int                                 // rows in memory
-	filled  int64                               // the counts of all windows since this instant have been read, in ms
+	filled  [len(likes.Windows)]int64           // each topic's windows since this instant have been read; in ms
 	done    bool                                // no older counts will be read, so the field 'filled' is final
-	dropped [len(likes.Windows)]int64           // windows that begin before this instant were dropped; in ms
+	dropped [levels]int64                       // windows that begin before this instant were dropped; in ms
+	lost    [levels]int64                       // sums that begin before this instant may lack counts; in ms
 }
 
 // videoRows are the rows of all videos in a period.
@@ -69,9 +71,15 @@ type videoRows struct {
 	inMemory map[likes.VideoID][]byte
 }
 
-// length returns the length of a window in milliseconds.
-func (h *history) length(window int) int64 {
-	return int64(likes.Windows[window].Panes) * h.pane.Milliseconds()
+// length returns the length of a level's windows in milliseconds.
+func (h *history) length(level int) int64 {
+	switch level {
+	case hours:
+		return time.Hour.Milliseconds()
+	case days:
+		return 24 * time.Hour.Milliseconds()
+	}
+	return int64(likes.Windows[level].Panes) * h.pane.Milliseconds()
 }
 
 // add adds a final count; window is an index of likes.Windows. Adding the same count twice has no effect.
@@ -81,17 +89,23 @@ func (h *history) add(window int, f *likes.Final) error {
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if f.Start.UnixMilli() < h.dropped[window] {
-		return nil
+	n, c := f.Start.UnixMilli()/h.length(window), closedCount{f.Count, f.Late, f.Unlikes, f.Total}
+	var old *closedCount
+	if f.Start.UnixMilli() >= h.dropped[window] {
+		err := h.change(period{window, n / perPeriod}, f.Video, func(row []byte) []byte {
+			row, old = setCount(row, byte(n%perPeriod), &c)
+			return row
+		})
+		if err != nil {
+			return err
+		}
 	}
-	n := f.Start.UnixMilli() / h.length(window)
-	err := h.change(period{window, n / perPeriod}, f.Video, func(row []byte) []byte {
-		return setCount(row, byte(n%perPeriod), &closedCount{f.Count, f.Late, f.Unlikes, f.Total})
-	})
-	for h.size > h.bound && err == nil {
-		h.dropOldest()
+	if window == source && n >= 0 {
+		if err := h.addToSums(f.Video, n, c, old); err != nil {
+			return err
+		}
 	}
-	return err
+	return h.makeRoom()
 }
 
 // change replaces the row of a video with the result of the function 'by'. The caller holds mu.
@@ -100,10 +114,18 @@ func (h *history) change(p period, id likes.VideoID, by func(row []byte) []byte)
 	if err != nil {
 		return err
 	}
-	after := by(before)
-	if len(before)+len(after) == 0 {
-		return nil
+	if after := by(before); len(before)+len(after) > 0 {
+		h.replace(p, id, before, after)
 	}
+	return nil
+}
+
+// replace replaces the row 'before' of a video. The caller holds mu.
+func (h *history) replace(p period, id likes.VideoID, before, after []byte) {
+	if len(after) == 0 {
+		after = nil // only nil deletes a row from the store
+	}
+	h.version.Add(1)
 	r := h.periods[p]
 	if r == nil {
 		r = &videoRows{inMemory: make(map[likes.VideoID][]byte)}
@@ -118,7 +140,6 @@ func (h *history) change(p period, id likes.VideoID, by func(row []byte) []byte)
 	grown := rowSize(id, after) - rowSize(id, before)
 	r.size += grown
 	h.size += grown
-	return nil
 }
 
 // row returns the row of a video, or nothing if it has none. The caller holds mu.
@@ -152,51 +173,82 @@ func (h *history) load(p period, id likes.VideoID) ([]byte, error) {
 	return row, nil
 }
 
-// dropOldest drops the period that began first. The caller holds mu.
-func (h *history) dropOldest() {
-	begin := func(p period) int64 { return p.number * perPeriod * h.length(p.window) }
-	oldest := slices.MinFunc(slices.Collect(maps.Keys(h.periods)), func(a, b period) int {
-		return cmp.Or(cmp.Compare(begin(a), begin(b)), cmp.Compare(a.window, b.window))
-	})
-	r := h.periods[oldest]
-	h.size -= r.size
-	h.unsaved -= len(r.inMemory)
-	delete(h.periods, oldest)
-	h.dropped[oldest.window] = begin(period{oldest.window, oldest.number + 1})
-	if until := at(h.dropped[oldest.window]); until.After(time.Now()) {
-		h.log.Warn("the history is too small for so many videos: it keeps no counts of these windows for a while",
-			"window", likes.Windows[oldest.window].Name, "until", until,
-			"remedy", "raise COUNTER_GATEWAY_HISTORY_MIB")
+// lookUp is like [history.row], for callers that do not hold mu.
+func (h *history) lookUp(p period, id likes.VideoID) ([]byte, error) {
+	h.mu.Lock()
+	row, known := h.known(p, id)
+	h.mu.Unlock()
+	if known {
+		return row, nil
 	}
+	return h.load(p, id) // without holding mu, or the feed and all viewers would wait for the disk
 }
+
+// rowSource returns the row of a video, or nothing if it has none.
+type rowSource func(period, likes.VideoID) ([]byte, error)
 
 // read calls the function 'use' with each count of a video in the windows [begin,
 // end), oldest first. Windows are numbered from the Unix epoch.
 func (h *history) read(window int, id likes.VideoID, begin, end int64, use func(n int64, c closedCount)) error {
-	for p := (period{window, begin / perPeriod}); p.number*perPeriod < end; p.number++ {
-		h.mu.Lock()
-		row, known := h.known(p, id)
-		h.mu.Unlock()
-		if !known { // load without holding mu, or the feed and all viewers would wait for the disk
-			var err error
-			if row, err = h.load(p, id); err != nil {
-				return err
-			}
+	return h.each(h.lookUp, window, id, begin, end, use)
+}
+
+// each is like [history.read], with the given source of rows.
+func (h *history) each(rows rowSource, level int, id likes.VideoID, begin, end int64,
+	use func(n int64, c closedCount),
+) error {
+	for p := (period{level, begin / perPeriod}); p.number*perPeriod < end; p.number++ {
+		row, err := rows(p, id)
+		if err != nil {
+			return err
 		}
-		eachCount(row, func(i byte, c closedCount) {
-			if n := p.number*perPeriod + int64(i); n >= begin && n < end {
-				use(n, c)
-			}
-		})
+		p.each(row, begin, end, use)
 	}
 	return nil
+}
+
+// unsavedRows returns the rows of a period that are in memory, or nil if there is no such period. The caller holds mu.
+func (h *history) unsavedRows(p period) map[likes.VideoID][]byte {
+	r := h.periods[p]
+	if r == nil {
+		return nil
+	}
+	rows := make(map[likes.VideoID][]byte, len(h.saving[p])+len(r.inMemory))
+	maps.Copy(rows, h.saving[p])
+	maps.Copy(rows, r.inMemory)
+	return rows
+}
+
+// scan calls the function 'use' with each row of a period, given the result of [history.unsavedRows]. A row is valid
+// only during the call.
+func (h *history) scan(p period, unsaved map[likes.VideoID][]byte, use func(likes.VideoID, []byte)) error {
+	for id, row := range unsaved {
+		if len(row) > 0 {
+			use(id, row)
+		}
+	}
+	if unsaved == nil || h.store == nil {
+		return nil
+	}
+	prefix := p.key("")
+	return scan(h.store, prefix, period{p.window, p.number + 1}.key(""), func(key, row []byte) {
+		id := likes.VideoID(key[len(prefix):])
+		if _, newer := unsaved[id]; !newer {
+			use(id, row)
+		}
+	})
+}
+
+// since returns the instant from which on no window of a level lacks a count, in ms. The caller holds mu.
+func (h *history) since(level int) int64 {
+	return max(h.filled[min(level, source)], h.dropped[level], h.lost[level])
 }
 
 // completeSince returns the instant at which the complete part of the history begins.
 func (h *history) completeSince(window int) time.Time {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	since := at(max(h.filled, h.dropped[window]))
+	since := at(h.since(window))
 	if w := empty(window, since, h.pane); w.Start.Before(since) {
 		return w.End
 	}
@@ -212,8 +264,13 @@ func (h *history) erase(id likes.VideoID, until time.Time) error {
 		if ended <= 0 {
 			continue
 		}
-		err := h.change(p, id, func(row []byte) []byte { return keepFrom(row, byte(min(ended, math.MaxUint8))) })
-		if err != nil {
+		first := byte(min(ended, math.MaxUint8))
+		if err := h.change(p, id, func(row []byte) []byte { return keepFrom(row, p.window, first) }); err != nil {
+			return err
+		}
+	}
+	for level := hours; level < levels && HasSums(h.pane) && until.UnixMilli() > 0; level++ {
+		if err := h.eraseWithin(level, id, until.UnixMilli()); err != nil {
 			return err
 		}
 	}
@@ -227,12 +284,16 @@ func (h *history) bytes() int {
 	return h.size
 }
 
-// setFilled sets the instant since which the counts of all window lengths have been read.
+// setFilled sets the instants since which the counts of each window length have been read.
 // The argument 'done' is true if no older counts will be read.
-func (h *history) setFilled(since time.Time, done bool) {
+func (h *history) setFilled(since [len(likes.Windows)]time.Time, done bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.filled, h.done = since.UnixMilli(), done
+	for i := range since {
+		h.filled[i] = since[i].UnixMilli()
+	}
+	h.done = done
+	h.version.Add(1)
 }
 
 // clear drops everything in memory, as if nothing had ever been there.
@@ -240,5 +301,6 @@ func (h *history) clear() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.periods, h.size, h.unsaved = make(map[period]*videoRows), 0, 0
-	h.filled, h.done, h.dropped = 0, false, [len(likes.Windows)]int64{}
+	h.filled, h.done, h.dropped, h.lost = [len(likes.Windows)]int64{}, false, [levels]int64{}, [levels]int64{}
+	h.version.Add(1)
 }

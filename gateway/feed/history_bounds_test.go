@@ -24,7 +24,7 @@ func takeVideos(f *feed.Feed, n, length int, start time.Time) {
 	}
 }
 
-// A history that has to drop its newest period records nothing until that period ends. The operator is told once.
+// A history that has to drop its newest window records nothing until that window ends. The operator is told once.
 func TestHistoryWarnsWhenItPauses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var log bytes.Buffer
@@ -39,8 +39,8 @@ func TestHistoryWarnsWhenItPauses(t *testing.T) {
 			t.Errorf("an old period was dropped: got the log %q, want none", &log)
 		}
 		takeVideos(f, 200, 8, now)
-		if since := history(f, 0, "cat", now, now.Add(pane)).CompleteSince; !since.After(now) {
-			t.Errorf("complete since %v, want after %v", since, now)
+		if since := history(f, 0, "cat", now, now.Add(pane)).CompleteSince; !since.Equal(now.Add(pane)) {
+			t.Errorf("complete since %v, want a pane after %v", since, now)
 		}
 		if n := strings.Count(log.String(), "COUNTER_GATEWAY_HISTORY_MIB"); n != 1 {
 			t.Errorf("got the log %q, want one line with the remedy", &log)

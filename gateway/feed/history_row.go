@@ -2,6 +2,7 @@ package feed
 
 import (
 	"encoding/binary"
+	"slices"
 
 	"distributed-counter/likes"
 )
@@ -12,7 +13,7 @@ const perPeriod = 32
 // period is a series of perPeriod windows of one length. The field 'number' is the
 // index of the period, counted from the Unix epoch.
 type period struct {
-	window int // an index of likes.Windows
+	window int // a level
 	number int64
 }
 
@@ -44,48 +45,49 @@ type closedCount struct {
 	total                int64
 }
 
-// setCount returns a row with a count added or replaced.
-func setCount(row []byte, window byte, c *closedCount) []byte {
-	before, after := len(row), len(row)
-	for r := (rowReader{row: row}); len(r.row) > 0; {
-		begin, n := len(row)-len(r.row), r.row[0]
-		r.closedCount()
-		if n >= window {
-			before, after = begin, begin
-			if n == window {
-				after = len(row) - len(r.row)
-			}
-			break
-		}
+func (c *closedCount) append(dst []byte, window byte) []byte {
+	dst = append(dst, window)
+	for _, n := range [...]uint64{c.count, c.late, c.unlikes} {
+		dst = binary.AppendUvarint(dst, n)
+	}
+	return binary.AppendVarint(dst, c.total)
+}
+
+// setCount returns a row with a count added or replaced, and the replaced count or nil. It is not for rows of sums.
+func setCount(row []byte, window byte, c *closedCount) (changed []byte, old *closedCount) {
+	r := rowReader{row: keepFrom(row, source, window)}
+	before := row[:len(row)-len(r.row)]
+	if len(r.row) > 0 && r.row[0] == window {
+		old = new(r.closedCount())
 	}
 	var entry [1 + 4*binary.MaxVarintLen64]byte
-	added := append(entry[:0], window)
-	for _, n := range [...]uint64{c.count, c.late, c.unlikes} {
-		added = binary.AppendUvarint(added, n)
-	}
-	added = binary.AppendVarint(added, c.total)
-	all := make([]byte, 0, before+len(added)+len(row)-after)
-	return append(append(append(all, row[:before]...), added...), row[after:]...)
+	return slices.Concat(before, c.append(entry[:0], window), r.row), old
 }
 
 // keepFrom returns a row without the counts of windows before the given one.
-func keepFrom(row []byte, window byte) []byte {
+func keepFrom(row []byte, level int, window byte) []byte {
 	r := rowReader{row: row}
 	for len(r.row) > 0 && r.row[0] < window {
-		r.closedCount()
-	}
-	if len(r.row) == 0 {
-		return nil
+		r.entry(level)
 	}
 	return r.row
 }
 
 // eachCount calls the function 'use' with each count of a row, in order.
-func eachCount(row []byte, use func(window byte, c closedCount)) {
+func eachCount(row []byte, level int, use func(window byte, c closedCount)) {
 	for r := (rowReader{row: row}); len(r.row) > 0; {
 		window := r.row[0]
-		use(window, r.closedCount())
+		use(window, r.entry(level).closedCount)
 	}
+}
+
+// each calls the function 'use' with the counts that a row of p has in the windows [begin, end), in order.
+func (p period) each(row []byte, begin, end int64, use func(n int64, c closedCount)) {
+	eachCount(row, p.window, func(i byte, c closedCount) {
+		if n := p.number*perPeriod + int64(i); n >= begin && n < end {
+			use(n, c)
+		}
+	})
 }
 
 // closedCount skips the byte with a window's index, and returns the count that

@@ -4,10 +4,12 @@ import "distributed-counter/likes"
 
 // savedHistory describes the rows of a history in a store.
 type savedHistory struct {
-	Filled  int64                     `json:"filled"`
-	Done    bool                      `json:"done"` // no older counts will be read from Kafka
-	Dropped [len(likes.Windows)]int64 `json:"dropped"`
-	Periods []savedPeriod             `json:"periods"`
+	Filled        int64                     `json:"filled,omitempty"` // format 1 has this one instant for all topics
+	FilledByTopic [len(likes.Windows)]int64 `json:"filled_by_topic"`
+	Done          bool                      `json:"done"` // no older counts will be read from Kafka
+	Dropped       [levels]int64             `json:"dropped"`
+	Lost          [levels]int64             `json:"lost"`
+	Periods       []savedPeriod             `json:"periods"`
 }
 
 type savedPeriod struct {
@@ -20,7 +22,7 @@ type savedPeriod struct {
 // both, and then calls [history.saved]. Meanwhile, the history may change.
 func (h *history) changed() ([]Row, savedHistory) {
 	h.mu.Lock()
-	s := savedHistory{Filled: h.filled, Done: h.done, Dropped: h.dropped}
+	s := savedHistory{FilledByTopic: h.filled, Done: h.done, Dropped: h.dropped, Lost: h.lost}
 	h.saving = make(map[period]map[likes.VideoID][]byte)
 	for p, r := range h.periods {
 		s.Periods = append(s.Periods, savedPeriod{p.window, p.number, r.size})
@@ -63,7 +65,7 @@ func (h *history) saved(written bool) {
 // two saves; if no period was dropped between them, nothing is deleted. A crash may have undone an earlier
 // deletion, so the deleted range always begins with period 0.
 func (h *history) clearDropped(before, now *savedHistory) error {
-	for i := range likes.Windows {
+	for i := range levels {
 		if before.Dropped[i] == now.Dropped[i] {
 			continue
 		}
@@ -80,7 +82,10 @@ func (h *history) resume(s *savedHistory) {
 	h.clear()
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.filled, h.done, h.dropped = s.Filled, s.Done, s.Dropped
+	h.done, h.dropped, h.lost = s.Done, s.Dropped, s.Lost
+	for i := range h.filled {
+		h.filled[i] = max(s.Filled, s.FilledByTopic[i])
+	}
 	for _, p := range s.Periods {
 		h.periods[period{p.Window, p.Number}] = &videoRows{size: p.Size, inMemory: make(map[likes.VideoID][]byte)}
 		h.size += p.Size

@@ -107,6 +107,9 @@ func (f *Feed) poll(ctx context.Context, client *kgo.Client, until map[partition
 		if failed != nil {
 			return failed
 		}
+		if err := f.refillAllTime(); err != nil {
+			return err
+		}
 		f.saveIfDue()
 		if err := f.updateProgress(until); err != nil {
 			return err

@@ -2,6 +2,7 @@ package feed
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"time"
@@ -21,12 +22,34 @@ type Store interface {
 	Clear(begin, end []byte) error
 }
 
+// Scanner is a Store that can list its rows. With any other Store, [Feed.MostLiked] fails, [Feed.AllTime] may be
+// too short, and rows of format 1 are cleared.
+type Scanner interface {
+	// Scan calls use with each row whose key lies in [begin, end). The arguments are valid only during the call.
+	// The function may call Get.
+	Scan(begin, end []byte, use func(key, value []byte)) error
+}
+
+var errNoScan = errors.New("the store cannot list its rows")
+
+func scan(s Store, begin, end []byte, use func(key, value []byte)) error {
+	scanner, can := s.(Scanner)
+	if !can {
+		return &storeError{errNoScan}
+	}
+	if err := scanner.Scan(begin, end, use); err != nil {
+		return &storeError{err}
+	}
+	return nil
+}
+
 // Row is a row of a Store. Writing a Row whose Value is nil deletes the row.
 type Row struct{ Key, Value []byte }
 
 const (
-	// storeFormat is the version of all rows. A store with another version is cleared.
-	storeFormat = 1
+	// storeFormat is the version of all rows. Format 1 lacks hours, days and the all-time ranking, which
+	// are made from its rows. A store with any other version is cleared.
+	storeFormat = 2
 	saveEvery   = time.Second
 	saveAgain   = 10 * time.Second       // the wait after the store has refused a write
 	maxUnsaved  = 20_000                 // with this many unsaved rows, the feed saves them at once
@@ -54,6 +77,7 @@ type savedState struct {
 	// History describes the final counts of closed windows.
 	History savedHistory `json:"history"`
 	Away    awayErasures `json:"away,omitempty"`
+	AllTime top          `json:"all_time"`
 }
 
 type savedTopic struct {
@@ -127,7 +151,7 @@ func (f *Feed) save() {
 // have counts, and the argument 'past' describes the history.
 func (f *Feed) state(videos int64, past savedHistory) []byte {
 	s := savedState{Format: storeFormat, Pane: f.cfg.Pane, At: f.saving.at.UTC(), Topics: make(map[string]savedTopic),
-		Videos: videos, History: past, Away: f.saving.away}
+		Videos: videos, History: past, Away: f.saving.away, AllTime: f.allTime.top}
 	for name, topic := range f.layout {
 		s.Topics[name] = savedTopic{topic.id.String(), make(map[int32]int64), make(map[int32]int32)}
 	}
@@ -161,6 +185,9 @@ func (f *Feed) resume(p plan) (bool, error) {
 		if err = json.Unmarshal(row, &s); err == nil {
 			next, err = s.fits(f.cfg.Pane, p)
 		}
+		if _, can := f.cfg.Store.(Scanner); err == nil && s.Format == 1 && !can {
+			next, err = nil, errNoScan
+		}
 		if err != nil {
 			f.cfg.Log.Warn("cannot resume from the counts on disk: reading all counts from Kafka again", "err", err)
 		}
@@ -191,6 +218,12 @@ func (f *Feed) resume(p plan) (bool, error) {
 		f.saving.away = make(awayErasures)
 	}
 	f.resetPast(s.At, &s.History)
+	if s.Format == 1 {
+		f.cfg.Log.Info("adding hours, days and the all-time ranking to the counts on disk")
+		f.allTime.set(top{More: true})
+		return true, errors.Join(f.history.sumOldRows(), f.refillAllTime())
+	}
+	f.allTime.set(s.AllTime)
 	return true, nil
 }
 
@@ -203,7 +236,7 @@ func (f *Feed) clearStore() error {
 
 // fits returns the offsets of the state, or an error if the state does not belong to these topics.
 func (s *savedState) fits(pane time.Duration, p plan) (offsets, error) {
-	if s.Format != storeFormat || s.Pane != pane {
+	if s.Format < 1 || s.Format > storeFormat || s.Pane != pane {
 		return nil, fmt.Errorf("the counts on disk have format %d and panes of %v, expected format %d and panes of %v",
 			s.Format, s.Pane, storeFormat, pane)
 	}

@@ -58,6 +58,18 @@ func (d *disk) Clear(begin, end []byte) error {
 	return nil
 }
 
+func (d *disk) Scan(begin, end []byte, use func(key, value []byte)) error {
+	d.mu.Lock()
+	rows := maps.Clone(d.rows)
+	d.mu.Unlock()
+	for key, value := range rows {
+		if key >= string(begin) && key < string(end) {
+			use([]byte(key), value)
+		}
+	}
+	return nil
+}
+
 // nobody is an Audience that ignores all calls.
 type nobody struct{}
 
@@ -325,7 +337,7 @@ func TestHistoryAfterAStartWithoutOne(t *testing.T) {
 			t.Fatal(err)
 		}
 		if bytes > 0 {
-			f.history.setFilled(time.Unix(0, 0), true) // as fillHistory does
+			f.history.setFilled(forAll(time.Unix(0, 0)), true) // as fillHistory does
 		}
 		f.save()
 		if bytes == 0 && len(d.rows) != 1 {

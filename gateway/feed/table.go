@@ -145,6 +145,27 @@ func (t *table) changed() (rows []Row, videos int64) {
 	return rows, videos
 }
 
+// eachTotal calls the function 'use' with the total in the running counts of each video, or 0.
+func (t *table) eachTotal(use func(likes.VideoID, int64)) error {
+	if t.store != nil {
+		err := scan(t.store, []byte{historyKey + 1}, []byte{endOfKeys}, func(key, row []byte) {
+			id := likes.VideoID(key)
+			if v, err := parseRow(row); err == nil && t.shard(t.hash(id)).videos[id] == nil {
+				use(id, v.total) // a damaged row is reported when its video is read
+			}
+		})
+		if err != nil {
+			return err
+		}
+	}
+	for i := range t.shards {
+		for id, v := range t.shards[i].videos { // without the lock, since only this goroutine writes
+			use(id, v.total)
+		}
+	}
+	return nil
+}
+
 // len returns the number of videos that have counts. With a store, it returns the number as of the last save.
 func (t *table) len() int {
 	if t.store != nil {

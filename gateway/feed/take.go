@@ -51,7 +51,7 @@ func (f *Feed) takeRunning(r *kgo.Record) error {
 	if err != nil {
 		return err
 	}
-	if err := f.values.change(live.Video, func(v *values) { v.setRunning(&live) }); err != nil {
+	if err := f.changeTotal(live.Video, func(v *values) { v.setRunning(&live) }); err != nil {
 		return err
 	}
 	if f.caughtUp {

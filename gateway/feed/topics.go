@@ -198,6 +198,7 @@ func (f *Feed) adopt(p plan) error {
 func (f *Feed) begin(p plan) error {
 	f.values.clear(0)
 	f.values.written = nil
+	f.allTime.set(top{})
 	for i := range f.boards {
 		f.boards[i].clear()
 	}

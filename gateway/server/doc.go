@@ -5,7 +5,8 @@
 //	GET /videos/{id}/likes            the counts of one video
 //	GET /videos/likes?ids=cat,dog     the counts of several videos
 //	GET /videos/likes/stream?ids=cat  the counts and their changes as server-sent events
-//	GET /videos/{id}/likes/history    the final counts of one video in past windows
+//	GET /videos/{id}/likes/history    the final counts of one video in past windows, hours or days
+//	GET /videos/{id}/likes/sum        the sum of those counts in any period
 //	GET /videos/{id}/badge.svg        the total of one video as a picture
 //	GET /videos/trending?window=1min  the videos with the most likes
 //	GET /videos/trending/stream       that ranking and its changes as server-sent events

@@ -9,6 +9,7 @@ import (
 	"unicode"
 
 	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/internal/calendar"
 	"distributed-counter/internal/content"
 	"distributed-counter/likes"
 )
@@ -30,19 +31,23 @@ type history struct {
 
 // serveHistory answers with the final counts of a video in closed windows, as JSON or CSV.
 func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, segment string, q query) error {
-	if g.cfg.HistoryBytes == 0 {
-		return problem{http.StatusNotFound, "this gateway keeps no history: set COUNTER_GATEWAY_HISTORY_MIB"}
-	}
 	id, err := pathID(segment)
 	if err != nil {
 		return err
 	}
-	window, err := single(q, "window", 0, parseWindow)
+	window, err := windowOf(q, historyWindows)
+	if err != nil {
+		return err
+	}
+	if err := g.cfg.keeps(window.unit != 0); err != nil {
+		return err
+	}
+	zone, err := single(q, "tz", time.UTC, parseZone)
 	if err != nil {
 		return err
 	}
 	state := g.feed.State()
-	from, to, err := g.period(q, window, moment(state))
+	from, to, err := g.period(q, window, zone, moment(state))
 	if err != nil {
 		return err
 	}
@@ -53,7 +58,12 @@ func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, segment s
 	if err := caughtUp(g.feed); err != nil {
 		return err
 	}
-	h, err := g.feed.History(window, id, from, to)
+	var h feed.History
+	if window.unit == 0 {
+		h, err = g.feed.History(window.index, id, from, to)
+	} else {
+		h, err = g.feed.Sums(id, boundsOf(window.unit, from, to, zone), moment(state))
+	}
 	if err != nil {
 		return unreadable
 	}
@@ -61,11 +71,11 @@ func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, segment s
 	fresh.setHeaders(w.Header())
 	w.Header().Add("Vary", "Accept")
 	if asCSV {
-		w.Header().Set("Content-Disposition", attachment(id, likes.Windows[window].Name))
+		w.Header().Set("Content-Disposition", attachment(id, window.name))
 		content.New("text/csv; charset=utf-8", "no-cache", csv(h.Counts)).ServeHTTP(w, r)
 		return nil
 	}
-	answer := history{ID: id, Window: likes.Windows[window].Name, From: h.From, To: h.To,
+	answer := history{ID: id, Window: window.name, From: h.From, To: h.To,
 		CompleteSince: h.CompleteSince, Counts: make([]closed, 0, len(h.Counts)), freshness: fresh}
 	for _, f := range h.Counts {
 		answer.Counts = append(answer.Counts, closedOf(f))
@@ -73,19 +83,48 @@ func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, segment s
 	return writeCounts(w, r, answer, fresh)
 }
 
+// keeps returns an error if the gateway has no history, or if sums are needed and it has none.
+func (c *Config) keeps(sums bool) error {
+	if c.HistoryBytes == 0 {
+		return problem{http.StatusNotFound, "this gateway keeps no history: set COUNTER_GATEWAY_HISTORY_MIB"}
+	}
+	if sums && !feed.HasSums(c.Pane) {
+		return problem{http.StatusNotFound, fmt.Sprintf("this gateway cannot sum hours and days: "+
+			"COUNTER_PANE is %v, and must divide 6 minutes, so that no window spans two hours", c.Pane)}
+	}
+	return nil
+}
+
+// boundsOf returns the bounds of the hours or days that overlap [from, to).
+func boundsOf(unit calendar.Unit, from, to time.Time, zone *time.Location) []time.Time {
+	start, end := unit.Around(notBefore1970(from), zone)
+	bounds := []time.Time{notBefore1970(start), end}
+	for end.Before(to) {
+		_, end = unit.Around(end, zone)
+		bounds = append(bounds, end)
+	}
+	return bounds
+}
+
+// errBackward refuses a period that does not end after it begins.
+var errBackward = badRequest("the parameter 'from' must be before the parameter 'to', which is now by default; " +
+	"a date alone means the beginning of that day in UTC, or in the zone 'tz'")
+
 // period returns the period that a query asks for. Without the parameter "to", the period ends at the given time.
 // Without the parameter "from", the period begins defaultHistory windows before its end.
-func (g *gateway) period(q query, window int, now time.Time) (from, to time.Time, err error) {
-	length := time.Duration(likes.Windows[window].Panes) * g.cfg.Pane
-	if to, err = single(q, "to", now, parseInstant); err != nil {
+func (g *gateway) period(q query, w window, zone *time.Location, now time.Time) (from, to time.Time, err error) {
+	length := time.Duration(likes.Windows[w.index].Panes) * g.cfg.Pane
+	if w.unit != 0 {
+		length = w.unit.Length()
+	}
+	if to, err = single(q, "to", now, instantIn(zone)); err != nil {
 		return from, to, err
 	}
-	if from, err = single(q, "from", to.Add(-defaultHistory*length), parseInstant); err != nil {
+	if from, err = single(q, "from", to.Add(-defaultHistory*length), instantIn(zone)); err != nil {
 		return from, to, err
 	}
 	if !from.Before(to) {
-		return from, to, badRequest("the parameter 'from' must be before the parameter 'to', which is now by default; " +
-			"a date alone means the beginning of that day in UTC")
+		return from, to, errBackward
 	}
 	if to.Sub(from) > feed.MaxHistory*length {
 		return from, to, problem{http.StatusBadRequest,

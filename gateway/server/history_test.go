@@ -43,7 +43,7 @@ func TestHistory(t *testing.T) {
 			}
 		}
 		for _, tc := range []struct{ query, want string }{
-			{"?window=2min", "window: expected 1min, 5min or 10min"},
+			{"?window=2min", "window: expected 1min, 5min, 10min, 1h or 1d"},
 			{"?format=xml", "format: expected json or csv"},
 			{"?from=yesterday", "from: expected an instant such as"},
 			{"?to=9999-01-01T00:00:00Z", "to: expected an instant such as"},

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"distributed-counter/gateway/internal/calendar"
 	"distributed-counter/likes"
 )
 
@@ -107,17 +108,45 @@ func parseSwitch(text string) (bool, error) {
 	return false, errors.New("expected 1 or 0")
 }
 
-// parseWindow returns the index into likes.Windows of the window whose name states the same length as the text.
-func parseWindow(text string) (int, error) {
-	length := lengthOf(text)
-	var names []string
+// window is a value of the parameter "window".
+type window struct {
+	name  string
+	index int           // an index of likes.Windows, if the window is one of them
+	unit  calendar.Unit // 0 unless the window is a period of the calendar
+}
+
+var (
+	allTime        = window{name: "all"}
+	historyWindows = append(shortWindows(),
+		window{name: "1h", unit: calendar.Hour}, window{name: "1d", unit: calendar.Day})
+	trendingWindows = slices.Concat(historyWindows, []window{{name: "7d", unit: calendar.Week}, allTime})
+)
+
+func shortWindows() (all []window) {
 	for i, w := range likes.Windows {
-		if length > 0 && length == lengthOf(w.Name) {
-			return i, nil
-		}
-		names = append(names, w.Name)
+		all = append(all, window{name: w.Name, index: i})
 	}
-	return 0, expected(names)
+	return all
+}
+
+// windowWords holds other spellings of windows.
+var windowWords = map[string]string{"hour": "1h", "day": "1d", "week": "7d", "1w": "7d", "1 week": "7d"}
+
+// windowOf returns the choice that the parameter "window" names, or whose name states the same length. The default
+// is the first choice.
+func windowOf(q query, choices []window) (window, error) {
+	return single(q, "window", choices[0], func(text string) (window, error) {
+		text = cmp.Or(windowWords[fold(text)], text)
+		length := lengthOf(text)
+		var names []string
+		for _, w := range choices {
+			if fold(text) == w.name || length > 0 && length == lengthOf(w.name) {
+				return w, nil
+			}
+			names = append(names, w.name)
+		}
+		return window{}, expected(names)
+	})
 }
 
 // lengthForm matches a number and a unit. The submatches after the number correspond to lengthUnits. A capital M
@@ -143,6 +172,25 @@ func lengthOf(text string) time.Duration {
 var instantForm = regexp.MustCompile(`^(?P<date>\d{4}-\d\d-\d\d)` +
 	`(?:[t ](?P<clock>\d?\d:\d\d)(?P<seconds>:\d\d(?:[.,]\d+)?)?` +
 	`(?P<zone> ?(?:z|utc|(?P<sign>[-+ ])(?P<hours>\d\d)(?::?(?P<minutes>\d\d))?))?)?$`)
+
+// instantIn returns a parser like [parseInstant], for which a date stands for its beginning in a zone.
+func instantIn(zone *time.Location) func(string) (time.Time, error) {
+	return func(text string) (time.Time, error) {
+		at, err := parseInstant(text)
+		if err != nil || len(fold(text)) > len(time.DateOnly) {
+			return at, err
+		}
+		return notBefore1970(calendar.Midnight(at.Year(), at.Month(), at.Day(), zone)), nil
+	}
+}
+
+// notBefore1970 returns t, or the epoch if that is later. Windows are numbered from the epoch.
+func notBefore1970(t time.Time) time.Time {
+	if t.Unix() < 0 {
+		return time.Unix(0, 0).UTC()
+	}
+	return t
+}
 
 // parseInstant parses an instant, or a date, which stands for its beginning in UTC. It limits the year, so that the
 // difference between two instants fits into a time.Duration.

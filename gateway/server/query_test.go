@@ -161,7 +161,7 @@ func TestParametersAsPeopleTypeThem(t *testing.T) {
 			history + "Start=2026-12-26":           "use 'from'",
 			history + "until=2026-12-26":           "use 'to'",
 			history + "window=1min&Window=5min":    "window: given more than once",
-			history + "window=1M":                  "window: expected 1min, 5min or 10min",
+			history + "window=1M":                  "window: expected 1min, 5min, 10min, 1h",
 			history + "window=5":                   "window: expected",
 			history + "format=csv&format=json":     "format: given more than once",
 			from + "2026-12-26T19:00":              "from: the time has no offset",

@@ -43,10 +43,21 @@ var (
 				"must name at least one video, and at most COUNTER_GATEWAY_ROOMS, 200 by default."},
 		{Name: "id", example: []string{"Paris, Texas"},
 			Text: "One video id, exactly as it is, even with commas. Repeat the parameter for each video."}}
-	windowParameter = parameter{Name: "window", example: "1min", values: []any{"1min", "5min", "10min"},
-		synonyms: []string{"windows", "interval", "period", "step", "resolution", "granularity", "bucket"},
-		Text:     "The length of the windows. The default is 1min."}
-	trendingParameters = []parameter{windowParameter,
+	windowSynonyms = []string{"windows", "interval", "period", "step", "resolution", "granularity", "bucket"}
+	fromSynonyms   = []string{"since", "start", "begin", "after", "start_time", "starttime", "start_date", "startdate"}
+	toParameter    = parameter{Name: "to", example: "2026-12-17T12:00:00Z",
+		synonyms: []string{"until", "till", "end", "before", "end_time", "endtime", "end_date", "enddate"},
+		Text:     "The end of the period, exclusive, written like 'from'. The default is now."}
+	zoneParameter = parameter{Name: "tz", example: "Europe/Berlin",
+		synonyms: []string{"timezone", "time_zone", "zone", "utc_offset"},
+		Text: "The time zone of hours, days and dates: a name such as Europe/Berlin, or an offset such as +05:30. " +
+			"The default is UTC. The response states its bounds in UTC."}
+	trendingParameters = []parameter{
+		{Name: "window", example: "1min", values: []any{"1min", "5min", "10min", "1h", "1d", "7d", "all"},
+			synonyms: windowSynonyms,
+			Text: "The length of the window. 1h is this hour, 1d is today, and 7d is today and the six days before; " +
+				"they rank by final counts. 'all' ranks by total. The default is 1min."},
+		zoneParameter,
 		{Name: "of", example: "now", values: []any{"now", "last", "both"},
 			Text: "Which window is ranked: 'now' for the current window, whose ranking is empty at first; 'last' for the last closed window; 'both' for both windows. The default is 'now'."},
 		{Name: "limit", example: 10, synonyms: []string{"top", "count", "size", "max", "per_page", "page_size"},
@@ -83,21 +94,34 @@ var routes = []route{
 		summary: "The final counts of a video in closed windows, oldest first. Windows without likes are left out. " +
 			"Counts before complete_since may be missing. To follow the history, read /videos/likes/stream: " +
 			"its events live_aggregations_1, _5 and _10 carry each new final count.",
-		query: []parameter{windowParameter,
-			{Name: "from", example: "2026-12-17T00:00:00Z",
-				synonyms: []string{"since", "start", "begin", "after",
-					"start_time", "starttime", "start_date", "startdate"},
-				Text: "The beginning of the period: an instant with its offset, or a date, which means 00:00 UTC. " +
+		query: []parameter{
+			{Name: "window", example: "1min", values: []any{"1min", "5min", "10min", "1h", "1d"},
+				synonyms: windowSynonyms,
+				Text: "The length of the windows. The unfinished hour or day has the counts that are final so far. " +
+					"The default is 1min."},
+			{Name: "from", example: "2026-12-17T00:00:00Z", synonyms: fromSynonyms,
+				Text: "The beginning of the period: an instant with its offset, or a date, which means 00:00 in 'tz'. " +
 					"The default is 60 windows before the end of the period. A period has at most 1,500 windows."},
-			{Name: "to", example: "2026-12-17T12:00:00Z",
-				synonyms: []string{"until", "till", "end", "before", "end_time", "endtime", "end_date", "enddate"},
-				Text:     "The end of the period, exclusive, written like 'from'. The default is now."},
+			toParameter, zoneParameter,
 			{Name: "format", example: "json", values: []any{"json", "csv"}, synonyms: []string{"fmt", "output"},
 				Text: "The form of the response. By default, the Accept header decides; " +
 					"if that header names neither JSON nor CSV, the response is JSON."}},
 		example: history{ID: "cat", Window: "1min", From: exampleTime.Add(-time.Hour), To: exampleTime,
 			CompleteSince: time.Unix(0, 0).UTC(), Counts: []closed{exampleClosed}, freshness: exampleFreshness},
 		other: "text/csv", sample: string(csv([]likes.Final{{Start: exampleClosed.Start, End: exampleClosed.End, Count: 12, Total: 3456}})),
+	},
+	{
+		path: "/videos/{id}/likes/sum", name: "sum", serve: (*gateway).serveSum,
+		summary: "The sum of a video's final counts in a period. The period is widened to the shortest windows that " +
+			"the history still has; 'from' and 'to' in the response are the bounds used. " +
+			"Counts before complete_since may be missing.",
+		query: []parameter{
+			{Name: "from", example: "2026-12-17T00:00:00Z", synonyms: fromSynonyms,
+				Text: "The beginning of the period: an instant with its offset, or a date, which means 00:00 in 'tz'. " +
+					"The default is the beginning of 1970."},
+			toParameter, zoneParameter},
+		example: sumAnswer{ID: "cat", From: exampleTime.Add(-12 * time.Hour), To: exampleTime,
+			CompleteSince: time.Unix(0, 0).UTC(), Likes: 340, Unlikes: 2, freshness: exampleFreshness},
 	},
 	{
 		path: "/videos/{id}/badge.svg", name: "badge", serve: (*gateway).serveBadge,
@@ -178,7 +202,7 @@ var (
 	exampleRunning   = bounded{Count: 5, Start: exampleTime, End: exampleTime.Add(time.Minute)}
 	exampleClosed    = closed{bounded{Count: 12, Start: exampleTime.Add(-time.Minute), End: exampleTime}, 0, 3456}
 	exampleCounts    = videoCounts{"cat", 3461, map[string]windowCounts{"1min": {exampleRunning, &exampleClosed}}}
-	exampleRanking   = ranking{exampleTime, exampleTime.Add(time.Minute),
+	exampleRanking   = ranking{exampleTime, exampleTime.Add(time.Minute), nil,
 		[]rankedVideo{{ID: "cat", Count: 5, Total: 3461}}}
 	exampleTrending = trendingAnswer{"1min", &exampleRanking, nil, nil, exampleFreshness}
 )

@@ -43,7 +43,7 @@ func newTrends(r *rooms) *trends {
 
 // serveTrendingStream answers GET /videos/trending/stream with server-sent events.
 func (g *gateway) serveTrendingStream(w http.ResponseWriter, r *http.Request, _ string, q query) error {
-	asked, err := trendingQueryOf(q)
+	asked, err := g.trendingQueryOf(q)
 	if err != nil {
 		return err
 	}
@@ -51,7 +51,7 @@ func (g *gateway) serveTrendingStream(w http.ResponseWriter, r *http.Request, _ 
 }
 
 func (q trendingQuery) room() string {
-	return fmt.Sprint(notVideo, trendingEvent, " ", q.window, " ", q.of, " ", q.limit)
+	return fmt.Sprint(notVideo, trendingEvent, " ", q.window.name, " ", q.zone, " ", q.of, " ", q.limit)
 }
 
 // run sends the rankings that have changed, twice a second, until ctx is done.
@@ -103,7 +103,11 @@ func (t *trends) renew(query trendingQuery, ranking *followedRanking) {
 	if caughtUp(t.rooms.feed) != nil {
 		return
 	}
-	ranking.answer, ranking.message = query.answer(t.rooms.feed), nil
+	answer, err := query.answer(t.rooms.feed)
+	if err != nil {
+		return // the store logs the cause, and the next update tries again
+	}
+	ranking.answer, ranking.message = answer, nil
 	lasting := encode(ranking.answer.lasting())
 	if bytes.Equal(lasting, ranking.lasting) {
 		return

@@ -114,7 +114,7 @@ func TestTrendingStreamRequests(t *testing.T) {
 			want   string
 		}{
 			{"?limit=101", 400, "limit: expected a number from 1 to 100"},
-			{"?window=2min", 400, "window: expected 1min, 5min or 10min"},
+			{"?window=2min", 400, "window: expected 1min, 5min, 10min, 1h"},
 			{"?of=next", 400, "of: expected last, now or both"},
 			{"", 503, "try again later"},
 		} {

@@ -11,6 +11,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -70,7 +71,10 @@ type Store struct {
 	warned  atomic.Int64 // when Store.warn last logged, in nanoseconds since the epoch
 }
 
-var _ feed.Store = (*Store)(nil)
+var (
+	_ feed.Store   = (*Store)(nil)
+	_ feed.Scanner = (*Store)(nil)
+)
 
 // Open opens the store in a folder, or creates it.
 func Open(cfg Config) (*Store, error) {
@@ -154,6 +158,47 @@ func (s *Store) Get(key []byte) ([]byte, error) {
 	}
 	defer closer.Close()
 	return append([]byte{}, value...), nil
+}
+
+// Scan implements feed.Scanner.
+func (s *Store) Scan(begin, end []byte, use func(key, value []byte)) error {
+	for more := true; more; more = begin != nil {
+		rows, next, err := s.page(begin, end)
+		if err != nil {
+			return err
+		}
+		for _, r := range rows {
+			use(r.Key, r.Value)
+		}
+		begin = next
+	}
+	return nil
+}
+
+// pageRows is how many rows Scan reads at a time. Between pages it holds no lock, so its caller may use the store.
+const pageRows = 1024
+
+// page returns the first rows in [begin, end), and the key of the next row or nil.
+func (s *Store) page(begin, end []byte) (rows []feed.Row, next []byte, err error) {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	if s.db == nil {
+		return nil, nil, errClosed
+	}
+	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: begin, UpperBound: end})
+	if err != nil {
+		return nil, nil, err
+	}
+	for it.First(); it.Valid() && len(rows) < pageRows; it.Next() {
+		rows = append(rows, feed.Row{Key: slices.Clone(it.Key()), Value: slices.Clone(it.Value())})
+	}
+	if it.Valid() {
+		next = slices.Clone(it.Key())
+	}
+	if err = it.Close(); err != nil {
+		s.warn(fmt.Errorf("read: %w", err))
+	}
+	return rows, next, err
 }
 
 // Write implements feed.Store.

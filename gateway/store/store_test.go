@@ -29,6 +29,29 @@ func open(t *testing.T, fs vfs.FS, log *bytes.Buffer) *Store {
 	return s
 }
 
+// Scan lists exactly the rows of a range, also across pages.
+func TestScan(t *testing.T) {
+	s := open(t, vfs.NewMem(), new(bytes.Buffer))
+	defer s.Close()
+	var rows []feed.Row
+	for i := range 3 * pageRows {
+		rows = append(rows, feed.Row{Key: fmt.Appendf(nil, "%05d", i), Value: fmt.Append(nil, i)})
+	}
+	if err := s.Write(rows); err != nil {
+		t.Fatal(err)
+	}
+	want := rows[5 : len(rows)-5]
+	err := s.Scan(rows[5].Key, rows[len(rows)-5].Key, func(key, value []byte) {
+		if len(want) == 0 || !bytes.Equal(key, want[0].Key) || !bytes.Equal(value, want[0].Value) {
+			t.Fatalf("got %s=%s, with %d rows to come", key, value, len(want))
+		}
+		want = want[1:]
+	})
+	if err != nil || len(want) > 0 {
+		t.Errorf("got %v, and %d rows are missing", err, len(want))
+	}
+}
+
 // After a crash, a store is in one of its earlier states: the state in which it was last opened, or the state after
 // one of the writes since then. This holds no matter which files had reached the disk.
 func TestCrashesAgainstAMap(t *testing.T) {
