@@ -29,6 +29,7 @@ type gateway struct {
 	io       *socketio.Server
 	rooms    *rooms
 	trends   *trends
+	periods  *trends // for hours, days and weeks, whose slow rankings must not delay the others
 	replicas *replicas.Replicas
 	conns    *connections
 	metrics  *metrics
@@ -53,6 +54,7 @@ func Run(ctx context.Context, cfg Config) error {
 	g.rooms.stopping = ctx.Done()
 	parts.Go(func() error { return g.feed.Run(ctx) })
 	parts.Go(func() error { return g.trends.run(ctx) })
+	parts.Go(func() error { return g.periods.run(ctx) })
 	parts.Go(func() error { return g.io.Run(ctx) })
 	parts.Go(func() error { return g.replicas.Run(ctx) })
 	parts.Go(func() error { return g.serve(ctx) })
@@ -77,7 +79,7 @@ func newGateway(cfg Config) (*gateway, error) {
 	}
 	g.conns = newConnections(cfg, g.replicas.IsPeer)
 	g.rooms = newRooms(cfg)
-	g.trends = newTrends(g.rooms)
+	g.trends, g.periods = newTrends(g.rooms), newTrends(g.rooms)
 	engine := cfg.engine()
 	engine.Replica, engine.Foreign = g.replicas.Name(), g.replicas.Forward
 	g.io, err = socketio.New(socketio.Config{

@@ -47,7 +47,11 @@ func (g *gateway) serveTrendingStream(w http.ResponseWriter, r *http.Request, _ 
 	if err != nil {
 		return err
 	}
-	return g.stream(w, r, q, func(s *socketio.Socket) { g.trends.enter(s, asked) })
+	t := g.trends
+	if asked.window.unit != 0 {
+		t = g.periods
+	}
+	return g.stream(w, r, q, func(s *socketio.Socket) { t.enter(s, asked) })
 }
 
 func (q trendingQuery) room() string {
