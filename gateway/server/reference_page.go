@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"html"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -27,11 +28,12 @@ func (g *gateway) serveReference(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	hash := sha256.Sum256([]byte(referenceStyle))
+	style := g.page.fontFaces() + referenceStyle
+	hash := sha256.Sum256([]byte(style))
 	w.Header().Set("Content-Security-Policy",
 		"default-src 'none'; style-src 'sha256-"+base64.StdEncoding.EncodeToString(hash[:])+
-			"'; base-uri 'none'; form-action 'none'; frame-ancestors 'self'")
-	page := referencePage(writingRequests(g.apiURL(r)), reading, reference.Channels())
+			"'; font-src 'self'; img-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'self'")
+	page := referencePage(g.page.referenceTop(style), writingRequests(g.apiURL(r)), reading, reference.Channels())
 	content.New("text/html; charset=utf-8", "no-cache", page).ServeHTTP(w, r)
 	return nil
 }
@@ -81,32 +83,70 @@ func readingRequests(base string) ([]shownRequest, error) {
 	return all, nil
 }
 
-const referenceStyle = `:root{color-scheme:light dark;--line:light-dark(#d3ded9,#24312f);--soft:light-dark(#fafcfb,#121c1b);
---dim:light-dark(#4c5e59,#9fb2ac);--accent:light-dark(#b8174f,#ff86a9)}
+// fontFile matches the files of the page's two fonts. Their names change with their content.
+var fontFile = regexp.MustCompile(`^assets/(fraunces|instrument-sans)-latin-wght-[\w-]+\.woff2$`)
+
+// fontFaces returns the CSS that declares the page's fonts. Without a page, the reference uses the system's fonts.
+func (p *page) fontFaces() string {
+	var faces []string
+	for name := range p.files {
+		if m := fontFile.FindStringSubmatch(name); m != nil {
+			faces = append(faces, "@font-face{font-family:"+m[1]+";font-weight:100 900;font-display:swap;src:url("+name+")}\n")
+		}
+	}
+	slices.Sort(faces) // the entity tag must not depend on the map's order
+	return strings.Join(faces, "")
+}
+
+// referenceTop returns the beginning of the reference, up to the end of a header like that of the page.
+func (p *page) referenceTop(style string) string {
+	var icon, logo string
+	if p.has("/icon.svg") {
+		icon, logo = `<link rel="icon" href="icon.svg">`, `<img src="icon.svg" alt="" width="28" height="28">`
+	}
+	return `<!doctype html>
+<html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width">
+<title>Reference · Like counter</title>` + icon + `<style>` + style + `</style></head>
+<body><header><a class="name" href="./">` + logo + `Like counter</a>
+<a href="./"><span aria-hidden="true">←</span> All videos</a></header>
+`
+}
+
+// referenceStyle has the colors and measures of web/src/style.
+const referenceStyle = `:root{color-scheme:light dark;--ground:light-dark(#eaf0ed,#0b1312);
+--line:light-dark(#d3ded9,#24312f);--sheet:light-dark(#fafcfb,#121c1b);--dim:light-dark(#4c5e59,#9fb2ac);
+--heart:light-dark(#b8174f,#ff86a9);--tide:light-dark(#0f6b62,#58c7b7);--side:clamp(1rem,.2rem + 3.2vw,4rem)}
 *{box-sizing:border-box}
-body{font:16px/1.55 system-ui,sans-serif;max-width:56rem;margin:0 auto;padding:2rem 1rem 5rem;
-background:light-dark(#eaf0ed,#0b1312);color:light-dark(#13211e,#e6efec)}
-h1{font-size:1.9rem;margin:0 0 .5rem}
-h2{margin:3.5rem 0 .5rem;padding-top:1rem;border-top:1px solid var(--line)}
-h3{margin:2.2rem 0 .3rem;font:600 1rem/1.5 ui-monospace,monospace;overflow-wrap:anywhere}
-h3 b{color:var(--accent)}
+html{scroll-padding-top:4.5rem}
+body{font:1rem/1.55 instrument-sans,system-ui,sans-serif;margin:0;background:var(--ground);
+color:light-dark(#13211e,#e6efec)}
+header{position:sticky;top:0;display:flex;align-items:center;justify-content:space-between;min-height:3.5rem;
+padding:0 max(var(--side),50% - 860px + var(--side));background:var(--ground);border-bottom:1px solid var(--line)}
+header a{font-weight:550;text-decoration:none}
+header a:hover{text-decoration:underline}
+.name,h1,h2{font-family:fraunces,Georgia,serif;font-weight:480;letter-spacing:-.012em;line-height:1.15}
+.name{display:flex;align-items:center;gap:.6rem;font-size:1.125rem;font-weight:520;color:inherit}
+main{max-width:56rem;margin:0 auto;padding:clamp(1.25rem,.8rem + 2vw,3rem) 1rem 5rem}
+h1{font-size:clamp(1.75rem,1.3rem + 1.9vw,2.75rem);margin:0 0 .8rem}
+h2{font-size:1.5rem;margin:3rem 0 .6rem}
+section{margin-top:1rem;padding:1rem clamp(.9rem,2vw,1.5rem);background:var(--sheet);border:1px solid var(--line);
+border-radius:18px;overflow-wrap:anywhere}
+h3{margin:0 0 .3rem;font:600 1rem/1.5 ui-monospace,monospace}
+h3 b{color:var(--heart)}
 p{margin:.4rem 0}
-nav a{margin-right:1.2rem;white-space:nowrap}
-a{color:inherit;text-decoration-color:var(--accent);text-underline-offset:.2em}
+nav{display:flex;flex-wrap:wrap;gap:.3rem 1.2rem}
+a{color:var(--tide);text-underline-offset:.2em}
+:focus-visible{outline:2.5px solid var(--tide);outline-offset:2px}
 code,pre{font:14px/1.5 ui-monospace,monospace}
-pre{white-space:pre-wrap;overflow-wrap:anywhere;margin:.7rem 0;padding:.8rem 1rem}
-pre{background:var(--soft);border:1px solid var(--line);border-radius:8px}
-dl{display:grid;grid-template-columns:minmax(min-content,auto) 1fr;gap:.3rem 1.2rem;margin:.7rem 0}
+pre{white-space:pre-wrap;margin:.7rem 0;padding:.8rem 1rem;background:var(--ground);border-radius:10px}
+dl{display:grid;grid-template-columns:fit-content(40%) 1fr;gap:.3rem 1.2rem;margin:.7rem 0}
 dt{font:14px/1.7 ui-monospace,monospace}
 dd{margin:0;color:var(--dim)}
-details{margin:.7rem 0}
+details{margin:.7rem 0 0}
 summary{cursor:pointer;color:var(--dim)}
 @media(max-width:34rem){dl{grid-template-columns:1fr;gap:0}dd{margin-bottom:.6rem}}`
 
-const referenceHead = `<!doctype html>
-<html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width">
-<title>Like counter: reference</title><style>` + referenceStyle + `</style></head>
-<body><main><h1>Reference</h1>
+const referenceWriting = `<main><h1>Reference</h1>
 <nav><a href="#write">Send likes</a> <a href="#read">Read counts</a> <a href="#follow">Follow and consume</a>
 <a href="docs/openapi.json">OpenAPI</a> <a href="docs/events.json">AsyncAPI</a></nav>
 <h2 id="write">Send likes</h2>
@@ -124,8 +164,8 @@ const referenceFollowing = `<h2 id="follow">Follow and consume</h2>
 `
 
 // referencePage returns the page in HTML.
-func referencePage(writing, reading []shownRequest, channels []reference.Channel) []byte {
-	p := markup(referenceHead)
+func referencePage(top string, writing, reading []shownRequest, channels []reference.Channel) []byte {
+	p := markup(top + referenceWriting)
 	for _, r := range writing {
 		p.request(r)
 	}
