@@ -234,6 +234,20 @@ test('counts takes one id or many, and its videos never slip out of line unnotic
   expect(failed.mock.calls.map(([, id]) => id as string)).toEqual(['..', 'a,b'])
 })
 
+test('periods and time zones reach the gateway', async () => {
+  const urls: string[] = []
+  vi.stubGlobal('fetch', async (url: string) => (urls.push(url), Response.json({})))
+  const counter = new LikeCounter()
+  await counter.history('a/b', { window: '1d', tz: '+05:30' })
+  await counter.sum('a/b', { from: new Date(0) })
+  await counter.trending({ window: '7d', tz: 'Asia/Tokyo' })
+  expect(urls).toEqual([
+    '/videos/a%2Fb/likes/history?window=1d&tz=%2B05%3A30',
+    '/videos/a%2Fb/likes/sum?from=1970-01-01T00%3A00%3A00.000Z',
+    '/videos/trending?window=7d&tz=Asia%2FTokyo&of=both',
+  ])
+})
+
 test.each(["'", ',', '文'])('long ids full of %s are sent in URLs that proxies allow', async (character) => {
   const [answer, urls] = [fetch, [] as string[]]
   vi.stubGlobal('fetch', (url: string) => (urls.push(new URL(url).href), answer(url)))

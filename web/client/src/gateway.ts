@@ -5,6 +5,15 @@ import { validIds, videoError, type ErrorListener, type VideoId, type VideoIds }
 
 export type WindowName = '1min' | '5min' | '10min'
 
+/** The lengths of a history's entries: a window, an hour or a day. */
+export type HistoryWindow = WindowName | '1h' | '1d'
+
+/** What a ranking covers: a window, this hour, today, today and the six days before, or all time. */
+export type TrendingWindow = HistoryWindow | '7d' | 'all'
+
+/** `tz` is the time zone of hours and days: a name such as Europe/Berlin, or an offset such as +05:30. By default, UTC. */
+export type Zoned = { tz?: string }
+
 /**
  * The likes of a window, from `start` (inclusive) to `end` (exclusive). `unlikes` is the number of likes that were
  * taken back in that time.
@@ -30,16 +39,25 @@ export type VideoCounts = {
 }
 
 /** A video's past windows. Windows without likes are left out. Counts from before `complete_since` may be missing. */
-export type History = Freshness & {
+export type History<W extends HistoryWindow = WindowName> = Freshness & {
   id: string
-  window: WindowName
+  window: W
   from: string
   to: string
   complete_since: string
   counts: FinalCount[]
 }
 
-export type Ranking = { start: string; end: string; videos: { id: string; count: number; unlikes?: number; total: number }[] }
+/** The likes of a video's closed minutes between `from` and `to`, which are the bounds that the gateway used. */
+export type Sum = Freshness & { id: string; from: string; to: string; complete_since: string; likes: number; unlikes?: number; late: number }
+
+/** Only a ranking of an hour, a day or a week has `complete_since`. Likes from before it may be missing. */
+export type Ranking = {
+  start: string
+  end: string
+  complete_since?: string
+  videos: { id: string; count: number; unlikes?: number; total: number }[]
+}
 
 type Query = Record<string, string | number | undefined>
 
@@ -80,14 +98,20 @@ export class Gateway {
   }
 
   /** Returns the final counts of a video's past windows, oldest first. The default is the last 60 windows. */
-  async history(id: VideoId, period: { window?: WindowName; from?: Date; to?: Date } = {}): Promise<History> {
+  async history<W extends HistoryWindow = WindowName>(id: VideoId, period: Zoned & { window?: W; from?: Date; to?: Date } = {}): Promise<History<W>> {
     validIds([id], raise)
-    const { window, from, to } = period
-    return this.#get(`videos/${encodeURIComponent(id)}/likes/history`, { window, from: from?.toISOString(), to: to?.toISOString() })
+    const { window, from, to, tz } = period
+    return this.#get(`videos/${encodeURIComponent(id)}/likes/history`, { window, from: from?.toISOString(), to: to?.toISOString(), tz })
   }
 
-  /** Returns the most liked videos of the current window and of the last closed one. */
-  trending(of: { window?: WindowName; limit?: number } = {}): Promise<Freshness & { now: Ranking; last: Ranking }> {
+  /** Returns the sum of a video's final counts over any period. By default, the period is all that the gateway knows. */
+  async sum(id: VideoId, { from, to, tz }: Zoned & { from?: Date; to?: Date } = {}): Promise<Sum> {
+    validIds([id], raise)
+    return this.#get(`videos/${encodeURIComponent(id)}/likes/sum`, { from: from?.toISOString(), to: to?.toISOString(), tz })
+  }
+
+  /** Returns the most liked videos of the current period and of the one before. For 'all', `last` is empty. */
+  trending(of: Zoned & { window?: TrendingWindow; limit?: number } = {}): Promise<Freshness & { now: Ranking; last: Ranking }> {
     return this.#get('videos/trending', { ...of, of: 'both' })
   }
 
@@ -109,8 +133,8 @@ export class Gateway {
   }
 
   /** Returns the URL of a stream of rankings. The stream has the same data as the result of the method `trending`. */
-  protected trendingStream({ window, limit }: { window?: WindowName; limit?: number }): string {
-    return this.#at('videos/trending/stream', { window, limit, of: 'both', heartbeat: 1 })
+  protected trendingStream({ window, limit, tz }: Zoned & { window?: TrendingWindow; limit?: number }): string {
+    return this.#at('videos/trending/stream', { window, limit, tz, of: 'both', heartbeat: 1 })
   }
 
   /** Splits ids into groups that fit into one request each. */

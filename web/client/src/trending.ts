@@ -1,8 +1,8 @@
-import type { Freshness, Ranking, WindowName } from './gateway.js'
+import type { Freshness, Ranking, TrendingWindow, Zoned } from './gateway.js'
 import { Stream } from './stream.js'
 
 /** Selects the rankings to follow. By default, the window is one minute long, and a ranking has ten videos. */
-export type TrendingQuery = { window?: WindowName; limit?: number }
+export type TrendingQuery = Zoned & { window?: TrendingWindow; limit?: number }
 
 /** The most liked videos of the current window and of the last closed one. `now` is empty when a window begins. */
 export type Trending = {
