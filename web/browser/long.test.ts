@@ -13,7 +13,7 @@ test('a long list is split into pages of as many videos as the gateway allows, a
   await ready(page)
   const pager = page.locator('.pager')
   await eventually(() => page.locator('.card').count()).toBe(rooms)
-  expect(await page.locator('.shown').innerText()).toMatch(/10 of 30 shown/)
+  expect(await page.locator('.shown').innerText()).toMatch(/10 per page/)
   expect(await pager.innerText()).toContain('A page can receive the counts of only 10 videos at a time.')
   expect(await page.getByRole('button', { name: 'Show one video more' }).isDisabled()).toBe(true)
   const seen: (string | null)[] = []

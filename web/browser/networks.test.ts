@@ -139,6 +139,10 @@ test('behind a proxy with a path prefix and no WebSockets, all views, <like-coun
   expect(await page.getByRole('textbox', { name: 'Live count' }).inputValue()).toContain(`src="${root}/like-counter.js"`)
   await page.getByRole('link', { name: 'all requests, events and topics' }).click()
   await eventually(() => page.locator('body').innerText()).toContain(`curl '${root}/videos/cat/likes'`)
+  // The reference has the page's fonts and logo, and leads back.
+  await eventually(() => page.evaluate(() => [...document.fonts].map(({ status }) => status))).toEqual(['loaded', 'loaded'])
+  await eventually(() => page.locator('header img').evaluate((logo: HTMLImageElement) => logo.naturalWidth)).toBeGreaterThan(0)
+  expect(await page.getByRole('link', { name: 'All videos' }).evaluate((link: HTMLAnchorElement) => link.href)).toBe(`${root}/`)
   await page.goto(`${root}/generate`)
   await ready(page)
   expect(outside).toEqual([])

@@ -1,25 +1,27 @@
-import { eventually, ready } from './sight'
+import { expect } from 'vitest'
+import { eventually, ready, total } from './sight'
 import { storiesWith } from './story'
 
 // The tests of one file share a Kafka broker, so the ranking of the most liked videos includes the videos of all
 // these tests. This test needs a ranking with only its own videos, so it has a file of its own.
-const test = storiesWith(3)
+const test = storiesWith(3, () => ({ api: { COUNTER_VIDEOS_FILE: undefined }, gateway: {} }))
 
-test('if its window has no likes, the ranking uses a longer window, and then the totals of all time', async ({ here }) => {
-  const page = await here.visit()
+test('a liked video outside the list gets a card, and is ranked in every period on a phone’s first screen', async ({ here }) => {
+  const page = await here.visit({ viewport: { width: 390, height: 844 } })
   const shown = async () => (await page.locator('.trending').innerText()).replace(/\s+/g, ' ')
   await ready(page)
-  await eventually(shown).toContain('None of these videos has a like yet.')
-  await page.locator('.trending .choice label').first().click()
-  await here.like(here.ids[0]!, 1)
-  await here.like(here.ids[1]!, 3)
-  await eventually(shown).toMatch(/in a longer window, \S+.* Faust rocks \d/)
-  const allTime = /of all time; no recent likes Faust rocks 3 Stream processing made simple 1$/
-  await eventually(shown).toMatch(allTime)
-  await page.reload() // after a reload, the page remembers no earlier ranking, just as for a new visitor
-  await eventually(shown).toMatch(allTime)
-  await eventually(async () => {
-    await here.like(here.ids[2]!, 1) // every try sends a like, because each window starts with an empty ranking
-    return shown()
-  }).toMatch(/in the (last )?window.* How to create distributed counter \d+$/)
+  await eventually(shown).toContain('No video has a like yet.')
+  await page.getByRole('radio', { name: '2 s', exact: true }).check()
+  await here.like('cat', 3)
+  await eventually(() => total(page, 'cat')).toBe(3)
+  for (const count of ['.trending li b', '[data-video="cat"] [data-total]']) {
+    const { y, height } = (await page.locator(count).boundingBox())!
+    expect(y + height, count).toBeLessThan(844)
+  }
+  await eventually(shown).toMatch(/(in a longer window, \S+|of all time; no recent likes) cat \d$/)
+  for (const [name, period] of [['All time', /of all time cat 3$/], ['Hour', /\d\d:\d\d cat 3$/], ['Day', / cat 3$/], ['Week', / cat 3$/]] as const) {
+    await page.getByRole('radio', { name }).check()
+    await page.waitForResponse(/videos\/trending/)
+    await eventually(shown).toMatch(period)
+  }
 })

@@ -50,13 +50,12 @@ test('every id has a page at /v/{id}, even if the id is not in the list of video
 
 test('the chart shows the likes of past windows, and works with the keyboard', async ({ here }) => {
   const id = here.ids[0]!
-  const page = await here.open()
+  const page = await here.open({ timezoneId: 'Asia/Kolkata' })
   await here.like(id, 4)
   await page.goto(`${here.origin}/v/${id}`)
-  await page.getByRole('radio', { name: '2 min' }).check()
   await eventually(() => total(page, id)).toBe(4)
   await eventually(() => running(page, id, 0)).toBe(0)
-  await eventually(() => page.locator('.plot-read').innerText()).toMatch(/^4 likes, [\d:–]+\s*the most$/)
+  await eventually(() => page.locator('.plot-read').innerText()).toMatch(/^Peak: 4 likes at [\d:–]+$/)
   const chart = page.getByRole('slider', { name: 'Window' })
   await chart.focus()
   await eventually(async () => {
@@ -65,10 +64,15 @@ test('the chart shows the likes of past windows, and works with the keyboard', a
   }).toMatch(/^0 likes, .*, not final$/)
   // The chart's data comes from the gateway, so the chart still shows the past likes after a reload.
   await page.reload()
-  await page.getByRole('radio', { name: '2 min' }).check()
-  await eventually(() => page.locator('.plot-read').innerText()).toMatch(/^4 likes/)
+  await eventually(() => page.locator('.plot-read').innerText()).toMatch(/^Peak: 4 likes/)
   const csv = await page.getByRole('link', { name: 'As CSV' }).getAttribute('href')
   expect(await (await fetch(csv!)).text()).toMatch(/^start,end,count,late,total,unlikes\n.*,4,0,4,0\n/)
+  // Days are those of the viewer.
+  await page.getByRole('radio', { name: '90 days' }).check()
+  await eventually(() => page.locator('.plot-read').innerText()).toMatch(/^Peak: 4 likes on [A-Z][a-z]{2} \d+/)
+  expect(await page.locator('.past-note').innerText()).toMatch(/One bar per day, in your time zone \(Asia\/(Kolkata|Calcutta)\)/)
+  const days = await page.getByRole('link', { name: 'As CSV' }).getAttribute('href')
+  await eventually(async () => (await fetch(days!)).text()).toMatch(/\n[\d-]+T(00:00:00\+05:30|18:30:00Z),[^,]+,4,/)
 })
 
 test.for([[390, 'dark'], [1440, 'light']] as const)('%d px, %s: the layout does not shift, axe finds no problems, and the page fits the width', async ([width, colorScheme], { here }) => {

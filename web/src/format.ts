@@ -44,6 +44,20 @@ export function bounds({ start, end }: { start: number; end: number }): string {
 /** An instant to the minute: 12:47. */
 export const clock = (at: number): string => minutes.format(at)
 
+const days = new Intl.DateTimeFormat('en-US', { month: 'short', day: 'numeric' })
+
+/** The day of an instant: Dec 27. */
+export const day = (at: number): string => days.format(at)
+
+/** An instant with its day: Dec 27, 12:47. */
+export const dayAndClock = (at: number): string => `${day(at)}, ${clock(at)}`
+
+/** The viewer's time zone, such as Europe/Warsaw. It is UTC if the browser does not know it. */
+export const zone = (): string => {
+  const { timeZone } = new Intl.DateTimeFormat().resolvedOptions()
+  return timeZone && timeZone !== 'Etc/Unknown' ? timeZone : 'UTC'
+}
+
 /** An instant to the second: 12:47:02. */
 export const time = (at: number): string => seconds.format(at)
 
@@ -62,12 +76,15 @@ const unsafe = /[\u0000-\u001f\u007f-\u009f\u202a-\u202e\u2066-\u2069]/g
 /** Cleans an untrusted title or id: removes the characters that change how other text is shown. */
 export const plain = (text: string): string => text.replace(unsafe, '').trim()
 
-/** Returns a video's title. If the title is only the id, returns “Video” and the beginning of the id. */
+/** Returns a video's title. If the title is only a long id, returns “Video” and the beginning of the id. */
 export const shortTitle = ({ id, title }: { id: string; title: string }): string =>
-  title === id ? `Video ${[...id].slice(0, 8).join('')}` : title
+  title === id && id.length > 24 ? `Video ${[...id].slice(0, 8).join('')}` : title
 
 /** Quotes a title for use in a sentence, and isolates it so that its writing direction does not affect the sentence. */
 export const quoted = (title: string): string => `“\u2068${title}\u2069”`
 
 /** Formats a number of likes: 1 like, 2 likes. */
 export const likes = (n: number): string => `${number(n)} ${n === 1 ? 'like' : 'likes'}`
+
+/** Returns why a request to the gateway failed: the gateway's reason, but no browser error like "Failed to fetch". */
+export const reason = ({ message }: Error): string => /^like counter: (.*)/.exec(message)?.[1] ?? 'the gateway does not answer'

@@ -1,6 +1,7 @@
 import { lazy, Suspense, useEffect, useRef } from 'react'
+import { number } from './format'
 import { useGrowing, useStore, useTitle } from './hooks'
-import { many, useServices } from './services'
+import { useServices } from './services'
 import { Connections } from './ui/connections'
 import { ListingControls } from './ui/listing-controls'
 import { Pager } from './ui/pager'
@@ -55,19 +56,14 @@ function Skip() {
 
 /** All videos, and the most liked ones. */
 function List() {
-  const services = useServices()
-  const known = useStore(services.videos) !== undefined
-  const failed = 'why' in useStore(services.api.health)
   return (
     <>
       <WindowsNow>
         <Title />
       </WindowsNow>
-      {/* On a narrow page, the most liked videos stay hidden until the list has loaded. Otherwise, the list would
-          push them down when it appears. */}
-      <div className="beside" data-waiting={!known && !failed}>
-        <Videos />
+      <div className="beside">
         <Trending />
+        <Videos />
       </div>
     </>
   )
@@ -111,14 +107,16 @@ function GeneratorPage() {
 
 function Videos() {
   const services = useServices()
-  const videos = useStore(services.videos)
+  const videos = useStore(services.cards)
   const view = useStore(services.listing.view)
   const order = useStore(services.listing.order)
   const more = useStore(services.api.more)
   return (
     <section id="videos" aria-labelledby="videos-title" tabIndex={-1}>
       <div className="heading">
-        <h2 id="videos-title">Videos</h2>
+        <h2 id="videos-title">
+          Videos {videos && <span>{number(videos.length + more)}</span>}
+        </h2>
         {videos && <Shown />}
       </div>
       {videos && (videos.length + more > few || view === 'table' || order !== 'list') && <ListingControls />}
@@ -145,7 +143,6 @@ function Listed() {
   const shown = services.listing.slice(from, n)
   return (
     <>
-      <Pager name="Pages" />
       {view === 'table' ? (
         <VideoTable videos={shown ?? []} />
       ) : (
@@ -156,7 +153,7 @@ function Listed() {
           ))}
         </ul>
       )}
-      {n > many && <Pager name="Pages, below the list" />}
+      <Pager />
     </>
   )
 }

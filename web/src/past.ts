@@ -1,9 +1,59 @@
-import type { History } from '../client/src/gateway'
+import type { History as HistoryOf, HistoryWindow } from '../client/src/gateway'
+import { bounds, clock, day, length, part } from './format'
 import { net } from './types'
-import { finished, running, type Counts } from './windows'
+import { finished, running, windowAt, type Counts } from './windows'
+
+export type History = HistoryOf<HistoryWindow>
 
 /** One window of a chart. `likes` is undefined if the window's count is not known. */
 export type Slot = { start: number; end: number; likes: number | undefined; is: 'final' | 'closing' | 'running' }
+
+/** What a chart can show: the last n windows of one length. `row` selects the pushed counts that complete them. */
+export const spans = [
+  { window: '1min', n: 60, row: 0 },
+  { window: '10min', n: 144, row: 2 },
+  { window: '1h', n: 168, row: 0 },
+  { window: '1d', n: 30, row: 0 },
+  { window: '1d', n: 90, row: 0 },
+] as const
+export type Span = (typeof spans)[number]
+
+const hour = 3_600_000
+
+/** Returns the n + 1 bounds of a span's windows. Hours and days are the viewer's, so a day may have 23 or 25 hours. */
+export function edges({ window, n }: Span, now: number, ms: number): number[] {
+  const offset = new Date(now).getTimezoneOffset() * 60_000
+  return Array.from({ length: n + 1 }, (_, i) => {
+    const ahead = i - (n - 1)
+    if (window === '1h') return windowAt(now - offset, hour).start + offset + ahead * hour
+    if (window !== '1d') return windowAt(now, ms).start + ahead * ms
+    const today = new Date(now)
+    return new Date(today.getFullYear(), today.getMonth(), today.getDate() + ahead).getTime()
+  })
+}
+
+/** Returns how a span is written: its name, the length of a bar, the time of a bar, and a label on the time axis. */
+export function wording({ window, n }: Span, ms: number) {
+  type Bar = { start: number; end: number }
+  if (window === '1d') return { name: `${n} days`, each: 'day', when: ({ start }: Bar) => `on ${day(start)}`, tick: day }
+  if (window === '1h') return { name: `${n / 24} days`, each: 'hour', when: (bar: Bar) => `on ${day(bar.start)}, ${bounds(bar)}`, tick: day }
+  return {
+    name: length(n * ms),
+    each: part(ms) === 'minute' ? 'minute' : length(ms),
+    when: (bar: Bar) => `at ${bounds(bar)}`,
+    tick: (start: number) => (ms % 60_000 === 0 ? clock(start) : bounds({ start, end: start + ms }).split('–')[0]),
+  }
+}
+
+/**
+ * Returns the index of the span on which a chart opens: the shortest that has likes and leaves out none of the longer
+ * ones. `histories` has one entry per span. Without any past likes, it is the first span, where a new like shows best.
+ */
+export function opening(histories: readonly (History | undefined)[]): number {
+  const ends = histories.flatMap((history) => history?.counts.map(({ end }) => Date.parse(end)) ?? [])
+  const oldest = Math.min(...ends)
+  return Math.max(0, histories.findIndex((history) => history?.counts.length && Date.parse(history.from) < oldest))
+}
 
 type Known = { counts: Counts; row: number; now: number; ms: number; connected: boolean }
 
@@ -29,6 +79,24 @@ export function slots(n: number, history: History | undefined, { counts, row, ..
 }
 
 /**
+ * Returns the hours or days between the given bounds. The history has only closed minutes, so the pushed counts of
+ * the minutes that are still open are added.
+ */
+export function periods(limits: readonly number[], history: History | undefined, { counts, row, ...at }: Known): Slot[] {
+  const before = finished(counts, row, at)
+  const open = [running(counts, row, at), ...(before.settled ? [] : [before])]
+  // A period belongs to the bar that has its middle, because the gateway moves bounds whose details are gone.
+  const past = history?.counts.map((final) => ({ start: (Date.parse(final.start) + Date.parse(final.end)) / 2, count: net(final) }))
+  const since = history ? Date.parse(history.complete_since) : Infinity
+  return limits.slice(1).map((end, i) => {
+    const start = limits[i]!
+    const parts = [...(past ?? []), ...open].filter((each) => each.count && each.start >= start && each.start < end)
+    const known = past && (parts.length > 0 || start >= since)
+    return { start, end, likes: known ? parts.reduce((sum, { count = 0 }) => sum + count, 0) : undefined, is: end > at.now ? 'running' : 'final' }
+  })
+}
+
+/**
  * Returns the top of a chart's scale: a round number that is at least as large as the argument `most`. The result is
  * even, so that the middle of the scale is a whole number.
  */
@@ -39,13 +107,16 @@ export function ceiling(most: number): number {
 }
 
 /**
- * Returns the start times of the five or six windows that get a label on the time axis. They are round times in this
+ * Returns the start times of the five to seven windows that get a label on the time axis. They are round times in this
  * computer's time zone.
  */
 export function ticks(shown: readonly Slot[]): number[] {
   const [first, last] = [shown[0]!, shown.at(-1)!]
   const step = (last.end - first.start) / 6
   const end = last.end - 0.7 * step // on a phone, a later label would be cut off
+  const starts = shown.map(({ start }) => start)
+  if (step > 48 * hour) return starts.filter((_, i) => i % (shown.length / 6) === 0)
+  if (step > 24 * hour) return starts.filter((start) => start <= end && new Date(start).getHours() === 0)
   const offset = (at: number) => new Date(at).getTimezoneOffset() * 60_000
-  return shown.map(({ start }) => start).filter((start) => start <= end && (start - offset(start)) % step === 0)
+  return starts.filter((start) => start <= end && (start - offset(start)) % step === 0)
 }

@@ -2,6 +2,7 @@ import { createContext, useContext } from 'react'
 import { Gateway } from '../client/src/gateway'
 import { Address } from './address'
 import { Api } from './api'
+import { withLiked } from './cards'
 import { Catalog } from './catalog'
 import { Clock } from './clock'
 import { Hearts } from './hearts'
@@ -17,7 +18,7 @@ import { number, plain } from './format'
 const firstShown = 12
 const tableRows = 50
 
-/** With more videos than this, a second pager appears below the list, and the generator's plan has a scroll bar. */
+/** With more videos than this, the generator's plan has a scroll bar. */
 export const many = 24
 
 /** Returns how many videos to show at a time, as last chosen in this tab or in another. */
@@ -43,9 +44,11 @@ export class Services {
    * being liked now, without titles. The value is undefined until one of these two lists is known.
    */
   readonly videos = new Store<readonly Video[] | undefined>(undefined)
-  readonly trending = new Trending(this.videos, () => this.gateway())
+  /** The videos that get a card: those in `videos`, and before them any liked ones that an example list lacks. */
+  readonly cards = new Store<readonly Video[] | undefined>(undefined)
+  readonly trending = new Trending(() => this.gateway())
   /** The videos that the search finds, in the chosen order. */
-  readonly listing = new Listing(this.videos, this.api, () => this.gateway())
+  readonly listing = new Listing(this.cards, this.api, () => this.gateway())
   /** The most liked videos and the video whose page is shown, if they are beyond the beginning of a long list. */
   readonly catalog = new Catalog(this.api)
   /** How many videos the user wants to see at a time. The method `shown` returns how many are actually shown. */
@@ -159,11 +162,13 @@ export class Services {
     // Without the API's list, the page lists the most liked videos. It does so only after a request for the API's list
     // has failed.
     if (listed === undefined && this.api.health.get().is === 'connecting') return
-    const list = this.trending.list.get()
-    const liked = list && 'window' in list ? list.videos.map(({ id }) => ({ id, title: id })) : undefined
-    const videos = listed ?? (liked && liked.length > 0 ? liked : this.videos.get())
-    if (videos === undefined || JSON.stringify(videos) === JSON.stringify(this.videos.get())) return
-    this.videos.set(videos)
+    const liked = this.trending.list.get()?.videos.map(({ id }) => ({ id, title: id })) ?? []
+    const videos = listed ?? (liked.length > 0 ? liked : this.videos.get())
+    if (videos === undefined) return
+    if (JSON.stringify(videos) !== JSON.stringify(this.videos.get())) this.videos.set(videos)
+    const cards = withLiked(videos, liked, this.cards.get() ?? [])
+    if (JSON.stringify(cards) === JSON.stringify(this.cards.get())) return
+    this.cards.set(cards)
     void this.watch()
   }
 

@@ -6,6 +6,8 @@ import { plain } from './format'
 
 export const windowNames = ['1min', '5min', '10min'] as const
 export type WindowName = (typeof windowNames)[number]
+/** What a ranking can cover. */
+export const periodNames = [...windowNames, '1h', '1d', '7d', 'all'] as const
 
 /** A count of the half-open window [start, end), and how many likes were taken back in it. */
 export type Bounded = { start: number; end: number; count: number; unlikes?: number | undefined }
@@ -38,10 +40,10 @@ export type WindowConfig = { event: string; ms: number }
  */
 export type FeedState = { stale: boolean; asOf: number | undefined; reason: string | undefined }
 
-/** The most liked videos of a window. */
-export type Trending = { window: number; start: number; end: number; videos: Ranked[] }
-/** The current window's ranking, and the previous window's ranking. */
-export type Rankings = { now: Trending; last: Trending }
+/** The most liked videos of a period. `window` is an index of periodNames. Likes before `since` may be missing. */
+export type Trending = { window: number; start: number; end: number; since?: number; videos: Ranked[] }
+/** The current window's ranking, and the previous window's ranking. Nothing precedes all time. */
+export type Rankings = { now: Trending; last: Trending | undefined }
 export type Ranked = { id: string; count: number; total: number }
 
 type Members = Record<string, unknown>
@@ -109,19 +111,19 @@ export function readFeedState(value: unknown): FeedState | undefined {
 
 /** Returns the newest ranking that has videos. */
 export function newestRanking(rankings: Rankings | undefined): Trending | undefined {
-  return rankings && [rankings.now, rankings.last].find((r) => r.videos.length > 0)
+  return rankings && [rankings.now, rankings.last].find((r) => r && r.videos.length > 0)
 }
 
 /** Reads an answer that contains the rankings of the current and the previous window. */
 export function readRankings(value: unknown): Rankings | undefined {
   const { window, now, last } = members(value)
   const read = { now: readTrending({ ...members(now), window }), last: readTrending({ ...members(last), window }) }
-  return read.now && read.last && { now: read.now, last: read.last }
+  return read.now && { now: read.now, last: read.last }
 }
 
 export function readTrending(value: unknown): Trending | undefined {
-  const { window: name, start, end, videos } = members(value)
-  const window = windowNames.indexOf(name as WindowName)
+  const { window: name, start, end, complete_since, videos } = members(value)
+  const window = periodNames.findIndex((each) => each === name)
   const read = Array.isArray(videos)
     ? videos.map((v) => {
         const { id, count, total, unlikes = 0 } = members(v)
@@ -129,5 +131,6 @@ export function readTrending(value: unknown): Trending | undefined {
       })
     : [undefined]
   if (window < 0 || read.includes(undefined) || !(time(end) > time(start))) return undefined
-  return { window, start: time(start), end: time(end), videos: read as Ranked[] }
+  const since = time(complete_since)
+  return { window, start: time(start), end: time(end), ...(since > 0 && { since }), videos: read as Ranked[] }
 }

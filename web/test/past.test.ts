@@ -1,6 +1,6 @@
-import { expect, test } from 'vitest'
+import { afterEach, expect, test, vi } from 'vitest'
 import type { History } from '../client/src/gateway'
-import { ceiling, slots, ticks } from '../src/past'
+import { ceiling, edges, opening, periods, slots, spans, ticks } from '../src/past'
 import { nothingKnown, type Counts } from '../src/windows'
 
 const minute = 60_000
@@ -36,4 +36,28 @@ test('the top of a chart’s scale is a round number, and the labels of its time
   const hours = (from: number) => ticks(day.map(({ start, end }) => ({ start: start - now + from, end: end - now + from, likes: 0, is: 'final' }))).map((t) => new Date(t).getHours() % 4)
   expect(hours(at(70))).toEqual([0, 0, 0, 0, 0, 0])
   expect(hours(at(10)), 'the last label is omitted, because it would be cut off').toEqual([0, 0, 0, 0, 0])
+})
+
+afterEach(() => void vi.unstubAllEnvs())
+
+test('hours and days are those of the viewer', () => {
+  vi.stubEnv('TZ', 'Europe/Warsaw')
+  const days = edges(spans[4], now, minute)
+  expect(days.map((edge) => new Date(edge).getHours())).toEqual(Array(91).fill(0))
+  expect(days.at(-1)! - days[0]!, 'summer time ends in between').toBe((90 * 24 + 1) * 60 * minute)
+  vi.stubEnv('TZ', 'Asia/Kolkata')
+  expect(edges(spans[2], now, minute).slice(-2)).toEqual([at(-30), at(30)])
+})
+
+test('an hour has its final counts, and the likes of the windows that are still open', () => {
+  const hours = (h: History | undefined) =>
+    periods([-180, -120, -60, 0, 60].map(at), h, { counts: known, row: 0, now, ms: minute, connected: true }).map(({ likes }) => likes)
+  expect(hours(history(-120, [-30, 9, 1], [1, 2]))).toEqual([undefined, 0, 8, 2 + 5 + 7])
+  expect(hours(undefined)).toEqual(Array(4).fill(undefined))
+})
+
+test('a chart opens on the shortest span that has all the likes', () => {
+  const open = (...liked: number[]) =>
+    opening([-60, -1440, -10_000].map((from) => ({ ...history(from, ...liked.filter((m) => m >= from).map((m): [number, number] => [m, 1])), from: text(from) })))
+  expect([open(), open(-5), open(-5, -61), open(-2000)]).toEqual([0, 0, 1, 2])
 })

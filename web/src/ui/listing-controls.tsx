@@ -9,7 +9,7 @@ export function ListingControls() {
   const services = useServices()
   const { listing } = services
   const more = useStore(services.api.more)
-  const all = (useStore(services.videos)?.length ?? 0) + more
+  const all = (useStore(services.cards)?.length ?? 0) + more
   const found = useStore(listing.found)
   const search = useStore(listing.search)
   const order = useStore(listing.order)

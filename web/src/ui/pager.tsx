@@ -2,11 +2,8 @@ import { useStore } from '../hooks'
 import { useServices } from '../services'
 import { number } from '../format'
 
-/**
- * Shows buttons for the previous and the next page of videos, unless all videos fit on one page. There may be one
- * pager above the list and one below it, and the property `name` distinguishes them.
- */
-export function Pager({ name }: { name: string }) {
+/** Stands below the list, and leads to the previous and the next page of videos, unless all videos fit on one page. */
+export function Pager() {
   const services = useServices()
   const { total } = useStore(services.listing.found)
   const long = useStore(services.api.more) > 0
@@ -18,11 +15,15 @@ export function Pager({ name }: { name: string }) {
   if (n >= total) return null
   const turn = (first: number) => {
     services.first.set(first)
+    // The new page is read from its top, also by users of the keyboard.
+    const list = document.getElementById('videos')!
+    list.focus({ preventScroll: true })
+    list.scrollIntoView()
     const now = services.shown()
     services.statusText.set(`Videos ${number(now.from + 1)} to ${number(now.from + now.n)} are shown.`)
   }
   return (
-    <nav className="pager" aria-label={name}>
+    <nav className="pager" aria-label="Pages">
       <button type="button" onClick={() => turn(from - n)} disabled={from === 0}>
         Previous
       </button>

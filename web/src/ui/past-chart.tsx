@@ -1,87 +1,98 @@
 import { useEffect, useState, type CSSProperties, type PointerEvent } from 'react'
-import type { History } from '../../client/src/gateway'
 import { useSelected, useStore } from '../hooks'
-import { ceiling, slots, ticks, type Slot } from '../past'
-import { useServices } from '../services'
-import { windowNames } from '../types'
-import { windowAt } from '../windows'
-import { bounds, clock, length, likes, number, part } from '../format'
+import { ceiling, edges, opening, periods, slots, spans, ticks, wording, type History, type Slot, type Span } from '../past'
+import { useServices, type Services } from '../services'
+import { dayAndClock, likes, number, reason, zone } from '../format'
 import { Choice } from './choice'
 import { useCountsTime } from './now'
 
-/** What the chart can show: the last n windows of the length that `row` selects. */
-const spans = [
-  { row: 0, n: 60 },
-  { row: 2, n: 144 },
-] as const
-
-/** The likes of a video's past windows, with the current one at the right. */
+/** The likes of a video's past windows, hours or days, with the current one at the right. */
 export function PastChart({ id }: { id: string }) {
-  const { live, address } = useServices()
+  const services = useServices()
+  const { live, address } = services
   const { windows } = useStore(address.config)
-  const [chosen, choose] = useState(1)
-  const { row, n } = spans[chosen]!
+  const [chosen, choose] = useSpan(id)
+  const span = spans[chosen ?? 0]!
+  const { row, n, window } = span
   const { ms } = windows[row]!
   const counts = useStore(live.of(id))
   const { at: now } = useCountsTime(true)
-  const { history, trouble } = useHistory(id, row, n, counts.finals[row]?.start)
-  const shown = slots(n, history, { counts, row, now, ms, connected: counts.received })
-  const each = part(ms) === 'minute' ? 'minute' : length(ms)
-  const csv = address.of(`videos/${encodeURIComponent(id)}/likes/history?window=${windowNames[row]}&from=${new Date(shown[0]!.start).toISOString()}&format=csv`)
+  const { history, trouble } = useHistory(id, span, counts.finals[row]?.start)
+  const known = { counts, row, now, ms, connected: counts.received }
+  const shown = zoned(span) ? periods(edges(span, now, ms), history, known) : slots(n, history, known)
+  const words = wording(span, ms)
+  const query = new URLSearchParams({ window, from: new Date(shown[0]!.start).toISOString(), ...(zoned(span) && { tz: zone() }), format: 'csv' })
+  const moved = history?.counts.some(({ start }) => Date.parse(start) > shown[0]!.start && Date.parse(start) < now && !shown.some((slot) => slot.start === Date.parse(start)))
+  const where = `, in your time zone (${zone()})${moved ? '; older bars follow UTC' : ''}`
+  const note = `One bar per ${words.each}${zoned(span) ? where : ''}. ${since(history, shown)}`
   return (
-    <section className="past" aria-labelledby="past-title">
+    <section className="past" aria-labelledby="past-title" aria-busy={chosen === undefined}>
       <div className="heading">
         <h2 id="past-title">Likes over time</h2>
-        <Choice name="Show the last" options={spans.map((s) => length(s.n * windows[s.row]!.ms))} chosen={chosen} choose={choose} />
+        <Choice name="Show the last" options={spans.map((s) => wording(s, windows[s.row]!.ms).name)} chosen={chosen ?? -1} choose={choose} />
       </div>
-      <Plot shown={shown} key={row} />
+      <Plot shown={shown} words={words} loading={chosen === undefined || !(history ?? trouble)} key={chosen} />
       <p className="quiet past-note">
-        <span>{trouble ?? since(history, shown) ?? `One bar per ${each}. The last bar is still growing.`}</span>
-        <a href={csv}>As CSV</a>
+        <span>{trouble ?? note}</span>
+        <a href={address.of(`videos/${encodeURIComponent(id)}/likes/history?${query}`)}>As CSV</a>
       </p>
     </section>
   )
 }
 
-/**
- * Requests the last n windows of a video. The request is repeated whenever a new final count arrives, and when the
- * counts are live again after an outage. The argument `newest` is the start of the last window with a final count.
- */
-function useHistory(id: string, row: number, n: number, newest: number | undefined) {
+const zoned = ({ window }: Span): boolean => window === '1h' || window === '1d'
+
+function request(services: Services, id: string, span: Span): Promise<History> {
+  const { ms } = services.address.config.get().windows[span.row]!
+  const from = new Date(edges(span, services.clock.now(), ms)[0]!)
+  return services.gateway().history(id, { window: span.window, from, ...(zoned(span) && { tz: zone() }) })
+}
+
+/** Holds the index of the shown span. It is undefined until the histories have shown where the likes are. */
+function useSpan(id: string): [number | undefined, (i: number) => void] {
   const services = useServices()
-  const window = windowNames[row]!
-  const live = useSelected(services.live.connection, ({ is }) => is === 'live')
-  const [state, setState] = useState<{ history?: History; trouble?: string }>({})
+  const { windows } = useStore(services.address.config)
+  const [chosen, choose] = useState<number>()
+  const [found, setFound] = useState<number>()
+  const pane = windows[0]!.ms // it changes once the gateway's settings have arrived
   useEffect(() => {
     let left = false
-    const { ms } = services.address.config.get().windows[row]!
-    const from = new Date(windowAt(services.clock.now(), ms).start - (n - 1) * ms)
-    services
-      .gateway()
-      .history(id, { window, from })
-      .then((history) => ({ history }), unknown)
-      .then((state) => left || setState(state))
+    void Promise.all(spans.map((span) => request(services, id, span).catch(() => undefined))).then((all) => left || setFound(opening(all)))
     return () => void (left = true)
-  }, [services, id, row, window, n, newest, live])
-  return state.history && state.history.window !== window ? {} : state
+  }, [services, id, pane])
+  return [chosen ?? found, choose]
 }
 
-/** Explains a failed request. It shows the gateway's reasons, but hides browser errors such as "Failed to fetch". */
-function unknown({ message }: Error): { trouble: string } {
-  const why = /^like counter: (.*)/.exec(message)?.[1] ?? 'the gateway does not answer'
-  return { trouble: `Past counts are not available: ${why}.` }
+/**
+ * Requests a span of a video's history. The request is repeated whenever a new final count arrives, and when the
+ * counts are live again after an outage. The argument `newest` is the start of the last window with a final count.
+ */
+function useHistory(id: string, span: Span, newest: number | undefined) {
+  const services = useServices()
+  const live = useSelected(services.live.connection, ({ is }) => is === 'live')
+  const [state, setState] = useState<{ span?: Span; history?: History; trouble?: string }>({})
+  useEffect(() => {
+    let left = false
+    void request(services, id, span)
+      .then((history) => ({ history }), (error: Error) => ({ trouble: `Past counts are not available: ${reason(error)}.` }))
+      .then((state) => left || setState({ span, ...state }))
+    return () => void (left = true)
+  }, [services, id, span, newest, live])
+  return state.span === span ? state : {}
 }
 
-function since(history: History | undefined, shown: readonly Slot[]): string | undefined {
+function since(history: History | undefined, shown: readonly Slot[]): string {
   const at = history ? Date.parse(history.complete_since) : 0
-  return at > shown[0]!.end ? `Counts before ${clock(at)} are not known.` : undefined
+  return at > shown[0]!.end ? `Counts are complete since ${dayAndClock(at)}.` : 'The last bar is still growing.'
 }
+
+type PlotProps = { shown: readonly Slot[]; words: ReturnType<typeof wording>; loading: boolean }
 
 /**
  * Draws the bars, and shows the count of the chosen bar. The user chooses a bar with a pointer or with the arrow keys.
  * By default, the highest bar is chosen.
  */
-function Plot({ shown }: { shown: readonly Slot[] }) {
+function Plot({ shown, words, loading }: PlotProps) {
   const [chosen, choose] = useState<number>()
   const most = shown.reduce((high, slot) => ((slot.likes ?? 0) > (high.likes ?? 0) ? slot : high))
   const slot = shown.find(({ start }) => start === chosen) ?? most
@@ -93,17 +104,17 @@ function Plot({ shown }: { shown: readonly Slot[] }) {
     const { left, width } = event.currentTarget.getBoundingClientRect()
     choose(shown[Math.min(n - 1, Math.max(0, Math.floor(((event.clientX - left) / width) * n)))]!.start)
   }
-  const valueText = `${slot.likes === undefined ? 'not known' : likes(slot.likes)}, ${bounds(slot)}${slot.is === 'final' ? '' : ', not final'}`
+  const valueText = `${slot.likes === undefined ? 'not known' : likes(slot.likes)}, ${words.when(slot)}${slot.is === 'final' ? '' : ', not final'}`
   return (
     <div className="plot">
       <p className="plot-read" aria-hidden="true">
-        {most.likes ? (
+        {!loading && !most.likes && 'No likes in this time.'}
+        {!loading && Boolean(most.likes) && (
           <>
-            <b>{number(slot.likes)}</b> {slot.likes === 1 ? 'like' : 'likes'}, {bounds(slot)}
-            <span>{slot === most && chosen === undefined ? 'the most' : slot.is === 'final' ? '' : 'so far'}</span>
+            {chosen === undefined && 'Peak: '}
+            <b>{number(slot.likes)}</b> {slot.likes === 1 ? 'like' : 'likes'} {words.when(slot)}
+            {slot.is !== 'final' && <span>so far</span>}
           </>
-        ) : (
-          'No likes in this time.'
         )}
       </p>
       <div className="plot-bars" onPointerMove={point} onPointerDown={point} onPointerLeave={() => choose(undefined)}>
@@ -133,7 +144,7 @@ function Plot({ shown }: { shown: readonly Slot[] }) {
       <p className="plot-times" aria-hidden="true">
         {ticks(shown).map((start) => (
           <span key={start} style={at(start)}>
-            {bounds({ start, end: start + shown[0]!.end - shown[0]!.start }).split('–')[0]}
+            {words.tick(start)}
           </span>
         ))}
       </p>

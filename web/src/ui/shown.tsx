@@ -26,7 +26,7 @@ export function Shown() {
             −
           </button>
           <span>
-            <b>{n}</b> of {number(of)} shown
+            <b>{n}</b> {n < of ? 'per page' : 'shown'}
           </span>
           <button type="button" onClick={() => show(n + 1)} disabled={n >= most} aria-label="Show one video more">
             +

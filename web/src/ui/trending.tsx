@@ -1,58 +1,54 @@
 import { useEffect, useState, type CSSProperties } from 'react'
 import { useStore } from '../hooks'
 import { useServices } from '../services'
-import { places } from '../trending'
-import { net, type Ranked } from '../types'
-import { windowAt, type Counts } from '../windows'
-import { bounds, length, number } from '../format'
+import { net, periodNames, windowNames, type Ranked, type Trending as Ranking } from '../types'
+import type { Counts } from '../windows'
+import { bounds, dayAndClock, length, number, reason } from '../format'
 import { Choice } from './choice'
 import { useCountsTime } from './now'
 import { VideoLink } from './view-link'
 
-/**
- * The most liked videos of the current window. If that window has no likes, the list falls back on the previous window,
- * then on longer windows, and then on the totals.
- */
+const longer = ['Hour', 'Day', 'Week', 'All time']
+const firstPlaces = 3 // how many places a narrow page shows at first; style/trending.css hides the others
+
+/** The most liked videos of a window, an hour, a day, a week or all time. They need not be in the list of videos. */
 export function Trending() {
   const services = useServices()
   const { trending, address, videos, live } = services
   const { windows } = useStore(address.config)
   const [row, setRow] = useState(2)
-  const list = useStore(trending.list)
-  const known = useStore(videos)
-  const more = useStore(services.api.more)
+  const [whole, setWhole] = useState(false)
+  const newest = useStore(trending.list)
+  useStore(videos)
   useStore(services.catalog.videos)
-  const failing = useStore(trending.failing)
+  const failure = useStore(trending.failure)
   const { at: now } = useCountsTime(true)
   useEffect(() => trending.start(row), [trending, row])
 
-  const ranking = list && 'window' in list ? list : undefined
-  const running = ranking !== undefined && ranking.end > now
-  const shownRow = ranking?.window ?? row
+  const list = failure && newest?.row !== row ? undefined : newest
   // The counts that the gateway pushes are newer than the polled ranking. Use the pushed counts, so that the ranking
   // never lags behind the cards. But if the ranking is that of a past window, ignore the pushed counts, because they
   // belong to the current window.
-  const pushedUntil = running ? now : Infinity
+  const pushedUntil = list && list.end > now ? now : Infinity
+  const shownRow = list?.window ?? row
   const ranked = (list?.videos ?? [])
     .map((v) => ({ ...v, count: Math.max(v.count, pushed(live.newest(v.id), shownRow, pushedUntil)) }))
     .sort((a, b) => b.count - a.count)
   const most = ranked[0]?.count ?? 1
-  const among = more > 0 ? ` among the first ${number(known?.length)} videos` : ''
-  let period = `in the window ${bounds(windowAt(now, windows[row]!.ms))}`
-  if (ranking && ranking.window !== ranking.row) period = `in a longer window, ${bounds(ranking)}`
-  else if (ranking) period = `${running ? 'in the window' : 'in the last window,'} ${bounds(ranking)}`
-  else if (ranked.length > 0) period = `of all time${among}; no recent likes`
-  const compared = list !== undefined && 'among' in list && list.among > 0 && more === 0
-  const none = compared ? 'None of these videos has a like yet.' : 'No recent likes.'
+  const none = list && periodNames[list.window] === 'all' ? 'No video has a like yet.' : 'No likes in this time.'
   return (
-    <aside className="trending" aria-labelledby="trending-title">
+    <aside className="trending" aria-labelledby="trending-title" data-whole={whole}>
       <div className="heading">
         <h2 id="trending-title">Most liked</h2>
-        <Choice name="Window" options={windows.map((w) => length(w.ms))} chosen={row} choose={setRow} />
+        {ranked.length > firstPlaces && (
+          <button type="button" className="link" aria-expanded={whole} onClick={() => setWhole(!whole)}>
+            Top {whole ? firstPlaces : ranked.length}
+          </button>
+        )}
       </div>
-      <p className="quiet">{period}</p>
-      {/* Reserve the full height from the start, so that nothing below moves when a window begins. */}
-      <div className="ranks" style={{ '--places': Math.min(places, Math.max(known?.length ?? 0, 1)) } as CSSProperties}>
+      <Choice name="Period" options={[...windows.map((w) => length(w.ms)), ...longer]} chosen={row} choose={setRow} />
+      <p className="quiet ranks-period">{list && period(list, now)}</p>
+      <div className="ranks">
         {ranked.length > 0 ? (
           <ol>
             {ranked.map((v, place) => (
@@ -61,13 +57,21 @@ export function Trending() {
             ))}
           </ol>
         ) : (
-          <p className="quiet">
-            {failing ? 'The gateway does not answer at the moment.' : list && none}
-          </p>
+          <p className="quiet">{failure ? `The ranking is not available: ${reason(failure)}.` : list && none}</p>
         )}
       </div>
     </aside>
   )
+}
+
+/** Says which time a ranking covers. `row` is the index of the length that the viewer chose. */
+function period(ranking: Ranking & { row: number }, now: number): string {
+  const { window, row, start, end, since = start } = ranking
+  if (periodNames[window] === 'all') return window === row || ranking.videos.length === 0 ? 'of all time' : 'of all time; no recent likes'
+  if (window !== row) return `in a longer window, ${bounds(ranking)}`
+  if (window < windowNames.length) return `${end > now ? 'in the window' : 'in the last window,'} ${bounds(ranking)}`
+  if (end > now) return `${since > start ? 'complete ' : ''}since ${dayAndClock(Math.max(since, start))}, to the last full minute`
+  return `${dayAndClock(start)} to ${dayAndClock(end)}${since > start ? `; complete since ${dayAndClock(since)}` : ''}`
 }
 
 type RankProps = { ranked: Ranked; row: number; now: number; most: number; title: string }

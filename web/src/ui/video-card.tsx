@@ -1,4 +1,4 @@
-import { memo, useEffect, useRef } from 'react'
+import { memo, useEffect, useRef, type CSSProperties } from 'react'
 import { useOnScreen } from '../hooks'
 import { useServices } from '../services'
 import type { Video } from '../types'
@@ -44,19 +44,22 @@ export const VideoCard = memo(function VideoCard({ video, drawn, few }: Props) {
 function Numbers({ id, seen }: { id: string; seen: boolean }) {
   const { live } = useServices()
   const { counts, connected, total, fresh } = useCounts(id)
+  const text = number(total)
   return (
     <div className="numbers" data-stale={!fresh}>
+      <div className="card-sum">
+        <p className="total">
+          <b data-total style={{ '--signs': text.length } as CSSProperties}>
+            {text}
+          </b>
+          <span>{total === 1 ? 'like in all' : 'likes in all'}</span>
+        </p>
+        {seen && <RateChart history={live.historyOf(id)} />}
+      </div>
       <div className="windows">
         {[0, 1, 2].map((row) => (
           <WindowNumber key={row} row={row} counts={counts} connected={connected} seen={seen} />
         ))}
-      </div>
-      <div className="card-foot">
-        <p className="total">
-          <b data-total>{number(total)}</b>
-          <span>{total === 1 ? 'like in all' : 'likes in all'}</span>
-        </p>
-        {seen && <RateChart history={live.historyOf(id)} />}
       </div>
     </div>
   )
