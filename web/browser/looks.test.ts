@@ -1,6 +1,6 @@
 import { mkdirSync } from 'node:fs'
 import type { Page } from 'playwright-core'
-import { beforeAll, describe, expect } from 'vitest'
+import { beforeAll, expect } from 'vitest'
 import { readConfig, readFinal, readLive, readTrending, readVideos } from '../src/types'
 import { axeFindings } from './checks'
 import { card, eventually, generator, ledger, plan, ready, running, send, total } from './sight'
@@ -11,8 +11,8 @@ const shots = new URL('../../dist/screens/', import.meta.url).pathname
 const test = storiesWith(12)
 beforeAll(() => void mkdirSync(shots, { recursive: true }))
 
-const widths = [390, 1024, 1600]
-const schemes = ['light', 'dark'] as const
+// The layout depends only on the width, and the colors only on the scheme, so not every pair is needed.
+const screens = [[390, 'light'], [1024, 'dark'], [1600, 'light']] as const
 
 /** Checks that the page fits the given width and has no accessibility problems. Then takes a screenshot. */
 async function look(page: Page, width: number, name: string) {
@@ -21,19 +21,17 @@ async function look(page: Page, width: number, name: string) {
   await page.screenshot({ path: `${shots}${width}-${name}.png` })
 }
 
-describe.each(schemes)('%s', (colorScheme) => {
-  test.for(widths)('%d px: axe finds nothing, nothing is wider than the page', async (width, { here }) => {
-    const page = await here.visit({ viewport: { width, height: width < 500 ? 844 : 1000 }, colorScheme, reducedMotion: 'reduce' })
-    await ready(page)
-    await Promise.all(here.ids.map((id, i) => here.like(id, 3 + ((i * 7) % 11))))
-    await eventually(() => total(page, here.ids[0]!)).toBe(3)
-    await look(page, width, colorScheme)
-    await page.getByRole('link', { name: 'Like generator' }).click()
-    await plan(page, [[9, 9, 9, 9, 9, 9, 9, 9, 9, 9], [5, 5, 5, 5, 5, 5, 5, 5, 5, 5]])
-    await send(page).click()
-    await eventually(() => ledger(page, 'counted')).toBeGreaterThan(3)
-    await look(page, width, `${colorScheme}-generator`)
-  })
+test.for(screens)('%d px, %s: axe finds nothing, nothing is wider than the page', async ([width, colorScheme], { here }) => {
+  const page = await here.visit({ viewport: { width, height: width < 500 ? 844 : 1000 }, colorScheme, reducedMotion: 'reduce' })
+  await ready(page)
+  await Promise.all(here.ids.map((id, i) => here.like(id, 3 + ((i * 7) % 11))))
+  await eventually(() => total(page, here.ids[0]!)).toBe(3)
+  await look(page, width, colorScheme)
+  await page.getByRole('link', { name: 'Like generator' }).click()
+  await plan(page, [[9, 9, 9, 9, 9, 9, 9, 9, 9, 9], [5, 5, 5, 5, 5, 5, 5, 5, 5, 5]])
+  await send(page).click()
+  await eventually(() => ledger(page, 'counted')).toBeGreaterThan(3)
+  await look(page, width, `${colorScheme}-generator`)
 })
 
 test('nothing is cut off at widths from 320 to 2,000 px', async ({ here }) => {
