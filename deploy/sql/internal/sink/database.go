@@ -1,4 +1,4 @@
-package main
+package sink
 
 import (
 	"bytes"
@@ -17,18 +17,27 @@ type database struct {
 	// client is a command that runs a script from its standard input. It prints each row as values separated
 	// by |, and stops with an error at the first statement that fails.
 	client []string
+	setup  string     // precedes each script
 	one    sync.Mutex // lets one client run at a time, because DuckDB allows only one process to open a file
 }
+
+// psqlSetup makes psql and the server read a literal as [quote] means it, whatever their settings: a backslash is an
+// ordinary character, and no client encoding merges a quote with the byte before it.
+const psqlSetup = `SET standard_conforming_strings = on;
+SELECT set_config('client_encoding', current_setting('server_encoding'), false) \gset
+`
 
 // open returns the database at url, which is a PostgreSQL URL or the name of a file. A file is opened with DuckDB
 // if its name ends in .duckdb, and otherwise with SQLite.
 func open(url string) (*database, error) {
 	var client []string
+	var setup string
 	switch {
 	case url == "":
 		return nil, errors.New("no database: set DATABASE_URL to postgres://…, or to the name of a file for SQLite or DuckDB")
 	case strings.HasPrefix(url, "postgres://"), strings.HasPrefix(url, "postgresql://"):
 		client = []string{"psql", "--no-psqlrc", "--quiet", "--tuples-only", "--no-align", "--set=ON_ERROR_STOP=1", url}
+		setup = psqlSetup
 	case filepath.Ext(url) == ".duckdb":
 		client = []string{"duckdb", "-bail", "-list", "-noheader", url}
 	default:
@@ -38,7 +47,7 @@ func open(url string) (*database, error) {
 	if _, err := exec.LookPath(client[0]); err != nil {
 		return nil, fmt.Errorf("the database's client is missing: install %s: %w", client[0], err)
 	}
-	return &database{client: client}, nil
+	return &database{client: client, setup: setup}, nil
 }
 
 // run runs a script, and returns the rows that it selects.
@@ -47,7 +56,7 @@ func (db *database) run(ctx context.Context, script string) ([][]string, error) 
 	defer db.one.Unlock()
 	command := exec.CommandContext(ctx, db.client[0], db.client[1:]...)
 	var problem bytes.Buffer
-	command.Stdin, command.Stderr = strings.NewReader(script), &problem
+	command.Stdin, command.Stderr = strings.NewReader(db.setup+script), &problem
 	out, err := command.Output()
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w: %s", db.client[0], err, bytes.TrimSpace(problem.Bytes()))

@@ -1,18 +1,20 @@
-package main
+package sink
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/likes"
 )
 
-// tables is the script that creates missing tables. PostgreSQL, SQLite and DuckDB all accept the SQL in this file.
+// tables is the script that creates the tables for final counts, if they are missing.
 const tables = `
 CREATE TABLE IF NOT EXISTS likes (
   video text, size text, window_start timestamptz, window_end timestamptz,
@@ -61,11 +63,17 @@ func statements(records []*kgo.Record, topics likes.Topics) (string, error) {
 	for _, r := range records {
 		next[partition{r.Topic, r.Partition}] = r.Offset + 1
 		if r.Value == nil { // an operator has erased the video
+			if likes.CheckVideoID(r.Key) != nil {
+				continue // no row has this key, and it cannot be quoted
+			}
 			size := likes.Windows[slices.Index(topics.Aggregations[:], r.Topic)].Name
 			fmt.Fprintf(&b, "DELETE FROM likes WHERE video = %s AND size = %s;\n", quote(string(r.Key)), quote(size))
 			continue
 		}
 		f, err := likes.ParseFinal(r.Value)
+		if err == nil {
+			err = errors.Join(likes.CheckVideoID([]byte(f.Video)), checkSize(f.Type))
+		}
 		if err != nil {
 			return "", fmt.Errorf("%s, partition %d, offset %d: %w", r.Topic, r.Partition, r.Offset, err)
 		}
@@ -80,6 +88,14 @@ func statements(records []*kgo.Record, topics likes.Topics) (string, error) {
 	}
 	b.WriteString("COMMIT;\n")
 	return b.String(), nil
+}
+
+// checkSize refuses a window's name that cannot be quoted.
+func checkSize(size string) error {
+	if strings.ContainsFunc(size, unicode.IsControl) {
+		return fmt.Errorf("control character in the type %q", size)
+	}
+	return nil
 }
 
 // quote returns text as a SQL string literal. Video ids come from clients, but a valid id has no control characters,

@@ -1,4 +1,4 @@
-package main
+package sink
 
 import (
 	"context"
@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -23,14 +24,16 @@ import (
 
 const allCounts = "SELECT video, size, likes, unlikes, total FROM likes ORDER BY window_start, video, size;"
 
+var databases = map[string]func(*testing.T) string{
+	"sqlite":   func(t *testing.T) string { return inFile(t, "sqlite3", "likes.db") },
+	"duckdb":   func(t *testing.T) string { return inFile(t, "duckdb", "likes.duckdb") },
+	"postgres": startPostgres,
+}
+
 // Every committed count is in the database once, even after a restart, and even if the database has lost its
 // offsets before the restart. The counts of an erased video are deleted from the database.
 func TestCountsAreCopiedOnce(t *testing.T) {
-	for name, start := range map[string]func(*testing.T) string{
-		"sqlite":   func(t *testing.T) string { return inFile(t, "sqlite3", "likes.db") },
-		"duckdb":   func(t *testing.T) string { return inFile(t, "duckdb", "likes.duckdb") },
-		"postgres": startPostgres,
-	} {
+	for name, start := range databases {
 		t.Run(name, func(t *testing.T) {
 			db, err := open(start(t))
 			if err != nil {
@@ -136,10 +139,11 @@ func TestProgramIsReady(t *testing.T) {
 
 // A record that is not a final count stops the program, and changes nothing.
 func TestUnreadableRecordStopsTheCopy(t *testing.T) {
-	records := []*kgo.Record{{Topic: "counts", Offset: 7, Value: []byte("no JSON")}}
-	got, err := statements(records, likes.DefaultTopics())
-	if err == nil || got != "" {
-		t.Errorf("got %q and error %v, want no statements and an error", got, err)
+	for _, value := range []string{"no JSON", `{"video_uid":"a\u0000b"}`, `{"video_uid":"a","type":"\u0000"}`} {
+		got, err := statements([]*kgo.Record{{Topic: "counts", Offset: 7, Value: []byte(value)}}, likes.DefaultTopics())
+		if err == nil || got != "" {
+			t.Errorf("%s: got %q and error %v, want no statements and an error", value, got, err)
+		}
 	}
 }
 
@@ -164,21 +168,27 @@ func TestRemedies(t *testing.T) {
 	k.copies(db, [][]string{{"cat", "1min", "3", "0", "3"}})
 }
 
-// kafka is a broker with the topics of final counts.
+// kafka is a broker with the topics of counts.
 type kafka struct {
 	*testing.T
 	opts   []kgo.Opt
 	topics likes.Topics
 }
 
-func newKafka(t *testing.T) *kafka {
+func newKafka(t *testing.T, opts ...kfake.Opt) *kafka {
 	topics := likes.DefaultTopics()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(2, topics.Aggregations[:]...))
+	cluster, err := kfake.NewCluster(append(opts, kfake.NumBrokers(1), kfake.SeedTopics(2, append(topics.Aggregations[:], topics.Live)...))...)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(cluster.Close)
 	return &kafka{T: t, opts: []kgo.Opt{kgo.SeedBrokers(cluster.ListenAddrs()...)}, topics: topics}
+}
+
+func (k *kafka) sink(db *database) *sink {
+	return &sink{db: db, log: slog.New(slog.NewTextHandler(k.Output(), nil)), topics: k.topics, group: groupName,
+		kafka:   append(slices.Clip(k.opts), kgo.FetchMaxWait(100*time.Millisecond)),
+		mirrors: []mirror{totals(k.topics)}, beat: 10 * time.Millisecond}
 }
 
 // final returns the record of a video's count in a minute.
@@ -211,12 +221,14 @@ func (k *kafka) write(end kgo.TransactionEndTry, records ...*kgo.Record) {
 	}
 }
 
-// The method "copies" runs [follow] until the database has exactly the wanted counts.
+// The method "copies" runs [sink.follow] until the database has exactly the wanted counts.
 func (k *kafka) copies(db *database, want [][]string) {
 	k.Helper()
 	ctx, cancel := context.WithCancel(k.Context())
 	ended := make(chan error, 1)
-	go func() { ended <- follow(ctx, db, groupName, k.topics, k.opts...) }()
+	s := k.sink(db)
+	s.mirrors = nil
+	go func() { ended <- s.follow(ctx) }()
 	for diff := "nothing"; diff != ""; {
 		select {
 		case err := <-ended:

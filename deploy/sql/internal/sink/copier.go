@@ -1,0 +1,206 @@
+package sink
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+// These times are in beats.
+const (
+	checkEvery = 10 // between two looks at a mirror's topic, and before a retry
+	sweepAfter = 60 // from the start of a pass until it may end, so that a new topic has time to be filled
+)
+
+// errReplaced means that a mirror needs a new pass.
+var errReplaced = errors.New("the topic no longer continues what the table holds")
+
+// keep keeps a mirror up to date whenever this instance leads, until ctx ends. It logs a failure and tries again, so
+// that final counts flow while the topic is being replaced, or while a permission is missing.
+func (s *sink) keep(ctx context.Context, m mirror) {
+	for ; ctx.Err() == nil; pause(ctx, s.beat) {
+		if !s.leads.Load() {
+			continue
+		}
+		err := s.copyMirror(ctx, m)
+		if err == nil || ctx.Err() != nil || errors.Is(err, errReplaced) {
+			continue
+		}
+		if errors.Is(err, kerr.TopicAuthorizationFailed) {
+			err = fmt.Errorf("grant this program's Kafka user Read on the topic %s: %w", m.topic, err)
+		}
+		s.log.Warn("a table is not being updated; trying again", "table", m.table, "topic", m.topic, "err", err)
+		pause(ctx, checkEvery*s.beat)
+	}
+}
+
+func pause(ctx context.Context, d time.Duration) {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
+}
+
+// copier copies one topic into its mirror. After an error it is discarded, since its progress may not be stored.
+type copier struct {
+	*sink
+	mirror
+	client   *kgo.Client
+	progress progress
+	goal     *extent   // what the mirror must hold to be current; nil once it does
+	checked  time.Time // when the topic was last looked at
+}
+
+// copyMirror copies a mirror's topic until this instance no longer leads, or until something fails.
+func (s *sink) copyMirror(ctx context.Context, m mirror) error {
+	client, err := kgo.NewClient(append(slices.Clip(s.kafka),
+		kgo.FetchIsolationLevel(kgo.ReadCommitted()),
+		kgo.KeepControlRecords(), // a partition ends with one
+		kgo.ConsumeResetOffset(kgo.NoResetOffset()),
+		kgo.MetadataMinAge(s.beat),
+	)...)
+	if err != nil {
+		return fmt.Errorf("connect to Kafka: %w", err)
+	}
+	defer client.Close()
+	c := &copier{sink: s, mirror: m, client: client}
+	err = c.resume(ctx)
+	for err == nil && s.leads.Load() {
+		if err = c.copyBatch(ctx); err == nil {
+			err = c.check(ctx)
+		}
+	}
+	return err
+}
+
+// resume starts to read at the stored offsets, or begins a new pass.
+func (c *copier) resume(ctx context.Context) (err error) {
+	p := &c.progress
+	if *p, err = c.load(ctx, c.db); err != nil {
+		return err
+	}
+	t, err := c.describe(ctx)
+	if err != nil {
+		return err
+	}
+	if !p.fits(t) || t.at.Sub(p.Current) > tombstonesLast {
+		c.log.Info("reading a topic from its start", "table", c.table, "topic", c.topic)
+		*p = progress{version: p.version, Source: t.source, Pass: t.at.UnixMicro(), Next: t.starts, Current: t.at}
+	}
+	c.goal, c.checked = &t, t.at
+	from := make(map[int32]kgo.Offset)
+	for part, next := range p.Next {
+		from[part] = kgo.NewOffset().At(next)
+	}
+	c.client.AddConsumePartitions(map[string]map[int32]kgo.Offset{c.topic: from})
+	return nil
+}
+
+// copyBatch stores the records that arrive within a beat, if any.
+func (c *copier) copyBatch(ctx context.Context) error {
+	polling, cancel := context.WithTimeout(ctx, c.beat)
+	defer cancel()
+	// Each transaction starts the database's client, so it pays to gather records.
+	var records []*kgo.Record
+	for len(records) < atOnce && polling.Err() == nil {
+		fetches := c.client.PollRecords(polling, atOnce-len(records))
+		for _, failed := range fetches.Errors() {
+			if !errors.Is(failed.Err, polling.Err()) {
+				return c.readFailed(ctx, failed.Err)
+			}
+		}
+		records = append(records, fetches.Records()...)
+	}
+	statements, err := c.changes(records, &c.progress)
+	if err != nil || statements == "" {
+		return errors.Join(err, ctx.Err())
+	}
+	return c.store(ctx, c.db, &c.progress, statements)
+}
+
+// readFailed returns the error for a failed fetch. If Kafka has lost records that the mirror holds, it also makes
+// the next copier begin a new pass, for which the offsets might look valid again.
+func (c *copier) readFailed(ctx context.Context, err error) error {
+	var lost *kgo.ErrDataLoss
+	if errors.As(err, &lost) || errors.Is(err, kerr.OffsetOutOfRange) {
+		c.progress.Source = ""
+		err = errors.Join(err, c.store(ctx, c.db, &c.progress, ""))
+	}
+	return fmt.Errorf("read the topic: %w", err)
+}
+
+// check notes when the mirror is current, ends a pass, and notices that the topic was replaced.
+func (c *copier) check(ctx context.Context) error {
+	p := &c.progress
+	if c.goal != nil && p.reached(c.goal.ends) {
+		at := c.goal.at
+		c.goal = nil
+		return c.caughtUp(ctx, at)
+	}
+	if time.Since(c.checked) < checkEvery*c.beat {
+		return nil
+	}
+	t, err := c.describe(ctx)
+	if err != nil {
+		return err
+	}
+	if !p.fits(t) || p.Swept && t.at.Sub(p.Current) > tombstonesLast {
+		return errReplaced
+	}
+	c.checked = t.at
+	if c.goal == nil {
+		c.goal = &t
+	}
+	return nil
+}
+
+// caughtUp records that the mirror holds everything that was committed at the given time.
+func (c *copier) caughtUp(ctx context.Context, at time.Time) error {
+	p := &c.progress
+	switch {
+	case !p.Swept && at.Sub(time.UnixMicro(p.Pass)) >= sweepAfter*c.beat:
+		p.Swept, p.Current = true, at
+		if err := c.store(ctx, c.db, p, c.sweep(p)); err != nil {
+			return err
+		}
+		c.log.Info("a table is complete", "table", c.table)
+	case at.Sub(p.Current) > time.Hour: // seldom, because a write locks readers out of DuckDB
+		p.Current = at
+		return c.store(ctx, c.db, p, "")
+	}
+	return nil
+}
+
+// extent describes a topic at one time.
+type extent struct {
+	at           time.Time
+	source       string          // as in progress
+	starts, ends map[int32]int64 // each partition's first offset and last stable offset
+}
+
+func (c *copier) describe(ctx context.Context) (extent, error) {
+	t := extent{at: time.Now().UTC(), starts: make(map[int32]int64), ends: make(map[int32]int64)}
+	admin := kadm.NewClient(c.client)
+	topics, err := admin.ListTopics(ctx, c.topic)
+	if err = errors.Join(err, topics.Error()); err != nil {
+		return t, fmt.Errorf("describe the topic: %w", err)
+	}
+	t.source = fmt.Sprintf("%x/%d", [16]byte(topics[c.topic].ID), len(topics[c.topic].Partitions))
+	starts, err := admin.ListStartOffsets(ctx, c.topic)
+	if err = errors.Join(err, starts.Error()); err != nil {
+		return t, fmt.Errorf("list first offsets: %w", err)
+	}
+	ends, err := admin.ListCommittedOffsets(ctx, c.topic)
+	if err = errors.Join(err, ends.Error()); err != nil {
+		return t, fmt.Errorf("list last stable offsets: %w", err)
+	}
+	starts.Each(func(o kadm.ListedOffset) { t.starts[o.Partition] = o.Offset })
+	ends.Each(func(o kadm.ListedOffset) { t.ends[o.Partition] = o.Offset })
+	return t, nil
+}

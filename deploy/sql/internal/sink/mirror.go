@@ -1,0 +1,155 @@
+package sink
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+// mirror is a table with one row for each key of a compacted topic.
+//
+// Offsets alone cannot keep such a table right: a resize replaces the topic, and compaction removes tombstones. If the
+// offsets may be useless, a new pass reads the topic from its start, and stamps each row that it writes. At its end, it
+// deletes the rows of other passes. Emptying the table first would be simpler, but would leave queries without rows.
+type mirror struct {
+	topic, table string
+	keys, values []column
+	// row returns a record's columns as SQL literals. For a tombstone, values is nil.
+	row func(r *kgo.Record) (key, values []string, err error)
+}
+
+type column struct{ name, kind string }
+
+// progress says which part of its topic a mirror holds. It is stored as JSON in likes_progress.
+type progress struct {
+	version int64 // how many transactions have changed the mirror
+
+	Source  string          `json:"source"`  // the topic's id and number of partitions
+	Pass    int64           `json:"pass"`    // when the pass began, in microseconds since the epoch
+	Next    map[int32]int64 `json:"next"`    // the next offset to read in each partition
+	Current time.Time       `json:"current"` // no tombstone from before this time is still needed
+	Swept   bool            `json:"swept"`   // the rows of other passes are deleted
+}
+
+// tombstonesLast is how long a mirror relies on tombstones. It is half of the topics' delete.retention.ms.
+const tombstonesLast = 12 * time.Hour
+
+// reached reports whether the mirror has read each partition up to the given offset.
+func (p *progress) reached(ends map[int32]int64) bool {
+	for part, end := range ends {
+		if p.Next[part] < end {
+			return false
+		}
+	}
+	return true
+}
+
+// fits reports whether the offsets belong to the topic as it is now.
+func (p *progress) fits(t extent) bool {
+	for part, next := range p.Next {
+		if next < t.starts[part] || next > t.ends[part] {
+			return false
+		}
+	}
+	return p.Source == t.source && len(p.Next) == len(t.starts)
+}
+
+// load creates the mirror's tables if they are missing, and returns its progress.
+func (m *mirror) load(ctx context.Context, db *database) (p progress, err error) {
+	var columns strings.Builder
+	for _, c := range slices.Concat(m.keys, m.values) {
+		fmt.Fprintf(&columns, "%s %s, ", c.name, c.kind)
+	}
+	rows, err := db.run(ctx, fmt.Sprintf(`
+CREATE TABLE IF NOT EXISTS %s (%spass bigint, PRIMARY KEY (%s));
+CREATE TABLE IF NOT EXISTS likes_progress (name text PRIMARY KEY, version bigint NOT NULL, progress text);
+SELECT version, progress FROM likes_progress WHERE name = %s;
+`, m.table, &columns, names(m.keys), quote(m.table)))
+	if err != nil || len(rows) == 0 {
+		return p, err
+	}
+	_, err = fmt.Sscan(rows[0][0], &p.version)
+	if err == nil {
+		err = json.Unmarshal([]byte(rows[0][len(rows[0])-1]), &p)
+	}
+	if err != nil {
+		return p, fmt.Errorf("read likes_progress: %w: delete the row %s, and the topic is read again", err, m.table)
+	}
+	return p, nil
+}
+
+// store runs statements, and stores p, in one transaction. It fails if anyone else has stored progress since p was
+// loaded. An instance that was suspended, or the client of one that was killed, thus cannot bring old values back.
+func (m *mirror) store(ctx context.Context, db *database, p *progress, statements string) error {
+	text, err := json.Marshal(p)
+	if err != nil {
+		return fmt.Errorf("encode progress: %w", err)
+	}
+	// With an unexpected version, CASE yields NULL, which the column refuses.
+	_, err = db.run(ctx, fmt.Sprintf(`BEGIN;
+INSERT INTO likes_progress VALUES (%s, %d, %s) ON CONFLICT (name) DO UPDATE SET progress = excluded.progress,
+  version = CASE WHEN likes_progress.version = %d THEN excluded.version END;
+%sCOMMIT;
+`, quote(m.table), p.version+1, quote(string(text)), p.version, statements))
+	if err != nil {
+		return fmt.Errorf("store rows: %w", err)
+	}
+	p.version++
+	return nil
+}
+
+// changes returns the statements that apply the last record of each key, and moves p past the records.
+func (m *mirror) changes(records []*kgo.Record, p *progress) (string, error) {
+	written, deleted := make(map[string]string), make(map[string]string)
+	for _, r := range records {
+		p.Next[r.Partition] = r.Offset + 1
+		if r.Attrs.IsControl() {
+			continue
+		}
+		keys, values, err := m.row(r)
+		if err != nil {
+			return "", fmt.Errorf("partition %d, offset %d: %w", r.Partition, r.Offset, err)
+		}
+		key := strings.Join(keys, ", ")
+		if values == nil {
+			delete(written, key)
+			deleted[key] = "(" + key + ")"
+		} else {
+			delete(deleted, key)
+			written[key] = fmt.Sprintf("(%s, %s, %d)", key, strings.Join(values, ", "), p.Pass)
+		}
+	}
+	list := func(rows map[string]string) string { return strings.Join(slices.Sorted(maps.Values(rows)), ",\n") }
+	var b strings.Builder
+	if len(deleted) > 0 {
+		fmt.Fprintf(&b, "DELETE FROM %s WHERE (%s) IN (VALUES %s);\n", m.table, names(m.keys), list(deleted))
+	}
+	if len(written) > 0 {
+		fmt.Fprintf(&b, "INSERT INTO %s (%s, %s, pass) VALUES %s\nON CONFLICT (%[2]s) DO UPDATE SET ",
+			m.table, names(m.keys), names(m.values), list(written))
+		for _, c := range m.values {
+			fmt.Fprintf(&b, "%s = excluded.%[1]s, ", c.name)
+		}
+		b.WriteString("pass = excluded.pass;\n")
+	}
+	return b.String(), nil
+}
+
+// sweep returns the statement that deletes the rows whose keys the pass has not seen.
+func (m *mirror) sweep(p *progress) string {
+	return fmt.Sprintf("DELETE FROM %s WHERE pass <> %d;\n", m.table, p.Pass)
+}
+
+func names(columns []column) string {
+	list := make([]string, len(columns))
+	for i, c := range columns {
+		list[i] = c.name
+	}
+	return strings.Join(list, ", ")
+}

@@ -1,0 +1,29 @@
+package sink
+
+import (
+	"strconv"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/likes"
+)
+
+// totals returns the mirror of each video's total. It reads running counts, because an import writes no final counts.
+func totals(topics likes.Topics) mirror {
+	return mirror{
+		topic: topics.Live, table: "likes_totals",
+		keys:   []column{{"video", "text"}},
+		values: []column{{"total", "bigint"}},
+		row: func(r *kgo.Record) (key, values []string, err error) {
+			if err := likes.CheckVideoID(r.Key); err != nil {
+				return nil, nil, err
+			}
+			key = []string{quote(string(r.Key))}
+			if r.Value == nil {
+				return key, nil, nil
+			}
+			counts, err := likes.ParseRunningCounts(r.Value)
+			return key, []string{strconv.FormatInt(counts.Total, 10)}, err
+		},
+	}
+}
