@@ -12,7 +12,7 @@ case $prefix in \~ | \~/*) prefix=$HOME${prefix#\~} ;; esac
 case $stage in \~ | \~/*) stage=$HOME${stage#\~} ;; esac
 [[ $prefix == /* ]] || die "PREFIX=$prefix: expected a path that begins with / or ~/"
 bin=${prefix%/}/bin
-programs=(standalone functions processor gateway counter)
+programs=(standalone functions processor gateway counter counter-sql)
 
 { mkdir -p "$stage$bin" && [ -w "$stage$bin" ]; } ||
   die "cannot write to $stage$bin: choose another folder, as in make install PREFIX=~/.local"

@@ -27,7 +27,9 @@ authorities=/usr/share/ca-certificates/mozilla
 [ -d $authorities ] || die "$authorities is missing: the images need Debian's package ca-certificates"
 commit=$(git rev-parse HEAD)
 repository=$PWD out=$PWD/dist/release/$version
-programs=(./functions ./gateway ./counter ./processor ./standalone)
+plain=(./functions ./gateway ./counter ./deploy/sql/counter-sql) counting=(./processor ./standalone)
+programs=("${plain[@]}" "${counting[@]}")
+images=(functions gateway counter processor standalone) # counter-sql has none, since it needs a database's client
 export VERSION=$version COMMIT=$commit GOFLAGS='' TZ=UTC # TZ is fixed because archives contain local times
 
 # Build from a copy of the commit in a new folder, so that no uncommitted file can get into the release.
@@ -40,10 +42,10 @@ cd "$work/source"
 # compile SYSTEM/ARCHITECTURE FOLDER builds all programs for that platform into FOLDER.
 compile() {
   say "compiling for $1"
-  STORE=memory scripts/build/compile.sh "$1" "$2" "${programs[@]:0:3}"
+  STORE=memory scripts/build/compile.sh "$1" "$2" "${plain[@]}"
   case $1 in
-    linux/*) STORE=$store scripts/build/compile.sh "$1" "$2" "${programs[@]:3}" ;;
-    *) STORE=memory scripts/build/compile.sh "$1" "$2" "${programs[@]:3}" ;;
+    linux/*) STORE=$store scripts/build/compile.sh "$1" "$2" "${counting[@]}" ;;
+    *) STORE=memory scripts/build/compile.sh "$1" "$2" "${counting[@]}" ;;
   esac
 }
 
@@ -85,7 +87,7 @@ image_files() {
   # Do not use this machine's certificate bundle: the machine's owner may have added certificate authorities.
   (LC_ALL=C && cat "$authorities"/*.crt) >"$root/source/etc/ssl/certs/ca-certificates.crt"
   for stage in plain counting everything; do ln -s built "$root/$stage"; done
-  for program in "${programs[@]#./}"; do
+  for program in "${images[@]}"; do
     parts=("$built/$program")
     case $program in gateway | standalone) parts=(-page web "${parts[@]}") ;; esac
     case $program/$store in processor/rocksdb | standalone/rocksdb) parts+=("dist/static/$1"/*.deb) ;; esac
@@ -118,14 +120,14 @@ done
 say "making the images"
 for architecture in amd64 arm64; do image_files $architecture; done
 go run -C scripts/release/image . -dockerfile "$PWD/deploy/docker/Dockerfile" -files "$work/image" -version "$version" \
-  -commit "$commit" -time "$(git -C "$repository" log -1 --format=%ct "$commit")" -out "$out/image-$version-" "${programs[@]#./}"
+  -commit "$commit" -time "$(git -C "$repository" log -1 --format=%ct "$commit")" -out "$out/image-$version-" "${images[@]}"
 for architecture in arm64 x86_64; do
   scripts/build/lambda.sh $architecture "$work/lambda/videos"
   cp "$work/lambda/videos.zip" "$out/lambda-$version-$architecture.zip"
 done
 
 say "listing what the programs are made of"
-parts=("$work/distributed-counter-$version"-*/{functions,gateway,counter,processor,standalone}*)
+parts=("$work/distributed-counter-$version"-*/{functions,gateway,counter,processor,standalone}*) # counter* includes counter-sql
 [ "$store" = memory ] || parts+=(dist/static/*/*.deb)
 go run ./scripts/release/sbom -version "$version" -page web -installed ca-certificates "${parts[@]}" >"$out/sbom.cdx.json"
 

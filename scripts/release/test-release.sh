@@ -103,6 +103,7 @@ for pair in amd64:x86_64 arm64:aarch64; do
     check_image $program
     if [ "$(id -u)" = 0 ]; then start_image $program; else say "not tried: starting the image of $program, because that needs root privileges"; fi
   done
+  prints_version "$folder/counter-sql"
   unzip -q "$release/lambda-$version-${architecture/amd64/x86_64}.zip" -d "$folder"
   prints_version "$folder/bootstrap"
 
