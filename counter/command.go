@@ -86,7 +86,7 @@ func newRoot(c *console) *cobra.Command {
 	_ = root.RegisterFlagCompletionFunc("output", cobra.FixedCompletions(outputFormats, cobra.ShellCompDirectiveNoFileComp))
 	root.AddCommand(statusCommand(c), auditCommand(c), inspectCommand(c), transactionsCommand(c), watchCommand(c),
 		settingsCommand(c), resizeCommand(c), republishCommand(c), eraseCommand(c), adoptCommand(c), keyCommand(c),
-		tokenCommand(c), importCommand(c), idleCommand())
+		tokenCommand(c), importCommand(c), exportCommand(c), idleCommand())
 	return root
 }
 
