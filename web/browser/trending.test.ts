@@ -19,9 +19,9 @@ test('a liked video outside the list gets a card, and is ranked in every period 
     expect(y + height, count).toBeLessThan(844)
   }
   await eventually(shown).toMatch(/(in a longer window, \S+|of all time; no recent likes) cat \d$/)
-  for (const [name, period] of [['All time', /of all time cat 3$/], ['Hour', /\d\d:\d\d cat 3$/], ['Day', / cat 3$/], ['Week', / cat 3$/]] as const) {
-    await page.getByRole('radio', { name }).check()
-    await page.waitForResponse(/videos\/trending/)
+  const closed = /\d\d:\d\d\D* cat [1-3]$/ // an hour may end between the likes
+  for (const [name, window, period] of [['All time', 'all', /of all time cat 3$/], ['Hour', '1h', closed], ['Day', '1d', closed], ['Week', '7d', closed]] as const) {
+    await Promise.all([page.waitForResponse(new RegExp(`trending\\?window=${window}`)), page.getByRole('radio', { name }).check()])
     await eventually(shown).toMatch(period)
   }
 })

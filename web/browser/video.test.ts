@@ -51,11 +51,11 @@ test('every id has a page at /v/{id}, even if the id is not in the list of video
 test('the chart shows the likes of past windows, and works with the keyboard', async ({ here }) => {
   const id = here.ids[0]!
   const page = await here.open({ timezoneId: 'Asia/Kolkata' })
-  await here.like(id, 4)
+  await here.like(id, 1) // several likes could fall into two windows
   await page.goto(`${here.origin}/v/${id}`)
-  await eventually(() => total(page, id)).toBe(4)
+  await eventually(() => total(page, id)).toBe(1)
   await eventually(() => running(page, id, 0)).toBe(0)
-  await eventually(() => page.locator('.plot-read').innerText()).toMatch(/^Peak: 4 likes at [\d:–]+$/)
+  await eventually(() => page.locator('.plot-read').innerText()).toMatch(/^Peak: 1 like at [\d:–]+$/)
   const chart = page.getByRole('slider', { name: 'Window' })
   await chart.focus()
   await eventually(async () => {
@@ -64,15 +64,15 @@ test('the chart shows the likes of past windows, and works with the keyboard', a
   }).toMatch(/^0 likes, .*, not final$/)
   // The chart's data comes from the gateway, so the chart still shows the past likes after a reload.
   await page.reload()
-  await eventually(() => page.locator('.plot-read').innerText()).toMatch(/^Peak: 4 likes/)
+  await eventually(() => page.locator('.plot-read').innerText()).toMatch(/^Peak: 1 like/)
   const csv = await page.getByRole('link', { name: 'As CSV' }).getAttribute('href')
-  expect(await (await fetch(csv!)).text()).toMatch(/^start,end,count,late,total,unlikes\n.*,4,0,4,0\n/)
+  expect(await (await fetch(csv!)).text()).toMatch(/^start,end,count,late,total,unlikes\n.*,1,0,1,0\n/)
   // Days are those of the viewer.
   await page.getByRole('radio', { name: '90 days' }).check()
-  await eventually(() => page.locator('.plot-read').innerText()).toMatch(/^Peak: 4 likes on [A-Z][a-z]{2} \d+/)
+  await eventually(() => page.locator('.plot-read').innerText()).toMatch(/^Peak: 1 like on [A-Z][a-z]{2} \d+/)
   expect(await page.locator('.past-note').innerText()).toMatch(/One bar per day, in your time zone \(Asia\/(Kolkata|Calcutta)\)/)
   const days = await page.getByRole('link', { name: 'As CSV' }).getAttribute('href')
-  await eventually(async () => (await fetch(days!)).text()).toMatch(/\n[\d-]+T(00:00:00\+05:30|18:30:00Z),[^,]+,4,/)
+  await eventually(async () => (await fetch(days!)).text()).toMatch(/\n[\d-]+T(00:00:00\+05:30|18:30:00Z),[^,]+,1,/)
 })
 
 test.for([[390, 'dark'], [1440, 'light']] as const)('%d px, %s: the layout does not shift, axe finds no problems, and the page fits the width', async ([width, colorScheme], { here }) => {
