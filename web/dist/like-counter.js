@@ -239,11 +239,19 @@ var p = 7e3, m = class {
 	}
 	async history(e, t = {}) {
 		n([e], h);
-		let { window: r, from: i, to: a } = t;
+		let { window: r, from: i, to: a, tz: o } = t;
 		return this.#n(`videos/${encodeURIComponent(e)}/likes/history`, {
 			window: r,
 			from: i?.toISOString(),
-			to: a?.toISOString()
+			to: a?.toISOString(),
+			tz: o
+		});
+	}
+	async sum(e, { from: t, to: r, tz: i } = {}) {
+		return n([e], h), this.#n(`videos/${encodeURIComponent(e)}/likes/sum`, {
+			from: t?.toISOString(),
+			to: r?.toISOString(),
+			tz: i
 		});
 	}
 	trending(e = {}) {
@@ -265,10 +273,11 @@ var p = 7e3, m = class {
 	stream(e) {
 		return this.#r(`videos/likes/stream?${_(e)}&heartbeat=1`);
 	}
-	trendingStream({ window: e, limit: t }) {
+	trendingStream({ window: e, limit: t, tz: n }) {
 		return this.#r("videos/trending/stream", {
 			window: e,
 			limit: t,
+			tz: n,
 			of: "both",
 			heartbeat: 1
 		});
