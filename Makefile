@@ -277,8 +277,8 @@ deps: ## find or install RocksDB's library, or report why it is unavailable
 	@scripts/build/deps.sh $(if $(filter deps,$(MAKECMDGOALS)),anew)
 
 .PHONY: build
-build: deps ## dist/: standalone, functions (the API), processor, gateway, counter (for operators), watch
-	@$(BUILD_PLAIN) ./functions ./gateway ./counter ./standalone/watch
+build: deps ## dist/: standalone, functions (the API), processor, gateway, counter (for operators), counter-sql, watch
+	@$(BUILD_PLAIN) ./functions ./gateway ./counter ./deploy/sql/counter-sql ./standalone/watch
 	@$(BUILD) ./processor ./standalone
 
 .PHONY: start-web
