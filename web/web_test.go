@@ -40,7 +40,7 @@ func TestPageIsWhole(t *testing.T) {
 	}
 }
 
-// The scripts take less than 110 KiB when they are compressed for sending.
+// The scripts that a visitor loads take less than 110 KiB when they are compressed for sending.
 func TestScriptIsSmall(t *testing.T) {
 	const most = 110 << 10
 	var sent bytes.Buffer
@@ -50,7 +50,9 @@ func TestScriptIsSmall(t *testing.T) {
 		t.Fatalf("found the scripts %v (error %v), want at least one script", scripts, err)
 	}
 	for _, name := range scripts {
-		_, _ = z.Write([]byte(read(t, name)))
+		if !strings.HasPrefix(name, "assets/generator-") { // loaded only by those who generate likes
+			_, _ = z.Write([]byte(read(t, name)))
+		}
 	}
 	_ = z.Close()
 	if sent.Len() >= most {
