@@ -53,8 +53,8 @@ func drawSums(t *rapid.T, pane time.Duration) *sumsModel {
 		}
 		m.panes = append(m.panes, burst...)
 		for i, w := range likes.Windows {
-			for n := 0; n < likes.LongestWindow; n += int(w.Panes) {
-				f := sumOf(burst, id, m.end.Add(time.Duration(n)*pane), m.end.Add(time.Duration(n+int(w.Panes))*pane))
+			for n := 0; n < likes.LongestWindow; n += w.Panes {
+				f := sumOf(burst, id, m.end.Add(time.Duration(n)*pane), m.end.Add(time.Duration(n+w.Panes)*pane))
 				if f.Type = w.Name; f.Count > 0 {
 					m.logs[i] = append(m.logs[i], &kgo.Record{Topic: topics[i], Value: f.Append(nil)})
 				}

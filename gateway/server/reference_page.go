@@ -91,7 +91,8 @@ func (p *page) fontFaces() string {
 	var faces []string
 	for name := range p.files {
 		if m := fontFile.FindStringSubmatch(name); m != nil {
-			faces = append(faces, "@font-face{font-family:"+m[1]+";font-weight:100 900;font-display:swap;src:url("+name+")}\n")
+			faces = append(faces,
+				"@font-face{font-family:"+m[1]+";font-weight:100 900;font-display:swap;src:url("+name+")}\n")
 		}
 	}
 	slices.Sort(faces) // the entity tag must not depend on the map's order
