@@ -31,7 +31,7 @@ export function Title() {
     <>
       <h1 id="now-title">Likes, counted as they arrive</h1>
       <p className="lead">
-        Every like falls into three windows. They tumble: when one ends, its count is final and the next begins at zero.
+        Every like falls into three windows. They tumble: when one ends, its count is final.
       </p>
     </>
   )
