@@ -73,6 +73,7 @@ def permissions():
         operations = operations.split("; with `MODE=dev`")[0]
         for operation in re.findall(r"\b(?:Alter|Create|Delete|Describe|DescribeConfigs|Read|Write)\b", operations):
             table[program] |= {(kind, name, operation) for name in found or ["*"]}
+    del table["counter-sql"]  # it has no image, and so no pod
     return table
 
 
