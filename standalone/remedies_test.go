@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -200,18 +201,19 @@ func TestRemedyForALaterVersion(t *testing.T) {
 }
 
 // laterFormat returns a file for "go build -overlay". The overlay raises the format version of a
-// video's record.
+// video's record beyond all that are in use.
 func laterFormat(t *testing.T) (overlay string) {
-	const source, constant = "../processor/window/video.go", "const videoVersion = "
+	const source = "../processor/window/video.go"
+	constant := regexp.MustCompile(`\bvideoVersion += `)
 	code, err := os.ReadFile(source)
-	if err != nil || !strings.Contains(string(code), constant) {
+	if err != nil || !constant.Match(code) {
 		t.Fatalf("%s: %v, want a file with %q", source, err, constant)
 	}
 	dir := t.TempDir()
 	changed, overlay := filepath.Join(dir, "video.go"), filepath.Join(dir, "overlay.json")
 	replace, _ := json.Marshal(map[string]any{"Replace": map[string]string{source: changed}})
 	for name, text := range map[string]string{
-		changed: strings.Replace(string(code), constant, constant+"1 + ", 1), overlay: string(replace),
+		changed: constant.ReplaceAllString(string(code), "${0}4 + "), overlay: string(replace),
 	} {
 		if err := os.WriteFile(name, []byte(text), 0o644); err != nil {
 			t.Fatal(err)
