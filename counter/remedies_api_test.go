@@ -110,7 +110,7 @@ func TestRemediesForWrongRequests(t *testing.T) {
 			{post("/videos/%FF/likes", ""), "send 1 to 128 bytes of UTF-8", []*http.Request{post("/videos/%C3%BF/likes", "")}, "ÿ"},
 			{post(likeCat, blanks), "send none, or at most 65536 bytes", []*http.Request{post(likeCat, ""), post(likeCat, blanks[:65536])}, "cat"},
 			{cutOff(post(likeCat, "{}")), "send all of it, or none", []*http.Request{post(likeCat, "{}"), post(likeCat, "")}, "cat"},
-			{post(likeCat, "", "a b"), "send 1 to 64 printable ASCII characters in double quotes", []*http.Request{post(likeCat, "", `"a b"`)}, "cat"},
+			{post(likeCat, "", "a b"), "send 1 to 256 printable ASCII characters in double quotes", []*http.Request{post(likeCat, "", `"a b"`)}, "cat"},
 			{post(likeCat, "", "k1", "k2"), "send one, since a request is one like", []*http.Request{post(likeCat, "", "k1")}, "cat"},
 			{post("/likes", `["cat"]`), `send {\"likes\":[`, []*http.Request{post("/likes", `{"likes":[{"video":"cat","key":"k3","count":1}]}`)}, "cat"},
 			{post("/likes", batchOfCats(1), "k4"), "give each like a key of its own", []*http.Request{post("/likes", `{"likes":[{"video":"cat","key":"k4"}]}`)}, "cat"},
