@@ -1,12 +1,9 @@
 package auth
 
 import (
-	"errors"
-	"fmt"
 	"net/http"
-	"strings"
-	"unicode"
-	"unicode/utf8"
+
+	"distributed-counter/internal/pairs"
 )
 
 // Anonymous says what callers without a server key may write.
@@ -36,25 +33,8 @@ func (a Anonymous) Permit(c Caller, single bool) error {
 	return missing(rule + ": send a key of COUNTER_API_KEYS, as Authorization: Bearer KEY")
 }
 
-// MaxViewer is the length of the longest viewer id, in bytes.
-const MaxViewer = 64
-
 // me stands for the holder of the token, in a path.
 const me = "me"
-
-// CheckViewer returns an error unless id is a viewer id that a path can name.
-func CheckViewer(id string) error {
-	switch {
-	case id == "" || len(id) > MaxViewer:
-		return fmt.Errorf("a viewer id has 1 to %d bytes, not %d", MaxViewer, len(id))
-	// JSON turns all invalid text into RuneError, which would make two viewers one.
-	case strings.ContainsFunc(id, func(r rune) bool { return r == utf8.RuneError || unicode.IsControl(r) }):
-		return errors.New("a viewer id is UTF-8 without control characters")
-	case id == me || id == "." || id == "..":
-		return fmt.Errorf("%q cannot be a viewer id, since it has another meaning in a path", id)
-	}
-	return nil
-}
 
 // Viewer returns the viewer for whom a caller acts, or a [Refusal]. The argument 'named' is the decoded segment
 // of the path. A token's holder names "me" or their own id. A server may name any viewer, and so may
@@ -72,7 +52,7 @@ func (v *Verifier) Viewer(c Caller, named string) (string, error) {
 		return "", Refusal{Status: http.StatusBadRequest,
 			Detail: "'me' stands for the holder of a token, and this request has none: name the viewer in the path"}
 	}
-	if err := CheckViewer(named); err != nil {
+	if err := pairs.CheckViewer(named); err != nil {
 		return "", Refusal{Status: http.StatusBadRequest, Detail: err.Error()}
 	}
 	return named, nil

@@ -13,6 +13,8 @@ import (
 	"github.com/go-jose/go-jose/v4"
 	"github.com/go-jose/go-jose/v4/json"
 	"github.com/go-jose/go-jose/v4/jwt"
+
+	"distributed-counter/internal/pairs"
 )
 
 const (
@@ -147,7 +149,7 @@ func (t *tokens) claims(payload []byte, now time.Time) (c jwt.Claims, err error)
 		return c, invalid("the token is not valid before %s: check its claim nbf, and the issuer's clock",
 			c.NotBefore.Time().UTC().Format(time.RFC3339))
 	}
-	if err := CheckViewer(c.Subject); err != nil {
+	if err := pairs.CheckViewer(c.Subject); err != nil {
 		return c, invalid("the token's sub must name the viewer: %v", err)
 	}
 	return c, nil
@@ -158,7 +160,7 @@ func (c Config) Sign(viewer string, expires time.Time) (string, error) {
 	if c.Secret == "" {
 		return "", errors.New("there is no secret to sign with: set COUNTER_TOKEN_SECRET, COUNTER_TOKEN_ISSUER and COUNTER_TOKEN_AUDIENCE as the API has them; with COUNTER_TOKEN_KEYS, only the issuer can make tokens")
 	}
-	if err := errors.Join(c.Check(), CheckViewer(viewer)); err != nil {
+	if err := errors.Join(c.Check(), pairs.CheckViewer(viewer)); err != nil {
 		return "", err
 	}
 	signer, err := jose.NewSigner(jose.SigningKey{Algorithm: jose.HS256, Key: []byte(c.Secret)},

@@ -1,0 +1,126 @@
+package pairs
+
+import (
+	"cmp"
+	"encoding/binary"
+	"errors"
+	"fmt"
+
+	"distributed-counter/likes"
+)
+
+// Op is what an intent asks for, and the first byte of its record's value.
+type Op byte
+
+// Like and Unlike are public, and only `counter` and the API write the others.
+const (
+	Like   Op = '+' // key: the viewer; value: the video follows
+	Unlike Op = '-' // the same
+	Erase  Op = 'x' // key: the viewer, whose likes are taken back
+	Close  Op = 'c' // in every partition: the video's pairs are removed without unlikes, and it takes no new ones
+	Open   Op = 'o' // in every partition: the video takes likes again
+	Import Op = 'i' // a parcel follows
+)
+
+// Intent is a record of the topic of intents.
+type Intent struct {
+	Op     Op
+	Viewer string // the record's key; empty for Close, Open and Import
+	Video  string
+	Parcel *Parcel // only for Import
+}
+
+// MaxParcel is the most pairs in one parcel.
+const MaxParcel = 1000
+
+// Parcel is a part of the pairs that an import gives to one partition. Their likes are in the totals
+// already, so VIEWER writes no like for them, but an unlike for each pair that it cannot add.
+type Parcel struct {
+	ID   [16]byte // of the import
+	Seq  int64    // counts the import's parcels in this partition, from 0
+	Last bool
+	Rows []Row // pairs: Viewer, Video and At
+}
+
+// AppendValue appends the value of the intent's record.
+func (in Intent) AppendValue(b []byte) []byte {
+	b = append(b, byte(in.Op))
+	if in.Op != Import {
+		return append(b, in.Video...)
+	}
+	p, last := in.Parcel, byte(0)
+	if p.Last {
+		last = 1
+	}
+	b = binary.BigEndian.AppendUint64(append(b, p.ID[:]...), uint64(p.Seq))
+	b = append(b, last)
+	for _, r := range p.Rows {
+		b = binary.BigEndian.AppendUint64(b, uint64(r.At))
+		b = append(b, byte(len(r.Viewer)), byte(len(r.Video)))
+		b = append(append(b, r.Viewer...), r.Video...)
+	}
+	return b
+}
+
+var errParcel = errors.New("malformed parcel of pairs")
+
+// ParseIntent parses a record. The intent shares no memory with it.
+func ParseIntent(key, value []byte) (Intent, error) {
+	if len(value) == 0 {
+		return Intent{}, errors.New("an intent has no value")
+	}
+	in, rest := Intent{Op: Op(value[0])}, value[1:]
+	var err error
+	switch in.Op {
+	case Like, Unlike:
+		in.Viewer, in.Video = string(key), string(rest)
+		err = cmp.Or(CheckViewer(in.Viewer), likes.CheckVideoID(rest))
+	case Erase:
+		in.Viewer = string(key)
+		if err = CheckViewer(in.Viewer); len(rest) > 0 {
+			err = errUnknown(value)
+		}
+	case Close, Open:
+		// A video id that lacks its sign, such as "cat", must not close the video "at". Such a record has a key.
+		in.Video = string(rest)
+		if err = likes.CheckVideoID(rest); len(key) > 0 {
+			err = errUnknown(value)
+		}
+	case Import:
+		if in.Parcel, err = parseParcel(rest); len(key) > 0 {
+			err = errUnknown(value)
+		}
+	default:
+		err = errUnknown(value)
+	}
+	return in, err
+}
+
+func errUnknown(value []byte) error {
+	return fmt.Errorf("an intent begins with + or -, not with %q", value[:1])
+}
+
+func parseParcel(b []byte) (*Parcel, error) {
+	const head, rowHead = 16 + 8 + 1, 8 + 2
+	if len(b) < head || b[head-1] > 1 {
+		return nil, errParcel
+	}
+	p := &Parcel{ID: [16]byte(b), Seq: int64(binary.BigEndian.Uint64(b[16:])), Last: b[head-1] == 1}
+	for b = b[head:]; len(b) > 0; {
+		if len(b) < rowHead || len(p.Rows) == MaxParcel {
+			return nil, errParcel
+		}
+		mid := rowHead + int(b[8])
+		end := mid + int(b[9])
+		if len(b) < end {
+			return nil, errParcel
+		}
+		r := Row{Viewer: string(b[rowHead:mid]), Video: string(b[mid:end]), At: int64(binary.BigEndian.Uint64(b))}
+		if cmp.Or(CheckViewer(r.Viewer), likes.CheckVideoID(b[mid:end])) != nil {
+			return nil, errParcel
+		}
+		r.Exists = true
+		p.Rows, b = append(p.Rows, r), b[end:]
+	}
+	return p, nil
+}

@@ -1,0 +1,62 @@
+// Package pairs has the records and messages of "one like per viewer". A pair is a viewer and a video that the
+// viewer likes, and an intent asks to set or remove one.
+//
+//	API → viewer_intents → VIEWER ─┬→ the ingestion topic (sums)
+//	                               └→ viewer_likes (compacted: rows, position)
+//
+// Both topics have the same number of partitions, and [Owner] gives the partition of a viewer.
+package pairs
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"distributed-counter/likes"
+)
+
+const (
+	// MaxViewer is the greatest length of a viewer's id, in bytes.
+	MaxViewer = 64
+	// MaxPairs is the most videos that one viewer can like. It bounds a list of likes, and the erasure of a viewer.
+	MaxPairs = 20_000
+	// MaxCheck is the most videos about which one read can ask, and the longest page of a list.
+	MaxCheck = 200
+)
+
+// The default names of the topics.
+const (
+	DefaultIntents = "viewer_intents"
+	DefaultLikes   = "viewer_likes"
+)
+
+// Config is what the programs share about viewers. The zero Config switches viewers off.
+type Config struct {
+	On         bool
+	Intents    string // the topic of intents
+	Likes      string // the topic of rows and positions
+	Group      string // the consumer group of VIEWER
+	Partitions int    // of new topics
+	PerHour    int    // new likes of one viewer in one hour of the clock; 0 sets no limit
+	Secret     string // what a gateway shows a processor; may be empty only if Trial is set
+	Trial      bool   // standalone or MODE=dev: without keys and tokens, anybody may name any viewer
+}
+
+// Owner returns the partition of a viewer, among n. Kafka's default partitioner gives the same.
+func Owner(viewer string, n int) int32 { return int32(likes.Partition([]byte(viewer), n)) }
+
+// CheckViewer returns an error unless id is a viewer id that a path can name.
+func CheckViewer(id string) error {
+	switch {
+	case id == "" || len(id) > MaxViewer:
+		return fmt.Errorf("a viewer id has 1 to %d bytes, not %d", MaxViewer, len(id))
+	// JSON turns all invalid text into RuneError, which would make two viewers one.
+	case strings.ContainsFunc(id, func(r rune) bool { return r == utf8.RuneError || unicode.IsControl(r) }):
+		return errors.New("a viewer id is UTF-8 without control characters")
+	case id == "me" || id == "." || id == "..":
+		return fmt.Errorf("%q cannot be a viewer id, since it has another meaning in a path", id)
+	}
+	return nil
+}

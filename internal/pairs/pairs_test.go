@@ -1,0 +1,97 @@
+package pairs_test
+
+import (
+	"errors"
+	"reflect"
+	"strings"
+	"testing"
+
+	"distributed-counter/internal/pairs"
+)
+
+// The texts in these tests are version 1 of the formats. Later releases must go on reading them.
+
+func TestRecordedIntents(t *testing.T) {
+	parcel := &pairs.Parcel{ID: [16]byte([]byte("0123456789abcdef")), Seq: 2, Last: true,
+		Rows: []pairs.Row{{Viewer: "ann", Video: "cat", At: 258, Exists: true}}}
+	for value, want := range map[string]pairs.Intent{
+		"+cat": {Op: pairs.Like, Viewer: "ann", Video: "cat"},
+		"--é":  {Op: pairs.Unlike, Viewer: "ann", Video: "-é"},
+		"x":    {Op: pairs.Erase, Viewer: "ann"},
+		"ccat": {Op: pairs.Close, Video: "cat"},
+		"ocat": {Op: pairs.Open, Video: "cat"},
+		"i0123456789abcdef\x00\x00\x00\x00\x00\x00\x00\x02\x01\x00\x00\x00\x00\x00\x00\x01\x02\x03\x03anncat": {
+			Op: pairs.Import, Parcel: parcel},
+	} {
+		got, err := pairs.ParseIntent([]byte(want.Viewer), []byte(value))
+		if err != nil || !reflect.DeepEqual(got, want) || string(want.AppendValue(nil)) != value {
+			t.Errorf("%q: got %+v, %v, want %+v, which is written as %q", value, got, err, want, want.AppendValue(nil))
+		}
+	}
+}
+
+func TestMalformedIntents(t *testing.T) {
+	for _, c := range [][2]string{
+		{"ann", ""}, {"ann", "+"}, {"", "+cat"}, {"me", "+cat"}, {"a\tb", "+cat"}, {"ann", "+cat\r"},
+		{"ann", "cat"}, {"ann", "otter"}, {"ann", "xylophone"}, {"ann", "ibis"}, {"ann", "dog"}, // no sign
+		{"", "i0123"}, {"", "i" + strings.Repeat("\x00", 25+8) + "\x03\x03annca"},
+	} {
+		if in, err := pairs.ParseIntent([]byte(c[0]), []byte(c[1])); err == nil {
+			t.Errorf("%q is read as %+v", c, in)
+		}
+	}
+}
+
+func TestRecordedRows(t *testing.T) {
+	for _, c := range []struct {
+		key   string
+		value []byte
+		want  pairs.Row
+	}{
+		{"ann\tcat", []byte("1700000000123"), pairs.Row{Viewer: "ann", Video: "cat", Exists: true, At: 1700000000123}},
+		{"ann\tcat", nil, pairs.Row{Viewer: "ann", Video: "cat"}},
+		{"ann\t", []byte("3600000 7 2"), pairs.Row{Viewer: "ann", Exists: true, At: 3600000, Pairs: 7, Used: 2}},
+	} {
+		got, err := pairs.ParseRow([]byte(c.key), c.value)
+		if err != nil || got != c.want || string(got.AppendKey(nil)) != c.key ||
+			!reflect.DeepEqual(got.AppendValue(nil), c.value) {
+			t.Errorf("%q, %q: got %+v, %v, want %+v", c.key, c.value, got, err, c.want)
+		}
+	}
+	for _, c := range [][2]string{{"ann", "1"}, {"\tcat", "1"}, {"ann\tcat", ""}, {"ann\t", "1 2"}, {"a\tb\tc", "1"}} {
+		if row, err := pairs.ParseRow([]byte(c[0]), []byte(c[1])); err == nil {
+			t.Errorf("%q is read as %+v", c, row)
+		}
+	}
+}
+
+func TestRecordedPosition(t *testing.T) {
+	const text = `{"version":1,"group":"g","owners":12,"ingestion":2,"topic":"ab","partition":5,"next":70,"epoch":-1,` +
+		`"pairs":9,"closed":[{"video":"cat","purged":true}],"imports":[{"id":"cd","parcels":3,"done":true}]}`
+	want := pairs.Position{
+		Group: "g", Owners: 12, Ingestion: 2, Mark: pairs.Mark{Topic: "ab", Partition: 5, Next: 70, Epoch: -1}, Pairs: 9,
+		Closed: []pairs.Closed{{Video: "cat", Purged: true}}, Imports: []pairs.Imported{{ID: "cd", Parcels: 3, Done: true}},
+	}
+	got, err := pairs.ParsePosition([]byte(text))
+	if err != nil || !reflect.DeepEqual(got, want) || string(want.Encode()) != text {
+		t.Errorf("got %+v, %v, want %+v, which is written as %s", got, err, want, want.Encode())
+	}
+	if _, err := pairs.ParsePosition([]byte(`{"version":2,"owners":"x"}`)); !errors.Is(err, pairs.ErrNewer) {
+		t.Errorf("version 2: got %v, want ErrNewer", err)
+	}
+	if mark, ok := pairs.ParseMark([]byte("ab 5 70 -1")); !ok || mark != want.Mark || mark.String() != "ab 5 70 -1" {
+		t.Errorf("got the mark %q, %v", mark, ok)
+	}
+}
+
+func TestReceipt(t *testing.T) {
+	want := pairs.Receipt{Partition: 11, Offset: 1 << 40}
+	if got, err := pairs.ParseReceipt(want.String()); err != nil || got != want {
+		t.Errorf("got %v, %v, want %v", got, err, want)
+	}
+	for _, text := range []string{"", "1", "1.", "-1.2", "1.+2", "1.2.3", "1.9223372036854775807"} {
+		if got, err := pairs.ParseReceipt(text); err == nil {
+			t.Errorf("%q is read as %v", text, got)
+		}
+	}
+}

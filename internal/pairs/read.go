@@ -1,0 +1,64 @@
+package pairs
+
+import (
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Receipt names the record of an intent. Clients treat its text as opaque.
+type Receipt struct {
+	Partition int32
+	Offset    int64
+}
+
+func (r Receipt) String() string { return fmt.Sprintf("%d.%d", r.Partition, r.Offset) }
+
+// ParseReceipt parses what [Receipt.String] returns.
+func ParseReceipt(text string) (Receipt, error) {
+	partition, offset, _ := strings.Cut(text, ".")
+	p, errPartition := strconv.ParseUint(partition, 10, 31)
+	o, errOffset := strconv.ParseUint(offset, 10, 62)
+	if errPartition != nil || errOffset != nil {
+		return Receipt{}, errors.New("not a receipt: send the member 'receipt' of a write's answer as it is")
+	}
+	return Receipt{int32(p), int64(o)}, nil
+}
+
+const (
+	// ReadPath is where a processor's admin server takes a [Query] by POST, with [Config.Secret] as the bearer token.
+	// It answers 200 with an [Answer], 401 for a wrong secret, 421 if it has no store of the partition, and 503 if
+	// the store is being restored, or has not reached [Query.Next] within ReadWait. Errors have a line of text.
+	ReadPath = "/viewers/read"
+	// ReadWait is how long a read waits for a write.
+	ReadWait = time.Second
+	// ReadAt begins the word host:port in the metadata of VIEWER's group offsets at which the task's processor
+	// serves ReadPath.
+	ReadAt = "read="
+)
+
+// Query asks a processor which of some videos a viewer likes or, without videos, for a page of the viewer's likes.
+type Query struct {
+	Partition int32    `json:"partition"`
+	Viewer    string   `json:"viewer"`
+	Next      int64    `json:"next,omitempty"` // the answer must include all intents before this offset
+	Videos    []string `json:"videos,omitempty"`
+	Limit     int      `json:"limit,omitempty"` // of a page: 1 to MaxCheck
+	After     *Liked   `json:"after,omitempty"` // the last entry of the previous page
+}
+
+// Liked is a video that a viewer likes. Lists are ordered by At, newest first, and then by Video.
+type Liked struct {
+	Video string `json:"video"`
+	At    int64  `json:"at"` // in Unix milliseconds
+}
+
+// Answer answers a [Query]. For videos, Likes has those that are liked, in the order of the query.
+type Answer struct {
+	Likes []Liked `json:"likes"`
+	More  bool    `json:"more,omitempty"` // another page follows
+	AsOf  int64   `json:"as_of"`          // in Unix milliseconds: all intents from before then are included
+	Stale bool    `json:"stale"`          // AsOf is more than a few seconds ago
+}
