@@ -42,7 +42,7 @@ func accessRows() []setting {
 			}}).
 			hidden(),
 		row("COUNTER_TOKEN_SECRET", "", both, "the secret of tokens that your site signs with HS256, instead of COUNTER_TOKEN_KEYS; it is never logged",
-			tokenSecret()).
+			secretIn(func(s *Settings) *string { return &s.TokenSecret })).
 			hidden(),
 		row("COUNTER_TOKEN_SECRET_ID", "", api, "a secret in AWS Secrets Manager whose whole value a Lambda uses instead of COUNTER_TOKEN_SECRET",
 			text(func(s *Settings) *string { return &s.TokenSecretID }, 2048)),
@@ -64,9 +64,9 @@ func serverKeys() kind {
 	}
 }
 
-func tokenSecret() kind {
+func secretIn(field func(*Settings) *string) kind {
 	const longest = 1024
-	k := text(func(s *Settings) *string { return &s.TokenSecret }, longest)
+	k := text(field, longest)
 	return kind{
 		accepts: fmt.Sprintf("a random text of %d to %d bytes without control characters", auth.MinSecret, longest),
 		set: func(s *Settings, v string) error {

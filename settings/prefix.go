@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"distributed-counter/internal/pairs"
 	"distributed-counter/likes"
 )
 
@@ -36,6 +37,8 @@ func applyPrefix(s *Settings) (faults []error) {
 		{"LIKES_10_MIN_AGGREGATION_TOPIC_NAME", &t.Aggregations[2], usual.Aggregations[2], longestTopic},
 		{"VIDEO_LIKES_LIVE_TOPIC_NAME", &t.Live, usual.Live, longestTopic},
 		{"VIDEO_CLICKS_DEAD_TOPIC_NAME", &t.Dead, usual.Dead, longestTopic},
+		{"VIEWER_INTENTS_TOPIC_NAME", &s.Viewers.Intents, pairs.DefaultIntents, longestTopic},
+		{"VIEWER_LIKES_TOPIC_NAME", &s.Viewers.Likes, pairs.DefaultLikes, longestSuffixed},
 	} {
 		// Logs and Kafka's tools show full names. Prefixing one again would start a fleet without its totals.
 		if rest, twice := strings.CutPrefix(*n.name, s.Prefix); twice && *n.name != n.usual {

@@ -96,6 +96,8 @@ type Settings struct {
 	GatewayAddressHeader string   // if set, the client's address is taken from the last entry of this header
 	PageAPI              string   // where the page sends likes: a URL, or ":port/path" on the page's own host
 
+	Viewers Viewers // see Pairs
+
 	Traces Traces // see Tracer
 }
 

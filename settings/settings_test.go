@@ -36,6 +36,7 @@ func TestDefaults(t *testing.T) {
 		EventNames:     [3]string{"live_aggregations_1", "live_aggregations_5", "live_aggregations_10"},
 		GatewayOrigins: []string{"*"}, GatewayRooms: 200, GatewayClients: 20_000, GatewayPerAddress: 1000,
 		GatewayMaxPayload: 1_000_000, GatewayHistoryMiB: 64, GatewayCacheMiB: 64, PageAPI: ":3000/dev",
+		Viewers: settings.Viewers{Mode: "auto", Intents: "viewer_intents", Likes: "viewer_likes", PerHour: 1000},
 		Traces: settings.Traces{Sampler: "parentbased_traceidratio", Share: 0.01},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
@@ -86,6 +87,7 @@ func another(row settings.Setting) string {
 		"KAFKA_BROKERS": "elsewhere:9092", "COUNTER_GATEWAY_PEERS": "gateways:8000", "COUNTER_API_ORIGINS": "https://example.com", "COUNTER_API_STAGES": "staging",
 		"COUNTER_GATEWAY_ORIGINS": "https://example.com", "COUNTER_PAGE_API": "https://example.com/prod", "COUNTER_GATEWAY_MAX_PAYLOAD": "5000",
 		"COUNTER_ANONYMOUS": "off", "COUNTER_API_KEYS": "shop:" + strings.Repeat("ab", 32), "COUNTER_TOKEN_SECRET": strings.Repeat("s", 32),
+		"COUNTER_VIEWERS": "on", "COUNTER_VIEWERS_SECRET": strings.Repeat("v", 32),
 		"COUNTER_GRACE": "7s", "COUNTER_MEMORY_MIB": "700", "COUNTER_INGESTION_RETENTION": "48h",
 		"COUNTER_GATEWAY_CACHE_MIB": "700", "COUNTER_KAFKA_TLS": "on", "COUNTER_LISTED_ONLY": "on", "COUNTER_KAFKA_SASL": "plain",
 		"OTEL_EXPORTER_OTLP_ENDPOINT": "http://localhost:4318", "OTEL_EXPORTER_OTLP_HEADERS": "api-key=abc",

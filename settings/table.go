@@ -40,6 +40,7 @@ func table() []setting {
 	rows = append(rows, timeRows()...)
 	rows = append(rows, apiRows()...)
 	rows = append(rows, accessRows()...)
+	rows = append(rows, viewerRows()...)
 	rows = append(rows, gatewayRows()...)
 	rows = append(rows, traceRows()...)
 	return append(rows, originalRows()...)

@@ -71,17 +71,17 @@ func collectorURL(field func(*Settings) *string) kind {
 
 func headers(field func(*Settings) *map[string]string) kind {
 	name := header(func(*Settings) *string { return new(string) })
-	return pairs(field, "api-key=abc,x-tenant=likes", func(key string) bool { return name.set(nil, key) == nil })
+	return keyValues(field, "api-key=abc,x-tenant=likes", func(key string) bool { return name.set(nil, key) == nil })
 }
 
 func resourceAttributes(field func(*Settings) *map[string]string) kind {
-	return pairs(field, "service.namespace=shop,k8s.pod.name=api-1", func(key string) bool {
+	return keyValues(field, "service.namespace=shop,k8s.pod.name=api-1", func(key string) bool {
 		return key != "" && utf8.ValidString(key)
 	})
 }
 
-// pairs accepts a list of key=value whose keys are legal.
-func pairs(field func(*Settings) *map[string]string, example string, legal func(key string) bool) kind {
+// keyValues accepts a list of key=value whose keys are legal.
+func keyValues(field func(*Settings) *map[string]string, example string, legal func(key string) bool) kind {
 	return kind{
 		accepts: "a list such as " + example + "; in a value, write a comma as %2C and a percent sign as %25",
 		set: func(s *Settings, v string) error {

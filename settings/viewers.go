@@ -1,0 +1,77 @@
+package settings
+
+import (
+	"cmp"
+	"strings"
+
+	"distributed-counter/internal/pairs"
+)
+
+// Viewers holds the settings of "one like per viewer". Programs use [Settings.Pairs].
+type Viewers struct {
+	Mode       string // "auto", "on" or "off"
+	Intents    string // the topic of intents
+	Likes      string // the topic of pairs
+	Partitions int    // of both topics; 0: not set
+	PerHour    int    // new likes of one viewer in an hour; 0 sets no limit
+	Secret     string // between gateways and processors
+	Standalone bool   // set by that program, not by a variable
+}
+
+// Pairs returns what the programs share about viewers.
+func (s Settings) Pairs() pairs.Config {
+	v, partitions := s.Viewers, 12
+	if v.Standalone {
+		partitions = 3
+	}
+	trial := s.Dev || v.Standalone
+	return pairs.Config{
+		On: v.Mode == "on" || v.Mode == "auto" && trial, Trial: trial,
+		Intents: v.Intents, Likes: v.Likes, Group: s.Group + "-viewer",
+		Partitions: cmp.Or(v.Partitions, partitions), PerHour: v.PerHour, Secret: v.Secret,
+	}
+}
+
+func viewerRows() []setting {
+	return []setting{
+		row("COUNTER_VIEWERS", "auto", servers,
+			"one like per viewer (see viewers.md); auto is on in standalone and with MODE=dev, and off elsewhere",
+			viewersMode()),
+		row("COUNTER_VIEWERS_SECRET", "", "processor, gateway",
+			"what a gateway must show a processor to read viewers' likes; needed unless MODE=dev; it is never logged",
+			secretIn(func(s *Settings) *string { return &s.Viewers.Secret })).
+			hidden(),
+		row("COUNTER_VIEWER_LIKES_PER_HOUR", "1000", processor,
+			"how many new likes one viewer can give in an hour of the clock; 0 sets no limit",
+			integer(func(s *Settings) *int { return &s.Viewers.PerHour }, 0, 1_000_000)),
+		row("VIEWER_INTENTS_TOPIC_NAME", pairs.DefaultIntents, kafkaClients,
+			"the topic of viewers' requests to like a video, or to like it no more",
+			topic(func(s *Settings) *string { return &s.Viewers.Intents }, longestTopic)),
+		row("VIEWER_INTENTS_TOPIC_PARTITIONS", "", processor,
+			"the number of partitions of both topics of viewers; once they exist, use `counter resize` to raise it",
+			integer(func(s *Settings) *int { return &s.Viewers.Partitions }, 1, 1000)).
+			follows("12, or 3 in standalone", later),
+		row("VIEWER_LIKES_TOPIC_NAME", pairs.DefaultLikes, processor,
+			"the topic that says which viewer likes which video",
+			topic(func(s *Settings) *string { return &s.Viewers.Likes }, longestSuffixed)),
+	}
+}
+
+func viewersMode() kind {
+	return kind{
+		accepts: "auto, on or off",
+		set: func(s *Settings, v string) error {
+			switch on, known := truths[strings.ToLower(v)]; {
+			case strings.EqualFold(v, "auto"):
+				s.Viewers.Mode = "auto"
+			case !known:
+				return errNotAccepted
+			case on:
+				s.Viewers.Mode = "on"
+			default:
+				s.Viewers.Mode = "off"
+			}
+			return nil
+		},
+	}
+}
