@@ -1,0 +1,44 @@
+// Package pairstore keeps the rows of one VIEWER task, in RocksDB or in memory. A store is only a copy of a
+// partition of the topic of likes: it has no log of its own, and a crash takes it back to an earlier Apply.
+package pairstore
+
+import "distributed-counter/internal/pairs"
+
+// Head says what a store is a copy of, and how far that copy goes. An empty store has the zero Head.
+type Head struct {
+	Topic    [16]byte // the id of the topic of likes
+	Next     int64    // the offset after the last record that was applied
+	Epoch    int32    // the leader epoch of that record, or -1
+	Current  int64    // in Unix milliseconds: the store has missed no tombstone from before then
+	Position []byte   // the last position that was applied, encoded; nil if there is none
+}
+
+// Store holds rows. One goroutine calls Apply and Close. Any number may read, also during Apply and after Close,
+// when reads return an error. Each read sees an Apply whole or not at all.
+//
+// Errors wrap state.ErrDamaged if the store must be destroyed, and state.ErrNoSpace if the disk is full.
+type Store interface {
+	// Head returns the head of the last Apply.
+	Head() Head
+	// Lookup fills in rows of which Viewer and Video are set. They may repeat, and come in any order.
+	Lookup(rows []pairs.Row) error
+	// Likes appends the pairs of a viewer, in no particular order.
+	Likes(to []pairs.Row, viewer string) ([]pairs.Row, error)
+	// Scan looks at up to n rows from a cursor on, and returns the pairs among them that are of one of the videos,
+	// and the next cursor. The first cursor is nil, and so is the one after the last row.
+	Scan(cursor []byte, n int, videos []string) (found []pairs.Row, next []byte, err error)
+	// Apply writes the rows in order, and the head, all or nothing. It deletes the rows that do not exist.
+	Apply(rows []pairs.Row, head Head) error
+	// Close makes everything durable.
+	Close() error
+}
+
+// Stores has the stores of a process. Several goroutines call its methods, but one at a time for a partition.
+type Stores interface {
+	// Open opens the store of a partition, or creates it.
+	Open(partition int32) (Store, error)
+	// Destroy deletes the store of a partition, which must be closed.
+	Destroy(partition int32) error
+	// Partitions returns the partitions that have a store.
+	Partitions() ([]int32, error)
+}
