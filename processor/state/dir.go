@@ -22,6 +22,7 @@ import (
 //	lock        locked while the process runs; its text identifies that process
 //	member      the name of this directory as a member of the consumer group
 //	count-<p>/  the store of partition p, if stores are in RocksDB
+//	viewers/    the stores of viewers' likes, which package pairstore manages
 //	set-aside/  stores that no processor uses; see [Dir.SetAside]
 //
 // Dir leaves anything else in the directory alone, such as the files changelog-*

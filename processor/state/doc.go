@@ -4,8 +4,8 @@
 // test suite (package statetest) checks that they all behave alike.
 //
 // Callers need not care how RocksDB is tuned, what its errors mean, which
-// memory belongs to C, or how keys and values are laid out (see below). No
-// other package uses cgo.
+// memory belongs to C, or how keys and values are laid out (see below). The stores
+// of viewers' likes have a layout of their own, and build on [DB].
 //
 // # What survives
 //

@@ -46,27 +46,24 @@ func (f *rocksFolder) Open(partition int) (Store, error) {
 
 // Destroy deletes the store of a partition. It also deletes the store's directory,
 // unless the directory contains other files.
-func (f *rocksFolder) Destroy(partition int) error {
-	if err := destroyStore(f.path(partition)); err != nil {
-		return err
-	}
-	_ = os.Remove(f.path(partition)) // fails harmlessly if the directory has other files or is missing
-	return nil
-}
+func (f *rocksFolder) Destroy(partition int) error { return DestroyDB(f.path(partition)) }
 
 func (f *rocksFolder) interrupt() { f.shared.interrupted.Store(true) }
 
 func (f *rocksFolder) free() { f.shared.Close() }
 
 // Partitions returns the partitions that have a directory, in ascending order.
-func (f *rocksFolder) Partitions() ([]int, error) {
-	found, err := os.ReadDir(f.dir)
+func (f *rocksFolder) Partitions() ([]int, error) { return Numbered(f.dir, folderPrefix) }
+
+// Numbered returns the numbers of the folders in dir whose names are the prefix and a number, in ascending order.
+func Numbered(dir, prefix string) ([]int, error) {
+	found, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("list stores: %w", err)
 	}
 	var partitions []int
 	for _, e := range found {
-		number, ok := strings.CutPrefix(e.Name(), folderPrefix)
+		number, ok := strings.CutPrefix(e.Name(), prefix)
 		p, err := strconv.Atoi(number)
 		if ok && err == nil && e.IsDir() && p >= 0 && strconv.Itoa(p) == number {
 			partitions = append(partitions, p)

@@ -129,14 +129,8 @@ func (r *rocksStore) open() error {
 	if err := removeIngested(r.dir); err != nil {
 		return err
 	}
-	broken, err := removeBrokenTables(r.dir)
+	db, err := openTables(r.dir, r.shared.options)
 	if err != nil {
-		return err
-	}
-	db, err := grocksdb.OpenDb(r.shared.options, r.dir)
-	if err = classify(err); err != nil && broken != nil {
-		return fmt.Errorf("%w; these broken table files were deleted before the store was opened: %w", err, broken)
-	} else if err != nil {
 		return err
 	}
 	r.db = db
@@ -150,6 +144,19 @@ func (r *rocksStore) open() error {
 	}
 	r.oldest, r.hasHead = oldestPane(ok), ok
 	return nil
+}
+
+// openTables opens a database, but never a table that would abort the process.
+func openTables(dir string, o *grocksdb.Options) (*grocksdb.DB, error) {
+	broken, err := removeBrokenTables(dir)
+	if err != nil {
+		return nil, err
+	}
+	db, err := grocksdb.OpenDb(o, dir)
+	if err = classify(err); err != nil && broken != nil {
+		return nil, fmt.Errorf("%w; these broken table files were deleted before the store was opened: %w", err, broken)
+	}
+	return db, err
 }
 
 // checkEmpty returns an error if a store without a head has any content.

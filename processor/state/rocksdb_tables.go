@@ -19,7 +19,7 @@ import (
 // Corruption there aborts the process: an assertion fails in the parser, or a corrupt length
 // makes RocksDB request more memory than the machine has. So the code below checks the footer
 // and the properties before RocksDB reads them. This description applies to RocksDB 7.8 and
-// to the format that tableOptions selects, which is table format 5 with a one-level index:
+// to the format that tableOptions selects, which is table format 5:
 //
 //	table    blocks footer
 //	block    data; compression byte; masked CRC-32C of data and that byte

@@ -1,0 +1,91 @@
+//go:build cgo
+
+package state
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"sync"
+	"syscall"
+
+	"github.com/linxGnu/grocksdb"
+)
+
+// DB is a RocksDB database whose keys and values another package lays out. Like a [Store], it is locked while it is
+// open, and guarded against files that would abort the process. Unlike a Store, it may be too large to be read in
+// full after a crash: damage to a block shows when that block is read.
+type DB struct {
+	*grocksdb.DB
+	marker *openMarker
+}
+
+// DBOptions returns the options from which those of a [DB] start. The caller may tune both, but not the format of
+// tables, and then sets the second as the table factory of the first. It must destroy both.
+func DBOptions(cache *grocksdb.Cache, writeBuffer int) (*grocksdb.Options, *grocksdb.BlockBasedTableOptions) {
+	return options(writeBuffer), tableOptions(cache)
+}
+
+// opening is held while a DB is opened. If RocksDB aborts the process, only one marker then takes the blame.
+var opening sync.Mutex
+
+// OpenDB opens the database in a folder, or creates it. Its errors are those of [Classify].
+func OpenDB(dir string, o *grocksdb.Options) (*DB, error) {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return nil, classifyOS(err)
+	}
+	m, state, err := takeMarker(dir)
+	if err != nil {
+		return nil, classifyOS(err)
+	}
+	db, err := openCounted(dir, o, m, unfinished(state))
+	if err != nil {
+		m.release()
+		return nil, err
+	}
+	return &DB{db, m}, nil
+}
+
+// openCounted opens a database, unless too many processes before this one have ended in the attempt.
+func openCounted(dir string, o *grocksdb.Options, m *openMarker, before int) (*grocksdb.DB, error) {
+	if before == mostChecks {
+		return nil, fmt.Errorf("%d processes in a row ended while opening the store: %w", before, ErrDamaged)
+	}
+	opening.Lock()
+	defer opening.Unlock()
+	if err := m.set(markerChecking + byte(before)); err != nil {
+		return nil, classifyOS(err)
+	}
+	db, err := openTables(dir, o)
+	unmarked := classifyOS(m.set(markerOpen))
+	if err == nil && unmarked != nil {
+		db.Close()
+	}
+	return db, errors.Join(err, unmarked)
+}
+
+// Close closes the database, and unlocks it.
+func (d *DB) Close() {
+	d.DB.Close()
+	d.marker.release()
+}
+
+// DestroyDB deletes a closed database, if there is one, and its folder, unless other files are in it.
+func DestroyDB(dir string) error {
+	if err := destroyStore(dir); err != nil {
+		return err
+	}
+	_ = os.Remove(dir) // fails harmlessly if the folder has other files or is missing
+	return nil
+}
+
+// Classify wraps [ErrLocked], [ErrDamaged] or [ErrNoSpace] around an error of RocksDB, if one of them applies.
+func Classify(err error) error { return classify(err) }
+
+// classifyOS wraps [ErrNoSpace] around an error of the operating system, if that applies.
+func classifyOS(err error) error {
+	if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) {
+		return fmt.Errorf("%w: %w", ErrNoSpace, err)
+	}
+	return err
+}
