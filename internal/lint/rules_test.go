@@ -49,8 +49,9 @@ var rules = []rule{
 		example: example{"processor/window", "log/slog"},
 	},
 	{
-		text:    "Only `processor/state` imports RocksDB.",
+		text:    "Only `processor/state` and `processor/internal/pairstore` import RocksDB.",
 		alone:   "processor/state",
+		but:     []string{"processor/internal/pairstore"},
 		never:   []string{"github.com/linxGnu/grocksdb"},
 		example: example{"processor/pipeline", "github.com/linxGnu/grocksdb"},
 		tests:   true,

@@ -1,0 +1,171 @@
+//go:build cgo && unix
+
+package pairstore
+
+import (
+	"bytes"
+	"encoding/binary"
+	"flag"
+	"math"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/linxGnu/grocksdb"
+
+	"distributed-counter/internal/pairs"
+)
+
+var (
+	benchPairs = flag.Int("pairs", 1_000_000, "how many pairs BenchmarkLike begins with")
+	benchBatch = flag.Int("batch", 1000, "likes in one batch of BenchmarkLike")
+)
+
+const (
+	benchStores, benchVideos, pairsPerViewer = 12, 100_000, 10
+	benchNow                                 = 1_800_000_000_000
+)
+
+// BenchmarkLike measures the CPU time of a new like, flushes and compactions included: look up its pair and its
+// viewer's tally, and write both. Viewers and videos are random UUIDs, and every viewer is as likely as any other,
+// which is the worst case for the cache. Run it with a count, such as -benchtime 3000000x -pairs 10000000.
+func BenchmarkLike(b *testing.B) {
+	f, viewers := inFolder(b, Config{}), *benchPairs/pairsPerViewer/benchStores
+	var stores []*rocksStore
+	for p := range int32(benchStores) {
+		s := open(b, f, p).(*rocksStore)
+		defer s.Close()
+		must(b, s.Apply(nil, Head{}))
+		// A store that has grown by itself has a tenth of its pairs above the last level.
+		bulkLoad(b, s, viewers, pairsPerViewer-1)
+		bulkLoad(b, s, viewers, 1)
+		stores = append(stores, s)
+	}
+	total, rows := viewers*pairsPerViewer*benchStores, make([]pairs.Row, 2**benchBatch)
+	turn := 0
+	like := func() {
+		s := stores[turn%benchStores]
+		turn++
+		must(b, s.Lookup(rows))
+		for i := 0; i < len(rows); i += 2 {
+			if !rows[i+1].Exists {
+				total++
+			}
+			rows[i].Pairs++
+			rows[i+1].Exists, rows[i+1].At = true, benchNow+int64(turn)
+		}
+		must(b, s.Apply(rows, Head{Next: int64(turn)}))
+	}
+	draw := func() {
+		for i := 0; i < len(rows); i += 2 {
+			viewer := benchViewer(rand.IntN(viewers), viewers)
+			rows[i], rows[i+1] = pairs.Row{Viewer: viewer}, pairs.Row{Viewer: viewer, Video: benchVideo()}
+		}
+	}
+	for range min(*benchPairs/10, 1_500_000) / *benchBatch { // fills the cache, the write buffers and level 0
+		draw()
+		like()
+	}
+	settle(stores)
+	began, n := cpuTime(b), 0
+	for ; b.Loop(); n++ {
+		if n%*benchBatch == 0 {
+			draw()
+			like()
+		}
+	}
+	settle(stores)
+	b.ReportMetric(float64(cpuTime(b)-began)/float64(n), "cpu-ns/like")
+	size := int64(0)
+	for p, s := range stores {
+		must(b, s.Close())
+		found, err := os.ReadDir(f.path(int32(p)))
+		must(b, err)
+		for _, e := range found {
+			info, err := e.Info()
+			must(b, err)
+			size += info.Size()
+		}
+	}
+	b.ReportMetric(float64(size)/float64(total), "B/pair")
+	b.ReportMetric(float64(total), "pairs")
+	b.ReportMetric(cpuTime(b).Seconds(), "cpu-s-in-all")
+}
+
+// benchViewer returns viewer i of n. Its id looks random, but grows with i.
+func benchViewer(i, n int) string {
+	step, r := math.MaxUint64/uint64(n), rand.NewPCG(uint64(i), 1)
+	return uuidOf(uint64(i)*step+r.Uint64()%step, r.Uint64())
+}
+
+var benchVideoIDs = sync.OnceValue(func() (all []string) {
+	for range benchVideos {
+		all = append(all, uuidOf(rand.Uint64(), rand.Uint64()))
+	}
+	return all
+})
+
+func benchVideo() string { return benchVideoIDs()[rand.IntN(benchVideos)] }
+
+func uuidOf(high, low uint64) string {
+	return unpackUUID(binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, high), low))
+}
+
+// bulkLoad gives each viewer a tally and n pairs of the past year, in tables that it writes itself.
+func bulkLoad(b *testing.B, s *rocksStore, viewers, n int) {
+	env, ingest := grocksdb.NewDefaultEnvOptions(), grocksdb.NewDefaultIngestExternalFileOptions()
+	defer env.Destroy()
+	defer ingest.Destroy()
+	path, perTable, videos := filepath.Join(b.TempDir(), "table"), fileBytes/32/(n+1), make([][]byte, n)
+	var key, value []byte
+	for first := 0; first < viewers; first += perTable {
+		w := grocksdb.NewSSTFileWriter(env, s.options)
+		must(b, w.Open(path))
+		put := func(key []byte, r pairs.Row) {
+			value = appendValue(value[:0], r)
+			if err := w.Put(key, value); err != nil {
+				b.Fatal(err)
+			}
+		}
+		for i := first; i < min(first+perTable, viewers); i++ {
+			key = appendID(key[:0], benchViewer(i, viewers))
+			put(key, pairs.Row{At: benchNow - rand.Int64N(365*24)*3_600_000, Pairs: pairsPerViewer, Used: 1})
+			for j := range videos {
+				videos[j] = appendID(videos[j][:0], benchVideo())
+			}
+			slices.SortFunc(videos, bytes.Compare)
+			for j, video := range videos {
+				if j == 0 || !bytes.Equal(video, videos[j-1]) {
+					key = append(key[:17], video...)
+					put(key, pairs.Row{Video: "any", At: benchNow - rand.Int64N(365*24*3_600_000)})
+				}
+			}
+		}
+		must(b, w.Finish())
+		w.Destroy()
+		must(b, s.db.IngestExternalFile([]string{path}, ingest))
+		must(b, os.Remove(path))
+	}
+}
+
+// settle waits until no flush or compaction is due.
+func settle(stores []*rocksStore) {
+	for _, s := range stores {
+		for _, work := range []string{"num-immutable-mem-table", "compaction-pending", "num-running-compactions"} {
+			for s.db.GetProperty("rocksdb."+work) != "0" {
+				time.Sleep(50 * time.Millisecond)
+			}
+		}
+	}
+}
+
+func cpuTime(b *testing.B) time.Duration {
+	var u syscall.Rusage
+	must(b, syscall.Getrusage(syscall.RUSAGE_SELF, &u))
+	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
+}

@@ -1,0 +1,33 @@
+package pairstore
+
+import (
+	"cmp"
+	"path/filepath"
+
+	"distributed-counter/processor/disk"
+	"distributed-counter/processor/state"
+)
+
+// Config configures the stores in RocksDB.
+type Config struct {
+	// Memory is what all stores together use outside of Go's memory, in bytes: half for a cache, and half for write
+	// buffers. The default is 128 MiB.
+	Memory int
+	// Guard keeps stores from being opened or written while the disk is full. It may be nil.
+	Guard *disk.Guard
+}
+
+const defaultMemory = 128 << 20
+
+// inRocksDB returns the stores in a folder. It is nil in a program that was built without cgo.
+var inRocksDB func(dir string, c Config) Stores
+
+// Open returns the stores of a data directory: in its folder "viewers" if the directory keeps stores in RocksDB, and
+// otherwise in memory. It creates nothing before a store is opened, and holds nothing while none is open.
+func Open(dir *state.Dir, c Config) Stores {
+	if dir.Kind() != state.InRocksDB {
+		return NewMemory()
+	}
+	c.Memory = cmp.Or(c.Memory, defaultMemory)
+	return inRocksDB(filepath.Join(dir.Path(), "viewers"), c)
+}

@@ -1,0 +1,266 @@
+//go:build cgo
+
+package pairstore
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"runtime"
+	"slices"
+	"strconv"
+	"sync"
+	"sync/atomic"
+
+	"github.com/linxGnu/grocksdb"
+
+	"distributed-counter/internal/pairs"
+	"distributed-counter/processor/disk"
+	"distributed-counter/processor/state"
+)
+
+// rocksStore is a [Store] in RocksDB.
+type rocksStore struct {
+	*shared
+	folder *folder
+	gate   disk.Gate
+	head   atomic.Pointer[Head]
+
+	closing    chan struct{} // tells maintain to end
+	maintainer sync.WaitGroup
+
+	mu sync.RWMutex // keeps Close from taking db away during a read
+	db *state.DB    // nil once closed
+}
+
+func (s *rocksStore) open(dir string) (err error) {
+	if s.db, err = state.OpenDB(dir, s.options); err != nil {
+		return err
+	}
+	head, err := s.readHead()
+	compacted, errCompacted := s.lastCompaction()
+	if err = cmp.Or(err, errCompacted); err != nil {
+		s.db.Close()
+		return err
+	}
+	s.head.Store(&head)
+	s.closing = make(chan struct{})
+	s.maintainer.Go(func() { s.maintain(compacted) })
+	return nil
+}
+
+func (s *rocksStore) get(key []byte) ([]byte, error) {
+	value, err := s.db.GetBytes(s.read, key)
+	return value, state.Classify(err)
+}
+
+func (s *rocksStore) readHead() (Head, error) {
+	switch value, err := s.get([]byte(headKey)); {
+	case err != nil:
+		return Head{}, err
+	case value != nil:
+		return parseHead(value)
+	}
+	it := s.db.NewIterator(s.scan)
+	defer it.Close()
+	if it.Seek([]byte(firstRowKey)); it.Valid() {
+		return Head{}, fmt.Errorf("the store has rows, but no head: %w", state.ErrDamaged)
+	}
+	return Head{}, state.Classify(it.Err())
+}
+
+// use calls f while the store cannot be closed.
+func (s *rocksStore) use(what string, f func() error) error {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	err := errClosed
+	if s.db != nil {
+		err = f()
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", what, err)
+	}
+	return nil
+}
+
+func (s *rocksStore) Head() Head { return *s.head.Load() }
+
+func (s *rocksStore) Lookup(rows []pairs.Row) error {
+	keys, order := sortedKeys(rows)
+	return s.use("look up pairs", func() error {
+		if len(rows) == 0 {
+			return nil
+		}
+		values, err := s.db.MultiGet(s.read, keys...)
+		if err != nil {
+			return s.explain(keys)
+		}
+		defer values.Destroy()
+		for i, at := range order {
+			if rows[at], err = parseRow(rows[at].Viewer, rows[at].Video, values[i].Data()); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// sortedKeys returns the keys of rows in ascending order, and the index of each key's row. Equal keys keep their
+// order. RocksDB finds and inserts sorted keys faster, since neighbors share blocks and cache lines.
+func sortedKeys(rows []pairs.Row) (keys [][]byte, order []int) {
+	all := make([]byte, 0, 34*len(rows))
+	unsorted := make([][]byte, len(rows))
+	keys, order = make([][]byte, len(rows)), make([]int, len(rows))
+	for i, r := range rows {
+		from := len(all)
+		all = appendKey(all, r)
+		unsorted[i], order[i] = all[from:], i
+	}
+	slices.SortFunc(order, func(a, b int) int { return cmp.Or(bytes.Compare(unsorted[a], unsorted[b]), a-b) })
+	for i, at := range order {
+		keys[i] = unsorted[at]
+	}
+	return keys, order
+}
+
+// explain finds out why MultiGet has failed. Its own error hides the class, and would put a viewer into the log.
+func (s *rocksStore) explain(keys [][]byte) error {
+	for _, key := range keys {
+		if _, err := s.get(key); err != nil {
+			return err
+		}
+	}
+	return errPassing
+}
+
+var errPassing = errors.New("RocksDB could not read a file, but can now")
+
+func (s *rocksStore) Likes(to []pairs.Row, viewer string) ([]pairs.Row, error) {
+	prefix := appendID(nil, viewer)
+	err := s.use("list a viewer's pairs", func() error {
+		o := grocksdb.NewDefaultReadOptions()
+		defer o.Destroy()
+		// Without a bound, the iterator would pass over the deleted rows of the following viewers.
+		end := append(prefix, 0xff, 0xff, 0xff, 0xff)
+		var pin runtime.Pinner // some versions of grocksdb give C the slice itself
+		defer pin.Unpin()
+		pin.Pin(&end[0])
+		o.SetIterateUpperBound(end)
+		it := s.db.NewIterator(o)
+		defer it.Close()
+		for it.Seek(append(bytes.Clone(prefix), uuidTag)); it.Valid(); it.Next() {
+			r, err := pairAt(it, viewer, it.Key().Data()[len(prefix):])
+			if err != nil {
+				return err
+			}
+			to = append(to, r)
+		}
+		return state.Classify(it.Err())
+	})
+	return to, err
+}
+
+// pairAt returns the pair at which an iterator stands. The video is the end of its key.
+func pairAt(it *grocksdb.Iterator, viewer string, video []byte) (pairs.Row, error) {
+	if idLength(video) != len(video) {
+		return pairs.Row{}, errLayout
+	}
+	return parseRow(viewer, parseID(video), it.Value().Data())
+}
+
+func (s *rocksStore) Scan(cursor []byte, n int, videos []string) (found []pairs.Row, next []byte, err error) {
+	wanted := make(map[string]bool, len(videos))
+	for _, video := range videos {
+		wanted[string(appendID(nil, video))] = true
+	}
+	if cursor == nil {
+		cursor = []byte(firstRowKey)
+	}
+	err = s.use("scan pairs", func() error {
+		it := s.db.NewIterator(s.scan)
+		defer it.Close()
+		for it.Seek(cursor); it.Valid(); it.Next() {
+			key := it.Key().Data()
+			if n--; n < 0 {
+				next = bytes.Clone(key)
+				return nil
+			}
+			mid := idLength(key)
+			if mid == 0 {
+				return errLayout
+			}
+			if wanted[string(key[mid:])] {
+				r, err := pairAt(it, parseID(key[:mid]), key[mid:])
+				if err != nil {
+					return err
+				}
+				found = append(found, r)
+			}
+		}
+		return state.Classify(it.Err())
+	})
+	return found, next, err
+}
+
+func (s *rocksStore) Apply(rows []pairs.Row, head Head) error {
+	batch := grocksdb.NewWriteBatch()
+	defer batch.Destroy()
+	value := appendHead(nil, head)
+	batch.Put([]byte(headKey), value)
+	keys, order := sortedKeys(rows)
+	for i, at := range order {
+		switch {
+		case i+1 < len(keys) && bytes.Equal(keys[i], keys[i+1]): // the later row wins
+		case rows[at].Exists:
+			value = appendValue(value[:0], rows[at])
+			batch.Put(keys[i], value)
+		default:
+			batch.Delete(keys[i])
+		}
+	}
+	return s.use("write pairs", func() error {
+		return s.gate.Write(func() error {
+			// The flush comes first, so that an error always means that nothing was applied.
+			if err := s.trim(); err != nil {
+				return err
+			}
+			if err := s.db.Write(s.write, batch); err != nil {
+				return state.Classify(err)
+			}
+			head.Position = bytes.Clone(head.Position)
+			s.head.Store(&head)
+			return nil
+		})
+	})
+}
+
+// trim begins a flush if the write buffer has outgrown its share of the memory.
+func (s *rocksStore) trim() error {
+	size, _ := strconv.ParseUint(s.db.GetProperty("rocksdb.cur-size-active-mem-table"), 10, 64)
+	if size < max(s.folder.bufferShare(), leastBuffer) {
+		return nil
+	}
+	return state.Classify(s.db.Flush(s.flushSoon))
+}
+
+func (s *rocksStore) Close() error {
+	if s.db == nil {
+		return errClosed
+	}
+	close(s.closing)
+	s.db.DisableManualCompaction()
+	s.maintainer.Wait()
+	// Readers are turned away first, and need not wait for the disk.
+	s.mu.Lock()
+	db := s.db
+	s.db = nil
+	s.mu.Unlock()
+	err := state.Classify(db.Flush(s.flush))
+	db.Close()
+	s.folder.release()
+	if err != nil {
+		return fmt.Errorf("close store of pairs: %w", err)
+	}
+	return nil
+}

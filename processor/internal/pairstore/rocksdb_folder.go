@@ -1,0 +1,154 @@
+//go:build cgo
+
+package pairstore
+
+import (
+	"fmt"
+	"path/filepath"
+	"strconv"
+	"sync"
+
+	"github.com/linxGnu/grocksdb"
+
+	"distributed-counter/processor/state"
+)
+
+const (
+	folderPrefix = "pairs-"
+
+	// The bounds of a write buffer. A crash loses at most two buffers of a store.
+	leastBuffer, mostBuffer = 256 << 10, 8 << 20
+	// A write buffer begins with its filter, and grows by one block at a time. Both are small, for many stores.
+	bufferFilter, bufferBlock = 0.01, 32 << 10
+	// Compactions are kept short, since one thread does them for all stores of the process, COUNT's included.
+	fileBytes, levelBytes, compactionBytes = 16 << 20, 32 << 20, 256 << 20
+	// openFiles bounds the open files of a store. Beyond about 1 GiB, some tables are opened when they are read.
+	openFiles = 80
+)
+
+func init() {
+	inRocksDB = func(dir string, c Config) Stores {
+		return &folder{dir: dir, Config: c, compacting: make(chan struct{}, 1)}
+	}
+}
+
+// folder holds the stores of a process, each in a folder pairs-<partition>.
+type folder struct {
+	Config
+	dir        string
+	compacting chan struct{} // full while a store is compacted in full
+
+	mu     sync.Mutex // guards the rest
+	users  int        // stores that are open, or being opened
+	shared *shared    // nil while there is no user
+}
+
+func (f *folder) path(partition int32) string {
+	return filepath.Join(f.dir, folderPrefix+strconv.Itoa(int(partition)))
+}
+
+func (f *folder) Open(partition int32) (Store, error) {
+	s := &rocksStore{folder: f, shared: f.acquire(), gate: f.Guard.Gate()}
+	if err := s.gate.Write(func() error { return s.open(f.path(partition)) }); err != nil {
+		f.release()
+		return nil, fmt.Errorf("open store %s: %w", f.path(partition), err)
+	}
+	return s, nil
+}
+
+func (f *folder) Destroy(partition int32) error { return state.DestroyDB(f.path(partition)) }
+
+func (f *folder) Partitions() ([]int32, error) {
+	numbers, err := state.Numbered(f.dir, folderPrefix)
+	var partitions []int32
+	for _, n := range numbers {
+		partitions = append(partitions, int32(n))
+	}
+	return partitions, err
+}
+
+func (f *folder) acquire() *shared {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.users++; f.users == 1 {
+		f.shared = newShared(f.Memory / 2)
+	}
+	return f.shared
+}
+
+func (f *folder) release() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.users--; f.users == 0 {
+		f.shared.free()
+		f.shared = nil
+	}
+}
+
+// bufferShare returns how large the write buffer of an open store may grow. Each store has a second one while the
+// first is flushed. The C interface of RocksDB 7.8 has no budget for several databases.
+func (f *folder) bufferShare() uint64 {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return uint64(f.Memory / 2 / 2 / f.users)
+}
+
+// shared is the cache and the options of all stores. They are allocated in C.
+type shared struct {
+	cache            *grocksdb.Cache
+	options          *grocksdb.Options
+	table            *grocksdb.BlockBasedTableOptions
+	read, scan       *grocksdb.ReadOptions
+	write            *grocksdb.WriteOptions
+	flush, flushSoon *grocksdb.FlushOptions
+	compact          *grocksdb.CompactRangeOptions
+}
+
+func newShared(cacheBytes int) *shared {
+	s := &shared{
+		cache: grocksdb.NewLRUCache(uint64(cacheBytes)),
+		read:  grocksdb.NewDefaultReadOptions(), scan: grocksdb.NewDefaultReadOptions(),
+		write: grocksdb.NewDefaultWriteOptions(),
+		flush: grocksdb.NewDefaultFlushOptions(), flushSoon: grocksdb.NewDefaultFlushOptions(),
+		compact: grocksdb.NewCompactRangeOptions(),
+	}
+	s.scan.SetFillCache(false)
+	s.write.DisableWAL(true)
+	s.flushSoon.SetWait(false)
+	s.compact.SetExclusiveManualCompaction(false)
+	s.compact.SetBottommostLevelCompaction(grocksdb.KForceOptimized)
+	s.options, s.table = state.DBOptions(s.cache, mostBuffer)
+	tune(s.options, s.table)
+	return s
+}
+
+func tune(o *grocksdb.Options, t *grocksdb.BlockBasedTableOptions) {
+	// Indexes and filters are read in small parts, so that they need not fit into the cache.
+	t.SetIndexType(grocksdb.KTwoLevelIndexSearchIndexType)
+	t.SetPartitionFilters(true)
+	t.SetPinTopLevelIndexAndFilter(true)
+	t.SetPinL0FilterAndIndexBlocksInCache(false)
+	o.SetBlockBasedTableFactory(t)
+
+	// The last level has nine tenths of the rows, and needs no filters: the block in which a pair would be is read
+	// for the viewer's tally anyway.
+	o.SetLevelCompactionDynamicLevelBytes(true)
+	o.SetOptimizeFiltersForHits(true)
+	o.SetTargetFileSizeBase(fileBytes)
+	o.SetMaxBytesForLevelBase(levelBytes)
+	o.SetMaxCompactionBytes(compactionBytes)
+	o.SetMemTablePrefixBloomSizeRatio(bufferFilter)
+	o.SetArenaBlockSize(bufferBlock)
+	o.SetMaxOpenFiles(openFiles)
+	o.SetTableCacheNumshardbits(0) // or each of 64 shards would keep just one file open
+	// The manifest names the first and last key of each table. Written anew at each change, it forgets erased viewers.
+	o.SetMaxManifestFileSize(1)
+}
+
+func (s *shared) free() {
+	for _, part := range []interface{ Destroy() }{
+		s.options, s.table, s.read, s.scan, s.write, s.flush, s.flushSoon, s.compact, s.cache,
+	} {
+		part.Destroy()
+	}
+}
