@@ -21,6 +21,9 @@ const (
 	// from −[MaxCount] to [MaxCount], and not 0. A negative number takes likes
 	// back. Without this header, the number is 1.
 	CountHeader = "count"
+	// TimeHeader says when viewers gave the likes that the record sums up, in Unix milliseconds: at most 15 digits,
+	// without a sign or a leading zero. It chooses the pane of the likes, and nothing else. See [Headers.Time].
+	TimeHeader = "viewer-time"
 )
 
 const (
@@ -45,10 +48,14 @@ type Headers struct {
 	Key []byte
 	// Count is the number of likes, or 0 if there is no such header: see [Headers.Likes].
 	Count int64
+
+	timed bool  // there is a TimeHeader
+	valid bool  // there is only one, and it is well-formed
+	time  int64 // its value
 }
 
-// Add parses one header of a record. It ignores names other than [KeyHeader]
-// and [CountHeader]. It allocates nothing unless it returns an error: [ErrKey],
+// Add parses one header of a record. It ignores names other than [KeyHeader],
+// [CountHeader] and [TimeHeader]. It allocates nothing unless it returns an error: [ErrKey],
 // [ErrCount] or [ErrDuplicate], wrapped with details of the malformed header.
 func (h *Headers) Add(name string, value []byte) error {
 	switch name {
@@ -69,8 +76,34 @@ func (h *Headers) Add(name string, value []byte) error {
 			return err
 		}
 		h.Count = n
+	case TimeHeader:
+		h.time, h.valid = parseTime(value)
+		h.valid, h.timed = h.valid && !h.timed, true
 	}
 	return nil
+}
+
+// Time returns the instant that chooses the pane of a record with the given event time, both in Unix milliseconds.
+// That is the value of [TimeHeader], or the event time if the header is absent, malformed, repeated or later.
+func (h *Headers) Time(eventTime int64) int64 {
+	if h.valid {
+		return min(h.time, eventTime)
+	}
+	return eventTime
+}
+
+func parseTime(text []byte) (ms int64, ok bool) {
+	const maxDigits = 15
+	if len(text) == 0 || len(text) > maxDigits || len(text) > 1 && text[0] == '0' {
+		return 0, false
+	}
+	for _, b := range text {
+		if b < '0' || b > '9' {
+			return 0, false
+		}
+		ms = 10*ms + int64(b-'0')
+	}
+	return ms, true
 }
 
 // Likes returns the number of likes that the record stands for, negative for

@@ -139,7 +139,7 @@ func (l *Ledger) addIngestion(r *kgo.Record) {
 	if repeats {
 		return
 	}
-	at := cell{string(r.Value), record.Pane(r.Timestamp.UnixMilli(), l.cfg.ms())}
+	at := cell{string(r.Value), record.Pane(record.Time(r), l.cfg.ms())}
 	sum := l.likes[at]
 	if n > 0 {
 		sum.Likes += uint64(n)

@@ -169,15 +169,16 @@ func (r *recount) like(rec *kgo.Record) (int64, error) {
 		r.ledger.sums.Repeated++
 		return at, nil
 	}
-	earliest := at
+	own := record.Time(rec)
+	earliest := own
 	if r.ledger.loose {
-		earliest -= maxAhead.Milliseconds()
+		earliest = min(own, at-maxAhead.Milliseconds())
 	}
 	pane := r.cut.pane.Milliseconds()
 	if r.ledger.panes.has(record.Pane(at, pane)) && r.elsewhere(rec) {
 		r.ledger.findings.add(Finding{What: KeyTwice, Video: string(rec.Value), By: likes, pane: record.Never})
 	}
-	r.ledger.like(rec.Value, record.Pane(earliest, pane), record.Pane(at, pane), likes)
+	r.ledger.like(rec.Value, record.Pane(earliest, pane), record.Pane(own, pane), likes)
 	return at, nil
 }
 

@@ -68,6 +68,34 @@ func Likes(r *kgo.Record) int64 {
 
 var isKey = regexp.MustCompile(`^[ -~]{1,64}$`)
 
+// Time returns the instant, in milliseconds, whose pane the likes of an ingestion record belong to. It is the number
+// in the header "viewer-time" if the record has exactly one, written in the shortest way, that is neither negative nor
+// after the record's timestamp. Otherwise it is the timestamp.
+func Time(r *kgo.Record) int64 {
+	stamp := r.Timestamp.UnixMilli()
+	var text []byte
+	found := 0
+	for _, h := range r.Headers {
+		if h.Key == "viewer-time" {
+			text = h.Value
+			found++
+		}
+	}
+	if found != 1 {
+		return stamp
+	}
+	if ms, ok := decimal(string(text)); ok && ms >= 0 && ms <= stamp {
+		return ms
+	}
+	return stamp
+}
+
+// decimal parses a number that is written in the shortest way.
+func decimal(text string) (int64, bool) {
+	n, err := strconv.ParseInt(text, 10, 64)
+	return n, err == nil && strconv.FormatInt(n, 10) == text
+}
+
 // IsLike reports whether the value of an ingestion record is a video id: 1 to
 // 128 bytes of UTF-8 without control characters. Anything else is a bad record.
 func IsLike(value []byte) bool {

@@ -23,6 +23,7 @@ func TestCheck(t *testing.T) {
 			like("cat", "idempotency-key", "k", "count", "3", "traceparent", "00"),
 			like("cat", "retry-count", "3", "count2", "", "", "", "x-idempotency-key-source", "app"),
 			like("cat", "Count", "9", "count", "3"),
+			like("cat", "viewer-time", "60000", "viewer-intents", "0a 1 20 0"),
 		},
 		HeaderName: {
 			like("cat", "Idempotency-Key", "k"), like("cat", "Count", "5"), like("cat", "COUNT", "5"), like("cat", " count", "5"),

@@ -25,7 +25,7 @@ type CombinerConfig struct {
 // MaxSum and maxSumPanes bound what a [Combiner] holds between two commits: the
 // number of (pane, video) sums, and the number of panes. Likes normally lie in one
 // or two panes. There are more panes while a backlog is read, or if a producer
-// invents its timestamps.
+// invents its times.
 const (
 	MaxSum      = 1 << 17
 	maxSumPanes = 64
@@ -114,6 +114,7 @@ func (c *Combiner) Add(offset, eventTime int64, value []byte) error {
 // with the same video and key, AddLikes counts nothing and returns [ErrRepeated]. If there is
 // no room for another key, it changes nothing and returns [ErrKeysFull]. After ErrKeysFull,
 // the caller must not go on to a later record, because the current record would be lost.
+// [likes.Headers.Time] chooses the pane. The watermark and the keys follow eventTime alone.
 func (c *Combiner) AddLikes(offset, eventTime int64, value []byte, h *likes.Headers) error {
 	if h.Key != nil && likes.CheckVideoID(value) == nil {
 		if err := c.addKey(offset, eventTime, value, h.Key); errors.Is(err, ErrKeysFull) {
@@ -123,7 +124,8 @@ func (c *Combiner) AddLikes(offset, eventTime int64, value []byte, h *likes.Head
 			return err
 		}
 	}
-	return c.add(offset, eventTime, value, h.Likes())
+	c.see(eventTime) // add may get an earlier time, which moves nothing
+	return c.add(offset, h.Time(eventTime), value, h.Likes())
 }
 
 // add counts a record as n likes or, if n is negative, as −n unlikes.

@@ -1,10 +1,13 @@
 package window_test
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"runtime"
+	"slices"
 	"testing"
+	"time"
 
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
@@ -94,5 +97,26 @@ func TestSkippedVideosAreBounded(t *testing.T) {
 	}
 	if c.Flush(1); c.Full() {
 		t.Error("the combiner is still full after a flush")
+	}
+}
+
+// A viewer's time chooses the pane. It neither holds the watermark back, nor makes a key expire early.
+func TestViewerTimeChoosesOnlyThePane(t *testing.T) {
+	cfg := window.CombinerConfig{RepartitionPartitions: 1, Keys: window.KeyConfig{Window: time.Minute, Most: 100}}
+	c := window.NewCombiner(cfg, window.IngestionPosition{Identity: modelIdentity})
+	const now = 1_800_000_000_000
+	h := likes.Headers{Key: []byte("k")}
+	if err := h.Add(likes.TimeHeader, []byte("0")); err != nil {
+		t.Fatal(err)
+	}
+	for i, want := range []error{nil, window.ErrRepeated} {
+		if err := c.AddLikes(c.Next(), now+int64(i), []byte("cat"), &h); !errors.Is(err, want) {
+			t.Fatalf("record %d: got %v, want %v", i, err, want)
+		}
+	}
+	batch, err := window.ParseBatch(c.Flush(1).Batches[0][0])
+	deltas := slices.Collect(batch.Deltas())
+	if err != nil || batch.Watermark != now+1 || len(deltas) != 1 || deltas[0].Pane != 0 || deltas[0].Likes != 1 {
+		t.Errorf("got watermark %d, deltas %v, %v; want %d, and one like in pane 0", batch.Watermark, deltas, err, now+1)
 	}
 }

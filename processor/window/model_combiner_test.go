@@ -3,6 +3,7 @@ package window_test
 import (
 	"bytes"
 	"fmt"
+	"strconv"
 
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
@@ -30,8 +31,10 @@ type ingestion struct {
 
 type ingestionRecord struct {
 	like
-	epoch  int32 // the leader epoch in which it was written
-	number int   // unique among all records
+	epoch  int32    // the leader epoch in which it was written
+	number int      // unique among all records
+	stamp  int64    // the event time; the like's own time is earlier if a header says so
+	times  []string // the values of its viewer-time headers
 }
 
 func (w *world) addIngestion() {
@@ -153,7 +156,20 @@ func (w *world) produce(p *ingestion) {
 
 func (w *world) appendTo(p *ingestion, l like) {
 	w.produced++
-	p.records = append(p.records, ingestionRecord{l, p.epoch, w.produced})
+	r := ingestionRecord{like: l, epoch: p.epoch, number: w.produced, stamp: l.at}
+	if l.at >= 0 && w.oneIn(4) {
+		// The likes keep their time, but reach the topic up to a few panes later, or a hundred.
+		r.stamp = max(l.at, w.clock)
+		if w.oneIn(4) {
+			r.at = max(0, l.at-100*modelPane.Milliseconds())
+		}
+		r.times = []string{strconv.FormatInt(r.at, 10)}
+		w.ViewerTimes++
+	} else if w.oneIn(8) {
+		ignored := [][]string{{"0", "0"}, {"-1"}, {"00"}, {strconv.FormatInt(l.at+modelPane.Milliseconds(), 10)}}
+		r.times = ignored[w.rng.IntN(len(ignored))]
+	}
+	p.records = append(p.records, r)
 }
 
 func (w *world) read(p *ingestion, n int) {
@@ -164,14 +180,20 @@ func (w *world) read(p *ingestion, n int) {
 		if r.id == "" {
 			p.task.Skip(at)
 		} else {
-			add := func() error { return p.task.Add(at, r.at, []byte(r.id)) }
-			if r.n != 1 || w.oneIn(2) { // a count header of 1 is the same as no header
-				add = func() error { return p.task.AddLikes(at, r.at, []byte(r.id), &likes.Headers{Count: r.n}) }
+			add := func() error { return p.task.Add(at, r.stamp, []byte(r.id)) }
+			if r.n != 1 || r.times != nil || w.oneIn(2) { // a count header of 1 is the same as no header
+				h := likes.Headers{Count: r.n}
+				for _, text := range r.times {
+					if err := h.Add(likes.TimeHeader, []byte(text)); err != nil {
+						w.fault("ingestion %d: time %q: %v", p.number, text, err)
+					}
+				}
+				add = func() error { return p.task.AddLikes(at, r.stamp, []byte(r.id), &h) }
 			}
 			if err := add(); (err != nil) != (r.id == "bad\n") {
 				w.fault("ingestion %d: add %q: %v", p.number, r.id, err)
 			}
-			p.reached(r.at)
+			p.reached(r.stamp)
 		}
 		p.added = append(p.added, r)
 	}

@@ -18,7 +18,7 @@ import (
 // member stands for a processor, and has a real Counter and a plain store. Normally one member
 // leads, but several may act as leaders at once. A seed decides each step:
 //
-//   - likes come in order, late or after a long pause;
+//   - likes come in order, late, after a long pause, or with an earlier time in a header;
 //   - ingestion partitions are added, lose their last records, or are
 //     recreated, and their tasks lag, abort or restart;
 //   - members fold, follow, are elected, plan, write, commit or abort; a
@@ -118,7 +118,7 @@ type tally struct {
 	Chunks, Splits, Late, Nights, Zombies, LostAnswers, Aborts, CombinerAborts int
 	MidTxnCrashes, LostStores, Compactions, Truncations, Restarts, RunningSent int
 	FoldedInPart, FollowedAhead, Grown, Cut, Recreated, Shrunk, Unlikes, Parts int
-	Together                                                                   int
+	Together, ViewerTimes                                                      int
 }
 
 func (a *tally) add(b *tally) {
@@ -152,7 +152,7 @@ func (a *tally) all() []namedInt {
 		{"folds during a transaction", &a.FoldedInPart}, {"positions ahead of the follower", &a.FollowedAhead},
 		{"added partitions", &a.Grown}, {"ingestion partitions that lost their last records", &a.Cut}, {"recreated ingestion topics", &a.Recreated},
 		{"partial counters", &a.Parts}, {"chunks of several panes", &a.Together},
-		{"partitions that are gone", &a.Shrunk}, {"unlikes", &a.Unlikes},
+		{"partitions that are gone", &a.Shrunk}, {"unlikes", &a.Unlikes}, {"sums of viewers", &a.ViewerTimes},
 	}
 }
 
