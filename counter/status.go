@@ -63,7 +63,7 @@ func (c *console) fleet() (*fleet.Fleet, error) {
 	}
 	const defaultTimeout = 10 * time.Second // by default, no processor has a longer transaction timeout
 	return fleet.Open(fleet.Config{
-		Brokers: s.Brokers, Kafka: c.kafka, Topics: s.Topics, Group: s.Group,
+		Brokers: s.Brokers, Kafka: c.kafka, Topics: s.Topics, Group: s.Group, Viewers: s.Pairs(),
 		Pane: s.Pane, Grace: s.Grace, IdleAfter: s.IdleAfter, AdminPort: port,
 		TransactionTimeout: cmp.Or(s.TransactionTimeout, defaultTimeout),
 	})

@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"golang.org/x/sync/errgroup"
 
+	"distributed-counter/internal/pairs"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
 )
@@ -35,6 +36,8 @@ type Config struct {
 	// AdminPort is the port on which to request the health of a process that has not
 	// published its admin address. It is empty if there is no such port.
 	AdminPort string
+	// Viewers names the topics and the group of VIEWER. They are covered if the topics exist.
+	Viewers pairs.Config
 }
 
 // Fleet looks at a fleet. It is safe for concurrent use.
