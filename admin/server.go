@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -25,12 +26,13 @@ func NewRegistry() *prometheus.Registry {
 	return r
 }
 
-// Config configures [Serve]. Every field but Log is required.
+// Config configures [Serve]. Every field but More and Log is required.
 type Config struct {
 	Listener net.Listener // closed by Serve
 	Health   *Health
 	Gatherer prometheus.Gatherer
-	Log      *slog.Logger // logs the address once; nil logs nothing
+	More     *http.ServeMux // the program's own routes, which may be added at any time
+	Log      *slog.Logger   // logs the address once; nil logs nothing
 }
 
 // writeTimeout bounds the time for an answer. For a profile, package pprof adds the
@@ -45,8 +47,10 @@ func Serve(ctx context.Context, cfg Config) error {
 	if cfg.Log == nil {
 		cfg.Log = slog.New(slog.DiscardHandler)
 	}
+	mux := cmp.Or(cfg.More, http.NewServeMux())
+	mux.Handle("/", withProfiles(Handler(cfg.Health, cfg.Gatherer)))
 	server := &http.Server{
-		Handler:           withProfiles(Handler(cfg.Health, cfg.Gatherer)),
+		Handler:           mux,
 		ReadHeaderTimeout: 5 * time.Second,
 		ReadTimeout:       5 * time.Second,
 		WriteTimeout:      writeTimeout,

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"log/slog"
 	"net"
+	"net/http"
 	"slices"
 	"time"
 
@@ -33,6 +34,7 @@ type Process struct {
 	Tracer *trace.Tracer
 
 	admin    net.Listener
+	routes   http.ServeMux
 	starting *admin.Check // this check reports "not ready" until Opened is called
 }
 
@@ -72,6 +74,9 @@ func (p *Process) AdminAddr() string {
 	return p.admin.Addr().String()
 }
 
+// Handle adds a route to the admin server.
+func (p *Process) Handle(pattern string, h http.Handler) { p.routes.Handle(pattern, h) }
+
 // Opened logs the address at which health and metrics are served. From then on, the process is ready
 // whenever all its parts are ready. A [Program]'s Run calls Opened once it has added the parts' checks and
 // opened everything that can fail. That way, a program that fails to start prints only its error,
@@ -98,7 +103,8 @@ func (p *Process) Run(ctx context.Context, work func(context.Context) error) err
 	serving, stopServing := context.WithCancel(context.WithoutCancel(ctx))
 	served := make(chan error, 1)
 	go func() {
-		err := admin.Serve(serving, admin.Config{Listener: p.admin, Health: p.Health, Gatherer: p.Registry})
+		err := admin.Serve(serving, admin.Config{Listener: p.admin, Health: p.Health, Gatherer: p.Registry,
+			More: &p.routes})
 		if err != nil {
 			stopWork() // without health and metrics, the process could not be monitored
 		}

@@ -4,16 +4,19 @@ import (
 	"cmp"
 	"fmt"
 	"log/slog"
+	"net/http"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/pairs"
 	"distributed-counter/internal/trace"
 	"distributed-counter/likes"
 	"distributed-counter/processor/group"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/count"
+	"distributed-counter/processor/internal/pairstore"
 	"distributed-counter/processor/schema"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
@@ -115,6 +118,13 @@ type Config struct {
 	// that folder. It is called for a store of another changelog. If it is nil, such a store is deleted.
 	SetAside func(partition int) (folder string, err error)
 
+	// Viewers switches the stage VIEWER on. It may be zero.
+	Viewers pairs.Config
+	// PairStores has the stores of VIEWER. If it is nil, they are kept in memory until Run returns.
+	PairStores PairStores
+	// Serve adds a handler to the server at AdminAddr. It is called once if viewers are on, and may be nil.
+	Serve func(pattern string, h http.Handler)
+
 	Stores  Stores
 	Log     *slog.Logger
 	Metrics prometheus.Registerer
@@ -135,6 +145,12 @@ type Stores interface {
 	Partitions() ([]int, error)
 }
 
+// PairStores has the stores of VIEWER's partitions.
+type PairStores = pairstore.Stores
+
+// NewMemoryPairStores returns stores in memory. Like a disk, they can serve one call of [Run] after another.
+func NewMemoryPairStores() PairStores { return pairstore.NewMemory() }
+
 // Health receives the health of the processor's components. Its methods are
 // called by several goroutines.
 type Health interface {
@@ -146,6 +162,7 @@ type Health interface {
 }
 
 func (c *Config) validate() error {
+	v := &c.Viewers
 	for _, bad := range []struct {
 		wrong bool
 		what  string
@@ -172,6 +189,10 @@ func (c *Config) validate() error {
 		{c.PartRecords < 0 || c.PartRecords > count.PartRecords,
 			fmt.Sprintf("PartRecords is %d, expected 0 to %d", c.PartRecords, count.PartRecords)},
 		{c.Dev && c.DevInterval <= 0, "Dev is set, but DevInterval is not positive"},
+		{v.On && (v.Intents == "" || v.Likes == "" || v.Group == "" || v.Partitions < 1),
+			"viewers are on, but lack a topic, a group or partitions"},
+		{v.On && c.Serve != nil && v.Secret == "" && !v.Trial,
+			"COUNTER_VIEWERS is on, so set COUNTER_VIEWERS_SECRET, to the same long random text in all processors and gateways"},
 		{c.Stores == nil, "no stores"},
 		{c.Log == nil, "no log"},
 		{c.Metrics == nil, "no metrics"},
@@ -207,6 +228,9 @@ type Memory struct {
 	// to its store. Large batches make a restore faster. Whatever this size is, a batch holds at least 10,000
 	// records, or Config.PartRecords if that is less.
 	Restore int
+	// ViewerFetches and ViewerTransaction are Fetches and Transaction for VIEWER. The defaults are 32 and 2 MiB.
+	ViewerFetches     int64
+	ViewerTransaction int
 }
 
 func (m Memory) withDefaults() Memory {
@@ -215,6 +239,8 @@ func (m Memory) withDefaults() Memory {
 	m.KeyFetch = cmp.Or(m.KeyFetch, 1<<20)
 	m.Transaction = cmp.Or(m.Transaction, commit.MostTransaction)
 	m.Sums = cmp.Or(m.Sums, window.MaxSum)
+	m.ViewerFetches = cmp.Or(m.ViewerFetches, 32<<20)
+	m.ViewerTransaction = cmp.Or(m.ViewerTransaction, 2<<20)
 	return m
 }
 
@@ -224,5 +250,6 @@ func (c *Config) schema() *schema.Config {
 		Topics: c.Topics, IngestionPartitions: c.IngestionPartitions,
 		RepartitionPartitions: c.RepartitionPartitions, OutputPartitions: c.OutputPartitions,
 		Replication: c.Replication, IngestionRetention: c.IngestionRetention, CreateTime: c.CreateTime,
+		Viewers: c.Viewers,
 	}
 }

@@ -1,8 +1,9 @@
-// Package pipeline runs a processor. It works in two stages, each with a
+// Package pipeline runs a processor. It works in stages, each with a
 // consumer group that assigns partitions to the processors. PARTITION sums the
 // likes of an ingestion partition and sends the sums to the repartition
 // partitions that own the videos. COUNT reads the sums of a repartition partition,
-// adds them to the counts, and publishes these counts.
+// adds them to the counts, and publishes these counts. If viewers are on, VIEWER comes first:
+// it turns viewers' intents into pairs, and into sums in the ingestion topic.
 //
 // Callers need not care about groups, transactions, fences and restores in Kafka, or
 // about what can go wrong with them. Package window decides, without I/O, what is
@@ -37,8 +38,8 @@
 //     WatchSettings and WatchIdentity, which look for topics that were changed or
 //     deleted; watchOutputs and watchMarks, which look for open transactions and other fleets in the topics of counts;
 //     watchSession, which finds a session timeout that the brokers accept; two readers, which
-//     poll the ingestion topic and the processors' own topics for all tasks; a goroutine for each
-//     partition whose task is far behind; a goroutine for each partition that a reader's client cannot read
+//     poll the ingestion topic and the processors' own topics for all tasks, and two more for VIEWER;
+//     a goroutine for each partition whose task is far behind; a goroutine for each partition that a reader's client cannot read
 //     at the moment; up to maxJobs background jobs; the connections to other processors,
 //     in package group, with three goroutines for each peer
 //   - per stage: member.run, which commits offsets, and the group callbacks of
@@ -56,6 +57,6 @@
 // Stall, HoldUps or Throttle of package health, or to [Health]. A member holds both locks so that it can read
 // and report the state of its tasks in one step. Otherwise an older report could replace a
 // newer one. While a member is being created, member.mu is also held together with the lock
-// of the member's group.Membership. storeUse.mu is held while a store is deleted, so that no
+// of the member's group.Membership. StoreUse.mu is held while a store is deleted, so that no
 // task can open the store meanwhile. All other locks guard a few fields and are held alone.
 package pipeline

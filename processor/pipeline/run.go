@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/pairs"
 	"distributed-counter/processor/group"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/count"
@@ -20,6 +21,7 @@ import (
 	"distributed-counter/processor/internal/partition"
 	"distributed-counter/processor/internal/task"
 	"distributed-counter/processor/internal/topics"
+	"distributed-counter/processor/internal/viewer"
 	"distributed-counter/processor/transaction"
 	"distributed-counter/processor/window"
 )
@@ -38,6 +40,9 @@ func Run(ctx context.Context, cfg Config) error {
 	}
 	cfg.Memory = cfg.Memory.withDefaults()
 	p := &processor{Config: cfg, metrics: m, clock: &commit.Clock{Wrong: cfg.ClockWrong}}
+	if err := p.serveViewers(); err != nil {
+		return err
+	}
 	for {
 		err := p.run(ctx)
 		if errors.Is(err, member.ErrSessionChanged) {
@@ -59,13 +64,28 @@ type processor struct {
 	Config
 	metrics *health.Metrics
 	clock   *commit.Clock
+	viewers *viewer.Service // nil if viewers are off
 	// These timeouts replace defaults that the brokers have refused, in nanoseconds.
 	adoptedSession, adoptedTransaction atomic.Int64
 }
 
+// serveViewers prepares what VIEWER needs for as long as the process runs.
+func (p *processor) serveViewers() (err error) {
+	if !p.Viewers.On {
+		return nil
+	}
+	if p.PairStores == nil {
+		p.PairStores = NewMemoryPairStores()
+	}
+	if p.viewers, err = viewer.NewService(p.Viewers.Secret, p.Metrics); err == nil && p.Serve != nil {
+		p.Serve("POST "+pairs.ReadPath, p.viewers)
+	}
+	return err
+}
+
 // stages returns the stages that a processor runs.
 func (p *processor) stages(e *task.Env) []task.Stage {
-	return []task.Stage{
+	stages := []task.Stage{
 		partition.New(e, partition.Options{
 			CommitInterval: p.CommitInterval, CreateTime: p.CreateTime, Keys: p.Keys,
 			Sums: p.Memory.Sums, KeyFetch: p.Memory.KeyFetch,
@@ -77,6 +97,13 @@ func (p *processor) stages(e *task.Env) []task.Stage {
 			DataDir: p.DataDir, SetAside: p.SetAside, Stores: p.Stores, Health: p.Health,
 		}),
 	}
+	if p.Viewers.On {
+		stages = append(stages, viewer.New(e, viewer.Options{
+			Viewers: p.Viewers, Stores: p.PairStores, Service: p.viewers, CommitInterval: p.CommitInterval,
+			Transaction: p.Memory.ViewerTransaction, Fetches: p.Memory.ViewerFetches,
+		}))
+	}
+	return stages
 }
 
 // run does the work of Run, but also returns if topics are deleted while they are in use,

@@ -56,7 +56,7 @@ func weaker(key, have, want string) bool {
 		h, err1 := strconv.ParseInt(have, 10, 64)
 		n, err2 := strconv.ParseInt(want, 10, 64)
 		return err1 == nil && err2 == nil && h != infinite && (n == infinite || h < n)
-	case "message.timestamp.before.max.ms":
+	case "message.timestamp.before.max.ms", "max.compaction.lag.ms":
 		h, err1 := strconv.ParseInt(have, 10, 64)
 		n, err2 := strconv.ParseInt(want, 10, 64)
 		return err1 == nil && err2 == nil && h > n

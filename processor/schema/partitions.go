@@ -26,6 +26,7 @@ func (c *Config) CheckPartitions(count func(topic string) int, brokers []string)
 		have := count(s.Name)
 		switch {
 		case have == 0 || have == s.Partitions || have > s.Partitions && s.MayGrow:
+		case s.Viewers: // VIEWER uses the partitions that there are, and checks them itself
 		case have < s.Partitions && s.Name == t.Positions: // processors add partitions to it
 		case have < s.Partitions && s.Name == t.Live:
 			return fmt.Errorf("topic %s has %d partitions, expected %d: add some: kafka-topics.sh --bootstrap-server %s --alter --topic %[1]s --partitions %[3]d", s.Name, have, s.Partitions, brokers[0])

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"time"
 
+	"distributed-counter/internal/pairs"
 	"distributed-counter/likes"
 )
 
@@ -16,7 +17,8 @@ type Config struct {
 	OutputPartitions      [len(likes.Windows)]int
 	Replication           int // with 3 or more, min.insync.replicas is 2
 	IngestionRetention    time.Duration
-	CreateTime            bool // the ingestion topic keeps its producers' timestamps
+	CreateTime            bool         // the ingestion topic keeps its producers' timestamps
+	Viewers               pairs.Config // if they are on, there are two more topics
 }
 
 // Topic describes a topic that processors need.
@@ -27,6 +29,7 @@ type Topic struct {
 	Copies     int  // replicas of each partition; some settings matter only if there are several
 	MayGrow    bool // the topic may have more partitions than the field Partitions states
 	State      bool // the topic's records are needed, no matter how old they are
+	Viewers    bool // only VIEWER needs the topic, so what is wrong with it stops no other stage
 	Settings   map[string]string
 }
 
@@ -111,6 +114,9 @@ func (c *Config) All() []Topic {
 			Settings:   map[string]string{"cleanup.policy": delete_, "retention.ms": ms(7 * 24 * time.Hour)},
 		})
 	}
+	if c.Viewers.On {
+		specs = append(specs, c.viewerTopics()...)
+	}
 	// The ingestion topic is the last to be created, so that no like is
 	// accepted before it can be counted.
 	specs = append(specs, Topic{
@@ -126,6 +132,25 @@ func (c *Config) All() []Topic {
 		}
 	}
 	return specs
+}
+
+// viewerTopics returns the topic of viewers' likes, and that of their intents. Their segments are closed every hour,
+// so that the records of an erased viewer disappear in a known time.
+func (c *Config) viewerTopics() []Topic {
+	v := &c.Viewers
+	return []Topic{
+		{Name: v.Likes, Setting: "VIEWER_LIKES_TOPIC", Partitions: v.Partitions, Viewers: true, State: true,
+			Settings: map[string]string{
+				"cleanup.policy": compact, "segment.bytes": size(256 << 20), "segment.ms": ms(time.Hour),
+				"min.compaction.lag.ms":  ms(time.Hour), // the audit reads the records of single transactions
+				"max.compaction.lag.ms":  ms(24 * time.Hour),
+				"delete.retention.ms":    ms(7 * 24 * time.Hour), // a store that is three days old is still used
+				"message.timestamp.type": "LogAppendTime"}},
+		{Name: v.Intents, Setting: "VIEWER_INTENTS_TOPIC", Partitions: v.Partitions, Viewers: true,
+			Settings: map[string]string{
+				"cleanup.policy": delete_, "retention.ms": ms(c.IngestionRetention), "retention.bytes": forever,
+				"segment.ms": ms(time.Hour), "message.timestamp.type": "LogAppendTime"}},
+	}
 }
 
 func ms(d time.Duration) string { return strconv.FormatInt(d.Milliseconds(), 10) }

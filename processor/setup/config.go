@@ -3,6 +3,7 @@ package setup
 import (
 	"distributed-counter/process"
 	"distributed-counter/processor/disk"
+	"distributed-counter/processor/internal/pairstore"
 	"distributed-counter/processor/pipeline"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
@@ -45,6 +46,10 @@ func Config(p *process.Process, dir *state.Dir, guard *disk.Guard) pipeline.Conf
 		stores, dataDir, setAside = guard.Stores(dir), dir.Path(), dir.SetAside
 		keys.Disk = disk.Keys(dir.Path(), guard)
 	}
+	var pairStores pipeline.PairStores
+	if s.Pairs().On {
+		pairStores = pairstore.Open(dir, pairstore.Config{Memory: memory.pairs, Guard: guard})
+	}
 	return pipeline.Config{
 		Brokers: s.Brokers,
 		Group:   s.Group,
@@ -81,6 +86,10 @@ func Config(p *process.Process, dir *state.Dir, guard *disk.Guard) pipeline.Conf
 		DevInterval: s.DevInterval,
 
 		Tracer: p.Tracer,
+
+		Viewers:    s.Pairs(),
+		PairStores: pairStores,
+		Serve:      p.Handle,
 
 		DataDir:  dataDir,
 		SetAside: setAside,

@@ -19,6 +19,8 @@ const (
 	// and values. sumBytes is the memory that one of PARTITION's sums takes.
 	transactionOverhead = 2
 	sumBytes            = 160
+	// rowOverhead is transactionOverhead for VIEWER, which also holds the rows that it has looked up.
+	rowOverhead = 4
 
 	leastWriteBuffer, mostWriteBuffer = 128 << 10, 8 << 20
 	mostWriteBack                     = 48 << 20
@@ -48,7 +50,13 @@ const (
 //
 // What remains is for the program itself, and for Go's garbage collector. The
 // parts are seldom full at the same time.
+//
+// If viewers are on, VIEWER takes its parts first, and the lists above divide the remaining 11/16:
+//
+//	1/4   RocksDB's cache and write buffers for pairs
+//	1/16  in Go's memory: the rows of transactions, divided among the partitions, and fetched records
 type memory struct {
+	pairs              int
 	cache, writeBuffer int
 	writeBack          int // size of a write-back buffer; a store may have two
 	keys               int // memory for the idempotency keys of one ingestion partition
@@ -67,8 +75,14 @@ func divide(s settings.Settings) memory {
 			total = int(min(limit, math.MaxInt64/2))
 		}
 	}
+	var pairs, viewer int
+	if s.Pairs().On {
+		pairs, viewer = total/4, total/16
+		total -= pairs + viewer
+	}
 	ingestion, repartition := s.Partitions.Ingestion, s.Partitions.Repartition
 	m := memory{
+		pairs:       pairs,
 		cache:       total / 8,
 		writeBuffer: between(leastWriteBuffer, total/8/2/repartition, mostWriteBuffer),
 		writeBack:   min(total/16/2/max(repartition, 3), mostWriteBack), // a write to RocksDB needs extra memory
@@ -82,6 +96,10 @@ func divide(s settings.Settings) memory {
 			Sums:        between(leastSums, total/16/sumBytes/ingestion, mostSums),
 		},
 	}
+	if viewer > 0 {
+		m.pipeline.ViewerFetches = int64(viewer / 2)
+		m.pipeline.ViewerTransaction = between(leastTransaction, viewer/rowOverhead/s.Pairs().Partitions, mostTransaction)
+	}
 	// A store's write-back buffers are empty during a restore, so the restore can use their memory.
 	// A batch takes up to three times its size while it is collected and sorted.
 	m.pipeline.Restore = min(2*m.writeBack/3, mostWriteBuffer)
@@ -94,7 +112,7 @@ func divide(s settings.Settings) memory {
 	if n := s.DedupeMiB; n > 0 {
 		m.keys = n << 20
 	}
-	m.limit = max(int64(total-total/16-m.cache-2*m.writeBuffer*repartition), int64(total/4))
+	m.limit = max(int64(total-total/16-m.cache-2*m.writeBuffer*repartition), int64(total/4)) + int64(viewer)
 	return m
 }
 

@@ -47,6 +47,7 @@ func (r *Records) To(topic string, partition int32) *Partition {
 		}
 	}
 	p := &Partition{all: r, topic: topic, number: partition, limit: min(int(r.limit(topic)), mostBatch), last: -1}
+	p.after = -1
 	r.partitions = append(r.partitions, p)
 	return p
 }
@@ -64,6 +65,7 @@ type Partition struct {
 	batches    []batch
 	compressor kgo.Compressor // nil if the batches are not compressed
 
+	after   int64 // see [Partition.After]
 	written int   // how many of the batches Kafka has confirmed
 	last    int64 // offset of the last confirmed record
 	sent    bool
@@ -75,6 +77,10 @@ type Partition struct {
 // record, so Last returns the epoch that the producer knew before the write. The record
 // may have been written in a later epoch, but not in an earlier one.
 func (p *Partition) Last() (offset int64, epoch int32) { return p.last, p.epoch }
+
+// After makes Commit fail with [ErrLostEnd], and leave the transaction uncommitted, unless the partition's records
+// are stored after the given offset.
+func (p *Partition) After(offset int64) { p.after = offset }
 
 // Empty reports whether no record was added.
 func (p *Partition) Empty() bool { return len(p.batches) == 0 }

@@ -66,7 +66,7 @@ func retriable(err error) bool {
 		return answer == kerr.ConcurrentTransactions ||
 			answer.Retriable && answer != kerr.CorruptMessage && !errors.Is(err, errReplaced)
 	}
-	return !errors.Is(err, kgo.ErrClientClosed)
+	return !errors.Is(err, kgo.ErrClientClosed) && !errors.Is(err, ErrLostEnd)
 }
 
 func unknown(err error) bool {

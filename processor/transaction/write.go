@@ -214,6 +214,9 @@ func (r produceUpTo) AppendTo(dst []byte) []byte {
 	return r.ProduceRequest.AppendTo(slices.Grow(dst, size))
 }
 
+// ErrLostEnd is the error of a partition that ends before the offset of a committed record.
+var ErrLostEnd = errors.New("the partition has lost committed records")
+
 var errNoAnswer = errors.New("the broker's response to a produce request does not include the partition")
 
 // confirm looks for a partition's answer in resp. If the write succeeded, confirm marks
@@ -233,6 +236,9 @@ func (p *Producer) confirm(part *Partition, broker int32, resp *kmsg.ProduceResp
 			// lacks the offset that [Partition.Last] needs.
 			if err := kerr.ErrorForCode(answer.ErrorCode); err != nil {
 				return part.failed(err)
+			}
+			if answer.BaseOffset <= part.after {
+				return part.failed(ErrLostEnd)
 			}
 			p.stored(part, broker, answer.BaseOffset)
 			return nil

@@ -1,7 +1,9 @@
 package stack
 
 import (
+	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"net"
 	"path/filepath"
@@ -61,6 +63,8 @@ type Place struct {
 func Run(ctx context.Context, cfg Config) (err error) {
 	p := cfg.Process
 	s := &p.Settings
+	// The gateway and the processor are in this process, so nobody else needs to know their secret.
+	s.Viewers.Standalone, s.Viewers.Secret = true, cmp.Or(s.Viewers.Secret, rand.Text())
 	if cfg.MemoryBytes > 0 {
 		s.Store = "memory" // a store on disk would keep its counts after the broker has lost its topics
 	}
@@ -176,7 +180,7 @@ func warm(ctx context.Context, likes *api.API, health *admin.Health, ready chan<
 	const often = 20 * time.Millisecond
 	tick := time.NewTicker(often)
 	defer tick.Stop()
-	for !counting(health.Report()) {
+	for began := time.Now(); !counting(health.Report(), time.Since(began) < viewerPatience); {
 		select {
 		case <-tick.C:
 		case <-ctx.Done():
@@ -193,9 +197,15 @@ func warm(ctx context.Context, likes *api.API, health *admin.Health, ready chan<
 	return nil
 }
 
-// counting reports whether all health checks are ready and COUNT has registered its check.
-func counting(r admin.Report) bool {
-	return r.Ready && slices.ContainsFunc(r.Checks, func(c admin.CheckReport) bool { return c.Name == "count" })
+// viewerPatience is how long the start waits for VIEWER, without which anonymous likes are counted.
+const viewerPatience = 10 * time.Second
+
+// counting reports whether COUNT has registered its check, and all checks are ready. The check of VIEWER matters only
+// if withViewer is set.
+func counting(r admin.Report, withViewer bool) bool {
+	waits := func(c admin.CheckReport) bool { return c.State != "ready" && (withViewer || c.Name != "viewer") }
+	return !slices.ContainsFunc(r.Checks, waits) &&
+		slices.ContainsFunc(r.Checks, func(c admin.CheckReport) bool { return c.Name == "count" })
 }
 
 // ports holds the listeners. They are opened before any part starts. So if an address

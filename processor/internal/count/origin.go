@@ -15,6 +15,7 @@ import (
 
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/health"
+	"distributed-counter/processor/internal/task"
 	"distributed-counter/processor/window"
 )
 
@@ -217,7 +218,7 @@ func (s *stage) discard(partition int32) error {
 			return s.setAside(partition, &head.Position)
 		}
 	}
-	if err == nil || damaged(err) {
+	if err == nil || task.Damaged(err) {
 		err = s.Stores.Destroy(int(partition))
 	}
 	if err == nil {

@@ -89,7 +89,7 @@ func (t *countTask) restore(ctx context.Context) (*restored, error) {
 	// mistaken for a copy of the counts.
 	stop := (*health.StopError)(nil)
 	empty := errors.As(err, &stop) && isEmpty(r.store)
-	if err = errors.Join(err, r.close()); empty || damaged(err) {
+	if err = errors.Join(err, r.close()); empty || task.Damaged(err) {
 		err = errors.Join(err, t.stage.Stores.Destroy(int(t.Partition)))
 	}
 	if stop != nil {
@@ -126,7 +126,7 @@ func (t *countTask) openStore(ctx context.Context) (state.Store, state.Head, err
 			return t.openStore(ctx)
 		}
 	}
-	if damaged(err) {
+	if task.Damaged(err) {
 		t.Log.Warn("rebuilding the store from the changelog: the old store is damaged, or has the format of another version", "err", err)
 		if err = t.stage.Stores.Destroy(p); err == nil {
 			head = state.Head{}

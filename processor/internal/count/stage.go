@@ -25,7 +25,7 @@ const (
 	// publication, unless Options.PartRecords sets a lower limit.
 	PartRecords = 25_000
 	// keepSums is how long the repartition topic keeps a record, at least, unless
-	// Options.KeepSums is set. It is longer than unusedStoreAfter, the time after which a running
+	// Options.KeepSums is set. It is longer than task.UnusedStoreAfter, the time after which a running
 	// processor deletes an unused store. So if a task begins with a store that is not yet deleted,
 	// the topic still has all records that the task needs to replay.
 	keepSums = time.Hour
@@ -38,8 +38,6 @@ const (
 	// panes are due, the new leader has folded enough and may publish: its predecessor obeyed the
 	// same limit, and so cannot have folded beyond that point.
 	maxDuePanes = 3
-	// unusedStoreAfter is how long a store without a task is kept.
-	unusedStoreAfter = 10 * time.Minute
 )
 
 // Options are the settings of pipeline.Config that only COUNT needs.
@@ -73,7 +71,7 @@ type stage struct {
 	origin     origin   // of the changelog
 	marks      sync.Map // by health.TopicPartition, the mark that an output partition had at first
 	hidden     atomic.Pointer[health.HoldUp]
-	stores     storeUse
+	stores     task.StoreUse
 	counting   atomic.Int32 // number of repartition partitions that this process leads
 	videoBytes atomic.Int64 // bytes that the videos of all tasks take
 	rewrites   atomic.Int32 // number of tasks that may be about to rewrite the changelog
@@ -98,7 +96,9 @@ func (s *stage) Start() error {
 	if err != nil {
 		return fmt.Errorf("look for stores: %w", err)
 	}
-	s.stores.find(found)
+	for _, p := range found {
+		s.stores.Found(int32(p))
+	}
 	return nil
 }
 
@@ -106,7 +106,7 @@ func (s *stage) Start() error {
 func (s *stage) Serves(partition int32) bool { return int(partition) < s.RepartitionPartitions }
 
 func (s *stage) NewWork(t *task.Task) task.Work { return &countTask{Task: t, stage: s} }
-func (s *stage) Kept() []int32                  { return s.stores.all() }
+func (s *stage) Kept() []int32                  { return s.stores.All() }
 func (s *stage) Hidden() *health.HoldUp         { return s.hidden.Load() }
 
 // DiskFull needs Stores with the method Space, as package disk makes them.
@@ -141,12 +141,12 @@ func (t *countTask) Promoted()                  { t.stage.counting.Add(1) }
 
 func (t *countTask) Started() {
 	t.started = true
-	t.stage.stores.use(t.Partition, +1)
+	t.stage.stores.Use(t.Partition, +1)
 }
 
 func (t *countTask) Ended() {
 	if t.started {
-		t.stage.stores.use(t.Partition, -1)
+		t.stage.stores.Use(t.Partition, -1)
 	}
 	if t.Leads() {
 		t.stage.counting.Add(-1)
@@ -166,7 +166,7 @@ func (t *countTask) Attempt(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() {
-		if err = errors.Join(err, r.close()); damaged(err) {
+		if err = errors.Join(err, r.close()); task.Damaged(err) {
 			// Destroy the store now, because the next attempt might not notice the
 			// damage when it opens the store.
 			err = errors.Join(err, t.stage.Stores.Destroy(int(t.Partition)))
@@ -224,10 +224,4 @@ func (t *countTask) useMemory(bytes int) (all int) {
 	all = int(t.stage.videoBytes.Add(int64(bytes - t.videoBytes)))
 	t.videoBytes = bytes
 	return all
-}
-
-// damaged reports whether a store has to be deleted and restored. A full disk
-// is not damage, even if the error also wraps state.ErrDamaged.
-func damaged(err error) bool {
-	return errors.Is(err, state.ErrDamaged) && !errors.Is(err, state.ErrNoSpace)
 }

@@ -4,73 +4,20 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
-	"sync/atomic"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/health"
+	"distributed-counter/processor/internal/task"
 	"distributed-counter/processor/state"
 	"distributed-counter/processor/window"
 )
-
-// storeUse tracks which stores are in use, so that a store whose partition has
-// long been assigned elsewhere can be deleted.
-type storeUse struct {
-	mu      sync.Mutex          // guards the next three fields; held while a store is deleted
-	using   map[int32]int       // number of tasks, by repartition partition
-	unused  map[int32]time.Time // since when each store has had no task
-	checked time.Time           // the last time that [storeUse.expired] returned any stores
-
-	known atomic.Pointer[[]int32] // partitions that have a store, for callers that must not wait for mu
-}
-
-// use notes that a task has started (+1) or ended (−1) its work on a store.
-func (s *storeUse) use(partition int32, n int) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.using == nil {
-		s.using, s.unused = make(map[int32]int), make(map[int32]time.Time)
-	}
-	s.using[partition] += n
-	delete(s.unused, partition)
-	if s.using[partition] == 0 {
-		delete(s.using, partition)
-		s.unused[partition] = time.Now()
-	}
-	s.note()
-}
-
-// note updates s.known. The caller holds mu.
-func (s *storeUse) note() {
-	all := slices.AppendSeq(slices.Collect(maps.Keys(s.using)), maps.Keys(s.unused))
-	s.known.Store(&all)
-}
-
-// all returns the partitions that have a store, or are about to have one. It never
-// waits.
-func (s *storeUse) all() []int32 {
-	if known := s.known.Load(); known != nil {
-		return *known
-	}
-	return nil
-}
-
-// find marks the stores that exist at the start as unused.
-func (s *storeUse) find(partitions []int) {
-	for _, p := range partitions {
-		s.use(int32(p), +1)
-		s.use(int32(p), -1)
-	}
-}
 
 // deleteUnused deletes stores that have been unused for long enough. It deletes
 // nothing while this process is outside its groups: after an outage, the process may
@@ -80,12 +27,12 @@ func (s *storeUse) find(partitions []int) {
 // store was last used. If the partition's new leader has published nothing, the reason may be a damaged
 // changelog. In that case, this store may be the only copy of the totals.
 func (s *stage) deleteUnused(ctx context.Context, joined bool) {
-	expired := s.stores.expired(joined)
+	expired := s.stores.Expired(joined)
 	if len(expired) == 0 {
 		return
 	}
 	s.Background(func() {
-		ctx, cancel := context.WithTimeout(ctx, unusedCheckInterval)
+		ctx, cancel := context.WithTimeout(ctx, task.UnusedCheckInterval)
 		defer cancel()
 		for p, since := range expired {
 			// "counter resize" may have removed partition p, and moved its counts to the remaining partitions.
@@ -93,46 +40,12 @@ func (s *stage) deleteUnused(ctx context.Context, joined bool) {
 			last, found, err := s.LastPosition(ctx, p%int32(s.RepartitionPartitions))
 			had := likes.PaneOf(since.Add(-s.Grace).UnixMilli(), s.Pane) // the store has no later pane
 			if err == nil && found && !last.Incomplete() && last.Published > had {
-				if err := s.stores.delete(p, s.discard); err != nil {
+				if err := s.stores.Delete(p, s.discard); err != nil {
 					s.Log.Warn("cannot delete unused store", "partition", p, "err", err)
 				}
 			}
 		}
 	})
-}
-
-// unusedCheckInterval is the least time between two attempts to delete unused stores.
-const unusedCheckInterval = time.Minute
-
-// expired returns the stores that have been unused for long enough, each with the time at which it
-// became unused. It returns stores at most once per unusedCheckInterval.
-func (s *storeUse) expired(joined bool) map[int32]time.Time {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	expired := make(map[int32]time.Time)
-	for p, since := range s.unused {
-		if !joined {
-			s.unused[p] = time.Now()
-		} else if time.Since(since) >= unusedStoreAfter && time.Since(s.checked) >= unusedCheckInterval {
-			expired[p] = since
-		}
-	}
-	if len(expired) > 0 {
-		s.checked = time.Now()
-	}
-	return expired
-}
-
-// delete calls discard for a store, unless a task uses it.
-func (s *storeUse) delete(partition int32, discard func(int32) error) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if _, unused := s.unused[partition]; !unused {
-		return nil
-	}
-	delete(s.unused, partition)
-	s.note()
-	return discard(partition)
 }
 
 // storeFaults are the reasons why a store cannot be used to repair a changelog that has lost counts.
@@ -174,7 +87,7 @@ func (t *countTask) checkOwner(pos *window.Position, faults storeFaults) error {
 	// If the new number of partitions is a divisor of the old number, the videos in the stores of the remaining
 	// partitions do not move. Then only two things reveal the change: the stores of partitions
 	// that no longer exist, and the marker file of the old changelog (see markerPrefix).
-	for _, p := range t.stage.stores.all() {
+	for _, p := range t.stage.stores.All() {
 		if int(p) >= t.RepartitionPartitions {
 			return health.Stopf("%s has lost counts and has only %d partitions, but this processor has the store count-%d: if counter resize has removed that partition, move the folder count-%[3]d out of COUNTER_DATA_DIR; otherwise stop all processors, %[5]s, delete the topics %[4]s and %[1]s, set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS to the previous number, and start them again",
 				t.Topics.Changelog, t.RepartitionPartitions, p, t.Topics.Repartition, t.SaveTotals())

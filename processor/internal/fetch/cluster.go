@@ -32,6 +32,7 @@ type Config struct {
 	Sizes         Sizes
 	ClientOptions func(part string) []kgo.Opt
 	Beat          func() time.Duration // returns the present commit interval
+	OffBeat       bool                 // the tasks commit halfway between two beats
 	// OnUnreadable decides whether [Cluster.ReadCommitted] may skip a batch.
 	OnUnreadable func(health.TopicPartition, *UnreadableBatch) error
 }
@@ -64,7 +65,7 @@ func NewCluster(cl *kgo.Client, cfg Config) (*Cluster, error) {
 	}
 	c.Reader.ingestion, c.LikesReader.ingestion = cfg.Ingestion, cfg.Ingestion
 	c.Reader.ids, c.LikesReader.ids = cfg.IDs, cfg.IDs
-	c.LikesReader.beat = cfg.Beat
+	c.LikesReader.beat, c.LikesReader.offBeat = cfg.Beat, cfg.OffBeat
 	return c, nil
 }
 

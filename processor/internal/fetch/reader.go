@@ -45,7 +45,8 @@ type Reader struct {
 	ids map[string]window.TopicID
 	// beat returns the present commit interval. If it is set, the reader pauses its polling between
 	// two commits: see [pacer].
-	beat func() time.Duration
+	beat    func() time.Duration
+	offBeat bool // see Config.OffBeat
 	// leftToClient maps a partition to the last time that readBacklog could not read it.
 	leftToClient sync.Map
 
@@ -120,8 +121,11 @@ func (r *Reader) run(ctx context.Context) {
 		fetches := r.cl.PollFetches(poll)
 		cancel()
 		if r.beat != nil {
-			now := time.Now()
-			restUntil = now.Add(pace.rest(fetches, began, now, r.beat()))
+			now, interval, shift := time.Now(), r.beat(), time.Duration(0)
+			if r.offBeat {
+				shift = interval / 2
+			}
+			restUntil = now.Add(pace.rest(fetches, began.Add(shift), now.Add(shift), interval))
 		}
 		if full := r.deliver(ctx, fetches); full {
 			wait.Sleep(ctx, memoryPause)

@@ -69,6 +69,9 @@ func (g *Groups) Run(ctx context.Context, abandon func()) error {
 		if err := s.Start(); err != nil {
 			return err
 		}
+		if own := s.Describe().Readers; own != nil {
+			running.Go(func() { own.Run(live) })
+		}
 	}
 	tasks, stopTasks := context.WithCancel(live)
 	defer stopTasks()
@@ -212,7 +215,7 @@ func (g *Groups) sessionTimeout() time.Duration {
 }
 
 // watchSession waits until a group refuses the default session timeout. Then it looks for
-// a timeout that both groups allow, and sends ErrSessionChanged on the channel fatal.
+// a timeout that all groups allow, and sends ErrSessionChanged on the channel fatal.
 func (g *Groups) watchSession(ctx context.Context, members []*member, fatal chan<- error) {
 	for {
 		select {

@@ -5,11 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/pairs"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/task"
@@ -49,6 +51,18 @@ func (m *member) keyNote(partition int32) string {
 	return ""
 }
 
+// readNote returns the part of an offset's metadata that tells gateways where to read.
+func (m *member) readNote() string {
+	host, port, err := net.SplitHostPort(m.groups.AdminAddr)
+	if !m.info.Reads || err != nil {
+		return ""
+	}
+	if host == "" || net.ParseIP(host).IsUnspecified() {
+		host = m.groups.Peers.Host
+	}
+	return " " + pairs.ReadAt + net.JoinHostPort(host, port)
+}
+
 // commitOffsets commits the offsets of the group. They are read by gateways, by tools that
 // measure lag, and by any other program that takes the group over. Exact counting does not
 // depend on these offsets.
@@ -71,6 +85,7 @@ func (m *member) commitAs(ctx context.Context, id string, generation int32, offs
 	topic.Topic, topic.TopicID = m.info.Topic, m.env.TopicID(m.info.Topic)
 	for p, at := range offsets {
 		metadata := fmt.Sprintf("%s%s%s topic=%x", task.OurOffset, m.groups.AdminAddr, m.keyNote(p), topic.TopicID)
+		metadata += m.readNote()
 		partition := kmsg.NewOffsetCommitRequestTopicPartition()
 		partition.Partition, partition.Offset, partition.Metadata = p, at, &metadata
 		topic.Partitions = append(topic.Partitions, partition)

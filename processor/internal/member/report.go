@@ -150,7 +150,7 @@ func (m *member) watch(l *health.OffsetSnapshot) error {
 		m.env.Metrics.Tasks.Observe(m.info.Name, m.info.Topic, t.Partition, &t.Stall, l)
 		stuck := t.Stall.Observe(m.info.Topic,
 			func(topic string) (int64, bool) { return health.OffsetOf(l.Stable, topic, t.Partition) })
-		if stuck > health.ExitAfter {
+		if stuck > health.ExitAfter && !m.info.Optional {
 			why := ""
 			if trouble := t.Stall.Problem(); trouble != nil {
 				why = fmt.Sprintf(" (it %v)", trouble)

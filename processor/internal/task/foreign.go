@@ -60,10 +60,20 @@ func (e *Env) DamagedAt(topic string, partition int32, offset int64, reason erro
 
 // rebuildRemedy returns what an operator should do if an internal topic cannot be read.
 func (e *Env) rebuildRemedy(topic string) string {
+	if topic == e.TopicSet.Viewers.Likes {
+		return e.RestorePairs()
+	}
 	if topic == e.Topics.Changelog {
 		return e.SaveTotals() + ", make sure that every partition of the changelog has a store on some processor, and only then delete the topic " + topic + ": the processors rebuild it from their stores"
 	}
 	return "delete the topic: the processors rebuild it from the likes that are still in the ingestion topic"
+}
+
+// RestorePairs returns what an operator should do if the topic of viewers' likes has lost pairs.
+func (e *Env) RestorePairs() string {
+	v := &e.TopicSet.Viewers
+	return fmt.Sprintf("stop all processors, delete the topics %s and %s, move the folder viewers out of each COUNTER_DATA_DIR, start the processors, and load the last export with counter import --pairs --keep-totals",
+		v.Intents, v.Likes)
 }
 
 // PassKey passes over a record whose key no processor uses.

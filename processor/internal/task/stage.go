@@ -67,6 +67,10 @@ type Info struct {
 	ConsumerGroup string
 	Topic         string // the topic whose partitions the group assigns
 	Positions     string // the topic that has the positions of the tasks
+	Optional      bool   // the other stages count without this one, so a stuck task does not end the process
+	Reads         bool   // the admin server answers reads, so the group's offsets name its address
+	// Readers is nil, unless Start creates readers of the stage's own. They run for as long as Env.Kafka does.
+	Readers *fetch.Cluster
 }
 
 func (i *Info) Describe() *Info                                     { return i }

@@ -36,6 +36,11 @@ func (t *Set) checkPartitions(listed kadm.TopicDetails) error {
 			"set VIDEO_EVENTS_INGESTION_TOPIC_PARTITIONS to the topic's number of partitions",
 			"topic", t.Topics.Ingestion, "partitions", have, "setting", t.IngestionPartitions)
 	}
+	if have := t.viewerPartitions(listed); t.Viewers.On && have > 0 && have != t.Viewers.Partitions &&
+		t.logged.Changed("viewer partitions", strconv.Itoa(have)) {
+		t.Log.Warn("the topics of viewers keep their number of partitions: set VIEWER_INTENTS_TOPIC_PARTITIONS to it, since memory is divided by that setting, or raise it with counter resize --viewers",
+			"partitions", have, "setting", t.Viewers.Partitions)
+	}
 	for _, topic := range []string{t.Topics.Repartition, t.Topics.Changelog} {
 		if have := count(topic); have > t.RepartitionPartitions &&
 			t.logged.Changed(topic+" partitions", strconv.Itoa(have)) {
@@ -56,7 +61,15 @@ func (t *Set) checkSettings(specs []schema.Topic, configs kadm.ResourceConfigs) 
 		if err != nil {
 			return err
 		}
+		t.unsafe.Delete(specs[i].Name)
 		for _, d := range found {
+			if d.Dangerous && d.Topic.Viewers {
+				held := health.Holdf("topic %s has %s=%s, expected %s, without which viewers' likes would be lost: run %s", d.Topic.Name, d.Key, d.Have, d.Want, d.Mend(t.Brokers))
+				if t.unsafe.Store(d.Topic.Name, held); t.logged.Changed(d.Topic.Name+" "+d.Key, d.Have) {
+					t.Log.Error("a topic of viewers has a dangerous setting", "err", held)
+				}
+				continue
+			}
 			if d.Dangerous {
 				dangerous = append(dangerous, health.Stopf("topic %s has %s=%s, expected %s, without which counts would be lost: run %s, or set %s_NAME to another topic", d.Topic.Name, d.Key, d.Have, d.Want, d.Mend(t.Brokers), d.Topic.Setting))
 				continue
@@ -79,6 +92,16 @@ func (t *Set) checkSettings(specs []schema.Topic, configs kadm.ResourceConfigs) 
 		}
 	}
 	return errors.Join(dangerous...)
+}
+
+// Unsafe returns a [health.HoldError] if one of VIEWER's topics had a dangerous setting at the last check.
+func (t *Set) Unsafe(topics ...string) error {
+	for _, topic := range topics {
+		if err, found := t.unsafe.Load(topic); found {
+			return err.(error)
+		}
+	}
+	return nil
 }
 
 // checkExisting calls checkSettings for the topics that exist already. It returns nil if Kafka does

@@ -18,7 +18,7 @@ import (
 // without. If the cluster's own value guarantees less, [Set.checkSettings] reports that.
 var optionalSettings = []string{
 	"segment.bytes", "segment.ms", "min.cleanable.dirty.ratio", "min.compaction.lag.ms", "delete.retention.ms",
-	"message.timestamp.after.max.ms", "message.timestamp.before.max.ms", "max.message.bytes",
+	"message.timestamp.after.max.ms", "message.timestamp.before.max.ms", "max.message.bytes", "max.compaction.lag.ms",
 	"min.insync.replicas", "unclean.leader.election.enable",
 }
 

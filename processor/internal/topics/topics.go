@@ -40,6 +40,7 @@ type Set struct {
 	growth              health.Reminder
 	logged              health.LastValues
 	fewCopies           sync.Map  // topics, by name, with fewer copies than COUNTER_REPLICATION
+	unsafe              sync.Map  // by name, the error of each topic of VIEWER that has a dangerous setting
 	fewSince            time.Time // the time when a shortage of brokers began; zero while there are enough
 }
 
@@ -100,6 +101,9 @@ func (t *Set) tryTopics(ctx context.Context) error {
 	}
 	for _, s := range specs {
 		if errors.Is(listed[s.Name].Err, kerr.UnknownTopicOrPartition) {
+			if other := t.viewerPartitions(listed); s.Viewers && other > 0 {
+				s.Partitions = other
+			}
 			if err := t.createTopic(ctx, s); err != nil {
 				return err
 			}
@@ -133,6 +137,11 @@ func (t *Set) tryTopics(ctx context.Context) error {
 	}
 	t.ingestionPartitions.Store(int32(min(have, want))) // [Set.ServePartitions] adds any remaining partitions later
 	return nil
+}
+
+// viewerPartitions returns the number of partitions of the viewers' topics, or 0 if neither exists.
+func (t *Set) viewerPartitions(listed kadm.TopicDetails) int {
+	return max(len(listed[t.Viewers.Intents].Partitions), len(listed[t.Viewers.Likes].Partitions))
 }
 
 func NamesOf(specs []schema.Topic) []string {

@@ -1,4 +1,4 @@
-package count
+package task
 
 import (
 	"testing"
@@ -8,13 +8,13 @@ import (
 // storeInDeletion is a store whose deletion asks which stores exist, and
 // waits for the answer. A member asks the same question when it joins its group.
 type storeInDeletion struct {
-	use    *storeUse
+	use    *StoreUse
 	others int // the number of stores in that answer
 }
 
 func (s *storeInDeletion) discard(int32) error {
 	found := make(chan int, 1)
-	go func() { found <- len(s.use.all()) }()
+	go func() { found <- len(s.use.All()) }()
 	select {
 	case s.others = <-found:
 	case <-time.After(10 * time.Second):
@@ -24,11 +24,11 @@ func (s *storeInDeletion) discard(int32) error {
 
 // While an unused store is deleted, a member can join its group.
 func TestNoJoinWaitsForADeletion(t *testing.T) {
-	var stores storeUse
+	var stores StoreUse
 	store := &storeInDeletion{use: &stores}
-	stores.find([]int{1})
-	stores.use(0, +1)
-	if err := stores.delete(1, store.discard); err != nil {
+	stores.Found(1)
+	stores.Use(0, +1)
+	if err := stores.Delete(1, store.discard); err != nil {
 		t.Fatal(err)
 	}
 	if store.others != 1 || len(stores.unused) > 0 {

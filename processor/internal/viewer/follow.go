@@ -1,0 +1,290 @@
+package viewer
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/pairs"
+	"distributed-counter/processor/internal/fetch"
+	"distributed-counter/processor/internal/health"
+	"distributed-counter/processor/internal/pairstore"
+	"distributed-counter/processor/internal/task"
+	"distributed-counter/processor/window"
+)
+
+const (
+	// outdatedAfter is how long a store can be out of date and still be used. It is far below the time for which the
+	// changelog keeps tombstones.
+	outdatedAfter = 3 * 24 * time.Hour
+	// touchEvery is how often a store without changes notes that it is current.
+	touchEvery = time.Hour
+	// restoreRows is how many rows a restore applies at once.
+	restoreRows = 8192
+	// mostRows exceeds the rows of any transaction. So many rows without a position come from `counter resize`, or
+	// from a compaction that has overtaken a standby.
+	mostRows = 1 << 18
+	// progressEvery is the time between two log lines about a restore.
+	progressEvery = 10 * time.Second
+)
+
+// follower is the only writer of a store: in a restore, in a standby and in the leader. It applies rows together with
+// the position that ends their transaction. Compaction removes old positions, so rows before the changelog's last
+// position may also be applied without one. Nobody reads such a store, and its head has no position.
+type follower struct {
+	*viewerTask
+	head   pairstore.Head // what the store's head is after rows[:whole]
+	rows   []pairs.Row
+	whole  int   // how many of the rows a position has followed
+	last   int64 // offset of the last position when the follower began
+	logged time.Time
+}
+
+// follow returns a follower, and a subscription from which to feed it. The argument last is the record of the
+// changelog's last position, or nil. A store that does not fit the changelog is emptied.
+func (t *viewerTask) follow(ctx context.Context, last *kgo.Record) (*follower, *fetch.Subscription, error) {
+	f := &follower{viewerTask: t, head: t.store.Head(), last: -1, logged: time.Now()}
+	if last != nil {
+		f.last = last.Offset
+	}
+	start, err := t.Offset(ctx, fetch.AtStart, t.likes)
+	if err != nil {
+		return nil, nil, err
+	}
+	if f.head.Next > 0 {
+		why, err := f.misfit(ctx, start)
+		if err == nil && why != "" {
+			t.Log.Warn("the store of pairs is emptied, and restored from Kafka", "cause", why)
+			if f.head, err = (pairstore.Head{}), t.destroyStore(); err == nil {
+				err = t.openStore()
+			}
+		}
+		if err != nil {
+			return nil, nil, err
+		}
+	}
+	from := kgo.NewOffset().At(f.head.Next).WithEpoch(f.head.Epoch)
+	if f.head.Next == 0 {
+		f.head = pairstore.Head{Topic: t.TopicID(t.likes), Epoch: window.NoEpoch, Current: time.Now().UnixMilli()}
+	}
+	if f.head.Next <= start {
+		from = kgo.NewOffset().At(start)
+	}
+	return f, t.stage.Readers.Reader.Subscribe(t.likes, t.Partition, from), nil
+}
+
+// misfit returns why the store cannot be brought up to date, or "".
+func (f *follower) misfit(ctx context.Context, start int64) (why string, err error) {
+	const lost = "the topic of likes has lost records that the store has"
+	h := &f.head
+	switch {
+	case h.Topic != f.TopicID(f.likes):
+		return "the store has no pairs, and is the copy of another topic", nil // see checkTopic
+	case time.Since(time.UnixMilli(h.Current)) > outdatedAfter:
+		return "the store is so old that it may have missed removals", nil
+	case h.Next-1 > f.last:
+		return lost, nil
+	}
+	// The record is better evidence than the epoch, of which a leader knows only a lower bound.
+	r, err := f.stage.first(ctx, at(f.likes, f.Partition), max(h.Next-1, start), h.Next)
+	switch {
+	case err != nil:
+		return "", err
+	case r != nil && h.Position != nil && !bytes.Equal(r.Value, h.Position):
+		return lost, nil
+	case r != nil && h.Position != nil:
+		h.Epoch = r.LeaderEpoch
+	case h.Epoch != window.NoEpoch:
+		if end, err := f.EpochEnd(ctx, f.likes, h.Epoch); err != nil || end >= 0 && end < h.Next {
+			return lost, err
+		}
+	}
+	return "", nil
+}
+
+// checkTopic holds a task whose store may be the last copy of the pairs in a deleted topic.
+func (s *stage) checkTopic(partition int32, h pairstore.Head) error {
+	if h.Next == 0 || h.Topic == s.TopicID(s.Viewers.Likes) {
+		return nil
+	}
+	if pos, err := pairs.ParsePosition(h.Position); err == nil && pos.Pairs == 0 {
+		return nil
+	}
+	return health.Holdf("this processor's store of pairs for partition %d was filled from another topic than the present %s, and may be the last copy of its pairs: if KAFKA_BROKERS or VIEWER_LIKES_TOPIC_NAME is wrong, correct it; if the topic was deleted, %s",
+		partition, s.Viewers.Likes, s.RestorePairs())
+}
+
+// see takes a committed record of the changelog.
+func (f *follower) see(r *kgo.Record) error {
+	if string(r.Key) == pairs.PositionKey {
+		return f.seePosition(r)
+	}
+	row, err := pairs.ParseRow(r.Key, r.Value)
+	if err != nil {
+		f.PassOver(f.Log, r.Topic, r.Offset, len(r.Value), err) // not with the key, which may name a viewer
+		return nil
+	}
+	f.rows = append(f.rows, row)
+	if n := len(f.rows) - f.whole; n < restoreRows || r.Offset > f.last && n < mostRows {
+		return nil
+	}
+	f.reach(r, nil)
+	return f.flush()
+}
+
+func (f *follower) seePosition(r *kgo.Record) error {
+	switch _, err := pairs.ParsePosition(r.Value); {
+	case errors.Is(err, pairs.ErrNewer):
+		return f.UnknownRecord(r, err)
+	case err != nil:
+		f.PassOver(f.Log, r.Topic, r.Offset, len(r.Value), errors.New("not a position"))
+		return nil
+	}
+	if f.reach(r, bytes.Clone(r.Value)); f.whole < restoreRows {
+		return nil
+	}
+	return f.flush()
+}
+
+// reach lets the next flush apply everything up to a record.
+func (f *follower) reach(r *kgo.Record, position []byte) {
+	f.whole, f.head.Next, f.head.Epoch, f.head.Position = len(f.rows), r.Offset+1, r.LeaderEpoch, position
+}
+
+func (f *follower) flush() error {
+	if err := f.apply(f.rows[:f.whole]); err != nil {
+		return err
+	}
+	f.rows, f.whole = append(f.rows[:0], f.rows[f.whole:]...), 0
+	if f.head.Next < f.last && time.Since(f.logged) >= progressEvery {
+		f.logged = time.Now()
+		f.Log.Info("restoring pairs", "offset", f.head.Next, "of", f.last)
+	}
+	return nil
+}
+
+// apply writes rows and the head to the store, unless there is nothing new.
+func (f *follower) apply(rows []pairs.Row) error {
+	had := f.store.Head()
+	if f.head.Next == 0 || f.head.Next == had.Next && f.head.Current-had.Current < touchEvery.Milliseconds() {
+		return nil
+	}
+	if err := f.store.Apply(rows, f.head); err != nil {
+		return fmt.Errorf("write to the store of pairs: %w", err)
+	}
+	return nil
+}
+
+// standBy follows the changelog until the task has to lead.
+func (t *viewerTask) standBy(ctx context.Context) error {
+	if t.Leads() {
+		return nil
+	}
+	// Whatever a standby waits for may be the open transaction of the leader that it has to fence.
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	go func() {
+		select {
+		case <-t.Lead:
+			stop()
+		case <-ctx.Done():
+		}
+	}()
+	defer t.Standby.Current.Store(false)
+	if err := t.followLeader(ctx); !t.Leads() || task.Damaged(err) {
+		return err
+	}
+	t.Log.Info("a standby takes over", "current", t.Standby.Current.Load())
+	return nil
+}
+
+func (t *viewerTask) followLeader(ctx context.Context) error {
+	if err := t.openStore(); err != nil {
+		return err
+	}
+	head, goal := t.store.Head(), health.EndOffset{Time: time.Now()}
+	if err := t.stage.checkTopic(t.Partition, head); err != nil {
+		return err
+	}
+	var err error
+	if goal.Offset, err = t.OffsetSince(ctx, fetch.AtEnd, t.likes, head.Epoch); err != nil {
+		return err
+	}
+	last, err := t.stage.lastPosition(ctx, t.Partition, goal.Offset)
+	if err != nil {
+		return err
+	}
+	if last == nil && head.Next > 0 {
+		return health.Holdf("%s/%d has lost its position, so the store is kept as it is: see the log of the partition's leader", t.likes, t.Partition)
+	}
+	f, sub, err := t.follow(ctx, last)
+	if err != nil {
+		return err
+	}
+	defer sub.Close()
+	t.Log.Info("following the changelog as a standby", "from", f.head.Next)
+	t.Standby.Next.Store(f.head.Next)
+	return f.run(ctx, sub, goal)
+}
+
+// run applies what a subscription brings. The store is current once it has reached the goal, an end offset.
+func (f *follower) run(ctx context.Context, sub *fetch.Subscription, goal health.EndOffset) error {
+	for readAt := time.Now(); ; {
+		reached := f.Standby.Next.Load() >= goal.Offset
+		if reached {
+			f.head.Current = max(f.head.Current, goal.Time.UnixMilli())
+			if !f.Standby.Current.Swap(true) {
+				f.Log.Info("the standby is current: it can lead at once")
+			}
+		}
+		err := f.CheckHold()
+		if err == nil {
+			err = f.flush()
+		}
+		if err != nil {
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-f.stage.Readers.Reader.Done:
+			return context.Canceled
+		case e := <-f.Standby.EndOffsets:
+			if reached {
+				goal = e
+			} else if time.Since(readAt) >= fetch.SuspectAfter {
+				readAt = time.Now()
+				sub.FetchDirectly()
+			}
+		case <-sub.Ready:
+			readAt = time.Now()
+			if err := f.take(sub); err != nil {
+				return err
+			}
+		}
+	}
+}
+
+func (f *follower) take(sub *fetch.Subscription) error {
+	defer sub.Processed()
+	got := sub.Take()
+	for _, r := range got.Records {
+		if !r.Attrs.IsControl() && !bytes.Equal(r.Key, task.BarrierKey) {
+			if err := f.see(r); err != nil {
+				return err
+			}
+		}
+		f.Standby.Next.Store(r.Offset + 1)
+	}
+	if b := got.Unreadable; b != nil {
+		if err := f.PassBatch(f.likes, b); err != nil {
+			return err
+		}
+		f.Standby.Next.Store(b.Next)
+	}
+	return sub.Failed(got)
+}

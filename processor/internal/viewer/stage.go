@@ -1,0 +1,176 @@
+// Package viewer is the stage VIEWER. It turns the intents of one partition into rows in the topic of likes, which
+// is its changelog, and into sums in the ingestion topic. Package ledger makes the decisions. A standby follows the
+// changelog, and the leader answers reads from its store.
+//
+// No error of this stage ends the process: a task that cannot go on holds, and the other stages keep counting.
+package viewer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"distributed-counter/internal/pairs"
+	"distributed-counter/processor/internal/fetch"
+	"distributed-counter/processor/internal/pairstore"
+	"distributed-counter/processor/internal/task"
+	"distributed-counter/processor/state"
+)
+
+// Options are the settings of pipeline.Config that only VIEWER needs.
+type Options struct {
+	Viewers        pairs.Config
+	Stores         pairstore.Stores
+	Service        *Service
+	CommitInterval time.Duration
+	Transaction    int   // bytes of one task's transaction
+	Fetches        int64 // bytes of all fetched records that wait for their tasks
+}
+
+// stage is what the tasks of VIEWER share.
+type stage struct {
+	task.Info
+	*task.Env
+	Options
+	inUse task.StoreUse
+}
+
+// New returns the stage VIEWER.
+func New(e *task.Env, o Options) task.Stage {
+	v := o.Viewers
+	for _, topic := range []string{v.Intents, v.Likes} {
+		e.Metrics.PassedOver.WithLabelValues(topic) // from 0, so that an alert sees the first increase
+	}
+	info := task.Info{
+		Name: "viewer", ConsumerGroup: v.Group, Topic: v.Intents, Positions: v.Likes, Optional: true, Reads: true,
+	}
+	return &stage{Info: info, Env: e, Options: o}
+}
+
+// Start creates readers with memory of their own, so that a slow restore cannot take that of the other stages.
+func (s *stage) Start() (err error) {
+	found, err := s.Stores.Partitions()
+	if err != nil {
+		return fmt.Errorf("look for stores of pairs: %w", err)
+	}
+	for _, p := range found {
+		s.inUse.Found(p)
+	}
+	cfg := s.Kafka.Config
+	cfg.Ingestion, cfg.Internal, cfg.OffBeat = s.Viewers.Intents, []string{s.Viewers.Likes}, true
+	cfg.Sizes.Fetches, cfg.OnUnreadable = s.Fetches, s.passBatch
+	s.Readers, err = fetch.NewCluster(s.Kafka.Client, cfg)
+	return err
+}
+
+func (s *stage) Kept() []int32 { return s.inUse.All() }
+
+// DiskFull needs Stores with the method Space, as package disk makes them.
+func (s *stage) DiskFull() bool {
+	disk, ok := s.Stores.(interface{ Space() error })
+	return ok && errors.Is(disk.Space(), state.ErrNoSpace)
+}
+
+// Tick deletes the stores that have long had no task, unless they may be the last copy of their pairs.
+func (s *stage) Tick(ctx context.Context, joined bool) {
+	expired := s.inUse.Expired(joined)
+	if len(expired) == 0 {
+		return
+	}
+	s.Background(func() {
+		for p := range expired {
+			if last, err := s.lastStable(ctx, p); err != nil || last == nil {
+				continue
+			}
+			if err := s.inUse.Delete(p, s.discard); err != nil {
+				s.Log.Warn("cannot delete unused store", "stage", s.Name, "partition", p, "err", err)
+			}
+		}
+	})
+}
+
+// discard destroys a store, unless it is the copy of another topic.
+func (s *stage) discard(partition int32) error {
+	store, err := s.Stores.Open(partition)
+	if err == nil {
+		err = errors.Join(s.checkTopic(partition, store.Head()), store.Close())
+	}
+	if err != nil && !task.Damaged(err) {
+		return err
+	}
+	return s.Stores.Destroy(partition)
+}
+
+func (s *stage) NewWork(t *task.Task) task.Work {
+	t.Size.Most = s.Transaction
+	return &viewerTask{Task: t, stage: s, intents: s.Viewers.Intents, likes: s.Viewers.Likes}
+}
+
+// viewerTask is a task of VIEWER.
+type viewerTask struct {
+	*task.Task
+	stage          *stage
+	intents, likes string // the topics
+	started        bool
+	// store stays open from one attempt to the next, so that reads are answered while Kafka is away. It may be nil.
+	store pairstore.Store
+}
+
+func (*viewerTask) Inherit(task.Work) {}
+func (*viewerTask) Promoted()         {}
+
+func (t *viewerTask) Started() {
+	t.started = true
+	t.stage.inUse.Use(t.Partition, +1)
+}
+
+func (t *viewerTask) Ended() {
+	if !t.started {
+		return
+	}
+	if err := t.closeStore(); err != nil {
+		t.Log.Warn("cannot close the store", "err", err)
+	}
+	t.stage.Service.forget(t.Partition)
+	t.stage.inUse.Use(t.Partition, -1)
+}
+
+// Attempt follows the changelog until the task has to lead, and then leads.
+func (t *viewerTask) Attempt(ctx context.Context) error {
+	err := t.standBy(ctx)
+	if err == nil {
+		err = t.lead(ctx)
+	}
+	switch {
+	case task.Damaged(err):
+		return errors.Join(err, t.destroyStore())
+	case errors.Is(err, state.ErrNoSpace):
+		return errors.Join(err, t.closeStore())
+	}
+	return err
+}
+
+func (t *viewerTask) openStore() error {
+	if t.store != nil {
+		return nil
+	}
+	store, err := t.stage.Stores.Open(t.Partition)
+	if err == nil {
+		t.store = store
+	}
+	return err
+}
+
+func (t *viewerTask) closeStore() error {
+	store := t.store
+	if t.store = nil; store == nil {
+		return nil
+	}
+	return store.Close() // reads of a closed store fail, and are answered with 503
+}
+
+func (t *viewerTask) destroyStore() error {
+	_ = t.closeStore() // what it fails to save is not wanted
+	return t.stage.Stores.Destroy(t.Partition)
+}
