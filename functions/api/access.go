@@ -51,9 +51,12 @@ func (a *API) permit(r *http.Request, single bool) error {
 	return a.access.anonymous.Permit(caller, single)
 }
 
+// private is the header Cache-Control of an answer that depends on the caller.
+const private = "private, no-store"
+
 // serveCaller answers GET /whoami.
 func (a *API) serveCaller(w http.ResponseWriter, r *http.Request) error {
-	w.Header().Set("Cache-Control", "private, no-store")
+	w.Header().Set("Cache-Control", private)
 	caller, err := a.access.verifier.Identify(r)
 	if err != nil {
 		return err

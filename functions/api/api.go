@@ -8,12 +8,14 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/auth"
+	"distributed-counter/internal/pairs"
 	"distributed-counter/internal/remote"
 	"distributed-counter/internal/trace"
 	"distributed-counter/likes"
@@ -47,6 +49,9 @@ type Config struct {
 	Auth auth.Config
 	// Anonymous says what callers without a server key may write; by default, everything.
 	Anonymous auth.Anonymous
+	// Viewers switches on the routes below /viewers, to which Anonymous does not apply. Unless Auth has keys or
+	// tokens, anybody may name any viewer. Intents have a bound of InFlight to themselves.
+	Viewers pairs.Config
 	// Rate limits the writes per second of a client address without a server key. By default, there is no limit.
 	Rate int
 	// AddressHeader names a header, such as X-Forwarded-For, whose last entry is the client's address. If it
@@ -90,6 +95,7 @@ type API struct {
 	inFlight places // limits the number of likes that are waiting for Kafka
 	bodies   places // limits the number of bytes that the bodies of batches occupy in memory
 	producer *producer
+	intents  *intents // nil if viewers are off
 	metrics  *metrics
 	answered func(Outcome)
 	tracer   *trace.Tracer
@@ -152,14 +158,21 @@ func New(cfg Config) (*API, error) {
 		stages: stages, cors: cors{remote.NewOrigins(cfg.Origins)}, access: access,
 		videos:   videos,
 		inFlight: places{most: cfg.InFlight}, bodies: places{most: maxBodies}, producer: p, metrics: m,
-		answered: cfg.Answered, tracer: cfg.Tracer,
+		intents: newIntents(cfg, m), answered: cfg.Answered, tracer: cfg.Tracer,
 	}, nil
 }
 
 // Close waits until Kafka has confirmed the likes that were sent to it, but no longer than
 // [Config.Deadline]. Then it closes the Kafka client. After that, likes are answered with 503; the list
 // of videos is still served. Call Close after the server has shut down.
-func (a *API) Close() { a.producer.close() }
+func (a *API) Close() {
+	var closing sync.WaitGroup
+	if a.intents != nil {
+		closing.Go(a.intents.close)
+	}
+	a.producer.close()
+	closing.Wait()
+}
 
 // resource is a resource of the API, with its methods.
 type resource struct {
@@ -168,6 +181,7 @@ type resource struct {
 	methods string // for the header Allow
 	hint    string // appended to the text of a 405 answer
 	serve   func(http.ResponseWriter, *http.Request) error
+	missing error // the 404 if serve is nil; the default is errNoResource
 }
 
 // ServeHTTP answers one request.
@@ -190,7 +204,7 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (a *API) dispatch(w http.ResponseWriter, r *http.Request, res resource) error {
 	switch {
 	case res.serve == nil:
-		return errNoResource
+		return cmp.Or(res.missing, errNoResource)
 	case r.Method == http.MethodOptions:
 		a.cors.preflight(w.Header(), r, res.methods)
 		w.Header().Set("Allow", res.methods)
@@ -229,6 +243,8 @@ func (a *API) resource(method string, u *url.URL) resource {
 			serve: func(w http.ResponseWriter, r *http.Request) error { return a.serveLike(w, r, segments[1]) }}
 	case len(segments) == 1 && segments[0] == "likes":
 		return resource{name: "batch", route: "/likes", methods: "POST, OPTIONS", serve: a.serveBatch}
+	case len(segments) > 1 && segments[0] == "viewers":
+		return a.viewerResource(segments[1:])
 	case len(segments) == 1 && segments[0] == "whoami":
 		return resource{name: "whoami", methods: readMethods, serve: a.serveCaller}
 	case len(segments) == 1 && (segments[0] == "healthz" || segments[0] == "" && allows(readMethods, method)):

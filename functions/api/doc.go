@@ -8,6 +8,11 @@
 //	GET    [/{stage}]/videos/metadata    200 [{"unique_identifier":"…","title":"…"}]: up to 10,000 videos,
 //	                                     chosen by the parameters offset, limit, q and ids
 //	GET    [/{stage}]/whoami             200 {"server":"…"}, {"viewer":"…"} or {"anonymous":true}
+//	PUT    [/{stage}]/viewers/{viewer}/likes/{video}
+//	                                     202 {"receipt":"…"}: the viewer likes the video; safe to repeat
+//	DELETE [/{stage}]/viewers/{viewer}/likes/{video}
+//	                                     202, the same: the viewer likes it no more
+//	DELETE [/{stage}]/viewers/{viewer}   202, the same: erases the viewer
 //	GET    /healthz, /                   200, even without Kafka
 //	OPTIONS                              204, also as a CORS preflight
 //
@@ -16,9 +21,10 @@
 //	400  the id is empty, longer than 128 bytes, not UTF-8, has control characters, or is "." or "..";
 //	     a malformed path or Idempotency-Key; a bad batch ("errors" has the index and the fault of
 //	     each bad like); a body that ended early; a bad parameter of the list
-//	401  the key or token is wrong, or COUNTER_ANONYMOUS demands a server key
-//	403  the page's origin is not allowed, or a viewer's token is sent where a server key is needed
-//	404  no such resource
+//	401  the key or token is wrong, or COUNTER_ANONYMOUS demands a server key; /viewers needs either
+//	403  the page's origin is not allowed, or a viewer's token is sent where a server key is needed,
+//	     or for another viewer
+//	404  no such resource, or COUNTER_VIEWERS is off
 //	405  the resource does not take this method; the header Allow lists the methods that it takes
 //	413  the body has more than 64 KiB (for a single like, whose body is ignored) or 256 KiB (for a batch);
 //	     or a batch has more likes than COUNTER_API_IN_FLIGHT

@@ -12,6 +12,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/trace"
 	"distributed-counter/likes"
 )
 
@@ -61,25 +62,35 @@ type likeAnswer struct {
 	Video likes.VideoID `json:"new video"`
 }
 
-// send produces the records, and returns a failure for each record that Kafka has not confirmed.
-// If it returns an error, it has produced nothing.
+// send produces anonymous likes. Its results are those of [API.produce].
 func (a *API) send(r *http.Request, records []*kgo.Record) ([]failure, error) {
-	if err := a.checkListed(records); err != nil {
-		return nil, err
+	for _, record := range records {
+		if err := a.checkListed(record.Value); err != nil {
+			return nil, err
+		}
 	}
+	return a.produce(r, a.producer, &a.inFlight, records)
+}
+
+// produce produces the records, and returns a failure for each record that Kafka has not confirmed.
+// If it returns an error, it has produced nothing.
+func (a *API) produce(r *http.Request, p *producer, inFlight *places, records []*kgo.Record) ([]failure, error) {
 	n := len(records)
-	if !a.inFlight.take(n) {
+	if !inFlight.take(n) {
 		a.count(0, slices.Repeat([]string{"busy"}, n), 0)
 		return nil, problem{status: http.StatusTooManyRequests,
 			detail: fmt.Sprintf("the API is busy; more than %d likes would wait for Kafka: send this again in a second",
-				a.inFlight.most)}
+				inFlight.most)}
 	}
-	defer a.inFlight.give(n)
+	defer inFlight.give(n)
 	a.metrics.inFlight.Add(float64(n))
 	defer a.metrics.inFlight.Sub(float64(n))
 	begin := time.Now()
-	span := a.traceLike(r, records[0])
-	failed := a.producer.send(r.Context(), records)
+	var span *trace.Span
+	if p == a.producer { // the trace of an intent ends here, since VIEWER passes on only sums
+		span = a.traceLike(r, records[0])
+	}
+	failed := p.send(r.Context(), records)
 	if len(failed) > 0 {
 		span.Fail(failed[0].err)
 	}

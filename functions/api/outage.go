@@ -147,7 +147,7 @@ func (p *producer) observe(ctx context.Context, err error, refused int) {
 	now, t := time.Now(), &p.outage
 	if err == nil {
 		if t.logged {
-			p.cfg.Log.LogAttrs(ctx, slog.LevelInfo, "likes are accepted again",
+			p.cfg.Log.LogAttrs(ctx, slog.LevelInfo, "likes are accepted again", slog.String("topic", p.cfg.Topic),
 				slog.Duration("after", now.Sub(t.since)), slog.Int("refused", t.refused), slog.Any("err", t.cause))
 		}
 		p.outage = outage{line: t.line, stored: now}
@@ -170,7 +170,7 @@ func (p *producer) observe(ctx context.Context, err error, refused int) {
 			p.failing.CompareAndSwap(false, true) {
 			p.cfg.Log.LogAttrs(ctx, slog.LevelWarn,
 				"Kafka keeps failing: most likes are refused at once until Kafka stores a like again",
-				slog.Any("err", err))
+				slog.String("topic", p.cfg.Topic), slog.Any("err", err))
 		}
 	}
 	if !p.closed && p.hopeless(err, now) {

@@ -40,13 +40,13 @@ func (p topicPartitioner) PartitionByBackup(r *kgo.Record, n int, backup kgo.Top
 	return p.backupPartitioner.PartitionByBackup(r, n, backup)
 }
 
-// keyOf returns the idempotency key of a record, or nil. The key is always the first header: see
-// newRecord.
+// keyOf returns what ties a record to a partition, or nil: the idempotency key of a like, which is always the
+// first header (see newRecord), or the viewer of an intent.
 func keyOf(r *kgo.Record) []byte {
 	if len(r.Headers) > 0 && r.Headers[0].Key == likes.KeyHeader {
 		return r.Headers[0].Value
 	}
-	return nil
+	return r.Key
 }
 
 // newRecord returns a record for the given number of likes of a video; a negative count takes likes

@@ -22,6 +22,10 @@ func Config(s settings.Settings, log *slog.Logger) (api.Config, error) {
 		Connections: s.APIConnections, ConnectionsPerAddress: s.APIPerAddress,
 		ListedOnly: s.ListedOnly, Origins: s.APIOrigins, Stages: s.APIStages, Videos: api.DefaultVideos(), Log: log,
 		Auth: s.Auth(log), Anonymous: auth.Anonymous(s.Anonymous), Rate: s.APIRate, AddressHeader: s.APIAddressHeader,
+		Viewers: s.Pairs(),
+	}
+	if err := cfg.Auth.Protects(cfg.Viewers); err != nil {
+		return api.Config{}, err
 	}
 	if s.VideosFile != "" {
 		catalog, err := api.ReadCatalog(s.VideosFile, log)

@@ -1,6 +1,7 @@
 package auth
 
 import (
+	"errors"
 	"net/http"
 
 	"distributed-counter/internal/pairs"
@@ -31,6 +32,14 @@ func (a Anonymous) Permit(c Caller, single bool) error {
 			Detail: rule + ", and a viewer's token is none: send this request from your server, with its key"}
 	}
 	return missing(rule + ": send a key of COUNTER_API_KEYS, as Authorization: Bearer KEY")
+}
+
+// Protects returns an error if viewers are on outside a trial, and anybody could name any viewer.
+func (c Config) Protects(viewers pairs.Config) error {
+	if !viewers.On || viewers.Trial || len(c.ServerKeys) > 0 || c.Issuer != "" {
+		return nil
+	}
+	return errors.New("COUNTER_VIEWERS is on, but anybody could act for any viewer: set COUNTER_API_KEYS, or COUNTER_TOKEN_ISSUER, COUNTER_TOKEN_AUDIENCE, and COUNTER_TOKEN_KEYS or COUNTER_TOKEN_SECRET")
 }
 
 // me stands for the holder of the token, in a path.

@@ -1,0 +1,151 @@
+package api
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"sync"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/pairs"
+)
+
+// intents sends viewers' intents. They have their own Kafka client, circuit breaker and places, so that trouble
+// with their topic refuses no anonymous like.
+type intents struct {
+	cfg      Config // its Topic is that of the intents
+	metrics  *metrics
+	inFlight places
+
+	mu       sync.Mutex // guards the rest
+	producer *producer  // nil until the first intent, so that a start pays nothing for it
+	closed   bool
+}
+
+// newIntents returns nil if viewers are off.
+func newIntents(cfg Config, m *metrics) *intents {
+	if !cfg.Viewers.On {
+		return nil
+	}
+	cfg.Topic = cfg.Viewers.Intents
+	return &intents{cfg: cfg, metrics: m, inFlight: places{most: cfg.InFlight}}
+}
+
+func (in *intents) open() (p *producer, err error) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	if in.closed {
+		return nil, intentUnavailable(errClosed)
+	}
+	if in.producer == nil {
+		in.producer, err = newProducer(in.cfg, in.metrics)
+	}
+	return in.producer, err
+}
+
+func (in *intents) close() {
+	in.mu.Lock()
+	in.closed = true
+	p := in.producer
+	in.mu.Unlock()
+	if p != nil {
+		p.close()
+	}
+}
+
+// viewerResource returns the resource whose path has the given segments after /viewers.
+func (a *API) viewerResource(segments []string) resource {
+	const hint = "; a viewer's likes are read from the gateway, on port 8000 by default: GET /viewers/{viewer}/likes"
+	serve := func(w http.ResponseWriter, r *http.Request) error { return a.serveIntent(w, r, segments) }
+	switch {
+	case len(segments) == 1:
+		return resource{name: "viewer", route: "/viewers/{viewer}", methods: "DELETE, OPTIONS", hint: hint, serve: serve}
+	case len(segments) == 3 && segments[1] == "likes":
+		return resource{name: "viewer_like", route: "/viewers/{viewer}/likes/{video}", methods: "PUT, DELETE, OPTIONS",
+			hint: hint, serve: serve}
+	}
+	return resource{name: "none", missing: problem{status: http.StatusNotFound,
+		detail: "no such resource: use PUT or DELETE /viewers/{viewer}/likes/{video}, " +
+			"and write a slash within an id as %2F" + hint}}
+}
+
+// serveIntent stores the intent of a request, and answers 202 once it is durable.
+func (a *API) serveIntent(w http.ResponseWriter, r *http.Request, segments []string) error {
+	w.Header().Set("Cache-Control", private)
+	if a.intents == nil {
+		return problem{status: http.StatusNotFound, detail: "viewers are off in this API: set COUNTER_VIEWERS to on"}
+	}
+	intent, err := a.intentOf(r, segments)
+	if err != nil {
+		return err
+	}
+	if err := readBody(w, r); err != nil {
+		return err
+	}
+	p, err := a.intents.open()
+	if err != nil {
+		return err
+	}
+	record := &kgo.Record{Topic: p.cfg.Topic, Key: []byte(intent.Viewer), Value: intent.AppendValue(nil)}
+	failed, err := a.produce(r, p, &a.intents.inFlight, []*kgo.Record{record})
+	switch {
+	case err != nil:
+		return err
+	case len(failed) > 0:
+		return intentUnavailable(failed[0].err)
+	case record.Offset < 0: // a broker may confirm a retry without saying where the first try went
+		return intentUnavailable(errDeadline)
+	}
+	writeJSON(w, r, http.StatusAccepted, jsonType,
+		intentAnswer{pairs.Receipt{Partition: record.Partition, Offset: record.Offset}.String()})
+	return nil
+}
+
+// intentAnswer is the body of a 202.
+type intentAnswer struct {
+	Receipt string `json:"receipt"`
+}
+
+// intentOf returns the intent of a request, unless the caller may not have it.
+func (a *API) intentOf(r *http.Request, segments []string) (pairs.Intent, error) {
+	caller, err := a.writer(r)
+	if err != nil {
+		return pairs.Intent{}, err
+	}
+	named, err := url.PathUnescape(segments[0])
+	if err != nil {
+		return pairs.Intent{}, problem{status: http.StatusBadRequest,
+			detail: "the viewer id is not percent-encoded (RFC 3986)"}
+	}
+	viewer, err := a.access.verifier.Viewer(caller, named)
+	if err != nil || len(segments) == 1 {
+		return pairs.Intent{Op: pairs.Erase, Viewer: viewer}, err
+	}
+	video, err := parseID(segments[2])
+	intent := pairs.Intent{Op: pairs.Unlike, Viewer: viewer, Video: string(video)}
+	if err == nil && r.Method == http.MethodPut {
+		// Only likes need the list: a viewer can take back the like of a video that has left it.
+		intent.Op, err = pairs.Like, a.checkListed([]byte(video))
+	}
+	return intent, err
+}
+
+// intentUnavailable returns the 503 for an error of [producer.send]. Whether the intent was stored does not
+// matter to the client, since repeating it is safe.
+func intentUnavailable(err error) error {
+	const again = "send the request again, which is safe"
+	detail := "Kafka did not confirm the request: " + again
+	switch cause, remedy := notStored(err); {
+	case errors.Is(err, kerr.UnknownTopicOrPartition):
+		detail = "the topic for viewers' intents does not exist: start a processor with COUNTER_VIEWERS=on, " +
+			"which creates it; then " + again
+	case errors.Is(err, kerr.TopicAuthorizationFailed):
+		detail = "the API may not write to the topic for viewers' intents: grant its Kafka user Write on it; then " + again
+	case cause != "":
+		detail = cause + ": " + remedy + again
+	}
+	return fmt.Errorf("%w: %w", problem{status: http.StatusServiceUnavailable, detail: detail}, err)
+}
