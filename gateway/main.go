@@ -20,6 +20,9 @@ func main() { process.Main(process.Program{Name: "gateway", Run: run}) }
 
 func run(ctx context.Context, p *process.Process) (err error) {
 	process.LimitMemory()
+	if err := setup.Check(p.Settings); err != nil {
+		return err
+	}
 	cfg := setup.Config(p)
 	cfg.Page = web.Page()
 	if cfg.Listener, err = settings.Listen("COUNTER_GATEWAY_ADDR", p.Settings.GatewayAddr); err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/pairs"
 	"distributed-counter/internal/trace"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
@@ -61,6 +62,8 @@ type Config struct {
 	// Group is the consumer group of the processors, whose committed offsets show whether the processors
 	// keep up. If Group is empty, counts are not marked as stale when processors fall behind.
 	Group string
+	// Viewers names the topic and the group of VIEWER. If it is on, intents that wait make the counts stale.
+	Viewers pairs.Config
 	// Log receives lines for operators, for example when the feed waits for Kafka, when it
 	// is ready, and when counts become stale. The feed never logs a line per record.
 	Log     *slog.Logger

@@ -67,10 +67,12 @@ type sample struct {
 	partitioned offsets // the offsets that PARTITION has reached in the ingestion topic
 	repartition offsets // ends of the repartition topic
 	counted     offsets // the offsets that COUNT has reached in the repartition topic
+	intents     offsets // last stable offsets of the topic of intents; also nil if viewers are off
+	applied     offsets // the offsets that VIEWER has reached in that topic
 }
 
 // freshness decides from a series of samples whether counts are fresh. It reads no
-// clock. It tracks how far three readers have come: PARTITION, COUNT, and the feed
+// clock. It tracks how far four readers have come: VIEWER, PARTITION, COUNT, and the feed
 // itself. Offsets alone do not always reveal a stopped processor: while no likes arrive, such a processor has
 // no lag. But a running processor keeps writing watermarks to the repartition topic. So if the gateway can see
 // that topic, counts are fresh only while the topic grows.
@@ -78,7 +80,7 @@ type freshness struct {
 	began     time.Time  // the time of the first sample
 	answered  time.Time  // the time of the last sample
 	failing   bool       // a request has failed since the last sample
-	trackers  [3]tracker // one each for PARTITION, COUNT and the feed
+	trackers  [4]tracker // one each for VIEWER, PARTITION, COUNT and the feed
 	behind    bool       // the feed has not read all that it can read
 	last      offsets    // the ends of the repartition topic, nil while they are not visible
 	grown     time.Time  // when the repartition topic was last found longer than before
@@ -91,7 +93,7 @@ func (f *freshness) add(l sample) {
 	f.behind = !l.read.cover(l.readable)
 	confirmed := l.at
 	for i, c := range [...]struct{ ends, done offsets }{
-		{l.ingestion, l.partitioned}, {l.repartition, l.counted}, {l.results, l.read},
+		{l.intents, l.applied}, {l.ingestion, l.partitioned}, {l.repartition, l.counted}, {l.results, l.read},
 	} {
 		if c.ends == nil || c.done == nil {
 			f.trackers[i] = tracker{}
@@ -121,6 +123,12 @@ func (f *freshness) answeredOnly(at time.Time) {
 		f.began = at
 	}
 	f.answered, f.failing = at, false
+}
+
+// intentsWait reports whether VIEWER is far enough behind to make the counts stale.
+func (f *freshness) intentsWait() bool {
+	waiting := f.trackers[0].points
+	return len(waiting) > 0 && f.answered.Sub(waiting[0].at) >= staleAfter/2
 }
 
 // failed notes that Kafka did not answer.

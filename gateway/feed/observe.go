@@ -127,21 +127,49 @@ func (f *Feed) takeSample(ctx context.Context, kafka *kadm.Client) (observation,
 		s.counted, err = committed(ctx, kafka, f.cfg.Group+"-count", f.cfg.Topics.Repartition)
 		return err
 	})
+	noViewers := f.sampleViewers(ctx, kafka, &s.sample)
 	err := results.Wait()
 	hidden := processors.Wait()
 	if err != nil {
 		return s, err
 	}
-	if hidden != nil && !isHidden(hidden) {
-		return s, hidden
+	for _, err := range []error{hidden, noViewers} {
+		if err != nil && !isHidden(err) {
+			return s, err
+		}
 	}
 	s.read = f.read()
 	if hidden == nil && (s.partitioned == nil || s.counted == nil) {
 		hidden = fmt.Errorf("group %s or %[1]s-count has no offsets: start a processor, or set KAFKA_GROUP_ID_FOR_WORKER "+
 			"to the group of the processors, and COUNTER_PREFIX to their prefix", f.cfg.Group)
 	}
-	s.hidden = hidden
+	s.hidden = cmp.Or(hidden, noViewers)
 	return s, nil
+}
+
+// errNoViewer is why the offsets of VIEWER are hidden if its group has none.
+var errNoViewer = errors.New("no offsets: start a processor with COUNTER_VIEWERS=on, or set it to off here")
+
+// sampleViewers adds the offsets of VIEWER to a sample, if viewers are on.
+func (f *Feed) sampleViewers(ctx context.Context, kafka *kadm.Client, s *sample) error {
+	v := f.cfg.Viewers
+	if !v.On {
+		return nil
+	}
+	var requests errgroup.Group
+	requests.Go(func() (err error) {
+		s.intents, err = list(ctx, kafka.ListCommittedOffsets, v.Intents) // VIEWER forwards intents in transactions
+		return err
+	})
+	requests.Go(func() (err error) {
+		s.applied, err = committed(ctx, kafka, v.Group, v.Intents)
+		return err
+	})
+	err := requests.Wait()
+	if err == nil && s.applied == nil {
+		return fmt.Errorf("group %s has %w", v.Group, errNoViewer)
+	}
+	return err
 }
 
 // read returns the offset of the next record to read in each partition.
@@ -155,7 +183,7 @@ func (f *Feed) read() offsets {
 // the gateway has no permission to see a topic or group.
 func isHidden(err error) bool {
 	return errors.Is(err, kerr.TopicAuthorizationFailed) || errors.Is(err, kerr.GroupAuthorizationFailed) ||
-		errors.Is(err, kerr.UnknownTopicOrPartition)
+		errors.Is(err, kerr.UnknownTopicOrPartition) || errors.Is(err, errNoViewer)
 }
 
 func list(
@@ -242,7 +270,7 @@ func (f *Feed) watchState(ctx context.Context) {
 // logState logs a change of the state. It logs nothing while State.AsOf is still zero.
 func (f *Feed) logState(before, now State) {
 	f.mu.Lock()
-	failure := cmp.Or(f.failure, errSlow)
+	failure, intentsWait := cmp.Or(f.failure, errSlow), f.freshness.intentsWait()
 	f.mu.Unlock()
 	if now.AsOf.IsZero() {
 		return
@@ -254,6 +282,8 @@ func (f *Feed) logState(before, now State) {
 	switch {
 	case now.Reason == KafkaAway:
 		log.Warn("counts are stale: Kafka does not answer", "err", failure)
+	case now.Reason == ProcessorsAway && intentsWait:
+		log.Warn("counts are stale: viewers' likes wait for the stage VIEWER", "group", f.cfg.Viewers.Group)
 	case now.Reason == ProcessorsAway:
 		log.Warn("counts are stale: processors are stopped or have fallen behind")
 	case now.Reason == GatewayBehind:

@@ -31,7 +31,9 @@ type problemDetails struct {
 // writeProblem answers a request with an error.
 func writeProblem(w http.ResponseWriter, r *http.Request, err error) {
 	h := w.Header()
-	h.Set("Cache-Control", "no-store")
+	if h.Get("Cache-Control") != private {
+		h.Set("Cache-Control", "no-store")
+	}
 	var p problem
 	if refusal, is := errors.AsType[auth.Refusal](err); is {
 		p = problem{refusal.Status, refusal.Detail}

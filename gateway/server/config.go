@@ -1,6 +1,7 @@
 package server
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -13,6 +14,7 @@ import (
 
 	"distributed-counter/gateway/feed"
 	"distributed-counter/internal/auth"
+	"distributed-counter/internal/pairs"
 	"distributed-counter/internal/trace"
 	"distributed-counter/likes"
 )
@@ -40,6 +42,10 @@ type Config struct {
 	Origins []string
 	// Auth configures server keys and tokens. Counts are public, whatever it says.
 	Auth auth.Config
+	// Viewers switches on the reads of viewers' likes. Unless Auth has keys or tokens, anybody may name any viewer.
+	Viewers pairs.Config
+	// DialProcessor connects to a processor, for those reads. The default is TCP.
+	DialProcessor func(ctx context.Context, network, address string) (net.Conn, error)
 	// Page holds the files served at /, index.html among them. Files below assets/ must have names
 	// that change with their content. If Page is nil, a short text is served instead. Run reads the files
 	// once.

@@ -39,6 +39,10 @@ func (g *gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	answer := &recorder{ResponseWriter: w, code: http.StatusOK}
 	found := g.resource(r)
 	g.cors.allow(w.Header(), r)
+	if found.private {
+		w.Header().Set("Cache-Control", private)
+		w.Header().Add("Vary", "Authorization")
+	}
 	if err == nil {
 		err = g.dispatch(answer, r, found)
 	}
@@ -67,11 +71,12 @@ func sentPath(r *http.Request) string {
 
 // resource is the resource at a path.
 type resource struct {
-	name   string // the value of the label "resource" in metrics
-	serve  func(http.ResponseWriter, *http.Request) error
-	none   bool   // there is no resource; serve returns a 404
-	stream bool   // the client decides how long a request takes
-	hint   string // is appended to the error message if the request's method is not allowed
+	name    string // the value of the label "resource" in metrics
+	serve   func(http.ResponseWriter, *http.Request) error
+	none    bool   // there is no resource; serve returns a 404
+	stream  bool   // the client decides how long a request takes
+	private bool   // the answer is for one caller, even if it is an error
+	hint    string // is appended to the error message if the request's method is not allowed
 }
 
 // resource returns the resource at the path of a request.
@@ -86,6 +91,8 @@ func (g *gateway) resource(r *http.Request) resource {
 		return resource{name: "replica", serve: g.serveReplica}
 	case path == "/whoami":
 		return resource{name: "whoami", serve: g.serveCaller}
+	case strings.HasPrefix(path, "/viewers/"):
+		return g.viewerResource(r)
 	case g.page.has(path):
 		return resource{name: "page", serve: g.servePage}
 	case path == "/docs":

@@ -81,6 +81,22 @@ func single[T comparable](q query, name string, fallback T, parse func(string) (
 	return result, nil
 }
 
+// optional is like [single], but returns nil if the parameter is missing or empty.
+func optional[T comparable](q query, name string, parse func(string) (T, error)) (*T, error) {
+	given := slices.DeleteFunc(slices.Clone(q), func(a argument) bool { return a.name != name || a.value == "" })
+	if len(given) == 0 {
+		return nil, nil
+	}
+	var none T
+	value, err := single(given, name, none, func(text string) (T, error) { return parse(strings.TrimSpace(text)) })
+	return &value, err
+}
+
+// has reports whether the query has any of the parameters.
+func (q query) has(names ...string) bool {
+	return slices.ContainsFunc(q, func(a argument) bool { return slices.Contains(names, a.name) })
+}
+
 // oneOf returns a parser that accepts the given words in any letter case.
 func oneOf(words ...string) func(string) (string, error) {
 	return func(text string) (string, error) {

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/internal/owners"
 	"distributed-counter/gateway/replicas"
 	"distributed-counter/gateway/socketio"
 	"distributed-counter/gateway/socketio/engineio"
@@ -31,6 +32,7 @@ type gateway struct {
 	trends   *trends
 	periods  *trends // for hours, days and weeks, whose slow rankings must not delay the others
 	replicas *replicas.Replicas
+	owners   *owners.Client // nil if viewers are off
 	conns    *connections
 	metrics  *metrics
 	page     *page
@@ -57,7 +59,12 @@ func Run(ctx context.Context, cfg Config) error {
 	parts.Go(func() error { return g.periods.run(ctx) })
 	parts.Go(func() error { return g.io.Run(ctx) })
 	parts.Go(func() error { return g.replicas.Run(ctx) })
-	parts.Go(func() error { return g.serve(ctx) })
+	// Reads that have begun may need a lookup, so the owners are tracked until the last request has ended.
+	serving, served := context.WithCancel(context.WithoutCancel(ctx))
+	if g.owners != nil {
+		parts.Go(func() error { return g.owners.Run(serving) })
+	}
+	parts.Go(func() error { defer served(); return g.serve(ctx) })
 	return parts.Wait()
 }
 
@@ -77,6 +84,11 @@ func newGateway(cfg Config) (*gateway, error) {
 	if err != nil {
 		return nil, err
 	}
+	if cfg.Viewers.On {
+		g.owners = owners.New(owners.Config{
+			Viewers: cfg.Viewers, Brokers: cfg.Brokers, Kafka: cfg.Kafka, Dial: cfg.DialProcessor, Log: cfg.Log,
+		})
+	}
 	g.conns = newConnections(cfg, g.replicas.IsPeer)
 	g.rooms = newRooms(cfg)
 	g.trends, g.periods = newTrends(g.rooms), newTrends(g.rooms)
@@ -92,7 +104,7 @@ func newGateway(cfg Config) (*gateway, error) {
 	feedConfig := feed.Config{
 		Brokers: cfg.Brokers, Topics: cfg.Topics, Pane: cfg.Pane, Audience: g.rooms,
 		Group: cfg.Group, Changed: g.stateChanged, Log: cfg.Log, Metrics: cfg.Metrics, Kafka: cfg.Kafka,
-		HistoryBytes: cfg.HistoryBytes, Store: cfg.Store, Tracer: cfg.Tracer,
+		HistoryBytes: cfg.HistoryBytes, Store: cfg.Store, Tracer: cfg.Tracer, Viewers: cfg.Viewers,
 	}
 	if cfg.Health != nil {
 		g.ready = &readiness{health: cfg.Health, state: func() feed.State { return g.feed.State() }}
@@ -146,7 +158,7 @@ func (g *gateway) serve(ctx context.Context) error {
 		Handler:           g,
 		ReadHeaderTimeout: 5 * time.Second, // no ReadTimeout: it would cut off long polls; see limitBody
 		IdleTimeout:       2 * time.Minute,
-		MaxHeaderBytes:    maxRequest(g.cfg.MaxRooms),
+		MaxHeaderBytes:    maxRequest(g.cfg.longestList()),
 		ErrorLog:          slog.NewLogLogger(g.cfg.Log.Handler(), slog.LevelDebug),
 		ConnContext:       g.conns.accept,
 		ConnState:         g.conns.change,

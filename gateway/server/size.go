@@ -5,11 +5,20 @@ import (
 	"net/http"
 	"strings"
 
+	"distributed-counter/internal/pairs"
 	"distributed-counter/likes"
 )
 
 // maxHeaders bounds the bytes of a request's URL and headers, without a list of videos.
 const maxHeaders = 20 << 10
+
+// longestList returns the most videos that a request may list.
+func (c *Config) longestList() int {
+	if c.Viewers.On {
+		return max(c.MaxRooms, pairs.MaxCheck)
+	}
+	return c.MaxRooms
+}
 
 // maxRequest returns how many bytes of a request's URL and headers the gateway reads. They hold the longest list of
 // videos with every byte percent-encoded. There is room to spare, so that a request somewhat beyond a limit learns
@@ -23,7 +32,7 @@ func maxRequest(rooms int) int {
 // for lists of videos must not be available for anything else.
 func checkSize(r *http.Request) error {
 	size := len(r.Host) + len(r.RequestURI)
-	if strings.TrimSuffix(r.URL.Path, "/stream") == "/videos/likes" {
+	if _, is := viewerOf(sentPath(r)); is || strings.TrimSuffix(r.URL.Path, "/stream") == "/videos/likes" {
 		size -= len(r.URL.RawQuery)
 	}
 	for name, values := range r.Header {

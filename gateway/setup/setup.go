@@ -5,9 +5,22 @@
 package setup
 
 import (
+	"errors"
+
 	"distributed-counter/gateway/server"
 	"distributed-counter/process"
+	"distributed-counter/settings"
 )
+
+// Check returns an error if a gateway with these settings would leave viewers' likes unprotected.
+func Check(s settings.Settings) error {
+	viewers := s.Pairs()
+	err := s.Auth(nil).Protects(viewers)
+	if viewers.On && !viewers.Trial && viewers.Secret == "" {
+		err = errors.Join(err, errors.New("COUNTER_VIEWERS is on, but COUNTER_VIEWERS_SECRET is not set: give processors and gateways the same random text, such as that of `openssl rand -hex 32`"))
+	}
+	return err
+}
 
 // Config returns the gateway's configuration. The caller must add the listener, and may add
 // the page and a store.
@@ -21,6 +34,7 @@ func Config(p *process.Process) server.Config {
 		EventNames: s.EventNames,
 		Origins:    s.GatewayOrigins,
 		Auth:       s.Auth(p.Log),
+		Viewers:    s.Pairs(),
 		APIURL:     s.PageAPI,
 		Generator:  s.Dev,
 

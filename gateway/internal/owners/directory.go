@@ -1,0 +1,151 @@
+package owners
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/wait"
+)
+
+const (
+	lookupEvery   = 2 * time.Second        // while no read fails
+	lookupPause   = 100 * time.Millisecond // between two lookups, however many reads fail
+	lookupTimeout = 2 * time.Second
+)
+
+const kafkaAway = "Kafka does not say which processor has this viewer"
+
+// directory says where the partitions are served. It does not change once it is known.
+type directory struct {
+	addresses []string // by partition, "" if not known; after a failed lookup, those from before
+	err       error    // why the last lookup failed
+}
+
+func (d directory) owner(viewer string) int32 { return pairs.Owner(viewer, len(d.addresses)) }
+
+// fits reports whether d has a partition for the viewer, which is also that of the receipt if there is one.
+func (d directory) fits(viewer string, after *pairs.Receipt) bool {
+	return len(d.addresses) > 0 && (after == nil || after.Partition == d.owner(viewer))
+}
+
+// Run keeps track of the owners until ctx ends. It fails only if the options for Kafka are invalid.
+func (c *Client) Run(ctx context.Context) error {
+	defer c.transport.CloseIdleConnections()
+	client, err := kgo.NewClient(slices.Concat([]kgo.Opt{
+		kgo.SeedBrokers(c.cfg.Brokers...),
+		kgo.ClientID("distributed-counter-gateway"),
+		kgo.DialTimeout(lookupTimeout / 2),
+		kgo.RequestTimeoutOverhead(lookupTimeout / 2),
+		kgo.MetadataMinAge(lookupPause / 2), // how long kadm answers from its cache
+		kgo.DisableClientMetrics(),
+	}, c.cfg.Kafka)...)
+	if err != nil {
+		return fmt.Errorf("make Kafka client: %w", err)
+	}
+	defer client.Close()
+	kafka := kadm.NewClient(client)
+	for {
+		c.update(ctx, kafka)
+		if !wait.Sleep(ctx, lookupPause) {
+			return nil
+		}
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-c.wanted:
+		case <-time.After(lookupEvery):
+		}
+	}
+}
+
+// update makes a lookup, and wakes the reads that wait for it.
+func (c *Client) update(ctx context.Context, kafka *kadm.Client) {
+	c.mu.Lock()
+	done := c.next
+	c.next = make(chan struct{})
+	c.mu.Unlock()
+	addresses, err := c.lookUp(ctx, kafka)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.known.err = explain(err); err == nil {
+		c.known.addresses = addresses
+	}
+	close(done)
+}
+
+// lookUp returns the address of each partition, which its task keeps in the metadata of its group offset.
+func (c *Client) lookUp(ctx context.Context, kafka *kadm.Client) ([]string, error) {
+	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
+	defer cancel()
+	topic, group := c.cfg.Viewers.Intents, c.cfg.Viewers.Group
+	topics, err := kafka.ListTopics(ctx, topic)
+	if err == nil {
+		err = topics.Error()
+	}
+	if err == nil && len(topics[topic].Partitions) == 0 {
+		err = kerr.UnknownTopicOrPartition
+	}
+	if err != nil {
+		return nil, fmt.Errorf("list topic %s: %w", topic, err)
+	}
+	offsets, err := kafka.FetchOffsets(ctx, group)
+	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
+		return nil, fmt.Errorf("fetch offsets of group %s: %w", group, err)
+	}
+	addresses := make([]string, len(topics[topic].Partitions))
+	for p := range addresses {
+		for word := range strings.FieldsSeq(offsets[topic][int32(p)].Metadata) {
+			if address, is := strings.CutPrefix(word, pairs.ReadAt); is {
+				addresses[p] = address
+			}
+		}
+	}
+	return addresses, nil
+}
+
+// explain turns the error of a lookup into one for readers.
+func explain(err error) error {
+	reason := kafkaAway
+	switch {
+	case err == nil:
+		return nil
+	case errors.Is(err, kerr.UnknownTopicOrPartition):
+		reason = "the topic for viewers' intents does not exist; a processor with COUNTER_VIEWERS=on creates it"
+	case errors.Is(err, kerr.TopicAuthorizationFailed), errors.Is(err, kerr.GroupAuthorizationFailed):
+		reason = "the gateway's Kafka user needs Describe on the topic for viewers' intents, and on VIEWER's group"
+	}
+	return Unavailable{Reason: reason, cause: err}
+}
+
+func (c *Client) current() directory {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.known
+}
+
+// refreshed returns the directory after a lookup that begins after this call. If ctx ends first, it returns the
+// old directory, with an error.
+func (c *Client) refreshed(ctx context.Context) directory {
+	c.mu.Lock()
+	next := c.next
+	c.mu.Unlock()
+	select {
+	case c.wanted <- struct{}{}:
+	default:
+	}
+	select {
+	case <-next:
+		return c.current()
+	case <-ctx.Done():
+		return directory{c.current().addresses, explain(ctx.Err())}
+	}
+}

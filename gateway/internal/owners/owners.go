@@ -1,0 +1,219 @@
+// Package owners reads a viewer's likes from the processor that owns the viewer. It hides how that processor is
+// found, and bridges takeovers by trying again.
+package owners
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"net/http"
+	"net/url"
+	"sync"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/pairs"
+)
+
+const (
+	// MaxReads is the most reads of one partition at a time. A bound on all reads together would let a partition
+	// without a processor use up the places of the others.
+	MaxReads = 256
+	// Deadline is how long a read may take, with all of its attempts.
+	Deadline = 3 * time.Second
+
+	attemptTimeout = pairs.ReadWait + time.Second // leaves time to ask the successor of a processor that hangs
+	dialTimeout    = time.Second
+	idleTimeout    = 30 * time.Second // below the idle timeout of the admin server
+	maxAnswer      = 1 << 20          // bytes; the longest page has a fifth of that
+	logEvery       = time.Minute
+)
+
+// Config configures a Client.
+type Config struct {
+	Viewers pairs.Config
+	Brokers []string
+	Kafka   []kgo.Opt // more options for the Kafka client
+	// Dial connects to a processor. The default is TCP.
+	Dial func(ctx context.Context, network, address string) (net.Conn, error)
+	Log  *slog.Logger
+}
+
+// Client reads viewers' likes while [Client.Run] runs. It is safe for concurrent use.
+type Client struct {
+	cfg       Config
+	transport *http.Transport // used without an http.Client, so that the secret follows no redirect
+	wanted    chan struct{}   // requests a lookup
+
+	mu     sync.Mutex // guards the rest
+	known  directory
+	next   chan struct{} // closed at the end of the next lookup that begins
+	reads  map[int32]int // in flight, by partition
+	logged time.Time
+}
+
+// New returns a Client.
+func New(cfg Config) *Client {
+	if cfg.Dial == nil {
+		cfg.Dial = (&net.Dialer{Timeout: dialTimeout}).DialContext
+	}
+	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
+	return &Client{
+		cfg: cfg, wanted: make(chan struct{}, 1), next: make(chan struct{}), reads: make(map[int32]int),
+		known: directory{err: Unavailable{Reason: kafkaAway}},
+		transport: &http.Transport{DialContext: cfg.Dial, DisableCompression: true,
+			MaxIdleConnsPerHost: MaxReads, IdleConnTimeout: idleTimeout},
+	}
+}
+
+// ErrReceipt is the error for a receipt of a partition that is not the viewer's.
+var ErrReceipt = errors.New("the receipt is not this viewer's, or older than a resize: read without it")
+
+// Unavailable is the error of a read that may succeed later.
+type Unavailable struct {
+	Reason string // for the reader: it has no address or name of the installation
+	cause  error  // for the log; may be nil
+	final  bool   // whether trying again at once is useless
+}
+
+func (u Unavailable) Error() string {
+	if u.cause == nil {
+		return u.Reason
+	}
+	return u.Reason + ": " + u.cause.Error()
+}
+
+// Read answers a query, whose Partition and Next it sets. If after is not nil, the answer includes that write.
+// The error is [ErrReceipt] or an [Unavailable].
+func (c *Client) Read(ctx context.Context, q pairs.Query, after *pairs.Receipt) (pairs.Answer, error) {
+	ctx, cancel := context.WithTimeout(ctx, Deadline)
+	defer cancel()
+	d := c.current()
+	if !d.fits(q.Viewer, after) { // the API may have seen the topic, or its growth, first
+		d = c.refreshed(ctx)
+	}
+	switch {
+	case d.fits(q.Viewer, after):
+	case d.err != nil:
+		return pairs.Answer{}, c.report(ctx, d.err)
+	default:
+		return pairs.Answer{}, ErrReceipt
+	}
+	if after != nil {
+		q.Next = after.Offset + 1
+	}
+	partition := d.owner(q.Viewer)
+	if !c.enter(partition) {
+		return pairs.Answer{}, c.report(ctx, Unavailable{Reason: "too many reads wait for this viewer's processor"})
+	}
+	defer c.leave(partition)
+	answer, err := c.persist(ctx, d, q, after)
+	return answer, c.report(ctx, err)
+}
+
+// persist asks until it has an answer or ctx ends, and looks for the owner anew after each failure.
+func (c *Client) persist(ctx context.Context, d directory, q pairs.Query, after *pairs.Receipt) (pairs.Answer, error) {
+	var last error
+	for ; d.fits(q.Viewer, after); d = c.refreshed(ctx) {
+		q.Partition = d.owner(q.Viewer)
+		answer, err := c.ask(ctx, d, q)
+		if u, failed := errors.AsType[Unavailable](err); !failed || u.final {
+			return answer, err
+		}
+		if ctx.Err() != nil {
+			return answer, cmp.Or(last, err) // an attempt that was cut short says less
+		}
+		last = err
+	}
+	return pairs.Answer{}, ErrReceipt
+}
+
+// ask makes one attempt.
+func (c *Client) ask(ctx context.Context, d directory, q pairs.Query) (answer pairs.Answer, err error) {
+	const silent = "the processor that has this viewer does not answer"
+	address := d.addresses[q.Partition]
+	if address == "" {
+		return answer, cmp.Or(d.err, error(Unavailable{
+			Reason: "no processor has this viewer yet; processors need COUNTER_VIEWERS=on",
+			cause:  fmt.Errorf("group %s names no address for partition %d", c.cfg.Viewers.Group, q.Partition)}))
+	}
+	ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
+	defer cancel()
+	status, body, err := c.post(ctx, address, q)
+	if err == nil && status == http.StatusOK {
+		if err = json.Unmarshal(body, &answer); err == nil {
+			return answer, nil
+		}
+	}
+	// The body of an error is left out, since it might quote the viewer.
+	u := Unavailable{Reason: silent,
+		cause: fmt.Errorf("partition %d at %s: %w", q.Partition, address, cmp.Or(err, fmt.Errorf("status %d", status)))}
+	switch status {
+	case http.StatusUnauthorized:
+		u.Reason, u.final = "the processor refuses this gateway; both need the same COUNTER_VIEWERS_SECRET", true
+	case http.StatusServiceUnavailable:
+		u.Reason = "the processor is restoring this viewer's likes, or has not come to the receipt's write yet"
+	}
+	return pairs.Answer{}, u
+}
+
+func (c *Client) post(ctx context.Context, address string, q pairs.Query) (status int, body []byte, err error) {
+	query, _ := json.Marshal(q) // no field can fail
+	to := url.URL{Scheme: "http", Host: address, Path: pairs.ReadPath}
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, to.String(), bytes.NewReader(query))
+	if err != nil {
+		return 0, nil, err
+	}
+	r.Header.Set("Content-Type", "application/json")
+	r.Header["Idempotency-Key"] = nil // is not sent, but lets net/http replace an idle connection that has died
+	if secret := c.cfg.Viewers.Secret; secret != "" {
+		r.Header.Set("Authorization", "Bearer "+secret)
+	}
+	resp, err := c.transport.RoundTrip(r)
+	if err != nil {
+		return 0, nil, err
+	}
+	defer resp.Body.Close()
+	body, err = io.ReadAll(io.LimitReader(resp.Body, maxAnswer))
+	return resp.StatusCode, body, err
+}
+
+func (c *Client) enter(partition int32) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.reads[partition] == MaxReads {
+		return false
+	}
+	c.reads[partition]++
+	return true
+}
+
+func (c *Client) leave(partition int32) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.reads[partition]--
+}
+
+// report returns err, and logs it unless the reader is at fault or has left, or a failure was logged lately.
+func (c *Client) report(ctx context.Context, err error) error {
+	if err == nil || errors.Is(err, ErrReceipt) || errors.Is(ctx.Err(), context.Canceled) {
+		return err
+	}
+	c.mu.Lock()
+	due := time.Since(c.logged) >= logEvery
+	if due {
+		c.logged = time.Now()
+	}
+	c.mu.Unlock()
+	if due {
+		c.cfg.Log.Warn("cannot read viewers' likes", "err", err)
+	}
+	return err
+}

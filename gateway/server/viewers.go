@@ -1,0 +1,237 @@
+package server
+
+import (
+	"context"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"distributed-counter/gateway/internal/owners"
+	"distributed-counter/internal/pairs"
+	"distributed-counter/likes"
+)
+
+// defaultPage is the length of a page of a viewer's likes without the parameter "limit".
+const defaultPage = 50
+
+// viewerRoute is apart from routes, since its answers are private, and hold no counts.
+var viewerRoute = route{
+	path: "/viewers/{viewer}/likes", name: "viewer_likes",
+	summary: "Which of the given videos a viewer likes. Without 'ids' and 'id', the viewer's likes, newest first: " +
+		"the response then has 'likes' instead of 'liked', each with 'id' and 'at', and 'cursor' if more follow. " +
+		"It needs the viewer's token, with 'me' as the viewer, or a server key.",
+	query: []parameter{
+		{Name: "ids", example: listParameters[0].example, shown: "cat,dog", synonyms: listParameters[0].synonyms,
+			Text: "Up to 200 video ids, written as for /videos/likes. The list may be empty."},
+		listParameters[1],
+		{Name: "after", example: "3.1207", synonyms: []string{"receipt"},
+			Text: "The receipt of this viewer's last write. The response then includes that write."},
+		{Name: "limit", example: defaultPage, synonyms: []string{"top", "count", "size", "max", "per_page", "page_size"},
+			Text: "The length of a page, from 1 to 200. The default is 50."},
+		{Name: "cursor", example: "", synonyms: []string{"page", "offset", "next", "before", "page_token"},
+			Text: "The member 'cursor' of the previous page."}},
+	example: checkAnswer{[]string{"cat"}, exampleFreshness},
+}
+
+// checkAnswer says which of some videos a viewer likes.
+type checkAnswer struct {
+	Liked []string `json:"liked"`
+	freshness
+}
+
+// pageAnswer is a page of a viewer's likes.
+type pageAnswer struct {
+	Likes  []likedVideo `json:"likes"`
+	Cursor string       `json:"cursor,omitempty"`
+	freshness
+}
+
+type likedVideo struct {
+	ID string  `json:"id"`
+	At instant `json:"at"`
+}
+
+// viewerOf returns the {viewer} segment of an escaped path, and reports whether the path is that of viewerRoute.
+func viewerOf(path string) (segment string, is bool) {
+	rest, is := strings.CutPrefix(path, "/viewers/")
+	segment, rest, _ = strings.Cut(rest, "/")
+	return segment, is && rest == "likes"
+}
+
+// viewerResource returns the resource at a path below /viewers.
+func (g *gateway) viewerResource(r *http.Request) resource {
+	hint := "; a viewer's likes are sent to the API, PUT or DELETE " + g.apiURL(r) + "/viewers/{viewer}/likes/{video}"
+	if _, is := viewerOf(sentPath(r)); is {
+		return resource{name: viewerRoute.name, private: true, serve: g.serveViewer, hint: hint}
+	}
+	return resource{name: "none", none: true, private: true, serve: func(http.ResponseWriter, *http.Request) error {
+		return problem{http.StatusNotFound, "no such resource: there is GET " + viewerRoute.path +
+			", in which a slash within an id is written %2F" + hint}
+	}}
+}
+
+// serveViewer answers GET /viewers/{viewer}/likes.
+func (g *gateway) serveViewer(w http.ResponseWriter, r *http.Request) error {
+	if g.owners == nil {
+		return problem{http.StatusNotFound, "viewers are off in this gateway: set COUNTER_VIEWERS to on"}
+	}
+	viewer, err := g.viewer(r)
+	if err != nil {
+		return err
+	}
+	q, err := parseQuery(r.URL.RawQuery, viewerRoute.query)
+	if err != nil {
+		return err
+	}
+	after, err := optional(q, "after", pairs.ParseReceipt)
+	if err != nil {
+		return err
+	}
+	var answer any
+	if q.has("ids", "id") {
+		answer, err = g.checkLikes(r.Context(), viewer, q, after)
+	} else {
+		answer, err = g.listLikes(r.Context(), viewer, q, after)
+	}
+	if err != nil {
+		return readProblem(err)
+	}
+	w.Header().Set("Content-Type", "application/json; charset=utf-8")
+	writeBody(w, r, http.StatusOK, encode(answer))
+	return nil
+}
+
+// viewer returns the viewer whose likes a request asks for, unless the caller may not see them.
+func (g *gateway) viewer(r *http.Request) (string, error) {
+	caller, err := g.verifier.Identify(r)
+	if err != nil {
+		return "", err
+	}
+	segment, _ := viewerOf(sentPath(r))
+	named, err := url.PathUnescape(segment)
+	if err != nil {
+		return "", badRequest("the viewer in the path is not correctly percent-encoded")
+	}
+	return g.verifier.Viewer(caller, named)
+}
+
+// readProblem turns an error of [owners.Client.Read] into a problem, and returns other errors as they are.
+func readProblem(err error) error {
+	if u, is := errors.AsType[owners.Unavailable](err); is {
+		return problem{http.StatusServiceUnavailable, u.Reason + ": try again in a second"}
+	}
+	if errors.Is(err, owners.ErrReceipt) {
+		return badRequest("after: %v", err)
+	}
+	return err
+}
+
+func (g *gateway) checkLikes(ctx context.Context, viewer string, q query, after *pairs.Receipt) (checkAnswer, error) {
+	videos, err := videosToCheck(q)
+	if err != nil {
+		return checkAnswer{}, err
+	}
+	answer := checkAnswer{Liked: []string{}}
+	if len(videos) == 0 { // only the processor knows as_of and stale
+		read, err := g.owners.Read(ctx, pairs.Query{Viewer: viewer, Limit: 1}, after)
+		answer.freshness = freshnessOfRead(read)
+		return answer, err
+	}
+	for part := range slices.Chunk(videos, pairs.MaxCheck) { // second readings can double a list
+		read, err := g.owners.Read(ctx, pairs.Query{Viewer: viewer, Videos: part}, after)
+		if err != nil {
+			return checkAnswer{}, err
+		}
+		for _, l := range read.Likes {
+			answer.Liked = append(answer.Liked, l.Video)
+		}
+		if answer.freshness == (freshness{}) { // the first read is the oldest
+			answer.freshness = freshnessOfRead(read)
+		}
+	}
+	return answer, nil
+}
+
+// videosToCheck returns each video of a query once, with both readings of an entry that has two.
+func videosToCheck(q query) (videos []string, err error) {
+	if q.has("limit", "cursor") {
+		return nil, badRequest("'limit' and 'cursor' are for the list of all likes: send them without 'ids' and 'id'")
+	}
+	q = slices.DeleteFunc(q, func(a argument) bool { return a.name == "ids" && a.value == "" })
+	if !q.has("ids", "id") {
+		return nil, nil
+	}
+	list, err := q.ids(pairs.MaxCheck)
+	seen := make(map[likes.VideoID]bool, len(list))
+	for _, entry := range list {
+		for _, id := range append([]likes.VideoID{entry.whole}, entry.parts...) {
+			if !seen[id] {
+				seen[id], videos = true, append(videos, string(id))
+			}
+		}
+	}
+	return videos, err
+}
+
+func (g *gateway) listLikes(ctx context.Context, viewer string, q query, after *pairs.Receipt) (pageAnswer, error) {
+	limit, err := single(q, "limit", defaultPage, parsePageLength)
+	if err != nil {
+		return pageAnswer{}, err
+	}
+	cursor, err := optional(q, "cursor", parseCursor)
+	if err != nil {
+		return pageAnswer{}, err
+	}
+	read, err := g.owners.Read(ctx, pairs.Query{Viewer: viewer, Limit: limit, After: cursor}, after)
+	answer := pageAnswer{Likes: make([]likedVideo, len(read.Likes)), freshness: freshnessOfRead(read)}
+	for i, l := range read.Likes {
+		answer.Likes[i] = likedVideo{l.Video, instant(time.UnixMilli(l.At))}
+	}
+	if n := len(read.Likes); read.More && n > 0 {
+		answer.Cursor = base64.RawURLEncoding.EncodeToString(encode(read.Likes[n-1]))
+	}
+	return answer, err
+}
+
+func parsePageLength(text string) (int, error) {
+	n, err := strconv.Atoi(strings.TrimSpace(text))
+	if err != nil || n < 1 || n > pairs.MaxCheck {
+		return 0, fmt.Errorf("expected a number from 1 to %d", pairs.MaxCheck)
+	}
+	return n, nil
+}
+
+// parseCursor returns the last entry of the previous page. It is JSON, so a cursor that was cut off is refused.
+func parseCursor(text string) (last pairs.Liked, err error) {
+	data, err := base64.RawURLEncoding.DecodeString(text)
+	if err != nil || json.Unmarshal(data, &last) != nil || likes.CheckVideoID([]byte(last.Video)) != nil {
+		return last, errors.New("not a cursor: send the member 'cursor' of the previous page as it is")
+	}
+	return last, nil
+}
+
+func freshnessOfRead(a pairs.Answer) freshness {
+	f := freshness{Stale: a.Stale}
+	if a.AsOf > 0 {
+		f.AsOf = new(instant(time.UnixMilli(a.AsOf)))
+	}
+	return f
+}
+
+// viewersMode returns the member "viewers" of /config.json.
+func (g *gateway) viewersMode() string {
+	switch {
+	case g.owners == nil:
+		return ""
+	case g.verifier.Configured():
+		return "token"
+	}
+	return "open"
+}
