@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // These times are in beats.
@@ -89,9 +90,10 @@ func (c *copier) resume(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	if !p.fits(t) || t.at.Sub(p.Current) > tombstonesLast {
+	if !p.fits(t) || t.at.Sub(p.Current) > c.tombstones {
 		c.log.Info("reading a topic from its start", "table", c.table, "topic", c.topic)
 		*p = progress{version: p.version, Source: t.source, Pass: t.at.UnixMicro(), Next: t.starts, Current: t.at}
+		p.Moving = c.settles != nil
 	}
 	c.goal, c.checked = &t, t.at
 	from := make(map[int32]kgo.Offset)
@@ -117,11 +119,35 @@ func (c *copier) copyBatch(ctx context.Context) error {
 		}
 		records = append(records, fetches.Records()...)
 	}
+	moving := c.progress.Moving
 	statements, err := c.changes(records, &c.progress)
+	if moving != c.progress.Moving {
+		c.goal = nil // it may be from before the last move
+	}
 	if err != nil || statements == "" {
 		return errors.Join(err, ctx.Err())
 	}
+	if err := c.checkPartitions(ctx); err != nil {
+		return err
+	}
 	return c.store(ctx, c.db, &c.progress, statements)
+}
+
+// checkPartitions returns errReplaced if the tombstones just read may belong to keys that have moved to new partitions.
+func (c *copier) checkPartitions(ctx context.Context) error {
+	if c.settles == nil {
+		return nil
+	}
+	request := kmsg.NewPtrMetadataRequest() // kadm would answer from its cache
+	request.Topics = []kmsg.MetadataRequestTopic{{Topic: &c.topic}}
+	answer, err := request.RequestWith(ctx, c.client)
+	if err != nil {
+		return fmt.Errorf("describe the topic: %w", err)
+	}
+	if len(answer.Topics) != 1 || len(answer.Topics[0].Partitions) != len(c.progress.Next) {
+		return errReplaced
+	}
+	return nil
 }
 
 // readFailed returns the error for a failed fetch. If Kafka has lost records that the mirror holds, it also makes
@@ -150,7 +176,7 @@ func (c *copier) check(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if !p.fits(t) || p.Swept && t.at.Sub(p.Current) > tombstonesLast {
+	if !p.fits(t) || p.Swept && t.at.Sub(p.Current) > c.tombstones {
 		return errReplaced
 	}
 	c.checked = t.at
@@ -164,7 +190,7 @@ func (c *copier) check(ctx context.Context) error {
 func (c *copier) caughtUp(ctx context.Context, at time.Time) error {
 	p := &c.progress
 	switch {
-	case !p.Swept && at.Sub(time.UnixMicro(p.Pass)) >= sweepAfter*c.beat:
+	case !p.Swept && !p.Moving && at.Sub(time.UnixMicro(p.Pass)) >= sweepAfter*c.beat:
 		p.Swept, p.Current = true, at
 		if err := c.store(ctx, c.db, p, c.sweep(p)); err != nil {
 			return err

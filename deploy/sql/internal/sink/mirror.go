@@ -20,8 +20,12 @@ import (
 type mirror struct {
 	topic, table string
 	keys, values []column
-	// row returns a record's columns as SQL literals. For a tombstone, values is nil.
-	row func(r *kgo.Record) (key, values []string, err error)
+	index        string        // a column that gets an index, if not empty
+	tombstones   time.Duration // how long the mirror relies on tombstones: half of the topic's delete.retention.ms
+	// row returns a record's columns as SQL literals. For a tombstone, values is nil, and for a record to skip, key too.
+	row func(r *kgo.Record, partitions int) (key, values []string, err error)
+	// settles is set if a resize moves keys within the topic. It reports whether a record proves that all have moved.
+	settles func(r *kgo.Record, partitions int) bool
 }
 
 type column struct{ name, kind string }
@@ -35,10 +39,8 @@ type progress struct {
 	Next    map[int32]int64 `json:"next"`    // the next offset to read in each partition
 	Current time.Time       `json:"current"` // no tombstone from before this time is still needed
 	Swept   bool            `json:"swept"`   // the rows of other passes are deleted
+	Moving  bool            `json:"moving"`  // keys may be on their way to other partitions, so the sweep must wait
 }
-
-// tombstonesLast is how long a mirror relies on tombstones. It is half of the topics' delete.retention.ms.
-const tombstonesLast = 12 * time.Hour
 
 // reached reports whether the mirror has read each partition up to the given offset.
 func (p *progress) reached(ends map[int32]int64) bool {
@@ -66,11 +68,15 @@ func (m *mirror) load(ctx context.Context, db *database) (p progress, err error)
 	for _, c := range slices.Concat(m.keys, m.values) {
 		fmt.Fprintf(&columns, "%s %s, ", c.name, c.kind)
 	}
+	var index string
+	if m.index != "" {
+		index = fmt.Sprintf("CREATE INDEX IF NOT EXISTS %s_%s ON %[1]s (%[2]s);", m.table, m.index)
+	}
 	rows, err := db.run(ctx, fmt.Sprintf(`
-CREATE TABLE IF NOT EXISTS %s (%spass bigint, PRIMARY KEY (%s));
+CREATE TABLE IF NOT EXISTS %s (%spass bigint, PRIMARY KEY (%s)); %s
 CREATE TABLE IF NOT EXISTS likes_progress (name text PRIMARY KEY, version bigint NOT NULL, progress text);
 SELECT version, progress FROM likes_progress WHERE name = %s;
-`, m.table, &columns, names(m.keys), quote(m.table)))
+`, m.table, &columns, names(m.keys), index, quote(m.table)))
 	if err != nil || len(rows) == 0 {
 		return p, err
 	}
@@ -112,9 +118,13 @@ func (m *mirror) changes(records []*kgo.Record, p *progress) (string, error) {
 		if r.Attrs.IsControl() {
 			continue
 		}
-		keys, values, err := m.row(r)
+		p.Moving = p.Moving && !m.settles(r, len(p.Next))
+		keys, values, err := m.row(r, len(p.Next))
 		if err != nil {
 			return "", fmt.Errorf("partition %d, offset %d: %w", r.Partition, r.Offset, err)
+		}
+		if keys == nil {
+			continue
 		}
 		key := strings.Join(keys, ", ")
 		if values == nil {
@@ -128,7 +138,9 @@ func (m *mirror) changes(records []*kgo.Record, p *progress) (string, error) {
 	list := func(rows map[string]string) string { return strings.Join(slices.Sorted(maps.Values(rows)), ",\n") }
 	var b strings.Builder
 	if len(deleted) > 0 {
-		fmt.Fprintf(&b, "DELETE FROM %s WHERE (%s) IN (VALUES %s);\n", m.table, names(m.keys), list(deleted))
+		// Without the SELECT, SQLite reads the whole table if the key has two columns.
+		fmt.Fprintf(&b, "DELETE FROM %s WHERE (%s) IN (SELECT * FROM (VALUES %s) AS gone);\n",
+			m.table, names(m.keys), list(deleted))
 	}
 	if len(written) > 0 {
 		fmt.Fprintf(&b, "INSERT INTO %s (%s, %s, pass) VALUES %s\nON CONFLICT (%[2]s) DO UPDATE SET ",

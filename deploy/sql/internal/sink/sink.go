@@ -1,4 +1,4 @@
-// Package sink copies final counts and totals from Kafka into a SQL database, and keeps the database up to date.
+// Package sink copies final counts, totals and viewers' likes from Kafka into a SQL database, and keeps it up to date.
 //
 // It is an example of a consumer that counts every like exactly once: it reads committed records only, and stores
 // how far it has read in the same transaction as the counts. It may therefore be stopped or killed at any time.
@@ -33,6 +33,8 @@ DATABASE_URL names the database, whose command-line client must be installed:
   DATABASE_URL=likes.db counter-sql                      # with sqlite3
   DATABASE_URL=likes.duckdb counter-sql                  # with duckdb
 
+With --pairs, it also copies which viewer likes which video, into the table viewer_likes.
+
 `
 
 // Main runs the program counter-sql.
@@ -40,10 +42,16 @@ func Main() {
 	if len(os.Args) > 1 && slices.Contains([]string{"-h", "-help", "--help", "help"}, os.Args[1]) {
 		fmt.Fprint(os.Stdout, usage) // process.Main adds the settings that all programs share
 	}
-	process.Main(process.Program{Name: "counter-sql", Run: run})
+	withPairs := len(os.Args) > 1 && (os.Args[1] == "--pairs" || os.Args[1] == "-pairs")
+	if withPairs {
+		os.Args = slices.Delete(os.Args, 1, 2) // process.Main refuses arguments that it does not know
+	}
+	process.Main(process.Program{Name: "counter-sql", Run: func(ctx context.Context, p *process.Process) error {
+		return run(ctx, p, withPairs)
+	}})
 }
 
-func run(ctx context.Context, p *process.Process) error {
+func run(ctx context.Context, p *process.Process, withPairs bool) error {
 	db, err := open(os.Getenv("DATABASE_URL"))
 	if err != nil {
 		return err
@@ -54,6 +62,9 @@ func run(ctx context.Context, p *process.Process) error {
 		kafka:   append([]kgo.Opt{kgo.SeedBrokers(p.Settings.Brokers...)}, p.Kafka...),
 		mirrors: []mirror{totals(p.Settings.Topics)},
 		beat:    time.Second,
+	}
+	if withPairs {
+		s.mirrors = append(s.mirrors, viewerLikes(p.Settings.Pairs().Likes))
 	}
 	return s.follow(ctx)
 }

@@ -2,6 +2,7 @@ package sink
 
 import (
 	"strconv"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -11,10 +12,10 @@ import (
 // totals returns the mirror of each video's total. It reads running counts, because an import writes no final counts.
 func totals(topics likes.Topics) mirror {
 	return mirror{
-		topic: topics.Live, table: "likes_totals",
+		topic: topics.Live, table: "likes_totals", tombstones: 12 * time.Hour,
 		keys:   []column{{"video", "text"}},
 		values: []column{{"total", "bigint"}},
-		row: func(r *kgo.Record) (key, values []string, err error) {
+		row: func(r *kgo.Record, _ int) (key, values []string, err error) {
 			if err := likes.CheckVideoID(r.Key); err != nil {
 				return nil, nil, err
 			}

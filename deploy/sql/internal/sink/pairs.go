@@ -1,0 +1,47 @@
+package sink
+
+import (
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/pairs"
+)
+
+// viewerLikes returns the mirror of which viewer likes which video.
+//
+// A resize writes a pair to its new partition, and a tombstone to its old one, and a reader gets the two partitions in
+// any order. So only the records of the viewer's present partition count. More partitions begin a new pass, during
+// which the rows of the last one stay.
+func viewerLikes(topic string) mirror {
+	return mirror{
+		topic: topic, table: "viewer_likes", tombstones: 7 * 24 * time.Hour / 2,
+		keys:   []column{{"viewer", "text"}, {"video", "text"}},
+		values: []column{{"liked_at", "timestamptz"}},
+		index:  "video",
+		row:    pairRow, settles: endsResize,
+	}
+}
+
+func pairRow(r *kgo.Record, partitions int) (key, values []string, err error) {
+	if !pairs.IsRow(r.Key) {
+		return nil, nil, nil
+	}
+	row, err := pairs.ParseRow(r.Key, r.Value)
+	if err != nil || row.IsTally() || pairs.Owner(row.Viewer, partitions) != r.Partition {
+		return nil, nil, err
+	}
+	if row.Exists {
+		values = []string{timestamp(time.UnixMilli(row.At))}
+	}
+	return []string{quote(row.Viewer), quote(row.Video)}, values, nil
+}
+
+// endsResize reports whether r is a position of partition 0 that counts all partitions, which a resize writes last.
+func endsResize(r *kgo.Record, partitions int) bool {
+	if r.Partition != 0 || string(r.Key) != pairs.PositionKey {
+		return false
+	}
+	position, err := pairs.ParsePosition(r.Value)
+	return err == nil && position.Owners == partitions
+}
