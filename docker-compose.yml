@@ -19,7 +19,8 @@
 # By default, anybody who reaches port 3000 may add or remove any number of likes. To prevent that, copy the settings
 # under "Who may like" from config/.env.prod to config/.env, which neither git nor an image takes in, and run "up" again.
 # "docker compose run --rm counter key" makes a server key. The containers have none of this machine's files, so give
-# COUNTER_TOKEN_KEYS as a URL or as JSON.
+# COUNTER_TOKEN_KEYS as a URL or as JSON. For one like per viewer, copy the settings under that heading as well;
+# to try it without keys, copy config/.env.dev to config/.env.
 name: distributed-counter
 
 # The restart policy is "unless-stopped", so that the containers start again after a reboot. The policy
@@ -35,7 +36,7 @@ x-program: &program
   env_file: [config/.env.prod, {path: "${ENV_FILE:-config/.env}", required: false}]
   environment: &environment
     KAFKA_BROKERS: kafka.broker.1.local:9092
-    COUNTER_ADMIN_ADDR: ":9100"
+    COUNTER_ADMIN_ADDR: ":9100" # for Prometheus, and for gateways, which read viewers' likes from processors
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]

@@ -43,11 +43,14 @@ params:
     # Instead of tokenKeys: the ARN of a secret in Secrets Manager whose text signs tokens with HS256. The secret must be
     # encrypted with the default key of Secrets Manager.
     tokenSecret: ""
+    # With "on", the routes under /viewers give each viewer one like per video (docs/viewers.md). They need apiKeys or
+    # tokens, and processors with COUNTER_VIEWERS=on.
+    viewers: "off"
 
     # host:port of some brokers, separated by commas. There is no default, since any default would be wrong. The plugin
     # serverless-offline uses the brokers in this machine's settings instead.
     kafkaBrokers: ""
-    prefix: ${env:COUNTER_PREFIX, ''} # the COUNTER_PREFIX of the processors; it goes before the name of the topic
+    prefix: ${env:COUNTER_PREFIX, ''} # the COUNTER_PREFIX of the processors; it goes before the names of topics
     kafkaTls: "off"
     kafkaTlsCa: "" # a PEM file, such as /opt/ca.pem from kafkaTlsCaLayer; needed if the brokers' CA is private
     kafkaTlsCaLayer: "" # the ARN of a version of the Lambda layer that contains the file kafkaTlsCa
@@ -90,6 +93,8 @@ provider:
     SECRETS_MANAGER_TTL: "10" # seconds for which AWS's Lambda extension for secrets caches a secret
     COUNTER_PREFIX: ${param:prefix}
     VIDEO_EVENTS_INGESTION_TOPIC_NAME: ${env:VIDEO_EVENTS_INGESTION_TOPIC_NAME, 'video_clicks_ingestion'}
+    COUNTER_VIEWERS: ${param:viewers}
+    VIEWER_INTENTS_TOPIC_NAME: ${env:VIEWER_INTENTS_TOPIC_NAME, 'viewer_intents'}
     COUNTER_API_STAGES: ${sls:stage}
     COUNTER_API_ORIGINS: ${param:origins}
     COUNTER_ANONYMOUS: ${param:anonymous}
@@ -139,6 +144,21 @@ functions:
           method: head
       - http:
           path: whoami
+          method: options
+      - http:
+          path: viewers/{viewer}/likes/{video_id}
+          method: put
+      - http:
+          path: viewers/{viewer}/likes/{video_id}
+          method: delete
+      - http:
+          path: viewers/{viewer}/likes/{video_id}
+          method: options
+      - http:
+          path: viewers/{viewer}
+          method: delete
+      - http:
+          path: viewers/{viewer}
           method: options
 
 resources: ${file(./deploy/lambda/resources.js)} # API Gateway's own errors, and what depends on the parameters

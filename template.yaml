@@ -75,10 +75,21 @@ Parameters:
     Default: ""
     AllowedPattern: "[a-zA-Z0-9._-]{0,64}"
     ConstraintDescription: up to 64 letters, digits, dots, dashes and underscores
-    Description: The COUNTER_PREFIX of the processors, if they have one. It goes before IngestionTopic.
+    Description: The COUNTER_PREFIX of the processors, if they have one. It goes before IngestionTopic and IntentsTopic.
   IngestionTopic:
     Type: String
     Default: video_clicks_ingestion
+  Viewers:
+    Type: String
+    Default: "off"
+    AllowedValues: ["off", "on"]
+    Description: >-
+      If set to "on", the routes under /viewers give each viewer one like per video. They need ApiKeys or tokens, and
+      processors with COUNTER_VIEWERS=on. See docs/viewers.md.
+  IntentsTopic:
+    Type: String
+    Default: viewer_intents
+    Description: The VIEWER_INTENTS_TOPIC_NAME of the processors.
   Origin:
     Type: String
     Default: "*"
@@ -217,12 +228,18 @@ Rules:
     Assertions:
       - Assert: !And [!Equals [!Ref TokenIssuer, ""], !Equals [!Ref TokenAudience, ""]]
         AssertDescription: TokenIssuer and TokenAudience need TokenKeys or TokenSecret.
+  KnownViewers:
+    RuleCondition: !Equals [!Ref Viewers, "on"]
+    Assertions:
+      - Assert: !Or [!Not [!Equals [!Ref ApiKeys, ""]], !Not [!Equals [!Ref TokenIssuer, ""]]]
+        AssertDescription: Viewers need ApiKeys or tokens.
 
 Conditions:
   HasSecret: !Not [!Equals [!Ref KafkaSecret, ""]]
   HasSecretKey: !Not [!Equals [!Ref KafkaSecretKey, ""]]
   HasTokenSecret: !Not [!Equals [!Ref TokenSecret, ""]]
   ReadsSecrets: !Or [!Condition HasSecret, !Condition HasTokenSecret]
+  HasViewers: !Equals [!Ref Viewers, "on"]
   OnArm: !Equals [!Ref Architecture, arm64]
   ByMskIam: !Equals [!Ref KafkaSasl, aws-msk-iam]
   InVpc: !Not [!Equals [!Join ["", !Ref Subnets], ""]]
@@ -338,6 +355,8 @@ Resources:
           SECRETS_MANAGER_TTL: "10" # seconds for which the extension keeps a secret
           COUNTER_PREFIX: !Ref Prefix
           VIDEO_EVENTS_INGESTION_TOPIC_NAME: !Ref IngestionTopic
+          COUNTER_VIEWERS: !Ref Viewers
+          VIEWER_INTENTS_TOPIC_NAME: !Ref IntentsTopic
           COUNTER_API_STAGES: !Ref Stage
           COUNTER_API_ORIGINS: !Ref Origin
           COUNTER_ANONYMOUS: !Ref Anonymous
@@ -347,6 +366,7 @@ Resources:
           COUNTER_TOKEN_KEYS: !Ref TokenKeys
           COUNTER_TOKEN_SECRET_ID: !Ref TokenSecret
           COUNTER_TOKEN_SECRET: "" # "sam local" passes on this machine's value only if the variable is listed here
+          MODE: prod # likewise
           OTEL_EXPORTER_OTLP_ENDPOINT: !Ref Collector
       Events: # the function answers preflights (OPTIONS) itself, as the server does
         Like:
@@ -382,6 +402,22 @@ Resources:
         WhoamiPreflight:
           Type: Api
           Properties: {RestApiId: !Ref Api, Path: /whoami, Method: options}
+        # These routes exist whatever Viewers says, since no parameter may shape the API. Without viewers, they answer 404.
+        ViewerLike:
+          Type: Api
+          Properties: {RestApiId: !Ref Api, Path: "/viewers/{viewer}/likes/{video_id}", Method: put}
+        ViewerUnlike:
+          Type: Api
+          Properties: {RestApiId: !Ref Api, Path: "/viewers/{viewer}/likes/{video_id}", Method: delete}
+        ViewerLikePreflight:
+          Type: Api
+          Properties: {RestApiId: !Ref Api, Path: "/viewers/{viewer}/likes/{video_id}", Method: options}
+        ViewerErase:
+          Type: Api
+          Properties: {RestApiId: !Ref Api, Path: "/viewers/{viewer}", Method: delete}
+        ViewerErasePreflight:
+          Type: Api
+          Properties: {RestApiId: !Ref Api, Path: "/viewers/{viewer}", Method: options}
 
   # The role grants only the rights that the function needs.
   Role:
@@ -433,6 +469,15 @@ Resources:
                     - ${Account}:topic/${Cluster}/${Prefix}${IngestionTopic}
                     - Account: !Select [0, !Split [":cluster/", !Ref MskCluster]]
                       Cluster: !Select [1, !Split [":cluster/", !Ref MskCluster]]
+                - !If
+                  - HasViewers
+                  - Effect: Allow
+                    Action: ["kafka-cluster:DescribeTopic", "kafka-cluster:WriteData"]
+                    Resource: !Sub
+                      - ${Account}:topic/${Cluster}/${Prefix}${IntentsTopic}
+                      - Account: !Select [0, !Split [":cluster/", !Ref MskCluster]]
+                        Cluster: !Select [1, !Split [":cluster/", !Ref MskCluster]]
+                  - !Ref AWS::NoValue
           - !Ref AWS::NoValue
         - !If
           - InVpc

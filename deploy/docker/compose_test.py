@@ -102,6 +102,12 @@ class Compose(unittest.TestCase):
                 self.assertNotIn("container_name", processor)
                 self.assertNotIn("ports", processor)
 
+    def test_gateways_reach_the_admin_port_of_processors(self):
+        for where, name, service in self.services():
+            if name.startswith(("processor", "gateway")):
+                self.assertEqual(list(service["networks"]), ["main-net"], where)
+                self.assertRegex(environment(service)["COUNTER_ADMIN_ADDR"], r"^:\d+$", where)
+
     def test_monitoring_is_for_this_machine(self):
         for where, name, service in self.services():
             if PROFILES.get(name) == ["monitoring"]:

@@ -56,6 +56,9 @@ function faultOfAccess(variables) {
   if (!complete && (issuer || audience || keys || secret)) {
     return 'tokens need tokenIssuer, tokenAudience, and either tokenKeys or tokenSecret';
   }
+  const viewers = variables.COUNTER_VIEWERS;
+  if (!['on', 'off'].includes(viewers)) return `viewers is "${viewers}": expected on or off`;
+  if (viewers === 'on' && !complete && !variables.COUNTER_API_KEYS) return 'viewers need apiKeys or tokens';
   return undefined;
 }
 

@@ -40,8 +40,10 @@ module.exports = async ({ resolveVariable }) => {
     policies.MayEnterVpc = mayEnterVpc();
   }
   if ((await param('kafkaSasl')) === 'aws-msk-iam') {
-    const topic = await resolveVariable('self:provider.environment.VIDEO_EVENTS_INGESTION_TOPIC_NAME');
-    policies.MayWriteLikes = mayWrite(await param('mskCluster'), `${await param('prefix')}${topic}`);
+    const topic = async (name) => `${await param('prefix')}${await resolveVariable(`self:provider.environment.${name}`)}`;
+    const topics = [await topic('VIDEO_EVENTS_INGESTION_TOPIC_NAME')];
+    if ((await param('viewers')) === 'on') topics.push(await topic('VIEWER_INTENTS_TOPIC_NAME'));
+    policies.MayWriteLikes = mayWrite(await param('mskCluster'), topics);
   }
   // The deployment's name ends in an id that Serverless chooses anew for each run.
   const deployment = `ApiGatewayDeployment${await resolveVariable('sls:instanceId')}`;
@@ -142,14 +144,14 @@ function mayEnterVpc() {
   ]);
 }
 
-// mayWrite returns a policy that lets the function connect to the cluster, describe the topic, and write to the topic
+// mayWrite returns a policy that lets the function connect to the cluster, describe the topics, and write to them
 // idempotently. If a cluster's ARN is …:cluster/NAME/ID, then the ARN of a topic in it is …:topic/NAME/ID/TOPIC.
-function mayWrite(cluster, topic) {
+function mayWrite(cluster, topics) {
   const [account, name] = cluster.split(':cluster/');
   if (!name) throw new Error(`mskCluster is "${cluster}": expected the ARN of a cluster of Amazon MSK`);
   return policy('write-likes', [
     allow(cluster, 'kafka-cluster', 'Connect', 'DescribeCluster', 'WriteDataIdempotently'),
-    allow(`${account}:topic/${name}/${topic}`, 'kafka-cluster', 'DescribeTopic', 'WriteData'),
+    ...topics.map((topic) => allow(`${account}:topic/${name}/${topic}`, 'kafka-cluster', 'DescribeTopic', 'WriteData')),
   ]);
 }
 

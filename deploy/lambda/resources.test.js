@@ -79,6 +79,7 @@ test('without optional parameters', () => {
   assert.deepEqual(ofType(resources, 'AWS::IAM::RolePolicy'), []);
   assert.deepEqual([outputs.RequestsPerSecond.Value, outputs.Burst.Value], ['4000', '100']);
   assert.deepEqual(access(lambda), ['open', '', '', '', '', '']);
+  assert.equal(lambda.Environment.Variables.COUNTER_VIEWERS, 'off');
   assert.deepEqual(ofType(resources, 'AWS::WAFv2::WebACL'), []);
 });
 
@@ -105,8 +106,8 @@ test('in front of Amazon MSK', () => {
   const topic = 'arn:aws:kafka:eu-central-1:123456789012:topic/likes/abc-1/video_clicks_ingestion';
   const granted = resources.MayWriteLikes.Properties.PolicyDocument.Statement;
   assert.deepEqual(
-    granted.find(({ Action }) => Action.includes('kafka-cluster:WriteData')).Resource,
-    topic,
+    granted.filter(({ Action }) => Action.includes('kafka-cluster:WriteData')).map(({ Resource }) => Resource),
+    [topic],
   );
 });
 
@@ -162,14 +163,18 @@ test('parameters with which the function would not start are refused', () => {
   refused(/apiKeys: expected NAME:HASH/, () => packaged('apiKeys=the-key-itself'));
   refused(/tokenSecret: expected the ARN/, () => packaged('tokenSecret=the-secret-itself'));
   refused(/tokens need tokenIssuer/, () => packaged('tokenKeys=/opt/keys.json'));
+  refused(/viewers is "yes"/, () => packaged('viewers=yes'));
+  refused(/viewers need apiKeys or tokens/, () => packaged('viewers=on'));
 });
 
-test('with a prefix', () => {
-  const resources = packaged('prefix=staging.', 'kafkaSasl=aws-msk-iam', 'mskCluster=arn:aws:kafka:eu-central-1:1:cluster/likes/a');
-  assert.equal(resources.VideosLambdaFunction.Properties.Environment.Variables.COUNTER_PREFIX, 'staging.');
-  assert.equal(
-    resources.MayWriteLikes.Properties.PolicyDocument.Statement.at(-1).Resource,
-    'arn:aws:kafka:eu-central-1:1:topic/likes/a/staging.video_clicks_ingestion',
+test('with a prefix and viewers', () => {
+  const msk = ['kafkaSasl=aws-msk-iam', 'mskCluster=arn:aws:kafka:eu-central-1:1:cluster/likes/a'];
+  const resources = packaged('prefix=staging.', 'viewers=on', `apiKeys=site:${'0a'.repeat(32)}`, ...msk);
+  const { Variables } = resources.VideosLambdaFunction.Properties.Environment;
+  assert.deepEqual([Variables.COUNTER_PREFIX, Variables.COUNTER_VIEWERS], ['staging.', 'on']);
+  assert.deepEqual(
+    resources.MayWriteLikes.Properties.PolicyDocument.Statement.slice(1).map(({ Resource }) => Resource),
+    ['video_clicks_ingestion', 'viewer_intents'].map((topic) => `arn:aws:kafka:eu-central-1:1:topic/likes/a/staging.${topic}`),
   );
   refused(/prefix is "\*"/, () => packaged('prefix=*'));
 });
@@ -195,7 +200,7 @@ test('a second deployment, with other origins and limits', () => {
 
   // These are also the names of the framework's own preflights. A stack that has those updates them in place; under
   // other names, they would be deleted only after the deployment had taken its snapshot.
-  for (const route of ['VideosVideoidVarLikes', 'Likes', 'VideosMetadata', 'Whoami']) {
+  for (const route of ['VideosVideoidVarLikes', 'Likes', 'VideosMetadata', 'Whoami', 'ViewersViewerVar', 'ViewersViewerVarLikesVideoidVar']) {
     const name = `ApiGatewayMethod${route}Options`;
     assert.equal(second.Resources[name].Properties.Integration.Type, 'AWS_PROXY', name);
     assert.ok(deployment.DependsOn.includes(name), name);

@@ -156,10 +156,10 @@ class Template(unittest.TestCase):
         stack = Stack()
         (api,) = stack.of_type("AWS::ApiGateway::RestApi")
         permitted = " ".join(each["SourceArn"] for each in stack.of_type("AWS::Lambda::Permission")) + " "
-        self.assertEqual(len(api["Body"]["paths"]), 4)
+        self.assertEqual(len(api["Body"]["paths"]), 6)
         for path, methods in api["Body"]["paths"].items():
             self.assertEqual(methods["options"]["x-amazon-apigateway-integration"]["type"], "aws_proxy", path)
-            self.assertIn(f"/OPTIONS{path.replace('{video_id}', '*')} ", permitted)
+            self.assertIn(f"/OPTIONS{re.sub('{.*?}', '*', path)} ", permitted)
 
     def test_a_second_deployment_with_other_origins(self):
         origins = "https://a.example,https://*.b.example"
@@ -194,6 +194,9 @@ class Template(unittest.TestCase):
             (True, {"ApiKeys": f"old:{digest}, new:{digest}"}),
             (True, claims | {"TokenKeys": "keys.json"}),
             (True, claims | {"TokenSecret": TOKEN_SECRET}),
+            (True, {"Viewers": "on", "ApiKeys": f"site:{digest}"}),
+            (True, claims | {"Viewers": "on", "TokenKeys": "keys.json"}),
+            (False, {"Viewers": "on"}),
             (False, {"ApiKeys": "the-key-itself"}),
             (False, claims),
             (False, {"TokenIssuer": "site", "TokenKeys": "keys.json"}),
@@ -201,6 +204,18 @@ class Template(unittest.TestCase):
             (False, claims | {"TokenKeys": "keys.json", "TokenSecret": TOKEN_SECRET}),
         ]:
             self.assertEqual(Stack(**parameters).accepted(), accepted, parameters)
+
+    def test_viewers_change_only_a_variable_and_a_right(self):
+        msk = {"KafkaSasl": "aws-msk-iam", "MskCluster": "arn:aws:kafka:eu-central-1:1:cluster/likes/a", "Prefix": "staging."}
+        off, on = Stack(**msk), Stack(Viewers="on", **msk)
+        for kind in {each["Type"] for each in on.template["Resources"].values()} - {"AWS::IAM::Role", "AWS::Lambda::Function"}:
+            self.assertEqual(off.of_type(kind), on.of_type(kind), kind)
+        variables = off.function()["Environment"]["Variables"]
+        self.assertEqual([variables["COUNTER_VIEWERS"], variables["MODE"]], ["off", "prod"])
+        self.assertEqual(on.function()["Environment"]["Variables"], variables | {"COUNTER_VIEWERS": "on"})
+        for stack, topics in (off, ["video_clicks_ingestion"]), (on, ["video_clicks_ingestion", "viewer_intents"]):
+            granted = re.findall(r'"arn:aws:kafka:eu-central-1:1:topic/likes/a/staging\.(\w+)"', json.dumps(stack.of_type("AWS::IAM::Role")))
+            self.assertEqual(granted, topics)
 
     def test_the_token_secret_is_read_while_running(self):
         stack = Stack(TokenSecret=TOKEN_SECRET)
@@ -211,6 +226,7 @@ class Template(unittest.TestCase):
     def test_the_firewall_bounds_an_address_and_keeps_no_credentials(self):
         (firewall,) = Stack(RequestsPerAddress=600).of_type("AWS::WAFv2::WebACL")
         (rule,) = firewall["Rules"]
+        self.assertEqual(firewall["DefaultAction"], {"Allow": {}})  # whatever the method
         self.assertEqual(rule["Statement"], {"RateBasedStatement": {"AggregateKeyType": "IP", "Limit": 600}})
         self.assertEqual([each["VisibilityConfig"]["SampledRequestsEnabled"] for each in (firewall, rule)], [False, False])
 

@@ -11,7 +11,7 @@ const path = require('node:path');
 const { Pool, pools } = require('./pool');
 
 // Names of the settings that are passed on to the bootstrap from this machine's environment.
-const settings = /^(COUNTER_|KAFKA_|VIDEO_|LIKES_|MODE$|LOG_LEVEL$)/;
+const settings = /^(COUNTER_|KAFKA_|VIDEO_|VIEWER_|LIKES_|MODE$|LOG_LEVEL$)/;
 
 module.exports = class Offline {
   constructor(serverless) {
