@@ -30,12 +30,12 @@ def built(overlay):
 
 
 @functools.cache
-def with_access():
-    """Returns the resources of the overlay production, with its line for the component access switched on."""
+def with_components(*names):
+    """Returns the resources of the overlay production, with its lines for these components switched on."""
     with tempfile.TemporaryDirectory() as folder:
         shutil.copytree(FOLDER.parent, folder, dirs_exist_ok=True)  # the overlay also takes dashboards from there
         file = pathlib.Path(folder, "kubernetes/production/kustomization.yaml")
-        file.write_text(file.read_text().replace("# - ../access", "- ../access"))
+        file.write_text(re.sub(rf"# (- \.\./({'|'.join(names)}))", r"\1", file.read_text()))
         return built(file.parent)
 
 

@@ -15,7 +15,7 @@ import tempfile
 import unittest
 
 import certifi
-from kubernetes_resources import FOLDER, OVERLAYS, ROOT, built, container, environment, matches, named, of_kind, pods, with_access
+from kubernetes_resources import FOLDER, OVERLAYS, ROOT, built, container, environment, matches, named, of_kind, pods, with_components
 
 PROGRAMS = {"processor", "api", "gateway"}  # the programs that serve /livez, /readyz and /metrics
 ADMIN = (ROOT / "admin/server.go").read_text()
@@ -42,10 +42,15 @@ def rules():
     return head + "  groups:\n" + re.sub("(?m)^(?=.)", "  ", groups)
 
 
-def permissions():
-    """Parses the table under "Permissions" in docs/running.md. Returns a set of (kind, name, operation) per program."""
+def permissions(viewers):
+    """Parses "Permissions" in docs/running.md, with or without the table for viewers.
+
+    Returns a set of (kind, name, operation) per program.
+    """
     page = (ROOT / "docs/running.md").read_text()
     section = re.search(r"\n## Permissions\n(.*?)\n## ", page, re.S)[1]
+    if not viewers:
+        section = section.split("\nWith [viewers]")[0]
 
     def names(text):
         """Returns the full names of the topics and groups in a text.
@@ -54,7 +59,7 @@ def permissions():
         """
         full = []
         for name in re.findall(r"`([^`]+)`", text):
-            if name.startswith(("video_", "distirbuted-")):
+            if name.startswith(("video_", "viewer_", "distirbuted-")):
                 full.append(name)
             elif name.startswith("_"):
                 full.append(re.sub(r"_\d+$", name, full[-1]))
@@ -65,7 +70,7 @@ def permissions():
     nine = names(re.search(r'"the nine topics" are (.*?):\n', section)[1])
     groups = names(re.search(r"\| (groups .*?) \|", section)[1])
     table, program = collections.defaultdict(set), None
-    for first, resource, operations in re.findall(r"(?m)^\| (.*?) ?\| (.*?) \| (.*?) \|$", section)[1:]:
+    for first, resource, operations in re.findall(r"(?m)^\| (.*?) ?\| (.*?) \| (.*?) \|$", section):
         program = first.strip("`").lower() or program
         found = names(resource) + nine * ("the nine topics" in resource) + groups * (resource == "both groups")
         kind = "transactionalId" if "transactional id" in resource else "group" if "group" in resource else "topic"
@@ -115,8 +120,8 @@ class Overlays(unittest.TestCase):
     def test_programs_accept_their_settings(self, resources, name, template):
         self.check_settings(resources, name, template)
 
-    def check_settings(self, resources, name, template):
-        variables = environment(resources, template)
+    def check_settings(self, resources, name, template, secrets=None):
+        variables = environment(resources, template) | (secrets or {})
         mounted = [each["mountPath"] for each in container(template).get("volumeMounts", [])]
         limit = variables.pop("GOMEMLIMIT", None)
         if "COUNTER_KAFKA_TLS_CA" in variables:
@@ -272,7 +277,12 @@ class Overlays(unittest.TestCase):
         self.assertEqual(set(named(built("production"), "ConfigMap", "likes-dashboards")["data"]), dashboards)
 
     def test_users_have_the_permissions_of_the_manual(self):
-        table, resources = permissions(), built("production")
+        self.check_users(permissions(viewers=False), built("production"))
+
+    def test_viewers_add_the_permissions_of_the_manual(self):
+        self.check_users(permissions(viewers=True), with_components("access", "viewers"))
+
+    def check_users(self, table, resources):
         users = of_kind(resources, "KafkaUser")
         self.assertEqual({each["metadata"]["name"] for each in users}, set(table))
         for user in users:
@@ -286,7 +296,7 @@ class Overlays(unittest.TestCase):
 
     def test_access_is_limited_only_by_its_component(self):
         self.assertNotIn("COUNTER_ANONYMOUS", environment(built("production"), pods(built("production"))["api"]))
-        resources = with_access()
+        resources = with_components("access")
         self.assertEqual(environment(resources, pods(resources)["api"])["COUNTER_ANONYMOUS"], "single")
         holders = {name for name, each in pods(resources).items() if {"secretRef": {"name": "access"}} in container(each)["envFrom"]}
         self.assertEqual(holders, {"api", "gateway", "counter"})
@@ -296,7 +306,25 @@ class Overlays(unittest.TestCase):
         self.assertEqual(selected, {"api", "gateway"})
 
     def test_the_api_accepts_the_settings_of_access(self):
-        self.check_settings(with_access(), "api", pods(with_access())["api"])
+        resources = with_components("access")
+        self.check_settings(resources, "api", pods(resources)["api"])
+
+    def test_viewers_are_switched_on_only_by_their_component(self):
+        self.assertNotIn("COUNTER_VIEWERS", environment(built("production"), pods(built("production"))["api"]))
+        resources = with_components("access", "viewers")
+        for name, template in pods(resources).items():
+            with self.subTest(name):
+                self.assertEqual(environment(resources, template)["COUNTER_VIEWERS"], "on")
+                self.assertEqual({"secretRef": {"name": "viewers"}} in container(template)["envFrom"], name in ("processor", "gateway"))
+                self.check_settings(resources, name, template, {"COUNTER_VIEWERS_SECRET": "s" * 32, "COUNTER_API_KEYS": "site:" + "0a" * 32})
+
+    def test_gateways_reach_the_admin_port_of_processors(self):
+        resources = with_components("access", "viewers")
+        policy, templates = named(resources, "NetworkPolicy", "likes")["spec"], pods(resources)
+        self.assertRegex(environment(resources, templates["processor"])["COUNTER_ADMIN_ADDR"], r"^:\d+$")
+        for direction, side, peer in ("ingress", "from", "gateway"), ("egress", "to", "processor"):
+            selectors = [each["podSelector"] for rule in policy[direction] if "ports" not in rule for each in rule[side]]
+            self.assertTrue(any(matches(each, templates[peer]["metadata"]["labels"]) for each in selectors), direction)
 
     def test_passwords_are_those_of_the_users(self):
         resources = built("production")

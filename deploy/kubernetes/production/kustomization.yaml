@@ -9,6 +9,7 @@ components:
   - ../monitoring # needs the Prometheus Operator
   - ../keda # needs KEDA, and ../monitoring
   # - ../access # needs the Secret "access". Without this line, anybody may add or remove any number of likes
+  # - ../viewers # one like per viewer. Needs ../access, and the Secret "viewers"
 configMapGenerator:
   - name: settings
     behavior: merge

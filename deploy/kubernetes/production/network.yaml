@@ -6,7 +6,7 @@ spec:
   podSelector: &programs {matchLabels: {app.kubernetes.io/part-of: likes}}
   policyTypes: [Ingress, Egress]
   ingress:
-    - from: [{podSelector: *programs}]
+    - from: [{podSelector: *programs}] # peers, and gateways, which read viewers' likes at the processors' port admin
     - from: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]
       ports: [{port: admin}] # not public, because this port also serves Go's pprof profiles
   egress:
