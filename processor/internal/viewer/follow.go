@@ -210,6 +210,9 @@ func (t *viewerTask) followLeader(ctx context.Context) error {
 	if err := t.stage.checkTopic(t.Partition, head); err != nil {
 		return err
 	}
+	if head.Topic != t.TopicID(t.likes) {
+		head.Epoch = window.NoEpoch
+	}
 	var err error
 	if goal.Offset, err = t.OffsetSince(ctx, fetch.AtEnd, t.likes, head.Epoch); err != nil {
 		return err

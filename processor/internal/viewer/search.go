@@ -31,12 +31,21 @@ func (s *stage) first(ctx context.Context, in health.TopicPartition, from, end i
 	return nil, err
 }
 
+// searchStep is the most offsets that a search reads before it looks at what it has found.
+const searchStep = 1 << 18
+
 // last returns the last committed record before end that matches, or nil. It searches backward, as far as from.
 func (s *stage) last(
 	ctx context.Context, in health.TopicPartition, from fetch.WhichOffset, end int64, match func(*kgo.Record) bool,
 ) (found *kgo.Record, err error) {
 	start, err := s.Readers.Offset(ctx, from, in, window.NoEpoch)
-	for back := int64(16); err == nil && found == nil && end > start; back *= 4 {
+	logged := time.Now()
+	for back := int64(16); err == nil && found == nil && end > start; back = min(4*back, searchStep) {
+		if time.Since(logged) >= progressEvery {
+			logged = time.Now()
+			s.Log.Info("searching for the last transaction of a task", "stage", s.Name, "topic", in.Topic,
+				"partition", in.Partition, "offsets_left", end-start)
+		}
 		err = s.Readers.ReadRange(ctx, in, max(start, end-back), end, func(r *kgo.Record) error {
 			if !r.Attrs.IsControl() && match(r) {
 				found = r

@@ -113,7 +113,7 @@ type viewerTask struct {
 	stage          *stage
 	intents, likes string // the topics
 	started        bool
-	// store stays open from one attempt to the next, so that reads are answered while Kafka is away. It may be nil.
+	// store stays open from one attempt to the next, so that reads are answered while commits fail. It may be nil.
 	store pairstore.Store
 }
 

@@ -1,0 +1,367 @@
+package ledger_test
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"distributed-counter/internal/pairs"
+	"distributed-counter/likes"
+	"distributed-counter/processor/internal/viewer/ledger"
+)
+
+type key struct{ viewer, video string }
+
+// rows are committed rows.
+type rows map[key]pairs.Row
+
+func (m rows) Lookup(all []pairs.Row) error {
+	for i, r := range all {
+		if found, ok := m[key{r.Viewer, r.Video}]; ok {
+			all[i] = found
+		}
+	}
+	return nil
+}
+
+func (m rows) Likes(to []pairs.Row, viewer string) ([]pairs.Row, error) {
+	for _, r := range m.sorted() {
+		if r.Viewer == viewer && !r.IsTally() {
+			to = append(to, r)
+		}
+	}
+	return to, nil
+}
+
+func (m rows) Scan(cursor []byte, n int, videos []string) (found []pairs.Row, next []byte, err error) {
+	for _, r := range m.sorted() {
+		if string(r.AppendKey(nil)) < string(cursor) {
+			continue
+		}
+		if n--; n < 0 {
+			return found, r.AppendKey(nil), nil
+		}
+		if slices.Contains(videos, r.Video) {
+			found = append(found, r)
+		}
+	}
+	return found, nil, nil
+}
+
+func (m rows) sorted() []pairs.Row {
+	return slices.SortedFunc(maps.Values(m), func(a, b pairs.Row) int {
+		return cmp.Or(cmp.Compare(a.Viewer, b.Viewer), cmp.Compare(a.Video, b.Video))
+	})
+}
+
+func (m rows) apply(changed []pairs.Row) {
+	for _, r := range changed {
+		if m[key{r.Viewer, r.Video}] = r; !r.Exists {
+			delete(m, key{r.Viewer, r.Video})
+		}
+	}
+}
+
+const owners = 2
+
+// oracle applies one intent at a time, and purges at once.
+type oracle struct {
+	ledger.Config
+	pairs      map[key]int64
+	hour, used map[string]int64
+	closed     map[string]bool
+	parcels    map[[16]byte]int64 // the next one of each import; -1 after the last
+	sums       map[ledger.Sum]int64
+	forwards   []pairs.Intent
+	outside    map[string]int64 // by video: likes that imports have put into the totals, less those that were erased
+}
+
+func (o *oracle) sum(video string, at, sign int64) {
+	o.sums[ledger.Sum{Video: video, Pane: likes.PaneOf(at, o.Pane), Count: sign}] += sign
+}
+
+func (o *oracle) full(viewer string) bool {
+	n := 0
+	for k := range o.pairs {
+		if k.viewer == viewer {
+			n++
+		}
+	}
+	return n >= o.MaxPairs
+}
+
+func (o *oracle) apply(e ledger.Entry) {
+	k := key{e.Viewer, e.Video}
+	_, has := o.pairs[k]
+	switch {
+	case e.Viewer != "" && pairs.Owner(e.Viewer, owners) != 0:
+		o.forwards = append(o.forwards, e.Intent)
+	case e.Op == pairs.Like && !has && !o.closed[e.Video] && !o.full(e.Viewer):
+		if h := e.At / 3_600_000; h > o.hour[e.Viewer] {
+			o.hour[e.Viewer], o.used[e.Viewer] = h, 0
+		}
+		if o.PerHour == 0 || o.used[e.Viewer] < int64(o.PerHour) {
+			o.used[e.Viewer]++
+			o.pairs[k] = e.At
+			o.sum(e.Video, e.At, 1)
+		}
+	case e.Op == pairs.Unlike && has:
+		delete(o.pairs, k)
+		o.sum(e.Video, e.At, -1)
+	case e.Op == pairs.Erase:
+		for k := range o.pairs {
+			if k.viewer == e.Viewer {
+				delete(o.pairs, k)
+				o.sum(k.video, e.At, -1)
+			}
+		}
+		o.hour[e.Viewer], o.used[e.Viewer] = 0, 0
+	case e.Op == pairs.Close:
+		o.closed[e.Video] = true
+		for k := range o.pairs {
+			if k.video == e.Video {
+				delete(o.pairs, k)
+				o.outside[e.Video]--
+			}
+		}
+	case e.Op == pairs.Open:
+		delete(o.closed, e.Video)
+	case e.Op == pairs.Import && o.parcels[e.Parcel.ID] == e.Parcel.Seq:
+		if o.parcels[e.Parcel.ID]++; e.Parcel.Last {
+			o.parcels[e.Parcel.ID] = -1
+		}
+		for _, r := range e.Parcel.Rows {
+			if o.closed[r.Video] {
+				continue
+			}
+			o.outside[r.Video]++
+			if _, has := o.pairs[key{r.Viewer, r.Video}]; has || o.full(r.Viewer) || pairs.Owner(r.Viewer, owners) != 0 {
+				o.sum(r.Video, e.At, -1)
+			} else {
+				o.pairs[key{r.Viewer, r.Video}] = r.At
+			}
+		}
+	}
+}
+
+var videos = []string{"cat", "dog", "eel", "fox"}
+
+// viewers are three of partition 0, and one of partition 1.
+var viewers = func() (all []string) {
+	for i := 0; len(all) < 4; i++ {
+		if v := fmt.Sprint("v", i); int(pairs.Owner(v, owners)) == len(all)/3 {
+			all = append(all, v)
+		}
+	}
+	return all
+}()
+
+func drawEntries(t *rapid.T) []ledger.Entry {
+	viewer, video := rapid.SampledFrom(viewers), rapid.SampledFrom(videos)
+	entries, at := make([]ledger.Entry, rapid.IntRange(0, 120).Draw(t, "entries")), int64(1e12)
+	for i := range entries {
+		in := pairs.Intent{Op: pairs.Op(rapid.SampledFrom([]byte("+-+c+oi+x+-+o\x00")).Draw(t, "op"))}
+		switch in.Op {
+		case pairs.Like, pairs.Unlike:
+			in.Viewer, in.Video = viewer.Draw(t, "viewer"), video.Draw(t, "video")
+		case pairs.Erase:
+			in.Viewer = viewer.Draw(t, "viewer")
+		case pairs.Close, pairs.Open:
+			in.Video = video.Draw(t, "video")
+		case pairs.Import:
+			in.Parcel = &pairs.Parcel{
+				ID: [16]byte{rapid.ByteRange(0, 2).Draw(t, "id")}, Seq: rapid.Int64Range(0, 2).Draw(t, "seq"), Last: rapid.Bool().Draw(t, "last"),
+			}
+			for range rapid.IntRange(0, 4).Draw(t, "rows") {
+				in.Parcel.Rows = append(in.Parcel.Rows, pairs.Row{Viewer: viewer.Draw(t, "viewer"), Video: video.Draw(t, "video"), At: int64(i), Exists: true})
+			}
+		}
+		at += rapid.SampledFrom([]int64{0, 1, 40_000, 2_000_000, -1_000_000}).Draw(t, "pause")
+		entries[i] = ledger.Entry{Intent: in, Offset: int64(i), At: at}
+	}
+	return entries
+}
+
+// kafka is what the transactions of one partition have committed.
+type kafka struct {
+	changelog []transaction
+	rows      rows
+	sums      map[ledger.Sum]int64
+	forwards  []pairs.Intent
+	mark      int64 // on the last sum
+}
+
+type transaction struct {
+	rows     []pairs.Row
+	position []byte
+}
+
+func (k *kafka) commit(l *ledger.Ledger) {
+	c := l.Changes()
+	k.changelog = append(k.changelog, transaction{slices.Clone(c.Rows), c.Position.Encode()})
+	k.rows.apply(c.Rows)
+	for _, s := range c.Sums {
+		k.sums[ledger.Sum{Video: s.Video, Pane: s.Pane, Count: min(max(s.Count, -1), 1)}] += s.Count
+		k.mark = c.Position.Next
+	}
+	k.forwards = append(k.forwards, c.Forwards...)
+	l.Committed()
+}
+
+// restart returns the ledger of a task that finds only the first n transactions in the changelog.
+func (k *kafka) restart(t *rapid.T, cfg ledger.Config, n int) *ledger.Ledger {
+	k.changelog, k.rows = k.changelog[:n], rows{}
+	for _, txn := range k.changelog {
+		k.rows.apply(txn.rows)
+	}
+	pos, err := pairs.ParsePosition(k.changelog[n-1].position)
+	must(t, err)
+	l := ledger.New(cfg, pos, k.rows)
+	l.Replay(ledger.Replay{Next: k.mark, Until: 1e15})
+	return l
+}
+
+func must(t rapid.TB, err error) {
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// However intents are cut into transactions, and whatever crashes or is lost, the result is that of the oracle.
+func TestAgainstOracle(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		cfg := ledger.Config{Pane: time.Minute, PerHour: rapid.IntRange(0, 3).Draw(t, "per hour"), MaxPairs: rapid.IntRange(1, 4).Draw(t, "most")}
+		entries, lossy := drawEntries(t), rapid.Bool().Draw(t, "lossy")
+		k := &kafka{changelog: []transaction{{position: pairs.Position{Owners: owners}.Encode()}}, sums: map[ledger.Sum]int64{}}
+		l := k.restart(t, cfg, 1)
+		apply := func(most int) {
+			rest := entries[l.Mark().Next:]
+			_, err := l.Apply(rest[:min(most, len(rest))], 5)
+			must(t, err)
+		}
+		for _, step := range rapid.SliceOfN(rapid.SampledFrom([]byte("acapacpxal")), 0, 80).Draw(t, "steps") {
+			switch {
+			case step == 'a':
+				apply(rapid.IntRange(1, 12).Draw(t, "n"))
+			case step == 'c':
+				k.commit(l)
+			case step == 'p' && l.Purging():
+				must(t, l.Purge(rapid.IntRange(1, 6).Draw(t, "n")))
+			case step == 'x':
+				l = k.restart(t, cfg, len(k.changelog))
+			case step == 'l' && lossy:
+				l = k.restart(t, cfg, max(1, len(k.changelog)-rapid.IntRange(1, 5).Draw(t, "lost")))
+			}
+		}
+		for l.Dirty() || l.Purging() || l.Mark().Next < int64(len(entries)) {
+			if apply(ledger.MaxEntries); l.Purging() {
+				must(t, l.Purge(3))
+			}
+			k.commit(l)
+		}
+
+		o := &oracle{
+			Config: cfg, pairs: map[key]int64{}, hour: map[string]int64{}, used: map[string]int64{}, closed: map[string]bool{},
+			parcels: map[[16]byte]int64{}, sums: map[ledger.Sum]int64{}, outside: map[string]int64{},
+		}
+		for _, e := range entries {
+			o.apply(e)
+		}
+		k.compare(t, o, l.Changes().Position)
+		// A forward after the last sum has no mark, so a replay repeats it.
+		if !lossy && !slices.Equal(k.forwards, o.forwards) {
+			t.Errorf("forwards are %v, want %v", k.forwards, o.forwards)
+		}
+	})
+}
+
+func (k *kafka) compare(t *rapid.T, o *oracle, pos pairs.Position) {
+	got, ofViewer, balance := map[key]int64{}, map[string]int32{}, maps.Clone(o.outside)
+	for at, r := range k.rows {
+		if r.IsTally() {
+			ofViewer[r.Viewer] -= r.Pairs
+		} else {
+			got[at] = r.At
+			ofViewer[r.Viewer]++
+			balance[r.Video]--
+		}
+	}
+	if !maps.Equal(got, o.pairs) || pos.Pairs != int64(len(got)) {
+		t.Errorf("the pairs are %v, and the position says %d; want %v", got, pos.Pairs, o.pairs)
+	}
+	if !maps.Equal(k.sums, o.sums) {
+		t.Errorf("the sums are %v, want %v", k.sums, o.sums)
+	}
+	for s, n := range k.sums {
+		balance[s.Video] += n
+	}
+	for _, video := range videos {
+		if balance[video] != 0 {
+			t.Errorf("the total of %s exceeds its pairs by %d", video, balance[video])
+		}
+		if closed := slices.Contains(pos.Closed, pairs.Closed{Video: video, Purged: true}); closed != o.closed[video] {
+			t.Errorf("%s is closed and purged: %v, want %v", video, closed, o.closed[video])
+		}
+	}
+	for _, v := range viewers {
+		if used := k.rows[key{viewer: v}].Used; ofViewer[v] != 0 || int64(used) != o.used[v] {
+			t.Errorf("the tally of %s is off by %d pairs, and has used %d likes; want 0 and %d", v, ofViewer[v], used, o.used[v])
+		}
+	}
+}
+
+func like(viewer, video string) ledger.Entry {
+	return ledger.Entry{Intent: pairs.Intent{Op: pairs.Like, Viewer: viewer, Video: video}}
+}
+
+func newLedger(committed rows) *ledger.Ledger {
+	return ledger.New(ledger.Config{Pane: time.Minute, MaxPairs: pairs.MaxPairs}, pairs.Position{Owners: 1}, committed)
+}
+
+// An intent that has taken the offset of a lost one is counted, although an old mark covers that offset.
+func TestReplayLeavesOutLaterIntents(t *testing.T) {
+	l := newLedger(rows{})
+	l.Replay(ledger.Replay{Next: 10, Epoch: 1, Until: 100})
+	entries := []ledger.Entry{like("a", "old"), like("a", "epoch"), like("a", "time")}
+	entries[1].Epoch, entries[2].At = 2, 101
+	_, err := l.Apply(entries, 100)
+	must(t, err)
+	if got, want := l.Changes().Sums, []ledger.Sum{{Video: "epoch", Count: 1}, {Video: "time", Count: 1}}; !slices.Equal(got, want) {
+		t.Errorf("the sums are %v, want %v", got, want)
+	}
+}
+
+// Clicks on one pair need no more rows, but their sum must stay within what a record can count.
+func TestSumsFitIntoRecords(t *testing.T) {
+	l, entries := newLedger(rows{}), slices.Repeat([]ledger.Entry{like("a", "cat")}, ledger.MaxEntries)
+	for i := 1; i < len(entries); i += 2 {
+		entries[i].Op = pairs.Unlike
+	}
+	for n := 0; !l.Full(1000); n += len(entries) {
+		if _, err := l.Apply(entries, 1000); err != nil || n > likes.MaxCount {
+			t.Fatalf("the ledger is not full after %d intents: %v", n, err)
+		}
+	}
+}
+
+func BenchmarkApply(b *testing.B) {
+	entries := make([]ledger.Entry, 8*ledger.MaxEntries)
+	for i := range entries {
+		entries[i] = like(fmt.Sprintf("%036d", i), fmt.Sprintf("%036d", i%1000))
+	}
+	l := newLedger(rows{})
+	for b.Loop() {
+		for part := range slices.Chunk(entries, ledger.MaxEntries) {
+			_, err := l.Apply(part, 1<<20)
+			must(b, err)
+		}
+		l.Changes()
+		l.Committed()
+	}
+	b.ReportMetric(float64(b.Elapsed())/float64(b.N*len(entries)), "ns/intent")
+}
