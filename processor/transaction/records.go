@@ -79,7 +79,7 @@ type Partition struct {
 func (p *Partition) Last() (offset int64, epoch int32) { return p.last, p.epoch }
 
 // After makes Commit fail with [ErrLostEnd], and leave the transaction uncommitted, unless the partition's records
-// are stored after the given offset.
+// are stored after the given offset, and each of its batches after the one before.
 func (p *Partition) After(offset int64) { p.after = offset }
 
 // Empty reports whether no record was added.

@@ -237,7 +237,7 @@ func (p *Producer) confirm(part *Partition, broker int32, resp *kmsg.ProduceResp
 			if err := kerr.ErrorForCode(answer.ErrorCode); err != nil {
 				return part.failed(err)
 			}
-			if answer.BaseOffset <= part.after {
+			if part.after >= 0 && answer.BaseOffset <= max(part.after, part.last) {
 				return part.failed(ErrLostEnd)
 			}
 			p.stored(part, broker, answer.BaseOffset)

@@ -23,7 +23,7 @@ import (
 const (
 	// purgeRows is how many rows a purge looks at before intents get their turn.
 	purgeRows = 4096
-	// backlogDelay is how long a commit may wait for intents that have been fetched. Larger transactions cost less.
+	// backlogDelay is how long a task goes on with fetched intents after a commit. Larger transactions cost less.
 	backlogDelay = 200 * time.Millisecond
 	// mostRecords bounds a transaction, apart from an erasure or a parcel at its end.
 	mostRecords = mostRows / 4
@@ -45,6 +45,7 @@ type leader struct {
 	began     time.Time // of the last transaction
 	written   int64     // offset of the last record that was committed to the changelog
 	writtenAt time.Time
+	storedAt  time.Time        // when the store had that record, too
 	shown     view             // what readers see
 	goal      health.EndOffset // an end of the intents that is not committed yet; zero if there is none
 	asOf      time.Time        // all intents from before then are committed
@@ -143,7 +144,7 @@ func (r *leader) untilCommit(more bool) time.Duration {
 	interval := r.Tempo.Interval(r.stage.CommitInterval)
 	due := commit.NextBeat(r.began.Add(interval/2), interval).Add(-interval / 2)
 	if more {
-		due = due.Add(backlogDelay)
+		return max(time.Until(due), backlogDelay-time.Since(r.storedAt))
 	}
 	return time.Until(due)
 }
@@ -312,6 +313,7 @@ func (r *leader) write(ctx context.Context, c *ledger.Changes) error {
 	if err := r.apply(c.Rows); err != nil {
 		return err
 	}
+	r.storedAt = time.Now()
 	r.show(&c.Position)
 	return nil
 }
