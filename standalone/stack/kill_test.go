@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -29,7 +30,8 @@ const smallSegments = 8 << 10
 
 // The process is killed again and again, while likes arrive and the broker cleans its
 // data. Clients resend each like with the same idempotency key until the like is acknowledged. In the end,
-// each like must be counted in exactly one window of each length.
+// each like must be counted in exactly one window of each length. Two videos get their likes from viewers, who
+// also repeat old likes, so a pair that is lost shows as a like too many.
 func TestKill(t *testing.T) {
 	if *victim != "" {
 		runVictim(t)
@@ -43,9 +45,13 @@ func TestKill(t *testing.T) {
 	stop := make(chan struct{})
 	var sending sync.WaitGroup
 	for v := range videos {
+		send := likeWithKey
+		if v < 2 {
+			send = func(api, id string, n uint64) bool { return likeAs(api, id, n) && likeAs(api, id, n/2) }
+		}
 		sending.Go(func() {
 			for t.Context().Err() == nil {
-				if addr := api.Load(); addr != nil && likeWithKey(*addr, fmt.Sprint("video", v), sent[v]) {
+				if addr := api.Load(); addr != nil && send(*addr, fmt.Sprint("video", v), sent[v]) {
 					sent[v]++
 					select {
 					case <-stop:
@@ -72,6 +78,9 @@ func TestKill(t *testing.T) {
 		}
 		api.Store(nil)
 		kill()
+	}
+	if err := os.RemoveAll(filepath.Join(dir, "viewers")); err != nil { // pairs come back from the compacted topic
+		t.Fatal(err)
 	}
 	place, _ := start(t, small(t, dir))
 	api.Store(&place.API)
@@ -104,12 +113,22 @@ func TestKill(t *testing.T) {
 func likeWithKey(api, id string, key uint64) bool {
 	req, _ := http.NewRequest("POST", "http://"+api+"/videos/"+id+"/likes", nil)
 	req.Header.Set("Idempotency-Key", fmt.Sprintf(`"%d"`, key))
+	return acknowledged(req)
+}
+
+// likeAs is like likeWithKey, for the like of a viewer.
+func likeAs(api, id string, viewer uint64) bool {
+	req, _ := http.NewRequest("PUT", fmt.Sprintf("http://%s/viewers/%d/likes/%s", api, viewer, id), nil)
+	return acknowledged(req)
+}
+
+func acknowledged(req *http.Request) bool {
 	resp, err := (&http.Client{Timeout: 10 * time.Second}).Do(req)
 	if err != nil {
 		return false
 	}
 	resp.Body.Close()
-	return resp.StatusCode == 200
+	return resp.StatusCode == 200 || resp.StatusCode == 202
 }
 
 // startVictim starts the test binary again, as a child process that only runs a stack. It returns a
