@@ -39,9 +39,9 @@
 //     deleted; watchOutputs and watchMarks, which look for open transactions and other fleets in the topics of counts;
 //     watchSession, which finds a session timeout that the brokers accept; two readers, which
 //     poll the ingestion topic and the processors' own topics for all tasks, and two more for VIEWER;
-//     a goroutine for each partition whose task is far behind; a goroutine for each partition that a reader's client cannot read
-//     at the moment; up to maxJobs background jobs; the connections to other processors,
-//     in package group, with three goroutines for each peer
+//     a goroutine for each partition whose task is far behind; a goroutine for each partition that a
+//     reader's client cannot read at the moment; up to maxJobs background jobs; the connections to
+//     other processors, in package group, with three goroutines for each peer
 //   - per stage: member.run, which commits offsets, and the group callbacks of
 //     the client
 //   - per task: Task.Run; while a transaction is under way, a second goroutine

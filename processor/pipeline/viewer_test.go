@@ -260,6 +260,29 @@ func TestViewerHoldsForOtherPartitions(t *testing.T) {
 	})
 }
 
+func TestViewerHoldsForADangerousSetting(t *testing.T) {
+	withViewers(t, func(t *testing.T, s *viewerSite) {
+		s.start()
+		s.stop()
+		s.alter(pairs.DefaultLikes, "cleanup.policy", "delete")
+		s.start()
+		s.wantHeld("--add-config cleanup.policy=compact")
+		s.alter(pairs.DefaultLikes, "cleanup.policy", "compact")
+		time.Sleep(time.Minute)
+		s.click("ann", "+cat")
+		s.wantLiked("ann", "cat")
+	})
+}
+
+func TestViewersNeedASecret(t *testing.T) {
+	withViewers(t, func(t *testing.T, s *viewerSite) {
+		s.cfg.Viewers.Secret = ""
+		if err := pipeline.Run(t.Context(), s.cfg); err == nil || !strings.Contains(err.Error(), "COUNTER_VIEWERS_SECRET") {
+			t.Errorf("Run returned %v, want an error that names the setting", err)
+		}
+	})
+}
+
 // stuckPairs are stores that take nothing until a channel is closed.
 type stuckPairs struct {
 	pipeline.PairStores

@@ -98,7 +98,8 @@ func divide(s settings.Settings) memory {
 	}
 	if viewer > 0 {
 		m.pipeline.ViewerFetches = int64(viewer / 2)
-		m.pipeline.ViewerTransaction = between(leastTransaction, viewer/rowOverhead/s.Pairs().Partitions, mostTransaction)
+		each := viewer / rowOverhead / s.Pairs().Partitions
+		m.pipeline.ViewerTransaction = between(leastTransaction, each, mostTransaction)
 	}
 	// A store's write-back buffers are empty during a restore, so the restore can use their memory.
 	// A batch takes up to three times its size while it is collected and sorted.

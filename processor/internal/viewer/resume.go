@@ -185,9 +185,8 @@ func (r *leader) findReplay(ctx context.Context, t *viewerTask, pos *pairs.Posit
 // checkFirstStart holds a task without a position if it has worked before, unless a replay brings all pairs back.
 func (t *viewerTask) checkFirstStart(ctx context.Context, pos *pairs.Position, replay ledger.Replay) error {
 	stored, _ := pairs.ParsePosition(t.store.Head().Position) // zero if there is none
-	if replay.Next > 0 {
-		start, err := t.Offset(ctx, fetch.AtStart, t.intents)
-		if err != nil || start == 0 && (stored.Pairs == 0 || stored.Topic == pos.Topic) {
+	if replay.Next > 0 && (stored.Pairs == 0 || stored.Topic == pos.Topic) {
+		if whole, err := t.hasAllIntents(ctx, pos.Owners); err != nil || whole {
 			return err
 		}
 	}
@@ -205,6 +204,25 @@ func (t *viewerTask) checkFirstStart(ctx context.Context, pos *pairs.Position, r
 	return nil
 }
 
+// hasAllIntents reports whether the task's partition has all intents of its viewers. After `counter resize`, the
+// early ones are in other partitions, which shows in the first intents of partition 0.
+func (t *viewerTask) hasAllIntents(ctx context.Context, owners int) (bool, error) {
+	const sample = 1000
+	own, err := t.Offset(ctx, fetch.AtStart, t.intents)
+	if err != nil || own > 0 {
+		return false, err
+	}
+	start, end, err := t.stage.Readers.Bounds(ctx, t.intents, 0)
+	if err != nil || start > 0 {
+		return false, err
+	}
+	moved, err := t.stage.last(ctx, at(t.intents, 0), fetch.AtStart, min(end, sample), func(r *kgo.Record) bool {
+		return len(r.Key) > 0 && pairs.Owner(string(r.Key), owners) != 0
+	})
+	return moved == nil, err
+}
+
 func (t *viewerTask) lostPairs(how string) error {
-	return health.Holdf("%s/%d %s, and the intents cannot bring its pairs back: %s", t.likes, t.Partition, how, t.RestorePairs())
+	return health.Holdf("%s/%d %s, and the intents cannot bring its pairs back: %s",
+		t.likes, t.Partition, how, t.RestorePairs())
 }
