@@ -35,8 +35,9 @@ func TestTemplatesMatchTheAPI(t *testing.T) {
 			got[string(m[1])] = append(got[string(m[1])], strings.ToUpper(string(m[2])))
 		}
 		want := map[string][]string{}
-		for _, path := range []string{"videos/{video_id}/likes", "likes", "videos/metadata", "whoami"} {
-			target := "/" + strings.ReplaceAll(path, "{video_id}", "x")
+		for _, path := range []string{"videos/{video_id}/likes", "likes", "videos/metadata", "whoami",
+			"viewers/{viewer}/likes/{video_id}", "viewers/{viewer}"} {
+			target := "/" + strings.NewReplacer("{video_id}", "x", "{viewer}", "x").Replace(path)
 			w := serve(a, request("OPTIONS", target, "", "Origin", "https://page.example", "Access-Control-Request-Method", "POST"))
 			want[path] = strings.Split(w.Header().Get("Access-Control-Allow-Methods"), ", ")
 		}

@@ -5,8 +5,6 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
-
-	"github.com/twmb/franz-go/pkg/kgo"
 )
 
 func TestListedOnly(t *testing.T) {
@@ -22,11 +20,12 @@ func TestListedOnly(t *testing.T) {
 			t.Errorf("%s: got %d %s, want 404", method, w.Code, w.Body)
 		}
 	}
-	cat, dog := &kgo.Record{Value: []byte("cat")}, &kgo.Record{Value: []byte("dog")}
-	if err := a.checkListed([]*kgo.Record{cat}); err != nil {
+	if err := a.checkListed([]byte("cat")); err != nil {
 		t.Errorf("a listed video: %v", err)
 	}
-	if a.checkListed([]*kgo.Record{cat, dog}) == nil {
-		t.Error("a batch with an unlisted video was accepted")
+	w := httptest.NewRecorder()
+	a.ServeHTTP(w, httptest.NewRequest("POST", "/likes", strings.NewReader(`{"likes":[{"video":"cat"},{"video":"dog"}]}`)))
+	if w.Code != http.StatusNotFound {
+		t.Errorf("a batch with an unlisted video: got %d %s, want 404", w.Code, w.Body)
 	}
 }

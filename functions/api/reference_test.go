@@ -26,10 +26,14 @@ func TestReference(t *testing.T) {
 	wanted := described(t)
 	const like, batch, list = "/videos/{id}/likes", "/likes", "/videos/metadata"
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(t, func(c *api.Config) { c.InFlight, c.Auth = 2, testTokens })
+		cfg, server, _ := credentials(t)
+		w := newWorld(t, func(c *api.Config) { c.InFlight, c.Auth, c.Viewers = 2, cfg, viewersOn })
+		ids := strings.NewReplacer("{id}", "cat", "{video}", "cat", "{viewer}", "ann")
+		intents := [][2]string{{"PUT", "/viewers/{viewer}/likes/{video}"}, {"DELETE", "/viewers/{viewer}/likes/{video}"},
+			{"DELETE", "/viewers/{viewer}"}}
 		check := func(method, path, body string, headers ...string) {
 			t.Helper()
-			answer := serve(w.api, request(method, strings.ReplaceAll(path, "{id}", "cat"), body, headers...))
+			answer := serve(w.api, request(method, ids.Replace(path), body, headers...))
 			path, _, _ = strings.Cut(path, "?")
 			method = strings.ToLower(method)
 			operation := reference.API()["paths"].(map[string]any)[path].(map[string]any)[method].(map[string]any)
@@ -57,25 +61,39 @@ func TestReference(t *testing.T) {
 				check(write[0], write[1], "", "Authorization", "Bearer wrong")
 				check(write[0], write[1], "", "Origin", "https://foreign.example")
 			}
+			for _, write := range intents {
+				check(write[0], write[1], "", "Authorization", server)
+				check(write[0], write[1], strings.Repeat(" ", 64<<10+1), "Authorization", server)
+				check(write[0], write[1], "")
+				check(write[0], write[1], "", "Origin", "https://foreign.example")
+			}
 			check("GET", list, "")
 			check("GET", list+"?limit=0", "")
 			check("GET", list, "", "If-None-Match", serve(w.api, request("GET", list, "")).Header().Get("Etag"))
 		}
 		everything() // without Kafka
-		kafka := w.start(topic)
+		kafka := w.start(topic, viewersOn.Intents)
 		time.Sleep(time.Second) // wait until the API sends likes to Kafka again
 		everything()
 		w.hang(kafka, time.Second)
 		var waiting sync.WaitGroup
 		for range 2 {
 			waiting.Go(func() { w.like("a") })
+			waiting.Go(func() { serve(w.api, request("DELETE", "/viewers/bob", "", "Authorization", server)) })
 		}
 		time.Sleep(100 * time.Millisecond)
-		everything() // while the API is full: two likes are waiting for Kafka
+		everything() // while the API is full: two likes and two intents are waiting for Kafka
 		waiting.Wait()
 		defer w.api.OccupySearches()()
 		check("GET", list+"?q=a", "")
+		ids = strings.NewReplacer("{id}", "cat", "{video}", "cat", "{viewer}", "%00")
+		for _, write := range intents {
+			check(write[0], write[1], "", "Authorization", server)
+		}
 		w = newWorld(t, func(c *api.Config) { c.ListedOnly = true })
+		for _, write := range intents {
+			check(write[0], write[1], "")
+		}
 		check("POST", like, "")
 		check("DELETE", like, "")
 		check("POST", batch, `{"likes":[{"video":"cat"}]}`)

@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
 	"distributed-counter/gateway/feed"
+	"distributed-counter/internal/pairs"
 	"distributed-counter/likes"
 )
 
@@ -34,6 +35,7 @@ type world struct {
 	guarded bool // the broker requires a login
 	history int  // Config.HistoryBytes
 	store   feed.Store
+	viewers pairs.Config
 
 	mu     sync.Mutex // guards the fields below
 	away   bool
@@ -114,7 +116,7 @@ func (w *world) feedOf(group string) (*feed.Feed, func()) {
 	w.Helper()
 	f, err := feed.New(feed.Config{
 		Brokers: w.cluster.ListenAddrs(), Topics: w.topics, Group: group, Pane: pane, Audience: w, Health: w,
-		HistoryBytes: w.history, Store: w.store, Log: slog.New(slog.NewTextHandler(w, nil)),
+		HistoryBytes: w.history, Store: w.store, Viewers: w.viewers, Log: slog.New(slog.NewTextHandler(w, nil)),
 		Kafka: []kgo.Opt{kgo.Dialer(w.dial), w.login("gateway")},
 	})
 	if err != nil {

@@ -10,6 +10,7 @@
 //	GET /videos/{id}/badge.svg        the total of one video as a picture
 //	GET /videos/trending?window=1min  the videos with the most likes
 //	GET /videos/trending/stream       that ranking and its changes as server-sent events
+//	GET /viewers/{viewer}/likes       which of some videos a viewer likes, or all of them; a processor is asked
 //	GET /docs                         the reference of all requests, events and topics; also available as
 //	                                  OpenAPI and AsyncAPI: /docs/openapi.json and /docs/events.json
 //	GET /config.json                  settings for the page

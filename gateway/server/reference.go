@@ -21,9 +21,9 @@ var freshnessHeaders = map[string]any{
 		"schema":      map[string]any{"type": "string", "enum": []string{"true", "false"}}},
 }
 
-// openAPI returns a description of all requests in the form of OpenAPI 3.1. The requests that are listed in routes
-// and ownRoutes go to the gateway; all others go to the API. The arguments are the URLs of the gateway and of the
-// API.
+// openAPI returns a description of all requests in the form of OpenAPI 3.1. The requests that are listed in routes,
+// viewerRoute and ownRoutes go to the gateway; all others go to the API. The arguments are the URLs of the gateway
+// and of the API.
 func openAPI(base, api string) map[string]any {
 	type object = map[string]any
 	errorContent := object{"application/problem+json": object{"schema": schemaOf(reflect.TypeFor[problemDetails]())}}
@@ -35,14 +35,7 @@ func openAPI(base, api string) map[string]any {
 				"description": "The video id, percent-encoded; a slash within it is %2F.",
 				"schema":      object{"type": "string", "minLength": 1}})
 		}
-		for _, p := range route.query {
-			schema := schemaOf(reflect.TypeOf(p.example))
-			if p.values != nil {
-				schema["enum"] = p.values
-			}
-			parameters = append(parameters, object{"name": p.Name, "in": "query", "style": "form", "explode": true,
-				"example": p.example, "description": p.Text, "schema": schema})
-		}
+		parameters = append(parameters, route.queryParameters()...)
 		counts := object{"description": "The counts.", "content": route.content()}
 		responses := object{
 			"200": counts,
@@ -65,6 +58,7 @@ func openAPI(base, api string) map[string]any {
 		paths[route.path] = object{"get": object{"operationId": route.name, "summary": route.summary,
 			"parameters": parameters, "responses": responses}}
 	}
+	paths[viewerRoute.path] = object{"get": viewerOperation(errorContent)}
 	for _, route := range ownRoutes {
 		responses := object{"200": object{"description": "The answer.", "content": route.content()}}
 		get := object{"operationId": route.name, "summary": route.summary, "responses": responses}
@@ -102,6 +96,40 @@ func openAPI(base, api string) map[string]any {
 		"paths":      paths,
 		"components": writing["components"],
 	}
+}
+
+// viewerOperation describes viewerRoute. The argument describes the body of an error.
+func viewerOperation(errorContent map[string]any) map[string]any {
+	type object = map[string]any
+	failure := func(text string) object { return object{"description": text, "content": errorContent} }
+	forms := []any{schemaOf(reflect.TypeFor[checkAnswer]()), schemaOf(reflect.TypeFor[pageAnswer]())}
+	return object{
+		"operationId": viewerRoute.name, "summary": viewerRoute.summary,
+		"security":   []object{{"serverKey": []string{}}, {"viewerToken": []string{}}, {}},
+		"parameters": append([]any{object{"$ref": "#/components/parameters/viewer"}}, viewerRoute.queryParameters()...),
+		"responses": object{
+			"200": object{"description": "The viewer's likes. They include all writes from before as_of.",
+				"content": object{"application/json": object{"schema": object{"anyOf": forms}, "example": viewerRoute.example}}},
+			"400": failure("The request is wrong; 'detail' explains why."),
+			"401": object{"$ref": "#/components/responses/unauthorized"},
+			"403": failure("The token is that of another viewer."),
+			"404": object{"$ref": "#/components/responses/off"},
+			"503": failure("The viewer's processor is away, or has not applied the receipt's write yet: try again later."),
+		},
+	}
+}
+
+// queryParameters describes the parameters of the route's query.
+func (r route) queryParameters() (all []any) {
+	for _, p := range r.query {
+		schema := schemaOf(reflect.TypeOf(p.example))
+		if p.values != nil {
+			schema["enum"] = p.values
+		}
+		all = append(all, map[string]any{"name": p.Name, "in": "query", "style": "form", "explode": true,
+			"example": p.example, "description": p.Text, "schema": schema})
+	}
+	return all
 }
 
 // content describes the body of the route's 200 response, for each media type.

@@ -22,6 +22,9 @@ type shownRequest struct {
 	Curl, Example         string
 }
 
+// exampleIDs fills in the parameters of a path.
+var exampleIDs = strings.NewReplacer("{id}", "cat", "{video}", "cat", "{viewer}", "ann")
+
 // serveReference answers GET /docs with the reference page.
 func (g *gateway) serveReference(w http.ResponseWriter, r *http.Request) error {
 	reading, err := readingRequests(baseURL(r))
@@ -46,7 +49,7 @@ func writingRequests(api string) []shownRequest {
 		if r.Method != http.MethodGet && r.Body == "" {
 			shown.Curl += "-X " + r.Method + " "
 		}
-		shown.Curl += api + strings.ReplaceAll(r.Path, "{id}", "cat")
+		shown.Curl += api + exampleIDs.Replace(r.Path)
 		if r.Body != "" {
 			shown.Curl += " -d '" + r.Body + "'"
 		}
@@ -58,9 +61,9 @@ func writingRequests(api string) []shownRequest {
 // readingRequests returns the requests that the gateway accepts. The argument is the gateway's URL.
 func readingRequests(base string) ([]shownRequest, error) {
 	var all []shownRequest
-	for _, route := range slices.Concat(routes, ownRoutes) {
+	for _, route := range slices.Concat(routes, []route{viewerRoute}, ownRoutes) {
 		shown := shownRequest{Method: http.MethodGet, Path: route.path, Summary: route.summary, Example: route.sample,
-			Curl: "curl '" + base + strings.ReplaceAll(route.path, "{id}", "cat")}
+			Curl: "curl '" + base + exampleIDs.Replace(route.path)}
 		if route.stream {
 			shown.Curl = strings.Replace(shown.Curl, "curl", "curl -N", 1) // -N turns off curl's output buffer
 		}

@@ -90,6 +90,9 @@ func TestResponsesMatchTheReference(t *testing.T) {
 			if len(item.Get.Responses) == 0 || item.Get.Servers != nil {
 				continue // the API serves this path, and the API's tests check it
 			}
+			if strings.HasPrefix(path, "/viewers/") {
+				continue // see TestViewersMatchTheReference
+			}
 			required, all := url.Values{}, url.Values{}
 			for _, p := range item.Get.Parameters {
 				if p.In != "query" {

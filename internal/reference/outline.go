@@ -2,6 +2,7 @@ package reference
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"slices"
 	"strconv"
@@ -11,11 +12,11 @@ import (
 
 // Request is a request that the API answers.
 type Request struct {
-	Method, Path string // in Path, {id} stands for a video id
+	Method, Path string // in Path, {id} and {video} stand for a video id, and {viewer} for a viewer
 	Summary      string
 	Parameters   []Parameter
 	Body         string // an example, as JSON; "" if the body is ignored
-	Answer       string // an example of the answer with status 200, as JSON
+	Answer       string // an example of the answer with status 200 or 202, as JSON
 }
 
 // Parameter is a parameter of a request.
@@ -56,7 +57,8 @@ func parseRequests() []Request {
 				return d.at(slices.Concat(operation, of, []string{"content", "application/json", "example"})...)
 			}
 			r := Request{Method: strings.ToUpper(method), Path: path, Summary: d.text(append(operation, "summary")...),
-				Body: compact(example("requestBody")), Answer: indented(example("responses", "200"))}
+				Body:   compact(example("requestBody")),
+				Answer: cmp.Or(indented(example("responses", "200")), indented(example("responses", "202")))}
 			for i := 0; d.at(append(operation, "parameters", strconv.Itoa(i))...) != nil; i++ {
 				parameter := append(operation, "parameters", strconv.Itoa(i))
 				name, text := d.text(append(parameter, "name")...), d.text(append(parameter, "description")...)
