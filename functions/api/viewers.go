@@ -62,7 +62,8 @@ func (a *API) viewerResource(segments []string) resource {
 	serve := func(w http.ResponseWriter, r *http.Request) error { return a.serveIntent(w, r, segments) }
 	switch {
 	case len(segments) == 1:
-		return resource{name: "viewer", route: "/viewers/{viewer}", methods: "DELETE, OPTIONS", hint: hint, serve: serve}
+		return resource{name: "viewer", route: "/viewers/{viewer}", methods: "DELETE, OPTIONS",
+			hint: hint, serve: serve}
 	case len(segments) == 3 && segments[1] == "likes":
 		return resource{name: "viewer_like", route: "/viewers/{viewer}/likes/{video}", methods: "PUT, DELETE, OPTIONS",
 			hint: hint, serve: serve}

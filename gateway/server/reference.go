@@ -103,13 +103,14 @@ func viewerOperation(errorContent map[string]any) map[string]any {
 	type object = map[string]any
 	failure := func(text string) object { return object{"description": text, "content": errorContent} }
 	forms := []any{schemaOf(reflect.TypeFor[checkAnswer]()), schemaOf(reflect.TypeFor[pageAnswer]())}
+	answer := object{"schema": object{"anyOf": forms}, "example": viewerRoute.example}
 	return object{
 		"operationId": viewerRoute.name, "summary": viewerRoute.summary,
 		"security":   []object{{"serverKey": []string{}}, {"viewerToken": []string{}}, {}},
 		"parameters": append([]any{object{"$ref": "#/components/parameters/viewer"}}, viewerRoute.queryParameters()...),
 		"responses": object{
 			"200": object{"description": "The viewer's likes. They include all writes from before as_of.",
-				"content": object{"application/json": object{"schema": object{"anyOf": forms}, "example": viewerRoute.example}}},
+				"content": object{"application/json": answer}},
 			"400": failure("The request is wrong; 'detail' explains why."),
 			"401": object{"$ref": "#/components/responses/unauthorized"},
 			"403": failure("The token is that of another viewer."),

@@ -44,6 +44,7 @@ var (
 		{Name: "id", example: []string{"Paris, Texas"},
 			Text: "One video id, exactly as it is, even with commas. Repeat the parameter for each video."}}
 	windowSynonyms = []string{"windows", "interval", "period", "step", "resolution", "granularity", "bucket"}
+	limitSynonyms  = []string{"top", "count", "size", "max", "per_page", "page_size"}
 	fromSynonyms   = []string{"since", "start", "begin", "after", "start_time", "starttime", "start_date", "startdate"}
 	toParameter    = parameter{Name: "to", example: "2026-12-17T12:00:00Z",
 		synonyms: []string{"until", "till", "end", "before", "end_time", "endtime", "end_date", "enddate"},
@@ -60,7 +61,7 @@ var (
 		zoneParameter,
 		{Name: "of", example: "now", values: []any{"now", "last", "both"},
 			Text: "Which window is ranked: 'now' for the current window, whose ranking is empty at first; 'last' for the last closed window; 'both' for both windows. The default is 'now'."},
-		{Name: "limit", example: 10, synonyms: []string{"top", "count", "size", "max", "per_page", "page_size"},
+		{Name: "limit", example: 10, synonyms: limitSynonyms,
 			Text: "The length of the ranking, from 1 to 100. The default is 10."}}
 	streamParameters = []parameter{{Name: "heartbeat", example: 1, values: []any{0, 1},
 		synonyms: []string{"heartbeats"},

@@ -33,7 +33,7 @@ var viewerRoute = route{
 		listParameters[1],
 		{Name: "after", example: "3.1207", synonyms: []string{"receipt"},
 			Text: "The receipt of this viewer's last write. The response then includes that write."},
-		{Name: "limit", example: defaultPage, synonyms: []string{"top", "count", "size", "max", "per_page", "page_size"},
+		{Name: "limit", example: defaultPage, synonyms: limitSynonyms,
 			Text: "The length of a page, from 1 to 200. The default is 50."},
 		{Name: "cursor", example: "", synonyms: []string{"page", "offset", "next", "before", "page_token"},
 			Text: "The member 'cursor' of the previous page."}},
