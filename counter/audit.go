@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strconv"
 	"time"
@@ -14,6 +15,7 @@ import (
 
 func auditCommand(c *console) *cobra.Command {
 	var since, until string
+	var viewers bool
 	cfg := audit.Config{}
 	cmd := &cobra.Command{
 		Use:   "audit",
@@ -34,8 +36,12 @@ Write times as 2026-12-17T03:00:00Z, 03:00 (today) or 2h (ago). They are rounded
 the boundaries of the longest windows. Records that Kafka's retention has deleted
 are not audited. The first line of the result shows the period that was audited.
 
+With --viewers, the audit checks instead that the total of each video equals its
+pairs plus its anonymous likes. It sorts in temporary files in TMPDIR. If imported
+totals or expired likes can explain a difference, the video is listed as undecided.
+
 The exit status is 1 if anything is not exact, such as a lost like or a wrong total.`,
-		Example: "  counter audit --since 2h\n  counter audit --output json | jq .findings",
+		Example: "  counter audit --since 2h\n  counter audit --viewers\n  counter audit --output json | jq .findings",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
 			now := time.Now()
@@ -48,11 +54,18 @@ The exit status is 1 if anything is not exact, such as a lost like or a wrong to
 			if cfg.Videos < 1 {
 				return fmt.Errorf("--videos is %d: expected at least 1", cfg.Videos)
 			}
+			if viewers && since+until != "" {
+				return errors.New("--viewers compares whole totals: leave out --since and --until")
+			}
+			if viewers {
+				return c.auditViewers(cmd.Context(), cfg)
+			}
 			return c.audit(cmd.Context(), cfg)
 		},
 	}
 	cmd.Flags().StringVar(&since, "since", "", "audit the likes from this time on")
 	cmd.Flags().StringVar(&until, "until", "", "audit the likes before this time")
+	cmd.Flags().BoolVar(&viewers, "viewers", false, "check that each total equals the viewers who like the video")
 	cmd.Flags().IntVar(&cfg.Videos, "videos", 4_000_000, "how many videos to hold in memory, at 400 bytes each. Up to twice that number of idempotency keys are also held. If there are more videos or keys, only some of the videos are audited")
 	return cmd
 }
@@ -93,6 +106,11 @@ func parseTime(text string, now time.Time) (time.Time, error) {
 
 func (c *console) audit(ctx context.Context, cfg audit.Config) error {
 	c.auditable(&cfg)
+	if !cfg.Until.IsZero() { // see audit.Topics.Pairs
+		if err := c.findViewers(ctx, &cfg); err != nil {
+			return fmt.Errorf("audit: %w", err)
+		}
+	}
 	show, end := c.progress()
 	cfg.Progress = show
 	report, err := audit.Run(ctx, cfg)
@@ -152,15 +170,24 @@ func auditLines(r *audit.Report, s terminal.Screen) []string {
 		}
 	}
 	lines = append(append(lines, ""), grid.Lines(s, 0)[1:]...)
-	if r.Findings > 0 {
-		lines = append(lines, "", s.Paint(terminal.Red, thousands(int64(r.Findings))+" findings"))
-		for _, f := range r.List[:min(len(r.List), 20)] {
-			f.Video = terminal.Visible(f.Video)
-			lines = append(lines, s.Wrap(f.String(), 2)...)
-		}
-		if r.Findings > 20 {
-			lines = append(lines, "… --output json lists the first thousand")
-		}
+	return append(lines, findingLines(r.Findings, r.List, s)...)
+}
+
+func findingLines(n int, list []audit.Finding, s terminal.Screen) []string {
+	if n == 0 {
+		return nil
+	}
+	return append([]string{"", s.Paint(terminal.Red, thousands(int64(n))+" findings")}, listLines(list, s)...)
+}
+
+func listLines(list []audit.Finding, s terminal.Screen) (lines []string) {
+	const shown = 20
+	for _, f := range list[:min(len(list), shown)] {
+		f.Video, f.Viewer = terminal.Visible(f.Video), terminal.Visible(f.Viewer)
+		lines = append(lines, s.Wrap(f.String(), 2)...)
+	}
+	if len(list) > shown {
+		lines = append(lines, "… --output json lists the first thousand")
 	}
 	return lines
 }

@@ -119,6 +119,9 @@ func statusLines(st *fleet.Status, s terminal.Screen) []string {
 	if len(st.Tasks) > 0 {
 		lines = append(append(lines, ""), taskGrid(st).Lines(s, 0)...)
 	}
+	if st.Viewers != nil {
+		lines = append(lines, "", "pairs of viewer and video: "+thousands(st.Viewers.Pairs))
+	}
 	return lines
 }
 

@@ -11,8 +11,12 @@ import (
 
 func processorGrid(st *fleet.Status) *terminal.Grid {
 	g := &terminal.Grid{Columns: []terminal.Column{
-		{Name: "PROCESSOR", Cut: true}, {Name: "PARTITION"}, {Name: "COUNT"}, {Name: "READY"},
+		{Name: "PROCESSOR", Cut: true}, {Name: "PARTITION"}, {Name: "COUNT"},
 	}}
+	if st.Viewers != nil {
+		g.Columns = append(g.Columns, terminal.Column{Name: "VIEWER"})
+	}
+	g.Columns = append(g.Columns, terminal.Column{Name: "READY"})
 	for _, p := range st.Processors {
 		color := terminal.NoColor
 		switch p.Ready {
@@ -21,10 +25,11 @@ func processorGrid(st *fleet.Status) *terminal.Grid {
 		case fleet.NotReady, fleet.Gone:
 			color = terminal.Red
 		}
-		g.Rows = append(g.Rows, []terminal.Cell{
-			{Text: p.Name}, {Text: partitions(p.Partition)}, {Text: partitions(p.Count)},
-			{Text: string(p.Ready), Color: color},
-		})
+		row := []terminal.Cell{{Text: p.Name}, {Text: partitions(p.Partition)}, {Text: partitions(p.Count)}}
+		if st.Viewers != nil {
+			row = append(row, terminal.Cell{Text: partitions(p.Viewer)})
+		}
+		g.Rows = append(g.Rows, append(row, terminal.Cell{Text: string(p.Ready), Color: color}))
 	}
 	return g
 }

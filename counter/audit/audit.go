@@ -2,8 +2,8 @@ package audit
 
 import (
 	"context"
-	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -38,6 +38,9 @@ type Topics struct {
 	Finals                                        [len(windows)]string
 	// Positions is where the audit learns whether processors forget keys early. If it is empty, they must not.
 	Positions string
+	// Intents and Pairs are the topics of viewers, or empty if there are none. [Viewers] needs them. With them, [Run]
+	// reads the likes after Config.Until too, since a sum may come long after its pane.
+	Intents, Pairs string
 }
 
 // Report is the result of an audit. The counts are exact if there are no findings.
@@ -108,34 +111,52 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 		return nil, err
 	}
 	defer a.admin.Close()
-	before, err := a.changelogID(ctx)
+	var report *Report
+	err = a.whileSame(ctx, func() (err error) {
+		report, err = a.run(ctx)
+		return err
+	}, cfg.Topics.Changelog)
 	if err != nil {
 		return nil, err
 	}
-	report, err := a.run(ctx)
-	if after, failed := a.changelogID(ctx); failed == nil && after != before {
-		return nil, errReplaced
-	}
-	return report, err
+	return report, nil
 }
 
-// errReplaced is returned if the topics were replaced during an audit. The audit may have read a mixture of
-// old and new topics, so its findings would be false.
-var errReplaced = errors.New("the changelog was replaced during the audit, for example by counter resize: try again")
+// whileSame runs an audit, and fails if one of the topics is replaced meanwhile. The audit may then have read a mixture
+// of old and new topics, so its findings would be false.
+func (a *auditor) whileSame(ctx context.Context, audit func() error, topics ...string) error {
+	before, err := a.topicIDs(ctx, topics)
+	if err != nil {
+		return err
+	}
+	err = audit()
+	after, failed := a.topicIDs(ctx, topics)
+	for _, topic := range topics {
+		if failed == nil && after[topic] != before[topic] {
+			return fmt.Errorf("topic %s was replaced during the audit, for example by counter resize: try again", topic)
+		}
+	}
+	return err
+}
 
-// changelogID returns the id that the changelog has now, or zero if there is no such topic.
+// topicIDs returns the ids that topics have now, which are zero for those that do not exist.
 // It does not use the admin client, whose answer may be some seconds old.
-func (a *auditor) changelogID(ctx context.Context) (id [16]byte, err error) {
+func (a *auditor) topicIDs(ctx context.Context, topics []string) (map[string][16]byte, error) {
 	req := kmsg.NewPtrMetadataRequest()
-	req.Topics = []kmsg.MetadataRequestTopic{{Topic: &a.cfg.Topics.Changelog}}
+	for _, topic := range topics {
+		req.Topics = append(req.Topics, kmsg.MetadataRequestTopic{Topic: &topic})
+	}
 	resp, err := req.RequestWith(ctx, a.cl)
 	if err != nil {
-		return id, fmt.Errorf("list topic %s: %w", a.cfg.Topics.Changelog, err)
+		return nil, fmt.Errorf("list topic %s: %w", strings.Join(topics, ", "), err)
 	}
+	ids := make(map[string][16]byte)
 	for _, topic := range resp.Topics {
-		id = topic.TopicID
+		if topic.Topic != nil {
+			ids[*topic.Topic] = topic.TopicID
+		}
 	}
-	return id, nil
+	return ids, nil
 }
 
 func (a *auditor) run(ctx context.Context) (*Report, error) {
@@ -150,15 +171,9 @@ func (a *auditor) run(ctx context.Context) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	limits, err := a.keyLimits(ctx)
+	r, err := a.recount(ctx, c, p)
 	if err != nil {
 		return nil, err
-	}
-	r := newRecount(c, p, &a.cfg)
-	for i := range r.keys {
-		if most, ok := limits[i]; ok {
-			r.keys[i].limit = newKeyLimit(most, r.window)
-		}
 	}
 	if err := r.read(ctx, &a.cfg); err != nil {
 		return nil, err
@@ -172,6 +187,21 @@ func (a *auditor) run(ctx context.Context) (*Report, error) {
 	r.ledger.verdict(c.published)
 	r.deadLetters()
 	return r.report(began), nil
+}
+
+// recount returns a recount that forgets keys as the processors do.
+func (a *auditor) recount(ctx context.Context, c *cut, p *plan) (*recount, error) {
+	limits, err := a.keyLimits(ctx)
+	if err != nil {
+		return nil, err
+	}
+	r := newRecount(c, p, &a.cfg)
+	for i := range r.keys {
+		if most, ok := limits[i]; ok {
+			r.keys[i].limit = newKeyLimit(most, r.window)
+		}
+	}
+	return r, nil
 }
 
 // report returns the result. Call it after the methods verdict and deadLetters, because they add findings.

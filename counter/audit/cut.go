@@ -22,6 +22,8 @@ type cut struct {
 	// pending holds the likes that are summed and not yet published. A like is listed
 	// under the pane of its event time, even if it is late.
 	pending map[videoPane]record.Count
+	// partial is set if likes were counted whose records the ingestion topic may no longer have.
+	partial bool
 }
 
 type videoPane struct {
@@ -108,14 +110,23 @@ func (a *auditor) cutPartition(ctx context.Context, c *cut, partition int) error
 	if err != nil {
 		return err
 	}
+	pending, err := a.cutAt(ctx, c, partition, pos)
+	maps.Copy(c.pending, pending)
+	return err
+}
+
+// cutAt cuts a repartition partition at a position, and returns the likes that the position does not cover.
+func (a *auditor) cutAt(
+	ctx context.Context, c *cut, partition int, pos record.Position,
+) (map[videoPane]record.Count, error) {
 	// List the repartition topic's offsets only after reading the position. Then the listed
 	// range includes all records that the position covers.
 	repartition, err := a.used(ctx, a.cfg.Topics.Repartition)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	if len(repartition) != len(changelog) {
-		return fmt.Errorf("the number of partitions of %s has just changed", a.cfg.Topics.Repartition)
+	if len(repartition) != len(c.owners) {
+		return nil, fmt.Errorf("the number of partitions of %s has just changed", a.cfg.Topics.Repartition)
 	}
 	c.owners[partition] = owner{pos: pos}
 	c.pane = time.Duration(pos.PaneMS) * time.Millisecond
@@ -123,10 +134,9 @@ func (a *auditor) cutPartition(ctx context.Context, c *cut, partition int) error
 	r.From = pos.Replay
 	pending := make(map[videoPane]record.Count)
 	if err := a.fold(ctx, c, partition, r, pending); err != nil {
-		return err
+		return nil, err
 	}
-	maps.Copy(c.pending, pending)
-	return nil
+	return pending, nil
 }
 
 // position returns the last position in a range of the changelog.
@@ -142,9 +152,13 @@ func (a *auditor) position(ctx context.Context, r reader.Range) (pos record.Posi
 		return err == nil
 	})
 	if err == nil && rec == nil {
-		err = fmt.Errorf("%s/%d has no position that this version can read: has a processor counted there yet?", r.Topic, r.Partition)
+		err = errNoPosition(r)
 	}
 	return pos, err
+}
+
+func errNoPosition(r reader.Range) error {
+	return fmt.Errorf("%s/%d has no position that this version can read: has a processor counted there yet?", r.Topic, r.Partition)
 }
 
 // fold reads the repartition topic from the replay offset on, and applies the documented
@@ -187,6 +201,7 @@ func (a *auditor) fold(
 	})
 	for _, i := range progress {
 		o.next = append(o.next, i.Next-i.Base)
+		c.partial = c.partial || i.Base != 0 // the topic was created again, or has lost its end
 	}
 	return err
 }

@@ -42,4 +42,17 @@
 // key only as long as processors keep it. So memory depends on the number of videos
 // and of remembered keys, not on the number of all likes. [Config.Videos] bounds both
 // numbers: if there are more videos or keys, only some of the videos are balanced.
+//
+// # Pairs
+//
+// [Viewers] needs no common instant, and waits for no window. It takes two cuts, and corrects for what lies between:
+//
+//  1. The totals: the changelog up to a position, and the open likes. Their cut is a set of ingestion offsets.
+//  2. The pairs, up to a position in each partition. Their cut is a set of marks.
+//  3. The ingestion topic, up to an end that is listed after both cuts. So it has the whole of each transaction that is
+//     in either. A sum's offset shows whether it is in the total, and the mark of its transaction whether it is in the
+//     pairs. The same pass finds the anonymous likes.
+//  4. The changelog since the first cut, which shows the videos that were erased or imported meanwhile.
+//
+// Rows and accounts are sorted on disk, so memory does not grow with the pairs or the videos.
 package audit

@@ -13,6 +13,8 @@ import (
 type Finding struct {
 	What  Kind   `json:"what"`
 	Video string `json:"video,omitempty"`
+	// Viewer is set instead of Video if the finding is about a viewer.
+	Viewer string `json:"viewer,omitempty"`
 	// Window and Start name a window of the video. They are empty if the
 	// finding is about the whole time that was audited.
 	Window string    `json:"window,omitempty"`
@@ -40,9 +42,20 @@ const (
 	KeyTwice       Kind = "key twice"        // likes whose idempotency key is also in another partition; negative for unlikes
 )
 
+// Kinds of findings of [Viewers].
+const (
+	PairsOff    Kind = "pairs off"    // the total, minus the pairs and the anonymous likes
+	TallyOff    Kind = "tally off"    // the number in the viewer's tally, minus the viewer's pairs
+	PositionOff Kind = "position off" // the number in a partition's position, minus the partition's pairs
+	Misplaced   Kind = "misplaced"    // pairs in a partition that does not own their viewer
+)
+
 // String describes the finding in a sentence.
 func (f Finding) String() string {
 	where := f.Video
+	if f.Viewer != "" {
+		where = "viewer " + f.Viewer
+	}
 	if f.Window != "" {
 		where = fmt.Sprintf("%s, %s from %s", f.Video, f.Window, f.Start.Local().Format(time.DateTime))
 	}
@@ -58,6 +71,10 @@ func (f Finding) String() string {
 		DeadOff:        "the dead letters do not match the records that are not likes: their numbers differ by %+d",
 		Readable:       "%d records were passed over as unreadable, but can be read",
 		KeyTwice:       "%d likes were counted again, since their idempotency key is in two ingestion partitions: partitions were added, or a producer does not partition by key",
+		PairsOff:       "the total differs from the pairs and anonymous likes by %+d",
+		TallyOff:       "the tally differs from the viewer's pairs by %+d",
+		PositionOff:    "the position differs from the partition's pairs by %+d",
+		Misplaced:      "%d pairs are in a partition that does not own the viewer",
 	}[f.What]
 	return where + ": " + fmt.Sprintf(text, f.By)
 }
@@ -88,7 +105,7 @@ func (f *findings) sorted(pane time.Duration) []Finding {
 	}
 	slices.SortFunc(f.kept, func(a, b Finding) int {
 		return cmp.Or(a.Start.Compare(b.Start), cmp.Compare(a.Video, b.Video), cmp.Compare(a.Window, b.Window),
-			cmp.Compare(a.What, b.What))
+			cmp.Compare(a.Viewer, b.Viewer), cmp.Compare(a.What, b.What))
 	})
 	return f.kept
 }

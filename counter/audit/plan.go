@@ -134,7 +134,7 @@ func (a *auditor) narrow(ctx context.Context, c *cut, p *plan) error {
 			return err
 		}
 	}
-	if p.panes.to == math.MaxInt64 {
+	if p.panes.to == math.MaxInt64 || a.cfg.Topics.Pairs != "" {
 		return nil
 	}
 	end := time.UnixMilli(p.panes.to * c.pane.Milliseconds()).Add(clockSlack)

@@ -70,15 +70,8 @@ func (r *recount) read(ctx context.Context, cfg *Config) error {
 			all += rng.To - rng.From
 		}
 	}
-	// Read the dead letters first. They name the unreadable batches, which the
-	// audit must skip.
-	for _, rng := range r.plan.dead {
-		if err := reader.All(ctx, cfg.Kafka, cfg.Brokers, rng, r.letter); err != nil {
-			return err
-		}
-	}
-	for i := range r.plan.ingestion {
-		r.plan.ingestion[i].Without = r.dead[i].passedOver()
+	if err := r.readLetters(ctx, cfg); err != nil {
+		return err
 	}
 	open(r.plan.ingestion, r.like)
 	for w := range r.plan.finals {
@@ -102,6 +95,19 @@ func (r *recount) read(ctx context.Context, cfg *Config) error {
 			cfg.Progress(done, all)
 			reported = time.Now()
 		}
+	}
+	return nil
+}
+
+// readLetters must come before the likes are read. Dead letters name the unreadable batches, which the audit must skip.
+func (r *recount) readLetters(ctx context.Context, cfg *Config) error {
+	for _, rng := range r.plan.dead {
+		if err := reader.All(ctx, cfg.Kafka, cfg.Brokers, rng, r.letter); err != nil {
+			return err
+		}
+	}
+	for i := range r.plan.ingestion {
+		r.plan.ingestion[i].Without = r.dead[i].passedOver()
 	}
 	return nil
 }
@@ -147,8 +153,10 @@ func (s *stream) advance(ctx context.Context, until int64) (n int64, err error) 
 // a broker's clock; the rest of maxAhead allows for differences between the clocks of hosts.
 const maxAhead = 10 * time.Second
 
+// appendTime is the type of a timestamp that the broker has set.
+const appendTime = 1
+
 func (r *recount) like(rec *kgo.Record) (int64, error) {
-	const appendTime = 1
 	at := rec.Timestamp.UnixMilli()
 	if rec.Attrs.TimestampType() != appendTime {
 		r.ledger.loose = true

@@ -35,7 +35,8 @@ func (f *Fleet) likesSoFar(ctx context.Context) (*likesSoFar, error) {
 	if err != nil {
 		return nil, fmt.Errorf("find the newest like: %w", err)
 	}
-	ends, err := f.admin.ListCommittedOffsets(ctx, topic)
+	// Not the last stable offsets: acknowledged likes may lie behind an open transaction of VIEWER.
+	ends, err := f.admin.ListEndOffsets(ctx, topic)
 	if err == nil {
 		err = ends.Error()
 	}

@@ -83,6 +83,9 @@ func (f *Fleet) Look(ctx context.Context) (*Status, error) {
 		s.Problems = s.diagnose()
 		return s.Status, nil
 	}
+	if err := f.findViewers(ctx, s); err != nil {
+		return nil, err
+	}
 	if err := f.groups(ctx, s); err != nil {
 		return nil, err
 	}
@@ -94,13 +97,14 @@ func (f *Fleet) Look(ctx context.Context) (*Status, error) {
 	f.health(ctx, s)
 	var looking errgroup.Group
 	looking.Go(func() error { return f.progress(ctx, s) })
+	looking.Go(func() error { return f.viewerProgress(ctx, s) })
 	looking.Go(func() error { return f.deadLetters(ctx, s) })
 	looking.Go(func() error {
 		f.sampleLikes(ctx, s)
 		return nil
 	})
 	looking.Go(func() (err error) {
-		s.Transactions, err = f.Transactions(ctx)
+		s.Transactions, err = f.transactionsIn(ctx, s.details.Names())
 		return err
 	})
 	if err := looking.Wait(); err != nil {
@@ -154,7 +158,8 @@ type sight struct {
 	start    kadm.ListedOffsets
 	end      kadm.ListedOffsets // after the last record
 	stable   kadm.ListedOffsets // the last stable offsets
-	stages   [2]stage
+	stages   []stage            // PARTITION, COUNT and, if there are viewers, VIEWER
+	viewers  *viewerSight       // nil if there are none
 	// watermarks holds the known watermarks, by ingestion partition: every like before
 	// a partition's watermark is summed.
 	watermarks map[int32]time.Time
@@ -176,10 +181,11 @@ type sight struct {
 	sample sample
 }
 
-// stage describes PARTITION or COUNT: the stage's consumer group, and the topic that the group reads.
+// stage describes a stage: its consumer group, and the topic that the group reads.
 type stage struct {
 	name, topic, group string
 	state              string // of the group; "Empty" if it has no members
+	members            int
 	committed          map[int32]kadm.OffsetResponse
 }
 
@@ -215,7 +221,7 @@ func (s *sight) present(names ...string) []string {
 }
 
 func (f *Fleet) offsets(ctx context.Context, s *sight) error {
-	names := s.present(f.names()...)
+	names := s.present(s.details.Names()...)
 	if len(names) == 0 {
 		return nil
 	}
@@ -239,11 +245,14 @@ func (f *Fleet) offsets(ctx context.Context, s *sight) error {
 	return asking.Wait()
 }
 
-// groups fetches the members and the committed offsets of both consumer groups.
+// groups fetches the members and the committed offsets of each stage's group.
 func (f *Fleet) groups(ctx context.Context, s *sight) error {
-	s.stages = [2]stage{
+	s.stages = []stage{
 		{name: StagePartition, topic: f.cfg.Topics.Ingestion, group: f.cfg.Group},
 		{name: StageCount, topic: f.cfg.Topics.Repartition, group: f.cfg.Group + "-count"},
+	}
+	if v := s.viewers; v != nil {
+		s.stages = append(s.stages, stage{name: StageViewer, topic: v.Pairs.Intents, group: v.Pairs.Group})
 	}
 	for i := range s.stages {
 		stage := &s.stages[i]
@@ -252,7 +261,7 @@ func (f *Fleet) groups(ctx context.Context, s *sight) error {
 		if err = errors.Join(err, group.Err); err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
 			return fmt.Errorf("describe group %s: %w", stage.group, err)
 		}
-		stage.state = group.State
+		stage.state, stage.members = group.State, len(group.Members)
 		committed, err := f.admin.FetchOffsets(ctx, stage.group)
 		if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
 			return fmt.Errorf("fetch offsets of group %s: %w", stage.group, err)

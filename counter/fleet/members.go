@@ -17,8 +17,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 )
 
-// member adds a member of a consumer group to s.Processors. Each processor is a member of two
-// groups, one for each stage. Its two client ids differ only in their last part.
+// member adds a member of a consumer group to s.Processors. Each processor is a member of one
+// group for each stage. Its client ids differ only in their last part.
 func (s *sight) member(stage *stage, m kadm.DescribedGroupMember) {
 	host := strings.TrimPrefix(m.ClientHost, "/")
 	if alone, _, err := net.SplitHostPort(host); err == nil {
@@ -36,10 +36,7 @@ func (s *sight) member(stage *stage, m kadm.DescribedGroupMember) {
 	if !ok {
 		return
 	}
-	leads := &p.Partition
-	if stage.name == StageCount {
-		leads = &p.Count
-	}
+	leads := p.leads(stage.name)
 	for _, t := range assigned.Topics {
 		if t.Topic == stage.topic {
 			*leads = append(*leads, t.Partitions...)
@@ -56,6 +53,17 @@ func (s *sight) member(stage *stage, m kadm.DescribedGroupMember) {
 			}
 		}
 	}
+}
+
+// leads returns the list of the processor's tasks in a stage.
+func (p *Processor) leads(stage string) *[]int32 {
+	switch stage {
+	case StageCount:
+		return &p.Count
+	case StageViewer:
+		return &p.Viewer
+	}
+	return &p.Partition
 }
 
 // adminAddr returns the address at which a processor serves its health. Normally that is addr.
@@ -163,11 +171,7 @@ func requestHealth(ctx context.Context, addr string) (Ready, []string) {
 // leader returns the name of the processor that works on a partition.
 func (s *sight) leader(stage string, partition int32) string {
 	for _, p := range s.Processors {
-		leads := p.Partition
-		if stage == StageCount {
-			leads = p.Count
-		}
-		if slices.Contains(leads, partition) {
+		if slices.Contains(*p.leads(stage), partition) {
 			return p.Name
 		}
 	}

@@ -18,34 +18,41 @@ const (
 // build fills in the tasks from the results of the individual requests.
 func (s *sight) build() {
 	for i := range s.stages {
-		stage := &s.stages[i]
-		for p := range s.details[stage.topic].Partitions {
-			t := Task{Stage: stage.name, Partition: p, Processor: s.leader(stage.name, p)}
-			committed, ok := stage.committed[p]
-			t.committed, t.next = ok && committed.Err == nil, committed.At
-			t.start, t.end = s.start[stage.topic][p].Offset, s.end[stage.topic][p].Offset
-			if !t.committed {
-				t.next = t.start
-			}
-			t.Waiting = max(t.end-max(t.next, t.start), 0)
-			if stable := s.stable[stage.topic][p]; stable.Err == nil {
-				t.HeldBack = max(t.end-stable.Offset, 0)
-			}
-			t.Until = s.watermarks[p]
-			if stage.name == StageCount {
-				t.Until = s.published[p]
-			}
-			s.Tasks = append(s.Tasks, t)
+		for _, p := range s.details[s.stages[i].topic].Partitions.Sorted() {
+			s.Tasks = append(s.Tasks, s.task(&s.stages[i], p.Partition))
 		}
 	}
-	slices.SortFunc(s.Tasks, func(a, b Task) int {
-		return cmp.Or(strings.Compare(b.Stage, a.Stage), cmp.Compare(a.Partition, b.Partition)) // PARTITION comes first
-	})
+	if s.viewers != nil {
+		s.Viewers = s.viewers.summary()
+	}
 	for _, until := range s.published {
 		if s.FinalUntil.IsZero() || until.Before(s.FinalUntil) {
 			s.FinalUntil = until
 		}
 	}
+}
+
+func (s *sight) task(stage *stage, p int32) Task {
+	t := Task{Stage: stage.name, Partition: p, Processor: s.leader(stage.name, p), topic: stage.topic}
+	committed, ok := stage.committed[p]
+	t.committed, t.next = ok && committed.Err == nil, committed.At
+	t.start, t.end = s.start[stage.topic][p].Offset, s.end[stage.topic][p].Offset
+	if !t.committed {
+		t.next = t.start
+	}
+	t.Waiting = max(t.end-max(t.next, t.start), 0)
+	if stable := s.stable[stage.topic][p]; stable.Err == nil {
+		t.HeldBack = max(t.end-stable.Offset, 0)
+	}
+	switch stage.name {
+	case StagePartition:
+		t.Until = s.watermarks[p]
+	case StageCount:
+		t.Until = s.published[p]
+	case StageViewer:
+		t.Until = s.viewers.until(&t, s.At)
+	}
+	return t
 }
 
 // diagnose returns the problems of the fleet, one for each cause, and sets s.Blocking and s.Warnings.
@@ -86,6 +93,7 @@ func (s *sight) diagnose() []Problem {
 		}
 		s.Blocking = slices.Clone(problems[before:])
 	}
+	s.viewerProblems(add, warn, len(problems) > before || len(s.Blocking) > 0)
 	s.clockProblems(add)
 	s.letterProblems(add)
 	s.sampleProblems(add, warn)
@@ -158,7 +166,7 @@ func (s *sight) processorProblems(add adder) {
 		}
 		reasons := slices.DeleteFunc(slices.Clone(p.Reasons), func(reason string) bool {
 			check, _, _ := strings.Cut(reason, ":")
-			return len(s.Blocking) > 0 && (check == StagePartition || check == StageCount)
+			return len(s.Blocking) > 0 && (check == StagePartition || check == StageCount || check == StageViewer)
 		})
 		if len(reasons) > 0 {
 			add("read the log of that process, unless the message above names a remedy",
@@ -176,6 +184,9 @@ func (s *sight) memberProblems(add, block adder) {
 		return
 	}
 	for _, stage := range s.stages {
+		if stage.name == StageViewer && stage.members == 0 {
+			continue // see viewerProblems
+		}
 		if stage.state != "Stable" {
 			add("wait some seconds; if it lasts, read the logs of the processors",
 				"the processors have not finished dividing the partitions among themselves (group %s: %s)", stage.group, stage.state)
@@ -210,18 +221,14 @@ func (s *sight) transactionProblems(add adder) {
 
 func (s *sight) offsetProblems(add adder) {
 	for _, t := range s.Tasks {
-		stage := s.stages[0]
-		if t.Stage == StageCount {
-			stage = s.stages[1]
-		}
 		if t.committed && t.next > t.end && t.end > 0 {
 			add("read the log of its processor, which states what to do",
 				"%s/%d ends at offset %d, but was read up to %d: the topic was recreated, or a broker has lost records",
-				stage.topic, t.Partition, t.end, t.next)
+				t.topic, t.Partition, t.end, t.next)
 		}
-		if t.committed && t.next < t.start && t.Stage == StagePartition {
+		if t.committed && t.next < t.start && t.Stage != StageCount {
 			add("raise COUNTER_INGESTION_RETENTION and the topic's retention.ms, and add processors",
-				"%s/%d: %d records were deleted before they were counted: their likes are lost", stage.topic, t.Partition, t.start-t.next)
+				"%s/%d: %d records were deleted before they were counted: their likes are lost", t.topic, t.Partition, t.start-t.next)
 		}
 	}
 }

@@ -26,7 +26,7 @@ func healthy() *sight {
 		details: kadm.TopicDetails{}, start: kadm.ListedOffsets{}, end: kadm.ListedOffsets{}, stable: kadm.ListedOffsets{},
 		watermarks: map[int32]time.Time{0: now.Add(-7 * time.Second), 1: now.Add(-7 * time.Second)},
 		published:  map[int32]time.Time{0: now.Add(-time.Minute), 1: now.Add(-time.Minute)},
-		stages: [2]stage{
+		stages: []stage{
 			{name: StagePartition, topic: topics.Ingestion, group: "g", state: "Stable", committed: map[int32]kadm.OffsetResponse{}},
 			{name: StageCount, topic: topics.Repartition, group: "g-count", state: "Stable", committed: map[int32]kadm.OffsetResponse{}},
 		},

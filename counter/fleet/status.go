@@ -17,8 +17,16 @@ type Status struct {
 	Processors   []Processor   `json:"processors"`
 	Tasks        []Task        `json:"tasks"`
 	Transactions []Transaction `json:"transactions"`
+	// Viewers is nil unless the fleet has the topics of "one like per viewer".
+	Viewers *Viewers `json:"viewers,omitempty"`
 	// Blocking holds those of the Problems that keep likes from being stored or counted until somebody acts.
 	Blocking []Problem `json:"-"`
+}
+
+// Viewers describes the viewers' likes.
+type Viewers struct {
+	Partitions int   `json:"partitions"`
+	Pairs      int64 `json:"pairs"`
 }
 
 // Problem is something that is wrong, and what to do about it.
@@ -31,8 +39,9 @@ type Problem struct {
 type Processor struct {
 	Name      string  `json:"name"` // its admin address, or its host and id
 	Host      string  `json:"host"`
-	Partition []int32 `json:"partition"` // the tasks that it leads in stage PARTITION
-	Count     []int32 `json:"count"`     // the tasks that it leads in stage COUNT
+	Partition []int32 `json:"partition"`        // the tasks that it leads in stage PARTITION
+	Count     []int32 `json:"count"`            // the tasks that it leads in stage COUNT
+	Viewer    []int32 `json:"viewer,omitempty"` // the tasks that it leads in stage VIEWER
 	Ready     Ready   `json:"ready"`
 	// Reasons explains why the processor is not ready.
 	Reasons []string `json:"reasons,omitempty"`
@@ -68,6 +77,7 @@ const (
 const (
 	StagePartition = "partition"
 	StageCount     = "count"
+	StageViewer    = "viewer"
 )
 
 // Task is the work on one partition in one stage.
@@ -80,10 +90,12 @@ type Task struct {
 	Waiting  int64 `json:"waiting"`
 	HeldBack int64 `json:"held_back"`
 	// Until is the time up to which the work is complete: in PARTITION, all
-	// likes up to then are summed; in COUNT, all counts up to then are final.
+	// likes up to then are summed; in COUNT, all counts up to then are final;
+	// in VIEWER, all intents up to then are handled.
 	// Until is zero if the time is not known.
 	Until time.Time `json:"until,omitzero"`
 
+	topic      string
 	committed  bool // true if the group has committed an offset for this partition
 	next       int64
 	start, end int64

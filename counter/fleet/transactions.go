@@ -22,7 +22,15 @@ import (
 // counter, the oldest first. The result includes the processors' own transactions,
 // which normally last for a fraction of a second.
 func (f *Fleet) Transactions(ctx context.Context) ([]Transaction, error) {
-	meta, err := f.admin.ListTopics(ctx, f.names()...)
+	t, err := f.ViewerTopics(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return f.transactionsIn(ctx, append(f.names(), viewerNames(t)...))
+}
+
+func (f *Fleet) transactionsIn(ctx context.Context, topics []string) ([]Transaction, error) {
+	meta, err := f.admin.ListTopics(ctx, topics...)
 	if err != nil {
 		return nil, fmt.Errorf("list topics: %w", err)
 	}

@@ -119,10 +119,10 @@ var rules = []rule{
 		example: example{"chaos/judge/cmd/judge", ours + "/likes"},
 	},
 	{
-		text:    "The audit must not share the processors' mistakes either: of our packages, `counter/audit` imports `internal/record`, `internal/wait` and `counter/reader` only.",
+		text:    "The audit must not share the processors' mistakes either: of our packages, `counter/audit` imports `internal/record`, `internal/spool`, `internal/wait` and `counter/reader` only.",
 		in:      []string{"counter/audit"},
 		never:   []string{ours},
-		may:     []string{ours + "/internal/record", ours + "/internal/wait", ours + "/counter/reader"},
+		may:     []string{ours + "/internal/record", ours + "/internal/spool", ours + "/internal/wait", ours + "/counter/reader"},
 		tests:   true,
 		example: example{"counter/audit", ours + "/processor/window"},
 	},

@@ -155,6 +155,7 @@ type Position struct {
 	Ingestion []IngestionProgress
 
 	HasImports bool
+	Incomplete bool // the changelog is being written again, and lacks counts
 }
 
 // IngestionProgress is the progress of an ingestion partition in the repartition
@@ -170,7 +171,7 @@ type IngestionProgress struct {
 // ParsePosition parses the value of a position record of the changelog. The value has these fields, in order:
 //
 //   - the version, 2 to 4
-//   - the name of the group, PaneMS, and two topic ids of 16 bytes each
+//   - the name of the group, PaneMS, and two topic ids of 16 bytes each; the second is zero if Incomplete
 //   - Published (signed), Cursor, Replay and Frontier (signed)
 //   - the number of ingestion partitions
 //   - for each ingestion partition: Known, as 0 or 1. A 1 is followed by Watermark (signed),
@@ -188,7 +189,8 @@ func ParsePosition(value []byte) (p Position, err error) {
 		f.text()
 		p.PaneMS = int64(f.unsigned())
 		f.must(p.PaneMS > 0)
-		f.bytes(32)
+		f.bytes(16)
+		p.Incomplete = TopicID(f.bytes(16)) == TopicID{}
 		p.Published, p.Cursor, p.Replay, p.Frontier = f.signed(), f.text(), int64(f.unsigned()), f.signed()
 		for n := f.unsigned(); n > 0; n-- {
 			var i IngestionProgress

@@ -1,0 +1,117 @@
+package audit
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/counter/reader"
+	"distributed-counter/internal/record"
+	"distributed-counter/internal/spool"
+)
+
+// readPairs enters the pairs of each video, and checks the tallies and the positions against them.
+func (v *pairAudit) readPairs(ctx context.Context) error {
+	ranges, err := v.offsets(ctx, v.cfg.Topics.Pairs)
+	if err != nil {
+		return err
+	}
+	v.positions = make([]record.ViewerPosition, len(ranges))
+	for _, r := range ranges {
+		r.To = 0
+		if err := v.readPairsOf(ctx, r); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (v *pairAudit) readPairsOf(ctx context.Context, r reader.Range) error {
+	var rows spool.Sorter
+	defer rows.Close()
+	var position []byte
+	err := v.catchUp(ctx, &r, func(rec *kgo.Record) error {
+		if record.IsViewerPosition(rec.Key) {
+			position = append(position[:0], rec.Value...)
+		}
+		if !record.IsViewerRow(rec.Key) {
+			return nil
+		}
+		if _, err := record.ParseViewerRow(rec.Key, rec.Value); err != nil {
+			v.report.Foreign++
+			return nil
+		}
+		return rows.Add(rec.Key, rec.Value)
+	})
+	if err != nil {
+		return err
+	}
+	pos, err := record.ParseViewerPosition(position)
+	switch {
+	case err != nil:
+		return errNoPosition(r)
+	case pos.Owners != len(v.positions):
+		return fmt.Errorf("%s has %d partitions, but its pairs are spread over %d: run counter resize --viewers %d",
+			r.Topic, len(v.positions), pos.Owners, len(v.positions))
+	}
+	v.positions[r.Partition] = pos
+	pairs, err := v.countPairs(ctx, &rows, int(r.Partition))
+	if pairs != pos.Pairs {
+		where := fmt.Sprintf("%s/%d", r.Topic, r.Partition)
+		v.findings.add(Finding{What: PositionOff, Video: where, By: pos.Pairs - pairs, pane: record.Never})
+	}
+	v.report.Pairs += pairs
+	return err
+}
+
+// viewer is what the rows say about one viewer.
+type viewer struct {
+	id           string
+	tally, pairs int64
+}
+
+// countPairs takes the newest row of each key of a partition, and returns the number of pairs.
+func (v *pairAudit) countPairs(ctx context.Context, rows *spool.Sorter, partition int) (pairs int64, err error) {
+	var newest []byte
+	var who viewer // the keys of a viewer begin alike, so they come one after the other
+	err = eachKey(rows, func(value []byte) error {
+		newest = append(newest[:0], value...)
+		return nil
+	}, func(key []byte) error {
+		if len(newest) == 0 {
+			return nil // a tombstone
+		}
+		row, err := record.ParseViewerRow(key, newest)
+		if err != nil {
+			return fmt.Errorf("read the sorted records: %w", err)
+		}
+		if row.Viewer != who.id {
+			v.checkViewer(who, partition)
+			who = viewer{id: row.Viewer}
+		}
+		if row.Video == "" {
+			who.tally = row.Pairs
+			return ctx.Err()
+		}
+		pairs++
+		who.pairs++
+		v.books.of(row.Video).Pairs++
+		return v.books.err
+	})
+	v.checkViewer(who, partition)
+	return pairs, err
+}
+
+func (v *pairAudit) checkViewer(who viewer, partition int) {
+	if who.tally != who.pairs {
+		v.findings.add(Finding{What: TallyOff, Viewer: who.id, By: who.tally - who.pairs, pane: record.Never})
+	}
+	if who.pairs == 0 {
+		return
+	}
+	v.report.Viewers++
+	if record.Partition(who.id, len(v.positions)) != partition {
+		v.findings.add(Finding{What: Misplaced, Viewer: who.id, By: who.pairs, pane: record.Never})
+	}
+}

@@ -1,0 +1,82 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"distributed-counter/counter/audit"
+	"distributed-counter/internal/terminal"
+)
+
+// findViewers names the topics of viewers in cfg, if there are any.
+func (c *console) findViewers(ctx context.Context, cfg *audit.Config) error {
+	f, err := c.fleet()
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	t, err := f.ViewerTopics(ctx)
+	if t != nil {
+		cfg.Topics.Intents, cfg.Topics.Pairs = t.Pairs.Intents, t.Pairs.Likes
+	}
+	return err
+}
+
+func (c *console) auditViewers(ctx context.Context, cfg audit.Config) error {
+	c.auditable(&cfg)
+	if err := c.findViewers(ctx, &cfg); err != nil {
+		return fmt.Errorf("audit: %w", err)
+	}
+	if cfg.Topics.Pairs == "" {
+		return errors.New("there are no topics of viewers: processors create them if COUNTER_VIEWERS is on")
+	}
+	show, end := c.progress()
+	cfg.Progress = show
+	report, err := audit.Viewers(ctx, cfg)
+	end()
+	if err != nil {
+		return fmt.Errorf("audit: %w", err)
+	}
+	if err := c.print(report, func(s terminal.Screen) []string { return viewersAuditLines(report, s) }); err != nil {
+		return err
+	}
+	if report.Findings > 0 {
+		return errFinding
+	}
+	return nil
+}
+
+func viewersAuditLines(r *audit.ViewersReport, s terminal.Screen) []string {
+	verdict := s.Paint(terminal.Green, "EXACT")
+	switch {
+	case r.Findings > 0:
+		verdict = s.Paint(terminal.Red, "NOT EXACT")
+	case r.Undecided+r.Changing > 0:
+		verdict = s.Paint(terminal.Yellow, "NO FAULT FOUND, BUT NO PROOF")
+	}
+	grid := terminal.Grid{Columns: []terminal.Column{{Right: true}, {}}}
+	grid.Add(thousands(r.Pairs), "pairs, of "+thousands(r.Viewers)+" viewers")
+	grid.Add(thousands(r.Equal), "videos whose totals equal their pairs and anonymous likes")
+	for _, row := range []struct {
+		n    int64
+		text string
+	}{
+		{r.Anonymous, "anonymous likes, less those taken back"},
+		{r.Undecided, "videos that are undecided"},
+		{r.Changing, "videos that are being erased or imported: they were not compared"},
+		{r.Foreign, "records in the topic of pairs that cannot be read"},
+	} {
+		if row.n != 0 {
+			grid.Add(thousands(row.n), row.text)
+		}
+	}
+	lines := []string{fmt.Sprintf("%s  %s videos, in %v", verdict, thousands(r.Videos), r.Took.Round(time.Millisecond)), ""}
+	lines = append(lines, grid.Lines(s, 0)[1:]...)
+	if r.Undecided > 0 {
+		lines = append(append(lines, ""), s.Wrap("Imported totals, or anonymous likes that Kafka no longer has, can explain these differences. So can a fault: the audit cannot tell.", 0)...)
+		lines = append(lines, listLines(r.UndecidedList, s)...)
+	}
+	return append(lines, findingLines(r.Findings, r.List, s)...)
+}
