@@ -22,7 +22,14 @@ func (f *Fleet) Misfits(ctx context.Context, want *schema.Config) ([]Problem, er
 	if err := f.ping(ctx); err != nil {
 		return nil, err
 	}
-	listed, err := f.admin.ListTopics(ctx, f.names()...)
+	viewerTopics, err := f.ViewerTopics(ctx)
+	if err != nil {
+		return nil, err
+	}
+	found := *want // the topics decide whether there are viewers, not the operator's settings
+	found.Viewers, want = f.cfg.Viewers, &found
+	found.Viewers.On = viewerTopics != nil
+	listed, err := f.admin.ListTopics(ctx, append(f.names(), viewerNames(viewerTopics)...)...)
 	if err != nil {
 		return nil, fmt.Errorf("list topics: %w", err)
 	}
@@ -36,11 +43,21 @@ func (f *Fleet) Misfits(ctx context.Context, want *schema.Config) ([]Problem, er
 		misfits = append(misfits, copyMisfits(want, listed)...)
 	}
 	for _, topic := range want.All() {
-		found, err := f.misfitsOf(ctx, want, &topic, listed[topic.Name])
+		if !listed.Has(topic.Name) && topic.Viewers {
+			continue // see viewerMisfits
+		}
+		more, err := f.misfitsOf(ctx, want, &topic, listed[topic.Name])
 		if err != nil {
 			return nil, err
 		}
-		misfits = append(misfits, found...)
+		misfits = append(misfits, more...)
+	}
+	if viewerTopics != nil {
+		more, err := f.viewerMisfits(ctx, viewerTopics)
+		if err != nil {
+			return nil, err
+		}
+		misfits = append(misfits, more...)
 	}
 	identity, err := f.identityMisfits(ctx, listed)
 	return append(misfits, identity...), err
@@ -81,7 +98,9 @@ func (f *Fleet) misfitsOf(
 			continue // do not advise raising this setting while the topic has too few replicas: writes could stop
 		}
 		what := fmt.Sprintf("topic %s has %s=%s, expected %s", topic.Name, d.Key, d.Have, d.Want)
-		if d.Dangerous {
+		if d.Dangerous && topic.Viewers {
+			what += ", without which viewers' likes would be lost; processors do not handle them"
+		} else if d.Dangerous {
 			what += ", without which counts would be lost; processors do not start"
 		}
 		if ignored := d.Ignored(want); ignored != "" {

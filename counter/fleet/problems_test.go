@@ -8,6 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"distributed-counter/counter/internal/viewers"
+	"distributed-counter/internal/pairs"
 	"distributed-counter/likes"
 )
 
@@ -155,6 +157,35 @@ func TestAdminAddr(t *testing.T) {
 	} {
 		if got := adminAddr(tc.addr, tc.host); got.addr != tc.want || got.local != tc.local {
 			t.Errorf("adminAddr(%q, %q): got %+v, want %s, %v", tc.addr, tc.host, got, tc.want, tc.local)
+		}
+	}
+}
+
+// Intents that wait are a problem of their own only if nothing else explains it, and never block other likes.
+func TestWaitingIntents(t *testing.T) {
+	for name, tc := range map[string]struct {
+		waited time.Duration
+		reason string
+		want   string
+	}{
+		"during a takeover": {waited: 10 * time.Second},
+		"for long":          {waited: time.Minute, want: "viewers' likes in in/0 have waited since"},
+		"for a known cause": {waited: time.Minute, reason: "viewer: disk full", want: "a:9100 is not ready: viewer: disk full"},
+	} {
+		s := healthy()
+		one := kadm.TopicDetail{Partitions: kadm.PartitionDetails{0: {}}}
+		s.viewers = &viewerSight{
+			Topics: &viewers.Topics{Kafka: viewers.Kafka{Pairs: pairs.Config{Intents: "in"}}, Intents: one, Likes: one},
+			tasks:  []viewerTask{{oldest: now.Add(-tc.waited)}},
+		}
+		s.stages = append(s.stages, stage{name: StageViewer, state: "Stable", members: 1})
+		if tc.reason != "" {
+			s.Processors[0].Reasons = []string{tc.reason}
+		}
+		s.build()
+		got := s.diagnose()
+		if len(got) != min(len(tc.want), 1) || len(got) > 0 && !strings.Contains(got[0].What, tc.want) || len(s.Blocking) > 0 {
+			t.Errorf("%s: got %+v, of which %d block; want %q", name, got, len(s.Blocking), tc.want)
 		}
 	}
 }

@@ -1,0 +1,281 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/counter/audit"
+	"distributed-counter/internal/pairs"
+	"distributed-counter/likes"
+	"distributed-counter/settings"
+)
+
+// pairSite is a site whose processor can run the stage VIEWER, in pairOwners partitions.
+type pairSite struct{ *site }
+
+const pairOwners = 2
+
+func inPairSite(t *testing.T, test func(pairSite)) {
+	inSite(t, func(plain *site) {
+		s := pairSite{plain}
+		s.set("VIEWER_INTENTS_TOPIC_PARTITIONS=" + strconv.Itoa(pairOwners))
+		s.restartWithViewers(time.Second)
+		test(s)
+	})
+}
+
+func (s pairSite) restartWithViewers(commitInterval time.Duration) {
+	s.stop()
+	v, _, err := settings.Load(s.environ)
+	s.check(err)
+	cfg := s.processor()
+	cfg.Viewers, cfg.CommitInterval = v.Pairs(), commitInterval
+	cfg.Viewers.On, cfg.Viewers.Trial = true, true
+	s.launch(cfg)
+	s.works("audit --viewers") // each task has a position
+}
+
+func intentRecord(op pairs.Op, viewer, video string) *kgo.Record {
+	return &kgo.Record{
+		Topic: pairs.DefaultIntents, Partition: pairs.Owner(viewer, pairOwners),
+		Key: []byte(viewer), Value: pairs.Intent{Op: op, Video: video}.AppendValue(nil),
+	}
+}
+
+// audited runs the audit of viewers, and checks its exit status.
+func (s pairSite) audited() (r audit.ViewersReport) {
+	s.Helper()
+	status, printed := s.execute("audit --viewers -o json")
+	if err := json.Unmarshal([]byte(printed), &r); err != nil || status != min(r.Findings, exitFinding) {
+		s.Fatalf("status %d: %s", status, printed)
+	}
+	return r
+}
+
+// proven checks that the audit finds all videos equal.
+func (s pairSite) proven() audit.ViewersReport {
+	s.Helper()
+	r := s.audited()
+	if r.Findings > 0 || r.Equal != r.Videos {
+		s.Fatalf("no proof: %+v", r)
+	}
+	return r
+}
+
+func (s pairSite) awaitPairs(n int) { s.prints("status -o json", fmt.Sprintf(`"pairs":%d}`, n)) }
+
+func (s pairSite) finds(want ...audit.Finding) {
+	s.Helper()
+	if got := s.audited().List; !slices.Equal(got, want) {
+		s.Errorf("findings %v, want %v", got, want)
+	}
+}
+
+// transact writes a record in a transaction of another program.
+func (s pairSite) transact(rec *kgo.Record, end kgo.TransactionEndTry) {
+	cl := s.client(kgo.TransactionalID("other"))
+	defer cl.Close()
+	err := cl.BeginTransaction()
+	if err == nil {
+		err = cl.ProduceSync(s.Context(), rec).FirstErr()
+	}
+	time.Sleep(30 * time.Millisecond)
+	if err == nil {
+		err = cl.EndTransaction(s.Context(), end)
+	}
+	if err != nil {
+		s.Error(err)
+	}
+}
+
+func (s pairSite) sumOf(video string) *kgo.Record {
+	return &kgo.Record{Topic: s.topics.Ingestion, Value: []byte(video), Headers: []kgo.RecordHeader{
+		{Key: pairs.TimeHeader, Value: strconv.AppendInt(nil, time.Now().UnixMilli(), 10)},
+		{Key: pairs.MarkHeader, Value: []byte(pairs.Mark{Topic: "00", Next: 1}.String())},
+	}}
+}
+
+// expireLikes deletes all records of the ingestion topic.
+func (s pairSite) expireLikes() {
+	admin := kadm.NewClient(s.cl)
+	ends, err := admin.ListEndOffsets(s.Context(), s.topics.Ingestion)
+	s.check(err)
+	_, err = admin.DeleteRecords(s.Context(), ends.Offsets())
+	s.check(err)
+}
+
+// load sends intents, repeated anonymous likes and aborted sums, until the result is called.
+func (s pairSite) load() (stop func()) {
+	ctx, cancel := context.WithCancel(s.Context())
+	var running sync.WaitGroup
+	running.Go(func() {
+		rng := rand.New(rand.NewPCG(1, 2))
+		for ; ctx.Err() == nil; time.Sleep(5 * time.Millisecond) {
+			viewer, video := fmt.Sprint("u", rng.IntN(30)), []string{"cat", "dog", "eel", "fox"}[rng.IntN(4)]
+			rec := intentRecord(pairs.Like, viewer, video)
+			switch rng.IntN(10) {
+			case 0, 1, 2:
+				rec = intentRecord(pairs.Unlike, viewer, video)
+			case 3:
+				rec = intentRecord(pairs.Erase, viewer, "")
+			case 4, 5:
+				rec = &kgo.Record{Topic: s.topics.Ingestion, Value: []byte(video),
+					Headers: []kgo.RecordHeader{{Key: likes.KeyHeader, Value: []byte(viewer)}}}
+			}
+			if err := s.cl.ProduceSync(s.Context(), rec).FirstErr(); err != nil {
+				s.Error(err)
+			}
+		}
+	})
+	running.Go(func() {
+		for ; ctx.Err() == nil; time.Sleep(300 * time.Millisecond) {
+			s.transact(s.sumOf("cat"), kgo.TryAbort)
+		}
+	})
+	return func() { cancel(); running.Wait() }
+}
+
+func TestAuditOfViewersUnderLoad(t *testing.T) {
+	inPairSite(t, func(s pairSite) {
+		s.likeDog()
+		s.works("erase dog --yes") // its like stays in the ingestion topic
+
+		s.restart() // without VIEWER, so that the sums of these intents come late
+		s.produce(intentRecord(pairs.Like, "ann", "cat"))
+		s.produce(intentRecord(pairs.Like, "bob", "eel"))
+		s.prints("status", "no processor handles viewers' likes, which have waited since")
+		s.restartWithViewers(50 * time.Millisecond)
+
+		stop := s.load()
+		defer stop()
+		for end := time.Now().Add(12 * time.Second); time.Now().Before(end); time.Sleep(time.Second) { // a pane closes
+			s.proven()
+		}
+		var r audit.Report
+		status, printed := s.execute("audit -o json")
+		if json.Unmarshal([]byte(printed), &r) != nil || status != exitGood || r.Late < 2 || r.Repeated == 0 {
+			s.Errorf("audit: status %d, want 0 with late and repeated likes: %s", status, printed)
+		}
+		if status, printed := s.execute("status"); status != exitGood {
+			s.Errorf("status %d: %s", status, printed)
+		}
+		if status, printed := s.execute("export --wait"); status != exitGood {
+			s.Errorf("export: status %d: %s", status, printed)
+		}
+		if r := s.proven(); r.Videos != 4 || r.Pairs == 0 || r.Anonymous <= 7 {
+			s.Errorf("%+v, want four videos with pairs and anonymous likes", r)
+		}
+	})
+}
+
+func TestAuditOfViewersFindsFaults(t *testing.T) {
+	inPairSite(t, func(s pairSite) {
+		s.produce(intentRecord(pairs.Like, "ann", "dog"))
+		s.produce(intentRecord(pairs.Like, "ann", "eel"))
+		s.awaitPairs(2)
+		if printed := s.works("audit --viewers"); !strings.HasPrefix(printed, "EXACT 3 videos") {
+			s.Errorf("printed %s", printed)
+		}
+
+		s.transact(s.sumOf("dog"), kgo.TryCommit)
+		time.Sleep(3 * time.Second)
+		doubled := audit.Finding{What: audit.PairsOff, Video: "dog", By: 1}
+		s.finds(doubled)
+
+		s.stop()
+		s.produce(&kgo.Record{Topic: pairs.DefaultLikes, Partition: pairs.Owner("ann", pairOwners), Key: []byte("ann\teel")})
+		s.finds(
+			audit.Finding{What: audit.TallyOff, Viewer: "ann", By: 1}, doubled,
+			audit.Finding{What: audit.PairsOff, Video: "eel", By: 1},
+			audit.Finding{What: audit.PositionOff, Video: fmt.Sprint(pairs.DefaultLikes, "/", pairs.Owner("ann", pairOwners)), By: 1},
+		)
+	})
+}
+
+// A sum that waits is no fault, but one that is deleted unread is. Expired anonymous likes are neither.
+func TestAuditOfViewersAfterRetention(t *testing.T) {
+	inPairSite(t, func(s pairSite) {
+		unread := s.fault(kmsg.Fetch, kfake.Fault{Topic: s.topics.Ingestion, Err: kerr.NotLeaderForPartition})
+		time.Sleep(10 * time.Second) // for the fetch that is under way
+		s.produce(intentRecord(pairs.Like, "ann", "dog"))
+		time.Sleep(3 * time.Second)
+		s.stop()
+		unread()
+		if r := s.proven(); r.Pairs != 1 {
+			s.Fatalf("%+v, want one pair", r)
+		}
+
+		s.expireLikes()
+		s.finds(audit.Finding{What: audit.PairsOff, Video: "dog", By: -1})
+		if got := s.audited().UndecidedList; !slices.Equal(got, []audit.Finding{{What: audit.PairsOff, Video: "cat", By: 7}}) {
+			s.Errorf("undecided: %v, want the seven likes of cat", got)
+		}
+	})
+}
+
+func TestStatusOfViewers(t *testing.T) {
+	inSite(t, func(plain *site) {
+		s := pairSite{plain}
+		for _, command := range []string{"status", "status -o json", "settings --check"} {
+			if _, printed := s.execute(command); strings.Contains(strings.ToLower(printed), "viewer") {
+				s.Errorf("%s speaks of viewers in a fleet without them: %s", command, printed)
+			}
+		}
+		s.prints("audit --viewers", "COUNTER_VIEWERS")
+
+		s.set("VIEWER_INTENTS_TOPIC_PARTITIONS=" + strconv.Itoa(pairOwners))
+		s.restartWithViewers(time.Second)
+		s.produce(intentRecord(pairs.Like, "ann", "dog"))
+		s.awaitPairs(1)
+		if printed := s.works("status"); !strings.Contains(printed, "COUNT VIEWER READY") || !strings.Contains(printed, "viewer 1 ") {
+			s.Errorf("printed %s", printed)
+		}
+		s.works("settings --check")
+
+		parcel := pairs.Intent{Op: pairs.Import, Parcel: &pairs.Parcel{ID: [16]byte{0xab}, Last: true}}
+		s.produce(&kgo.Record{Topic: pairs.DefaultIntents, Value: parcel.AppendValue(nil)})
+		s.prints("status", "import ab000000000000000000000000000000 has added only a part of its pairs")
+		s.produce(&kgo.Record{Topic: pairs.DefaultIntents, Value: pairs.Intent{Op: pairs.Close, Video: "dog"}.AppendValue(nil)})
+		s.prints("status", `being erased: "dog"`)
+		if r := s.audited(); r.Changing != 1 || r.Findings > 0 {
+			s.Errorf("%+v, want the closed video left out", r)
+		}
+
+		other := s.client(kgo.TransactionalID("importer"), kgo.TransactionTimeout(10*time.Minute))
+		defer other.Close()
+		s.check(other.BeginTransaction())
+		s.check(other.ProduceSync(s.Context(), intentRecord(pairs.Like, "bob", "cat")).FirstErr())
+		s.prints("status", "counter transactions --abort")
+		s.works("transactions --abort --yes")
+		s.works("status")
+
+		s.stop()
+		admin := kadm.NewClient(s.cl)
+		_, err := admin.AlterTopicConfigs(s.Context(), []kadm.AlterConfig{{Name: "cleanup.policy", Value: new("delete")}}, pairs.DefaultLikes)
+		s.check(err)
+		s.prints("settings --check", "topic viewer_likes has cleanup.policy=delete")
+		_, err = admin.CreatePartitions(s.Context(), 1, pairs.DefaultIntents)
+		s.check(err)
+		for _, command := range []string{"status", "settings --check"} {
+			s.prints(command, "counter resize --viewers 3")
+		}
+		s.deleteTopic(pairs.DefaultLikes)
+		for _, command := range []string{"status", "settings --check"} {
+			s.prints(command, "topic viewer_likes is missing")
+		}
+	})
+}
