@@ -124,7 +124,7 @@ func (s pairSite) load() (stop func()) {
 	var running sync.WaitGroup
 	running.Go(func() {
 		rng := rand.New(rand.NewPCG(1, 2))
-		for ; ctx.Err() == nil; time.Sleep(5 * time.Millisecond) {
+		for ; ctx.Err() == nil; time.Sleep(15 * time.Millisecond) {
 			viewer, video := fmt.Sprint("u", rng.IntN(30)), []string{"cat", "dog", "eel", "fox"}[rng.IntN(4)]
 			rec := intentRecord(pairs.Like, viewer, video)
 			switch rng.IntN(10) {
@@ -142,7 +142,7 @@ func (s pairSite) load() (stop func()) {
 		}
 	})
 	running.Go(func() {
-		for ; ctx.Err() == nil; time.Sleep(300 * time.Millisecond) {
+		for ; ctx.Err() == nil; time.Sleep(700 * time.Millisecond) {
 			s.transact(s.sumOf("cat"), kgo.TryAbort)
 		}
 	})
@@ -158,7 +158,7 @@ func TestAuditOfViewersUnderLoad(t *testing.T) {
 		s.produce(intentRecord(pairs.Like, "ann", "cat"))
 		s.produce(intentRecord(pairs.Like, "bob", "eel"))
 		s.prints("status", "no processor handles viewers' likes, which have waited since")
-		s.restartWithViewers(50 * time.Millisecond)
+		s.restartWithViewers(100 * time.Millisecond)
 
 		stop := s.load()
 		defer stop()

@@ -16,7 +16,7 @@ import (
 const (
 	// finalsKept is how long the topics of final counts keep their records, and so the proof of an erasure.
 	finalsKept = 7 * 24 * time.Hour
-	// maxUnmarked bounds the sums that wait for a mark. A transaction of VIEWER has far fewer.
+	// maxUnmarked bounds the sums of a producer that wait for a mark. A transaction of VIEWER has far fewer.
 	maxUnmarked = 1 << 21
 )
 
@@ -94,14 +94,12 @@ type sifter struct {
 	first   int64    // the time of the first record that it has, in ms
 
 	unmarked map[int64][]sum // by producer, the sums since its last mark
-	waiting  int             // how many these are
 }
 
 // sum is a record of VIEWER.
 type sum struct {
-	video   string
-	likes   int64
-	inTotal bool
+	video string
+	likes int64
 }
 
 func (s *sifter) take(rec *kgo.Record) {
@@ -114,7 +112,7 @@ func (s *sifter) take(rec *kgo.Record) {
 	video, isSum := string(rec.Value), hasHeader(rec, timeHeader)
 	inTotal := rec.Offset < s.cut.summed(video, rec.Partition)
 	if isSum {
-		s.takeSum(rec, sum{video, likes, inTotal})
+		s.takeSum(rec, sum{video, likes}, inTotal)
 	}
 	until, erased := s.erased[video]
 	if !inTotal || erased && record.Time(rec) < until {
@@ -135,32 +133,22 @@ func (s *sifter) take(rec *kgo.Record) {
 	}
 }
 
-// takeSum holds a sum until the mark at the end of its transaction shows whether the pairs include it.
-//
-// A sum that never gets a mark changes nothing. Either its transaction ends after the range that is read, and so is
-// in neither cut, or VIEWER has not written it, and it shows as a difference.
-func (s *sifter) takeSum(rec *kgo.Record, n sum) {
-	if !rec.Attrs.IsTransactional() {
-		return
+// takeSum holds a sum that the total lacks, until the mark at the end of its transaction shows whether the pairs
+// include it. If no mark comes, the transaction ends after the range that is read, and so is in neither cut.
+func (s *sifter) takeSum(rec *kgo.Record, n sum, inTotal bool) {
+	sums := s.unmarked[rec.ProducerID]
+	if !inTotal && len(sums) < maxUnmarked {
+		sums = append(sums, n)
+		s.unmarked[rec.ProducerID] = sums
 	}
-	if s.waiting++; s.waiting > maxUnmarked {
-		clear(s.unmarked)
-		s.waiting = 1
-	}
-	sums := append(s.unmarked[rec.ProducerID], n)
 	mark, marked := record.MarkOf(rec)
 	if !marked {
-		s.unmarked[rec.ProducerID] = sums
 		return
 	}
 	delete(s.unmarked, rec.ProducerID)
-	s.waiting -= len(sums)
-	inPairs := s.inPairs(mark)
-	for _, n := range sums {
-		if inPairs && !n.inTotal {
+	if s.inPairs(mark) {
+		for _, n := range sums {
 			s.books.of(n.video).Ahead += n.likes
-		} else if !inPairs && n.inTotal {
-			s.books.of(n.video).Ahead -= n.likes
 		}
 	}
 }

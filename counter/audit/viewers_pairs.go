@@ -13,7 +13,8 @@ import (
 
 // readPairs enters the pairs of each video, and checks the tallies and the positions against them.
 func (v *pairAudit) readPairs(ctx context.Context) error {
-	ranges, err := v.offsets(ctx, v.cfg.Topics.Pairs)
+	// Kafka ends a transaction partition by partition. The wait makes sure that each counted sum is in the pairs.
+	ranges, err := v.settled(ctx, v.cfg.Topics.Pairs)
 	if err != nil {
 		return err
 	}
