@@ -18,6 +18,8 @@ func (r *Reader) beginJSON(w wanted) error {
 		return nil
 	})
 	if err == nil {
+		w = w.present(names)
+		r.cells = make([]Cell, len(w))
 		r.places, err = w.place(names, []sampled{{cells: values}}, len(names))
 	}
 	if err != nil {

@@ -16,6 +16,8 @@ type Column struct {
 	Choice string          // that option's value: a name, a number from 1, or ""
 	Names  [][]string      // usual names in lower case, letters and digits only; an earlier list wins
 	Fits   func(Cell) bool // tells its values from a header or a title; nil if any text fits
+	// Optional makes the last column one that is read only if it is chosen, or has a usual name.
+	Optional bool
 }
 
 // normal returns a name in the form of [Column.Names].
@@ -52,6 +54,14 @@ func (c Column) named(header []Cell) []int {
 		}
 	}
 	return nil
+}
+
+// heads reports whether a row has the column's name: the chosen one, or a usual one.
+func (c Column) heads(row []Cell) bool {
+	if n := c.number(); n > 0 {
+		c.Choice, row = "", row[min(n-1, len(row)):min(n, len(row))]
+	}
+	return c.named(row) != nil
 }
 
 // number returns the number by which the column was chosen, or 0.
@@ -93,6 +103,27 @@ func (d dialect) sample(data []byte, ended bool, line int64) (rows []sampled, fa
 
 // wanted are the columns that the caller wants.
 type wanted []Column
+
+// required returns the columns that the file must have.
+func (w wanted) required() wanted {
+	if last := w[len(w)-1]; last.Optional && last.Choice == "" {
+		return w[:len(w)-1]
+	}
+	return w
+}
+
+// present returns the columns that are read, given the header.
+func (w wanted) present(header []Cell) wanted {
+	if w[len(w)-1].named(header) != nil {
+		return w
+	}
+	return w.required()
+}
+
+// onlyText reports whether nothing but names can tell the columns from each other, and a header from data.
+func (w wanted) onlyText() bool {
+	return !slices.ContainsFunc(w, func(c Column) bool { return c.Fits != nil })
+}
 
 // names counts the columns that a row names.
 func (w wanted) names(cells []Cell) (n int) {
@@ -140,6 +171,11 @@ func (w wanted) divide(rows []sampled) (header, first int) {
 	first = slices.IndexFunc(rows, func(r sampled) bool { return w.data(r.cells) })
 	if first < 0 {
 		first = len(rows)
+	} else if w.onlyText() {
+		if slices.ContainsFunc(w, func(c Column) bool { return c.heads(rows[first].cells) }) {
+			return first, first + 1
+		}
+		return -1, first
 	}
 	header = slices.IndexFunc(rows[:first], func(r sampled) bool {
 		return filled(r.cells) >= len(w) && w.names(r.cells) > 0
@@ -192,7 +228,7 @@ func (w wanted) place(header []Cell, rows []sampled, width int) ([]int, error) {
 		return places, nil
 	}
 	free := freeColumns(places, header, rows, width)
-	if len(free) != len(open) {
+	if len(free) != len(open) || w.onlyText() {
 		var flags []string
 		for _, i := range open {
 			flags = append(flags, w[i].Flag)

@@ -87,7 +87,7 @@ func Open(ctx context.Context, path string, stdin io.Reader, o Options, columns 
 	if err != nil {
 		return nil, err
 	}
-	r := &Reader{next: 1, cells: make([]Cell, len(columns))}
+	r := &Reader{next: 1}
 	if r.Manifest, err = checkManifest(path); err != nil {
 		return nil, err
 	}
@@ -141,7 +141,8 @@ var (
 	escapedNull   = regexp.MustCompile(`(?m)(^|[\t;|,])\\N([\t;|,\r]|$)`)
 )
 
-func (r *Reader) begin(dialects []dialect, o Options, w wanted) error {
+func (r *Reader) begin(dialects []dialect, o Options, all wanted) error {
+	w := all.required()
 	switch {
 	case len(bytes.TrimSpace(r.data)) == 0 && r.ended:
 		if r.data = nil; r.Manifest != nil {
@@ -149,7 +150,7 @@ func (r *Reader) begin(dialects []dialect, o Options, w wanted) error {
 		}
 		return errors.New("the file is empty")
 	case jsonObject.Match(r.data):
-		return r.beginJSON(w)
+		return r.beginJSON(all)
 	case jsonArray.Match(r.data):
 		return errors.New("the file is a JSON array: make it one object per line, with jq -c '.[]'")
 	}
@@ -169,7 +170,7 @@ func (r *Reader) begin(dialects []dialect, o Options, w wanted) error {
 		return fmt.Errorf("line %d: found no row of %d cells: separate them with commas, semicolons or tabs", r.next, len(w))
 	}
 	r.doubt = o.Backslashes == "" && !r.dialect.escapes && (header < 0 || r.dialect.separator == '\t')
-	return r.chooseColumns(rows, header, first, w)
+	return r.chooseColumns(rows, header, first, all)
 }
 
 // chooseDialect takes the dialect that makes the best table of the first rows, and returns those.
@@ -203,7 +204,8 @@ func (r *Reader) chooseColumns(rows []sampled, header, first int, w wanted) (err
 		}
 	}
 	start := rows[top]
-	r.width = len(start.cells)
+	w = w.present(r.header)
+	r.width, r.cells = len(start.cells), make([]Cell, len(w))
 	if r.places, err = w.place(r.header, rows[first:], r.width); err != nil {
 		return fmt.Errorf("line %d: %w", start.line, err)
 	}
@@ -236,7 +238,7 @@ func (r *Reader) pick(cells []Cell) []Cell {
 }
 
 // Next returns the wanted cells of the next row, in the order of the columns given to [Open], or [io.EOF].
-// They are valid until the next call.
+// They are valid until the next call. An optional column that the file lacks has no cell.
 func (r *Reader) Next() ([]Cell, error) {
 	for {
 		if len(r.data) == 0 && r.ended {

@@ -29,6 +29,8 @@ type Topics struct {
 	Kafka
 	// Intents and Likes have no partitions if only the other topic exists.
 	Intents, Likes kadm.TopicDetail
+	// Say gets a line for people now and then, while a method waits. It may be nil.
+	Say func(line string)
 }
 
 const (

@@ -1,0 +1,336 @@
+// Package pairfile reads and writes the files of counter import --pairs and counter export --pairs. See docs/files.md.
+package pairfile
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+	_ "time/tzdata" // containers have no zones
+
+	"distributed-counter/counter/internal/table"
+	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/spool"
+	"distributed-counter/likes"
+)
+
+const (
+	progressRows = 1 << 14
+	shownRows    = 3
+	countedIDs   = 100_000          // videos whose pairs are counted in memory at a time
+	clockSkew    = 10 * time.Minute // by which a time may lie in the future
+)
+
+// Options say how to read a file. The zero value reads any file that leaves no doubt.
+type Options struct {
+	table.Options
+	ViewerColumn, VideoColumn string // a name, or a number from 1
+	TimeColumn                string // the same, or "none"
+	TimeZone                  string // of times that name none; "" is UTC
+	ExactIDs                  bool   // take ids as they stand
+
+	// Progress, if set, is told how many rows have been read.
+	Progress func(rows int64)
+}
+
+func (o *Options) columns() []table.Column {
+	columns := []table.Column{
+		{Flag: "--viewer-column", Choice: o.ViewerColumn, Names: [][]string{
+			{"viewer", "viewerid", "vieweruuid", "user", "userid", "useruuid"},
+			{"accountid", "memberid", "profileid", "customerid", "likedby", "username"},
+		}},
+		{Flag: "--video-column", Choice: o.VideoColumn, Names: [][]string{
+			{"video", "videoid", "videouuid"}, {"postid", "itemid", "contentid", "mediaid", "slug"},
+		}},
+	}
+	if o.TimeColumn == "none" {
+		return columns
+	}
+	return append(columns, table.Column{Flag: "--time-column", Choice: o.TimeColumn, Optional: true, Names: [][]string{
+		{"likedat"}, {"createdat", "createdon", "created", "insertedat"}, {"time", "timestamp", "datetime", "at"}, {"date"},
+	}})
+}
+
+// A File holds the checked pairs of a file. It must be closed.
+type File struct {
+	Pairs, Viewers, Videos int64
+	// Digest covers the sorted pairs without their times, so it is independent of spelling, order and time zone.
+	// No file of totals has the same.
+	Digest [32]byte
+	Notes  []string // how the file was read, for people; text from the file is quoted
+
+	rows   spool.Sorter // by the key of the row; the value is the time and the line
+	totals spool.Sorter // by video; the values add up to its pairs
+}
+
+// Read checks a whole file. The path "-" means stdin. An error names the line and the cause, but not the file.
+func Read(ctx context.Context, path string, stdin io.Reader, o Options) (*File, error) {
+	zone, err := time.LoadLocation(o.TimeZone)
+	if err != nil {
+		return nil, fmt.Errorf("--time-zone %q: use a name such as Europe/Berlin or UTC", o.TimeZone)
+	}
+	in, err := table.Open(ctx, path, stdin, o.Options, o.columns()...)
+	if err != nil {
+		return nil, err
+	}
+	defer in.Close()
+	f := &File{Notes: in.Notes}
+	if m := in.Manifest; m != nil {
+		f.notef("matches its manifest: an export as of %s", m.AsOf.Format(time.RFC3339))
+	}
+	c := &checker{file: f, zone: zone, latest: time.Now().Add(clockSkew).UnixMilli(), progress: o.Progress,
+		viewers: table.IDs{Exact: o.ExactIDs}, videos: table.IDs{Exact: o.ExactIDs}}
+	if err := c.read(ctx, in); err != nil {
+		f.Close()
+		return nil, err
+	}
+	return f, nil
+}
+
+func (f *File) notef(format string, args ...any) {
+	f.Notes = append(f.Notes, fmt.Sprintf(format, args...))
+}
+
+// A checker adds rows to a File, and judges what only the whole file can tell.
+type checker struct {
+	file     *File
+	zone     *time.Location
+	latest   int64
+	progress func(rows int64)
+
+	rows            int64
+	key, value      []byte
+	viewers, videos table.IDs
+	timeless, local table.Sighting
+	first           []string
+}
+
+// tick reports progress at some values of a counter.
+func (c *checker) tick(ctx context.Context, n int64) error {
+	if n%progressRows != 0 {
+		return nil
+	}
+	if c.progress != nil {
+		c.progress(c.rows)
+	}
+	return ctx.Err()
+}
+
+func (c *checker) read(ctx context.Context, in *table.Reader) error {
+	for {
+		cells, err := in.Next()
+		if errors.Is(err, io.EOF) {
+			return c.finish(ctx)
+		} else if err != nil {
+			return err
+		}
+		if err := c.row(in.Line(), cells); err != nil {
+			return fmt.Errorf("line %d: %w", in.Line(), err)
+		}
+		if err := c.tick(ctx, c.rows); err != nil {
+			return err
+		}
+	}
+}
+
+func (c *checker) row(line int64, cells []table.Cell) error {
+	viewer, err := id(&c.viewers, line, cells[0], "viewer", func(b []byte) error { return pairs.CheckViewer(string(b)) })
+	if err != nil {
+		return err
+	}
+	video, err := id(&c.videos, line, cells[1], "video", likes.CheckVideoID)
+	if err != nil {
+		return err
+	}
+	var at int64
+	if len(cells) > 2 {
+		if at, err = c.time(line, cells[2]); err != nil {
+			return err
+		}
+	}
+	if at == 0 {
+		c.timeless.See(line, nil)
+	}
+	if c.rows++; c.rows <= shownRows {
+		shown := fmt.Sprintf("%q likes %q", viewer, video)
+		if at != 0 {
+			shown += " at " + time.UnixMilli(at).UTC().Format(time.RFC3339)
+		}
+		c.first = append(c.first, shown)
+	}
+	c.key = append(append(append(c.key[:0], viewer...), '\t'), video...)
+	c.value = binary.AppendVarint(binary.AppendVarint(c.value[:0], at), line)
+	return c.file.rows.Add(c.key, c.value)
+}
+
+func id(column *table.IDs, line int64, cell table.Cell, what string, valid func([]byte) error) ([]byte, error) {
+	id := column.Of(cell)
+	switch {
+	case id.Marked:
+	case cell.Null():
+		return nil, fmt.Errorf("the row has no %s: delete such rows", what)
+	case table.SumLabel(id.Text):
+		return nil, fmt.Errorf("the row %q looks like a sum of other rows: delete it or, if that is a %s's id, pass --exact-ids", id.Text, what)
+	}
+	if err := valid(id.Text); err != nil {
+		return nil, fmt.Errorf("%.40q: %w", id.Text, err)
+	}
+	return id.Text, column.Check(line, cell, id)
+}
+
+func (c *checker) time(line int64, cell table.Cell) (int64, error) {
+	at, local, err := cell.Time(c.zone)
+	switch {
+	case err != nil:
+		return 0, fmt.Errorf("the time %.40q %w, or pass --time-column none", bytes.TrimSpace(cell.Text), err)
+	case at > c.latest && local:
+		return 0, fmt.Errorf("the time %.40q is in the future in %v: correct it, or pass --time-zone", cell.Text, c.zone)
+	case at > c.latest:
+		return 0, fmt.Errorf("the time %.40q is in the future: correct it, or pass --time-column none", cell.Text)
+	case local:
+		c.local.See(line, cell.Text)
+	}
+	return at, nil
+}
+
+func (c *checker) finish(ctx context.Context) error {
+	f := c.file
+	for _, column := range []*table.IDs{&c.viewers, &c.videos} {
+		notes, err := column.Finish()
+		if err != nil {
+			return err
+		}
+		f.Notes = append(f.Notes, notes...)
+	}
+	if s := c.local; s.Count > 0 {
+		f.notef("times without a zone, read as %v: %d, the first on line %d (--time-zone names another)", c.zone, s.Count, s.Line)
+	}
+	if s := c.timeless; s.Count > 0 {
+		f.notef("rows without a time, which come last in a viewer's list: %d, the first on line %d", s.Count, s.Line)
+	}
+	if c.first != nil {
+		f.notef("first rows: %s", strings.Join(c.first, ", "))
+	}
+	if err := c.summarize(ctx); err != nil {
+		return err
+	}
+	return f.EachTotal(func([]byte, int64) error {
+		f.Videos++
+		return c.tick(ctx, f.Videos)
+	})
+}
+
+// summarize counts the pairs, and sets Digest. Systems remember digests, so the hashed text must never change.
+func (c *checker) summarize(ctx context.Context) error {
+	f, h := c.file, sha256.New()
+	w := bufio.NewWriter(h)
+	_, _ = w.WriteString("\x00pairs\n") // a hash never fails
+	counts, viewer, liked, repeated := make(map[string]int64), "", 0, int64(0)
+	err := f.each(func(row pairs.Row, line, again int64) error {
+		if row.Viewer != viewer {
+			viewer, liked = row.Viewer, 0
+			f.Viewers++
+		}
+		if liked++; liked > pairs.MaxPairs {
+			return fmt.Errorf("line %d: viewer %q likes more than %d videos, which is the limit: delete some of these rows", line, viewer, pairs.MaxPairs)
+		}
+		if again > 0 && (repeated == 0 || again < repeated) {
+			repeated = again
+		}
+		_, _ = w.Write(append(row.AppendKey(w.AvailableBuffer()), '\n'))
+		f.Pairs++
+		if counts[row.Video]++; len(counts) == countedIDs {
+			return f.addTotals(counts)
+		}
+		return c.tick(ctx, f.Pairs)
+	})
+	if err != nil {
+		return err
+	}
+	if repeated > 0 {
+		f.notef("rows that repeat a pair, which counts once, at its earliest time: %d, the first on line %d", c.rows-f.Pairs, repeated)
+	}
+	_ = w.Flush()
+	h.Sum(f.Digest[:0])
+	return f.addTotals(counts)
+}
+
+// addTotals moves counts to the sorter.
+func (f *File) addTotals(counts map[string]int64) error {
+	defer clear(counts)
+	for video, n := range counts {
+		if err := f.totals.Add([]byte(video), binary.AppendVarint(nil, n)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// each yields every pair with its first line, and its second one or 0.
+func (f *File) each(see func(row pairs.Row, line, again int64) error) error {
+	var pair string
+	var at, line, again int64
+	flush := func() error {
+		if line == 0 {
+			return nil
+		}
+		viewer, video, _ := strings.Cut(pair, "\t")
+		return see(pairs.Row{Viewer: viewer, Video: video, At: at, Exists: true}, line, again)
+	}
+	err := f.rows.Each(func(key, value []byte) error {
+		rowAt, size := binary.Varint(value)
+		rowLine, _ := binary.Varint(value[size:])
+		if string(key) != pair {
+			err := flush()
+			pair, at, line, again = string(key), rowAt, rowLine, 0
+			return err
+		}
+		if again == 0 {
+			again = rowLine
+		}
+		if at == 0 || rowAt != 0 && rowAt < at {
+			at = rowAt
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return flush()
+}
+
+// Each calls see once for every pair, in the order of viewers and videos. A pair without a time has At 0.
+func (f *File) Each(see func(pairs.Row) error) error {
+	return f.each(func(row pairs.Row, _, _ int64) error { return see(row) })
+}
+
+// EachTotal calls see with the number of pairs of every video, in the order of the ids. The id is valid during the
+// call only.
+func (f *File) EachTotal(see func(video []byte, total int64) error) error {
+	var video []byte
+	var total int64
+	err := f.totals.Each(func(key, value []byte) (err error) {
+		if total > 0 && !bytes.Equal(key, video) {
+			err, total = see(video, total), 0
+		}
+		n, _ := binary.Varint(value)
+		video, total = append(video[:0], key...), total+n
+		return err
+	})
+	if err != nil || total == 0 {
+		return err
+	}
+	return see(video, total)
+}
+
+// Close releases the memory and the temporary files.
+func (f *File) Close() {
+	f.rows.Close()
+	f.totals.Close()
+}

@@ -1,0 +1,72 @@
+package table
+
+import "fmt"
+
+const (
+	// Ids pass for cut off once they have this many suspicious zeros, and no long id has kept its digits.
+	lostDigits = 3
+	asText     = "export the column as text or, if the ids are right, pass --exact-ids"
+)
+
+// A Sighting remembers the first cell of some kind, and counts them.
+type Sighting struct {
+	Count, Line int64
+	Text        string
+}
+
+// See counts a cell.
+func (s *Sighting) See(line int64, text []byte) {
+	if s.Count++; s.Count == 1 {
+		s.Line, s.Text = line, string(text)
+	}
+}
+
+// IDs reads a column of ids, and notices what a spreadsheet has done to them.
+type IDs struct {
+	Exact bool // take ids as they stand
+
+	changed, zeros Sighting
+	lost           int  // digits in zeros
+	intact         bool // some long number has all its digits
+}
+
+// Of returns the id in a cell.
+func (c *IDs) Of(cell Cell) ID {
+	if c.Exact {
+		return ID{Text: cell.Text, Marked: len(cell.Text) > 0 && (!cell.JSON() || !cell.Null())}
+	}
+	return cell.ID()
+}
+
+// Check returns an error if the id of a cell looks mangled.
+func (c *IDs) Check(line int64, cell Cell, id ID) error {
+	if id.Changed {
+		c.changed.See(line, cell.Text)
+	}
+	if id.Marked {
+		return nil
+	}
+	if what := Mangled(id.Text); what != "" {
+		return fmt.Errorf("the id %q looks like %s that a spreadsheet made of it: %s", id.Text, what, asText)
+	}
+	if n := LostDigits(id.Text); n > 0 {
+		c.lost += n
+		c.zeros.See(line, id.Text)
+	} else if n < 0 {
+		c.intact = true
+	}
+	return nil
+}
+
+// Finish judges the column after its last row, and returns notes for people.
+func (c *IDs) Finish() (notes []string, err error) {
+	if c.lost >= lostDigits && !c.intact {
+		return nil, fmt.Errorf("line %d: the id %q, like every long number here, has only zeros after 15 digits, as if a spreadsheet had rounded it: %s",
+			c.zeros.Line, c.zeros.Text, asText)
+	}
+	if s := c.changed; s.Count > 0 {
+		notes = append(notes, fmt.Sprintf("ids without their padding or their mark for spreadsheets: %d, the first on line %d: %q (--exact-ids keeps them)",
+			s.Count, s.Line, s.Text))
+	}
+	return notes, nil
+}

@@ -1,0 +1,188 @@
+package viewers
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/counter/reader"
+	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/wait"
+)
+
+// EraseViewers removes the pairs of viewers, and takes back their likes.
+func (t *Topics) EraseViewers(ctx context.Context, ids []string) error {
+	s, err := t.State(ctx)
+	if err != nil {
+		return err
+	}
+	if err := t.Running(ctx); err != nil {
+		return err
+	}
+	if err := t.Drain(ctx); err != nil { // after a resize, an earlier like may wait in another partition
+		return err
+	}
+	var records []*kgo.Record
+	for _, id := range ids {
+		records = append(records, t.record(int(pairs.Owner(id, len(s))), pairs.Intent{Op: pairs.Erase, Viewer: id}))
+	}
+	if s, err = t.ask(ctx, records); err == nil && s.NoImport() != nil {
+		t.sayf("Warning: an import of pairs is unfinished. If its file has these viewers, erase them again after it.")
+	}
+	return err
+}
+
+// MaxErase is the most videos for one call of [Topics.EraseVideos]. It leaves room for interrupted erasures.
+const MaxErase = pairs.MaxClosed / 2
+
+// EraseVideos removes the pairs of videos, and calls eraseCounts while the videos take no likes of viewers. So no pair
+// outlives its like. The argument of eraseCounts has the videos that had pairs. EraseVideos can be repeated after any
+// failure.
+func (t *Topics) EraseVideos(ctx context.Context, videos []string, eraseCounts func(paired map[string]bool) error) error {
+	if err := t.Running(ctx); errors.Is(err, ErrStopped) && t.unused(ctx) {
+		return eraseCounts(nil)
+	} else if err != nil {
+		return err
+	}
+	before, err := t.State(ctx)
+	if err != nil {
+		return err
+	}
+	if err := before.NoImport(); err != nil { // the rest of it would add pairs whose likes are erased
+		return err
+	}
+	closed := before.Closed()
+	if all := slices.Sorted(slices.Values(append(closed, videos...))); len(slices.Compact(all)) > pairs.MaxClosed {
+		return fmt.Errorf(`at most %d videos can be in erasure at a time: first erase those that "counter status" names`, pairs.MaxClosed)
+	}
+	after, err := t.whileClosed(ctx, videos, eraseCounts)
+	if err != nil {
+		return fmt.Errorf("%w; viewers may be unable to like these videos until you run the command again", err)
+	}
+	if !slices.Equal(before.Imports(), after.Imports()) {
+		return errors.New("an import of pairs has begun meanwhile: run the command again when that has finished")
+	}
+	return nil
+}
+
+// unused reports whether it is known that there are neither pairs nor intents that wait.
+func (t *Topics) unused(ctx context.Context) bool {
+	s, errState := t.State(ctx)
+	next, errIntents := t.lastIntents(ctx)
+	if errState != nil || errIntents != nil {
+		return false
+	}
+	for p, next := range next {
+		if s[p].Topic != t.intentsID() || s[p].Next < next {
+			return false
+		}
+	}
+	return s.Pairs() == 0 && len(s.Closed()) == 0 && s.NoImport() == nil
+}
+
+func (t *Topics) whileClosed(ctx context.Context, videos []string, do func(map[string]bool) error) (State, error) {
+	paired, err := t.purge(ctx, videos)
+	if err != nil {
+		return nil, err
+	}
+	if err := do(paired); err != nil {
+		return nil, err
+	}
+	s, err := t.State(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if s.purged(videos) < len(s) {
+		return nil, errors.New("another counter erase has opened a video to likes meanwhile")
+	}
+	return t.ask(ctx, t.everywhere(pairs.Open, videos))
+}
+
+// purge closes videos, waits until their pairs are gone, and returns the videos that had some.
+func (t *Topics) purge(ctx context.Context, videos []string) (map[string]bool, error) {
+	from, err := t.Committed(ctx)
+	if err != nil {
+		return nil, err
+	}
+	// A long scan may commit nothing. Closing again changes nothing, but shows that the tasks are alive.
+	for pause := 50 * time.Millisecond; ; pause = min(2*pause, 5*time.Second) {
+		s, err := t.ask(ctx, t.everywhere(pairs.Close, videos))
+		if err != nil {
+			return nil, err
+		}
+		done := s.purged(videos)
+		if done == len(s) {
+			return t.removedSince(ctx, from, videos)
+		}
+		if len(s.Closed()) >= pairs.MaxClosed && !containsAll(s.Closed(), videos) {
+			return nil, fmt.Errorf("other commands are erasing %d videos, which is the limit", pairs.MaxClosed)
+		}
+		if pause > time.Second {
+			t.sayf("the pairs are removed in %d of %d partitions", done, len(s))
+		}
+		if !wait.Sleep(ctx, pause) {
+			return nil, ctx.Err()
+		}
+	}
+}
+
+func containsAll(list, wanted []string) bool {
+	return !slices.ContainsFunc(wanted, func(v string) bool { return !slices.Contains(list, v) })
+}
+
+// purged returns the number of partitions in which all of the videos are closed, and have no pairs.
+func (s State) purged(videos []string) (n int) {
+	for _, pos := range s {
+		var purged []string
+		for _, c := range pos.Closed {
+			if c.Purged {
+				purged = append(purged, c.Video)
+			}
+		}
+		if containsAll(purged, videos) {
+			n++
+		}
+	}
+	return n
+}
+
+func (t *Topics) everywhere(op pairs.Op, videos []string) (records []*kgo.Record) {
+	for p := range len(t.Intents.Partitions) {
+		for _, v := range videos {
+			records = append(records, t.record(p, pairs.Intent{Op: op, Video: v}))
+		}
+	}
+	return records
+}
+
+// removedSince reports for each video whether a pair of it was removed after the ends of the ranges.
+func (t *Topics) removedSince(ctx context.Context, from []reader.Range, videos []string) (map[string]bool, error) {
+	ranges, err := t.Committed(ctx)
+	if err != nil {
+		return nil, err
+	}
+	removed := make(map[string]bool, len(videos))
+	for _, v := range videos {
+		removed[v] = false
+	}
+	for p, r := range ranges {
+		r.From = from[p].To
+		err := reader.All(ctx, t.Options, t.Brokers, r, func(rec *kgo.Record) error {
+			if rec.Value == nil {
+				row, _ := pairs.ParseRow(rec.Key, nil) // other records give no video
+				if _, wanted := removed[row.Video]; wanted {
+					removed[row.Video] = true
+				}
+			}
+			return nil
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	return removed, nil
+}

@@ -1,0 +1,117 @@
+package viewers
+
+import (
+	"context"
+	"encoding/hex"
+	"fmt"
+	"slices"
+
+	"distributed-counter/internal/pairs"
+)
+
+// State is the last committed position of every partition. None is nil.
+type State []*pairs.Position
+
+// State returns the positions, or an error unless VIEWER can work with the topics.
+func (t *Topics) State(ctx context.Context) (State, error) {
+	if err := t.bothExist(); err != nil {
+		return nil, err
+	}
+	positions, err := t.Positions(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return positions, t.settled(positions, max(len(t.Intents.Partitions), len(positions)))
+}
+
+func (t *Topics) bothExist() error {
+	missing := t.Pairs.Intents
+	if len(t.Likes.Partitions) == 0 {
+		missing = t.Pairs.Likes
+	} else if len(t.Intents.Partitions) > 0 {
+		return nil
+	}
+	return fmt.Errorf(`there is no topic %s: "counter status" shows what to do`, missing)
+}
+
+// settled returns an error unless the viewers are spread over n partitions, each of which has a position.
+func (t *Topics) settled(positions []*pairs.Position, n int) error {
+	for _, pos := range positions {
+		if pos != nil && (pos.Owners != n || len(positions) != n) {
+			return fmt.Errorf("the viewers are not spread over all partitions: stop the processors, and run counter resize --viewers %d", n)
+		}
+	}
+	if p := slices.Index(positions, nil); p >= 0 {
+		return t.noPosition(p)
+	}
+	return nil
+}
+
+func (t *Topics) noPosition(p int) error {
+	return fmt.Errorf(`%s/%d has no position: start the processors with COUNTER_VIEWERS=on; if they run, "counter status" shows the reason`, t.Pairs.Likes, p)
+}
+
+// Pairs returns how many pairs there are.
+func (s State) Pairs() (n int64) {
+	for _, pos := range s {
+		n += pos.Pairs
+	}
+	return n
+}
+
+// Closed returns the videos that are closed in some partition, in order.
+func (s State) Closed() (videos []string) {
+	for _, pos := range s {
+		for _, c := range pos.Closed {
+			videos = append(videos, c.Video)
+		}
+	}
+	slices.Sort(videos)
+	return slices.Compact(videos)
+}
+
+// ImportID names an import of pairs.
+type ImportID [16]byte
+
+func (id ImportID) String() string { return hex.EncodeToString(id[:]) }
+
+// imported returns how far an import has come in a partition.
+func (s State) imported(p int, id string) pairs.Imported {
+	for _, i := range s[p].Imports {
+		if i.ID == id {
+			return i
+		}
+	}
+	return pairs.Imported{}
+}
+
+// Imports returns the ids of the imports that some partition has begun, in order.
+func (s State) Imports() (ids []string) {
+	for _, pos := range s {
+		for _, i := range pos.Imports {
+			ids = append(ids, i.ID)
+		}
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids)
+}
+
+// Unfinished returns those of [State.Imports] that some partition has not finished.
+func (s State) Unfinished() []string {
+	return slices.DeleteFunc(s.Imports(), func(id string) bool {
+		for p := range s {
+			if !s.imported(p, id).Done {
+				return false
+			}
+		}
+		return true
+	})
+}
+
+// NoImport returns an error if an import is unfinished.
+func (s State) NoImport() error {
+	if ids := s.Unfinished(); len(ids) > 0 {
+		return fmt.Errorf("import %s has added only some of its pairs: wait for it, or run it again if it was interrupted; if its file is lost, run counter import --pairs --abandon", ids[0])
+	}
+	return nil
+}

@@ -1,0 +1,175 @@
+package viewers
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/counter/reader"
+	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/wait"
+)
+
+// patience is how long a partition may handle no intent before a command gives up.
+const patience = 2 * time.Minute
+
+// ErrStopped is the error if no processor runs VIEWER.
+var ErrStopped = errors.New("no processor handles viewers' likes: start the processors with COUNTER_VIEWERS=on")
+
+// Running returns [ErrStopped] if VIEWER's group has no member.
+func (t *Topics) Running(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, listTimeout)
+	defer cancel()
+	groups, err := t.Admin.DescribeGroups(ctx, t.Pairs.Group)
+	if err == nil {
+		err = groups.Error()
+	}
+	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
+		return fmt.Errorf("describe group %s: %w", t.Pairs.Group, err)
+	}
+	if len(groups[t.Pairs.Group].Members) == 0 {
+		return ErrStopped
+	}
+	return nil
+}
+
+func (t *Topics) client() []kgo.Opt {
+	return append([]kgo.Opt{kgo.SeedBrokers(t.Brokers...), kgo.ClientID("distributed-counter-operator")}, t.Options...)
+}
+
+func (t *Topics) intentsID() string { return hex.EncodeToString(t.Intents.ID[:]) }
+
+func (t *Topics) record(p int, in pairs.Intent) *kgo.Record {
+	rec := &kgo.Record{Topic: t.Pairs.Intents, Partition: int32(p), Value: in.AppendValue(nil)}
+	if in.Viewer != "" {
+		rec.Key = []byte(in.Viewer)
+	}
+	return rec
+}
+
+// ask writes intents, waits until VIEWER has handled them, and returns the state after that.
+func (t *Topics) ask(ctx context.Context, records []*kgo.Record) (State, error) {
+	if err := t.send(ctx, records); err != nil {
+		return nil, err
+	}
+	next := make(map[int32]int64)
+	for _, rec := range records {
+		next[rec.Partition] = max(next[rec.Partition], rec.Offset+1)
+	}
+	if err := t.await(ctx, next); err != nil {
+		return nil, err
+	}
+	return t.State(ctx)
+}
+
+func (t *Topics) send(ctx context.Context, records []*kgo.Record) error {
+	cl, err := kgo.NewClient(append(t.client(), kgo.RecordPartitioner(kgo.ManualPartitioner()))...)
+	if err != nil {
+		return fmt.Errorf("create producer: %w", err)
+	}
+	defer cl.Close()
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	defer context.AfterFunc(ctx, cl.Close)() // a context alone does not end the wait for a record in flight
+	if err := cl.ProduceSync(ctx, records...).FirstErr(); err != nil {
+		return fmt.Errorf("write to %s: %w", t.Pairs.Intents, errors.Join(ctx.Err(), err))
+	}
+	return nil
+}
+
+// await waits until the position of each listed partition has reached an offset of the intents.
+func (t *Topics) await(ctx context.Context, next map[int32]int64) error {
+	for _, p := range slices.Sorted(maps.Keys(next)) {
+		if err := t.awaitOne(ctx, p, next[p]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (t *Topics) awaitOne(ctx context.Context, p int32, next int64) error {
+	const restart = 15 * time.Second // for which the group may be empty
+	at, moved, told := int64(0), time.Now(), time.Now()
+	for pause := 10 * time.Millisecond; ; pause = min(pause*3/2, time.Second) {
+		now, err := t.handled(ctx, p)
+		if err != nil || now >= next {
+			return err
+		}
+		if now != at {
+			at, moved = now, time.Now()
+		}
+		if time.Since(moved) > patience {
+			return fmt.Errorf(`no processor has handled an intent of %s/%d for %v: "counter status" shows the reason`,
+				t.Pairs.Intents, p, patience)
+		}
+		if time.Since(told) > restart {
+			if told, err = time.Now(), t.Running(ctx); err != nil {
+				return err
+			}
+			t.sayf("waiting for %d records of %s/%d", next-at, t.Pairs.Intents, p)
+		}
+		if !wait.Sleep(ctx, pause) {
+			return ctx.Err()
+		}
+	}
+}
+
+// handled returns the offset before which VIEWER has handled the intents of a partition.
+func (t *Topics) handled(ctx context.Context, p int32) (int64, error) {
+	ranges, err := t.Committed(ctx)
+	if err != nil || int(p) >= len(ranges) {
+		return 0, err
+	}
+	pos, err := t.Position(ctx, ranges[p])
+	if pos == nil || pos.Topic != t.intentsID() {
+		return 0, err
+	}
+	return pos.Next, nil
+}
+
+// Drain waits until VIEWER has handled all intents so far.
+func (t *Topics) Drain(ctx context.Context) error {
+	for range 2 { // the first round may forward intents to their owners
+		next, err := t.lastIntents(ctx)
+		if err == nil {
+			err = t.await(ctx, next)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// lastIntents returns the offset after the last intent of each partition that has one. A position need not pass the
+// transaction markers after it.
+func (t *Topics) lastIntents(ctx context.Context) (map[int32]int64, error) {
+	ranges, err := t.ranges(ctx, t.Intents)
+	if err != nil {
+		return nil, err
+	}
+	next := make(map[int32]int64)
+	for _, r := range ranges {
+		last, err := reader.Last(ctx, t.Options, t.Brokers, r, func(*kgo.Record) bool { return true })
+		if err != nil {
+			return nil, err
+		}
+		if last != nil {
+			next[r.Partition] = last.Offset + 1
+		}
+	}
+	return next, nil
+}
+
+func (t *Topics) sayf(format string, args ...any) {
+	if t.Say != nil {
+		t.Say(fmt.Sprintf(format, args...))
+	}
+}
