@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
+	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -109,6 +111,19 @@ func (s pairSite) sumOf(video string) *kgo.Record {
 	}}
 }
 
+// importPair imports a total of 1 for a video, and then the pair that it stands for.
+func (s pairSite) importPair(viewer, video string) {
+	file := filepath.Join(s.TempDir(), "totals.csv")
+	s.check(os.WriteFile(file, []byte("video,total\n"+video+",1\n"), 0o600))
+	s.works("import --yes " + file)
+	if r := s.audited(); r.Undecided != 1 || r.Findings > 0 {
+		s.Errorf("%+v, want the imported total undecided", r)
+	}
+	parcel := pairs.Intent{Op: pairs.Import, Parcel: &pairs.Parcel{Last: true, Rows: []pairs.Row{{Viewer: viewer, Video: video}}}}
+	s.produce(&kgo.Record{Topic: pairs.DefaultIntents, Partition: pairs.Owner(viewer, pairOwners), Value: parcel.AppendValue(nil)})
+	s.awaitPairs(1)
+}
+
 // expireLikes deletes all records of the ingestion topic.
 func (s pairSite) expireLikes() {
 	admin := kadm.NewClient(s.cl)
@@ -153,6 +168,7 @@ func TestAuditOfViewersUnderLoad(t *testing.T) {
 	inPairSite(t, func(s pairSite) {
 		s.likeDog()
 		s.works("erase dog --yes") // its like stays in the ingestion topic
+		s.importPair("ann", "fox")
 
 		s.restart() // without VIEWER, so that the sums of these intents come late
 		s.produce(intentRecord(pairs.Like, "ann", "cat"))
