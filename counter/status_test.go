@@ -6,7 +6,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kgo"
+
 	"distributed-counter/counter/fleet"
+	"distributed-counter/internal/pairs"
 )
 
 // While a fleet is counting, "counter status" reports no problems and lists the fleet's processor.
@@ -26,16 +29,24 @@ func TestStatusOfAStack(t *testing.T) {
 		}
 		return status == exitGood && !slices.ContainsFunc(st.Tasks, unknown) && st.Processors[0].Ready == fleet.IsReady
 	})
-	if len(st.Processors) != 1 || len(st.Processors[0].Partition) != 3 || len(st.Processors[0].Count) != 3 {
+	if len(st.Processors) != 1 || len(st.Processors[0].Partition) != 3 || len(st.Processors[0].Count) != 3 || len(st.Processors[0].Viewer) != 3 {
 		t.Errorf("processors %+v, want one processor that leads all tasks", st.Processors)
 	}
-	if len(st.Tasks) != 6 || st.Tasks[0].Stage != fleet.StagePartition || st.FinalUntil.IsZero() {
-		t.Errorf("got tasks %+v and FinalUntil %v; want six tasks, PARTITION first, and a nonzero time",
+	if len(st.Tasks) != 9 || st.Tasks[0].Stage != fleet.StagePartition || st.FinalUntil.IsZero() {
+		t.Errorf("got tasks %+v and FinalUntil %v; want nine tasks, PARTITION first, and a nonzero time",
 			st.Tasks, st.FinalUntil)
 	}
 	if _, out, _ := execute(t, s.environ, "status"); !strings.HasPrefix(out, "OK ") {
 		t.Errorf("printed %s", out)
 	}
+	s.send(&kgo.Record{Topic: pairs.DefaultIntents, Partition: pairs.Owner("ann", 3), Key: []byte("ann"), Value: []byte("+cat")})
+	s.eventually("the audit sees the pair", func() bool {
+		status, out, errOut := execute(t, s.environ, "audit", "--viewers")
+		if status != exitGood || !strings.HasPrefix(out, "EXACT ") {
+			t.Fatalf("audit --viewers: status %d: %s %s", status, out, errOut)
+		}
+		return strings.Contains(out, "1  pairs")
+	})
 }
 
 // Without Kafka there is no status, and the error states what to do.
