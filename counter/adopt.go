@@ -84,6 +84,9 @@ func adoptionText(plan *fleet.Adoption) string {
 	if plan.Repeated > 0 {
 		lines = append(lines, fmt.Sprintf("At least %s final counts are in their topics twice: they were copied twice, or without isolation.level=read_committed. Readers that add up final counts must skip the repeats.", thousands(plan.Repeated)))
 	}
+	if plan.WithoutPairs {
+		lines = append(lines, "Viewers' likes stay in the totals, but who likes what is not adopted. Before viewers return, run counter import --pairs --keep-totals with the newest file of counter export --pairs: see docs/failover.md.")
+	}
 	for _, risk := range plan.Risks {
 		lines = append(lines, "Totals may come out wrong: "+risk+".")
 	}

@@ -12,10 +12,10 @@ import (
 )
 
 func eraseCommand(c *console) *cobra.Command {
-	var yes bool
+	var yes, viewer bool
 	cmd := &cobra.Command{
 		Use:   "erase VIDEO…",
-		Short: "Erase all counts of videos, everywhere",
+		Short: "Erase all counts of videos, or all likes of viewers, everywhere",
 		Long: `Erases the counts of videos. They disappear from gateways, rankings and the
 processors' stores at once. They stay in the topics of final counts for a week.
 They stay in the changelog and in the topic of running counts until Kafka compacts
@@ -26,11 +26,20 @@ So it first waits until the counts of that minute are final. If the command is
 interrupted, run it again. The API reads its list of videos from a file that you
 maintain: remove the video from that file, too.
 
+If the fleet has viewers, the videos' pairs are removed too. Viewers cannot like the
+videos until the command has finished.
+
+With --viewer, the arguments are viewers: their likes are taken back, and their pairs
+are removed. The command says when Kafka and the stores no longer hold their ids.
+
 The exit status is 1 if a video has no counts; the other videos are still erased.
 The command asks for a confirmation first, unless --yes is given.`,
-		Example: "  counter erase 93f98662-8907-4f43-bb4c-280501481046",
+		Example: "  counter erase 93f98662-8907-4f43-bb4c-280501481046\n  counter erase --viewer 4711",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, videos []string) error {
+			if viewer {
+				return c.eraseViewers(cmd.Context(), videos, yes)
+			}
 			for _, v := range videos {
 				if err := likes.CheckVideoID([]byte(v)); err != nil {
 					return fmt.Errorf("%q is not the id of a video: %w", v, err)
@@ -41,6 +50,7 @@ The command asks for a confirmation first, unless --yes is given.`,
 				return err
 			}
 			defer f.Close()
+			f.Narrate(c.say)
 			if err := c.confirm(cmd.Context(), fmt.Sprintf("This erases all counts of %s. It cannot be undone.\n"+
 				"The processors that own these videos will read their stores from Kafka again.", visibleIDs(videos)), yes); err != nil {
 				return err
@@ -69,6 +79,7 @@ The command asks for a confirmation first, unless --yes is given.`,
 		},
 	}
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask for a confirmation")
+	cmd.Flags().BoolVar(&viewer, "viewer", false, "erase viewers, not videos")
 	return cmd
 }
 

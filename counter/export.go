@@ -16,13 +16,14 @@ import (
 type exportFlags struct {
 	format              string
 	wait, partialImport bool
+	pairs               bool
 }
 
 func exportCommand(c *console) *cobra.Command {
 	var flags exportFlags
 	cmd := &cobra.Command{
 		Use:   "export [FILE]",
-		Short: "Write all totals, as of one instant, to a file",
+		Short: "Write all totals as of one instant, or all viewers' likes, to a file",
 		Long: `Writes the total of every video to FILE, or to standard output, sorted by id.
 Totals of 0 are left out. Counting goes on, and nothing in Kafka changes.
 
@@ -32,7 +33,10 @@ first waits until every like so far is final, and fails if that takes too long.
 
 The instant, the number of rows and a checksum go to standard error, and into a
 small file beside FILE, which "counter import" checks. FILE is replaced only by a
-complete export. Many totals are sorted in a temporary file in TMPDIR.`,
+complete export. Many totals are sorted in a temporary file in TMPDIR.
+
+With --pairs, the command writes who likes what instead: viewer, video and time. These
+are current; --wait first waits for the requests that processors have not handled yet.`,
 		Example: "  counter export --wait totals.csv\n  counter export --format jsonl | jq .total",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -46,7 +50,11 @@ complete export. Many totals are sorted in a temporary file in TMPDIR.`,
 			case path == "-" && c.output == outputJSON:
 				return errors.New("--output json describes an export to a file: name a file, or use --format jsonl")
 			}
-			err := c.export(cmd.Context(), path, flags)
+			write := c.export
+			if flags.pairs {
+				write = c.exportPairs
+			}
+			err := write(cmd.Context(), path, flags)
 			if errors.Is(err, context.Canceled) {
 				return errors.New("interrupted, so the export is not complete")
 			}
@@ -56,6 +64,7 @@ complete export. Many totals are sorted in a temporary file in TMPDIR.`,
 	cmd.Flags().StringVar(&flags.format, "format", "", "csv or jsonl (default: by the name of FILE, otherwise csv)")
 	cmd.Flags().BoolVar(&flags.wait, "wait", false, "include every like so far: first wait until they are final")
 	cmd.Flags().BoolVar(&flags.partialImport, "allow-partial-import", false, "export although an import is unfinished")
+	cmd.Flags().BoolVar(&flags.pairs, "pairs", false, "write which viewer likes which video, not the totals")
 	return cmd
 }
 
@@ -70,11 +79,7 @@ func (c *console) export(ctx context.Context, path string, flags exportFlags) er
 			return fmt.Errorf("wait for the likes so far: %w", err)
 		}
 	}
-	show, end := c.progress()
-	report := c.everyFewSeconds()
-	if show == nil {
-		show = func(done, all int64) { report("read " + thousands(done) + " of " + thousands(all) + " records") }
-	}
+	show, end := c.progressOrLines("read", "records")
 	all, err := export.Read(ctx, export.Config{
 		Brokers: c.settings.Brokers, Kafka: c.kafka, Topics: c.settings.Topics, Progress: show,
 	})
@@ -87,12 +92,13 @@ func (c *console) export(ctx context.Context, path string, flags exportFlags) er
 		return errors.New("an import has added only some of its totals: wait for it, or run it again if it was interrupted; if its file is lost, add --allow-partial-import")
 	}
 	note := c.exportNote(all, time.Since(all.AsOf), flags.wait) // before writing, which a pipe may hold up
-	manifest, err := writeTotals(ctx, w, all, report)
+	manifest, err := writeTotals(ctx, w, all, c.everyFewSeconds())
 	if err != nil {
 		return fmt.Errorf("export: %w", err)
 	}
 	fmt.Fprintf(c.err, "exported %d totals as of %s, checksum %s\n%s\n",
 		manifest.Rows, all.AsOf.Format(time.RFC3339Nano), manifest.Checksum, note)
+	c.mentionPairs(ctx)
 	if c.output != outputJSON {
 		return nil
 	}
@@ -123,6 +129,7 @@ func (c *console) awaitFinal(ctx context.Context) error {
 		return err
 	}
 	defer f.Close()
+	f.Narrate(c.say)
 	fmt.Fprintf(c.err, "waiting until the likes so far are final: usually within %s\n",
 		age(c.settings.Pane+c.settings.Grace+c.settings.IdleAfter))
 	return f.AwaitFinal(ctx)

@@ -19,13 +19,14 @@ import (
 type importFlags struct {
 	totals.Options
 	yes, dryRun bool
+	pairs       pairFlags
 }
 
 func importCommand(c *console) *cobra.Command {
 	var flags importFlags
 	cmd := &cobra.Command{
 		Use:   "import FILE",
-		Short: "Add totals from a file, without changing any window",
+		Short: "Add totals or viewers' likes from a file, without changing any window",
 		Long: `Adds the totals in a CSV file to the totals of its videos, while counting goes on.
 No window, history or trending list of a period changes. The file has the columns
 video and total; "-" is standard input. It is checked before anything is written.
@@ -34,17 +35,39 @@ The same totals imported twice are added once. If the command is interrupted, ru
 it again. If no processor is running, the totals wait in Kafka until one starts.
 Upgrade all processors first: earlier versions cannot read imported totals.
 
+With --pairs, the file says who likes what, in the columns viewer, video and, if it has
+one, time. Each pair is added, and adds one like to its video's total. Processors must
+be running.
+
 The command asks for a confirmation first, unless --yes is given.`,
-		Example: "  counter import --dry-run totals.csv\n  counter import totals.csv",
-		Args:    cobra.ExactArgs(1),
+		Example: "  counter import --dry-run totals.csv\n  counter import totals.csv\n  counter import --pairs likes.csv",
+		Args: func(cmd *cobra.Command, args []string) error {
+			if flags.pairs.abandon {
+				return cobra.ExactArgs(0)(cmd, args)
+			}
+			return cobra.ExactArgs(1)(cmd, args)
+		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := c.importFile(cmd.Context(), args[0], flags); err != nil {
+			err := flags.pairs.check(cmd.Flags())
+			switch {
+			case err != nil:
+			case flags.pairs.abandon:
+				err = c.abandonImports(cmd.Context(), flags)
+			case args[0] == "-" && !flags.yes && !flags.dryRun:
+				err = errors.New("standard input cannot hold both the file and a confirmation: add --yes or --dry-run")
+			case flags.pairs.on:
+				err = c.importPairs(cmd.Context(), args[0], flags)
+			default:
+				err = c.importFile(cmd.Context(), args[0], flags)
+			}
+			if err != nil {
 				return fmt.Errorf("import: %w", err)
 			}
 			return nil
 		},
 	}
 	flags.Flags(cmd.Flags())
+	flags.pairs.define(cmd.Flags())
 	cmd.Flags().BoolVar(&flags.yes, "yes", false, "do not ask for a confirmation")
 	cmd.Flags().BoolVar(&flags.dryRun, "dry-run", false, "check the file and show the plan, but change nothing")
 	return cmd
@@ -55,13 +78,11 @@ type imported struct {
 	ID     string   `json:"id"`
 	Videos int64    `json:"videos"`
 	Sum    *big.Int `json:"sum"`
+	Pairs  *int64   `json:"pairs,omitempty"`
 	Result string   `json:"result"` // imported, queued, repeated or planned
 }
 
 func (c *console) importFile(ctx context.Context, path string, flags importFlags) error {
-	if path == "-" && !flags.yes && !flags.dryRun {
-		return errors.New("standard input cannot hold both the totals and a confirmation: add --yes or --dry-run")
-	}
 	f, err := c.fleet()
 	if err != nil {
 		return err
@@ -92,7 +113,7 @@ func (c *console) importFile(ctx context.Context, path string, flags importFlags
 	if err := c.confirm(ctx, describeImport(file, plan), flags.yes); err != nil {
 		return err
 	}
-	if err := c.sendTotals(ctx, f, plan, file); err != nil {
+	if err := c.sendTotals(ctx, f, plan, file.Each, file.Videos); err != nil {
 		return fmt.Errorf("%w; some totals may be added: run the command again to add the rest", err)
 	}
 	c.done("totals imported", "id", result.ID, "videos", file.Videos, "sum", file.Sum, "queued", plan.Queued)
@@ -103,13 +124,12 @@ func (c *console) importFile(ctx context.Context, path string, flags importFlags
 	return c.printImport(result, "imported", "imported the totals of "+thousands(file.Videos)+" videos")
 }
 
-func (c *console) sendTotals(ctx context.Context, f *fleet.Fleet, plan *fleet.Import, file *totals.File) error {
-	show, end := c.progress()
+func (c *console) sendTotals(
+	ctx context.Context, f *fleet.Fleet, plan *fleet.Import, each func(func([]byte, int64) error) error, videos int64,
+) error {
+	show, end := c.progressOrLines("sent", "totals")
 	defer end()
-	if report := c.everyFewSeconds(); show == nil {
-		show = func(done, all int64) { report("sent " + thousands(done) + " of " + thousands(all) + " totals") }
-	}
-	return f.Import(ctx, plan, file.Each, func(done int64) { show(done, file.Videos) })
+	return f.Import(ctx, plan, each, func(done int64) { show(done, videos) })
 }
 
 // everyFewSeconds returns a function that prints a line of progress, unless it has just done so.

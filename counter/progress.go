@@ -22,6 +22,18 @@ func (c *console) progress() (show func(done, all int64), end func()) {
 	return show, func() { fmt.Fprint(c.err, "\r\x1b[K") }
 }
 
+// progressOrLines is like progress, but prints lines such as "read 5 of 9 records" if there is no terminal.
+func (c *console) progressOrLines(verb, things string) (show func(done, all int64), end func()) {
+	if show, end = c.progress(); show == nil {
+		report := c.everyFewSeconds()
+		show = func(done, all int64) { report(verb + " " + thousands(done) + " of " + thousands(all) + " " + things) }
+	}
+	return show, end
+}
+
+// say prints a line of progress.
+func (c *console) say(line string) { fmt.Fprintln(c.err, line) }
+
 // progressBar returns a line such as
 //
 //	[#####          ]  33 %  1.2M records/s, 40s left

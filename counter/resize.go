@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -12,10 +13,10 @@ import (
 )
 
 func resizeCommand(c *console) *cobra.Command {
-	var partitions int
+	var partitions, viewers int
 	var yes bool
 	cmd := &cobra.Command{
-		Use:   "resize --partitions N",
+		Use:   "resize --partitions N | --viewers N",
 		Short: "Let more or fewer processors count: change the number of partitions",
 		Long: `Moves the counts to another number of partitions of the repartition topic. That
 number limits how many processors can count at the same time. Totals, open windows
@@ -28,14 +29,28 @@ for every processor.
 
 If this command is interrupted, run it again to finish, or run it with the old
 number of partitions to go back. It asks for a confirmation first, unless --yes is
-given.`,
+given.
+
+--viewers raises the number of partitions over which viewers and their likes are
+spread. It also needs stopped processors. There is no way back: if it is interrupted,
+run it again.`,
 		Example: "  counter resize --partitions 12",
 		Args:    cobra.NoArgs,
-		RunE:    func(cmd *cobra.Command, _ []string) error { return c.resize(cmd.Context(), partitions, yes) },
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			switch given := cmd.Flags().Changed; {
+			case given("viewers") && given("partitions"):
+				return errors.New("--partitions and --viewers are two resizes: run one after the other")
+			case given("viewers"):
+				return c.resizeViewers(cmd.Context(), viewers, yes)
+			case !given("partitions"):
+				return errors.New(`required flag(s) "partitions" not set: add --partitions N, or --viewers N`)
+			}
+			return c.resize(cmd.Context(), partitions, yes)
+		},
 	}
 	cmd.Flags().IntVar(&partitions, "partitions", 0, "the new number of partitions")
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask for a confirmation")
-	_ = cmd.MarkFlagRequired("partitions")
+	cmd.Flags().IntVar(&viewers, "viewers", 0, "the new number of partitions of the topics of viewers")
 	return cmd
 }
 

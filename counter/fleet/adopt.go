@@ -33,6 +33,9 @@ type Adoption struct {
 	Missing []MissingFinals `json:"missing,omitempty"`
 	// Repeated is how many of the newest final counts are in their topics twice.
 	Repeated int64 `json:"repeated,omitempty"`
+	// WithoutPairs is true if the fleet has viewers, whose pairs must be imported: they cannot be adopted, because a
+	// copy does not keep a pair and its like in one transaction.
+	WithoutPairs bool `json:"without_pairs,omitempty"`
 
 	records []*kgo.Record
 	ends    kadm.ListedOffsets // how far the plan has read the topics
@@ -95,7 +98,7 @@ func (f *Fleet) PlanAdoption(ctx context.Context) (*Adoption, error) {
 	if c.starts, err = checked(f.admin.ListStartOffsets(ctx, f.names()...)); err != nil {
 		return nil, err
 	}
-	if c.plan.ends, err = f.settledEnds(ctx); err != nil {
+	if c.plan.ends, err = f.settledEnds(ctx, f.names()...); err != nil {
 		return nil, err
 	}
 	c.plan.began = time.Now()
@@ -179,14 +182,14 @@ func checked(listed kadm.ListedOffsets, err error) (kadm.ListedOffsets, error) {
 	return listed, nil
 }
 
-// settledEnds returns the end offsets of all topics, once no open transaction hides a record before them.
-func (f *Fleet) settledEnds(ctx context.Context) (kadm.ListedOffsets, error) {
-	ends, err := checked(f.admin.ListEndOffsets(ctx, f.names()...))
+// settledEnds returns the end offsets of topics, once no open transaction hides a record before them.
+func (f *Fleet) settledEnds(ctx context.Context, topics ...string) (kadm.ListedOffsets, error) {
+	ends, err := checked(f.admin.ListEndOffsets(ctx, topics...))
 	if err != nil {
 		return nil, err
 	}
 	for began := time.Now(); ; {
-		stable, err := checked(f.admin.ListCommittedOffsets(ctx, f.names()...))
+		stable, err := checked(f.admin.ListCommittedOffsets(ctx, topics...))
 		if err != nil {
 			return nil, err
 		}
@@ -200,7 +203,7 @@ func (f *Fleet) settledEnds(ctx context.Context) (kadm.ListedOffsets, error) {
 		case open == "":
 			return ends, nil
 		case time.Since(began) > 2*takeoverWithin:
-			return nil, fmt.Errorf("an open transaction hides the end of topic %s: stop the copying, run counter transactions --abort, and try again", open)
+			return nil, fmt.Errorf("an open transaction hides the end of topic %s: stop any copying, run counter transactions --abort, and try again", open)
 		case !wait.Sleep(ctx, takeoverPause):
 			return nil, ctx.Err()
 		}
@@ -228,7 +231,7 @@ func (f *Fleet) noProcessors(ctx context.Context) error {
 // may arrive, but not those that can be in the totals already.
 func (f *Fleet) noCopying(ctx context.Context, plan *Adoption) error {
 	t := f.cfg.Topics
-	ends, err := f.settledEnds(ctx)
+	ends, err := f.settledEnds(ctx, f.names()...)
 	if err != nil {
 		return err
 	}

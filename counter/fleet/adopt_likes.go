@@ -45,6 +45,11 @@ func (c *copies) planLikes(ctx context.Context) error {
 	if found.disordered > 0 {
 		c.plan.riskf("%d records in %s are out of order, because they came late or were copied twice, and each may be counted twice, or not at all: if the original is left, copy it again with the shipped configuration", found.disordered, topic)
 	}
+	viewers, err := c.ViewerTopics(ctx)
+	if err != nil {
+		return err
+	}
+	c.plan.WithoutPairs = viewers != nil || c.cfg.Viewers.On
 	c.checkAhead()
 	c.restart(next)
 	return c.checkExpired(ctx, next)
@@ -67,14 +72,15 @@ func (c *copies) readLikes(ctx context.Context, p int32, next int64, found *like
 		if rec.Timestamp.After(newest) {
 			newest = rec.Timestamp
 		}
-		n := amount(rec)
+		n, clicked := amount(rec)
 		if rec.Offset < next || n == 0 {
 			return
 		}
-		if newest.Sub(rec.Timestamp) > c.cfg.Grace {
+		pane := likes.PaneOf(clicked, c.pane)
+		if max(newest.Sub(rec.Timestamp), newest.Sub((pane+1).Start(c.pane))) > c.cfg.Grace {
 			found.disordered++
 		}
-		o, at := c.ownerOf(rec.Value), place{likes.PaneOf(rec.Timestamp.UnixMilli(), c.pane), string(rec.Value)}
+		o, at := c.ownerOf(rec.Value), place{pane, string(rec.Value)}
 		if o.inTotals(at) {
 			return
 		}
@@ -85,18 +91,19 @@ func (c *copies) readLikes(ctx context.Context, p int32, next int64, found *like
 	})
 }
 
-// amount returns how many likes or unlikes a record stands for, or 0 if it is malformed.
-func amount(rec *kgo.Record) int64 {
+// amount returns how many likes or unlikes a record stands for, or 0 if it is malformed, and the time that
+// chooses their pane.
+func amount(rec *kgo.Record) (n, at int64) {
 	var h likes.Headers
 	for _, header := range rec.Headers {
 		if h.Add(header.Key, header.Value) != nil {
-			return 0
+			return 0, 0
 		}
 	}
 	if likes.CheckVideoID(rec.Value) != nil {
-		return 0
+		return 0, 0
 	}
-	return max(h.Likes(), -h.Likes())
+	return max(h.Likes(), -h.Likes()), h.Time(rec.Timestamp.UnixMilli())
 }
 
 // checkAhead reports likes that only the final counts have. A like that was sent twice hides one of them.

@@ -65,14 +65,28 @@ type Erasure struct {
 	// Until is the end of the last pane that was erased. The new totals include only
 	// the likes since then.
 	Until time.Time `json:"until"`
-	// Unknown lists the videos that have no counts, and were never erased. Nothing was written for them.
+	// Unknown lists the videos that have neither counts nor pairs, and were never erased.
 	Unknown []string `json:"unknown,omitempty"`
 }
 
-// Erase removes the counts of videos from the topics of counts, the changelog and the stores. First
+// Erase removes the pairs of videos, and their counts from the topics of counts, the changelog and the stores. First
 // it waits until all likes so far are in final counts, so that none of these likes escapes the erasure.
 // It calls the function "done" after each partition. If Erase was interrupted, it can safely be called again.
 func (f *Fleet) Erase(ctx context.Context, videos []string, done func(Erasure)) error {
+	if _, err := f.owners(ctx); err != nil { // before any video is closed
+		return err
+	}
+	t, err := f.ViewerTopics(ctx)
+	if err != nil {
+		return err
+	}
+	if t == nil {
+		return f.eraseCounts(ctx, videos, done)
+	}
+	return f.eraseWithPairs(ctx, t, videos, done)
+}
+
+func (f *Fleet) eraseCounts(ctx context.Context, videos []string, done func(Erasure)) error {
 	owners, err := f.owners(ctx)
 	if err != nil {
 		return err

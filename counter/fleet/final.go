@@ -14,6 +14,9 @@ func (f *Fleet) AwaitFinal(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := f.awaitViewers(ctx); err != nil {
+		return err
+	}
 	soFar, err := f.likesSoFar(ctx)
 	if err != nil {
 		return err

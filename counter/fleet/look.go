@@ -45,6 +45,7 @@ type Fleet struct {
 	cfg   Config
 	cl    *kgo.Client
 	admin *kadm.Client
+	say   func(line string) // may be nil
 }
 
 // lookTimeout is the time limit of Look and Misfits. If Kafka takes longer, it is treated as unreachable.

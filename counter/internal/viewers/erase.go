@@ -1,12 +1,15 @@
 package viewers
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/reader"
@@ -185,4 +188,37 @@ func (t *Topics) removedSince(ctx context.Context, from []reader.Range, videos [
 		}
 	}
 	return removed, nil
+}
+
+// Keeps returns for how long after an erasure the topics can hold a viewer's id, by their settings. Stores drop it
+// sooner.
+func (t *Topics) Keeps(ctx context.Context) (time.Duration, error) {
+	ctx, cancel := context.WithTimeout(ctx, listTimeout)
+	defer cancel()
+	described, err := t.Admin.DescribeTopicConfigs(ctx, t.Pairs.Intents, t.Pairs.Likes)
+	if err != nil {
+		return 0, fmt.Errorf("describe the topics: %w", err)
+	}
+	// A tombstone has the id in its key. It waits for one cleaning to start its clock, and for another to go.
+	waits := map[string][]string{
+		t.Pairs.Intents: {"segment.ms", "retention.ms"},
+		t.Pairs.Likes:   {"max.compaction.lag.ms", "delete.retention.ms", "max.compaction.lag.ms"},
+	}
+	const noLimit = 10 * 365 * 24 * time.Hour
+	var longest time.Duration
+	for _, topic := range described {
+		var sum time.Duration
+		for _, key := range waits[topic.Name] {
+			ms := int64(-1)
+			if i := slices.IndexFunc(topic.Configs, func(c kadm.Config) bool { return c.Key == key }); i >= 0 {
+				ms, _ = strconv.ParseInt(topic.Configs[i].MaybeValue(), 10, 64)
+			}
+			if ms < 0 || ms > noLimit.Milliseconds() {
+				return 0, cmp.Or(topic.Err, fmt.Errorf("topic %s has no limit in %s", topic.Name, key))
+			}
+			sum += time.Duration(ms) * time.Millisecond
+		}
+		longest = max(longest, sum)
+	}
+	return longest, nil
 }

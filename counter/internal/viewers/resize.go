@@ -22,11 +22,12 @@ const (
 	resizeTimeout = 40 * time.Second
 )
 
-// Resize is the plan to spread the viewers over more partitions. From equals To if there is nothing to do.
+// Resize is the plan to spread the viewers over more partitions.
 type Resize struct {
 	From  int   `json:"from"`
 	To    int   `json:"to"`
 	Pairs int64 `json:"pairs"`
+	Done  bool  `json:"-"` // there is nothing to do
 }
 
 // PlanResize checks that the viewers can be spread over n partitions. It changes nothing.
@@ -35,7 +36,7 @@ func (t *Topics) PlanResize(ctx context.Context, n int) (*Resize, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Resize{From: s[0].Owners, To: n, Pairs: s.Pairs()}, nil
+	return &Resize{From: s[0].Owners, To: n, Pairs: s.Pairs(), Done: t.resized(s, n)}, nil
 }
 
 // resizable returns the positions that exist: those of the old partitions, and of any that a resize has begun.
@@ -59,7 +60,7 @@ func (t *Topics) resizable(ctx context.Context, n int) (State, error) {
 	switch {
 	case len(s) < s[0].Owners:
 		return nil, fmt.Errorf(`topic %s has fewer partitions than its positions say: "counter status" shows what to do`, t.Pairs.Likes)
-	case s[0].Owners == n && len(t.Intents.Partitions) == n:
+	case t.resized(s, n):
 		return s, nil
 	case len(t.Intents.Partitions) > s[0].Owners || len(t.Likes.Partitions) > s[0].Owners:
 		// Tasks hold until the resize is done, so nothing else could be finished first.
@@ -76,11 +77,16 @@ func (t *Topics) resizable(ctx context.Context, n int) (State, error) {
 	return s, nil
 }
 
+func (t *Topics) resized(s State, n int) bool {
+	return s[0].Owners == n && len(t.Intents.Partitions) == n
+}
+
 // Resize spreads the viewers over n partitions. The ingestion topic has the given number of partitions. Resize can be
 // repeated after any failure, also with a greater n: tasks hold until the position of partition 0 has the new number,
 // and each transaction moves whole rows.
 func (t *Topics) Resize(ctx context.Context, n, ingestion int, progress func(done, all int64)) error {
-	if _, err := t.resizable(ctx, n); err != nil { // the plan may have waited for its confirmation
+	// The plan may have waited long for its confirmation.
+	if s, err := t.resizable(ctx, n); err != nil || t.resized(s, n) {
 		return err
 	}
 	if err := t.grow(ctx, n); err != nil {
@@ -92,7 +98,8 @@ func (t *Topics) Resize(ctx context.Context, n, ingestion int, progress func(don
 	}
 	defer producer.Close()
 	m := &mover{t: t, producer: producer, touched: make([]bool, n)}
-	if m.state, err = t.resizable(ctx, n); err != nil { // from now on, no task can begin unnoticed
+	// A task that began before the topics grew is in the group by now, and any later one holds.
+	if m.state, err = t.resizable(ctx, n); err != nil || t.resized(m.state, n) {
 		return err
 	}
 	ranges, err := t.Committed(ctx)

@@ -22,6 +22,8 @@ type Kafka struct {
 	Options []kgo.Opt    // how to reach the brokers
 	Admin   *kadm.Client // stays the caller's
 	Pairs   pairs.Config
+	// Say gets a line for people now and then, while a method waits. It may be nil.
+	Say func(line string)
 }
 
 // Topics are the two topics as [Find] saw them.
@@ -29,8 +31,6 @@ type Topics struct {
 	Kafka
 	// Intents and Likes have no partitions if only the other topic exists.
 	Intents, Likes kadm.TopicDetail
-	// Say gets a line for people now and then, while a method waits. It may be nil.
-	Say func(line string)
 }
 
 const (

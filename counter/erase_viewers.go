@@ -1,0 +1,49 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"distributed-counter/counter/fleet"
+	"distributed-counter/counter/internal/viewers"
+	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/terminal"
+)
+
+// erasedViewers is the result of "counter erase --viewer".
+type erasedViewers struct {
+	Viewers int `json:"viewers"`
+	// GoneBy is when neither Kafka nor a running processor holds the ids any more; zero if a topic sets no limit.
+	GoneBy time.Time `json:"gone_by,omitzero"`
+}
+
+func (c *console) eraseViewers(ctx context.Context, ids []string, yes bool) error {
+	for _, id := range ids {
+		if err := pairs.CheckViewer(id); err != nil {
+			return fmt.Errorf("%q is not the id of a viewer: %w", id, err)
+		}
+	}
+	ids = slices.Compact(slices.Sorted(slices.Values(ids)))
+	return c.withViewers(ctx, func(_ *fleet.Fleet, t *viewers.Topics) error {
+		if err := c.confirm(ctx, "This takes back all likes of "+visibleIDs(ids)+". It cannot be undone.", yes); err != nil {
+			return err
+		}
+		if err := t.EraseViewers(ctx, ids); err != nil {
+			return fmt.Errorf("erase: %w", err)
+		}
+		c.done("viewers erased", "viewers", len(ids)) // without the ids, which a log would keep
+		result, when := erasedViewers{Viewers: len(ids)}, ""
+		if keeps, err := t.Keeps(ctx); err != nil {
+			when = fmt.Sprintf("It is not known when their ids leave Kafka: %v.", err)
+		} else {
+			result.GoneBy = time.Now().Add(keeps).UTC().Truncate(time.Second)
+			when = "Their ids leave Kafka and the stores of running processors by " +
+				result.GoneBy.Format(time.RFC3339) + ". Exports and copies keep them."
+		}
+		return c.print(result, func(s terminal.Screen) []string {
+			return append([]string{fmt.Sprintf("erased %d viewers", len(ids))}, s.Wrap(when, 0)...)
+		})
+	})
+}

@@ -1,0 +1,82 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"distributed-counter/counter/fleet"
+	"distributed-counter/counter/internal/pairfile"
+	"distributed-counter/counter/internal/viewers"
+	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/terminal"
+)
+
+func (c *console) exportPairs(ctx context.Context, path string, flags exportFlags) error {
+	w, err := pairfile.Create(path, c.out, flags.format) // first, so that a wrong path costs no waiting
+	if err != nil {
+		return err
+	}
+	defer w.Abort()
+	var all *viewers.Snapshot
+	err = c.withViewers(ctx, func(_ *fleet.Fleet, t *viewers.Topics) (err error) {
+		if flags.wait {
+			if err := t.Drain(ctx); err != nil {
+				return err
+			}
+		}
+		show, end := c.progressOrLines("read", "records")
+		defer end()
+		all, err = t.Snapshot(ctx, show)
+		return err
+	})
+	if err != nil {
+		return fmt.Errorf("export: %w", err)
+	}
+	defer all.Close()
+	if err := all.State.NoImport(); err != nil && !flags.partialImport {
+		return fmt.Errorf("export: %w, or add --allow-partial-import", err)
+	}
+	if err := writePairs(ctx, w, all, c.everyFewSeconds()); err != nil {
+		return fmt.Errorf("export: %w", err)
+	}
+	manifest, err := w.Finish(all.AsOf.Truncate(time.Second))
+	if err != nil {
+		return fmt.Errorf("export: %w", err)
+	}
+	fmt.Fprintf(c.err, "exported %d pairs as of %s, checksum %s\n",
+		manifest.Rows, manifest.AsOf.Format(time.RFC3339), manifest.Checksum)
+	if c.output != outputJSON {
+		return nil
+	}
+	return c.print(manifest, func(terminal.Screen) []string { return nil })
+}
+
+func writePairs(ctx context.Context, w pairfile.Writer, all *viewers.Snapshot, say func(string)) error {
+	const checkEvery = 10_000
+	var rows int64
+	return all.Each(func(row pairs.Row) error {
+		if rows++; rows%checkEvery == 0 {
+			if err := ctx.Err(); err != nil {
+				return err
+			}
+			say("wrote " + thousands(rows) + " pairs")
+		}
+		return w.Write(row)
+	})
+}
+
+// mentionPairs says that an export of totals lacks the pairs, if there are any. Trouble with the topics of viewers
+// must not fail that export.
+func (c *console) mentionPairs(ctx context.Context) {
+	_ = c.withViewers(ctx, func(_ *fleet.Fleet, t *viewers.Topics) error {
+		positions, err := t.Positions(ctx)
+		for _, pos := range positions {
+			if pos != nil && pos.Pairs > 0 {
+				c.say(`Who likes what is not included: "counter export --pairs" writes that.`)
+				break
+			}
+		}
+		return err
+	})
+}
