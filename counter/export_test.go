@@ -79,8 +79,12 @@ func TestBackupRestoreAndMove(t *testing.T) {
 	}
 	send(old, "disliked", "-2")
 	want["disliked"] = -2
-	recipe(t, "Back up every night", dir, old.environ...)
+	const paired = "viewer,video,time\nann,cat,2024-01-31T23:59:00.250Z\n"
+	old.must(exitGood, "", "import", "--pairs", "--yes", writeFile(t, paired))
+	want["cat"]++
+	recipe(t, "Back up every night", dir, append(old.environ, "PAIRS=1")...)
 	recipe(t, "Restore", dir, fresh.environ...)
+	fresh.must(exitGood, paired, "export", "--pairs")
 	if got := fresh.exported(); !maps.Equal(got, want) {
 		t.Fatalf("restored %v, want %v", got, want)
 	}
@@ -90,11 +94,13 @@ func TestBackupRestoreAndMove(t *testing.T) {
 	old.like("cat", 2)
 	next.like("cat", 4) // the API has moved
 	want["cat"] += 6
-	recipe(t, "Move to another Kafka cluster", dir, append(old.environ, "OLD="+old.at.Kafka[0], "NEW="+next.at.Kafka[0])...)
+	recipe(t, "Move to another Kafka cluster", dir, append(old.environ, "PAIRS=1", "OLD="+old.at.Kafka[0], "NEW="+next.at.Kafka[0])...)
 	if got := next.exported(); !maps.Equal(got, want) {
 		t.Errorf("moved %v, want %v", got, want)
 	}
-	next.eventually("viewers see the moved total", func() bool { return next.total("cat") == 9 })
+	next.eventually("viewers see the moved total", func() bool { return next.total("cat") == 10 })
+	next.must(exitGood, paired, "export", "--pairs")
+	next.must(exitGood, "counter export --pairs", "export")
 }
 
 func TestExport(t *testing.T) {

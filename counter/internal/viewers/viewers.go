@@ -76,7 +76,13 @@ func (t *Topics) Positions(ctx context.Context) ([]*pairs.Position, error) {
 	reading.SetLimit(readers)
 	for p, r := range ranges {
 		reading.Go(func() (err error) {
-			positions[p], err = t.Position(ctx, r)
+			if positions[p], err = t.Position(ctx, r); positions[p] != nil || err != nil || r.From == r.To {
+				return err
+			}
+			now, err := t.Committed(ctx) // compaction may have removed the position in favor of one beyond the range
+			if err == nil {
+				positions[p], err = t.Position(ctx, now[p])
+			}
 			return err
 		})
 	}

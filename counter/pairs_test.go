@@ -1,0 +1,55 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"distributed-counter/internal/race"
+)
+
+// must runs a command, and returns its output if it ends with the given status, and has printed some text.
+func (r *running) must(status int, text string, args ...string) string {
+	r.t.Helper()
+	got, out, errOut := execute(r.t, r.environ, args...)
+	if got != status || !strings.Contains(out+errOut, text) {
+		r.t.Fatalf("counter %v: status %d, want %d and %q in %s%s", args, got, status, text, out, errOut)
+	}
+	return out
+}
+
+func writeFile(t *testing.T, text string) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "file.csv")
+	if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+func TestLifeCycleOfPairs(t *testing.T) {
+	race.SkipShort(t)
+	s := startStack(t)
+	first := writeFile(t, "user_id,video_id,created_at\nann,cat,2024-01-31 23:59:00+00\nbob,cat,\n")
+	s.must(exitUnknown, "needs --pairs", "import", "--keep-totals", first)
+	s.must(exitUnknown, "not for --pairs", "import", "--pairs", "--duplicates=sum", first)
+	s.must(exitGood, "adds 2 pairs of 2 viewers and 1 videos", "import", "--pairs", "--dry-run", first)
+	s.must(exitUnknown, "nothing was changed", "import", "--pairs", first)
+	s.must(exitGood, "imported 2 pairs", "import", "--pairs", "--yes", first)
+	s.must(exitGood, "imported before", "import", "--pairs", "--yes", first)
+	s.must(exitUnknown, "no import of pairs is unfinished", "import", "--pairs", "--abandon")
+
+	// Both files have the totals of the first.
+	s.must(exitGood, "has 2 pairs already", "import", "--pairs", "--yes", writeFile(t, "viewer,video\n=1,cat\ndan,cat\n"))
+	s.must(exitGood, "imported the totals", "import", "--yes", writeFile(t, "video,total\ncat,2\n"))
+	s.must(exitUnknown, "not the id of a viewer", "erase", "--viewer", "--yes", "me")
+	s.must(exitGood, `"gone_by"`, "erase", "--viewer", "--yes", "-o", "json", "dan")
+	s.eventually("the total has three pairs and two other likes", func() bool { return s.total("cat") == 5 })
+	if got, want := s.must(exitGood, "exported 3 pairs", "export", "--pairs", "--wait"),
+		"viewer,video,time\n'=1,cat,\nann,cat,2024-01-31T23:59:00.000Z\nbob,cat,\n"; got != want {
+		t.Errorf("exported %q, want %q", got, want)
+	}
+	s.must(exitGood, "over 3 partitions", "resize", "--viewers", "3")
+	s.must(exitUnknown, "stop them first", "resize", "--viewers", "4", "--yes")
+}
