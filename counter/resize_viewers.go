@@ -21,7 +21,7 @@ func (c *console) resizeViewers(ctx context.Context, n int, yes bool) error {
 			}
 		}
 		return c.print(plan, func(s terminal.Screen) []string {
-			return s.Wrap(fmt.Sprintf("Viewers are spread over %d partitions. Start the processors, with VIEWER_INTENTS_TOPIC_PARTITIONS=%[1]d if you set it.", n), 0)
+			return s.Wrap(fmt.Sprintf("Viewers are spread over %d partitions. Start the processors with VIEWER_INTENTS_TOPIC_PARTITIONS=%[1]d.", n), 0)
 		})
 	})
 }

@@ -216,6 +216,8 @@ func TestResizeViewers(t *testing.T) {
 		s.must(resize(s.Context(), 5, func() {}))
 		s.must(resize(s.Context(), 5, nil)) // nothing is read
 
+		s.cfg.Viewers.Partitions = 5
+		s.cl.ForceMetadataRefresh()
 		defer s.start(s.site)()
 		s.check()
 		s.must(s.importPairs(s.Context(), "owl", 30, 0, false))

@@ -113,11 +113,15 @@ func (t *Topics) Snapshot(ctx context.Context, progress func(done, all int64)) (
 // lies before any end that is listed afterwards, so reading goes on until a range has no gap.
 func (t *Topics) readWhole(ctx context.Context, r reader.Range, to *rows, m *meter) (pos *pairs.Position, _ error) {
 	const maxRounds = 100
+	// A resize leaves tombstones, which must not hide the rows in their new partitions.
+	owned := func(row pairs.Row) bool {
+		return !row.IsTally() && pairs.Owner(row.Viewer, len(t.Likes.Partitions)) == r.Partition
+	}
 	for range maxRounds {
 		next, gap := r.From, false
 		err := t.read(ctx, r, m, func(rec *kgo.Record) (err error) {
 			if gap, next = gap || rec.Offset > next, rec.Offset+1; !isPosition(rec) {
-				return to.add(rec, func(row pairs.Row) bool { return !row.IsTally() })
+				return to.add(rec, owned)
 			}
 			next++ // a position ends its transaction, so the marker follows
 			pos, err = parsePosition(rec)
