@@ -51,7 +51,7 @@ The command asks for a confirmation first, unless --yes is given.`,
 			}
 			defer f.Close()
 			f.Narrate(c.say)
-			if err := c.confirm(cmd.Context(), fmt.Sprintf("This erases all counts of %s. It cannot be undone.\n"+
+			if err := c.confirm(cmd.Context(), fmt.Sprintf("This erases all likes and counts of %s. It cannot be undone.\n"+
 				"The processors that own these videos will read their stores from Kafka again.", visibleIDs(videos)), yes); err != nil {
 				return err
 			}

@@ -1,11 +1,20 @@
 package main
 
 import (
+	"context"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/counter/internal/viewers"
+	"distributed-counter/internal/pairs"
 	"distributed-counter/internal/race"
 )
 
@@ -52,4 +61,55 @@ func TestLifeCycleOfPairs(t *testing.T) {
 	}
 	s.must(exitGood, "over 3 partitions", "resize", "--viewers", "3")
 	s.must(exitUnknown, "stop them first", "resize", "--viewers", "4", "--yes")
+}
+
+// A resize is killed after it has moved some rows, and finished with another number. No pair is lost or doubled.
+func TestKilledResizeOfViewers(t *testing.T) {
+	race.SkipShort(t)
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, pairs.DefaultIntents, pairs.DefaultLikes),
+		kfake.SeedTopics(2, "video_clicks_ingestion"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer cluster.Close()
+	s := &running{t: t, environ: []string{"KAFKA_BROKERS=" + cluster.ListenAddrs()[0]}}
+	cl, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.DefaultProduceTopic(pairs.DefaultLikes),
+		kgo.MetadataMinAge(10*time.Millisecond))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer cl.Close()
+	const n = 16_000 // two thirds of them move, which takes two transactions
+	var records []*kgo.Record
+	for i := range n {
+		records = append(records, kgo.KeyStringRecord(fmt.Sprintf("u%d\tcat", i), "1000"))
+	}
+	records = append(records, kgo.KeySliceRecord([]byte(pairs.PositionKey), pairs.Position{Owners: 1, Pairs: n}.Encode()))
+	if err := cl.ProduceSync(t.Context(), records...).FirstErr(); err != nil {
+		t.Fatal(err)
+	}
+	before := s.must(exitGood, "exported 16000 pairs", "export", "--pairs")
+	s.must(exitUnknown, "nothing was changed", "resize", "--viewers", "3")
+
+	topics, err := viewers.Find(t.Context(), viewers.Kafka{Brokers: cluster.ListenAddrs(), Admin: kadm.NewClient(cl),
+		Pairs: pairs.Config{Intents: pairs.DefaultIntents, Likes: pairs.DefaultLikes, Group: "g"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, kill := context.WithCancel(t.Context())
+	defer kill()
+	err = topics.Resize(ctx, 3, 2, func(int64, int64) {
+		if positions, _ := topics.Positions(t.Context()); len(positions) == 3 && positions[1] != nil {
+			kill()
+		}
+	})
+	if err == nil {
+		t.Fatal("the resize was not killed")
+	}
+	s.must(exitUnknown, "counter resize --viewers 3", "export", "--pairs")
+	s.must(exitGood, "spread over 4 partitions", "resize", "--viewers", "4", "--yes")
+	s.must(exitGood, `"pairs":16000`, "resize", "--viewers", "4", "-o", "json")
+	if after := s.must(exitGood, "", "export", "--pairs"); after != before {
+		t.Errorf("the export has changed from %d to %d bytes", len(before), len(after))
+	}
 }

@@ -175,12 +175,13 @@ func TestErasePairs(t *testing.T) {
 func TestImportPairs(t *testing.T) {
 	inPairSite(t, func(s *pairSite) {
 		defer s.start(s.site)()
-		const n = 2*pairs.MaxParcel + 500
+		const n = 53_000 // more than a round
 		s.click(pairs.Like, "cat", 5, 2) // the file has these too
 		s.fails(s.importPairs(s.Context(), "cat", n, 10, false), "killed")
 		s.fails(s.fleet.Erase(s.Context(), []string{"cat"}, nil), "only some of its pairs")
 		s.fails(s.importPairs(s.Context(), "cat", n, -1, true), "begun without --keep-totals")
-		s.killed(time.Second+10*time.Millisecond, func(ctx context.Context) error { return s.importPairs(ctx, "cat", n, -1, false) })
+		s.fails(s.importPairs(s.Context(), "cat", n, n-1, false), "killed")
+		s.killed(time.Second+100*time.Millisecond, func(ctx context.Context) error { return s.importPairs(ctx, "cat", n, -1, false) })
 		s.must(s.importPairs(s.Context(), "cat", n, 0, false)) // a repetition reads no pair
 		s.must(s.importPairs(s.Context(), "cat", n, 0, true))
 

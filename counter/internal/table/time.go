@@ -10,7 +10,7 @@ import (
 
 // The errors of [Cell.Time] complete a sentence about the cell.
 var (
-	errNoTime = errors.New("is no time that can be read in one way only: write it as 2024-01-31T23:59:00Z")
+	errNoTime = errors.New("is neither ISO 8601 nor a Unix time: write it as 2024-01-31T23:59:00Z")
 	errUnit   = errors.New("is neither Unix seconds nor Unix milliseconds since 1990: write it as 2024-01-31T23:59:00Z")
 	errNoDate = errors.New("is not in the calendar, or before 1970")
 )
