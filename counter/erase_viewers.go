@@ -27,7 +27,8 @@ func (c *console) eraseViewers(ctx context.Context, ids []string, yes bool) erro
 	}
 	ids = slices.Compact(slices.Sorted(slices.Values(ids)))
 	return c.withViewers(ctx, func(_ *fleet.Fleet, t *viewers.Topics) error {
-		if err := c.confirm(ctx, "This takes back all likes of "+visibleIDs(ids)+". It cannot be undone.", yes); err != nil {
+		plan := "This takes back all likes of " + visibleIDs(ids) + ". It cannot be undone."
+		if err := c.confirm(ctx, plan, yes); err != nil {
 			return err
 		}
 		if err := t.EraseViewers(ctx, ids); err != nil {

@@ -33,7 +33,8 @@ func (p *pairFlags) define(f *pflag.FlagSet) {
 
 // check refuses flags that would be ignored.
 func (p *pairFlags) check(f *pflag.FlagSet) error {
-	ignored, why := []string{"viewer-column", "time-column", "time-zone", "keep-totals", "abandon"}, "needs --pairs"
+	ignored := []string{"viewer-column", "time-column", "time-zone", "keep-totals", "abandon"}
+	why := "needs --pairs"
 	if p.on {
 		ignored, why = []string{"total-column", "decimal-mark", "duplicates"}, "is for a file of totals, not for --pairs"
 	}
@@ -142,6 +143,8 @@ func (i *pairImport) describe() string {
 	totals := "Each adds one like to its video's total. No window changes."
 	if i.totals == nil {
 		totals = "The totals must include their likes already: none is added."
+	} else if i.totals.Finished {
+		totals = "An earlier run has added their likes to the totals."
 	}
 	lines = append(lines, fmt.Sprintf("This adds %s pairs of %s viewers and %s videos. %s",
 		thousands(f.Pairs), thousands(f.Viewers), thousands(f.Videos), totals))

@@ -53,7 +53,8 @@ func (o *Options) columns() []table.Column {
 		return columns
 	}
 	return append(columns, table.Column{Flag: "--time-column", Choice: o.TimeColumn, Optional: true, Names: [][]string{
-		{"likedat"}, {"createdat", "createdon", "created", "insertedat"}, {"time", "timestamp", "datetime", "at"}, {"date"},
+		{"likedat"}, {"createdat", "createdon", "created", "insertedat"},
+		{"time", "timestamp", "datetime", "at"}, {"date"},
 	}})
 }
 

@@ -45,7 +45,7 @@ const MaxErase = pairs.MaxClosed / 2
 // EraseVideos removes the pairs of videos, and calls eraseCounts while the videos take no likes of viewers. So no pair
 // outlives its like. The argument of eraseCounts has the videos that had pairs. EraseVideos can be repeated after any
 // failure.
-func (t *Topics) EraseVideos(ctx context.Context, videos []string, eraseCounts func(paired map[string]bool) error) error {
+func (t *Topics) EraseVideos(ctx context.Context, videos []string, eraseCounts func(map[string]bool) error) error {
 	if err := t.Running(ctx); errors.Is(err, ErrStopped) && t.unused(ctx) {
 		return eraseCounts(nil)
 	} else if err != nil {

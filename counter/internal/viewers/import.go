@@ -55,7 +55,8 @@ func (t *Topics) PlanImport(ctx context.Context, digest [32]byte, keepTotals boo
 // pairs in the same order in every run, and progress gets the number of those that are done. Import can be repeated
 // after any failure.
 func (t *Topics) Import(
-	ctx context.Context, id ImportID, addTotals func() error, each func(func(pairs.Row) error) error, progress func(int64),
+	ctx context.Context, id ImportID, addTotals func() error,
+	each func(func(pairs.Row) error) error, progress func(int64),
 ) error {
 	state, err := t.State(ctx)
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/operator"
@@ -133,13 +134,13 @@ func (t *Topics) Resize(ctx context.Context, n, ingestion int, progress func(don
 func (t *Topics) grow(ctx context.Context, n int) error {
 	ctx, cancel := context.WithTimeout(ctx, resizeTimeout)
 	defer cancel()
-	for name, have := range map[string]int{t.Pairs.Likes: len(t.Likes.Partitions), t.Pairs.Intents: len(t.Intents.Partitions)} {
-		if have == n {
+	for _, topic := range []kadm.TopicDetail{t.Likes, t.Intents} {
+		if len(topic.Partitions) == n {
 			continue
 		}
-		added, err := t.Admin.UpdatePartitions(ctx, n, name)
+		added, err := t.Admin.UpdatePartitions(ctx, n, topic.Topic)
 		if err = errors.Join(err, added.Error()); err != nil {
-			return fmt.Errorf("add partitions to %s: %w", name, err)
+			return fmt.Errorf("add partitions to %s: %w", topic.Topic, err)
 		}
 	}
 	for {
