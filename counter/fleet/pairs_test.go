@@ -175,7 +175,7 @@ func TestErasePairs(t *testing.T) {
 func TestImportPairs(t *testing.T) {
 	inPairSite(t, func(s *pairSite) {
 		defer s.start(s.site)()
-		const n = 53_000 // more than a round
+		const n = 53_000                 // more than a round
 		s.click(pairs.Like, "cat", 5, 2) // the file has these too
 		s.fails(s.importPairs(s.Context(), "cat", n, 10, false), "killed")
 		s.fails(s.fleet.Erase(s.Context(), []string{"cat"}, nil), "only some of its pairs")
