@@ -24,12 +24,10 @@ func viewerLikes(topic string) mirror {
 }
 
 func pairRow(r *kgo.Record, partitions int) (key, values []string, err error) {
-	if !pairs.IsRow(r.Key) {
+	// Processors, too, skip whatever is not a row, and report it. Stopping at it would keep erased viewers in the table.
+	row, notRow := pairs.ParseRow(r.Key, r.Value)
+	if isPair := notRow == nil && !row.IsTally(); !isPair || pairs.Owner(row.Viewer, partitions) != r.Partition {
 		return nil, nil, nil
-	}
-	row, err := pairs.ParseRow(r.Key, r.Value)
-	if err != nil || row.IsTally() || pairs.Owner(row.Viewer, partitions) != r.Partition {
-		return nil, nil, err
 	}
 	if row.Exists {
 		values = []string{timestamp(time.UnixMilli(row.At))}

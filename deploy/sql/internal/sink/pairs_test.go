@@ -28,7 +28,8 @@ func TestPairs(t *testing.T) {
 			}
 			tally := pairs.Row{Viewer: "ann", Exists: true, At: likedAt, Pairs: 1}
 			barrier := &kgo.Record{Topic: pairs.DefaultLikes, Key: []byte("\x00b"), Value: []byte("any")}
-			k.write(kgo.TryCommit, append(rows(2, append(want, tally)...), barrier, position(2))...)
+			foreign := &kgo.Record{Topic: pairs.DefaultLikes, Key: []byte("eve\tcat"), Value: []byte("yesterday")}
+			k.write(kgo.TryCommit, append(rows(2, append(want, tally)...), barrier, foreign, position(2))...)
 			k.write(kgo.TryAbort, rows(2, pair("bob", "cat"), gone(want[0]))...)
 			stop := k.start(k.pairSink(db))
 			k.holdsPairs(db, want)
