@@ -80,6 +80,25 @@ var fleet = dashboard{
 					{name: "mean", color: "blue", query: `sum(rate(likes_final_count_delay_seconds_sum[5m])) / sum(rate(likes_final_count_delay_seconds_count[5m]))`},
 					{name: "99 of 100 are faster than", color: "purple", query: quantile(0.99, `likes_final_count_delay_seconds`, `5m`)}}},
 		}},
+		{heading: "One like per viewer", height: 7, panels: []panel{
+			{title: "Intents per second", width: 6, kind: areaChart, unit: "short", empty: "No intents",
+				text: "Viewers' requests, by result. 'limited' are over `COUNTER_VIEWER_LIKES_PER_HOUR`, " +
+					"and 'full' over the most likes that a viewer can have.",
+				lines: []line{{name: "{{result}}",
+					query: `sum by (result) (rate(likes_viewer_intents_total[$__rate_interval])) > 0`}}},
+			{title: "Intents waiting", width: 6, kind: areaChart, unit: "short", empty: "Nothing waits",
+				text: "Intents that the stage VIEWER still has to handle. If they grow, `counter status` names the cause.",
+				lines: []line{{name: "partition {{partition}}",
+					query: `max by (partition) (likes_lag_records{stage=~"viewer"}) > 0`}}},
+			{title: "Reads per second", width: 6, kind: areaChart, unit: "short", empty: "No reads",
+				text: "Reads of viewers' likes at the gateways, by status. " +
+					"503 means that the viewer's processor is restoring, behind or out of reach.",
+				lines: []line{{name: "{{code}}",
+					query: `sum by (code) (rate(likes_gateway_requests_total{resource=~"viewer.*"}[$__rate_interval])) > 0`}}},
+			{title: "Pairs", width: 6, unit: "short", empty: "No pairs",
+				text:  "Pairs of a viewer and a liked video. A partition is missing while no processor leads it.",
+				lines: []line{{name: "pairs", color: "blue", query: `sum(max by (partition) (likes_viewer_pairs)) > 0`}}},
+		}},
 		{heading: "Processors", height: 7, panels: []panel{
 			{title: "Left to restore", width: 8, kind: areaChart, unit: "short",
 				text:  "Records that tasks have to read before they can start, after a restart or a takeover. The number should fall to 0 within seconds, or within minutes if a store was lost.",

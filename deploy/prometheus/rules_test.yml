@@ -59,6 +59,7 @@ tests:
       - {series: 'likes_disk_free_bytes{instance="p"}', values: '1000000x80'}
       - {series: 'likes_gateway_kafka_up{instance="g"}', values: '0x80'}
       - {series: 'likes_gateway_staleness_seconds{instance="g"}', values: '20x80'}
+      - {series: 'likes_gateway_requests_total{instance="g",resource="viewer_likes",code="503"}', values: '0+1x80'}
     promql_expr_test:
       - expr: 'group by (alertname) (ALERTS{alertstate="firing"})'
         eval_time: 20m
@@ -82,6 +83,7 @@ tests:
           - {labels: '{alertname="ProcessorRemoved"}', value: 1}
           - {labels: '{alertname="TasksInterrupted"}', value: 1}
           - {labels: '{alertname="TransactionOpen"}', value: 1}
+          - {labels: '{alertname="ViewerReadsFail"}', value: 1}
           - {labels: '{alertname="WindowsStayOpen"}', value: 1}
   - name: everything is wrong, scraped once a minute, as by default
     interval: 61s # so that no range of a minute happens to hold two samples
@@ -170,6 +172,36 @@ tests:
       - {series: 'likes_watermark_age_seconds{instance="p",stage="partition",partition="0"}', values: '1x80'}
       - {series: 'likes_lag_records{instance="p",stage="count"}', values: '1x20 1+1000x8 8001-500x16 1x40'}
     promql_expr_test: *never
+  - name: viewers are off, and a page asks for them
+    interval: 15s
+    input_series:
+      - {series: 'likes_watermark_age_seconds{instance="p",stage="partition",partition="0"}', values: '1x80'}
+      - {series: 'likes_gateway_requests_total{instance="g",resource="viewer_likes",code="404"}', values: '0+9x80'}
+    promql_expr_test: *never
+  - name: one VIEWER task is idle, another always has a transaction open, and reads fail during a takeover
+    interval: 15s
+    input_series:
+      - {series: 'likes_watermark_age_seconds{instance="p",stage="partition",partition="0"}', values: '1x80'}
+      - {series: 'likes_lag_records{instance="p",stage="viewer",partition="0"}', values: '0x80'}
+      - {series: 'likes_transactions_total{instance="p",stage="viewer"}', values: '1x80'}
+      - {series: 'likes_unstable_records{instance="p",stage="partition",partition="0"}', values: '5+9x4 5+9x4 5+9x4 5+9x4 5+9x4 5+9x4 5+9x4 5+9x4 5+9x4 5+9x4 5+9x4 5+9x4 5+9x4 5+9x4 5+9x4 5+9x4'}
+      - {series: 'likes_held_up_tasks{instance="p",stage="viewer",cause="other"}', values: '0x20 1 1 0x58'}
+      - {series: 'likes_gateway_requests_total{instance="g",resource="viewer_likes",code="503"}', values: '0x20 50 90x60'}
+    promql_expr_test: *never
+  - name: intents wait, pile up, and are malformed
+    interval: 15s
+    input_series:
+      - {series: 'likes_watermark_age_seconds{instance="p",stage="partition",partition="0"}', values: '1x80'}
+      - {series: 'likes_held_up_tasks{instance="p",stage="viewer",cause="other"}', values: '1x80'}
+      - {series: 'likes_lag_records{instance="p",stage="viewer",partition="0"}', values: '1+100x80'}
+      - {series: 'likes_passed_over_total{instance="p",topic="viewer_intents"}', values: '0x40 7x40'}
+    promql_expr_test:
+      - expr: 'group by (alertname, stage, topic) (ALERTS{alertstate="firing"})'
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="DataPassedOver",topic="viewer_intents"}', value: 1}
+          - {labels: '{alertname="LikesHeldUp",stage="viewer"}', value: 1}
+          - {labels: '{alertname="LikesPileUp",stage="viewer"}', value: 1}
   - name: lasting problems are reported within seven minutes
     interval: 15s
     input_series:

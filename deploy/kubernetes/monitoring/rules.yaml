@@ -7,11 +7,11 @@ spec:
     - name: likes
       rules:
         - alert: LikesHeldUp
-          expr: sum by (instance, cause) (likes_held_up_tasks) > 0
+          expr: sum by (instance, stage, cause) (likes_held_up_tasks) > 0
           for: 1m
           labels: {severity: page}
           annotations:
-            summary: '{{ $labels.instance }} cannot count: {{ $labels.cause }}'
+            summary: '{{ $labels.instance }} cannot count in the stage {{ $labels.stage }}: {{ $labels.cause }}'
             remedy: 'counter status names the cause and what to do.'
         - alert: NoProcessor
           expr: absent(likes_watermark_age_seconds{stage="partition"})
@@ -63,7 +63,8 @@ spec:
             summary: '{{ $labels.instance }} publishes final counts {{ $value | humanizeDuration }} after their windows have ended'
             remedy: 'Run counter status --watch to see whether a backlog is being counted. If there is no backlog, Kafka is slow or is throttling the processors.'
         - alert: TransactionOpen
-          expr: min_over_time(likes_unstable_records[2m]) > 0
+          # Behind one transaction, the number never falls. Behind many short ones, as of VIEWER, it may never be 0.
+          expr: min_over_time(likes_unstable_records[2m]) > 0 and resets(likes_unstable_records[2m]) == 0
           for: 4m
           labels: {severity: page}
           annotations:
@@ -99,7 +100,7 @@ spec:
           labels: {severity: page}
           annotations:
             summary: 'Kafka deleted {{ $value | humanize }} likes before they were read: they are lost'
-            remedy: 'Raise COUNTER_INGESTION_RETENTION and retention.ms of the ingestion topic, and add processors.'
+            remedy: 'Raise COUNTER_INGESTION_RETENTION and retention.ms of the topic that the log names, and add processors.'
         - alert: LikesTruncated
           expr: increase(likes_truncated_records_total[1h]) > 0 or (likes_truncated_records_total > 0 unless likes_truncated_records_total offset 1h)
           labels: {severity: ticket}
@@ -159,3 +160,10 @@ spec:
           annotations:
             summary: '{{ $labels.instance }} shows counts that are {{ $value | humanizeDuration }} old'
             remedy: 'counter status shows whether brokers or processors are down, or a backlog is being counted.'
+        - alert: ViewerReadsFail
+          expr: rate(likes_gateway_requests_total{resource=~"viewer.*",code="503"}[3m]) > 0
+          for: 5m # so that the restart of a processor pages nobody
+          labels: {severity: page}
+          annotations:
+            summary: '{{ $labels.instance }} cannot tell viewers what they like'
+            remedy: 'counter status shows whether the stage VIEWER runs. If it does, check that gateways reach COUNTER_ADMIN_ADDR of the processors, and have the same COUNTER_VIEWERS_SECRET.'
