@@ -63,7 +63,7 @@ def permissions(viewers):
                 full.append(name)
             elif name.startswith("_"):
                 full.append(re.sub(r"_\d+$", name, full[-1]))
-            elif name.startswith("-"):
+            elif name.startswith("-") and not name.startswith("--"):
                 full.append(next(each for each in reversed(full) if "-" not in each) + name)
         return full
 
