@@ -22,7 +22,7 @@ type mirror struct {
 	keys, values []column
 	index        string        // a column that gets an index, if not empty
 	tombstones   time.Duration // how long the mirror relies on tombstones: half of the topic's delete.retention.ms
-	// row returns a record's columns as SQL literals. For a tombstone, values is nil, and for a record to skip, key too.
+	// row returns a record's columns as SQL literals. For a tombstone, values is nil; a nil key skips the record.
 	row func(r *kgo.Record, partitions int) (key, values []string, err error)
 	// settles is set if a resize moves keys within the topic. It reports whether a record proves that all have moved.
 	settles func(r *kgo.Record, partitions int) bool

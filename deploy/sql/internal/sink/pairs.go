@@ -24,7 +24,7 @@ func viewerLikes(topic string) mirror {
 }
 
 func pairRow(r *kgo.Record, partitions int) (key, values []string, err error) {
-	// Processors, too, skip whatever is not a row, and report it. Stopping at it would keep erased viewers in the table.
+	// Processors also skip what is not a row, and report it. Stopping there would keep erased viewers in the table.
 	row, notRow := pairs.ParseRow(r.Key, r.Value)
 	if isPair := notRow == nil && !row.IsTally(); !isPair || pairs.Owner(row.Viewer, partitions) != r.Partition {
 		return nil, nil, nil
