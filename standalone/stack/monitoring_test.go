@@ -112,7 +112,7 @@ func gather(t *testing.T, r *prometheus.Registry, queries []query) metrics {
 		r.Describe(descriptions)
 		close(descriptions)
 	}()
-	fields := regexp.MustCompile(`fqName: "(\w+)".*constLabels: \{(.*)\}, variableLabels: \{(.*)\}`)
+	fields := regexp.MustCompile(`fqName: "(\w+)".*constLabels: \{(.*)\}, variableLabels: \{([^}]*)\}`)
 	for d := range descriptions {
 		f := fields.FindStringSubmatch(d.String())
 		m.labels[f[1]] = append(strings.Split(f[3], ","), regexp.MustCompile(`\w+`).FindAllString(f[2], -1)...)
