@@ -130,6 +130,17 @@ func TestWhoMayActForAViewer(t *testing.T) {
 }
 
 // A page can read that viewers are off, since its preflight passes.
+// Without keys and tokens, naming a viewer does not get around COUNTER_ANONYMOUS=off.
+func TestUncheckedViewersAreAnonymous(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, func(c *api.Config) { c.Viewers, c.Anonymous = viewersOn, auth.Off })
+		kafka := w.start(topic, viewersOn.Intents)
+		if got := serve(w.api, request("PUT", "/viewers/ann/likes/cat", "")); got.Code != 401 || storedIntents(kafka) != 0 {
+			t.Errorf("got %d %s and %d intents, want 401 and none", got.Code, got.Body, storedIntents(kafka))
+		}
+	})
+}
+
 func TestViewersOff(t *testing.T) {
 	a := newAPI(t, api.Config{Brokers: []string{"127.0.0.1:0"}, Origins: []string{"*"}})
 	const path = "/viewers/me/likes/cat"
