@@ -17,6 +17,7 @@ import (
 // full after a crash: damage to a block shows when that block is read.
 type DB struct {
 	*grocksdb.DB
+	Family *grocksdb.ColumnFamilyHandle // the only column family
 	marker *openMarker
 }
 
@@ -38,35 +39,40 @@ func OpenDB(dir string, o *grocksdb.Options) (*DB, error) {
 	if err != nil {
 		return nil, classifyOS(err)
 	}
-	db, err := openCounted(dir, o, m, unfinished(state))
-	if err != nil {
-		m.release()
+	d := &DB{marker: m}
+	if err := d.open(dir, o, unfinished(state)); err != nil {
+		d.Close()
 		return nil, err
 	}
-	return &DB{db, m}, nil
+	return d, nil
 }
 
-// openCounted opens a database, unless too many processes before this one have ended in the attempt.
-func openCounted(dir string, o *grocksdb.Options, m *openMarker, before int) (*grocksdb.DB, error) {
+// open opens the database, unless too many processes before this one have ended in the attempt.
+func (d *DB) open(dir string, o *grocksdb.Options, before int) error {
 	if before == mostChecks {
-		return nil, fmt.Errorf("%d processes in a row ended while opening the store: %w", before, ErrDamaged)
+		return fmt.Errorf("%d processes in a row ended while opening the store: %w", before, ErrDamaged)
 	}
 	opening.Lock()
 	defer opening.Unlock()
-	if err := m.set(markerChecking + byte(before)); err != nil {
-		return nil, classifyOS(err)
+	if err := d.marker.set(markerChecking + byte(before)); err != nil {
+		return classifyOS(err)
 	}
-	db, err := openTables(dir, o)
-	unmarked := classifyOS(m.set(markerOpen))
-	if err == nil && unmarked != nil {
-		db.Close()
-	}
-	return db, errors.Join(err, unmarked)
+	err := openTables(dir, func() error {
+		db, families, err := grocksdb.OpenDbColumnFamilies(o, dir, []string{"default"}, []*grocksdb.Options{o})
+		if err == nil {
+			d.DB, d.Family = db, families[0]
+		}
+		return err
+	})
+	return errors.Join(err, classifyOS(d.marker.set(markerOpen)))
 }
 
 // Close closes the database, and unlocks it.
 func (d *DB) Close() {
-	d.DB.Close()
+	if d.DB != nil {
+		d.Family.Destroy()
+		d.DB.Close()
+	}
 	d.marker.release()
 }
 

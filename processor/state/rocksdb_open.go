@@ -129,11 +129,13 @@ func (r *rocksStore) open() error {
 	if err := removeIngested(r.dir); err != nil {
 		return err
 	}
-	db, err := openTables(r.dir, r.shared.options)
+	err := openTables(r.dir, func() (err error) {
+		r.db, err = grocksdb.OpenDb(r.shared.options, r.dir)
+		return err
+	})
 	if err != nil {
 		return err
 	}
-	r.db = db
 	_, ok, err := readHead(r.get)
 	if err == nil && !ok {
 		err = r.checkEmpty()
@@ -146,17 +148,16 @@ func (r *rocksStore) open() error {
 	return nil
 }
 
-// openTables opens a database, but never a table that would abort the process.
-func openTables(dir string, o *grocksdb.Options) (*grocksdb.DB, error) {
+// openTables calls open, which opens the database in dir, once no table is left that would abort the process.
+func openTables(dir string, open func() error) error {
 	broken, err := removeBrokenTables(dir)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	db, err := grocksdb.OpenDb(o, dir)
-	if err = classify(err); err != nil && broken != nil {
-		return nil, fmt.Errorf("%w; these broken table files were deleted before the store was opened: %w", err, broken)
+	if err = classify(open()); err != nil && broken != nil {
+		return fmt.Errorf("%w; these broken table files were deleted before the store was opened: %w", err, broken)
 	}
-	return db, err
+	return err
 }
 
 // checkEmpty returns an error if a store without a head has any content.

@@ -11,7 +11,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -103,17 +102,13 @@ func benchViewer(i, n int) string {
 	return uuidOf(uint64(i)*step+r.Uint64()%step, r.Uint64())
 }
 
-var benchVideoIDs = sync.OnceValue(func() (all []string) {
-	for range benchVideos {
-		all = append(all, uuidOf(rand.Uint64(), rand.Uint64()))
-	}
-	return all
-})
-
-func benchVideo() string { return benchVideoIDs()[rand.IntN(benchVideos)] }
+func benchVideo() string {
+	r := rand.NewPCG(rand.Uint64N(benchVideos), 2)
+	return uuidOf(r.Uint64(), r.Uint64())
+}
 
 func uuidOf(high, low uint64) string {
-	return unpackUUID(binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, high), low))
+	return unpackUUID(binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(make([]byte, 0, 16), high), low))
 }
 
 // bulkLoad gives each viewer a tally and n pairs of the past year, in tables that it writes itself.

@@ -5,7 +5,6 @@ package pairstore
 import (
 	"bytes"
 	"cmp"
-	"errors"
 	"fmt"
 	"runtime"
 	"slices"
@@ -92,17 +91,12 @@ func (s *rocksStore) Lookup(rows []pairs.Row) error {
 		if len(rows) == 0 {
 			return nil
 		}
-		values, err := s.db.MultiGet(s.read, keys...)
-		if err != nil {
-			return s.explain(keys)
+		values, err := multiGet(s.db, s.read, keys)
+		for i := 0; err == nil && i < len(order); i++ {
+			r := &rows[order[i]]
+			*r, err = parseRow(r.Viewer, r.Video, values[i].bytes())
 		}
-		defer values.Destroy()
-		for i, at := range order {
-			if rows[at], err = parseRow(rows[at].Viewer, rows[at].Video, values[i].Data()); err != nil {
-				return err
-			}
-		}
-		return nil
+		return err
 	})
 }
 
@@ -123,18 +117,6 @@ func sortedKeys(rows []pairs.Row) (keys [][]byte, order []int) {
 	}
 	return keys, order
 }
-
-// explain finds out why MultiGet has failed. Its own error hides the class, and would put a viewer into the log.
-func (s *rocksStore) explain(keys [][]byte) error {
-	for _, key := range keys {
-		if _, err := s.get(key); err != nil {
-			return err
-		}
-	}
-	return errPassing
-}
-
-var errPassing = errors.New("RocksDB could not read a file, but can now")
 
 func (s *rocksStore) Likes(to []pairs.Row, viewer string) ([]pairs.Row, error) {
 	prefix := appendID(nil, viewer)

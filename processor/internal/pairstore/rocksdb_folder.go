@@ -127,7 +127,6 @@ func tune(o *grocksdb.Options, t *grocksdb.BlockBasedTableOptions) {
 	t.SetIndexType(grocksdb.KTwoLevelIndexSearchIndexType)
 	t.SetPartitionFilters(true)
 	t.SetPinTopLevelIndexAndFilter(true)
-	t.SetPinL0FilterAndIndexBlocksInCache(false)
 	o.SetBlockBasedTableFactory(t)
 
 	// The last level has nine tenths of the rows, and needs no filters: the block in which a pair would be is read
