@@ -11,11 +11,11 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"os"
-	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/bench/internal/probe"
 	"distributed-counter/bench/program"
 	"distributed-counter/internal/auth"
 )
@@ -196,7 +196,7 @@ func compare(ctx context.Context, o options, contestants []contestant, load int)
 	for round := range o.rounds + 1 {
 		for i, c := range contestants {
 			before := program.CPU(c.pid)
-			t, err := closedLoop(ctx, c.clients[load], o.round, c.send)
+			t, err := probe.ClosedLoop(ctx, c.clients[load], o.round, c.send)
 			if err != nil {
 				return fmt.Errorf("%s, %d clients: %w", c.name, c.clients[load], err)
 			}
@@ -216,37 +216,4 @@ func compare(ctx context.Context, o options, contestants []contestant, load int)
 				program.Value{N: cost, Unit: "cpu-µs/like"})...)
 	}
 	return nil
-}
-
-// closedLoop runs clients that send one like after another for the given duration, and
-// returns how long each like took. The first error stops all clients.
-func closedLoop(
-	ctx context.Context, clients int, while time.Duration, send func(context.Context, int) error,
-) (program.Times, error) {
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	end := time.Now().Add(while)
-	took := make([]program.Times, clients)
-	var all sync.WaitGroup
-	for c := range clients {
-		all.Go(func() {
-			for n := c; ; n += clients {
-				began := time.Now()
-				if !began.Before(end) || ctx.Err() != nil {
-					return
-				}
-				if err := send(ctx, n); err != nil {
-					cancel(err)
-					return
-				}
-				took[c] = append(took[c], time.Since(began))
-			}
-		})
-	}
-	all.Wait()
-	var merged program.Times
-	for _, t := range took {
-		merged = append(merged, t...)
-	}
-	return merged, context.Cause(ctx)
 }

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"distributed-counter/bench/internal/probe"
 	"distributed-counter/bench/program"
 )
 
@@ -25,15 +26,15 @@ const probeVideos = 5000
 // lastWithin bounds the wait for the last probes.
 const lastWithin = 2 * time.Minute
 
-// runningCounts sends likes at a steady rate. Some of the likes are probes (see [board]).
+// runningCounts sends likes at a steady rate. Some of the likes are probes (see [probe.Board]).
 // The function reads the committed running counts. It prints how long the likes took to be acknowledged, and
 // how long the probes then took to appear in a running count.
 func runningCounts(ctx context.Context, o options, url string) error {
 	ctx, fail := context.WithCancelCause(ctx)
-	l := &load{options: o, viewer: newViewer(url), board: newBoard(ids(ofProbes, probeVideos)), fail: fail}
+	l := &load{options: o, viewer: newViewer(url), board: probe.NewBoard(ids(ofProbes, probeVideos)), fail: fail}
 	var reading sync.WaitGroup
 	reading.Go(func() {
-		if err := follow(ctx, o.broker, []string{live}, l.board.see); err != nil {
+		if err := probe.Follow(ctx, o.broker, []string{live}, l.board.See); err != nil {
 			fail(err)
 		}
 	})
@@ -41,10 +42,10 @@ func runningCounts(ctx context.Context, o options, url string) error {
 	defer fail(nil)
 	begin := time.Now().Add(o.warm)
 	l.run(ctx, begin.Add(o.span))
-	if err := l.board.wait(ctx, lastWithin); err != nil {
+	if err := l.board.Wait(ctx, lastWithin); err != nil {
 		return err
 	}
-	counted := l.board.between(begin, begin.Add(o.span))
+	counted := l.board.Between(begin, begin.Add(o.span))
 	fmt.Printf("%.0f likes/s over HTTP on %d videos for %v, %d probes\n",
 		float64(len(l.took.after(begin)))/o.span.Seconds(), o.videos, o.span, len(counted))
 	fmt.Printf("%-32s%s\n", "", program.Columns)
@@ -59,7 +60,7 @@ func runningCounts(ctx context.Context, o options, url string) error {
 type load struct {
 	options
 	*viewer
-	board *board
+	board *probe.Board
 	fail  func(error)
 	took  answers
 }
@@ -68,6 +69,12 @@ type load struct {
 type answers struct {
 	mu    sync.Mutex // guards the next field
 	known []timed
+}
+
+// timed is the time from the sending of a like to its acknowledgement.
+type timed struct {
+	acked time.Time
+	took  time.Duration
 }
 
 func (a *answers) add(sent time.Time) {
@@ -110,13 +117,13 @@ func (l *load) run(ctx context.Context, end time.Time) {
 	}
 	unending := context.WithoutCancel(ctx) // the deadline must not cancel likes that are in flight
 	pacing.Go(func() {
-		pace(ctx, l.rate-l.probes, func() {
+		probe.Pace(ctx, l.rate-l.probes, func() {
 			video := videos[law.Uint64()]
 			send(func() error { return l.like(unending, video) })
 		})
 	})
 	pacing.Go(func() {
-		pace(ctx, l.probes, func() {
+		probe.Pace(ctx, l.probes, func() {
 			send(func() error { return l.probe(unending) })
 		})
 	})
@@ -125,28 +132,13 @@ func (l *load) run(ctx context.Context, end time.Time) {
 }
 
 func (l *load) probe(ctx context.Context) error {
-	p, err := l.board.take(1)
+	p, err := l.board.Take(1)
 	if err != nil {
 		return err
 	}
-	if err := l.like(ctx, p.video); err != nil {
+	if err := l.like(ctx, p.Video); err != nil {
 		return err
 	}
-	l.board.acknowledged(p)
+	l.board.Acknowledged(p)
 	return nil
-}
-
-// pace calls a function at the given rate per second until ctx is done. If the
-// calls fall behind that rate, pace makes them without a pause until they have caught up.
-func pace(ctx context.Context, rate int, do func()) {
-	const rest = time.Millisecond
-	began := time.Now()
-	for done := 0; ctx.Err() == nil; {
-		if done >= int(time.Since(began).Seconds()*float64(rate)) {
-			time.Sleep(rest)
-			continue
-		}
-		done++
-		do()
-	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/bench/internal/probe"
 	"distributed-counter/internal/wait"
 )
 
@@ -56,7 +57,7 @@ func publication(ctx context.Context, o options) error {
 	ctx, fail := context.WithCancelCause(ctx)
 	many := ids(ofTheMany, o.many)
 	c := newCrowd(len(many))
-	single, busy := newBoard(ids(ofProbes, probeVideos)), newBoard(ids(ofBusyProbes, probeVideos))
+	single, busy := probe.NewBoard(ids(ofProbes, probeVideos)), probe.NewBoard(ids(ofBusyProbes, probeVideos))
 	var background sync.WaitGroup
 	defer background.Wait()
 	defer fail(nil)
@@ -67,13 +68,13 @@ func publication(ctx context.Context, o options) error {
 			}
 		})
 	}
-	run(func() error { return follow(ctx, o.broker, finals, c.see) })
+	run(func() error { return probe.Follow(ctx, o.broker, finals, c.see) })
 	run(func() error {
-		return follow(ctx, o.broker, []string{live}, func(r *kgo.Record, at time.Time) error {
-			if err := single.see(r, at); err != nil {
+		return probe.Follow(ctx, o.broker, []string{live}, func(r *kgo.Record, at time.Time) error {
+			if err := single.See(r, at); err != nil {
 				return err
 			}
-			if err := busy.see(r, at); err != nil {
+			if err := busy.See(r, at); err != nil {
 				return err
 			}
 			return c.see(r, at)

@@ -7,6 +7,8 @@ import (
 	"sync"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/bench/internal/probe"
 )
 
 // prober sends likes straight to Kafka.
@@ -18,31 +20,31 @@ type prober struct {
 func (p *prober) others(ctx context.Context, videos int) {
 	all := ids(ofOthers, videos)
 	law := rand.NewZipf(rand.New(rand.NewPCG(1, 2)), 1.1, 1, uint64(len(all)-1))
-	pace(ctx, othersRate, func() {
+	probe.Pace(ctx, othersRate, func() {
 		p.producer.Produce(ctx, &kgo.Record{Value: []byte(all[law.Uint64()])},
 			func(_ *kgo.Record, err error) { p.check(ctx, err) })
 	})
 }
 
-func (p *prober) probes(ctx context.Context, b *board, likes int) {
+func (p *prober) probes(ctx context.Context, b *probe.Board, likes int) {
 	var flying sync.WaitGroup
 	defer flying.Wait()
-	pace(ctx, probeRate, func() {
+	probe.Pace(ctx, probeRate, func() {
 		flying.Go(func() {
-			pr, err := b.take(likes)
+			pr, err := b.Take(likes)
 			if err != nil {
 				p.check(ctx, err)
 				return
 			}
 			records := make([]*kgo.Record, likes)
 			for i := range records {
-				records[i] = &kgo.Record{Value: []byte(pr.video)}
+				records[i] = &kgo.Record{Value: []byte(pr.Video)}
 			}
 			if err := p.producer.ProduceSync(ctx, records...).FirstErr(); err != nil {
 				p.check(ctx, err)
 				return
 			}
-			b.acknowledged(pr)
+			b.Acknowledged(pr)
 		})
 	})
 }

@@ -5,13 +5,14 @@ import (
 	"os"
 	"time"
 
+	"distributed-counter/bench/internal/probe"
 	"distributed-counter/bench/program"
 )
 
 // report holds the results of a run with the flag -pane.
 type report struct {
 	c            *crowd
-	single, busy *board
+	single, busy *probe.Board
 	began, burst time.Time
 	sent         time.Duration
 	due          time.Time // when the pane was due
@@ -53,12 +54,12 @@ func (r report) print(o options) error {
 	} {
 		for _, kind := range []struct {
 			name  string
-			board *board
+			board *probe.Board
 		}{{"1 like", r.single}, {fmt.Sprint(busyLikes, " likes at once"), r.busy}} {
-			fmt.Printf("%-54s%s %12.0f\n", phase.name+", "+kind.name, kind.board.between(phase.from, phase.to).Row(),
+			fmt.Printf("%-54s%s %12.0f\n", phase.name+", "+kind.name, kind.board.Between(phase.from, phase.to).Row(),
 				float64(r.c.silent(phase.from, phase.to).Milliseconds()))
 			program.PrintLine(os.Stdout, "Pane/phase="+phase.name+"/probe="+kind.name,
-				kind.board.between(phase.from, phase.to).Values()...)
+				kind.board.Between(phase.from, phase.to).Values()...)
 		}
 	}
 	return nil

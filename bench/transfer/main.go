@@ -55,30 +55,14 @@ func (o *options) run(ctx context.Context) error {
 	}
 	defer cl.Close()
 	admin := kadm.NewClient(cl)
-	topics, err := admin.ListTopics(ctx)
-	if err != nil {
-		return fmt.Errorf("list topics: %w", err)
-	}
-	if len(topics) > 0 { // each run deletes all topics
-		return fmt.Errorf("the broker %s has topics: use an empty one", o.broker)
+	if err := program.CheckEmpty(ctx, admin); err != nil {
+		return err
 	}
 	fmt.Println("command        rows   seconds   CPU s   peak MB   processor's CPU s")
 	for _, rows := range sizes {
-		if err := errors.Join(o.measure(ctx, rows), deleteTopics(ctx, admin)); err != nil {
+		if err := errors.Join(o.measure(ctx, rows), program.DeleteTopics(ctx, admin)); err != nil {
 			return err
 		}
-	}
-	return nil
-}
-
-func deleteTopics(ctx context.Context, admin *kadm.Client) error {
-	topics, err := admin.ListTopics(ctx)
-	if err != nil {
-		return fmt.Errorf("list topics: %w", err)
-	}
-	deleted, err := admin.DeleteTopics(ctx, topics.Names()...)
-	if err := errors.Join(err, deleted.Error()); err != nil {
-		return fmt.Errorf("delete topics: %w", err)
 	}
 	return nil
 }

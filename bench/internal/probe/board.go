@@ -1,4 +1,4 @@
-package main
+package probe
 
 import (
 	"context"
@@ -12,46 +12,46 @@ import (
 	"distributed-counter/bench/program"
 )
 
-// board holds the probes. A probe measures how long it takes until likes appear in a running count.
+// Board holds the probes. A probe measures how long it takes until likes appear in a running count.
 // Each probe has a video of its own, which gets no likes from elsewhere. That video gets its
 // next likes only after the earlier ones were counted. The board therefore knows which
 // total the video will have once the likes in flight are counted.
-type board struct {
-	videos map[string]*probe // the map never changes, but the probes in it do
+type Board struct {
+	videos map[string]*Probe // the map never changes, but the probes in it do
 
 	mu    sync.Mutex // guards the fields below, and the fields of each probe
-	idle  []*probe
+	idle  []*Probe
 	known []timed
 }
 
-// probe is one video of a board, with the state of its likes that are in flight.
-type probe struct {
-	video string
+// Probe is one video of a board, with the state of its likes that are in flight.
+type Probe struct {
+	Video string
 	want  uint64    // the total that includes the likes in flight
 	acked time.Time // zero until these likes are acknowledged
 	seen  time.Time // zero until a running count includes them
 }
 
-// timed is one measured duration. For a like, the duration is the time from sending to the acknowledgement.
-// For a probe, it is the time from the acknowledgement until the running count was seen.
+// timed is the time from the acknowledgement of a probe until its running count was seen.
 type timed struct {
 	acked time.Time
 	took  time.Duration
 }
 
-func newBoard(videos []string) *board {
-	b := &board{videos: make(map[string]*probe)}
+// NewBoard returns a board for videos that have no likes yet.
+func NewBoard(videos []string) *Board {
+	b := &Board{videos: make(map[string]*Probe)}
 	for _, v := range videos {
-		p := &probe{video: v}
+		p := &Probe{Video: v}
 		b.videos[v] = p
 		b.idle = append(b.idle, p)
 	}
 	return b
 }
 
-// take returns the probe that has been idle for longest. The caller must then send the given
+// Take returns the probe that has been idle for longest. The caller must then send the given
 // number of likes to the probe's video.
-func (b *board) take(likes int) (*probe, error) {
+func (b *Board) Take(likes int) (*Probe, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if len(b.idle) == 0 {
@@ -65,16 +65,16 @@ func (b *board) take(likes int) (*probe, error) {
 	return p, nil
 }
 
-// acknowledged notes that all likes of a probe are acknowledged.
-func (b *board) acknowledged(p *probe) {
+// Acknowledged notes that all likes of a probe are acknowledged.
+func (b *Board) Acknowledged(p *Probe) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	p.acked = time.Now()
 	b.done(p)
 }
 
-// see notes a running count, which was read at the given time.
-func (b *board) see(r *kgo.Record, at time.Time) error {
+// See notes a running count, which was read at the given time.
+func (b *Board) See(r *kgo.Record, at time.Time) error {
 	p := b.videos[string(r.Key)]
 	if p == nil {
 		return nil
@@ -96,7 +96,7 @@ func (b *board) see(r *kgo.Record, at time.Time) error {
 
 // done finishes a probe if it was both acknowledged and seen. If the running count
 // came before the acknowledgement, the probe's duration is 0. The caller holds mu.
-func (b *board) done(p *probe) {
+func (b *Board) done(p *Probe) {
 	if p.acked.IsZero() || p.seen.IsZero() {
 		return
 	}
@@ -104,8 +104,8 @@ func (b *board) done(p *probe) {
 	b.idle = append(b.idle, p)
 }
 
-// wait waits until the likes of every probe are acknowledged and have appeared in a running count.
-func (b *board) wait(ctx context.Context, within time.Duration) error {
+// Wait waits until the likes of every probe are acknowledged and have appeared in a running count.
+func (b *Board) Wait(ctx context.Context, within time.Duration) error {
 	deadline := time.Now().Add(within)
 	for {
 		b.mu.Lock()
@@ -123,9 +123,9 @@ func (b *board) wait(ctx context.Context, within time.Duration) error {
 	}
 }
 
-// between returns the durations of the probes that were acknowledged between two
+// Between returns the durations of the probes that were acknowledged between two
 // instants.
-func (b *board) between(from, to time.Time) (t program.Times) {
+func (b *Board) Between(from, to time.Time) (t program.Times) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for _, k := range b.known {
@@ -136,9 +136,9 @@ func (b *board) between(from, to time.Time) (t program.Times) {
 	return t
 }
 
-// follow reads the committed records of the topics from the start, until ctx is
+// Follow reads the committed records of the topics from the start, until ctx is
 // done. It calls the given function with each record and the time at which the record arrived.
-func follow(ctx context.Context, broker string, topics []string, see func(*kgo.Record, time.Time) error) error {
+func Follow(ctx context.Context, broker string, topics []string, see func(*kgo.Record, time.Time) error) error {
 	cl, err := kgo.NewClient(kgo.SeedBrokers(broker), kgo.ConsumeTopics(topics...),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
 	if err != nil {
