@@ -17,7 +17,7 @@ BENCH  ?= ## flags for the benchmark:  make bench BENCH="-work zipf -runs 1"
 OLD    ?= ## the commit to compare with:  make bench-compare OLD=HEAD~1
 WHAT   ?= throughput ## what bench-compare measures: throughput, latency, restore, takeover, gateway, videos or function
 ROUNDS ?= 5 ## how many times bench-compare measures each of the two versions
-PEERS  ?= ## set to 1 to also measure Kafka Streams, with the scripts in PEERS_DIR:  make bench PEERS=1
+PEERS  ?= ## set to 1 to also measure other systems, for Kafka Streams with the scripts in PEERS_DIR:  make bench PEERS=1
 
 # The programs' settings (docs/settings.md) come from the environment and from config/.env. To create
 # that file, run `cp config/.env.dev config/.env`. Only the targets that run programs use these settings.
@@ -237,6 +237,11 @@ bench-videos: build ## 10,000,000 videos: a gateway's start, memory and answers
 bench-transfer: build ## 1,000,000 and 10,000,000 totals: the time and memory of counter import and counter export
 	@$(GO) build -o dist/bench-transfer ./bench/transfer
 	@scripts/bench/bench.sh bench-transfer $(BENCH)
+
+.PHONY: bench-pairs
+bench-pairs: build ## one like per viewer: a backlog of 10,000,000 likes, HTTP and latency; with PEERS=1 also PostgreSQL and Redis
+	@$(GO) build -o dist/bench-pairs ./bench/pairs
+	@PEERS=$(call arg,PEERS) scripts/bench/bench.sh bench-pairs $(BENCH)
 
 .PHONY: bench-takeover
 bench-takeover: build ## how long running counts stand still when a processor is killed, stopped or frozen, or all are restarted

@@ -2,7 +2,7 @@
 # Runs a benchmark on a separate Kafka, which is stopped afterwards. The first argument is the benchmark's
 # program in dist/, such as bench (made from bench/throughput) or bench-latency. The other arguments go to that
 # program (-h lists them). With PEERS=1, the programs bench and bench-takeover also measure Kafka Streams,
-# using the scripts in PEERS_DIR.
+# using the scripts in PEERS_DIR, and bench-pairs measures PostgreSQL and Redis.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 cd "$root"
@@ -25,7 +25,7 @@ fi
 deploy/kafka/start.sh
 read -r pid _ <"$KAFKA_DATA/kafka.pid"
 broker_pid=()
-[ "$program" != bench ] || broker_pid=(-broker-pid "$pid")
+[[ $program != bench && $program != bench-pairs ]] || broker_pid=(-broker-pid "$pid")
 peers=()
 if [ "${PEERS:-}" = 1 ] && [[ $program == bench || $program == bench-takeover ]]; then
   [ -x "${PEERS_DIR:-}/bench.sh" ] || { echo "PEERS=1 needs PEERS_DIR, the folder with the bench.sh for Kafka Streams" >&2; exit 1; }
@@ -36,5 +36,7 @@ if [ "${PEERS:-}" = 1 ] && [[ $program == bench || $program == bench-takeover ]]
   printf '%s' "$pid" >"$PEERS_TMP/kafka/pid"
   peers=(-peers "$PEERS_DIR")
   [ "$program" != bench ] || peers+=(-who "${PEERS_WHO:-ceiling,ours,kstreams-eos-emit,kstreams-eos-emit-64m}")
+elif [ "${PEERS:-}" = 1 ] && [ "$program" = bench-pairs ]; then
+  peers=(-peers bench/peers/viewers/measure.sh)
 fi
 "dist/$program" -broker "$broker" "${broker_pid[@]}" -dir "$root/data" "${peers[@]}" "$@"

@@ -1,0 +1,130 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"net/http"
+	"os"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"distributed-counter/bench/internal/probe"
+	"distributed-counter/bench/program"
+)
+
+const (
+	clients     = 200
+	probeRate   = 50 // timed likes a second, of each kind
+	readRate    = 20 // timed reads a second, of each kind
+	probeVideos = 2000
+	readVideos  = 50
+)
+
+// site sends a site's requests.
+type site struct {
+	api, gateway, key string
+	client            *http.Client
+	newcomers         atomic.Uint64
+
+	mu   sync.Mutex // guards next
+	next func() uint64
+}
+
+func (f *fleet) overHTTP(ctx context.Context) (err error) {
+	s := &site{key: f.key, next: workloads["zipf"](rand.New(rand.NewPCG(3, 4))), client: &http.Client{
+		Timeout: time.Minute, Transport: &http.Transport{MaxConnsPerHost: clients, MaxIdleConnsPerHost: clients},
+	}}
+	if s.api, err = f.serve(ctx, "functions", "COUNTER_API_ADDR"); err != nil {
+		return err
+	}
+	if err := f.mostLikes(ctx, s); err != nil {
+		return err
+	}
+	if s.gateway, err = f.serve(ctx, "gateway", "COUNTER_GATEWAY_ADDR"); err != nil {
+		return err
+	}
+	return f.latency(ctx, s)
+}
+
+func (s *site) send(ctx context.Context, method, url string, withKey bool) error {
+	req, err := http.NewRequestWithContext(ctx, method, url, nil)
+	if err != nil {
+		return err
+	}
+	if withKey {
+		req.Header.Set("Authorization", "Bearer "+s.key)
+	}
+	resp, err := s.client.Do(req)
+	if err != nil {
+		return err
+	}
+	defer resp.Body.Close()
+	body, err := io.ReadAll(resp.Body)
+	if err == nil && resp.StatusCode >= http.StatusMultipleChoices {
+		return fmt.Errorf("%s %s: %s: %s", method, req.URL.Path, resp.Status, body)
+	}
+	return err
+}
+
+func (s *site) video() string {
+	s.mu.Lock()
+	i := s.next()
+	s.mu.Unlock()
+	return videoID(i)
+}
+
+func (s *site) post(ctx context.Context, video string) error {
+	return s.send(ctx, http.MethodPost, s.api+"/videos/"+video+"/likes", false)
+}
+
+// put sends the like of a new viewer, so it always counts.
+func (s *site) put(ctx context.Context, video string) error {
+	return s.send(ctx, http.MethodPut, s.api+"/viewers/"+viewerID(viewers+s.newcomers.Add(1))+"/likes/"+video, true)
+}
+
+func (s *site) ids() string {
+	ids := make([]string, readVideos)
+	for i := range ids {
+		ids[i] = s.video()
+	}
+	return "/likes?ids=" + strings.Join(ids, ",")
+}
+
+func (s *site) counts(ctx context.Context, ids string) error {
+	return s.send(ctx, http.MethodGet, s.gateway+"/videos"+ids, false)
+}
+
+func (s *site) check(ctx context.Context, ids string) error {
+	return s.send(ctx, http.MethodGet, s.gateway+"/viewers/"+viewerID(rand.Uint64N(viewers))+ids, true)
+}
+
+// mostLikes measures how many likes a second pass through the API, until the processor has handled the last one.
+func (f *fleet) mostLikes(ctx context.Context, s *site) error {
+	fmt.Printf("\nover HTTP, with %d clients\n", clients)
+	for _, method := range []string{http.MethodPost, http.MethodPut} {
+		like := s.post
+		if method == http.MethodPut {
+			like = s.put
+		}
+		send := func(ctx context.Context, _ int) error { return like(ctx, s.video()) }
+		if _, err := probe.ClosedLoop(ctx, clients, f.span/4, send); err != nil { // a warm-up
+			return err
+		}
+		began := time.Now()
+		times, err := probe.ClosedLoop(ctx, clients, f.span, send)
+		if err != nil {
+			return err
+		}
+		if _, err := f.awaitIntents(ctx, float64(f.intents)+float64(s.newcomers.Load())); err != nil {
+			return err
+		}
+		rate := float64(len(times)) / time.Since(began).Seconds()
+		fmt.Printf("%-4s %.0f likes/s\n", method, rate)
+		program.PrintLine(os.Stdout, "PairsHTTP/method="+method, program.Value{N: rate, Unit: "likes/s"})
+	}
+	return nil
+}

@@ -1,0 +1,92 @@
+// Command pairs measures "one like per viewer". `make bench-pairs` starts a broker and runs it.
+//
+// For each workload, one processor with default settings works off a backlog of intents, and the run fails unless the
+// total of every video equals its distinct pairs. With the pairs of the last workload in place, an API and a gateway
+// join it: the command compares viewers' likes with anonymous ones, and a check of likes with a read of counts.
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/bench/program"
+)
+
+func main() {
+	var o options
+	flag.StringVar(&o.broker, "broker", "localhost:9094", "the broker, which must be empty")
+	flag.IntVar(&o.brokerPID, "broker-pid", 0, "the broker's process, whose CPU time is shown")
+	flag.StringVar(&o.programs, "programs", "dist", "the folder with the programs processor, functions and gateway")
+	flag.StringVar(&o.dir, "dir", os.TempDir(), "folder for stores and logs during a run")
+	flag.StringVar(&o.work, "work", "viral,zipf", "the workloads")
+	flag.IntVar(&o.intents, "intents", 10_000_000, "the size of a backlog")
+	flag.IntVar(&o.partitions, "partitions", 12, "partitions of the intents")
+	flag.IntVar(&o.rate, "rate", 2000, "likes per second while latency is measured; half of them are anonymous")
+	flag.DurationVar(&o.span, "for", 20*time.Second,
+		"how long each measurement over HTTP and of a peer lasts; 0 measures only the backlogs")
+	flag.StringVar(&o.peers, "peers", "", "the script that measures PostgreSQL and Redis")
+	flag.StringVar(&o.profile, "profile", "", "a file for a CPU profile of the processor's first ten seconds")
+	program.Main("bench pairs", o.run)
+}
+
+// options holds the command's flags.
+type options struct {
+	broker, programs, dir, work, peers, profile string
+	brokerPID, intents, partitions, rate        int
+	span                                        time.Duration
+}
+
+func (o *options) run(ctx context.Context) error {
+	names := strings.Split(o.work, ",")
+	for _, name := range names {
+		if workloads[name] == nil || o.intents < 1 || o.partitions < 1 || o.rate <= 2*probeRate || flag.NArg() > 0 {
+			return fmt.Errorf("usage: pairs [flags], with -work of zipf and viral, and -rate above %d; see -h", 2*probeRate)
+		}
+	}
+	cl, err := kgo.NewClient(kgo.SeedBrokers(o.broker), kgo.MetadataMinAge(10*time.Millisecond))
+	if err != nil {
+		return fmt.Errorf("create client: %w", err)
+	}
+	defer cl.Close()
+	admin := kadm.NewClient(cl)
+	if err := program.CheckEmpty(ctx, admin); err != nil {
+		return err
+	}
+	peers, err := o.measurePeers(ctx) // first, so that a missing program is noticed at once
+	if err != nil {
+		return err
+	}
+	for i, name := range names {
+		err := o.measure(ctx, name, peers, i == len(names)-1 && o.span > 0)
+		if err := errors.Join(err, program.DeleteTopics(ctx, admin)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// measure runs one workload on new topics.
+func (o *options) measure(ctx context.Context, work string, peers []peer, overHTTP bool) (err error) {
+	f, err := newFleet(o, work)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, f.close()) }()
+	r, err := f.backlog(ctx, work)
+	if err != nil {
+		return err
+	}
+	r.print(peers)
+	if !overHTTP {
+		return nil
+	}
+	return f.overHTTP(ctx)
+}

@@ -1,0 +1,75 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/pairs"
+)
+
+// Every viewer is as likely as any other.
+const videos, viewers = 100_000, 10_000_000
+
+// workloads has, by name, the ways to choose videos.
+var workloads = map[string]func(*rand.Rand) func() uint64{
+	"zipf": func(r *rand.Rand) func() uint64 { return rand.NewZipf(r, 1.1, 1, videos-1).Uint64 },
+	"viral": func(r *rand.Rand) func() uint64 {
+		return func() uint64 {
+			if r.IntN(10) > 0 {
+				return 0
+			}
+			return 1 + r.Uint64N(videos-1)
+		}
+	},
+}
+
+const uuidLength = 36
+
+func videoID(i uint64) string  { return uuid(i, 1) }
+func viewerID(i uint64) string { return uuid(i, 2) }
+
+func uuid(i, kind uint64) string {
+	r := rand.NewPCG(i, kind)
+	a, b := r.Uint64(), r.Uint64()
+	return fmt.Sprintf("%08x-%04x-%04x-%04x-%012x", a>>32, uint16(a>>16), uint16(a), b>>48, b<<16>>16)
+}
+
+// load writes a backlog of likes, the same in every run, and returns the distinct pairs of each video.
+func (o *options) load(ctx context.Context, work string) (map[string]int64, error) {
+	cl, err := kgo.NewClient(kgo.SeedBrokers(o.broker), kgo.DefaultProduceTopic(pairs.DefaultIntents),
+		kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerBatchCompression(kgo.NoCompression()),
+		kgo.ProducerBatchMaxBytes(16<<10), kgo.ProducerLinger(20*time.Millisecond), kgo.MaxBufferedRecords(200_000))
+	if err != nil {
+		return nil, fmt.Errorf("create producer: %w", err)
+	}
+	defer cl.Close()
+	ids := make([]string, videos)
+	for i := range ids {
+		ids[i] = videoID(uint64(i))
+	}
+	r, all := rand.New(rand.NewPCG(1, 2)), make([]uint64, o.intents)
+	next, first := workloads[work](r), kgo.AbortingFirstErrPromise(cl)
+	for i := 0; i < len(all) && ctx.Err() == nil; i++ {
+		video, viewer := next(), r.Uint64N(viewers)
+		all[i] = video*viewers + viewer
+		in := pairs.Intent{Op: pairs.Like, Viewer: viewerID(viewer), Video: ids[video]}
+		cl.Produce(ctx, &kgo.Record{
+			Partition: pairs.Owner(in.Viewer, o.partitions), Key: []byte(in.Viewer), Value: in.AppendValue(nil),
+		}, first.Promise())
+	}
+	if err := cmp.Or(first.Err(), ctx.Err()); err != nil {
+		return nil, fmt.Errorf("load the backlog: %w", err)
+	}
+	slices.Sort(all)
+	totals := map[string]int64{}
+	for _, pair := range slices.Compact(all) {
+		totals[ids[pair/viewers]]++
+	}
+	return totals, nil
+}
