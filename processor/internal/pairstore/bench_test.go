@@ -23,6 +23,7 @@ import (
 var (
 	benchPairs = flag.Int("pairs", 1_000_000, "how many pairs BenchmarkLike begins with")
 	benchBatch = flag.Int("batch", 1000, "likes in one batch of BenchmarkLike")
+	benchOpen  = flag.Int("stores", benchStores, "how many of the 12 stores BenchmarkLike runs, with their share of all else")
 )
 
 const (
@@ -34,9 +35,10 @@ const (
 // viewer's tally, and write both. Viewers and videos are random UUIDs, and every viewer is as likely as any other,
 // which is the worst case for the cache. Run it with a count, such as -benchtime 3000000x -pairs 10000000.
 func BenchmarkLike(b *testing.B) {
-	f, viewers := inFolder(b, Config{}), *benchPairs/pairsPerViewer/benchStores
+	f := inFolder(b, Config{Memory: defaultMemory / benchStores * *benchOpen})
+	viewers := *benchPairs / pairsPerViewer / benchStores
 	var stores []*rocksStore
-	for p := range int32(benchStores) {
+	for p := range int32(*benchOpen) {
 		s := open(b, f, p).(*rocksStore)
 		defer s.Close()
 		must(b, s.Apply(nil, Head{}))
@@ -45,10 +47,10 @@ func BenchmarkLike(b *testing.B) {
 		bulkLoad(b, s, viewers, 1)
 		stores = append(stores, s)
 	}
-	total, rows := viewers*pairsPerViewer*benchStores, make([]pairs.Row, 2**benchBatch)
+	total, rows := viewers*pairsPerViewer*len(stores), make([]pairs.Row, 2**benchBatch)
 	turn := 0
 	like := func() {
-		s := stores[turn%benchStores]
+		s := stores[turn%len(stores)]
 		turn++
 		must(b, s.Lookup(rows))
 		for i := 0; i < len(rows); i += 2 {
@@ -66,7 +68,7 @@ func BenchmarkLike(b *testing.B) {
 			rows[i], rows[i+1] = pairs.Row{Viewer: viewer}, pairs.Row{Viewer: viewer, Video: benchVideo()}
 		}
 	}
-	for range min(*benchPairs/10, 1_500_000) / *benchBatch { // fills the cache, the write buffers and level 0
+	for range min(viewers, 125_000) * len(stores) / *benchBatch { // fills the cache, the write buffers and level 0
 		draw()
 		like()
 	}
