@@ -48,7 +48,8 @@ func (f *fleet) backlog(ctx context.Context, work string) (r result, err error) 
 		return r, err
 	}
 	exact, err := f.awaitTotals(ctx, want, r.likes)
-	r.took, r.cpu, r.peak = exact.Sub(f.processor.Began), program.CPU(f.processor.PID()), program.Peak(f.processor.PID())
+	pid := f.processor.PID()
+	r.took, r.cpu, r.peak = exact.Sub(f.processor.Began), program.CPU(pid), program.Peak(pid)
 	r.brokerCPU += program.CPU(f.brokerPID)
 	return r, err
 }

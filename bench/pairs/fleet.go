@@ -42,7 +42,8 @@ func newFleet(o *options, run string) (*fleet, error) {
 // start starts a program, which runs until stop is called.
 func (f *fleet) start(ctx context.Context, name string, env ...string) (*program.Program, error) {
 	p, err := program.Start(ctx, program.Config{
-		Path: filepath.Join(f.programs, name), Log: filepath.Join(f.folder, name+".log"), Env: slices.Concat(f.env, env),
+		Path: filepath.Join(f.programs, name), Log: filepath.Join(f.folder, name+".log"),
+		Env: slices.Concat(f.env, env),
 	})
 	if err == nil {
 		f.running = append(f.running, p)
@@ -95,7 +96,8 @@ func (f *fleet) awaitIntents(ctx context.Context, n float64) (map[string]float64
 			handled, moved = now, time.Now()
 		case time.Since(moved) > giveUp:
 			log, _ := f.processor.Log()
-			return nil, errors.Join(err, fmt.Errorf("the processor is stuck at %.0f of %.0f intents:\n%s", handled, n, log))
+			stuck := fmt.Errorf("the processor is stuck at %.0f of %.0f intents:\n%s", handled, n, log)
+			return nil, errors.Join(err, stuck)
 		}
 		if time.Since(shown) >= 20*time.Second {
 			fmt.Fprintf(os.Stderr, "%.0f of %.0f intents\n", handled, n)

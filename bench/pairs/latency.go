@@ -51,7 +51,8 @@ func (f *fleet) latency(ctx context.Context, s *site) error {
 		load.Go(func() { plain.run(ctx, s, f.rate/2, span, fail) })
 		load.Go(func() { viewer.run(ctx, s, f.rate/2, span, fail) })
 		load.Wait()
-		if err := cmp.Or(context.Cause(ctx), plain.board.Wait(ctx, giveUp), viewer.board.Wait(ctx, giveUp)); err != nil {
+		err := cmp.Or(context.Cause(ctx), plain.board.Wait(ctx, giveUp), viewer.board.Wait(ctx, giveUp))
+		if err != nil {
 			return err
 		}
 	}
