@@ -13,9 +13,9 @@ import (
 //go:embed all:dist
 var built embed.FS
 
-// Page returns the files of dist/: the page, everything that it loads, and the script
-// like-counter.js for other pages. The names of files below assets/ change with their
-// content.
+// Page returns the files of dist/: the page, everything that it loads, and the scripts
+// like-counter.js and like-button.js for other pages. The names of files below assets/
+// change with their content.
 func Page() fs.FS {
 	page, err := fs.Sub(built, "dist")
 	if err != nil {

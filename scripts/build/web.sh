@@ -31,6 +31,7 @@ build() {
   tool tsc --noEmit
   tool vite build --logLevel warn --emptyOutDir --outDir "$1"
   tool vite build --logLevel warn --config vite.client.config.ts --outDir "$1"
+  tool vite build --logLevel warn --config vite.client.config.ts --outDir "$1" --mode button
 }
 
 # check builds into a separate folder, so that web/dist stays as committed.

@@ -1,4 +1,4 @@
-// Tells React, Vue and Svelte about <like-counter>. This file imports none of them, and is not compiled from src/:
+// Tells React, Vue and Svelte about <like-counter> and <like-button>. This file imports none of them, and is not compiled from src/:
 // only a declaration file may augment a module that is not installed.
 
 /** What a template can bind on <like-counter>. */
@@ -7,17 +7,33 @@ export type LikeCounterProps = {
   gateway?: string | URL | null | undefined
 }
 
+/** What a template can bind on <like-button>. */
+export type LikeButtonProps = {
+  video?: string | number | null | undefined
+  /** A Viewer of 'like-counter/viewer'. */
+  viewer?: { like(id: string): Promise<boolean> } | null | undefined
+  label?: string | undefined
+  subject?: string | undefined
+  count?: 'on' | 'off' | undefined
+  'failed-text'?: string | undefined
+  'refused-text'?: string | undefined
+  'signed-out-text'?: string | undefined
+}
+
+type OnSignedOut = ((event: Event) => void) | undefined
 type OnError = ((event: ErrorEvent) => void) | undefined
 
-/** The attributes that a framework allows on a <span>, and those of <like-counter>. */
-type LikeCounterAttributes<Elements> = Omit<Elements extends { span: infer Span } ? Span : unknown, 'onerror' | 'onError'> &
-  LikeCounterProps & { onerror?: OnError }
+/** The attributes that a framework allows on a <span>, with the elements' own event `error`. */
+type Attributes<Elements> = Omit<Elements extends { span: infer Span } ? Span : unknown, 'onerror' | 'onError'> & { onerror?: OnError }
+type LikeCounterAttributes<Elements> = Attributes<Elements> & LikeCounterProps
+type LikeButtonAttributes<Elements> = Attributes<Elements> & LikeButtonProps & { onsignedout?: OnSignedOut }
 
 declare module 'react' {
   namespace JSX {
     interface IntrinsicElements {
       // React 18 does not turn className into class on a custom element.
       'like-counter': LikeCounterAttributes<IntrinsicElements> & { class?: string | undefined }
+      'like-button': LikeButtonAttributes<IntrinsicElements> & { class?: string | undefined }
     }
   }
 }
@@ -25,11 +41,13 @@ declare module 'react' {
 declare module 'vue' {
   interface GlobalComponents {
     'like-counter': new () => { $props: LikeCounterProps & { onError?: OnError } & Record<string, unknown> }
+    'like-button': new () => { $props: LikeButtonProps & { onError?: OnError; onSignedout?: OnSignedOut } & Record<string, unknown> }
   }
 }
 
 declare module 'svelte/elements' {
   interface SvelteHTMLElements {
     'like-counter': LikeCounterAttributes<SvelteHTMLElements>
+    'like-button': LikeButtonAttributes<SvelteHTMLElements>
   }
 }

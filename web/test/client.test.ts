@@ -294,13 +294,13 @@ test('the gateway’s badge has the same heart as the page and the element', () 
 function checkTypes(dir: string) {
   const installed = (name: string) => new URL(`../node_modules/${name}`, import.meta.url).pathname
   const compile = (source: string, ...flags: string[]) => {
-    writeFileSync(join(dir, 'app.tsx'), `import 'like-counter/element'\n${source}`)
+    writeFileSync(join(dir, 'app.tsx'), `import 'like-counter/element'\nimport { Viewer } from 'like-counter/button'\n${source}`)
     const args = [installed('typescript/bin/tsc'), '--noEmit', '--strict', '--jsx', 'react-jsx', ...flags, 'app.tsx']
     expect(spawnSync(process.execPath, args, { cwd: dir, encoding: 'utf8' })).toMatchObject({ stdout: '', status: 0 })
   }
   mkdirSync(join(dir, 'node_modules'))
   renameSync(join(dir, 'package'), join(dir, 'node_modules/like-counter'))
-  compile("document.createElement('like-counter').video = 7")
+  compile("document.createElement('like-counter').video = 7; document.createElement('like-button').viewer = new Viewer()")
   for (const name of ['@types', 'vue', 'svelte']) symlinkSync(installed(name), join(dir, 'node_modules', name))
   compile(`
     import type { SvelteHTMLElements } from 'svelte/elements'
@@ -308,6 +308,11 @@ function checkTypes(dir: string) {
     const react = <like-counter key="a" className="b" video={7} onerror={(event) => event.message} />
     const svelte: SvelteHTMLElements['like-counter'] = { class: 'b', video: 7, onerror: (event) => event.message }
     const vue: InstanceType<GlobalComponents['like-counter']>['$props'] = { video: 7, onError: (event) => event.message }
+    const button = <like-button video={7} viewer={new Viewer()} label="Mag ich" onsignedout={(event) => event.preventDefault()} />
+    const svelteButton: SvelteHTMLElements['like-button'] = { video: 7, count: 'off', onsignedout: (event) => event.type }
+    const vueButton: InstanceType<GlobalComponents['like-button']>['$props'] = { video: 7, onSignedout: (event) => event.type }
+    // @ts-expect-error
+    const wrongButton = <like-button viewer="ann" />
     // @ts-expect-error
     const wrong = <like-counter video={{}} />`, '--skipLibCheck')
 }
@@ -331,6 +336,7 @@ test('the package that npm would publish works in Node, and has types for framew
     expect((await counter.history('cat', { window: '10min' })).counts[0]!.count).toBe(12)
     await expect(counter.history('dog')).rejects.toThrow('like counter: no such window')
     await import(/* @vite-ignore */ join(dir, 'package/dist/element.js')) // a server can import this without a DOM
+    await import(/* @vite-ignore */ join(dir, 'package/dist/button.js'))
     checkTypes(dir)
   } finally {
     server.close()

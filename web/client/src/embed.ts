@@ -17,4 +17,5 @@ LikeCounterElement.gatewayOf = (element) => {
 }
 if (!customElements.get('like-counter')) customElements.define('like-counter', LikeCounterElement)
 
+export { counterOf } from './counters.js' // for like-button.js, which shares the stream of counts
 export { LikeCounter } from './index.js'

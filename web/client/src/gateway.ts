@@ -1,7 +1,7 @@
 // This module sends requests to a gateway. The types of the answers mirror the gateway's JSON. The gateway's page
 // /docs explains the fields.
 
-import { validIds, videoError, type ErrorListener, type VideoId, type VideoIds } from './ids.js'
+import { grouped, listed, raise, validIds, videoError, type ErrorListener, type VideoId, type VideoIds } from './ids.js'
 
 export type WindowName = '1min' | '5min' | '10min'
 
@@ -60,9 +60,6 @@ export type Ranking = {
 }
 
 type Query = Record<string, string | number | undefined>
-
-/** The ids in one request may take at most this many characters, because proxies refuse URLs of 8 KiB. */
-const longest = 7000
 
 /** Requests counts from a gateway. */
 export class Gateway {
@@ -139,31 +136,6 @@ export class Gateway {
 
   /** Splits ids into groups that fit into one request each. */
   protected groups(ids: readonly string[]): string[][] {
-    const all: string[][] = []
-    let length = Infinity
-    for (const id of ids) {
-      const more = encoded(id).length + (id.includes(',') ? '&id=' : ',').length
-      if (length + more > longest || all.at(-1)!.length === this.#atOnce) {
-        all.push([])
-        length = 0
-      }
-      all.at(-1)!.push(id)
-      length += more
-    }
-    return all
+    return grouped(ids, this.#atOnce)
   }
-}
-
-function raise(error: Error): never {
-  throw error
-}
-
-// A browser encodes apostrophes in a query, so they must be counted at their encoded length.
-const encoded = (id: string): string => encodeURIComponent(id).replaceAll("'", '%27')
-
-/** Returns the query that names these videos. A comma would be ambiguous in `ids`, so such an id goes into `id`. */
-function listed(ids: readonly string[]): string {
-  const plain = ids.filter((id) => !id.includes(',')).map(encoded)
-  const single = ids.filter((id) => id.includes(',')).map((id) => `id=${encoded(id)}`)
-  return [...(plain.length > 0 ? [`ids=${plain.join(',')}`] : []), ...single].join('&')
 }

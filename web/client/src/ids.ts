@@ -41,3 +41,37 @@ function faultOf(id: unknown): string | undefined {
   const bytes = new TextEncoder().encode(id).length
   return bytes > mostBytes ? `the id has ${bytes} bytes of UTF-8; the limit is ${mostBytes}` : undefined
 }
+
+/** An ErrorListener that throws the error. */
+export function raise(error: Error): never {
+  throw error
+}
+
+/** The ids in one request may take at most this many characters, because proxies refuse URLs of 8 KiB. */
+const longest = 7000
+
+/** Splits ids into groups that fit into one request each. */
+export function grouped(ids: readonly string[], atOnce: number): string[][] {
+  const all: string[][] = []
+  let length = Infinity
+  for (const id of ids) {
+    const more = encoded(id).length + (id.includes(',') ? '&id=' : ',').length
+    if (length + more > longest || all.at(-1)!.length === atOnce) {
+      all.push([])
+      length = 0
+    }
+    all.at(-1)!.push(id)
+    length += more
+  }
+  return all
+}
+
+// A browser encodes apostrophes in a query, so they must be counted at their encoded length.
+const encoded = (id: string): string => encodeURIComponent(id).replaceAll("'", '%27')
+
+/** Returns the query that names these videos. A comma would be ambiguous in `ids`, so such an id goes into `id`. */
+export function listed(ids: readonly string[]): string {
+  const plain = ids.filter((id) => !id.includes(',')).map(encoded)
+  const single = ids.filter((id) => id.includes(',')).map((id) => `id=${encoded(id)}`)
+  return [...(plain.length > 0 ? [`ids=${plain.join(',')}`] : []), ...single].join('&')
+}

@@ -1,5 +1,6 @@
-import { heart } from './heart.js'
-import { LikeCounter, type VideoId } from './index.js'
+import { counterOf } from './counters.js'
+import { adopt, Element, heartIcon, part, reflect, report, upgrade } from './dom.js'
+import type { VideoId } from './ids.js'
 
 // The element takes the page's font and color. A page can override them with ::part(heart) and ::part(count).
 const look = `
@@ -8,19 +9,6 @@ const look = `
   :host([stale]) { opacity: 0.6 }
   svg { width: 1.1em; height: 1.1em; fill: #d6336c }
   i { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%) }`
-
-const counters = new Map<string, LikeCounter>()
-
-/** Returns the LikeCounter for a gateway. All elements that use this gateway share one LikeCounter. */
-export function counterOf(gateway: string): LikeCounter {
-  const url = gateway.replace(/\/+$/, '')
-  const counter = counters.get(url) ?? new LikeCounter(url)
-  counters.set(url, counter)
-  return counter
-}
-
-// HTMLElement does not exist outside a browser, for example in server-side rendering. There the class extends Object.
-const Element = (globalThis.HTMLElement ?? Object) as typeof HTMLElement
 
 /**
  * <like-counter video="cat" gateway="https://likes.example"> shows a heart and the video's likes. While the number may
@@ -41,7 +29,7 @@ export class LikeCounterElement extends Element {
 
   set video(id: VideoId | null | undefined) {
     this.#assigned = id
-    this.#reflect('video', id)
+    reflect(this, 'video', id)
   }
 
   /** The attribute `gateway`. */
@@ -50,16 +38,12 @@ export class LikeCounterElement extends Element {
   }
 
   set gateway(url: string | URL | null | undefined) {
-    this.#reflect('gateway', url)
+    reflect(this, 'gateway', url)
   }
 
   connectedCallback(): void {
-    // A property that was set before the element was defined hides the accessor of the same name.
-    for (const name of LikeCounterElement.observedAttributes) {
-      const early = Object.getOwnPropertyDescriptor(this, name)
-      if (early && Reflect.deleteProperty(this, name)) Reflect.set(this, name, early.value)
-    }
-    if (!this.shadowRoot) draw(this.attachShadow({ mode: 'open' }))
+    upgrade(this, LikeCounterElement.observedAttributes)
+    if (!this.shadowRoot) adopt(this, look).append(heartIcon(), part('span', 'count'), document.createElement('i'))
     this.#follow()
   }
 
@@ -70,11 +54,6 @@ export class LikeCounterElement extends Element {
 
   attributeChangedCallback(): void {
     if (this.#stop) this.#follow()
-  }
-
-  #reflect(name: string, value: unknown): void {
-    if (value === null || value === undefined) this.removeAttribute(name)
-    else if (String(value) !== this.getAttribute(name)) this.setAttribute(name, String(value))
   }
 
   #follow(): void {
@@ -92,28 +71,7 @@ export class LikeCounterElement extends Element {
     this.#stop = counter.follow(
       id ? [id === String(this.#assigned) ? (this.#assigned ?? id) : id] : [],
       ({ total, stale }) => show(Math.max(0, total).toLocaleString(), total === 1 ? ' like' : ' likes', stale),
-      (error) => {
-        const { message } = error
-        this.setAttribute('error', message)
-        if (this.dispatchEvent(new ErrorEvent('error', { error, message, cancelable: true }))) console.error(error)
-      },
+      (error) => report(this, error),
     )
   }
-}
-
-/** Fills an element's shadow root. A strict page would block both innerHTML (Trusted Types) and a <style>. */
-function draw(root: ShadowRoot): void {
-  const style = new CSSStyleSheet()
-  style.replaceSync(look)
-  root.adoptedStyleSheets = [style]
-  const svg = (name: string, attributes: Record<string, string>) => {
-    const element = document.createElementNS('http://www.w3.org/2000/svg', name)
-    for (const [attribute, value] of Object.entries(attributes)) element.setAttribute(attribute, value)
-    return element
-  }
-  const icon = svg('svg', { part: 'heart', viewBox: '0 0 24 24', 'aria-hidden': 'true' })
-  icon.append(svg('path', { d: heart }))
-  const count = document.createElement('span')
-  count.setAttribute('part', 'count')
-  root.append(icon, count, document.createElement('i'))
 }

@@ -1,8 +1,9 @@
 import { createContext, useContext, useEffect, useRef, useState } from 'react'
-import { listOf, type ErrorListener, type VideoIds } from './ids.js'
+import { listOf, type ErrorListener, type VideoId, type VideoIds } from './ids.js'
 import { LikeCounter, type Likes, type Trending, type TrendingQuery } from './index.js'
+import type { LikeState, Viewer } from './viewer.js'
 
-export type { LikeCounterProps } from '../frameworks.js'
+export type { LikeButtonProps, LikeCounterProps } from '../frameworks.js'
 
 /** The LikeCounter that the hooks use. By default, it reads from the gateway at the page's own origin. */
 export const LikeCounterContext = createContext(new LikeCounter())
@@ -41,3 +42,17 @@ export function useTrending({ window, limit, tz }: TrendingQuery = {}): Trending
   )
   return known?.of === of ? known.trending : undefined
 }
+
+/**
+ * Returns what a like button shows, and redraws when that changes. `toggle` does nothing for a viewer who is signed
+ * out, and its failures arrive in `error`.
+ * Example: const { liked, total, toggle } = useLikeButton(viewer, 'cat')
+ */
+export function useLikeButton(viewer: Viewer, id: VideoId): LikeState & { toggle: () => void } {
+  const [known, setKnown] = useState<{ viewer: Viewer; id: VideoId; state: LikeState }>()
+  useEffect(() => viewer.follow(id, (state) => setKnown({ viewer, id, state })), [viewer, id])
+  const state = known?.viewer === viewer && known.id === id ? known.state : unknown
+  return { ...state, toggle: () => void viewer.toggle(id).catch(() => undefined) }
+}
+
+const unknown: LikeState = { liked: undefined, total: undefined, stale: false, pending: false, signedOut: false, error: undefined }

@@ -1,6 +1,6 @@
 import { createElement, useRef, useState, type ReactNode } from 'react'
 import '../../client/src/element'
-import { counterOf } from '../../client/src/like-counter-element'
+import { counterOf } from '../../client/src/counters'
 import { LikeCounterContext, useLikes } from '../../client/src/react'
 import { number } from '../format'
 import { useServices } from '../services'

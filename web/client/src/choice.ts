@@ -1,0 +1,207 @@
+// The logic of a like button. It has no I/O, clock or randomness of its own. Times are in milliseconds.
+
+import { LikeError } from './like-error.js'
+
+/** A press of the button. `at` orders the clicks of a browser's tabs. */
+export type Click = { liked: boolean; at: number }
+
+/** A click whose write got no answer, and may take effect `until` then. */
+type Lost = Click & { until: number }
+
+/** What the other tabs must hear: that a click was written, or that its write is lost. */
+export type News = { click?: Click; receipt?: string; lost?: Lost }
+
+/** A request to send. A read must include the write whose receipt is `after`. */
+export type Step = { write: Click } | Read
+export type Read = { after: string | undefined }
+
+/** How often a click is written, or its receipt read, before the button stops waiting. */
+export const attempts = 5
+/** How long a write without an answer may still take effect. */
+export const lateness = 60_000
+const watchEvery = 5000 // between reads while such a write could undo a click
+const pause = { first: 500, last: 30_000 }
+const longestWait = 60_000 // a click fails at once if Retry-After asks for more
+
+/**
+ * Whether one viewer likes one video, as one tab sees it. A click shows at once, is written, and is then verified by a
+ * read with the write's receipt. Only one write is under way at a time, so clicks arrive in order. The exceptions are
+ * a write that got no answer and a write of another tab: if either undoes the last click, that is written again.
+ */
+export class Choice {
+  readonly #random: () => number
+  #known: boolean | undefined // what the server has, by the last answer
+  #click: Click | undefined // the last click in any tab, unless it has failed
+  #at = 0 // of the last click, failed or not
+  #stage: 'idle' | 'write' | 'verify' = 'idle'
+  #writing: { click: Click; covers: number; crossed: boolean } | undefined // `covers` counts the older receipts
+  #reading: Read | undefined // the read whose answer still counts
+  #receipts: string[] = [] // they are opaque and so have no order: each is read in turn
+  #writeAt = 0
+  #readAt = 0
+  #writes = 0 // since the click was made or last confirmed
+  #misses = 0 // failed reads in a row
+  #lost: Lost[] = [] // the last lost like and unlike of any tab
+  #clickError: LikeError | undefined
+  #readError: LikeError | undefined
+
+  /** `random` returns numbers from 0 to 1, which keep browsers that failed together from retrying together. */
+  constructor(random: () => number) {
+    this.#random = random
+  }
+
+  /** What the button shows; undefined until the first answer or click. */
+  get liked(): boolean | undefined {
+    return this.#stage === 'write' ? this.#click!.liked : this.#known
+  }
+
+  /** Whether a click is not confirmed yet. */
+  get pending(): boolean {
+    return this.#stage !== 'idle'
+  }
+
+  /** Why the last click was taken back. */
+  get clickError(): LikeError | undefined {
+    return this.#clickError
+  }
+
+  /** Why the last read failed. */
+  get readError(): LikeError | undefined {
+    return this.#readError
+  }
+
+  /** When `next` has a request, unless something happens before. */
+  get due(): number {
+    if (this.#writing) return Infinity
+    return this.#stage === 'write' ? this.#writeAt : this.#readAt
+  }
+
+  /** Reports whether there is work left even if nobody looks at the button. */
+  busy(now: number): boolean {
+    return this.pending || this.#lost.some(({ until }) => now < until + watchEvery)
+  }
+
+  press(liked: boolean, now: number): void {
+    this.#at = Math.max(now, this.#at + 1)
+    this.#click = { liked, at: this.#at }
+    this.#writes = 0
+    this.#write()
+  }
+
+  /** Takes in the news of another tab. Empty news just cause a read. */
+  hear({ click, receipt, lost }: News): void {
+    this.#reading = undefined
+    this.#readAt = 0
+    if (receipt) this.#receipts.push(receipt)
+    if (lost) this.#lose(lost)
+    if (!click) return
+    if (this.#writing && this.#writing.click.liked !== click.liked) this.#writing.crossed = true
+    if (click.at > this.#at || (click.at === this.#at && (click.liked || !this.#click?.liked))) { // a like wins a tie
+      this.#at = click.at
+      this.#click = click
+      this.#known = click.liked
+      this.#clickError = undefined
+      this.#writes = 0
+      if (!this.#writing) this.#stage = 'idle'
+    } else if (this.#click && this.#click.liked !== click.liked) {
+      this.#write() // the older click may have arrived last
+    }
+  }
+
+  /** Returns the request that is due, if any. Pass its result to `wrote` or `read`. */
+  next(now: number): Step | undefined {
+    if (now < this.due) return undefined
+    if (this.#stage !== 'write') {
+      this.#readAt = Infinity
+      return (this.#reading = { after: this.#receipts[0] })
+    }
+    this.#writes++
+    this.#writing = { click: this.#click!, covers: this.#receipts.length, crossed: false }
+    return { write: this.#click! }
+  }
+
+  /** Takes in the receipt of the write, or its error. */
+  wrote(result: string | LikeError, now: number): News | undefined {
+    const { click, covers, crossed } = this.#writing!
+    const current = click.liked === this.#click!.liked
+    this.#writing = undefined
+    this.#readAt = this.#misses = 0
+    if (typeof result === 'string') {
+      this.#receipts.splice(0, covers, result)
+      this.#known = click.liked
+      if (current && !crossed) this.#stage = 'verify'
+      return { click: current ? this.#click! : click, receipt: result }
+    }
+    const { retryAfter = Infinity } = result
+    if (retryAfter <= longestWait) this.#writeAt = now + this.#pause(this.#writes, retryAfter)
+    if (current && (retryAfter > longestWait || this.#writes >= attempts)) {
+      this.#stage = 'idle'
+      this.#click = undefined
+      this.#clickError = result
+    }
+    return retryAfter < Infinity ? { lost: this.#lose({ ...click, until: now + lateness }) } : undefined
+  }
+
+  /** Takes in the answer to a read that was sent at the time `sent`, or its error. */
+  read(step: Read, result: { liked: boolean; stale: boolean } | LikeError, sent: number, now: number): void {
+    if (step !== this.#reading) return
+    this.#reading = undefined
+    this.#readError = result instanceof LikeError ? result : undefined
+    if (result instanceof LikeError) {
+      this.#missed(result.retryAfter, now)
+    } else if (result.stale && !step.after) {
+      this.#known ??= result.liked
+      this.#missed(0, now)
+    } else {
+      this.#misses = 0
+      this.#receipts.shift()
+      if (this.#receipts.length === 0) this.#learn(result.liked, sent, now)
+      else this.#readAt = 0
+    }
+  }
+
+  #learn(liked: boolean, sent: number, now: number): void {
+    const undone = this.#click?.liked === !liked
+    this.#known = liked
+    // The read that finds a late write may itself be delayed, hence the margin.
+    const byLost = this.#lost.some((lost) => lost.liked === liked && lost.at <= this.#at && sent < lost.until + lateness)
+    if (undone && byLost && this.#writes < attempts) {
+      this.#writeAt = Math.max(this.#writeAt, now + this.#pause(this.#writes, 0))
+      return this.#write()
+    }
+    if (undone && !liked && this.pending) this.#clickError = new LikeError('refused', 'the like was not counted; the viewer may be at a limit')
+    if (!undone) this.#writes = 0
+    if (this.#lost.some((lost) => lost.liked !== liked && sent < lost.until)) this.#readAt = now + watchEvery
+    this.#stage = 'idle'
+  }
+
+  #lose(lost: Lost): Lost {
+    this.#lost = [...this.#lost.filter(({ liked }) => liked !== lost.liked), lost]
+    return lost
+  }
+
+  /** Plans the next read. A write with a receipt is durable, so the click stays even if it cannot be verified. */
+  #missed(retryAfter: number | undefined, now: number): void {
+    if (++this.#misses >= attempts || retryAfter === undefined) this.#stage = 'idle'
+    if (retryAfter !== undefined) this.#readAt = now + this.#pause(this.#misses, Math.min(retryAfter, longestWait))
+  }
+
+  #write(): void {
+    this.#stage = 'write'
+    this.#reading = this.#clickError = undefined
+  }
+
+  #pause(failures: number, atLeast: number): number {
+    return Math.max(atLeast, Math.min(pause.first * 2 ** (failures - 1), pause.last)) * (1 + this.#random() / 2)
+  }
+}
+
+/**
+ * Returns the count to show while the live `total` may or may not include the viewer's last clicks. The viewer's share
+ * of it is 0 or 1, which leaves two candidates. Taking the one nearer to what is `shown` keeps the number still when
+ * the own like arrives, and lets it follow the likes of others.
+ */
+export function steady(shown: number, total: number, liked: boolean): number {
+  const least = liked ? total : total - 1
+  return Math.max(least, Math.min(shown, least + 1))
+}

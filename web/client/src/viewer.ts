@@ -1,0 +1,300 @@
+// This module is the client of one viewer. It runs in a browser, or in Node.js 20 or newer.
+
+import { Choice, steady, type News, type Read } from './choice.js'
+import { counterOf } from './counters.js'
+import type { Likes } from './follow.js'
+import type { Freshness } from './gateway.js'
+import { grouped, listed, raise, validIds, type VideoId, type VideoIds } from './ids.js'
+import type { LikeCounter } from './index.js'
+import { LikeError } from './like-error.js'
+import { Session, type ViewerOptions } from './session.js'
+
+export { LikeError }
+export type { LikeErrorKind } from './like-error.js'
+export type { TokenSource, ViewerOptions } from './session.js'
+
+/** What a like button shows. */
+export type LikeState = {
+  /** Whether the viewer likes the video; undefined until that is known, and while signed out. */
+  liked: boolean | undefined
+  /** The video's likes, with the viewer's last click; undefined until they are known. */
+  total: number | undefined
+  /** True if `total` may be out of date. */
+  stale: boolean
+  /** True while a click is not confirmed. */
+  pending: boolean
+  signedOut: boolean
+  /** Why the last click was taken back, or why `liked` or `total` cannot be read. */
+  error: Error | undefined
+}
+
+/** A page of a viewer's likes, newest first. `cursor` is there if more follow. */
+export type LikedPage = Freshness & { likes: { id: string; at: string }[]; cursor?: string }
+
+type Video = {
+  choice: Choice
+  followers: Set<{ changed: (state: LikeState) => void; last?: LikeState }>
+  waiters: ((result: boolean | LikeError) => void)[] // the calls of `like` and `unlike` that have not ended
+  likes?: Likes
+  countError?: Error | undefined
+  own?: { shown: number; until: number } | undefined // the count, while the live total may lack the viewer's clicks
+}
+
+/** What tabs tell each other. Without `news`, only who is signed in. Without `id`, the news concern all videos. */
+type Message = { who: string | null; id?: string | undefined; news?: News }
+
+const gather = 20 // milliseconds that reads wait, so that buttons that appear together share a request
+const atOnce = 200 // videos in one read
+const countedWithin = 10_000 // milliseconds until a confirmed click is in the live total, even if that is polled
+const page = typeof document === 'undefined' ? undefined : document
+
+/** Likes videos on behalf of whoever is signed in. A page needs one Viewer, for all of its buttons. */
+export class Viewer {
+  readonly #session: Session
+  readonly #counter: LikeCounter
+  readonly #videos = new Map<string, Video>()
+  #tabs: BroadcastChannel | undefined
+  #receipt: string | undefined // of the last write
+  #timer: ReturnType<typeof setTimeout> | undefined
+  #wakeAt = Infinity
+
+  /** The counts come from `counter`; by default, from the one that the elements of this gateway share. */
+  constructor(options: ViewerOptions & { counter?: LikeCounter } = {}) {
+    this.#session = new Session(options, (anew) => this.#changed(anew))
+    this.#counter = options.counter ?? counterOf(this.#session.gateway)
+  }
+
+  /**
+   * Likes a video. Resolves with whether the viewer likes it once all clicks on it are confirmed, and rejects with a
+   * LikeError if the last one was taken back. Failed requests are repeated.
+   */
+  like(id: VideoId): Promise<boolean> {
+    return this.#press(id, true)
+  }
+
+  /** Takes a like back; see `like`. */
+  unlike(id: VideoId): Promise<boolean> {
+    return this.#press(id, false)
+  }
+
+  /** Does what a click on the button of a followed video does; see `like`. */
+  toggle(id: VideoId): Promise<boolean> {
+    return this.#press(id, !this.#videos.get(String(id))?.choice.liked)
+  }
+
+  /** Returns those of any number of videos that the viewer likes. */
+  async check(ids: VideoIds): Promise<string[]> {
+    const liked: string[] = []
+    for (const group of grouped(validIds(ids, raise), atOnce)) liked.push(...(await this.#check(group, this.#receipt)).liked)
+    return liked
+  }
+
+  /** Returns a page of the viewer's likes. For the next page, pass this one's `cursor`. */
+  list({ limit, cursor }: { limit?: number; cursor?: string | undefined } = {}): Promise<LikedPage> {
+    return this.#get(`${new URLSearchParams({ ...(limit && { limit: String(limit) }), ...(cursor && { cursor }) })}`, this.#receipt)
+  }
+
+  /** Takes back all of the viewer's likes, and removes the viewer's data. */
+  async erase(): Promise<void> {
+    const { who } = this.#session
+    // A click that is still being written must not arrive after the erasure.
+    await Promise.all([...this.#videos.values()].map(({ choice, waiters }) => choice.pending && new Promise((done) => waiters.push(done))))
+    if (who !== undefined && who !== this.#session.who) throw this.#session.gone()
+    const click = { liked: false, at: Date.now() }
+    const news = { click, receipt: await this.#write('DELETE', '') }
+    this.#tell(undefined, news)
+    this.#hear(undefined, news)
+  }
+
+  /** Forgets the viewer, and asks for a token again. Call it when a user signs in or out without a page load. */
+  reset(): void {
+    this.#session.reset()
+    this.#identify()
+  }
+
+  /**
+   * Calls the listener with what a video's button shows, now and after each change. Returns a function that
+   * unsubscribes. With `count: false`, the video's likes are not requested.
+   */
+  follow(given: VideoId, changed: (state: LikeState) => void, { count = true } = {}): () => void {
+    const [id] = validIds([given], (error) => changed({ liked: undefined, total: undefined, stale: false, pending: false, signedOut: false, error }))
+    if (id === undefined) return () => undefined
+    const [video, follower] = [this.#video(id), { changed }]
+    const counted = (change: Partial<Video>) => {
+      Object.assign(video, change)
+      this.#show(video)
+    }
+    video.followers.add(follower)
+    const stop = this.#counter.follow(count ? id : [], (likes) => counted({ likes, countError: undefined }), (countError) => counted({ countError }))
+    this.#show(video)
+    return () => {
+      stop()
+      video.followers.delete(follower)
+      this.#wake(Date.now() + gather)
+    }
+  }
+
+  async #press(given: VideoId, liked: boolean): Promise<boolean> {
+    const id = validIds([given], raise)[0]!
+    if (this.#session.who === null) {
+      this.#session.expire() // the user may have signed in since
+      await this.#session.identify()
+      if (this.#session.who === null) throw this.#session.gone()
+    }
+    const video = this.#video(id)
+    const { choice, likes, own, waiters } = video
+    // While `liked` is unknown, so is whether the click changes the total.
+    if (likes && choice.liked === !liked) video.own = { shown: (own?.shown ?? likes.total) + (liked ? 1 : -1), until: Infinity }
+    choice.press(liked, Date.now())
+    const ended = new Promise<boolean | LikeError>((done) => waiters.push(done))
+    this.#work()
+    const result = await ended
+    return result instanceof LikeError ? raise(result) : result
+  }
+
+  #video(id: string): Video {
+    if (page && !this.#tabs) this.#listen(page)
+    const video = this.#videos.get(id) ?? { choice: new Choice(Math.random), followers: new Set(), waiters: [] }
+    this.#videos.set(id, video)
+    return video
+  }
+
+  #listen(page: Document): void {
+    this.#tabs = new BroadcastChannel(`like-button ${this.#session.gateway}`)
+    this.#tabs.onmessage = ({ data: { who, id, news } }: MessageEvent<Message>) => {
+      if (who === this.#session.who) return news && this.#hear(id, news)
+      if (!news) this.#identify() // the user may have changed here, too
+    }
+    const again = () => {
+      if (page.hidden) return
+      this.#session.expire()
+      this.#hear(undefined, {})
+    }
+    page.addEventListener('visibilitychange', again)
+    addEventListener('online', again)
+  }
+
+  #identify(): void {
+    this.#session.expire()
+    this.#session.identify().catch(() => undefined) // the next request reports it
+  }
+
+  #changed(anew: boolean): void {
+    if (this.#session.who !== undefined) this.#tell()
+    if (!anew) return
+    this.#receipt = undefined
+    for (const video of this.#videos.values()) {
+      for (const done of video.waiters.splice(0)) done(this.#session.gone())
+      video.choice = new Choice(Math.random)
+      video.own = undefined
+    }
+    for (const video of this.#videos.values()) this.#show(video)
+  }
+
+  #tell(id?: string, news?: News): void {
+    this.#tabs?.postMessage({ who: this.#session.who, id, news })
+  }
+
+  #hear(id: string | undefined, news: News): void {
+    this.#receipt = news.receipt ?? this.#receipt
+    for (const [each, video] of this.#videos) {
+      if (id !== undefined && id !== each) continue
+      video.choice.hear(news)
+      if (news.click) video.own = undefined
+      this.#show(video)
+    }
+  }
+
+  /** Tells followers and waiters what has changed, and plans the video's next work. */
+  #show(video: Video): void {
+    const { choice, likes, countError } = video
+    const { liked, pending, clickError, readError } = choice
+    const now = Date.now()
+    if (clickError) video.own = undefined
+    if (video.own && likes) {
+      const until = pending || likes.stale || readError ? Infinity : Math.min(video.own.until, now + countedWithin)
+      video.own = now < until ? { shown: steady(video.own.shown, likes.total, !!liked), until } : undefined
+    }
+    this.#wake(Math.max(now + gather, Math.min(choice.due, video.own?.until ?? Infinity)))
+    if (!pending) for (const done of video.waiters.splice(0)) done(clickError ?? !!liked)
+    const signedOut = this.#session.who === null
+    const total = likes && Math.max(0, video.own?.shown ?? likes.total)
+    const error = clickError ?? (signedOut ? undefined : readError) ?? countError
+    const state: LikeState = { liked, total, stale: !!likes?.stale, pending, signedOut, error }
+    for (const follower of [...video.followers]) {
+      if (Object.entries(state).every(([name, value]) => follower.last?.[name as keyof LikeState] === value)) continue
+      follower.last = state
+      // A listener may throw, or call this Viewer, so it runs only after this work.
+      queueMicrotask(() => video.followers.has(follower) && follower.changed(state))
+    }
+  }
+
+  #wake(at: number): void {
+    if (at >= this.#wakeAt) return
+    this.#wakeAt = at
+    clearTimeout(this.#timer)
+    this.#timer = setTimeout(() => this.#work(), at - Date.now())
+  }
+
+  /** Sends the requests that are due. Reads that wait for the same receipt, or for none, share requests. */
+  #work(): void {
+    clearTimeout(this.#timer)
+    this.#wakeAt = Infinity
+    const now = Date.now()
+    const reads = new Map<string | undefined, Map<string, Read>>()
+    for (const [id, video] of this.#videos) {
+      const { choice, followers } = video
+      if (followers.size === 0 && !choice.busy(now)) {
+        this.#videos.delete(id)
+        continue
+      }
+      const step = choice.next(now)
+      if (step && 'write' in step) {
+        void this.#write(step.write.liked ? 'PUT' : 'DELETE', `/likes/${encodeURIComponent(id)}`)
+          .catch((error: LikeError) => error)
+          .then((result) => {
+            if (video.choice !== choice) return // the viewer has changed
+            const news = choice.wrote(result, Date.now())
+            if (news) this.#tell(id, news)
+            this.#show(video)
+          })
+      } else if (step) {
+        reads.set(step.after, (reads.get(step.after) ?? new Map<string, Read>()).set(id, step))
+      }
+      this.#show(video)
+    }
+    for (const [after, steps] of reads) for (const ids of grouped([...steps.keys()], atOnce)) void this.#read(ids, steps, after)
+  }
+
+  async #read(ids: readonly string[], steps: ReadonlyMap<string, Read>, after: string | undefined): Promise<void> {
+    const sent = Date.now()
+    const answer = await this.#check(ids, after).catch((error: LikeError) => error)
+    for (const id of ids) {
+      const result = answer instanceof LikeError ? answer : { liked: answer.liked.includes(id), stale: answer.stale }
+      const video = this.#videos.get(id)
+      video?.choice.read(steps.get(id)!, result, sent, Date.now())
+      if (video) this.#show(video)
+    }
+  }
+
+  async #write(method: 'PUT' | 'DELETE', path: string): Promise<string> {
+    const { receipt } = await this.#session.request<{ receipt: unknown }>(method, path)
+    if (typeof receipt !== 'string') throw new LikeError('failed', 'the answer of the API has no receipt')
+    return (this.#receipt = receipt)
+  }
+
+  async #check(ids: readonly string[], after: string | undefined): Promise<{ liked: string[]; stale: boolean }> {
+    const { liked, stale } = await this.#get<{ liked: unknown; stale: boolean }>(listed(ids), after)
+    if (!Array.isArray(liked)) throw new LikeError('failed', 'the answer of the gateway has no list of videos')
+    return { liked, stale }
+  }
+
+  async #get<T>(query: string, after: string | undefined): Promise<T> {
+    try {
+      return await this.#session.request('GET', `/likes?${query}${after ? `&after=${encodeURIComponent(after)}` : ''}`)
+    } catch (error) {
+      if (!after || (error as LikeError).status !== 400) throw error
+      return this.#get(query, undefined) // a resize makes receipts invalid
+    }
+  }
+}

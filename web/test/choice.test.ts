@@ -1,0 +1,163 @@
+import { expect, test } from 'vitest'
+import { attempts, Choice, lateness, steady, type Click, type News, type Read } from '../client/src/choice'
+import { LikeError } from '../client/src/like-error'
+
+const seeds = Array.from({ length: Number(process.env['SEEDS'] ?? 1000) }, (_, i) => i + 1)
+
+function randomOf(seed: number): () => number {
+  let state = seed * 7919
+  const next = () => (state = (state * 48_271) % 2_147_483_647) / 2_147_483_647
+  for (let i = 0; i < 3; i++) next()
+  return next
+}
+
+/** `faults` is how many requests fail. With `refuses`, the server counts no like. */
+type Weather = { tabs: number; faults: number; refuses: boolean }
+
+/** Some tabs, a network that delays and loses, and a server whose reads lag unless they have a receipt. */
+class Model {
+  now = 1000
+  readonly tabs: Choice[]
+  readonly log: { liked: boolean; readableAt: number }[] // the server's state after each write
+  last: boolean | undefined // the last click
+  readonly #random: () => number
+  readonly #weather: Weather
+  readonly #events: { at: number; run: () => void }[] = []
+  readonly #writing = new Set<Choice>()
+  readonly #notBefore = new Map<Choice, number>() // by Retry-After
+
+  constructor(seed: number, weather: (random: () => number) => Weather) {
+    this.#random = randomOf(seed)
+    this.#weather = weather(this.#random)
+    this.tabs = Array.from({ length: this.#weather.tabs }, () => new Choice(this.#random))
+    this.log = [{ liked: !this.#weather.refuses && this.#random() < 0.5, readableAt: 0 }]
+    for (let clicks = 1 + this.#upTo(8), at = 0; clicks > 0; clicks--) {
+      const tab = this.tabs[this.#upTo(this.tabs.length)]!
+      this.#later((at += 2 + this.#delay(20_000)), () => {
+        this.last = !tab.liked
+        tab.press(this.last, this.now)
+        expect([tab.liked, tab.pending], 'a click shows at once').toEqual([this.last, true])
+      })
+    }
+  }
+
+  get server(): boolean {
+    return this.log.at(-1)!.liked
+  }
+
+  /** Runs until nothing is left to do, and calls `look` after each event. */
+  run(look = () => {}): void {
+    for (let steps = 0; steps < 10_000; steps++) {
+      for (const tab of this.tabs) {
+        const step = tab.next(this.now)
+        if (step && 'write' in step) this.#write(tab, step.write)
+        else if (step) this.#read(tab, step)
+      }
+      this.#events.sort((a, b) => a.at - b.at)
+      this.now = Math.min(this.#events[0]?.at ?? Infinity, ...this.tabs.map(({ due }) => due))
+      if (this.now === Infinity) return
+      if (this.#events[0]?.at === this.now) this.#events.shift()!.run()
+      look()
+    }
+    throw new Error('the requests never end')
+  }
+
+  #write(tab: Choice, { liked }: Click): void {
+    expect(this.#writing.has(tab), 'one write at a time').toBe(false)
+    expect(this.now, 'Retry-After').toBeGreaterThanOrEqual(this.#notBefore.get(tab) ?? 0)
+    this.#writing.add(tab)
+    const store = () => this.log.push({ liked: liked && !this.#weather.refuses, readableAt: this.now + this.#delay(900) }) - 1
+    const answer = (result: string | LikeError) => () => {
+      this.#writing.delete(tab)
+      if (result instanceof LikeError) this.#notBefore.set(tab, this.now + result.retryAfter!)
+      this.#tell(tab, tab.wrote(result, this.now))
+    }
+    if (!this.#fails()) return this.#later(this.#delay(2000), () => this.#later(this.#delay(2000), answer(String(store()))))
+    const givesUp = this.#delay(10_000)
+    this.#later(givesUp, answer(new LikeError('failed', 'no answer', this.#upTo(2) * 3000)))
+    if (this.#random() < 0.7) this.#later(this.#upTo(givesUp + lateness - 1000), store)
+  }
+
+  #read(tab: Choice, step: Read): void {
+    const sent = this.now
+    this.#later(this.#delay(1000), () => {
+      const readable = this.log.findLastIndex(({ readableAt }) => readableAt <= this.now)
+      const entry = this.log[Math.max(readable, Number(step.after ?? 0))]!
+      entry.readableAt = Math.min(entry.readableAt, this.now)
+      const result = this.#fails() ? new LikeError('failed', 'no answer', 0) : { liked: entry.liked, stale: false }
+      this.#later(this.#delay(1000), () => tab.read(step, result, sent, this.now))
+    })
+  }
+
+  #tell(from: Choice, news: News | undefined): void {
+    for (const tab of this.tabs) if (news && tab !== from) this.#later(5, () => tab.hear(news))
+  }
+
+  #fails = (): boolean => this.#random() < 0.4 && this.#weather.faults-- > 0
+  #upTo = (n: number): number => Math.floor(this.#random() * n)
+  #delay = (most: number): number => Math.floor(most ** this.#random())
+  #later = (wait: number, run: () => void): void => void this.#events.push({ at: this.now + wait, run })
+}
+
+const tabs = (random: () => number) => 1 + Math.floor(random() * 3)
+
+test('without faults, one tab always shows its last click, and the server ends with it', () => {
+  for (const seed of seeds) {
+    const model = new Model(seed, () => ({ tabs: 1, faults: 0, refuses: false }))
+    const [tab] = model.tabs
+    model.run(() => model.last !== undefined && expect([tab!.liked, tab!.clickError], `seed ${seed}`).toEqual([model.last, undefined]))
+    expect(model.server, `seed ${seed}`).toBe(model.last)
+  }
+}, 120_000)
+
+test('the last click of any tab wins, although requests fail and arrive late', () => {
+  for (const seed of seeds) {
+    const model = new Model(seed, (random) => ({ tabs: tabs(random), faults: 2, refuses: false }))
+    model.run()
+    expect([model.server, ...model.tabs.map(({ liked }) => liked)], `seed ${seed}`).toEqual(Array(1 + model.tabs.length).fill(model.last))
+  }
+}, 120_000)
+
+test('after any faults and refusals, all tabs show what the server has, and a lost click was reported', () => {
+  for (const seed of seeds) {
+    const model = new Model(seed, (random) => ({ tabs: tabs(random), faults: 30, refuses: random() < 0.3 }))
+    let reported = false
+    model.run(() => (reported ||= model.tabs.some(({ clickError, readError }) => clickError ?? readError)))
+    for (const { liked, pending } of model.tabs) expect([liked, pending], `seed ${seed}`).toEqual([model.server, false])
+    if (model.tabs.length === 1) expect(model.server === model.last || reported, `seed ${seed}`).toBe(true)
+  }
+}, 120_000)
+
+test('the pauses between attempts double, and then the click is taken back', () => {
+  const choice = new Choice(() => 0)
+  choice.read(choice.next(0) as Read, { liked: false, stale: false }, 0, 0)
+  choice.press(true, 0)
+  const times: number[] = []
+  while (choice.pending) {
+    const now = choice.due
+    times.push(now)
+    choice.next(now)
+    choice.wrote(new LikeError('failed', 'busy', 0), now)
+  }
+  expect([times.length, times, choice.liked, choice.clickError?.kind]).toEqual([attempts, [0, 500, 1500, 3500, 7500], false, 'failed'])
+})
+
+test('the count moves only with clicks while their echoes arrive, and is never more than one off', () => {
+  for (const seed of seeds) {
+    const random = randomOf(seed)
+    const quiet = random() < 0.5
+    let [others, liked] = [100, random() < 0.5]
+    let [counted, shown] = [liked, others + Number(liked)]
+    const echoes: boolean[] = []
+    for (let i = 0; i < 30; i++) {
+      const event = random()
+      if (event < 0.3) {
+        echoes.push((liked = !liked))
+        shown += liked ? 1 : -1
+      } else if (event < 0.7) counted = echoes.shift() ?? counted
+      else if (!quiet) others += Math.floor(random() * 7) - 2
+      shown = steady(shown, others + Number(counted), liked)
+      if (Math.abs(shown - others - Number(liked)) > (quiet ? 0 : 1)) expect.fail(`seed ${seed}: ${shown} for ${others}`)
+    }
+  }
+})

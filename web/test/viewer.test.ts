@@ -1,0 +1,256 @@
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import type { LikeCounter, Likes, Listener } from '../client/src/index'
+import { Viewer, type LikeState, type ViewerOptions } from '../client/src/viewer'
+
+const tokenOf = (sub: string, serial = 0) => `h.${Buffer.from(JSON.stringify({ sub, serial })).toString('base64url')}.s`
+const pass = (ms = 100) => vi.advanceTimersByTimeAsync(ms)
+
+/** An API and a gateway. `asked` has their requests, and `answer` may answer in their place. */
+class Servers {
+  readonly pairs = new Set<string>()
+  readonly asked: string[] = []
+  answer: (request: string, token: string | undefined) => Promise<Response> | Response | undefined = () => undefined
+  refuses = false
+  #receipts = 0
+
+  readonly fetch = async (address: string, { method = 'GET', headers }: RequestInit): Promise<Response> => {
+    const { pathname, search, searchParams: query, host } = new URL(address)
+    if (pathname === '/config.json') return Response.json({ api: 'http://api.example' })
+    expect(host).toBe(method === 'GET' ? 'likes.example' : 'api.example')
+    const token = (headers as Record<string, string>)['authorization']?.slice('Bearer '.length)
+    const [, , name, , id] = pathname.split('/').map(decodeURIComponent)
+    const who = name === 'me' ? (JSON.parse(Buffer.from(token!.split('.')[1]!, 'base64url').toString()) as { sub: string }).sub : name
+    const request = `${method} ${who} ${id ?? search}`.trim()
+    this.asked.push(request)
+    const other = await this.answer(request, token)
+    if (other) return other
+    const ids = [...(query.get('ids')?.split(',') ?? []), ...query.getAll('id')]
+    if (method === 'GET') return Response.json({ liked: ids.filter((each) => this.pairs.has(`${who} ${each}`)), stale: false })
+    if (method === 'PUT' && !this.refuses) this.pairs.add(`${who} ${id}`)
+    if (method === 'DELETE') for (const pair of this.pairs) if (id ? pair === `${who} ${id}` : pair.startsWith(`${who} `)) this.pairs.delete(pair)
+    return Response.json({ receipt: `r${++this.#receipts}` }, { status: 202 })
+  }
+}
+
+class FakeChannel {
+  static all: FakeChannel[] = []
+  onmessage: ((event: { data: unknown }) => void) | undefined
+
+  constructor() {
+    FakeChannel.all.push(this)
+  }
+
+  postMessage(data: unknown) {
+    for (const other of FakeChannel.all) if (other !== this) setTimeout(() => other.onmessage?.({ data: structuredClone(data) }))
+  }
+}
+
+const visible = vi.hoisted(() => {
+  const listeners: (() => void)[] = []
+  Object.assign(globalThis, { document: { addEventListener: (_: string, listener: () => void) => listeners.push(listener) } })
+  return listeners
+})
+
+let servers: Servers
+
+beforeEach(() => {
+  vi.useFakeTimers()
+  servers = new Servers()
+  FakeChannel.all = []
+  visible.length = 0
+  vi.stubGlobal('fetch', servers.fetch)
+  vi.stubGlobal('BroadcastChannel', FakeChannel)
+  vi.stubGlobal('addEventListener', () => undefined)
+})
+
+afterEach(() => {
+  vi.useRealTimers()
+  vi.unstubAllGlobals()
+})
+
+/** Returns a tab with a button for the video 'cat'. `count` sends the tab a live total. */
+function open(options: ViewerOptions = { token: () => tokenOf('ann') }) {
+  const listeners: Listener[] = []
+  const counter = { follow: (_: unknown, listener: Listener) => (listeners.push(listener), () => undefined) } as unknown as LikeCounter
+  const viewer = new Viewer({ gateway: 'http://likes.example/', counter, ...options })
+  const states: LikeState[] = []
+  viewer.follow('cat', (state) => states.push(state))
+  const count = (total: number) => listeners[0]!({ total, stale: false } as Likes)
+  return { viewer, states, count, shown: () => states.at(-1)! }
+}
+
+const problem = (status: number, headers = {}) => Response.json({ detail: `status ${status}` }, { status, headers })
+
+test('the checks of many buttons share requests, and a bad id fails alone', async () => {
+  servers.pairs.add('ann v7').add('ann a,b')
+  const { viewer } = open()
+  const states = new Map<string, LikeState>()
+  for (const id of ['..', 'a,b', ...Array.from({ length: 250 }, (_, i) => `v${i}`)]) viewer.follow(id, (state) => states.set(id, state))
+  await pass()
+  expect(servers.asked).toHaveLength(2)
+  expect([...states].filter(([, { liked }]) => liked !== false).map(([id, { liked }]) => [id, liked])).toEqual([['..', undefined], ['a,b', true], ['v7', true]])
+  expect(states.get('..')!.error!.message).toContain('no URL')
+})
+
+test('fast clicks: only the first and the last are sent, and the count follows the clicks alone', async () => {
+  const { viewer, count, states, shown } = open()
+  count(7)
+  await pass()
+  states.length = servers.asked.length = 0
+  const clicks = [1, 2, 3, 4].map(() => viewer.toggle('cat'))
+  await pass()
+  expect(await Promise.all(clicks)).toEqual([false, false, false, false])
+  expect(servers.asked).toEqual(['PUT ann cat', 'DELETE ann cat', 'GET ann ?ids=cat&after=r2'])
+  count(8)
+  count(7)
+  await pass()
+  expect(states.map(({ total }) => total)).toEqual([8, 7, 8, 7, 7])
+  await pass(11_000)
+  count(8)
+  await pass()
+  expect(shown().total, 'later likes of others count').toBe(8)
+})
+
+test('a click before the first check does not add to a total that has the like already', async () => {
+  servers.pairs.add('ann cat')
+  const { viewer, count, states } = open()
+  count(7)
+  void viewer.toggle('cat')
+  await pass()
+  expect(Math.max(...states.map(({ total }) => total ?? 0))).toBe(7)
+})
+
+test.for([
+  ['refused', (): unknown => (servers.refuses = true)],
+  ['failed', () => (servers.answer = (request) => (request.startsWith('PUT') ? problem(403) : undefined))],
+  ['failed', () => (servers.answer = (request) => (request.startsWith('PUT') ? problem(429, { 'retry-after': '3600' }) : undefined))],
+] as const)('a like that is %s is taken back at once', async ([kind, arrange]) => {
+  const { viewer, count, states, shown } = open()
+  count(7)
+  await pass()
+  arrange()
+  const click = viewer.like('cat').catch((error: unknown) => error)
+  await pass()
+  expect(await click).toMatchObject({ kind })
+  expect(states).toContainEqual(expect.objectContaining({ liked: true, total: 8, pending: true }))
+  expect(shown()).toMatchObject({ liked: false, total: 7, pending: false, error: { kind } })
+})
+
+test('a write waits for Retry-After, and a receipt that is refused is left out', async () => {
+  const { viewer, shown } = open({ name: 'a/b' })
+  await pass()
+  servers.asked.length = 0
+  servers.answer = (request) => (servers.asked.length === 1 ? problem(503, { 'retry-after': '4' }) : request.includes('after') ? problem(400) : undefined)
+  void viewer.like('cat')
+  await pass(3900)
+  expect(servers.asked).toEqual(['PUT a/b cat'])
+  await pass(2200)
+  expect(servers.asked.slice(1)).toEqual(['PUT a/b cat', 'GET a/b ?ids=cat&after=r1', 'GET a/b ?ids=cat'])
+  expect(shown()).toMatchObject({ liked: true, pending: false, error: undefined })
+})
+
+test('the token is asked for once, and again after a 401; a second 401 is an error', async () => {
+  const calls: boolean[] = []
+  const { viewer } = open({ token: (rejected) => tokenOf('ann', calls.push(rejected)) })
+  await pass()
+  servers.answer = (_, token) => (token === tokenOf('ann', 1) ? problem(401) : undefined)
+  const clicks = Promise.all([viewer.like('cat'), viewer.like('dog')])
+  await pass()
+  expect([await clicks, calls]).toEqual([[true, true], [false, true]])
+  servers.answer = () => problem(401)
+  await expect(viewer.check('cat')).rejects.toMatchObject({ kind: 'failed', status: 401 })
+})
+
+test('a token function that throws or hangs is asked again', async () => {
+  const answers = [() => Promise.reject(new Error('offline')), () => new Promise<string>(() => undefined)]
+  const { shown } = open({ token: () => answers.shift()?.() ?? tokenOf('ann') })
+  await pass()
+  expect(shown()).toMatchObject({ signedOut: false, error: { message: expect.stringContaining('offline') } })
+  await pass(15_000)
+  expect(shown()).toMatchObject({ liked: false, error: undefined })
+})
+
+test('signed out, a click sends nothing; after signing in, the next one works', async () => {
+  const site: { user?: string } = {}
+  const { viewer, shown } = open({ token: () => site.user && tokenOf(site.user) })
+  await pass()
+  await expect(viewer.toggle('cat')).rejects.toMatchObject({ kind: 'signed-out' })
+  expect([shown(), servers.asked]).toMatchObject([{ signedOut: true, liked: undefined, error: undefined }, []])
+  site.user = 'ann'
+  void viewer.toggle('cat')
+  await pass()
+  expect(shown()).toMatchObject({ signedOut: false, liked: true, pending: false })
+})
+
+test('a click is never sent with the token of the next user', async () => {
+  let user = 'ann'
+  const { viewer, shown } = open({ token: () => tokenOf(user) })
+  await pass()
+  user = 'bob'
+  servers.answer = (_, token) => (token === tokenOf('ann') ? problem(401) : undefined)
+  const click = viewer.like('cat').catch((error: Error) => error.message)
+  await pass(120_000)
+  expect([await click, [...servers.pairs], shown().liked]).toEqual(['like counter: the viewer has changed', [], false])
+})
+
+test('a slow token or answer of the last user is not shown to the next', async () => {
+  servers.pairs.add('ann cat')
+  const after = <T>(ms: number, value: T) => new Promise<T>((done) => setTimeout(done, ms, value))
+  servers.answer = () => after(500, undefined) as never
+  for (const tokenTakes of [0, 500]) {
+    let user = 'ann'
+    const { viewer, states, shown } = open({ token: () => after(user === 'ann' ? tokenTakes : 0, tokenOf(user)) })
+    await pass()
+    user = 'bob'
+    viewer.reset()
+    await pass(2000)
+    expect([states.some(({ liked }) => liked), shown().liked]).toEqual([false, false])
+  }
+})
+
+test('the tabs of a viewer agree, and follow a sign-out; the tab of another viewer is not touched', async () => {
+  let user: string | undefined = 'ann'
+  const token = () => user && tokenOf(user)
+  const [one, two, other] = [open({ token }), open({ token }), open({ token: () => tokenOf('bob') })]
+  await pass()
+  void one.viewer.like('cat')
+  await pass()
+  expect([two.shown().liked, other.states.some(({ liked }) => liked)]).toEqual([true, false])
+  user = undefined
+  one.viewer.reset()
+  await pass()
+  for (const tab of [one, two]) expect(tab.shown()).toMatchObject({ signedOut: true, liked: undefined })
+  expect(other.shown()).toMatchObject({ signedOut: false, liked: false })
+})
+
+test('a tab that becomes visible asks again who is signed in, and what they like', async () => {
+  let user = 'ann'
+  const { shown } = open({ token: () => tokenOf(user) })
+  await pass()
+  servers.pairs.add('ann cat')
+  for (const liked of [true, false]) {
+    for (const listener of visible) listener()
+    await pass()
+    expect(shown().liked).toBe(liked)
+    user = 'bob'
+  }
+})
+
+test('erase waits for clicks and clears all tabs; check and list include the last write', async () => {
+  const [one, two] = [open(), open()]
+  await pass()
+  const ended = Promise.all([one.viewer.like('cat'), one.viewer.erase()])
+  await pass()
+  await ended
+  expect([[...servers.pairs], one.shown().liked, two.shown().liked]).toEqual([[], false, false])
+  expect(await one.viewer.check(['cat', 7])).toEqual([])
+  await one.viewer.list({ limit: 5, cursor: 'a+b' })
+  expect(servers.asked.slice(-2)).toEqual(['GET ann ?ids=cat,7&after=r2', 'GET ann ?limit=5&cursor=a%2Bb&after=r2'])
+})
+
+test('without a button, no timer stays behind', async () => {
+  const viewer = new Viewer({ gateway: 'http://likes.example', name: 'ann' })
+  void viewer.like('cat')
+  await pass(1000)
+  expect([[...servers.pairs], vi.getTimerCount()]).toEqual([['ann cat'], 0])
+})
