@@ -35,7 +35,8 @@ export class World {
   private constructor([kafka, api, gateway, admin]: number[]) {
     this.#dir = mkdtempSync(join(tmpdir(), 'like-counter-'))
     const broker = `127.0.0.1:${kafka}`
-    this.#settings = { KAFKA_BROKERS: broker, COUNTER_KAFKA_ADDR: broker, COUNTER_API_ORIGINS: '*', COUNTER_PANE: `${pane}ms` }
+    this.#settings = { KAFKA_BROKERS: broker, COUNTER_KAFKA_ADDR: broker, COUNTER_API_ORIGINS: '*', COUNTER_PANE: `${pane}ms`,
+      COUNTER_VIEWERS: 'off' } // button.test.ts covers viewers
     this.kafka = new Program('standalone', admin!, {
       ...this.#settings,
       COUNTER_DATA_DIR: join(this.#dir, 'data'),
@@ -179,7 +180,8 @@ export class Place {
   }
 }
 
-function launch(): Promise<Browser> {
+/** Starts Chromium. */
+export function launch(): Promise<Browser> {
   return chromium.launch({
     executablePath: process.env['CHROMIUM'] ?? '/usr/bin/chromium',
     args: ['--headless', '--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run',

@@ -33,13 +33,12 @@ export class Hearts {
   /** Why a video's request has no answer yet, or was refused. */
   readonly troubles = new Store<ReadonlyMap<string, string>>(new Map())
   readonly #send: (request: HeartRequest) => Promise<Outcome>
-  readonly #browser = recall('local', 'browser', readName) ?? newName()
+  readonly #browser = keptName('browser')
   readonly #sending = new Set<string>()
   readonly #pausing = new Map<string, () => void>() // by video: a function that ends the pause between attempts
 
   constructor(send: (request: HeartRequest) => Promise<Outcome>) {
     this.#send = send
-    remember('local', 'browser', this.#browser)
   }
 
   /** Repeats the requests that were still unanswered when the viewer left the page. */
@@ -150,6 +149,13 @@ export class Hearts {
 /** Returns random letters and digits for use in keys. It avoids randomUUID, which exists only on HTTPS pages. */
 export function newName(): string {
   return Array.from(crypto.getRandomValues(new Uint8Array(20)), (byte) => (byte % 36).toString(36)).join('')
+}
+
+/** Returns a random name that this browser keeps under a key. Without storage, it lasts until the page is left. */
+export function keptName(key: string): string {
+  const name = recall('local', key, readName) ?? newName()
+  remember('local', key, name)
+  return name
 }
 
 const readName = (value: unknown) => (typeof value === 'string' && /^[a-z0-9]{20}$/.test(value) ? value : undefined)

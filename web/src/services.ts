@@ -1,11 +1,12 @@
 import { createContext, useContext } from 'react'
 import { Gateway } from '../client/src/gateway'
+import { Viewer } from '../client/src/viewer'
 import { Address } from './address'
 import { Api } from './api'
 import { withLiked } from './cards'
 import { Catalog } from './catalog'
 import { Clock } from './clock'
-import { Hearts } from './hearts'
+import { Hearts, keptName } from './hearts'
 import { Listing } from './listing'
 import { LiveCounts } from './live'
 import { recall, remember } from './storage'
@@ -39,6 +40,8 @@ export class Services {
   readonly live = new LiveCounts(this.address.config.get(), this.clock)
   readonly api = new Api(this.address)
   readonly hearts = new Hearts((request) => this.api.like(request))
+  /** This browser as a viewer, if anybody may name one. Otherwise, likes are anonymous and go through `hearts`. */
+  readonly viewer = new Store<Viewer | undefined>(undefined)
   /**
    * The API's list of videos, or its beginning. If the API has never answered, the value holds the videos that are
    * being liked now, without titles. The value is undefined until one of these two lists is known.
@@ -59,6 +62,11 @@ export class Services {
   readonly statusText = new Store('')
   /** The videos whose counts the page needs even if they are not shown, namely those of the generator's run. */
   readonly followed = new Store<readonly string[]>([])
+  #viewerApi: string | undefined
+
+  constructor() {
+    this.#chooseViewer()
+  }
 
   start(): void {
     this.address.config.subscribe(() => this.#configured())
@@ -176,7 +184,16 @@ export class Services {
     this.live.connect(this.address.of('.'))
   }
 
+  #chooseViewer(): void {
+    const { openViewers, api } = this.address.config.get()
+    const wanted = openViewers ? api : undefined
+    if (wanted === this.#viewerApi) return
+    this.#viewerApi = wanted
+    this.viewer.set(openViewers ? new Viewer({ gateway: this.address.of('.'), api, name: keptName('viewer') }) : undefined)
+  }
+
   #configured(): void {
+    this.#chooseViewer()
     const config = this.address.config.get()
     this.clock.run(config.windows[0]!.ms)
     if (this.live.reconfigure(config)) this.#connect()

@@ -1,13 +1,20 @@
 import { useRef, useState } from 'react'
+import '../../client/src/button'
 import { heart } from '../../client/src/heart'
-import { useSelected } from '../hooks'
+import { useSelected, useStore } from '../hooks'
 import { useServices } from '../services'
 
-/**
- * A button that likes a video, once per browser; a second press takes the like back. If a request fails, the reason is
- * shown below the button.
- */
-export function LikeButton({ id, title }: { id: string; title: string }) {
+type Props = { id: string; title: string }
+
+/** A button that likes a video, once per browser; a second press takes the like back. */
+export function LikeButton({ id, title }: Props) {
+  const viewer = useStore(useServices().viewer)
+  // The page shows the count elsewhere, from its own connection.
+  return viewer ? <like-button class="like" count="off" video={id} subject={title} viewer={viewer} /> : <AnonymousButton id={id} title={title} />
+}
+
+/** Sends anonymous likes. If a request fails, the reason is shown below the button. */
+function AnonymousButton({ id, title }: Props) {
   const { hearts } = useServices()
   const liked = useSelected(hearts.all, (all) => all.get(id)?.liked ?? false)
   const waiting = useSelected(hearts.all, (all) => all.get(id)?.since !== undefined)
