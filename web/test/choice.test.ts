@@ -140,6 +140,8 @@ test('the pauses between attempts double, and then the click is taken back', () 
     choice.wrote(new LikeError('failed', 'busy', 0), now)
   }
   expect([times.length, times, choice.liked, choice.clickError?.kind]).toEqual([attempts, [0, 500, 1500, 3500, 7500], false, 'failed'])
+  choice.press(true, 7600)
+  expect(choice.next(7600), 'the next click does not wait').toHaveProperty('write')
 })
 
 test('the count moves only with clicks while their echoes arrive, and is never more than one off', () => {

@@ -133,8 +133,9 @@ export class Choice {
       return { click: current ? this.#click! : click, receipt: result }
     }
     const { retryAfter = Infinity } = result
-    if (retryAfter <= longestWait) this.#writeAt = now + this.#pause(this.#writes, retryAfter)
-    if (current && (retryAfter > longestWait || this.#writes >= attempts)) {
+    const givesUp = current && (retryAfter > longestWait || this.#writes >= attempts)
+    if (retryAfter <= longestWait) this.#writeAt = now + (givesUp ? retryAfter : this.#pause(this.#writes, retryAfter))
+    if (givesUp) {
       this.#stage = 'idle'
       this.#click = undefined
       this.#clickError = result
