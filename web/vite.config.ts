@@ -49,6 +49,7 @@ export default defineConfig({
       '/socket.io': { target: gateway, ws: true },
       '/config.json': gateway,
       '/videos': gateway,
+      '/viewers': gateway,
     },
   },
 })

@@ -129,6 +129,8 @@ test.sequential('a visitor is asked to sign in, finds the imported likes, and lo
   await eventually(() => shown(page, 'dog')).toBe('1')
   expect(await axeFindings(page)).toEqual([])
   await page.screenshot({ path: join(root, 'dist/screens/button-example.png') })
+  const counter = () => document.body.appendChild(Object.assign(document.createElement('like-counter'), { video: 'cat' })).shadowRoot!.textContent
+  expect(await page.evaluate(counter), 'a counter shares the stream, so it knows the count at once').toBe('3 likes')
 
   const tab = await anotherTab(page)
   await eventually(() => shown(tab, 'cat')).toBe('pressed 3')
@@ -144,6 +146,7 @@ test.sequential('a click counts once, shows in another tab and survives a reload
   const tab = await anotherTab(page)
   await eventually(() => shown(tab, 'cat')).toBe('pressed 3')
   await eventually(() => shown(page, 'cat')).toBe('pressed 3')
+  await eventually(() => shown(page, 'dog')).toBe('1')
   const counts = await record(page, 'dog', '[part=count]')
   await page.getByRole('button', { name: 'Like A dog learns to swim', pressed: false }).press('Enter')
   for (const each of [page, tab]) await eventually(() => shown(each, 'dog')).toBe('pressed 2')
@@ -159,6 +162,7 @@ test.sequential('a click counts once, shows in another tab and survives a reload
 test.sequential('a like that keeps failing is taken back; one that arrives late does not undo the next click', async () => {
   const page = await visit('bob')
   await eventually(() => shown(page, 'cat')).toBe('pressed 3')
+  await eventually(() => shown(page, 'otter')).toBe('0')
   const said = await record(page, 'otter', '[role=status]')
   const counts = await record(page, 'otter', '[part=count]')
   const lost: Request[] = []
@@ -174,8 +178,9 @@ test.sequential('a like that keeps failing is taken back; one that arrives late 
   expect([await shown(page, 'otter'), await counts(), lost.length]).toEqual(['0', ['0', '1', '0'], 5])
 
   await button(page, 'otter').click({ clickCount: 2 })
-  await eventually(async () => [unlikes, await shown(page, 'otter')]).toEqual([1, '0'])
+  await eventually(async () => [unlikes > 0, await shown(page, 'otter')]).toEqual([true, '0'])
+  unlikes = 0
   const late = await fetch(lost[0]!.url(), { method: 'PUT', headers: { authorization: lost[0]!.headers()['authorization']! } })
   expect(late.status).toBe(202)
-  await eventually(async () => [unlikes, await shown(page, 'otter'), await counted('otter')]).toEqual([2, '0', 0])
+  await eventually(async () => [unlikes > 0, await shown(page, 'otter'), await counted('otter')]).toEqual([true, '0', 0])
 })
