@@ -16,8 +16,16 @@ function r(e) {
 	let t = new TextEncoder().encode(e).length;
 	return t > 128 ? `the id has ${t} bytes of UTF-8; the limit is 128` : void 0;
 }
+function i(e) {
+	throw e;
+}
+var a = 7e3, o = (e) => encodeURIComponent(e).replaceAll("'", "%27");
+function s(e) {
+	let t = e.filter((e) => !e.includes(",")).map(o), n = e.filter((e) => e.includes(",")).map((e) => `id=${o(e)}`);
+	return [...t.length > 0 ? [`ids=${t.join(",")}`] : [], ...n].join("&");
+}
 // client/src/stream.ts
-var i = 20, a = 5e3, o = 3e4, s = 2, c = 2, l = typeof document > "u" ? void 0 : document, u = class {
+var c = 20, l = 5e3, u = 3e4, d = 2, f = 2, p = typeof document > "u" ? void 0 : document, m = class {
 	works = !1;
 	#e;
 	#t;
@@ -32,7 +40,7 @@ var i = 20, a = 5e3, o = 3e4, s = 2, c = 2, l = typeof document > "u" ? void 0 :
 		return this.#a !== void 0;
 	}
 	update() {
-		this.#i ??= setTimeout(this.#s, i);
+		this.#i ??= setTimeout(this.#s, c);
 	}
 	open() {
 		if (this.#o(), this.pollLater(), !function() {
@@ -41,8 +49,8 @@ var i = 20, a = 5e3, o = 3e4, s = 2, c = 2, l = typeof document > "u" ? void 0 :
 			return !e || e === window || e.length > 0 && e[0] === window;
 		}()) return !1;
 		let e = new EventSource(this.#e.url());
-		this.#n = e, this.#r = Date.now() + o;
-		let t = 1e400, n = () => this.#r = Date.now() + s * t;
+		this.#n = e, this.#r = Date.now() + u;
+		let t = 1e400, n = () => this.#r = Date.now() + d * t;
 		e.addEventListener("heartbeat", ({ data: e }) => {
 			t = JSON.parse(e).every, n();
 		});
@@ -50,7 +58,7 @@ var i = 20, a = 5e3, o = 3e4, s = 2, c = 2, l = typeof document > "u" ? void 0 :
 			this.works = !0, n(), r(JSON.parse(e));
 		});
 		return e.onerror = () => {
-			this.works && this.pollLater(Math.random() * 1e3), this.works = !1, t = 1e400, this.#r = Date.now() + o;
+			this.works && this.pollLater(Math.random() * 1e3), this.works = !1, t = 1e400, this.#r = Date.now() + u;
 		}, !0;
 	}
 	pollLater(e = this.#t * (1 + Math.random() / 2)) {
@@ -58,7 +66,7 @@ var i = 20, a = 5e3, o = 3e4, s = 2, c = 2, l = typeof document > "u" ? void 0 :
 		clearTimeout(this.#a), this.#a = setTimeout(() => {
 			this.pollLater();
 			let e = Date.now() > this.#r;
-			e && this.works && this.#e.silent?.(), (e || this.#n?.readyState === c || Date.now() > t + a) && this.open(), this.#e.poll();
+			e && this.works && this.#e.silent?.(), (e || this.#n?.readyState === f || Date.now() > t + l) && this.open(), this.#e.poll();
 		}, e);
 	}
 	#o() {
@@ -67,15 +75,15 @@ var i = 20, a = 5e3, o = 3e4, s = 2, c = 2, l = typeof document > "u" ? void 0 :
 	#s = () => {
 		this.#i = void 0;
 		let e = this.#e.wanted();
-		if (l?.removeEventListener("visibilitychange", this.#s), e && l?.addEventListener("visibilitychange", this.#s), e && !l?.hidden) return this.#e.begin();
+		if (p?.removeEventListener("visibilitychange", this.#s), e && p?.addEventListener("visibilitychange", this.#s), e && !p?.hidden) return this.#e.begin();
 		this.#o(), clearTimeout(this.#a), this.#a = void 0, this.#e.end?.();
 	};
 }, 
 // client/src/follow.ts
-d = class {
+h = class {
 	#e;
 	#t = /* @__PURE__ */ new Map();
-	#n = new u({
+	#n = new m({
 		wanted: () => this.#t.size > 0,
 		begin: () => this.#c(),
 		end: () => this.#l(),
@@ -103,7 +111,7 @@ d = class {
 			changed: t,
 			failed: r,
 			told: /* @__PURE__ */ new Set()
-		}, a = [], o = new Set(n(e, (e, t) => a.push(setTimeout(() => f(i, e, t)))));
+		}, a = [], o = new Set(n(e, (e, t) => a.push(setTimeout(() => g(i, e, t)))));
 		for (let e of o) {
 			let n = this.#t.get(e) ?? {
 				likes: void 0,
@@ -170,7 +178,7 @@ d = class {
 	}
 	#f(e, t) {
 		let n = this.#t.get(t);
-		if (n && !n.likes) for (let r of [...n.followers]) f(r, e, t);
+		if (n && !n.likes) for (let r of [...n.followers]) g(r, e, t);
 	}
 	#p({ stale: e, as_of: t }) {
 		if (!e && t !== null && this.#m(t), e !== this.#a) {
@@ -216,42 +224,42 @@ d = class {
 		}, t + 1);
 	}
 };
-function f({ failed: e, told: t }, n, r) {
+function g({ failed: e, told: t }, n, r) {
 	t.has(r) || (t.add(r), e(n, r));
 }
 // client/src/gateway.ts
-var p = 7e3, m = class {
+var _ = class {
 	#e;
 	#t;
 	constructor(e = "", t = 200) {
 		this.#e = String(e).replace(/\/+$/, ""), this.#t = t;
 	}
-	async counts(e, r = h) {
-		let i = n(e, r), a = [];
-		for (let e of this.groups(i)) a.push(await this.#n(`videos/likes?${_(e)}`));
-		let o = new Map(a.flatMap(({ videos: e }) => e).map((e) => [e.id, e]));
-		for (let e of i) o.has(e) || r(t(e, "the gateway left it out; it may be older than this client"), e);
+	async counts(e, r = i) {
+		let a = n(e, r), o = [];
+		for (let e of this.groups(a)) o.push(await this.#n(`videos/likes?${s(e)}`));
+		let c = new Map(o.flatMap(({ videos: e }) => e).map((e) => [e.id, e]));
+		for (let e of a) c.has(e) || r(t(e, "the gateway left it out; it may be older than this client"), e);
 		return {
-			videos: i.flatMap((e) => o.get(e) ?? []),
-			as_of: a.map(({ as_of: e }) => e ?? "").sort()[0] || null,
-			stale: a.some(({ stale: e }) => e)
+			videos: a.flatMap((e) => c.get(e) ?? []),
+			as_of: o.map(({ as_of: e }) => e ?? "").sort()[0] || null,
+			stale: o.some(({ stale: e }) => e)
 		};
 	}
 	async history(e, t = {}) {
-		n([e], h);
-		let { window: r, from: i, to: a, tz: o } = t;
+		n([e], i);
+		let { window: r, from: a, to: o, tz: s } = t;
 		return this.#n(`videos/${encodeURIComponent(e)}/likes/history`, {
 			window: r,
-			from: i?.toISOString(),
-			to: a?.toISOString(),
-			tz: o
+			from: a?.toISOString(),
+			to: o?.toISOString(),
+			tz: s
 		});
 	}
-	async sum(e, { from: t, to: r, tz: i } = {}) {
-		return n([e], h), this.#n(`videos/${encodeURIComponent(e)}/likes/sum`, {
+	async sum(e, { from: t, to: r, tz: a } = {}) {
+		return n([e], i), this.#n(`videos/${encodeURIComponent(e)}/likes/sum`, {
 			from: t?.toISOString(),
 			to: r?.toISOString(),
-			tz: i
+			tz: a
 		});
 	}
 	trending(e = {}) {
@@ -271,7 +279,7 @@ var p = 7e3, m = class {
 		return `${this.#e}/${e}${n.length > 0 ? `?${new URLSearchParams(n)}` : ""}`;
 	}
 	stream(e) {
-		return this.#r(`videos/likes/stream?${_(e)}&heartbeat=1`);
+		return this.#r(`videos/likes/stream?${s(e)}&heartbeat=1`);
 	}
 	trendingStream({ window: e, limit: t, tz: n }) {
 		return this.#r("videos/trending/stream", {
@@ -283,27 +291,21 @@ var p = 7e3, m = class {
 		});
 	}
 	groups(e) {
-		let t = [], n = 1e400;
-		for (let r of e) {
-			let e = g(r).length + (r.includes(",") ? "&id=" : ",").length;
-			(n + e > p || t.at(-1).length === this.#t) && (t.push([]), n = 0), t.at(-1).push(r), n += e;
-		}
-		return t;
+		return function(e, t) {
+			let n = [], r = 1e400;
+			for (let i of e) {
+				let e = o(i).length + (i.includes(",") ? "&id=" : ",").length;
+				(r + e > a || n.at(-1).length === t) && (n.push([]), r = 0), n.at(-1).push(i), r += e;
+			}
+			return n;
+		}(e, this.#t);
 	}
-};
-function h(e) {
-	throw e;
-}
-var g = (e) => encodeURIComponent(e).replaceAll("'", "%27");
-function _(e) {
-	let t = e.filter((e) => !e.includes(",")).map(g), n = e.filter((e) => e.includes(",")).map((e) => `id=${g(e)}`);
-	return [...t.length > 0 ? [`ids=${t.join(",")}`] : [], ...n].join("&");
-}
+}, 
 // client/src/trending.ts
-var v = 1e3, y = class {
+v = 1e3, y = class {
 	#e;
 	#t = /* @__PURE__ */ new Set();
-	#n = new u({
+	#n = new m({
 		wanted: () => this.#t.size > 0,
 		begin: () => this.#i(),
 		end: () => this.#a(),
@@ -360,8 +362,8 @@ var v = 1e3, y = class {
 	}
 }, 
 // client/src/index.ts
-b = class extends m {
-	#e = new d({
+b = class extends _ {
+	#e = new h({
 		counts: (e, t) => this.counts(e, t),
 		streamable: (e) => this.groups(e)[0] ?? [],
 		url: (e) => this.stream(e)
@@ -378,8 +380,21 @@ b = class extends m {
 		return this.#t.set(n, r), r.follow(t);
 	}
 }, 
+// client/src/counters.ts
+x = /* @__PURE__ */ new Map();
+function S(e) {
+	let t = e.replace(/\/+$/, ""), n = x.get(t) ?? new b(t);
+	return x.set(t, n), n;
+}
+// client/src/heart.ts
+var C = "M12 20.5S3.5 15.2 3.5 9.3C3.5 6.3 5.7 4.5 8 4.5c1.7 0 3.2 1 4 2.6.8-1.6 2.3-2.6 4-2.6 2.3 0 4.5 1.8 4.5 4.8 0 5.9-8.5 11.2-8.5 11.2z", 
+// client/src/dom.ts
+w = globalThis.HTMLElement ?? Object;
+function T(e, t, n) {
+	n == null ? e.removeAttribute(t) : String(n) !== e.getAttribute(t) && e.setAttribute(t, String(n));
+}
 // client/src/like-counter-element.ts
-x = "\n  :host { display: inline-flex; align-items: center; gap: 0.3em; font-variant-numeric: tabular-nums; white-space: nowrap }\n  :host([hidden]) { display: none }\n  :host([stale]) { opacity: 0.6 }\n  svg { width: 1.1em; height: 1.1em; fill: #d6336c }\n  i { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%) }", S = /* @__PURE__ */ new Map(), C = globalThis.HTMLElement ?? Object, w = class e extends C {
+var E = "\n  :host { display: inline-flex; align-items: center; gap: 0.3em; font-variant-numeric: tabular-nums; white-space: nowrap }\n  :host([hidden]) { display: none }\n  :host([stale]) { opacity: 0.6 }\n  svg { width: 1.1em; height: 1.1em; fill: #d6336c }\n  i { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%) }", D = class e extends w {
 	static observedAttributes = ["video", "gateway"];
 	static gatewayOf = () => "";
 	#e;
@@ -388,64 +403,61 @@ x = "\n  :host { display: inline-flex; align-items: center; gap: 0.3em; font-var
 		return this.getAttribute("video");
 	}
 	set video(e) {
-		this.#t = e, this.#n("video", e);
+		this.#t = e, T(this, "video", e);
 	}
 	get gateway() {
 		return this.getAttribute("gateway");
 	}
 	set gateway(e) {
-		this.#n("gateway", e);
+		T(this, "gateway", e);
 	}
 	connectedCallback() {
-		for (let t of e.observedAttributes) {
-			let e = Object.getOwnPropertyDescriptor(this, t);
-			e && Reflect.deleteProperty(this, t) && Reflect.set(this, t, e.value);
-		}
-		this.shadowRoot || function(e) {
-			let t = new CSSStyleSheet();
-			t.replaceSync(x), e.adoptedStyleSheets = [t];
-			let n = (e, t) => {
+		(function(e, t) {
+			for (let n of t) {
+				let t = Object.getOwnPropertyDescriptor(e, n);
+				t && Reflect.deleteProperty(e, n) && Reflect.set(e, n, t.value);
+			}
+		})(this, e.observedAttributes), this.shadowRoot || function(e, t) {
+			let n = e.attachShadow({ mode: "open" }), r = new CSSStyleSheet();
+			return r.replaceSync(t), n.adoptedStyleSheets = [r], n;
+		}(this, E).append(function() {
+			let e = (e, t) => {
 				let n = document.createElementNS("http://www.w3.org/2000/svg", e);
 				for (let [e, r] of Object.entries(t)) n.setAttribute(e, r);
 				return n;
-			}, r = n("svg", {
+			}, t = e("svg", {
 				part: "heart",
 				viewBox: "0 0 24 24",
 				"aria-hidden": "true"
 			});
-			r.append(n("path", { d: "M12 20.5S3.5 15.2 3.5 9.3C3.5 6.3 5.7 4.5 8 4.5c1.7 0 3.2 1 4 2.6.8-1.6 2.3-2.6 4-2.6 2.3 0 4.5 1.8 4.5 4.8 0 5.9-8.5 11.2-8.5 11.2z" }));
-			let i = document.createElement("span");
-			i.setAttribute("part", "count"), e.append(r, i, document.createElement("i"));
-		}(this.attachShadow({ mode: "open" })), this.#r();
+			return t.append(e("path", { d: C })), t;
+		}(), function(e, t) {
+			let n = document.createElement(e);
+			return n.setAttribute("part", t), n;
+		}("span", "count"), document.createElement("i")), this.#n();
 	}
 	disconnectedCallback() {
 		this.#e?.(), this.#e = void 0;
 	}
 	attributeChangedCallback() {
-		this.#e && this.#r();
+		this.#e && this.#n();
 	}
-	#n(e, t) {
-		t == null ? this.removeAttribute(e) : String(t) !== this.getAttribute(e) && this.setAttribute(e, String(t));
-	}
-	#r() {
+	#n() {
 		this.#e?.();
 		let [t, n] = this.shadowRoot.querySelectorAll("span, i"), r = (e, r, i) => {
 			t.textContent = e, n.textContent = r, this.toggleAttribute("stale", i), this.removeAttribute("error");
 		};
 		r("–", "", !1);
-		let i = this.video, a = function(e) {
-			let t = e.replace(/\/+$/, ""), n = S.get(t) ?? new b(t);
-			return S.set(t, n), n;
-		}(this.gateway ?? e.gatewayOf(this));
-		this.#e = a.follow(i ? [i === String(this.#t) ? this.#t ?? i : i] : [], ({ total: e, stale: t }) => r(Math.max(0, e).toLocaleString(), e === 1 ? " like" : " likes", t), (e) => {
-			let { message: t } = e;
-			this.setAttribute("error", t), this.dispatchEvent(new ErrorEvent("error", {
-				error: e,
-				message: t,
+		let i = this.video, a = S(this.gateway ?? e.gatewayOf(this));
+		this.#e = a.follow(i ? [i === String(this.#t) ? this.#t ?? i : i] : [], ({ total: e, stale: t }) => r(Math.max(0, e).toLocaleString(), e === 1 ? " like" : " likes", t), (e) => function(e, t) {
+			let { message: n } = t;
+			e.setAttribute("error", n), e.dispatchEvent(new ErrorEvent("error", {
+				error: t,
+				message: n,
 				cancelable: !0
-			})) && console.error(e);
-		});
+			})) && console.error(t);
+		}(this, e));
 	}
 };
-w.gatewayOf = (e) => ((e) => new URL(".", e).href)([...document.querySelectorAll("script[src]")].filter((t) => /\/like-counter\.js(\?|$)/.test(t.src) && t.compareDocumentPosition(e) === Node.DOCUMENT_POSITION_FOLLOWING).at(-1)?.src ?? import.meta.url), customElements.get("like-counter") || customElements.define("like-counter", w);
-export { b as LikeCounter };
+D.gatewayOf = (e) => ((e) => new URL(".", e).href)([...document.querySelectorAll("script[src]")].filter((t) => /\/like-counter\.js(\?|$)/.test(t.src) && t.compareDocumentPosition(e) === Node.DOCUMENT_POSITION_FOLLOWING).at(-1)?.src ?? import.meta.url), customElements.get("like-counter") || customElements.define("like-counter", D);
+export { b as LikeCounter, S as counterOf };
