@@ -15,6 +15,7 @@ import (
 //	refused       the like does not count
 //	unknown       the like was never acknowledged: it counts once, or not at all
 //	bad           Kafka acknowledged a bad record that was sent to it directly
+//	intent        the API acknowledged a viewer's intent; the third field is receipt/viewer/value
 func ReadAnswers(r io.Reader) (Answers, error) {
 	a := Answers{Acknowledged: make(map[string]uint64), Unknown: make(map[string]uint64)}
 	lines := bufio.NewScanner(r)
@@ -31,6 +32,8 @@ func ReadAnswers(r io.Reader) (Answers, error) {
 		case "refused":
 		case "bad":
 			a.Bad++
+		case "intent":
+			a.Intents = append(a.Intents, f[2])
 		default:
 			return a, fmt.Errorf("line %d of the log of answers has the unknown answer %q", n, f[1])
 		}

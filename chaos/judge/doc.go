@@ -19,6 +19,8 @@
 //	    nothing else becomes a dead letter
 //	owner  in each partition that belongs to one task, no former owner writes
 //	    once the next owner has written
+//	pairs  if viewers are on: at each position of VIEWER, its sums of a video equal the video's
+//	    pairs; the pairs, and the sums of each pane, are those that the intents call for
 package judge
 
 import (
@@ -31,6 +33,7 @@ import (
 type Topics struct {
 	Ingestion, Repartition, Positions, Changelog, Live, Dead string
 	Finals                                                   [len(windows)]string
+	Intents, Pairs                                           string // empty if viewers are off
 }
 
 // DefaultTopics returns the processor's default topic names.
@@ -46,9 +49,19 @@ func DefaultTopics() Topics {
 	}
 }
 
+// WithViewers adds the default names of the topics of viewers.
+func (t Topics) WithViewers() Topics {
+	t.Intents, t.Pairs = "viewer_intents", "viewer_likes"
+	return t
+}
+
 // All returns all names.
 func (t Topics) All() []string {
-	return append(t.Finals[:], t.Ingestion, t.Repartition, t.Positions, t.Changelog, t.Live, t.Dead)
+	all := append(t.Finals[:], t.Ingestion, t.Repartition, t.Positions, t.Changelog, t.Live, t.Dead)
+	if t.Intents != "" {
+		all = append(all, t.Intents, t.Pairs)
+	}
+	return all
 }
 
 // windows holds the types of the final counts and their lengths in panes, in
@@ -68,7 +81,10 @@ type Config struct {
 	Slack                 time.Duration // a window must be final at most Grace + Idle + Slack after its end
 	IngestionPartitions   int
 	RepartitionPartitions int
+	ViewerPartitions      int // 0 if viewers are off
 }
+
+func (c *Config) hasViewers() bool { return c.ViewerPartitions > 0 }
 
 func (c *Config) ms() int64 { return c.Pane.Milliseconds() }
 

@@ -3,6 +3,7 @@ package judge
 import (
 	"fmt"
 	"io"
+	"maps"
 	"time"
 
 	"distributed-counter/internal/record"
@@ -11,7 +12,8 @@ import (
 // Answers holds, per video, how many answers of each kind the API gave to the load generator.
 type Answers struct {
 	Acknowledged, Unknown map[string]uint64
-	Bad                   int // bad records that were acknowledged
+	Bad                   int      // bad records that were acknowledged
+	Intents               []string // those that were acknowledged, each as receipt/viewer/value
 }
 
 // Quiet reports whether all records that the judge needs for its verdict have arrived. If the
@@ -29,7 +31,7 @@ func (l *Ledger) Quiet() bool {
 		}
 		want += len(f.windows)
 	}
-	return len(l.finals) >= want && len(l.dead) >= len(l.bad)
+	return len(l.finals) >= want && len(l.dead) >= len(l.bad) && l.viewers.quiet()
 }
 
 // Judge prints one line per invariant, followed by its violations, and reports whether all invariants
@@ -50,6 +52,10 @@ func (l *Ledger) Judge(out io.Writer, answers Answers, calm time.Time) bool {
 		{"owner", ownerLine, func() string {
 			return fmt.Sprintf("%d partitions had one writer at a time", len(l.writers))
 		}},
+		{"pairs", pairsLine, func() string { return l.pairs(answers) }},
+	}
+	if !l.cfg.hasViewers() {
+		lines = lines[:len(lines)-1]
 	}
 	hold := true
 	for _, c := range lines {
@@ -76,15 +82,20 @@ func (l *Ledger) acknowledged(a Answers) string {
 			published[k.video] += f.Count
 		}
 	}
+	sure := make(map[string]uint64) // acknowledged likes, and those that intents call for
+	maps.Copy(sure, a.Acknowledged)
+	for c, n := range l.viewers.wanted {
+		sure[c.video] += n.Likes
+	}
 	videos := make(map[string]bool)
-	for _, m := range []map[string]uint64{published, a.Acknowledged, a.Unknown} {
+	for _, m := range []map[string]uint64{published, sure, a.Unknown} {
 		for v := range m {
 			videos[v] = true
 		}
 	}
 	var acknowledged, unknown, counted uint64
 	for v := range videos {
-		low, high, got := a.Acknowledged[v], a.Acknowledged[v]+a.Unknown[v], published[v]
+		low, high, got := sure[v], sure[v]+a.Unknown[v], published[v]
 		if got < low || got > high {
 			l.faults.add(1, "%s: %d likes counted, want the %d acknowledged ones and at most %d unknown ones", v, got, low, a.Unknown[v])
 		}

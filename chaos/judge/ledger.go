@@ -3,6 +3,7 @@ package judge
 import (
 	"crypto/sha256"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -58,6 +59,7 @@ type Ledger struct {
 	totals    map[string]int64            // newest running total per video
 	unliked   map[string]bool             // videos with unlikes: their totals may fall
 	writers   map[topicPartition]lastWriter
+	viewers   viewerLedger
 	watch     Watch
 }
 
@@ -76,6 +78,7 @@ func New(cfg Config) *Ledger {
 		totals:    make(map[string]int64),
 		unliked:   make(map[string]bool),
 		writers:   make(map[topicPartition]lastWriter),
+		viewers:   newViewerLedger(cfg.ViewerPartitions),
 	}
 	for range cfg.IngestionPartitions {
 		l.keys = append(l.keys, record.Keys{Window: keyWindow})
@@ -111,6 +114,11 @@ func (l *Ledger) Add(r *kgo.Record, seen time.Time) {
 		l.addLive(r, seen)
 	case t.Dead:
 		l.addDead(r)
+	case t.Intents:
+		l.addIntent(r)
+	case t.Pairs:
+		l.checkWriter(r)
+		l.addPairs(r)
 	default:
 		for w, topic := range t.Finals {
 			if topic == r.Topic {
@@ -121,7 +129,7 @@ func (l *Ledger) Add(r *kgo.Record, seen time.Time) {
 }
 
 func (l *Ledger) addIngestion(r *kgo.Record) {
-	if r.Offset != l.read[r.Partition] {
+	if r.Offset != l.read[r.Partition] && !l.cfg.hasViewers() { // VIEWER's transactions leave gaps
 		l.faults.add(5, "%s/%d: offset %d follows offset %d", r.Topic, r.Partition, r.Offset, l.read[r.Partition]-1)
 	}
 	l.read[r.Partition] = r.Offset + 1
@@ -140,13 +148,10 @@ func (l *Ledger) addIngestion(r *kgo.Record) {
 		return
 	}
 	at := cell{string(r.Value), record.Pane(record.Time(r), l.cfg.ms())}
-	sum := l.likes[at]
-	if n > 0 {
-		sum.Likes += uint64(n)
-	} else {
-		sum.Unlikes += uint64(-n)
+	addCount(l.likes, at, n)
+	if slices.ContainsFunc(r.Headers, func(h kgo.RecordHeader) bool { return h.Key == "viewer-time" }) {
+		l.addSum(r, at, n)
 	}
-	l.likes[at] = sum
 }
 
 // keyWindow is how long idempotency keys are remembered by default.
@@ -214,7 +219,7 @@ func (l *Ledger) addLive(r *kgo.Record, seen time.Time) {
 	case live.Video != string(r.Key) || l.cfg.owner(live.Video) != int(r.Partition):
 		err = fmt.Errorf("the key or the partition is wrong: video %q belongs to partition %d, and the key is %q",
 			live.Video, l.cfg.owner(live.Video), r.Key)
-	case live.Total < l.totals[live.Video] && !l.unliked[live.Video]:
+	case live.Total < l.totals[live.Video] && !l.unliked[live.Video] && !l.cfg.hasViewers():
 		err = fmt.Errorf("the running total of %s fell from %d to %d", live.Video, l.totals[live.Video], live.Total)
 	}
 	if err != nil {

@@ -11,7 +11,8 @@ func (l *Ledger) recounts() string {
 	for _, f := range l.folds {
 		l.recountRepartition(f)
 		for s, covered := range f.covered {
-			if covered != l.read[s] {
+			// The markers of VIEWER's transactions lie beyond the last like.
+			if covered < l.read[s] || covered > l.read[s] && !l.cfg.hasViewers() {
 				l.faults.add(5, "repartition partition %d covers ingestion partition %d up to offset %d, want %d",
 					f.partition, s, covered, l.read[s])
 			}

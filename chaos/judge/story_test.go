@@ -33,6 +33,7 @@ type story struct {
 	answers string
 	seen    map[*kgo.Record]time.Time // when a record was seen; the default is its timestamp
 	calm    time.Time
+	viewers int // the number of their partitions
 }
 
 func newStory() *story {
@@ -137,7 +138,9 @@ func batch(from, to uint64, watermark, p int64, likes uint64) string {
 // the whole verdict.
 func (s *story) judge(t *testing.T) (violated, verdict string) {
 	t.Helper()
-	l := judge.New(config())
+	cfg := config()
+	cfg.Topics, cfg.ViewerPartitions = cfg.Topics.WithViewers(), s.viewers
+	l := judge.New(cfg)
 	for _, r := range s.records {
 		seen := r.Timestamp
 		if at, otherwise := s.seen[r]; otherwise {

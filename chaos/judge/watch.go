@@ -112,16 +112,16 @@ func (l *Ledger) checkWriter(r *kgo.Record) {
 	l.writers[at] = now
 }
 
-// ownerLine is the number of the report's line for the invariant "owner". Lines 1 to 6 are those of I1 to I6.
-const ownerLine = 7
+// These are the report's lines for the invariants "owner" and "pairs". Lines 1 to 6 are those of I1 to I6.
+const ownerLine, pairsLine = 7, 8
 
 // maxDetails is the largest number of violations of one invariant that the report describes in full.
 const maxDetails = 12
 
 // faults holds the violations that were found, by line of the report.
 type faults struct {
-	count   [ownerLine + 1]int
-	details [ownerLine + 1][]string
+	count   [pairsLine + 1]int
+	details [pairsLine + 1][]string
 }
 
 func (f *faults) add(line int, format string, args ...any) {

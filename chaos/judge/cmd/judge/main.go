@@ -42,10 +42,14 @@ func main() {
 	flag.DurationVar(&o.Slack, "slack", 2*time.Second, "a window must be final within this time after its end plus -grace plus -idle")
 	flag.IntVar(&o.IngestionPartitions, "ingestion-partitions", 3, "number of ingestion partitions")
 	flag.IntVar(&o.RepartitionPartitions, "repartition-partitions", 3, "number of repartition partitions")
+	flag.IntVar(&o.ViewerPartitions, "viewer-partitions", 0, "number of partitions of viewers; 0 if viewers are off")
 	flag.DurationVar(&o.wait, "wait", time.Minute, "how long to wait for the last window after the input has ended")
 	flag.DurationVar(&o.settle, "settle", 2*time.Second,
 		"how long to keep reading after the last window has closed, to find records that should not exist")
 	flag.Parse()
+	if o.ViewerPartitions > 0 {
+		o.Topics = o.Topics.WithViewers()
+	}
 	hold, err := run(context.Background(), o, os.Stdin, os.Stdout)
 	switch {
 	case err != nil:
