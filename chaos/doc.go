@@ -10,6 +10,9 @@
 //   - the broker is killed, and so is the API
 //   - record batches arrive that are small, but decompress to more than a gigabyte
 //
+// In one run, signed-in viewers like videos and take their likes back, while the owners of their pairs are killed,
+// hang, and lose their folders.
+//
 // Meanwhile a judge reads all topics. At the end it also reads which likes the API
 // has acknowledged, and decides whether every like was counted exactly once.
 //

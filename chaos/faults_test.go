@@ -69,20 +69,29 @@ const (
 // or damages the store of that processor, and starts the processor again.
 func (w *world) kill(store int) {
 	w.Helper()
-	p := w.pickOwner()
+	w.killAndRestart(w.pickOwner(), store)
+}
+
+func (w *world) killAndRestart(p *processor, store int) {
+	w.Helper()
 	w.Logf("kill -9 of %v; its store is %s", p, [...]string{"kept", "deleted", "damaged"}[store])
 	w.interrupt("kill -9", p)
 	p.process.kill()
 	switch store {
 	case deleted:
-		if err := os.RemoveAll(p.data); err != nil {
-			w.Fatal(err)
-		}
+		p.deleteFolder()
 	case damaged:
 		w.damage(p)
 	}
 	w.pause(100*time.Millisecond, 2*time.Second)
 	p.start()
+}
+
+func (p *processor) deleteFolder() {
+	p.w.Helper()
+	if err := os.RemoveAll(p.data); err != nil {
+		p.w.Fatal(err)
+	}
 }
 
 // killAPI kills the API and starts it again. The load generator repeats the likes that
@@ -131,24 +140,29 @@ func (w *world) stopOne() {
 	p.start()
 }
 
-// zombie freezes a processor in the middle of a publication, while its commit
-// request is still under way. Once other processors own all its partitions, zombie
-// lets the commit reach the broker, and then lets the frozen processor run again.
+// zombie freezes a processor in the middle of a publication.
 func (w *world) zombie() {
 	w.Helper()
-	p := w.pickOwner()
+	w.freeze(w.pickOwner(), aPublication)
+}
+
+// freeze stops a processor while the commit request of a matching transaction is still under way. Once other
+// processors own all its partitions, freeze lets the commit reach the broker, and then lets the processor run again.
+func (w *world) freeze(p *processor, at proxy.Fault) {
+	w.Helper()
+	at.Kind, at.Client = proxy.Hold, p.member()
 	before := w.broker.network.Late()
-	f := w.broker.network.Inflict(proxy.Fault{Kind: proxy.Hold, ID: judge.DefaultTopics().Changelog, Client: p.member(), Finals: true})
+	f := w.broker.network.Inflict(at)
 	defer w.broker.network.Remove(f)
 	if !w.awaitFault(f) {
 		return
 	}
 	time.Sleep(200 * time.Millisecond) // meanwhile the processor's other tasks go on working
-	w.Logf("SIGSTOP to %v; it is committing a publication with the transactional id %s", p, f.Hit())
+	w.Logf("SIGSTOP to %v; it is committing with the transactional id %s", p, f.Hit())
 	w.interrupt("SIGSTOP", p)
 	p.signal(syscall.SIGSTOP)
 	eventually(w.T, 40*time.Second, "other processors own all partitions of the one that hangs", func() bool {
-		return len(p.leads(partitionID))+len(p.leads(countID)) == 0
+		return len(p.leads(partitionID))+len(p.leads(countID))+len(p.leads(viewerID)) == 0
 	})
 	w.pause(time.Second, 2*time.Second)
 	w.Logf("delivering the frozen processor's commit to the broker, and then sending SIGCONT to the processor")

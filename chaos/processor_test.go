@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"distributed-counter/chaos/judge"
@@ -44,10 +45,10 @@ func (p *processor) start() {
 // settings returns the settings, as environment variables, that are the same for all processors
 // and for the operators' program "counter".
 func (w *world) settings() []string {
-	return append([]string{
+	return slices.Concat([]string{
 		"KAFKA_BROKERS=" + w.broker.client, "COUNTER_PANE=" + w.pane.String(), "COUNTER_GRACE=" + w.grace.String(),
 		"COUNTER_IDLE_AFTER=" + idleAfter.String(), "COUNTER_API_DEADLINE=" + w.deadline.String(),
-	}, w.store...)
+	}, w.viewerSettings(), w.store)
 }
 
 // member returns the processor's name in its consumer groups, or "" if it has no name yet.

@@ -35,9 +35,10 @@ type setup struct {
 	deadline time.Duration // the API's deadline for a request
 	slack    time.Duration // the extra time by which a final count may be late on a busy machine
 
-	videos int
-	rate   int     // likes per second
-	zipf   float64 // load.Config.Zipf
+	videos  int
+	rate    int     // likes per second
+	zipf    float64 // load.Config.Zipf
+	viewers int     // who send intents; with 0, viewers are off
 
 	// judgeWithin is the longest time that the judge may take for its verdict, after
 	// all counts have arrived.
@@ -115,6 +116,7 @@ func (w *world) startJudge() {
 		args: []string{
 			"-brokers", w.broker.client, "-answers", w.answers(), "-wait", wait.String(), "-pane", w.pane.String(), "-grace", w.grace.String(),
 			"-slack", w.slack.String(), "-idle", idleAfter.String(), "-ingestion-partitions", fmt.Sprint(partitions), "-repartition-partitions", fmt.Sprint(partitions),
+			"-viewer-partitions", fmt.Sprint(w.viewerPartitions()),
 		},
 	})
 }
@@ -126,11 +128,11 @@ func (w *world) startAPI() {
 	}
 	w.api = start(w.T, program{
 		name: "api", path: filepath.Join(w.bin, "functions"), dir: w.dir,
-		env: []string{
-			"COUNTER_API_ADDR=" + w.apiAddr, "COUNTER_ADMIN_ADDR=" + w.apiAdmin, "KAFKA_BROKERS=" + w.broker.client,
-			"COUNTER_API_DEADLINE=" + w.deadline.String(), "COUNTER_LOG_FORMAT=json",
+		env: append(w.viewerSettings(),
+			"COUNTER_API_ADDR="+w.apiAddr, "COUNTER_ADMIN_ADDR="+w.apiAdmin, "KAFKA_BROKERS="+w.broker.client,
+			"COUNTER_API_DEADLINE="+w.deadline.String(), "COUNTER_LOG_FORMAT=json",
 			"LOG_LEVEL=debug", // includes the Kafka client's log lines, which explain why likes are refused
-		},
+		),
 	})
 }
 
@@ -156,7 +158,7 @@ func (w *world) observe() {
 // settled reports whether all running processors are ready, and together own every
 // task.
 func (w *world) settled() bool {
-	partitioned, counts := 0, 0
+	partitioned, counts, pairs := 0, 0, 0
 	for _, p := range w.processors {
 		if p.running() {
 			if !p.ready() {
@@ -164,9 +166,10 @@ func (w *world) settled() bool {
 			}
 			partitioned += len(p.leads(partitionID))
 			counts += len(p.leads(countID))
+			pairs += len(p.leads(viewerID))
 		}
 	}
-	return partitioned == partitions && counts == partitions
+	return partitioned == partitions && counts == partitions && pairs == w.viewerPartitions()
 }
 
 // startLoad sends likes and bad records until stopLoad is called.
@@ -174,6 +177,7 @@ func (w *world) startLoad() {
 	w.Helper()
 	l, err := load.New(load.Config{
 		URL: "http://" + w.apiAddr, Videos: ids(w.seed, w.videos), Zipf: w.zipf, Rate: w.rate, Seed: w.seed, Log: w.answers(),
+		Viewers: w.viewers, Key: serverKey,
 	})
 	if err != nil {
 		w.Fatal(err)

@@ -140,11 +140,15 @@ func (w *world) deleteRecords(rng random) {
 	w.observer.lose(topicPartition{topic, 0}, from, to)
 }
 
-// deleteGroups deletes the consumer groups of both stages, with their offsets.
+// deleteGroups deletes the consumer groups of all stages, with their offsets.
 func (w *world) deleteGroups() {
 	cl := w.client()
 	defer cl.Close()
-	deleted, err := kadm.NewClient(cl).DeleteGroups(context.Background(), w.cfg.Group, w.cfg.Group+"-count")
+	groups := []string{w.cfg.Group, w.cfg.Group + "-count"}
+	if w.cfg.Viewers.On {
+		groups = append(groups, w.cfg.Viewers.Group)
+	}
+	deleted, err := kadm.NewClient(cl).DeleteGroups(context.Background(), groups...)
 	if err == nil {
 		err = deleted.Error()
 	}

@@ -36,6 +36,9 @@ func (w *world) refuse(rng random) {
 		{Keys: []kmsg.Key{kmsg.Produce}, Topic: w.topics.Changelog, Err: kerr.NotEnoughReplicasAfterAppend},
 		{Keys: []kmsg.Key{kmsg.Produce}, Topic: w.topics.Repartition, Err: kerr.RequestTimedOut},
 	})
+	if w.aimsAtViewer(rng) {
+		f = pick(rng, viewerRefusals)
+	}
 	f.Count = 1 + rng.IntN(5)
 	w.note("the broker will answer up to %d requests of the kind %v with %v", f.Count, f.Keys[0].Name(), f.Err)
 	w.counters.addN("errors that the broker returned", f.Count)
@@ -51,6 +54,9 @@ func (w *world) intrude(rng random) {
 	id := fmt.Sprintf("%s/%d", w.topics.Changelog, rng.IntN(w.plan.repartitionPartitions))
 	if rng.oneIn(2) {
 		id = fmt.Sprintf("%s/%d", w.topics.Positions, rng.IntN(w.plan.ingestionPartitions))
+	}
+	if w.aimsAtViewer(rng) {
+		id = fmt.Sprintf("%s/%d", w.cfg.Viewers.Likes, rng.IntN(w.plan.viewerPartitions))
 	}
 	w.note("another producer fences %s", id)
 	w.counters.add("fences by another producer")
@@ -154,6 +160,9 @@ func (w *world) lie(rng random) {
 	}{
 		{w.cfg.Group, w.topics.Ingestion, w.plan.ingestionPartitions}, {w.cfg.Group + "-count", w.topics.Repartition, w.plan.repartitionPartitions},
 	})
+	if w.aimsAtViewer(rng) {
+		stage.group, stage.topic, stage.n = w.cfg.Viewers.Group, w.cfg.Viewers.Intents, w.plan.viewerPartitions
+	}
 	member := rng.IntN(8)
 	w.note("group %s will get a false assignment", stage.group)
 	var once sync.Once
@@ -185,6 +194,9 @@ func (w *world) lie(rng random) {
 // concludes that a peer has died.
 func (w *world) suspect(rng random) {
 	name, n := pick(rng, []string{w.cfg.Group, w.cfg.Group + "-count"}), rng.IntN(8)
+	if w.aimsAtViewer(rng) {
+		name = w.cfg.Viewers.Group
+	}
 	group := w.cluster.GroupInfo(name)
 	if group == nil || len(group.Members) == 0 {
 		return
@@ -209,16 +221,7 @@ func (w *world) suspect(rng random) {
 func (w *world) heal() {
 	w.note("no more faults")
 	w.healed.Store(true)
-	for _, h := range w.hosts {
-		if l := h.life(); l != nil {
-			l.wire.mu.Lock()
-			l.wire.triggers = nil
-			l.wire.mu.Unlock()
-			l.mu.Lock()
-			l.atApply = nil
-			l.mu.Unlock()
-		}
-	}
+	w.disarm()
 	time.Sleep(20 * time.Second) // wait until all hangs, delays and outages have ended by themselves
 	for _, h := range w.hosts {
 		h.stop() // the processor releases any partitions that a false assignment gave it
@@ -235,6 +238,18 @@ func (w *world) heal() {
 		w.addViolation("the processors have not caught up within two minutes after their restart: %v", err)
 	}
 	w.waitUntilReady(resumed+w.plan.farRestore(), "the last fault")
+}
+
+// disarm removes the faults that still wait for their moment.
+func (w *world) disarm() {
+	for _, l := range w.running() {
+		l.wire.mu.Lock()
+		l.wire.triggers = nil
+		l.wire.mu.Unlock()
+		l.mu.Lock()
+		l.atApply = nil
+		l.mu.Unlock()
+	}
 }
 
 // behind returns an error if some task has not caught up. A task has caught up if its last commit

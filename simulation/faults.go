@@ -136,6 +136,9 @@ func (r requests) nth(n int) func(f *frame) bool {
 // step returns a random kind of request, and how many such requests to let pass before the
 // fault strikes. It prefers the kinds of request at which a kill is most dangerous.
 func (w *world) step(rng random) (r requests, n int) {
+	if w.aimsAtViewer(rng) {
+		return pick(rng, []requests{viewerWrites, endsViewerTxn}), rng.IntN(12)
+	}
 	if rng.oneIn(3) {
 		return anyRequest, rng.IntN(400)
 	}

@@ -125,9 +125,9 @@ var holdUps = []holdUp{
 	{"broker-gone", "kafka", func(w *world) func() { return w.allWires((*wire).cut, (*wire).mend) }},
 }
 
-func holdUpNames() []string {
-	names := make([]string, len(holdUps))
-	for i, h := range holdUps {
+func holdUpNames(all []holdUp) []string {
+	names := make([]string, len(all))
+	for i, h := range all {
 		names[i] = h.name
 	}
 	return names
@@ -195,6 +195,7 @@ const (
 // ends. The log and a metric also show the hold-up. No processor exits. Afterwards, counting
 // resumes and all processors become ready again by themselves.
 func (w *world) holdUp(name string) {
+	holdUps := slices.Concat(holdUps, viewerHoldUps)
 	i := slices.IndexFunc(holdUps, func(h holdUp) bool { return h.name == name })
 	if i < 0 {
 		panic("simulation: no such hold-up: " + name)

@@ -3,6 +3,7 @@ package simulation
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -55,6 +56,7 @@ type life struct {
 	heldUp *prometheus.Registry // has only the metric likes_held_up_tasks
 	cancel context.CancelFunc
 	done   chan struct{}
+	reads  atomic.Pointer[http.Handler] // answers reads of pairs; nil until the processor serves them
 
 	mu      sync.Mutex     // guards the rest
 	dead    bool           // the processor has exited or was killed, so its stores fail
@@ -90,6 +92,7 @@ func (h *host) start() *life {
 		cfg.Client = append(cfg.Client, h.w.plan.clockOptions()...)
 	}
 	cfg.Stores = stores{l}
+	cfg.Serve = func(_ string, h http.Handler) { l.reads.Store(&h) }
 	l.heldUp = prometheus.NewRegistry()
 	metrics, memory := memoryMetric{prometheus.NewRegistry(), l.heldUp}, h.w.memory()
 	cfg.Metrics, cfg.Memory = metrics, memory

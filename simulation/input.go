@@ -38,7 +38,7 @@ func (j *judge) ingestion(finals map[span]count) {
 			t = newVideoCounts()
 			all[string(r.Value)] = t
 		}
-		pane := paneOf(r.Timestamp.UnixMilli(), j.w.plan.pane)
+		pane := paneOf(eventTime(r).UnixMilli(), j.w.plan.pane)
 		if n := countOf(r); n < 0 {
 			t.taken[pane] += uint64(-n)
 		} else {

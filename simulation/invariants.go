@@ -46,6 +46,7 @@ func (w *world) judge() []string {
 	}
 	finals := j.finals()
 	w.finals, w.logStart = finals, w.cluster.PartitionInfo(w.topics.Repartition, 0).LogStartOffset
+	j.pairs()
 	j.accounts(finals)
 	j.sums(finals)
 	if w.rebuilt {

@@ -48,7 +48,7 @@ func (w *world) whileFaultsStrike(rng random, every time.Duration, do func()) {
 
 func (w *world) allTopics() []string {
 	t := w.topics
-	return append([]string{t.Ingestion, t.Positions, t.Repartition, t.Changelog, t.Live, t.Dead}, t.Aggregations[:]...)
+	return slices.Concat([]string{t.Ingestion, t.Positions, t.Repartition, t.Changelog, t.Live, t.Dead}, t.Aggregations[:], w.viewerTopics())
 }
 
 // moveLeaders gives partitions to other brokers while faults strike. Each move affects one

@@ -32,6 +32,10 @@ type plan struct {
 	interferences                                     []string // what an administrator does after the faults
 	holdUps                                           []string // what holds up counting after the interferences
 
+	likers, viewerPartitions, perHour int
+	intentEvery, begin                time.Duration
+	pairLosses                        []string
+
 	skipFaults  []string // kinds of fault that do not strike
 	skipStrikes []int    // numbers of the strikes that are left out
 }
@@ -73,7 +77,13 @@ func (p *plan) fields() []planField {
 		{"move-every", &p.moveEvery, "average time between moves of partition leaders; 0s means no moves"},
 		{"hostile-every", &p.hostileEvery, "time between two batches that cannot be read, on average; with 0s, there are none"},
 		{"interferences", &p.interferences, "what an administrator does after the faults, one by one: " + strings.Join(interferenceNames(), " ")},
-		{"hold-ups", &p.holdUps, "what holds up counting after the faults, one by one: " + strings.Join(holdUpNames(), " ")},
+		{"hold-ups", &p.holdUps, "what holds up counting after the faults, one by one: " + strings.Join(holdUpNames(slices.Concat(holdUps, viewerHoldUps)), " ")},
+		{"likers", &p.likers, "signed-in viewers who send intents; with 0, the stage VIEWER is off"},
+		{"viewer-partitions", &p.viewerPartitions, "partitions of the topics of intents and of pairs"},
+		{"per-hour", &p.perHour, "new likes of a liker in an hour, at most; 0 sets no limit"},
+		{"intent-every", &p.intentEvery, "time between two bursts of intents, on average"},
+		{"begin", &p.begin, "time of day at which the world begins"},
+		{"pair-losses", &p.pairLosses, "the processors' state each time the topic of pairs loses its end: " + strings.Join(pairLosses, " ")},
 		{"skip-faults", &p.skipFaults, "kinds of fault that do not strike: " + strings.Join(faultNames(), " ")},
 		{"skip-strikes", &p.skipStrikes, "numbers of the strikes that are left out"},
 	}
@@ -194,7 +204,7 @@ func randomPlan(seed uint64) plan {
 		// a pause. Without latency, they would never wait, and fake time would stand still.
 		p.latency = max(p.latency, time.Millisecond)
 	} else if r.oneIn(2) {
-		p.holdUps = []string{pick(r, holdUpNames())}
+		p.holdUps = []string{pick(r, holdUps).name}
 	}
 	if p.gateways == 0 && r.oneIn(3) {
 		p.hostSkew = pick(r, []time.Duration{2 * time.Second, time.Minute})

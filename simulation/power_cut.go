@@ -36,7 +36,7 @@ func (w *world) startCluster() {
 		panic(err)
 	}
 	w.cluster = cluster
-	if w.plan.skew != 0 || w.plan.hostSkew != 0 {
+	if w.plan.skew != 0 || w.plan.hostSkew != 0 || w.plan.likers > 0 {
 		w.stampRecords()
 	}
 	if w.plan.losesEnds() || w.plan.moveEvery > 0 {
@@ -46,7 +46,8 @@ func (w *world) startCluster() {
 
 // losesEnds reports whether the plan makes partitions lose their ends, that is, their newest records.
 func (p *plan) losesEnds() bool {
-	return slices.Contains(p.interferences, "cut-power") || slices.Contains(p.interferences, "elect-unclean")
+	return slices.Contains(p.interferences, "cut-power") || slices.Contains(p.interferences, "elect-unclean") ||
+		len(p.pairLosses) > 0
 }
 
 // cutPower restarts the broker after a power cut. Several topics have lost their newest
@@ -78,6 +79,11 @@ func (w *world) loseEnds(rng random) {
 	}
 	topics = slices.DeleteFunc(topics, func(string) bool { return rng.oneIn(4) })
 	w.lostSums = w.lostSums || slices.Contains(topics, w.topics.Repartition)
+	w.loseEndsOf(topics, rng)
+}
+
+// loseEndsOf restarts the brokers without the newest records of some topics.
+func (w *world) loseEndsOf(topics []string, rng random) {
 	w.cluster.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Produce}, Err: kerr.NotEnoughReplicas, Count: -1})
 	time.Sleep(time.Second) // let the requests in flight arrive
 	w.cluster.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.EndTxn, kmsg.InitProducerID}, Err: kerr.CoordinatorNotAvailable, Count: -1})

@@ -35,7 +35,7 @@ func (j *judge) lost() map[string]likesSent {
 			r.deleted = true
 		}
 		p := j.w.plan
-		r.uncertain = r.cut || j.w.lostSums && r.at.Add(p.skew).Sub(r.Timestamp) > min(p.grace, p.idle)
+		r.uncertain = r.cut || j.w.lostSums && r.at.Add(p.skew).Sub(eventTime(r)) > min(p.grace, p.idle)
 		if (r.deleted || r.uncertain) && invalidReason(r) == "" {
 			lost[string(r.Value)] = lost[string(r.Value)].plus(countOf(r))
 			j.w.counters.add("likes that Kafka has lost")

@@ -26,6 +26,7 @@ func (w *world) runChaos() []string {
 	liking.Go(func() {
 		w.crowd.like(ctx, w.rand("crowd", 0), likePattern{every: w.plan.likeEvery, burst: w.plan.burst, odd: true})
 	})
+	liking.Go(func() { w.crowd.intend(ctx, w.rand("likers", 0)) })
 	var others sync.WaitGroup
 	others.Go(func() { w.injectGatewayFaults(w.plan.chaos) })
 	others.Go(w.moveLeaders)
@@ -38,13 +39,16 @@ func (w *world) runChaos() []string {
 	for _, name := range w.plan.interferences {
 		w.interfere(name)
 	}
+	for i, how := range w.plan.pairLosses {
+		w.losePairs(how, w.rand("loss of pairs", i))
+	}
 	for _, name := range w.plan.holdUps {
 		// Wait until the backlog from the faults is gone. It would look like a second hold-up.
 		time.Sleep(w.plan.farRestore())
 		w.holdUp(name)
 	}
 	time.Sleep(w.plan.slack() + 2*time.Second) // meanwhile, the overdue windows are published
-	if len(w.plan.interferences) > 0 && w.plan.standbys > 0 {
+	if len(w.plan.interferences)+len(w.plan.pairLosses) > 0 && w.plan.standbys > 0 {
 		time.Sleep(10 * time.Second) // partitions move to standbys that have caught up again
 	}
 	w.calm = time.Now()
@@ -61,6 +65,7 @@ func (w *world) runChaos() []string {
 // violations.
 func (w *world) verdict() []string {
 	w.waitForWindows()
+	w.readAllPairs()
 	w.calmSince.Store(nil)
 	w.stopProcessors()
 	w.compareStores()

@@ -25,7 +25,7 @@ var (
 func TestSimulation(t *testing.T) {
 	var sum counters
 	if *onlySeed > 0 {
-		runSeed(t, *onlySeed, &sum)
+		runRandom(t, randomPlan(*onlySeed), &sum)
 		report(t, &sum)
 		return
 	}
@@ -38,7 +38,7 @@ func TestSimulation(t *testing.T) {
 		for s := range uint64(n) {
 			t.Run(fmt.Sprint(s+1), func(t *testing.T) {
 				t.Parallel()
-				runSeed(t, s+1, &sum)
+				runRandom(t, randomPlan(s+1), &sum)
 			})
 		}
 	})
@@ -54,13 +54,12 @@ func TestOneWorld(t *testing.T) {
 	if !race.Enabled {
 		t.Skip("TestSimulation runs this world")
 	}
-	runSeed(t, 1, new(counters))
+	runRandom(t, randomPlan(1), new(counters))
 }
 
-// runSeed runs the random world of a seed. If it fails, smaller worlds are run,
+// runRandom runs the random world of a plan. If it fails, smaller worlds are run,
 // and the smallest plan that still fails is reported.
-func runSeed(t *testing.T, seed uint64, sum *counters) {
-	p := randomPlan(seed)
+func runRandom(t *testing.T, p plan, sum *counters) {
 	if race.Enabled {
 		p.chaos /= 3 // a short story is enough for the race detector
 	}

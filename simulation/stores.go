@@ -24,6 +24,7 @@ func (w *world) compareStores() {
 	fresh := w.hosts[len(w.hosts)-1]
 	fresh.start()
 	time.Sleep(12*time.Second + w.plan.farStart()) // let it join the groups of both stages and restore its stores
+	w.readAllPairs()
 	fresh.stop()
 	o := recountRepartition(w.observer.snapshot(), w.topics.Repartition, w.plan.pane)
 	for p := range w.plan.repartitionPartitions {

@@ -66,11 +66,13 @@ type world struct {
 	wires      []*wire
 	notes      []string
 	warnings   []warning
+	readings   []reading
 	violations []string
 }
 
 // newWorld starts a broker, the observer and the crowd, but no processor.
 func newWorld(p plan) *world {
+	time.Sleep(p.begin)
 	w := &world{plan: p, topics: likes.DefaultTopics(), began: time.Now()}
 	w.startCluster()
 	w.populate()
@@ -89,6 +91,7 @@ func (w *world) populate() {
 		Keys:        window.KeyConfig{Window: time.Hour, Most: 1 << 20},
 		PartRecords: p.chunkRecords, Standbys: p.standbys, ShortInterval: p.shortInterval,
 	}
+	w.cfg.Viewers = w.viewersConfig()
 	if !w.losesChangelog() {
 		// Processors keep published sums only for the length of one pane, and then delete them from the
 		// repartition topic. This tests that a task can start after the older records of that topic are gone.
@@ -101,7 +104,7 @@ func (w *world) populate() {
 		w.counters.add("worlds with a far broker")
 	}
 	w.observer = observe(append(p.clockOptions(), kgo.Dialer(w.net.DialContext)), w.cluster.ListenAddrs(), slices.Concat(w.topics.Aggregations[:],
-		[]string{w.topics.Ingestion, w.topics.Repartition, w.topics.Live, w.topics.Dead, w.topics.Changelog}))
+		[]string{w.topics.Ingestion, w.topics.Repartition, w.topics.Live, w.topics.Dead, w.topics.Changelog}, w.viewerTopics()))
 	w.newHosts(p.hosts)
 	w.crowd.begin(w)
 }
@@ -270,6 +273,7 @@ func (l *logs) Handle(_ context.Context, r slog.Record) error {
 		{"INVALID_PRODUCER_EPOCH", "tasks that were fenced"},
 		{"counting them in several parts", "counts in several parts"},
 		{"task begins again", "tasks that began again"},
+		{"a standby takes over stage=viewer", "standbys that took over pairs"},
 		{"a standby takes over stage=count", "standbys that took over"},
 		{"a standby takes over stage=partition", "standbys that took over an ingestion partition"},
 	} {

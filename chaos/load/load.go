@@ -33,6 +33,9 @@ type Config struct {
 	Rate int // likes per second
 	Seed uint64
 	Log  string // name of the log of answers, which New creates
+
+	Viewers int    // if it is not 0, half of the requests are intents of this many viewers
+	Key     string // the server key for intents
 }
 
 // maxInFlight is the largest number of likes that may wait for an answer. At this limit, new likes are delayed.
@@ -78,13 +81,14 @@ type Load struct {
 }
 
 // answers holds the word that the log uses for each kind of answer.
-var answers = [...]string{"acknowledged", "refused", "unknown", "bad"}
+var answers = [...]string{"acknowledged", "refused", "unknown", "bad", "intent"}
 
 const (
 	acknowledged = iota
 	refused
 	unknown
 	bad
+	intended
 )
 
 // New returns a Load and creates its log.
@@ -105,7 +109,8 @@ func New(cfg Config) (*Load, error) {
 // Run sends likes until ctx is done, and returns once every like is answered
 // or given up.
 func (l *Load) Run(ctx context.Context) {
-	next := l.videos(rand.New(rand.NewPCG(l.cfg.Seed, 1)))
+	random := rand.New(rand.NewPCG(l.cfg.Seed, 1))
+	next := l.videos(random)
 	every := time.Second / time.Duration(l.cfg.Rate)
 	due := time.Now()
 	timer := time.NewTimer(0)
@@ -120,13 +125,18 @@ func (l *Load) Run(ctx context.Context) {
 		case <-timer.C:
 		}
 		video := next()
+		send := func() { l.write(l.like(video), video) }
+		if l.cfg.Viewers > 0 && random.IntN(2) == 0 {
+			in := l.randomIntent(random, video)
+			send = func() { l.intend(in) }
+		}
 		select {
 		case <-ctx.Done():
 			return
 		case room <- struct{}{}:
 		}
 		flying.Go(func() {
-			l.write(l.like(video), video)
+			send()
 			<-room
 		})
 		due = due.Add(every)
@@ -156,9 +166,14 @@ func (l *Load) videos(random *rand.Rand) func() string {
 // the answer.
 func (l *Load) like(video string) int {
 	key := fmt.Sprintf("%016x-%d", l.name, l.keys.Add(1))
+	return l.insist(func() int { return l.try(video, key) })
+}
+
+// insist calls try until its answer is known, or it is time to give up.
+func (l *Load) insist(try func() int) int {
 	begun := time.Now()
 	for pause := minPause; ; pause = min(2*pause, maxPause) {
-		answer := l.try(video, key)
+		answer := try()
 		if answer != unknown || time.Since(begun) > l.giveUp {
 			return answer
 		}

@@ -1,0 +1,200 @@
+package simulation
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/pairs"
+)
+
+const (
+	viral  = "viral"  // the video that gets a third of the intents
+	doomed = "doomed" // the video that is closed and opened again now and then
+	secret = "only gateways know this"
+)
+
+// likersPlan returns the plan of a seed's world in which viewers are on.
+func likersPlan(seed uint64) plan {
+	p := randomPlan(seed)
+	r := (&world{plan: p}).rand("likers' plan", 0)
+	p.likers, p.viewerPartitions, p.perHour = pick(r, []int{3, 20}), 1+r.IntN(3), pick(r, []int{0, 5, 40})
+	p.intentEvery = pick(r, []time.Duration{100 * time.Millisecond, 400 * time.Millisecond, 2 * time.Second})
+	p.begin = time.Hour - 30*time.Second // budgets are renewed while faults strike
+	p.chaos, p.pane, p.gateways, p.viewers = 40*time.Second, min(p.pane, 10*time.Second), 0, 0
+	p.latency = max(p.latency, time.Millisecond) // clients look for a missing leader without a pause
+	// Totals equal pairs only while the ingestion topic keeps VIEWER's sums, and no video's counts are erased.
+	p.interferences = slices.DeleteFunc(p.interferences, func(name string) bool {
+		return slices.Contains([]string{"delete-likes", "delete-records", "adopt", "cut-power", "elect-unclean", "resize", "erase"}, name)
+	})
+	switch seed % 4 {
+	case 1, 3:
+		// A repair looks up an offset by time, and kfake would answer without the skew.
+		p.interferences, p.holdUps, p.skew = nil, nil, 0
+		p.pairLosses = []string{pick(r, pairLosses), pick(r, pairLosses)}
+	case 2:
+		p.interferences, p.holdUps = nil, []string{pick(r, viewerHoldUps).name}
+	}
+	return p
+}
+
+// viewersConfig returns the processors' settings for viewers.
+func (w *world) viewersConfig() pairs.Config {
+	if w.plan.likers == 0 {
+		return pairs.Config{}
+	}
+	return pairs.Config{
+		On: true, Intents: pairs.DefaultIntents, Likes: pairs.DefaultLikes, Group: w.cfg.Group + "-viewer",
+		Partitions: w.plan.viewerPartitions, PerHour: w.plan.perHour, Secret: secret,
+	}
+}
+
+// viewerTopics returns the topics of viewers, if the world has them.
+func (w *world) viewerTopics() []string {
+	if w.plan.likers == 0 {
+		return nil
+	}
+	return []string{pairs.DefaultIntents, pairs.DefaultLikes}
+}
+
+func liker(n int) string { return fmt.Sprintf("liker-%d", n) }
+
+func (w *world) owner(liker string) int32 { return pairs.Owner(liker, w.plan.viewerPartitions) }
+
+// likedVideos returns the videos that likers choose from. Most of them get anonymous likes as well.
+func (c *crowd) likedVideos() []string {
+	videos := c.videos()
+	return append(videos[:min(6, len(videos))], viral, doomed)
+}
+
+// intend sends intents until ctx is done. The intents of a burst race each other.
+func (c *crowd) intend(ctx context.Context, rng random) {
+	p, videos := &c.w.plan, c.likedVideos()
+	parcels := make([]int64, p.viewerPartitions)
+	for p.likers > 0 && sleep(ctx, rng.around(p.intentEvery)) {
+		for range 1 + rng.IntN(p.burst) {
+			in := pairs.Intent{Op: pairs.Like, Viewer: liker(rng.IntN(p.likers)), Video: pick(rng, videos)}
+			if rng.oneIn(3) {
+				in.Video = viral
+			}
+			unlike, to := pairs.Intent{Op: pairs.Unlike, Viewer: in.Viewer, Video: in.Video}, c.w.owner(in.Viewer)
+			switch x := rng.IntN(100); {
+			case x < 40:
+				c.send(to, in)
+			case x < 65:
+				c.send(to, unlike)
+			case x < 75:
+				c.send(to, in, in)
+			case x < 87:
+				c.send(to, in, unlike, in, unlike)
+			case x < 90:
+				c.send(to, pairs.Intent{Op: pairs.Erase, Viewer: in.Viewer})
+			case x < 93: // an API that has not noticed a resize
+				c.send(int32(rng.IntN(p.viewerPartitions)), in)
+			case x < 95:
+				c.send(to, pairs.Intent{Op: '?', Viewer: in.Viewer, Video: in.Video})
+			case x < 98:
+				c.send(to, pairs.Intent{Op: pick(rng, []pairs.Op{pairs.Close, pairs.Open, pairs.Open}), Video: doomed})
+			default: // an import, which starts over now and then
+				rows := []pairs.Row{{Viewer: in.Viewer, Video: in.Video, At: 1}, {Viewer: in.Viewer, Video: viral, At: 2}}
+				c.send(to, pairs.Intent{Op: pairs.Import, Parcel: &pairs.Parcel{Seq: parcels[to], Rows: rows}})
+				parcels[to] = (parcels[to] + 1) % int64(2+rng.IntN(8))
+			}
+		}
+	}
+}
+
+// send sends intents to a partition, all at once. A liker who gets a receipt reads with it.
+func (c *crowd) send(partition int32, intents ...pairs.Intent) {
+	for _, in := range intents {
+		c.busy.Go(func() {
+			ctx, cancel := context.WithTimeout(context.Background(), 4*time.Second)
+			defer cancel()
+			r := &kgo.Record{Topic: pairs.DefaultIntents, Partition: partition, Value: in.AppendValue(nil)}
+			if in.Viewer != "" {
+				r.Key = []byte(in.Viewer)
+			}
+			err := c.plain.ProduceSync(ctx, r).FirstErr()
+			if err == nil && in.Viewer != "" && partition == c.w.owner(in.Viewer) && r.Offset%3 == 0 {
+				c.w.readEverywhere(in.Viewer, r.Offset+1)
+			}
+		})
+	}
+}
+
+// reading is a processor's answer to a read with a receipt.
+type reading struct {
+	host, liker string
+	next        int64 // the offset after the receipt's intent
+	likes       []pairs.Liked
+}
+
+// readEverywhere asks all processors at once, since zombies and standbys must not give a wrong answer either.
+// In calm times, one of them must answer.
+func (w *world) readEverywhere(liker string, next int64) {
+	calm, lives := w.calmSince.Load() != nil, w.running()
+	answers := make(chan bool)
+	for _, l := range lives {
+		go func() { answers <- l.read(liker, next) }()
+	}
+	answered := false
+	for range lives {
+		answered = <-answers || answered
+	}
+	if calm && !answered && w.plan.slack() < pairs.ReadWait/2 {
+		w.addViolation("I14: no faults struck, but no processor answered %s's read before offset %d", liker, next)
+	}
+}
+
+// read asks a processor what a liker likes, keeps the answer for the judge, and reports whether there was one.
+func (l *life) read(liker string, next int64) bool {
+	w, handler := l.h.w, l.reads.Load()
+	if handler == nil {
+		return false
+	}
+	q := pairs.Query{Partition: w.owner(liker), Viewer: liker, Next: next, Limit: pairs.MaxCheck}
+	if next%2 == 0 {
+		q.Limit, q.Videos = 0, w.crowd.likedVideos()
+	}
+	body, _ := json.Marshal(q)
+	r, answer := httptest.NewRequest(http.MethodPost, pairs.ReadPath, bytes.NewReader(body)), httptest.NewRecorder()
+	r.Header.Set("Authorization", "Bearer "+secret)
+	(*handler).ServeHTTP(answer, r)
+	if answer.Code == http.StatusMisdirectedRequest || answer.Code == http.StatusServiceUnavailable {
+		return false
+	}
+	var a pairs.Answer
+	if err := json.Unmarshal(answer.Body.Bytes(), &a); err != nil || answer.Code != http.StatusOK {
+		w.addViolation("I14: %s answered %s with %d %s", l.h.name, body, answer.Code, answer.Body)
+		return false
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.readings = append(w.readings, reading{l.h.name, liker, next, a.Likes})
+	return true
+}
+
+// readAllPairs reads every liker's likes as of the last intent, which shows what is in the stores.
+func (w *world) readAllPairs() {
+	if w.plan.likers == 0 {
+		return
+	}
+	s := w.observer.snapshot()
+	for n := range w.plan.likers {
+		intents := s.read(topicPartition{pairs.DefaultIntents, w.owner(liker(n))})
+		if len(intents) == 0 {
+			continue
+		}
+		next := intents[len(intents)-1].Offset + 1
+		if !slices.ContainsFunc(w.running(), func(l *life) bool { return l.read(liker(n), next) }) {
+			w.addViolation("I14: at rest, no processor answers %s's read before offset %d", liker(n), next)
+		}
+	}
+}

@@ -1,0 +1,196 @@
+package simulation
+
+import (
+	"encoding/binary"
+	"maps"
+	"time"
+
+	"distributed-counter/likes"
+)
+
+// pairOracle works out the pairs and the sums of one partition from the bytes of its intents. It uses plain maps,
+// and none of VIEWER's code.
+type pairOracle struct {
+	plan      *plan
+	partition int32
+	waiting   []*seen // the intents that it has not applied yet
+	counters  *counters
+
+	liked   map[string]map[string]int64 // by liker and video: the time of the like
+	budgets map[string]budget           // by liker
+	closed  map[string]bool
+	parcels int64 // of the only import
+
+	sums     map[sumKey]int64  // all that VIEWER has to write
+	owed     map[sumKey]int64  // the same, less what the judge has found; no entry is 0
+	unsummed map[string]int64  // by video: pairs that were imported, less those that were purged
+	forwards map[string]int    // by key and value: the intents that belong into another partition
+	states   map[string][]then // by liker: each change of the liker's pairs
+}
+
+// budget is the number of a liker's new likes in an hour of the clock.
+type budget struct {
+	hour int64
+	used int
+}
+
+// sumKey says what a sum counts.
+type sumKey struct {
+	video   string
+	pane    int64
+	unlikes bool
+}
+
+// then is what a liker liked after the intent at an offset.
+type then struct {
+	offset int64
+	liked  map[string]int64
+}
+
+func (j *judge) newPairOracle(partition int32, intents []*seen) *pairOracle {
+	return &pairOracle{
+		plan: &j.w.plan, partition: partition, waiting: intents, counters: &j.w.counters,
+		liked: map[string]map[string]int64{}, budgets: map[string]budget{}, closed: map[string]bool{},
+		sums: map[sumKey]int64{}, owed: map[sumKey]int64{}, unsummed: map[string]int64{},
+		forwards: map[string]int{}, states: map[string][]then{},
+	}
+}
+
+// advance applies the intents before an offset.
+func (o *pairOracle) advance(next int64) {
+	for ; len(o.waiting) > 0 && o.waiting[0].Offset < next; o.waiting = o.waiting[1:] {
+		o.apply(o.waiting[0])
+	}
+}
+
+func (o *pairOracle) apply(r *seen) {
+	who, op, video := string(r.Key), r.Value[0], string(r.Value[1:])
+	if who != "" && int32(likes.Partition(r.Key, o.plan.viewerPartitions)) != o.partition {
+		o.forwards[who+string(r.Value)]++
+		return
+	}
+	switch op {
+	case '+':
+		o.like(r, who, video)
+	case '-':
+		o.unlike(r, who, video)
+	case 'x':
+		for video := range o.liked[who] {
+			o.counters.add("likes of erased likers")
+			o.unlike(r, who, video)
+		}
+		delete(o.budgets, who)
+	case 'c':
+		o.closed[video] = true
+		for who := range o.liked {
+			if o.likes(who, video) {
+				o.counters.add("pairs of closed videos")
+				o.unsummed[video]--
+				delete(o.liked[who], video)
+			}
+		}
+	case 'o':
+		delete(o.closed, video)
+	case 'i':
+		o.addParcel(r)
+	}
+}
+
+func (o *pairOracle) likes(who, video string) bool {
+	_, ok := o.liked[who][video]
+	return ok
+}
+
+func (o *pairOracle) like(r *seen, who, video string) {
+	b := o.budgets[who]
+	if hour := paneOf(r.Timestamp.UnixMilli(), time.Hour); hour > b.hour {
+		b = budget{hour: hour}
+	}
+	switch {
+	case o.closed[video]:
+	case o.likes(who, video):
+		o.counters.add("repeated intents")
+	case o.plan.perHour > 0 && b.used == o.plan.perHour:
+		o.counters.add("likes beyond the hourly limit")
+	default:
+		o.budgets[who] = budget{b.hour, b.used + 1}
+		o.set(r, who, video, r.Timestamp.UnixMilli())
+		o.sum(r, video, false)
+	}
+}
+
+func (o *pairOracle) unlike(r *seen, who, video string) {
+	if o.likes(who, video) {
+		delete(o.liked[who], video)
+		o.remember(r, who)
+		o.sum(r, video, true)
+	}
+}
+
+// addParcel applies a parcel: the import's id, the parcel's number, a flag, and then for each pair its time,
+// the lengths of both ids, and the ids.
+func (o *pairOracle) addParcel(r *seen) {
+	if int64(binary.BigEndian.Uint64(r.Value[1+16:])) != o.parcels {
+		return
+	}
+	o.parcels++
+	for b := r.Value[1+16+8+1:]; len(b) > 0; b = b[10+b[8]+b[9]:] {
+		who, video := string(b[10:][:b[8]]), string(b[10+b[8]:][:b[9]])
+		if o.closed[video] {
+			continue
+		}
+		o.counters.add("imported pairs")
+		o.unsummed[video]++
+		if o.likes(who, video) {
+			o.sum(r, video, true)
+		} else {
+			o.set(r, who, video, int64(binary.BigEndian.Uint64(b)))
+		}
+	}
+}
+
+func (o *pairOracle) set(r *seen, who, video string, at int64) {
+	if o.liked[who] == nil {
+		o.liked[who] = make(map[string]int64)
+	}
+	o.liked[who][video] = at
+	o.remember(r, who)
+}
+
+// remember notes what a read may show once the intent r is applied. It leaves out the video that gets closed,
+// whose pairs vanish at no particular offset.
+func (o *pairOracle) remember(r *seen, who string) {
+	now, states := then{r.Offset, maps.Clone(o.liked[who])}, o.states[who]
+	delete(now.liked, doomed)
+	if n := len(states); n > 0 && states[n-1].offset == r.Offset {
+		states = states[:n-1] // no read may see a part of an erasure
+	}
+	o.states[who] = append(states, now)
+}
+
+func (o *pairOracle) sum(r *seen, video string, unlikes bool) {
+	key := sumKey{video, paneOf(r.Timestamp.UnixMilli(), o.plan.pane), unlikes}
+	o.sums[key]++
+	addTo(o.owed, key, 1)
+}
+
+// addTo adds n to an entry of a map that has no entries of 0.
+func addTo[K comparable](m map[K]int64, key K, n int64) {
+	if m[key] += n; m[key] == 0 {
+		delete(m, key)
+	}
+}
+
+// mayShow reports whether a liker had exactly these pairs at some time after the intents before an offset.
+func (o *pairOracle) mayShow(who string, next int64, shown map[string]int64) bool {
+	states := o.states[who]
+	for i := len(states) - 1; i >= 0; i-- {
+		if maps.Equal(states[i].liked, shown) {
+			return true
+		}
+		if states[i].offset < next {
+			return false
+		}
+	}
+	return len(shown) == 0
+}
