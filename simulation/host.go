@@ -26,10 +26,11 @@ type host struct {
 	dir        string              // the data folder's files beside the stores; "" if the world needs none
 	slip       misconfiguration    // nil if the settings are right; changed only while no processor runs
 
-	mu  sync.Mutex // guards the rest
-	run *life      // nil while no processor runs
-	due time.Time  // when a processor may start again
-	how restart
+	mu    sync.Mutex          // guards the rest
+	run   *life               // nil while no processor runs
+	pairs pipeline.PairStores // the stores of VIEWER; nil until a processor starts on an empty disk
+	due   time.Time           // when a processor may start again
+	how   restart
 }
 
 // restart describes the restart after a kill: how long the host waits, and what happens to its stores.
@@ -92,6 +93,10 @@ func (h *host) start() *life {
 		cfg.Client = append(cfg.Client, h.w.plan.clockOptions()...)
 	}
 	cfg.Stores = stores{l}
+	if h.pairs == nil {
+		h.pairs = pipeline.NewMemoryPairStores()
+	}
+	cfg.PairStores = h.pairs
 	cfg.Serve = func(_ string, h http.Handler) { l.reads.Store(&h) }
 	l.heldUp = prometheus.NewRegistry()
 	metrics, memory := memoryMetric{prometheus.NewRegistry(), l.heldUp}, h.w.memory()
@@ -201,6 +206,9 @@ func (h *host) kill(how restart) {
 		h.w.counters.add("kills of a leader with open windows")
 	}
 	h.damage(how.store)
+	if how.store == emptyStores || how.store == damageStores {
+		h.pairs = nil
+	}
 	h.due, h.how = time.Now().Add(how.after), how
 }
 

@@ -28,8 +28,12 @@ func likersPlan(seed uint64) plan {
 	p.likers, p.viewerPartitions, p.perHour = pick(r, []int{3, 20}), 1+r.IntN(3), pick(r, []int{0, 5, 40})
 	p.intentEvery = pick(r, []time.Duration{100 * time.Millisecond, 400 * time.Millisecond, 2 * time.Second})
 	p.begin = time.Hour - 30*time.Second // budgets are renewed while faults strike
-	p.chaos, p.pane, p.gateways, p.viewers = 40*time.Second, min(p.pane, 10*time.Second), 0, 0
-	p.latency = max(p.latency, time.Millisecond) // clients look for a missing leader without a pause
+	// The other worlds strain the other stages. These spend their time on VIEWER.
+	p.chaos, p.faultEvery, p.pane = 40*time.Second, min(p.faultEvery, 2*time.Second), 2*time.Second
+	p.likeEvery, p.burst, p.videos, p.chunkRecords = time.Second, min(p.burst, 4), min(p.videos, 12), 0
+	p.gateways, p.viewers, p.memory, p.bandwidth, p.flood = 0, 0, 0, 0, 0
+	// Without any latency, a client that looks for a missing leader would stop fake time.
+	p.latency = min(max(p.latency, time.Millisecond), 20*time.Millisecond)
 	// Totals equal pairs only while the ingestion topic keeps VIEWER's sums, and no video's counts are erased.
 	p.interferences = slices.DeleteFunc(p.interferences, func(name string) bool {
 		return slices.Contains([]string{"delete-likes", "delete-records", "adopt", "cut-power", "elect-unclean", "resize", "erase"}, name)
@@ -148,7 +152,7 @@ func (w *world) readEverywhere(liker string, next int64) {
 	for range lives {
 		answered = <-answers || answered
 	}
-	if calm && !answered && w.plan.slack() < pairs.ReadWait/2 {
+	if calm && !answered {
 		w.addViolation("I14: no faults struck, but no processor answered %s's read before offset %d", liker, next)
 	}
 }

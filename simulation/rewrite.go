@@ -84,9 +84,9 @@ func encodeRecords(batch kmsg.RecordBatch, records []kmsg.Record) []byte {
 }
 
 // suffixTransactionalID appends a suffix to the transactional id in a request,
-// if a COUNT task has sent the request.
+// if a task that writes the given changelog has sent the request.
 func suffixTransactionalID(f *frame, changelog, suffix string) {
-	if !f.from("count") {
+	if !f.from("count") && !f.from("viewer") {
 		return
 	}
 	own := func(id string) bool { return strings.HasPrefix(id, changelog+"/") }

@@ -154,7 +154,7 @@ func report(t *testing.T, sum *counters) {
 // wantAllFaults checks that each kind of event happened at least once. Without this check,
 // the worlds could stop producing a kind of fault, and nobody would notice.
 func wantAllFaults(t *testing.T, sum *counters) {
-	for _, what := range []string{
+	wantEvents(t, sum,
 		"kills", "kills of a leader with open windows", "kills between commit and store", "standbys that took over",
 		"standbys that took over an ingestion partition", "lost responses",
 		"tasks that were fenced", "processes that outlived their session", "aborted transactions", "late likes",
@@ -166,7 +166,11 @@ func wantAllFaults(t *testing.T, sum *counters) {
 		"measurements of memory taken by videos", "measurements of memory taken by fetches", "counts in several parts",
 		"frames on a narrow link", "waits for a slow disk", "floods", "tasks that began again",
 		"likes right after a hold-up", "worlds with a far broker",
-	} {
+	)
+}
+
+func wantEvents(t *testing.T, sum *counters, events ...string) {
+	for _, what := range events {
 		if sum.n[what] == 0 {
 			t.Errorf("the event %q occurred in no world, so the simulation no longer tests that case", what)
 		}

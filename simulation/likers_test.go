@@ -1,0 +1,70 @@
+package simulation
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/race"
+)
+
+// TestLikers runs random worlds in which viewers are on.
+func TestLikers(t *testing.T) {
+	var sum counters
+	first, last := uint64(1), uint64(*seeds)
+	switch {
+	case *onlySeed > 0:
+		first, last = *onlySeed, *onlySeed
+	case last == 0:
+		race.SkipSlow(t)
+		last = 4
+	}
+	t.Run("seeds", func(t *testing.T) {
+		for seed := first; seed <= last; seed++ {
+			t.Run(fmt.Sprint(seed), func(t *testing.T) {
+				t.Parallel()
+				runRandom(t, likersPlan(seed), &sum)
+			})
+		}
+	})
+	report(t, &sum)
+	if first == 1 && last >= 4 {
+		wantEvents(t, &sum, "kills", "losses of pairs", "hold-ups", "positions of VIEWER", "reads that showed their write",
+			"repeated intents", "likes beyond the hourly limit", "likes of erased likers", "imported pairs", "forwarded intents")
+	}
+}
+
+// oneLiker returns the plan of a world without faults, in which only the script sends intents.
+func oneLiker() plan {
+	p := quiet()
+	p.likers, p.viewerPartitions, p.videos, p.pane = 1, 1, 1, 2*time.Second
+	return p
+}
+
+// click sends an intent about the viral video, and gives VIEWER time for it.
+func (w *world) click(op pairs.Op) {
+	w.crowd.send(0, pairs.Intent{Op: op, Viewer: liker(0), Video: viral})
+	time.Sleep(time.Second)
+}
+
+// In this mutant, VIEWER hangs as it begins to write, and its successor does not fence it. Both count the like.
+func TestMutationNoFenceOfViewer(t *testing.T) {
+	t.Parallel()
+	p := oneLiker()
+	p.hosts = 2
+	mutant{
+		story: story{plan: p, script: func(w *world) {
+			w.start(1)
+			leader := w.hosts[0].life()
+			leader.wire.add(&trigger{match: viewerWrites.is, stays: true, fire: func() { w.hang(leader, 9*time.Second) }})
+			w.click(pairs.Like)
+			w.start(2)
+			w.until(30 * time.Second)
+		}},
+		sign: "I12",
+		mutate: func(*world) func(*life, *frame) {
+			return func(l *life, f *frame) { suffixTransactionalID(f, pairs.DefaultLikes, "@"+l.h.name) }
+		},
+	}.run(t)
+}
