@@ -19,7 +19,8 @@ type mutation struct {
 	from string // the text to replace; it must occur exactly once in the file
 	to   string
 	// chaos injects faults. These faults must reveal the mistake.
-	chaos func(w *world)
+	chaos   func(w *world)
+	viewers bool // whether the mistake is in VIEWER
 }
 
 // mutations returns mistakes that a programmer could make.
@@ -54,6 +55,18 @@ func mutations() []mutation {
 			from:  `s.openProducer(ctx, cl, id)`,
 			to:    `s.openProducer(ctx, cl, fmt.Sprintf("%s/%d", id, time.Now().UnixNano()))`,
 			chaos: (*world).zombie,
+		},
+		{
+			name:    "restore without tombstones",
+			file:    "processor/internal/viewer/follow.go",
+			from:    `f.rows = append(f.rows, row)`,
+			to:      `if row.Exists { f.rows = append(f.rows, row) }`,
+			viewers: true,
+			chaos: func(w *world) {
+				p := w.pickPairs()
+				time.Sleep(2 * pane) // its viewers take some likes back
+				w.killAndRestart(p, deleted)
+			},
 		},
 	}
 }
@@ -109,7 +122,9 @@ func (m *mutation) convicted(t *testing.T, bin string, seed uint64) (convicted b
 	t.Helper()
 	t.Run("try", func(t *testing.T) {
 		s := shortSetup(seed)
-		s.bin, s.mutant = bin, true
+		if s.bin, s.mutant = bin, true; m.viewers {
+			s = s.withViewers()
+		}
 		// Peers and standbys are turned off, because they would hide the mistake. Peers
 		// would remove a frozen processor from its groups, so that it stops before it writes
 		// anything as a zombie. A standby would take over with a store that the mistake has not affected.
@@ -121,7 +136,7 @@ func (m *mutation) convicted(t *testing.T, bin string, seed uint64) (convicted b
 		m.chaos(w)
 		time.Sleep(3 * pane)
 		holds, verdict := w.judge()
-		convicted = !holds
+		convicted = !holds && (!m.viewers || strings.Contains(verdict, "pairs VIOLATED"))
 		t.Logf("the judge on %q:\n%s", m.name, verdict)
 	})
 	return convicted

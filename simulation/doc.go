@@ -35,6 +35,7 @@
 //	          acknowledged
 //	viewer    a client that watches videos through gateways and records every
 //	          event; a visit is one connection of a viewer
+//	liker     a signed-in viewer, who has one like per video (see package pairs)
 //	observer  a client that reads every topic from its beginning, over a network
 //	          without faults
 //	oracle    the code that recounts everything from the topics, using plain Go maps
@@ -99,6 +100,14 @@
 // A processor with wrong settings may refuse to run; no other may. At the end, the judge must find
 // both environments exact. The flags -seeds and -seed apply to this test too.
 //
+// # Likers
+//
+// TestLikers has random worlds in which the stage VIEWER is on, and half of the faults aim at it. Beside
+// anonymous likes come intents: repeats, races of likes and unlikes, erasures of likers, likes beyond the
+// hourly limit, intents in a wrong partition, imports, and a video that is closed and opened. After the faults,
+// the topic of pairs loses its end, or VIEWER alone is held up. The ingestion topic loses nothing in these worlds,
+// and a store of pairs is kept or lost whole. The flags -seeds and -seed apply to this test too.
+//
 // # What must hold
 //
 // The observer reads committed and uncommitted records, and reports every gap.
@@ -137,6 +146,12 @@
 //	    this limit: the delays of the network, and the time needed to write one running
 //	    count per video. (A budget limits how many running counts are written per second.)
 //	    Final counts (I4) do not wait for running counts
+//	I12 at each committed position of VIEWER, the partition's sums of a video equal the video's
+//	    pairs, apart from imported and purged ones
+//	I13 at each such position, the pairs and the sums of each pane are those that the intents
+//	    call for (pairs_oracle.go); at the end, all intents are handled
+//	I14 a read with a receipt shows the liker's pairs as of that intent or a later one, whichever
+//	    processor answers. In calm times, an intent is committed and shown within a second
 //
 // If processors have to rebuild a topic from the other topics, the new records differ from the
 // lost ones. In such a world, I5 compares the final counts only with the ingestion topic, and leaves

@@ -137,7 +137,7 @@ func (r requests) nth(n int) func(f *frame) bool {
 // fault strikes. It prefers the kinds of request at which a kill is most dangerous.
 func (w *world) step(rng random) (r requests, n int) {
 	if w.aimsAtViewer(rng) {
-		return pick(rng, []requests{viewerWrites, endsViewerTxn}), rng.IntN(12)
+		return pick(rng, []requests{viewerWrites, endsViewerTxn}), rng.IntN(4)
 	}
 	if rng.oneIn(3) {
 		return anyRequest, rng.IntN(400)
@@ -209,6 +209,11 @@ func (w *world) stopOne(rng random) {
 func (w *world) hangOne(rng random) {
 	l, d := w.randomLife(rng), rng.around(pick(rng, []time.Duration{time.Second, 7 * time.Second, 9 * time.Second}))
 	if l == nil {
+		return
+	}
+	if w.aimsAtViewer(rng) {
+		kind := pick(rng, []requests{viewerWrites, endsViewerTxn})
+		l.wire.add(&trigger{match: kind.is, stays: true, fire: func() { w.hang(l, d) }})
 		return
 	}
 	w.hang(l, d)
