@@ -5,6 +5,7 @@ package chaos_test
 import (
 	"crypto/sha256"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -53,9 +54,9 @@ func testViewers(t *testing.T, s setup) {
 	w.addProcessors(3)
 	w.startLoad()
 	time.Sleep(2 * w.pane)
-	w.killAndRestart(w.pickPairs(), kept)
-	w.settle()
 	w.freeze(w.pickPairs(), somePairs)
+	w.settle()
+	w.killAndRestart(w.pickPairs(), kept)
 	w.settle()
 	// Without any store, the pairs must come back from Kafka.
 	w.Log("kill -9 of all processors; their folders are deleted")
@@ -71,6 +72,9 @@ func testViewers(t *testing.T, s setup) {
 	time.Sleep(3 * w.pane)
 	w.checkProcesses()
 	w.mustHold()
+	if status, out, errOut := w.counter("audit", "--viewers"); status != good || strings.Contains(out, "NO PROOF") {
+		t.Errorf("counter audit --viewers: status %d\n%s%s", status, out, errOut)
+	}
 }
 
 // pickPairs returns a random processor that leads a partition of viewers.

@@ -102,7 +102,7 @@ func (c *crowd) intend(ctx context.Context, rng random) {
 				c.send(to, pairs.Intent{Op: pairs.Erase, Viewer: in.Viewer})
 			case x < 93: // an API that has not noticed a resize
 				c.send(int32(rng.IntN(p.viewerPartitions)), in)
-			case x < 95:
+			case x < 95 && !c.w.healed.Load(): // its warning would pass for that of a hold-up
 				c.send(to, pairs.Intent{Op: '?', Viewer: in.Viewer, Video: in.Video})
 			case x < 98:
 				c.send(to, pairs.Intent{Op: pick(rng, []pairs.Op{pairs.Close, pairs.Open, pairs.Open}), Video: doomed})
