@@ -4,6 +4,7 @@ package fetch
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -114,7 +115,7 @@ var (
 )
 
 // AtTime selects the first record whose timestamp is at least ms, in Unix milliseconds. If there is no such record, it
-// selects the end offset.
+// selects the end offset. If the broker cannot read the batch at that time, it selects the first offset.
 func AtTime(ms int64) WhichOffset {
 	if ms < 0 { // Kafka does not look up offsets for a time before 1970
 		return AtStart
@@ -163,6 +164,9 @@ func ListOffset(
 	}
 	if err == nil {
 		err = kerr.ErrorForCode(resp.Topics[0].Partitions[0].ErrorCode)
+	}
+	if errors.Is(err, kerr.CorruptMessage) && which.timestamp >= 0 {
+		return ListOffset(ctx, cl, AtStart, at, epoch)
 	}
 	if err == nil && which.timestamp == AtEnd.timestamp { // other answers state the epoch of a record, not the leader's
 		err = checkLeader(resp.Topics[0].Partitions[0].LeaderEpoch, epoch)

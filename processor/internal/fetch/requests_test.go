@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -139,6 +140,26 @@ func TestEndOffsetsOfADeposedLeader(t *testing.T) {
 			if _, _, err := o.kafka.Bounds(t.Context(), o.at.Topic, 0); (err != nil) != (epoch == 0) {
 				t.Errorf("bounds from the leader of epoch %d: %v", epoch, err)
 			}
+		}
+	})
+}
+
+// A broker finds an offset by time only if it can read the batch. Asking again would never help.
+func TestTimeOfAnUnreadableBatch(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := newOnePartition(t)
+		o.produce(o.client(), []byte("first"))
+		o.startReader()
+		o.cluster.ControlKey(kmsg.ListOffsets.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+			o.cluster.KeepControl()
+			resp := r.ResponseKind().(*kmsg.ListOffsetsResponse)
+			resp.Topics = []kmsg.ListOffsetsResponseTopic{{Topic: o.at.Topic,
+				Partitions: []kmsg.ListOffsetsResponseTopicPartition{{ErrorCode: kerr.CorruptMessage.Code}}}}
+			return resp, nil, r.(*kmsg.ListOffsetsRequest).Topics[0].Partitions[0].Timestamp >= 0
+		})
+		later := AtTime(time.Now().Add(time.Hour).UnixMilli())
+		if got, err := o.kafka.Offset(t.Context(), later, o.at, window.NoEpoch); got != 0 || err != nil {
+			t.Errorf("got offset %d and %v, want the first offset", got, err)
 		}
 	})
 }
