@@ -125,6 +125,9 @@ func (w *world) sendHostileBatches() {
 	rng, t := w.rand("hostile batches", 0), w.topics
 	w.whileFaultsStrike(rng, w.plan.hostileEvery, func() {
 		b, topic := pick(rng, hostileBatches()), pick(rng, []string{t.Positions, t.Repartition, t.Changelog})
+		if w.aimsAtViewer(rng) {
+			topic = pick(rng, w.viewerTopics())
+		}
 		if rng.oneIn(2) || b.name == "is damaged" {
 			topic = t.Ingestion
 		}

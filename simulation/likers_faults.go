@@ -83,3 +83,17 @@ func (w *world) losePairs(how string, rng random) {
 	}
 	w.waitUntilReady(resumed+10*w.plan.slack(), "the loss of pairs")
 }
+
+// firstPosition returns the offset after the first position in a partition of the pairs, and 0 for other topics.
+// No loss goes back further: a task without any position may hold, and wait for an operator.
+func (w *world) firstPosition(at topicPartition) int64 {
+	if at.topic != pairs.DefaultLikes {
+		return 0
+	}
+	for _, r := range w.observer.snapshot().read(at) {
+		if string(r.Key) == pairs.PositionKey && !r.cut && !isStrangers(r) {
+			return r.Offset + 1
+		}
+	}
+	return 0
+}

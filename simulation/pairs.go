@@ -94,7 +94,7 @@ type pairTopic struct {
 func (t *pairTopic) follow() error {
 	for _, r := range t.snapshot.read(topicPartition{pairs.DefaultLikes, t.oracle.partition}) {
 		switch {
-		case r.cut:
+		case r.cut, isStrangers(r):
 		case string(r.Key) == "\x00p":
 			if err := t.position(r); err != nil {
 				return err
@@ -241,7 +241,7 @@ func (j *judge) readings(o *pairOracle) {
 // no mark, so its forwards are repeated.
 func (j *judge) forwards(missing map[string]int) {
 	for _, r := range j.snapshot.topic(pairs.DefaultIntents) {
-		if r.Attrs.IsTransactional() {
+		if r.Attrs.IsTransactional() && !isStrangers(r) {
 			j.w.counters.add("forwarded intents")
 			missing[string(r.Key)+string(r.Value)]--
 		}

@@ -65,6 +65,9 @@ func (o *pairOracle) advance(next int64) {
 
 func (o *pairOracle) apply(r *seen) {
 	who, op, video := string(r.Key), r.Value[0], string(r.Value[1:])
+	if isStrangers(r) {
+		return
+	}
 	if who != "" && int32(likes.Partition(r.Key, o.plan.viewerPartitions)) != o.partition {
 		o.forwards[who+string(r.Value)]++
 		return

@@ -95,8 +95,9 @@ func (w *world) loseEndsOf(topics []string, rng random) {
 			w.observer.cl.PurgeTopicsFromClient(topic)
 		}
 		for _, p := range w.cluster.PartitionInfos(topic) {
-			most := (p.HighWatermark - p.LogStartOffset) / share
-			ends[topicPartition{topic, p.Partition}] = p.HighWatermark - rng.Int64N(most+1)
+			at := topicPartition{topic, p.Partition}
+			most := (p.HighWatermark - max(p.LogStartOffset, w.firstPosition(at))) / share
+			ends[at] = p.HighWatermark - rng.Int64N(most+1)
 		}
 	}
 	before := w.partitionLeaders()

@@ -53,6 +53,9 @@ func (s *stranger) end(commit bool) {
 func (w *world) strangerWrites(rng random) {
 	t := w.topics
 	topic, commit, d := pick(rng, []string{t.Ingestion, t.Positions, t.Repartition, t.Changelog}), rng.oneIn(2), rng.around(4*time.Second)
+	if w.aimsAtViewer(rng) {
+		topic = pick(rng, w.viewerTopics())
+	}
 	key := pick(rng, []string{"", "key", "\x00p", w.crowd.videos()[0]})
 	w.note("a stranger writes into %s with key %q in a transaction that lasts %v (commit=%v)", topic, key, d, commit)
 	w.counters.add("strangers")
