@@ -63,6 +63,7 @@ func mutations() []mutation {
 			to:      `if row.Exists { f.rows = append(f.rows, row) }`,
 			viewers: true,
 			chaos: func(w *world) {
+				eventually(w.T, settleWithin, "the processors own all tasks", w.settled)
 				p := w.pickPairs()
 				time.Sleep(2 * pane) // its viewers take some likes back
 				w.killAndRestart(p, deleted)
