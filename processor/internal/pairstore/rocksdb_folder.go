@@ -127,6 +127,10 @@ func tune(o *grocksdb.Options, t *grocksdb.BlockBasedTableOptions) {
 	t.SetIndexType(grocksdb.KTwoLevelIndexSearchIndexType)
 	t.SetPartitionFilters(true)
 	t.SetPinTopLevelIndexAndFilter(true)
+	// Most look-ups miss the cache, and packed ids hardly compress. Small, plain blocks save a quarter of the CPU
+	// time, for a quarter more space.
+	t.SetBlockSize(2 << 10)
+	o.SetCompression(grocksdb.NoCompression)
 	o.SetBlockBasedTableFactory(t)
 
 	// The last level has nine tenths of the rows, and needs no filters: the block in which a pair would be is read
