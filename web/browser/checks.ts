@@ -17,8 +17,12 @@ export async function axeFindings(page: Page, part = 'html'): Promise<string[]> 
 
 type Shifts = { moved: [number, string][] }
 
-/** Records all layout shifts, beginning with the next page load. */
+/**
+ * Records all layout shifts, beginning with the next page load. That load gets no fonts: a first visit uses them only
+ * if they come in time, and the wider fallback fonts are the harder case.
+ */
 export async function watchShifts(page: Page): Promise<void> {
+  await page.route('**/*.woff2', (route) => route.fulfill({ contentType: 'font/woff2', body: '' }))
   await page.addInitScript(() => {
     const seen = globalThis as unknown as Shifts
     seen.moved = []

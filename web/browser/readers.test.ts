@@ -36,11 +36,13 @@ test('in a high-contrast theme, the time windows, the selected option and the st
   const page = await here.visit({ forcedColors: 'active' })
   await ready(page)
   const ground = (selector: string) => page.locator(selector).first().evaluate((e) => getComputedStyle(e).backgroundColor)
-  const canvas = await ground('body')
-  for (const selector of ['.track [data-is="now"] i', '.track [data-is="over"] i', '.lamp i']) {
-    expect(await ground(selector), selector).not.toBe(canvas)
-  }
-  expect(await ground('.track [data-is="over"] i'), 'finished and open windows have different colors').not.toBe(await ground('.track [data-is="now"] i'))
+  // One look at all parts, since an open window soon is a finished one.
+  let seen: string[] = []
+  const look = (selectors: string[]) => selectors.flatMap((s) => document.querySelector(s) ?? []).map((e) => getComputedStyle(e).backgroundColor)
+  await eventually(async () => (seen = await page.evaluate(look, ['body', '.track [data-is="now"] i', '.track [data-is="over"] i', '.lamp i'])).length).toBe(4)
+  const [canvas, open, finished, lamp] = seen
+  expect([open, finished, lamp]).not.toContain(canvas)
+  expect(finished, 'finished and open windows have different colors').not.toBe(open)
   expect(await ground('.choice input:checked + span')).not.toBe(await ground('.choice input:not(:checked) + span'))
 })
 
