@@ -114,7 +114,7 @@ test.sequential('in React, the hook and a translated element share a viewer, who
   await eventually(own).toBe('false 0')
   await page.locator('#own').click()
   await page.locator('like-button:not([pending])').getByRole('button', { name: 'Mag ich', pressed: true }).waitFor()
-  expect(await own()).toBe('true 1')
+  await eventually(own).toBe('true 1')
   await eventually(() => page.evaluate('viewer.list()')).toEqual(expect.objectContaining({ likes: [{ id: '42', at: expect.any(String) }] }))
   await page.evaluate('viewer.erase()')
   await eventually(own).toBe('false 0')

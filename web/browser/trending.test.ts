@@ -1,4 +1,3 @@
-import { expect } from 'vitest'
 import { eventually, ready, total } from './sight'
 import { storiesWith } from './story'
 
@@ -15,8 +14,7 @@ test('a liked video outside the list gets a card, and is ranked in every period 
   await here.like('cat', 3)
   await eventually(() => total(page, 'cat')).toBe(3)
   for (const count of ['.trending li b', '[data-video="cat"] [data-total]']) {
-    const { y, height } = (await page.locator(count).boundingBox())!
-    expect(y + height, count).toBeLessThan(844)
+    await eventually(() => page.locator(count).boundingBox().then((box) => box && box.y + box.height)).toBeLessThan(844)
   }
   await eventually(shown).toMatch(/(in a longer window, \S+|of all time; no recent likes) cat \d$/)
   const closed = /\d\d:\d\d\D* cat [1-3]$/ // an hour may end between the likes
