@@ -36,7 +36,8 @@ func (p *pairFlags) check(f *pflag.FlagSet) error {
 	ignored := []string{"viewer-column", "time-column", "time-zone", "keep-totals", "abandon"}
 	why := "needs --pairs"
 	if p.on {
-		ignored, why = []string{"total-column", "decimal-mark", "duplicates"}, "is for a file of totals, not for --pairs"
+		ignored = []string{"total-column", "decimal-mark", "duplicates"}
+		why = "is for a file of totals, not for --pairs"
 	}
 	for _, name := range ignored {
 		if f.Changed(name) {

@@ -37,7 +37,7 @@ func TestDefaults(t *testing.T) {
 		GatewayOrigins: []string{"*"}, GatewayRooms: 200, GatewayClients: 20_000, GatewayPerAddress: 1000,
 		GatewayMaxPayload: 1_000_000, GatewayHistoryMiB: 64, GatewayCacheMiB: 64, PageAPI: ":3000/dev",
 		Viewers: settings.Viewers{Mode: "auto", Intents: "viewer_intents", Likes: "viewer_likes", PerHour: 1000},
-		Traces: settings.Traces{Sampler: "parentbased_traceidratio", Share: 0.01},
+		Traces:  settings.Traces{Sampler: "parentbased_traceidratio", Share: 0.01},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("defaults (-want +got):\n%s", diff)

@@ -74,7 +74,7 @@ func (w *world) losePairs(how string, rng random) {
 	if l, then := w.randomLife(rng), w.restart(rng); l != nil && rng.oneIn(2) {
 		l.wire.add(&trigger{match: endsViewerTxn.nth(rng.IntN(4)), after: rng.oneIn(2), fire: func() { l.h.kill(then) }})
 	}
-	for end := time.Now().Add(20*time.Second); time.Now().Before(end); time.Sleep(time.Second) {
+	for end := time.Now().Add(20 * time.Second); time.Now().Before(end); time.Sleep(time.Second) {
 		w.revive()
 	}
 	w.disarm()
