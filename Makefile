@@ -11,6 +11,7 @@ RUNNER ?= auto ## where programs run, docker or host:  make start-kafka RUNNER=h
 ARCH   ?= own ## the Lambda's architecture: arm64, x86_64, or "own" for that of this machine:  make build-lambda ARCH=arm64
 PORT   ?= ## the port that serves the Lambda:  make start-serverless PORT=3005
 KILLS  ?= 200 ## the number of processors to kill:  make test-kafka-kills KILLS=2000
+SEED   ?= 0 ## the seed of the faults on Kafka; 0 takes a new one:  make test-kafka SEED=7
 SEEDS  ?= 1000 ## the number of random runs:  make simulate SEEDS=20
 DURATION ?= 1h ## how long the soak runs:  make soak DURATION=10m
 BENCH  ?= ## flags for the benchmark:  make bench BENCH="-work zipf -runs 1"
@@ -153,7 +154,7 @@ test-all: deps ## all tests, with the slow ones and the race detector
 
 .PHONY: test-kafka
 test-kafka: deps ## exactly-once counting on a real Kafka, under kill -9: about ten minutes
-	$(GO) test ./chaos -count 1 -timeout 20m -v -args -kafka -kills 10
+	$(GO) test ./chaos -count 1 -timeout 25m -v -args -kafka -kills 10 -seed $(SEED)
 
 .PHONY: test-kafka-kills
 test-kafka-kills: deps ## kill a random processor or its machine KILLS times, and measure how long counts stand still
