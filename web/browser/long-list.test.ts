@@ -22,7 +22,7 @@ test('a list longer than one answer: a video near its end is found, ranked and s
   await here.like(encodeURIComponent(far.unique_identifier), 2)
   const page = await here.visit({ viewport: { width: 390, height: 844 } })
   await ready(page)
-  expect(await page.locator('.pager').innerText()).toContain('1–12 of 10,500')
+  await eventually(() => page.locator('.pager').innerText()).toContain('1–12 of 10,500')
   await page.locator('[data-video="v1"]').scrollIntoViewIfNeeded()
   await page.locator('[data-video="v1"] svg.picture').waitFor() // replaces the missing thumbnail
 

@@ -121,7 +121,7 @@ test('while the gateway hangs, the page shows how old its counts are and stops i
   expect(await total(page, first)).toBe(2)
   here.gateway.thaw()
   await ready(page)
-  expect(await top.innerText()).toContain('left')
+  await eventually(() => top.innerText()).toContain('left') // the gateway may report stale counts once more
   await here.like(first, 1)
   await eventually(() => total(page, first)).toBe(3)
 })
@@ -147,7 +147,7 @@ test.for([
   expect(await page.locator('.now').innerText()).not.toContain('left')
   sendState({ stale: false, as_of: new Date().toISOString() })
   await ready(page)
-  expect(await page.locator('.trouble').count()).toBe(0)
+  await eventually(() => page.locator('.trouble').count()).toBe(0)
 })
 
 // This test runs alone, because it stops the Kafka broker that all tests of this file share.
