@@ -154,7 +154,7 @@ test-all: deps ## all tests, with the slow ones and the race detector
 
 .PHONY: test-kafka
 test-kafka: deps ## exactly-once counting on a real Kafka, under kill -9: about ten minutes
-	$(GO) test ./chaos -count 1 -timeout 25m -v -args -kafka -kills 10 -seed $(SEED)
+	$(GO) test ./chaos -count 1 -timeout 20m -v -args -kafka -kills 10 -seed $(SEED)
 
 .PHONY: test-kafka-kills
 test-kafka-kills: deps ## kill a random processor or its machine KILLS times, and measure how long counts stand still
