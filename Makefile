@@ -65,7 +65,7 @@ like: ## send a like for VIDEO, as curl would, and print the answer
 	@$(ENV) scripts/run/like.sh $(call text,VIDEO)
 
 .PHONY: test
-test: deps ## the quick tests, end to end on the embedded broker included: about two minutes
+test: deps ## the quick tests, end to end on the embedded broker included: about three minutes
 	@scripts/build/go.sh scripts/test/test.sh quick $(PKG)
 
 .PHONY: install
@@ -182,7 +182,7 @@ test-clients: deps ## third-party Socket.IO and Kafka clients, from their regist
 	@scripts/test/topic-clients.sh
 
 .PHONY: test-web
-test-web: build ## the page: unit tests, then Chromium against the real programs: two or three minutes
+test-web: build ## the page: unit tests, then Chromium against the real programs: about seven minutes
 	@scripts/build/web.sh test
 
 .PHONY: check-web

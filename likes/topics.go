@@ -3,7 +3,7 @@ package likes
 // Topics holds the names of the topics. Other programs may use the public ones;
 // the format of the internal ones may change with each version.
 //
-// All but the ingestion topic are written in transactions. Read them with
+// Processors write in transactions, with viewers also to the ingestion topic. Read with
 // isolation.level=read_committed: otherwise a reader also gets the records of
 // aborted transactions. The offsets that a reader sees have gaps, because the marker at
 // the end of each transaction takes up an offset.
