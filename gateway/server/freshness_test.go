@@ -5,6 +5,7 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"distributed-counter/gateway/server"
@@ -50,6 +51,7 @@ func TestFeedStateOnRequest(t *testing.T) {
 		defer g.stop()
 		for _, want := range []string{`"stale":false`, `"reason":"kafka"`} {
 			time.Sleep(2 * patience)
+			synctest.Wait() // as_of advances at this very instant
 			c, err := sockettest.Connect(context.Background(), g.options())
 			if err != nil {
 				t.Fatal(err)
