@@ -18,7 +18,7 @@ BENCH  ?= ## flags for the benchmark:  make bench BENCH="-work zipf -runs 1"
 OLD    ?= ## the commit to compare with:  make bench-compare OLD=HEAD~1
 WHAT   ?= throughput ## what bench-compare measures: throughput, latency, restore, takeover, gateway, videos or function
 ROUNDS ?= 5 ## how many times bench-compare measures each of the two versions
-PEERS  ?= ## set to 1 to also measure other systems, for Kafka Streams with the scripts in PEERS_DIR:  make bench PEERS=1
+PEERS  ?= ## set to 1 to also measure the other systems in bench/peers, or those in PEERS_DIR:  make bench PEERS=1
 
 # The programs' settings (docs/settings.md) come from the environment and from config/.env. To create
 # that file, run `cp config/.env.dev config/.env`. Only the targets that run programs use these settings.
@@ -215,7 +215,7 @@ simulate: deps ## simulate SEEDS random runs with crashes, and check each run ag
 ##@ Is it fast? On a separate Kafka, from its jars
 
 .PHONY: bench
-bench: build ## likes/s, CPU and memory; four workloads, compared with a plain consumer
+bench: build ## likes/s, CPU and memory; four workloads, compared with the least that they can cost; with PEERS=1 with Kafka Streams and Jet
 	@$(GO) build -o dist/bench ./bench/throughput
 	@PEERS=$(call arg,PEERS) scripts/bench/bench.sh bench $(BENCH)
 
@@ -233,6 +233,11 @@ bench-restore: build ## 1,000,000 videos: how long a processor takes to restart,
 bench-videos: build ## 10,000,000 videos: a gateway's start, memory and answers
 	@$(GO) build -o dist/bench-videos ./bench/videos
 	@scripts/bench/bench.sh bench-videos $(BENCH)
+
+.PHONY: bench-standalone
+bench-standalone: build ## 1,000,000 videos: the CPU and memory of standalone, compared with its parts on Apache Kafka
+	@$(GO) build -o dist/bench-standalone ./bench/standalone
+	@scripts/bench/bench.sh bench-standalone $(BENCH)
 
 .PHONY: bench-transfer
 bench-transfer: build ## 1,000,000 and 10,000,000 totals: the time and memory of counter import and counter export

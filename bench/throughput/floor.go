@@ -34,9 +34,8 @@ func measureFloor(ctx context.Context, o options, w *workload, n names) (result,
 		return result{}, err
 	}
 	defer cl.Close()
-	created, err := kadm.NewClient(cl).CreateTopics(ctx, 1, 1, nil, n.final[:]...)
-	if err := errors.Join(err, created.Error()); err != nil {
-		return result{}, fmt.Errorf("create the topics of final counts: %w", err)
+	if err := createFinal(ctx, kadm.NewClient(cl), n); err != nil {
+		return result{}, err
 	}
 	var failures [len(windows)]error
 	var writers sync.WaitGroup

@@ -2,7 +2,10 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -27,9 +30,13 @@ func namesOf(run string) names {
 	return n
 }
 
-func (n names) all() []string {
-	return append([]string{n.ingestion, n.ingestion + "-positions", n.log, n.log + "-changelog", n.live, n.dead},
-		n.final[:]...)
+// createFinal creates the topics of final counts, for a contestant that does not.
+func createFinal(ctx context.Context, admin *kadm.Client, n names) error {
+	created, err := admin.CreateTopics(ctx, 1, 1, nil, n.final[:]...)
+	if err := errors.Join(err, created.Error()); err != nil {
+		return fmt.Errorf("create the topics of final counts: %w", err)
+	}
+	return nil
 }
 
 // load creates and fills the ingestion topic of a run.
@@ -77,7 +84,7 @@ func load(ctx context.Context, o options, w *workload, topic string) error {
 	return err
 }
 
-// drop deletes the topics of a run.
+// drop deletes the topics of a run, including those that a contestant has named after it.
 func drop(o options, n names) error {
 	cl, err := kgo.NewClient(kgo.SeedBrokers(o.broker))
 	if err != nil {
@@ -86,6 +93,14 @@ func drop(o options, n names) error {
 	defer cl.Close()
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 	defer cancel()
-	_, err = kadm.NewClient(cl).DeleteTopics(ctx, n.all()...)
+	admin := kadm.NewClient(cl)
+	topics, err := admin.ListTopics(ctx)
+	if err != nil {
+		return err
+	}
+	own := slices.DeleteFunc(topics.Names(), func(topic string) bool {
+		return topic != n.ingestion && !strings.HasPrefix(topic, n.ingestion+"-")
+	})
+	_, err = admin.DeleteTopics(ctx, own...)
 	return err
 }

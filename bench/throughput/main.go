@@ -6,8 +6,8 @@
 // filled before the measurement begins. The contestants take turns, and all get the same
 // likes. Each runs in a process of its own, whose CPU and memory the operating system reports.
 // The expected output is computed beforehand, and every row (final count) must agree with it.
-// Other stream processors are run by a script in the folder that the flag -peers names.
-// That script produces likes of the same kind, and checks the output itself.
+// Kafka Streams and Hazelcast Jet are in bench/peers/windows. Further contestants are run by a script in the
+// folder that the flag -peers names. That script produces likes of the same kind, and checks the output itself.
 package main
 
 import (
@@ -32,16 +32,18 @@ func main() {
 	flag.IntVar(&o.videos, "videos", 0, "number of distinct videos; 0 selects the workload's default")
 	flag.DurationVar(&o.span, "span", 30*time.Minute, "event time over which the likes of a run are spread")
 	flag.IntVar(&o.runs, "runs", 3, "number of runs of each contestant; the contestants take turns")
-	flag.IntVar(&o.warm, "warm", 3, "runs that warm up the broker, and are not measured")
+	flag.IntVar(&o.warm, "warm", 3, "warm up the broker until so many runs in a row have not made it cheaper")
+	flag.BoolVar(&o.onlyWarm, "only-warm", false, "warm up the broker for another benchmark, and exit")
 	flag.IntVar(&o.parts, "partitions", 3, "partitions of the ingestion topic and of the repartition topic")
 	flag.IntVar(&o.memory, "memory", 4096, "COUNTER_MEMORY_MIB of our processor; the default is large enough not to slow it down")
 	flag.StringVar(&o.work, "work", "zipf,viral,flat,keyed", "workloads")
-	flag.StringVar(&o.who, "who", "ceiling,ours",
-		"contestants, separated by commas; \"ours\" is our processor, "+
-			"\"ceiling\" only reads likes and counts them in maps, and \"floor\" only writes the final counts")
+	flag.StringVar(&o.who, "who", "ours,walk,floor",
+		"contestants, separated by commas: ours (our processor), streams (Kafka Streams), jet (Hazelcast Jet), "+
+			"walk (only reads the likes), floor (only writes the final counts), ceiling (reads, and counts in maps)")
+	flag.StringVar(&o.chart, "chart", "", "file for a chart of the results, as SVG")
 	flag.StringVar(&o.dir, "dir", os.TempDir(), "folder for stores during a run")
 	flag.StringVar(&o.peers, "peers", "",
-		"folder with bench.sh, which runs contestants other than ceiling, floor, ours and before")
+		"folder with bench.sh, which runs contestants that are not built in")
 	flag.StringVar(&o.profile, "cpuprofile", "", "file for a CPU profile of the processor; each run replaces it")
 	flag.DurationVar(&o.profiled, "cputime", 10*time.Second, "length of the profile, which starts when the processor is ready")
 	flag.StringVar(&o.audit, "audit", "", "path of the command for operators, such as dist/counter; if set, it audits each run of our processor")
@@ -63,10 +65,12 @@ type options struct {
 	span      time.Duration
 	runs      int
 	warm      int
+	onlyWarm  bool
 	parts     int
 	memory    int
 	work      string
 	who       string
+	chart     string
 	dir       string
 	peers     string
 	profile   string
@@ -86,57 +90,69 @@ func run(ctx context.Context, o options) error {
 		return errors.New("usage: throughput [flags], with -runs at least 1, -likes at least -partitions, " +
 			"and -span at least 1m; see -h")
 	}
+	if o.onlyWarm {
+		return warmUp(ctx, o)
+	}
 	if o.growth {
 		return measureGrowth(ctx, o)
 	}
 	return measureAll(ctx, o)
 }
 
-// warmUp runs our processor and discards the results. A broker that has just started spends
-// some seconds of CPU time on just-in-time compilation. Without a warm-up, that work would
-// slow down the first contestant. The shorter that contestant's run, the more its result would be distorted.
-func warmUp(ctx context.Context, o options) error {
-	o.likes, o.audit = min(o.likes, 2_000_000), ""
-	w, err := newWorkload(strings.Split(o.work, ",")[0], o)
-	if err != nil {
-		return err
-	}
-	for n := range o.warm {
-		r, err := measure(ctx, o, w, "ours", fmt.Sprintf("bench-warm-%d-%d", os.Getpid(), n))
-		if err != nil {
-			return fmt.Errorf("warm up: %w", err)
-		}
-		fmt.Printf("warm-up, left out of the results: %.0f likes/s\n", float64(r.likes)/r.took.Seconds())
-	}
-	return nil
-}
-
 func measureAll(ctx context.Context, o options) error {
+	contestants := strings.Split(o.who, ",")
+	for _, who := range contestants {
+		if isJava(who) {
+			if err := buildJava(ctx, who); err != nil {
+				return err
+			}
+		}
+	}
 	if err := warmUp(ctx, o); err != nil {
 		return err
 	}
+	var standings []standing
 	for _, name := range strings.Split(o.work, ",") {
-		w, err := newWorkload(name, o)
+		s, err := measureWorkload(ctx, o, name, contestants)
 		if err != nil {
 			return err
 		}
-		fmt.Printf("\n%s: %d likes over %v, %d partitions\n%s\n", w, o.likes, o.span, o.parts, header)
-		results := make(map[string][]result)
-		for n := range o.runs {
-			for _, who := range strings.Split(o.who, ",") {
-				topic := fmt.Sprintf("bench-%s-%d-%d", name, os.Getpid(), n)
-				r, err := measure(ctx, o, w, who, topic+"-"+who)
-				if err != nil {
-					return fmt.Errorf("%s, %s, run %d: %w", name, who, n+1, err)
-				}
-				fmt.Println(r)
-				program.PrintLine(os.Stdout, fmt.Sprintf("Throughput/work=%s/who=%s", name, who), r.values()...)
-				results[who] = append(results[who], r)
+		standings = append(standings, s)
+	}
+	if o.chart == "" {
+		return nil
+	}
+	return os.WriteFile(o.chart, []byte(chart(standings)), 0o644) //nolint:gosec // a picture for everyone to read
+}
+
+// measureWorkload lets the contestants take turns, and prints each run, the medians and their ratios.
+func measureWorkload(ctx context.Context, o options, name string, contestants []string) (standing, error) {
+	w, err := newWorkload(name, o)
+	if err != nil {
+		return standing{}, err
+	}
+	fmt.Printf("\n%s: %d likes over %v, %d partitions\n%s\n", w, o.likes, o.span, o.parts, header)
+	results := make(map[string][]result)
+	for n := range o.runs {
+		for _, who := range contestants {
+			r, err := measure(ctx, o, w, who, fmt.Sprintf("bench-%s-%d-%d-%s", name, os.Getpid(), n, who))
+			if err != nil {
+				return standing{}, fmt.Errorf("%s, %s, run %d: %w", name, who, n+1, err)
 			}
-		}
-		for _, who := range strings.Split(o.who, ",") {
-			fmt.Println(median(results[who]))
+			fmt.Println(r)
+			program.PrintLine(os.Stdout, fmt.Sprintf("Throughput/work=%s/who=%s", name, who), r.values()...)
+			results[who] = append(results[who], r)
 		}
 	}
-	return nil
+	s := standing{work: name}
+	for _, who := range contestants {
+		m := median(results[who])
+		s.medians = append(s.medians, m)
+		m.who += " ~"
+		fmt.Println(m)
+	}
+	for _, line := range s.ratios() {
+		fmt.Println(line)
+	}
+	return s, nil
 }

@@ -25,13 +25,17 @@ type result struct {
 	brokerCPU time.Duration // the broker's CPU time over the period that the field cpu covers
 	rss       int64         // peak resident memory, bytes
 	spread    string
+	// secondHalf is the time in which a JVM counted the second half of the likes, without closing the last windows.
+	secondHalf time.Duration
 }
+
+func (r result) rate() float64 { return float64(r.likes) / r.took.Seconds() }
 
 // values returns the measured quantities, for program.PrintLine.
 func (r result) values() []program.Value {
 	million := float64(r.likes) / 1e6
 	return []program.Value{
-		{N: float64(r.likes) / r.took.Seconds(), Unit: "likes/s"},
+		{N: r.rate(), Unit: "likes/s"},
 		{N: r.cpu.Seconds() / million, Unit: "cpu-s/M-likes"},
 		{N: r.brokerCPU.Seconds() / million, Unit: "broker-cpu-s/M-likes"},
 		{N: float64(r.rss >> 20), Unit: "peak-MB"},
@@ -42,8 +46,11 @@ const header = "contestant                 likes/s   CPU s per million   broker 
 
 func (r result) String() string {
 	million := float64(r.likes) / 1e6
+	if r.secondHalf > 0 {
+		r.spread += fmt.Sprintf(" second half: %.0f likes/s", float64(r.likes/2)/r.secondHalf.Seconds())
+	}
 	return fmt.Sprintf("%-23s %10.0f   %17.2f   %10.2f   %7d   %.2f (%.2f) %s",
-		r.who, float64(r.likes)/r.took.Seconds(), r.cpu.Seconds()/million, r.brokerCPU.Seconds()/million, r.rss>>20,
+		r.who, r.rate(), r.cpu.Seconds()/million, r.brokerCPU.Seconds()/million, r.rss>>20,
 		r.took.Seconds(), r.ready.Seconds(), r.spread)
 }
 
@@ -56,11 +63,12 @@ func median(rs []result) result {
 		slices.Sort(v)
 		return v[len(v)/2]
 	}
-	m := result{who: rs[0].who + " ~", likes: rs[0].likes}
+	m := result{who: rs[0].who, likes: rs[0].likes}
 	m.ready = time.Duration(by(func(r result) int64 { return int64(r.ready) }))
 	m.took = time.Duration(by(func(r result) int64 { return int64(r.took) }))
 	m.cpu = time.Duration(by(func(r result) int64 { return int64(r.cpu) }))
 	m.brokerCPU = time.Duration(by(func(r result) int64 { return int64(r.brokerCPU) }))
+	m.secondHalf = time.Duration(by(func(r result) int64 { return int64(r.secondHalf) }))
 	m.rss = by(func(r result) int64 { return r.rss })
 	took := func(r result) int64 { return int64(r.took) }
 	lo, hi := slices.MinFunc(rs, cmpBy(took)), slices.MaxFunc(rs, cmpBy(took))
@@ -75,7 +83,7 @@ func cmpBy(f func(result) int64) func(a, b result) int {
 // measure makes one run: it loads the topic, starts the contestant, waits for its
 // last row, and stops it.
 func measure(ctx context.Context, o options, w *workload, who, run string) (_ result, err error) {
-	if o.peers != "" && !slices.Contains([]string{"ceiling", "floor", "ours", "before"}, who) {
+	if o.peers != "" && !isJava(who) && !slices.Contains([]string{"ceiling", "walk", "floor", "ours", "before"}, who) {
 		return measurePeer(ctx, o, w, who)
 	}
 	n := namesOf(run)
@@ -89,6 +97,10 @@ func measure(ctx context.Context, o options, w *workload, who, run string) (_ re
 	switch who {
 	case "ceiling":
 		return measureCeiling(ctx, o, w, n)
+	case "walk":
+		return measureWalk(ctx, o, w, n)
+	case "streams", "jet":
+		return measureJava(ctx, o, w, n, who)
 	case "ours":
 		return measureOurs(ctx, o, w, n)
 	case "before":
@@ -97,10 +109,10 @@ func measure(ctx context.Context, o options, w *workload, who, run string) (_ re
 		r.who = who
 		return r, err
 	}
-	return result{}, fmt.Errorf("contestant %q: expected ceiling, floor, ours or before; others need -peers", who)
+	return result{}, fmt.Errorf("contestant %q: -h lists those that are built in; others need -peers", who)
 }
 
-// measureCeiling measures a client that does the least possible work: it reads the likes and
+// measureCeiling measures a plain franz-go consumer: it reads the likes and
 // counts them in maps, but stores nothing and publishes nothing.
 func measureCeiling(ctx context.Context, o options, w *workload, n names) (result, error) {
 	self, err := os.Executable()
@@ -138,8 +150,16 @@ func measureOurs(ctx context.Context, o options, w *workload, n names) (result, 
 		return result{}, err
 	}
 	began := make(chan readiness, 1)
-	go func() { began <- whenReady(ctx, o, p) }()
-	last, err := output{n, want, p.PID()}.await(ctx, o)
+	counting, failed := context.WithCancel(ctx)
+	defer failed()
+	go func() {
+		ready := whenReady(ctx, o, p)
+		if ready.err != nil {
+			failed()
+		}
+		began <- ready
+	}()
+	last, err := output{n, want, p.PID()}.await(counting, o)
 	ready := <-began
 	usage, stopped := p.Stop()
 	if err := errors.Join(err, ready.err, stopped); err != nil {
@@ -150,8 +170,12 @@ func measureOurs(ctx context.Context, o options, w *workload, n names) (result, 
 			return result{}, err
 		}
 	}
+	bytes, err := written(ctx, o, n, w.likes)
+	if err != nil {
+		return result{}, err
+	}
 	return result{
-		who: "ours", likes: w.likes, ready: ready.at.Sub(p.Began), took: last.at.Sub(ready.at),
+		who: "ours", spread: bytes, likes: w.likes, ready: ready.at.Sub(p.Began), took: last.at.Sub(ready.at),
 		cpu: last.cpu - ready.cpu, brokerCPU: last.brokerCPU - ready.brokerCPU, rss: usage.Peak,
 	}, nil
 }

@@ -59,7 +59,7 @@ measure() {
   if [ "$what" = gateway ]; then
     scripts/bench/bench-gateway.sh "${programs[@]}" "$@"
   else
-    scripts/bench/bench.sh "$program" "${programs[@]}" "$@"
+    BENCH_WARM=0 scripts/bench/bench.sh "$program" "${programs[@]}" "$@"
   fi | tee -a "$out/$side.txt"
 }
 : >"$out/old.txt"

@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # Runs a benchmark on a separate Kafka, which is stopped afterwards. The first argument is the benchmark's
 # program in dist/, such as bench (made from bench/throughput) or bench-latency. The other arguments go to that
-# program (-h lists them). With PEERS=1, the programs bench and bench-takeover also measure Kafka Streams,
-# using the scripts in PEERS_DIR, and bench-pairs measures PostgreSQL and Redis.
+# program (-h lists them). With PEERS=1, bench also measures Kafka Streams and Hazelcast Jet, and bench-pairs
+# PostgreSQL and Redis. PEERS_DIR names a folder with other contestants for bench and bench-takeover.
+# The broker is warmed up first, unless BENCH_WARM=0.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 cd "$root"
@@ -25,10 +26,12 @@ fi
 deploy/kafka/start.sh
 read -r pid _ <"$KAFKA_DATA/kafka.pid"
 broker_pid=()
-[[ $program != bench && $program != bench-pairs ]] || broker_pid=(-broker-pid "$pid")
+case $program in bench | bench-pairs | bench-standalone) broker_pid=(-broker-pid "$pid") ;; esac
 peers=()
-if [ "${PEERS:-}" = 1 ] && [[ $program == bench || $program == bench-takeover ]]; then
-  [ -x "${PEERS_DIR:-}/bench.sh" ] || { echo "PEERS=1 needs PEERS_DIR, the folder with the bench.sh for Kafka Streams" >&2; exit 1; }
+if [ "${PEERS:-}" = 1 ] && [ "$program" = bench ] && [ -z "${PEERS_DIR:-}" ]; then
+  peers=(-work "zipf,viral,flat" -who "${PEERS_WHO:-ours,jet,streams,walk,floor}")
+elif [ "${PEERS:-}" = 1 ] && [[ $program == bench || $program == bench-takeover ]]; then
+  [ -x "${PEERS_DIR:-}/bench.sh" ] || { echo "$program with PEERS=1: PEERS_DIR must be a folder with a bench.sh" >&2; exit 1; }
   # The scripts in PEERS_DIR keep their builds in PEERS_TMP. They measure the broker's CPU time, and
   # expect the broker's pid in the file that is written here.
   export PEERS_TMP=${PEERS_TMP:-$root/dist/peers}
@@ -39,4 +42,8 @@ if [ "${PEERS:-}" = 1 ] && [[ $program == bench || $program == bench-takeover ]]
 elif [ "${PEERS:-}" = 1 ] && [ "$program" = bench-pairs ]; then
   peers=(-peers bench/peers/viewers/measure.sh)
 fi
+case ${BENCH_WARM:-1}:$program in
+  0:* | *:bench | *:bench-takeover | *:bench-function) ;; # these three warm it up themselves
+  *) scripts/build/go.sh go run ./bench/throughput -only-warm -broker "$broker" -broker-pid "$pid" -dir "$root/data" ;;
+esac
 "dist/$program" -broker "$broker" "${broker_pid[@]}" -dir "$root/data" "${peers[@]}" "$@"

@@ -1,0 +1,33 @@
+#!/usr/bin/env bash
+# Runs a contestant for bench/throughput, which sets the variables that Run.java reads:
+#   bench/peers/windows/run.sh streams|jet [build]
+# With "build", it fetches the jars and compiles the contestant instead.
+set -euo pipefail
+here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+. "$here/../../../scripts/lib/process.sh"
+
+name=${1:-}
+flags=(-Xmx3g -Dorg.slf4j.simpleLogger.defaultLogLevel=error)
+case $name in
+  streams) class=Streams ;;
+  jet)
+    class=Jet
+    flags+=(--add-modules java.se --add-exports java.base/jdk.internal.ref=ALL-UNNAMED)
+    for package in java.base/{java.lang,sun.nio.ch} java.management/sun.management \
+      jdk.management/com.sun.management.internal; do
+      flags+=(--add-opens "$package=ALL-UNNAMED")
+    done
+    ;;
+  *) die "contestant \"$name\": expected streams or jet" ;;
+esac
+built=$here/../../../dist/peers/$name
+[ "${2:-}" = build ] || exec java "${flags[@]}" -cp "$built:$built/*" "$class"
+
+type -P javac mvn >/dev/null || die "$class needs a JDK and Maven: apt-get install default-jdk-headless maven"
+if ! cmp -s "$here/pom.xml" "$built/pom.xml"; then
+  say "fetching the jars of $class with Maven, once"
+  rm -rf "$built"
+  mvn -B -q -f "$here/pom.xml" -P"$name" dependency:copy-dependencies -DincludeScope=runtime -DoutputDirectory="$built"
+  cp "$here/pom.xml" "$built/"
+fi
+javac -Xlint:all,-path,-options,-processing,-classfile -Werror -cp "$built/*" -d "$built" "$here/Run.java" "$here/$class.java"
