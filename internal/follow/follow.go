@@ -58,6 +58,7 @@ func Follow(ctx context.Context, from Source, topics likes.Topics, handle func(E
 	}
 	defer cl.Close()
 	next := make(map[partition]int64)
+	var decoder likes.Decoder
 	for {
 		fetches := cl.PollFetches(ctx)
 		if ctx.Err() != nil {
@@ -73,7 +74,7 @@ func Follow(ctx context.Context, from Source, topics likes.Topics, handle func(E
 		fetches.EachRecord(func(r *kgo.Record) {
 			next[partition{r.Topic, r.Partition}] = r.Offset + 1
 			if !r.Attrs.IsControl() {
-				handle(event(r, topics))
+				handle(event(&decoder, r, topics))
 			}
 		})
 		fetches.EachPartition(func(p kgo.FetchTopicPartition) {
@@ -111,18 +112,18 @@ func passOver(ctx context.Context, cl *kgo.Client, p *kgo.FetchTopicPartition, n
 		p.Topic, p.Partition, to.Offset, p.Err)
 }
 
-func event(r *kgo.Record, topics likes.Topics) Event {
+func event(decoder *likes.Decoder, r *kgo.Record, topics likes.Topics) Event {
 	e := Event{Time: r.Timestamp}
 	switch {
 	case r.Value == nil:
 		e.Err = fmt.Errorf("the counts of %q were erased", r.Key)
 	case r.Topic == topics.Live:
 		var l likes.RunningCounts
-		l, e.Err = likes.ParseRunningCounts(r.Value)
+		l, e.Err = decoder.RunningCounts(r.Value)
 		e.Live = &l
 	case slices.Contains(topics.Aggregations[:], r.Topic):
 		var f likes.Final
-		f, e.Err = likes.ParseFinal(r.Value)
+		f, e.Err = decoder.Final(r.Value)
 		e.Final = &f
 	default:
 		e.Err = fmt.Errorf("the record is from a topic that holds neither running counts nor final counts")
