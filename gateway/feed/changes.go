@@ -74,16 +74,22 @@ func (n *changes) add(c change, recent bool) {
 	n.list = append(n.list, c)
 }
 
-// take removes and returns all changes.
-func (n *changes) take() []change {
-	all := n.list
-	*n = changes{}
-	return all
+// reset removes all changes. It keeps their memory for the next read, unless this read has left most of it unused:
+// clearing a large map would make every small read after a burst expensive.
+func (n *changes) reset() {
+	if len(n.list) < cap(n.list)/8 {
+		*n = changes{}
+		return
+	}
+	clear(n.list)
+	clear(n.at)
+	n.list = n.list[:0]
 }
 
 // passOn passes the collected changes on to the audience.
 func (f *Feed) passOn() {
-	for _, c := range f.changes.take() {
+	defer f.changes.reset()
+	for _, c := range f.changes.list {
 		clients := 0
 		f.values.hold(c.video(), func() { // lock the video, to keep the order described at type Audience
 			if c.window == runningCounts {
