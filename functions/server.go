@@ -4,6 +4,7 @@ package main
 
 import (
 	"context"
+	"runtime"
 
 	"distributed-counter/functions/api"
 	"distributed-counter/functions/setup"
@@ -17,6 +18,10 @@ func serve() { process.Main(process.Program{Name: "functions", Run: run}) }
 // run serves until ctx ends, and then finishes the requests that have begun.
 func run(ctx context.Context, p *process.Process) error {
 	process.LimitMemory()
+	// The live heap is so small that the collector would scan every connection's stack many times a second. This
+	// memory is never touched, but counts as live, and so lets as much garbage collect first.
+	ballast := make([]byte, 16<<20)
+	defer runtime.KeepAlive(ballast)
 	cfg, err := setup.Config(p.Settings, p.Log)
 	if err != nil {
 		return err
