@@ -236,7 +236,7 @@ bench-videos: build ## 10,000,000 videos: a gateway's start, memory and answers
 
 .PHONY: bench-standalone
 bench-standalone: build ## 1,000,000 videos: the CPU and memory of standalone, compared with its parts on Apache Kafka
-	@$(GO) build -o dist/bench-standalone ./bench/standalone
+	@$(GO) build -o dist/bench-standalone ./bench/embedded
 	@scripts/bench/bench.sh bench-standalone $(BENCH)
 
 .PHONY: bench-transfer

@@ -57,7 +57,8 @@ func measureJava(ctx context.Context, o options, w *workload, n names, who strin
 	defer end()
 	cmd := exec.CommandContext(ctx, javaScript, who)
 	cmd.Env = append(os.Environ(), "BROKER="+o.broker, "TOPIC="+n.ingestion, "FOLDER="+dir,
-		fmt.Sprint("PARTITIONS=", o.parts), fmt.Sprint("LIKES=", w.likes), fmt.Sprint("SPAN_MS=", w.span.Milliseconds()))
+		fmt.Sprint("PARTITIONS=", o.parts), fmt.Sprint("LIKES=", w.likes),
+		fmt.Sprint("SPAN_MS=", w.span.Milliseconds()))
 	cmd.Stderr = os.Stderr
 	stdout, err := cmd.StdoutPipe()
 	if err != nil {

@@ -36,7 +36,8 @@ func (s standing) ratios() (lines []string) {
 		limit := walk.cpu + walk.brokerCPU + floor.cpu + floor.brokerCPU
 		lines = append(lines, fmt.Sprintf(
 			"walk and floor need %.0f %% of our CPU time, the broker's included; ours costs the broker %.2f times floor",
-			100*limit.Seconds()/(ours.cpu+ours.brokerCPU).Seconds(), ours.brokerCPU.Seconds()/floor.brokerCPU.Seconds()))
+			100*limit.Seconds()/(ours.cpu+ours.brokerCPU).Seconds(),
+			ours.brokerCPU.Seconds()/floor.brokerCPU.Seconds()))
 	}
 	return lines
 }

@@ -1,4 +1,4 @@
-// Command standalone measures what the program standalone costs with many videos, beside its parts: an API, a
+// Command embedded measures what the program standalone costs with many videos, beside its parts: an API, a
 // processor and a gateway on Apache Kafka. `make bench-standalone` starts a broker and runs it.
 //
 // Each video gets one like. A run ends when all final counts are published, and the gateway has every video.
@@ -45,7 +45,7 @@ func (o *options) run(ctx context.Context) error {
 	contestants := strings.Split(o.who, ",")
 	unknown := func(who string) bool { return who != "parts" && who != "standalone" }
 	if flag.NArg() > 0 || o.videos < 1 || slices.ContainsFunc(contestants, unknown) {
-		return errors.New("usage: standalone [flags], with -videos at least 1, and -who of parts and standalone; see -h")
+		return errors.New("usage: embedded [flags], with -videos at least 1, and -who of parts and standalone; see -h")
 	}
 	cl, err := kgo.NewClient(kgo.SeedBrokers(o.broker), kgo.MetadataMinAge(10*time.Millisecond))
 	if err != nil {

@@ -99,7 +99,8 @@ func (o *options) await(ctx context.Context, running []*program.Program) error {
 			return nil
 		}
 		if before = cpu; look%5 == 0 {
-			fmt.Fprintf(os.Stderr, "%.0f of %.0f final counts; the gateway has %.0f videos\n", finals, wantFinals, videos)
+			fmt.Fprintf(os.Stderr, "%.0f of %.0f final counts; the gateway has %.0f videos\n",
+				finals, wantFinals, videos)
 		}
 	}
 	return fmt.Errorf("wait for the counts: %w", context.Cause(ctx))

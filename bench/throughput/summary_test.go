@@ -1,0 +1,63 @@
+package main
+
+import (
+	"encoding/xml"
+	"slices"
+	"testing"
+	"time"
+)
+
+func TestSteady(t *testing.T) {
+	for _, c := range []struct {
+		costs []time.Duration
+		want  bool
+	}{
+		{nil, false},
+		{[]time.Duration{700, 470, 370}, false},
+		{[]time.Duration{700, 470, 370, 280, 290, 300}, false},
+		{[]time.Duration{700, 470, 370, 280, 290, 300, 270}, true},
+		{[]time.Duration{280, 290, 300, 240}, false},
+		{[]time.Duration{0, 0}, false},
+		{[]time.Duration{0, 0, 0}, true}, // without -broker-pid
+	} {
+		if got := steady(c.costs, 3); got != c.want {
+			t.Errorf("steady(%v) = %v, want %v", c.costs, got, c.want)
+		}
+	}
+}
+
+var example = standing{"zipf", []result{
+	{who: "ours", likes: 1e6, took: 2 * time.Second, cpu: 3 * time.Second, brokerCPU: 2 * time.Second},
+	{who: "jet", likes: 1e6, took: 8 * time.Second},
+	{who: "walk", likes: 1e6, took: time.Second / 10, cpu: time.Second / 2},
+	{who: "floor", likes: 1e6, took: time.Second, cpu: time.Second / 2, brokerCPU: time.Second},
+}}
+
+func TestRatios(t *testing.T) {
+	want := []string{
+		"ours counts 4.00 times as fast as jet",
+		"walk and floor need 40 % of our CPU time, the broker's included; ours costs the broker 2.00 times floor",
+	}
+	if got := example.ratios(); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestChartHasABarForEachCounter(t *testing.T) {
+	var svg struct {
+		Texts []string `xml:"text"`
+		Rects []struct {
+			Width int `xml:"width,attr"`
+		} `xml:"rect"`
+	}
+	if err := xml.Unmarshal([]byte(chart([]standing{example})), &svg); err != nil {
+		t.Fatal(err)
+	}
+	want := []string{"zipf: thousand likes a second", "this counter", "500", "Hazelcast Jet", "125"}
+	if !slices.Equal(svg.Texts, want) {
+		t.Errorf("got the texts %q, want %q", svg.Texts, want)
+	}
+	if bars := svg.Rects[1:]; len(bars) != 2 || bars[0].Width != longestBar || bars[1].Width != longestBar/4 {
+		t.Errorf("got the bars %v, want a full one and a quarter", bars)
+	}
+}
