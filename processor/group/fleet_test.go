@@ -102,16 +102,16 @@ func (f *fleet) remove(by, memberID string) {
 // meanwhile. It logs which process removed each of them.
 func (f *fleet) after(d time.Duration) []string {
 	began := time.Duration(time.Now().UnixNano())
-	f.mu.Lock()
-	from := len(f.removed)
-	f.mu.Unlock()
 	time.Sleep(d)
+	synctest.Wait()
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	var all []string
-	for _, r := range f.removed[from:] {
-		f.t.Logf("%s removed %s after %v", r.by, r.name, r.at-began)
-		all = append(all, r.name)
+	for _, r := range f.removed {
+		if r.at >= began { // a removal can follow its cause at once, even before this call
+			f.t.Logf("%s removed %s after %v", r.by, r.name, r.at-began)
+			all = append(all, r.name)
+		}
 	}
 	return all
 }
