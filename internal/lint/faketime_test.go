@@ -5,9 +5,13 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 )
+
+// inMemory matches the ways to start a Kafka on an in-memory network, as tests under fake time do.
+var inMemory = regexp.MustCompile(`kfake\.VirtualNetwork|kafkatest\.StartInMemory`)
 
 // A test that uses a Kafka client under fake time hangs now and then, unless
 // its package calls faketime.Main.
@@ -24,7 +28,7 @@ func TestFakeTimeHasItsBuildTag(t *testing.T) {
 		}
 		text, err := os.ReadFile(name)
 		dir := filepath.Dir(name)
-		needs[dir] = needs[dir] || bytes.Contains(text, []byte("kfake.VirtualNetwork"))
+		needs[dir] = needs[dir] || inMemory.Match(text)
 		has[dir] = has[dir] || bytes.Contains(text, []byte("faketime.Main("))
 		return err
 	})

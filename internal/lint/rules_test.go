@@ -91,9 +91,9 @@ var rules = []rule{
 		tests:   true,
 	},
 	{
-		text:    "The embedded broker, kfake, is linked into `standalone` and `simulation` only; tests may use it.",
-		but:     []string{"standalone", "simulation"},
-		never:   []string{"github.com/twmb/franz-go/pkg/kfake"},
+		text:    "The embedded broker, kfake, is linked into `standalone` and `simulation` only; tests start it with `internal/kafkatest`.",
+		but:     []string{"standalone", "simulation", "internal/kafkatest"},
+		never:   []string{"github.com/twmb/franz-go/pkg/kfake", ours + "/internal/kafkatest"},
 		example: example{"processor/pipeline", "github.com/twmb/franz-go/pkg/kfake"},
 	},
 	{
