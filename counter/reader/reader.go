@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/backward"
 	"distributed-counter/internal/unreadable"
 )
 
@@ -204,23 +205,24 @@ func all(ctx context.Context, reader *Reader, skipDamaged bool, see func(*kgo.Re
 }
 
 // Last returns the last record of a range for which match returns true, or nil
-// if there is none. It searches backwards from the end.
+// if there is none. It searches backwards from the end. Match may keep notes: the last
+// records that it sees are the result and all later ones, in order.
 func Last(
 	ctx context.Context, kafka []kgo.Opt, brokers []string, r Range, match func(*kgo.Record) bool,
 ) (*kgo.Record, error) {
-	const firstBack = 16 // the first search begins this many offsets before the end
-	var found *kgo.Record
-	for back := int64(firstBack); ; back *= firstBack {
-		part := r
-		part.From = max(r.From, r.To-back)
-		err := All(ctx, kafka, brokers, part, func(rec *kgo.Record) error {
+	end, rest := r.To, r.To // rest is the end of the stretch that was read last
+	read := func(from, to int64, see func(*kgo.Record) error) error {
+		r.From, r.To, rest = from, to, to
+		return All(ctx, kafka, brokers, r, see)
+	}
+	found, err := backward.Last(read, r.From, end, backward.Near, match)
+	if found != nil && err == nil {
+		err = read(rest, end, func(rec *kgo.Record) error {
 			if match(rec) {
 				found = rec
 			}
 			return nil
 		})
-		if err != nil || found != nil || part.From == r.From {
-			return found, err
-		}
 	}
+	return found, err
 }

@@ -27,7 +27,6 @@ type countRun struct {
 
 	folded        int64            // all batches before this offset are folded
 	rest          fetch.Fetched    // what remains of the last fetch, not yet folded
-	fetchedAt     time.Time        // when records were last folded, or FetchDirectly was last called
 	runningFrom   int64            // running counts are sent only once everything before this offset is folded
 	inParts       bool             // the counter is partial, or was partial and has not caught up yet
 	takenAt       time.Time        // when running counts were last taken from the counter
@@ -60,7 +59,6 @@ type countRun struct {
 func (c *countRun) lead(ctx context.Context) error {
 	c.limitVideos()
 	defer func() { c.batches.Close() }() // in a closure, because nextPart may replace c.batches
-	c.fetchedAt = time.Now()
 	tick := time.NewTicker(c.stage.LiveInterval)
 	defer tick.Stop()
 	due := time.NewTimer(0) // fires when running counts are due
@@ -108,10 +106,8 @@ func (c *countRun) lead(ctx context.Context) error {
 			if c.caughtUpAt.Time.IsZero() {
 				c.caughtUpAt = e
 			}
-			if max(c.folded, c.position.Replay) < e.Offset && !c.full() &&
-				time.Since(c.fetchedAt) >= fetch.SuspectAfter {
-				c.fetchedAt = time.Now()
-				c.batches.FetchDirectly()
+			if max(c.folded, c.position.Replay) < e.Offset && !c.full() {
+				c.batches.Expect(time.Time{})
 			}
 			c.reportProgress()
 		}
@@ -127,8 +123,7 @@ func (c *countRun) paused() bool { return c.full() || c.counter.Full() || c.parc
 // fold folds what remains of the last fetch of the repartition topic or, if nothing
 // remains, the next fetch. It stops early if folding has to pause.
 func (c *countRun) fold() error {
-	c.fetchedAt = time.Now()
-	topic := c.Topics.Repartition
+	topic, now := c.Topics.Repartition, time.Now()
 	f := c.rest
 	if len(f.Records) > 0 {
 		c.rest = fetch.Fetched{}
@@ -167,7 +162,7 @@ func (c *countRun) fold() error {
 			continue
 		}
 		c.closeGap(rec)
-		c.senders.folded(folded.From, folded.Likes+folded.Unlikes > 0, c.fetchedAt)
+		c.senders.folded(folded.From, folded.Likes+folded.Unlikes > 0, now)
 		c.traced.ReadBatch(rec)
 		sum.Likes += folded.Likes
 		sum.Late += folded.Late

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"golang.org/x/sync/errgroup"
 
+	"distributed-counter/internal/backward"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
@@ -131,8 +132,11 @@ func (s *stage) otherFleet(topic string, m mark) error {
 		topic, m.group, m.changelog, s.Group, s.Topics.Changelog)
 }
 
-// lastMark returns the newest mark in an output partition, or the zero mark. It gives up after more
-// records than a transaction writes, because earlier releases and other programs write no marks.
+// markReach is how many offsets lastMark searches, which is more than a transaction writes. It gives up there,
+// because earlier releases and other programs write no marks.
+const markReach = 1 << 16
+
+// lastMark returns the newest mark in an output partition, or the zero mark.
 func (s *stage) lastMark(ctx context.Context, at health.TopicPartition) (last mark, err error) {
 	// An open transaction may be that of a dead predecessor, so do not wait for it.
 	end, err := fetch.ListOffset(ctx, s.Kafka.Client, fetch.AtStable, at, window.NoEpoch)
@@ -140,17 +144,15 @@ func (s *stage) lastMark(ctx context.Context, at health.TopicPartition) (last ma
 		return last, err
 	}
 	start, err := fetch.ListOffset(ctx, s.Kafka.Client, fetch.AtStart, at, window.NoEpoch)
-	for back := int64(64); err == nil; back *= 32 {
-		from := max(start, end-back)
-		err = s.Kafka.ReadRange(ctx, at, from, end, func(r *kgo.Record) error {
-			if m, found := markIn(r); found {
+	if err == nil {
+		read := s.Kafka.Ranges(ctx, at.Topic, at.Partition)
+		_, err = backward.Last(read, max(start, end-markReach), end, backward.Near, func(r *kgo.Record) bool {
+			m, found := markIn(r)
+			if found {
 				last = m
 			}
-			return nil
+			return found
 		})
-		if last != (mark{}) || from == start || back > PartRecords {
-			break
-		}
 	}
 	if errors.Is(err, kerr.TopicAuthorizationFailed) { // counting needs no permission to read these topics
 		if s.logged.Changed(at.Topic+" unreadable", "") {

@@ -22,7 +22,6 @@ func (t *countTask) standBy(
 	ctx context.Context, r *restored, sub *fetch.Subscription, head *state.Head, f *state.Follower,
 ) (err error) {
 	began := time.Now()
-	readAt := began // when something was last read, or sub.FetchDirectly was last called
 	t.Log.Info("following the changelog as a standby", "from", head.Changelog)
 	defer t.Standby.Current.Store(false)
 	folder := standbyFolder{countTask: t, headStart: &r.headStart, notBefore: likes.Never}
@@ -47,15 +46,13 @@ func (t *countTask) standBy(
 			if e.Time.After(began) {
 				f.Ends(e.Offset, e.Time)
 			}
-			if t.Standby.Next.Load() < e.Offset && time.Since(readAt) >= fetch.SuspectAfter {
-				readAt = time.Now()
-				sub.FetchDirectly()
+			if t.Standby.Next.Load() < e.Offset {
+				sub.Expect(began)
 			}
 			folder.checkRoom()
 		case <-folder.ready():
 			folder.fold()
 		case <-sub.Ready:
-			readAt = time.Now()
 			if err := t.applyChanges(r, sub, head, f); err != nil {
 				return err
 			}

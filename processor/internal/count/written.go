@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/backward"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/internal/task"
@@ -81,27 +82,19 @@ func (t *countTask) lastFinals(ctx context.Context, win int, partition int32, se
 	if err != nil {
 		return err
 	}
-	found := false
-	for back := int64(firstLook); !found; back *= 16 {
-		from := max(start, end-back)
-		err := t.Kafka.ReadCommitted(ctx, topic, partition, from, func(r *kgo.Record) error {
-			if r.Attrs.IsControl() || likes.Partition(r.Key, t.RepartitionPartitions) != int(t.Partition) {
-				return nil
-			}
-			f, err := likes.ParseFinal(r.Value)
-			if err != nil || f.Type != likes.Windows[win].Name || string(f.Video) != string(r.Key) ||
-				f.End.IsZero() || f.End.After(time.Now().Add(task.ClocksAgree)) {
-				return nil // the record is not from a processor; it may be from an older program
-			}
-			found = true
-			see(likes.PaneOf(f.End.UnixMilli(), t.Pane)-1, string(f.Video))
-			return nil
-		})
-		if err != nil || from == start {
-			return err
+	_, err = backward.Last(t.Kafka.Ranges(ctx, topic, partition), start, end, firstLook, func(r *kgo.Record) bool {
+		if likes.Partition(r.Key, t.RepartitionPartitions) != int(t.Partition) {
+			return false
 		}
-	}
-	return nil
+		f, err := likes.ParseFinal(r.Value)
+		if err != nil || f.Type != likes.Windows[win].Name || string(f.Video) != string(r.Key) ||
+			f.End.IsZero() || f.End.After(time.Now().Add(task.ClocksAgree)) {
+			return false // the record is not from a processor; it may be from an older program
+		}
+		see(likes.PaneOf(f.End.UnixMilli(), t.Pane)-1, string(f.Video))
+		return true
+	})
+	return err
 }
 
 // A task that has neither a store nor a position begins all totals at 0. That is correct at the

@@ -203,7 +203,8 @@ func (r *Reader) Subscribe(topic string, partition int32, from kgo.Offset) *Subs
 func (r *Reader) open(topic string, partition int32, from kgo.Offset, brief bool, unread int64) *Subscription {
 	at := from.EpochOffset()
 	sub := &Subscription{r: r, At: health.TopicPartition{Topic: topic, Partition: partition},
-		next: at.Offset, epoch: at.Epoch, brief: brief, Ready: make(chan struct{}, 1), room: make(chan struct{}, 1)}
+		next: at.Offset, epoch: at.Epoch, brief: brief, Ready: make(chan struct{}, 1), room: make(chan struct{}, 1),
+		activeAt: time.Now()}
 	r.between(func(ctx context.Context) {
 		r.mu.Lock()
 		if r.subs[sub.At] != nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/backward"
 	"distributed-counter/internal/wait"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/window"
@@ -182,6 +183,13 @@ func (c *Cluster) ReadRange(
 		}
 	}
 	return nil
+}
+
+// Ranges returns [Cluster.ReadRange] for one partition, for a backward search.
+func (c *Cluster) Ranges(ctx context.Context, topic string, partition int32) backward.Read {
+	return func(from, to int64, see func(*kgo.Record) error) error {
+		return c.ReadRange(ctx, health.TopicPartition{Topic: topic, Partition: partition}, from, to, see)
+	}
 }
 
 // CommittedReader reads the committed records of a partition with single requests.

@@ -23,6 +23,8 @@ type Subscription struct {
 	// around is true while the partition is read with single requests instead of by the client. Only the polling
 	// goroutine uses this field.
 	around bool
+	// activeAt is when the task last took or processed records, or asked for single requests. Only the task uses it.
+	activeAt time.Time
 
 	mu      sync.Mutex // guards the fields below; never held together with the reader's mu
 	queue   []Fetched
@@ -106,7 +108,7 @@ func (s *Subscription) Take() Fetched {
 		return Fetched{}
 	}
 	f := s.queue[0]
-	s.taken = f.memory
+	s.taken, s.activeAt = f.memory, time.Now()
 	s.queue = append(s.queue[:0], s.queue[1:]...)
 	if len(s.queue) > 0 {
 		s.Signal()
@@ -126,6 +128,7 @@ func (s *Subscription) Take() Fetched {
 // Processed is called when the task no longer needs the records that it took
 // last. If the whole fetch has been decoded, processed releases the fetch's memory.
 func (s *Subscription) Processed() {
+	s.activeAt = time.Now()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !s.decoder.more() {
@@ -147,8 +150,8 @@ func (s *Subscription) Wait(ctx context.Context) (Fetched, error) {
 		}
 		select {
 		case <-s.Ready:
-		case <-time.After(SuspectAfter):
-			s.FetchDirectly()
+		case <-time.After(suspectAfter):
+			s.fetchDirectly()
 		case <-ctx.Done():
 			return Fetched{}, ctx.Err()
 		case <-s.r.Done:

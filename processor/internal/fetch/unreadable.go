@@ -53,15 +53,24 @@ func (r *Reader) startAround(ctx context.Context, s *Subscription, read func(con
 	r.around.Go(func() { read(ctx) })
 }
 
-// SuspectAfter is how long a task waits for records that are known to
+// suspectAfter is how long a task waits for records that are known to
 // exist. After that time, the partition is read with single requests.
-const SuspectAfter = 5 * time.Second
+const suspectAfter = 5 * time.Second
 
-// FetchDirectly makes the reader read a partition with single requests for a while. It is called when no records arrive
+// Expect is the watchdog of a subscription. The task calls it regularly while it knows of records that it has not got.
+// The argument says since when it knows of them, and may be zero.
+func (s *Subscription) Expect(since time.Time) {
+	if min(time.Since(since), time.Since(s.activeAt)) >= suspectAfter {
+		s.fetchDirectly()
+	}
+}
+
+// fetchDirectly makes the reader read a partition with single requests for a while. It is called when no records arrive
 // although the partition has unread records. That happens if a batch has fewer records than its header states: the
 // client requests the batch again forever, without an error. There is a second, rare cause: the client can forget a
 // partition that is added while another partition is being removed.
-func (s *Subscription) FetchDirectly() {
+func (s *Subscription) fetchDirectly() {
+	s.activeAt = time.Now()
 	s.r.mu.Lock()
 	defer s.r.mu.Unlock()
 	s.r.queue = append(s.r.queue, func(ctx context.Context) {

@@ -28,7 +28,6 @@ type partitionRun struct {
 	sub        *fetch.Subscription
 	rest       []*kgo.Record          // the records of the last fetch that have not been passed to the combiner yet
 	unreadable *fetch.UnreadableBatch // an unreadable batch that follows the records in r.rest; nil if there is none
-	fetchedAt  time.Time              // when records were last added, or FetchDirectly was last called
 	caughtUpAt health.EndOffset       // the watermark follows the clock once the task has read up to this end offset
 	caughtUpTo time.Time              // the combiner has every record that was in the partition at this instant
 
@@ -63,7 +62,7 @@ func (r *partitionRun) read(ctx context.Context) (err error) {
 	from := kgo.NewOffset().At(pos.Next).WithEpoch(pos.Epoch)
 	r.sub = r.Kafka.LikesReader.SubscribeBriefly(topic, r.Partition, from, r.Kafka.Unread(topic, r.Partition, pos.Next))
 	defer r.sub.Close()
-	r.rest, r.unreadable, r.fetchedAt, r.expected = nil, nil, time.Now(), 0
+	r.rest, r.unreadable, r.expected = nil, nil, 0
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for {
@@ -104,10 +103,8 @@ func (r *partitionRun) read(ctx context.Context) (err error) {
 			if r.txnDone == nil && !r.combiner.Dirty() && len(r.dead) == 0 && !r.caughtUpTo.IsZero() {
 				r.Stall.DoneUpTo(r.caughtUpTo, nil)
 			}
-			at := r.caughtUpAt.Time
-			if !at.IsZero() && min(time.Since(at), time.Since(r.fetchedAt)) >= fetch.SuspectAfter {
-				r.fetchedAt = time.Now()
-				r.sub.FetchDirectly()
+			if at := r.caughtUpAt.Time; !at.IsZero() && len(r.rest) == 0 {
+				r.sub.Expect(at)
 			}
 		case <-timer.C:
 		case <-r.Kafka.LikesReader.Done:
@@ -136,8 +133,7 @@ func (r *partitionRun) fetch() error {
 
 // add passes records of the last fetch to the combiner, until none remain or [partitionRun.full] reports true.
 func (r *partitionRun) add() {
-	r.fetchedAt = time.Now()
-	_, now, known := r.Clock.At(r.fetchedAt)
+	_, now, known := r.Clock.At(time.Now())
 	ms, most, n := now.UnixMilli(), int64(math.MaxInt64), 0
 	if known {
 		most = now.Add(r.MaxJump()).UnixMilli()

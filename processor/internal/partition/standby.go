@@ -49,7 +49,6 @@ func (t *partitionTask) follow(ctx context.Context, sub *fetch.Subscription, las
 	t.Standby.Next.Store(0) // each attempt reads the topic of positions from its start
 	t.Log.Info("following the positions as a standby")
 	defer t.Standby.Current.Store(false)
-	readAt := time.Now() // when something was last read, or sub.FetchDirectly was last called
 	for {
 		select {
 		case <-t.Lead:
@@ -61,9 +60,8 @@ func (t *partitionTask) follow(ctx context.Context, sub *fetch.Subscription, las
 			return context.Canceled
 		case e := <-t.Standby.EndOffsets:
 			next := t.Standby.Next.Load()
-			if next < e.Offset && time.Since(readAt) >= fetch.SuspectAfter {
-				readAt = time.Now()
-				sub.FetchDirectly()
+			if next < e.Offset {
+				sub.Expect(time.Time{})
 			}
 			if next < end {
 				continue // the last position is not known yet
@@ -72,7 +70,6 @@ func (t *partitionTask) follow(ctx context.Context, sub *fetch.Subscription, las
 				return err
 			}
 		case <-sub.Ready:
-			readAt = time.Now()
 			if err := t.followPositions(sub, last); err != nil {
 				return err
 			}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/backward"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/commit"
 	"distributed-counter/processor/internal/fetch"
@@ -174,24 +175,15 @@ func (e *Env) LastPosition(ctx context.Context, partition int32) (pos window.Pos
 	if err != nil {
 		return pos, false, err
 	}
-	for back := int64(16); !found; back *= 16 {
-		from := max(start, end-back)
-		err := e.Kafka.ReadCommitted(ctx, topic, partition, from, func(r *kgo.Record) error {
-			if string(r.Key) != string(PositionKey) {
-				return nil
+	_, err = backward.Last(e.Kafka.Ranges(ctx, topic, partition), start, end, backward.Near, func(r *kgo.Record) bool {
+		if string(r.Key) == string(PositionKey) {
+			if p, err := window.ParsePosition(r.Value); err == nil { // the COUNT task reports an unreadable position
+				pos, found = p, true
 			}
-			p, err := window.ParsePosition(r.Value)
-			if err != nil {
-				return nil // the COUNT task reports the unreadable position
-			}
-			pos, found = p, true
-			return nil
-		})
-		if err != nil || from == start {
-			return pos, found, err
 		}
-	}
-	return pos, found, nil
+		return found
+	})
+	return pos, found, err
 }
 
 // OurOffset begins the metadata of every offset that a processor commits. This prefix is followed by the address at

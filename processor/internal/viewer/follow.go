@@ -236,7 +236,7 @@ func (t *viewerTask) followLeader(ctx context.Context) error {
 
 // run applies what a subscription brings. The store is current once it has reached the goal, an end offset.
 func (f *follower) run(ctx context.Context, sub *fetch.Subscription, goal health.EndOffset) error {
-	for readAt := time.Now(); ; {
+	for {
 		reached := f.Standby.Next.Load() >= goal.Offset
 		if reached {
 			f.head.Current = max(f.head.Current, goal.Time.UnixMilli())
@@ -259,12 +259,10 @@ func (f *follower) run(ctx context.Context, sub *fetch.Subscription, goal health
 		case e := <-f.Standby.EndOffsets:
 			if reached {
 				goal = e
-			} else if time.Since(readAt) >= fetch.SuspectAfter {
-				readAt = time.Now()
-				sub.FetchDirectly()
+			} else {
+				sub.Expect(time.Time{})
 			}
 		case <-sub.Ready:
-			readAt = time.Now()
 			if err := f.take(sub); err != nil {
 				return err
 			}

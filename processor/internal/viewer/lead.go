@@ -35,12 +35,11 @@ type leader struct {
 	producer *commit.Producer
 	ledger   *ledger.Ledger
 
-	sub       *fetch.Subscription
-	fetched   fetch.Fetched  // what is left of the last fetch
-	entries   []ledger.Entry // parsed, and not applied yet
-	buffer    []ledger.Entry
-	fetchedAt time.Time
-	newest    int64 // time of the last entry that was applied, in Unix milliseconds
+	sub     *fetch.Subscription
+	fetched fetch.Fetched  // what is left of the last fetch
+	entries []ledger.Entry // parsed, and not applied yet
+	buffer  []ledger.Entry
+	newest  int64 // time of the last entry that was applied, in Unix milliseconds
 
 	began     time.Time // of the last transaction
 	written   int64     // offset of the last record that was committed to the changelog
@@ -99,7 +98,7 @@ func (r *leader) read(ctx context.Context) error {
 	r.sub = reader.SubscribeBriefly(r.intents, r.Partition, kgo.NewOffset().At(mark.Next).WithEpoch(mark.Epoch),
 		r.Kafka.Unread(r.intents, r.Partition, mark.Next))
 	defer r.sub.Close()
-	r.fetched, r.entries, r.fetchedAt = fetch.Fetched{}, nil, time.Now()
+	r.fetched, r.entries = fetch.Fetched{}, nil
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for {
@@ -195,7 +194,7 @@ func (r *leader) parse() error {
 	if len(entries) == 0 {
 		return r.sub.Failed(*f)
 	}
-	r.buffer, r.entries, r.fetchedAt = entries, entries, time.Now()
+	r.buffer, r.entries = entries, entries
 	if f.Records = f.Records[n:]; len(f.Records) == 0 {
 		f.Records = nil
 		r.sub.Processed()
@@ -228,9 +227,8 @@ func (r *leader) tick(end health.EndOffset) error {
 	}
 	if r.goal.Time.IsZero() || end.Offset < r.goal.Offset {
 		r.goal = end
-	} else if min(time.Since(r.goal.Time), time.Since(r.fetchedAt)) >= fetch.SuspectAfter {
-		r.fetchedAt = time.Now()
-		r.sub.FetchDirectly()
+	} else if len(r.fetched.Records) == 0 {
+		r.sub.Expect(r.goal.Time)
 	}
 	r.noteProgress()
 	r.head.Current = time.Now().UnixMilli()

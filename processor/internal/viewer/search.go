@@ -7,6 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/backward"
 	"distributed-counter/internal/pairs"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
@@ -31,30 +32,23 @@ func (s *stage) first(ctx context.Context, in health.TopicPartition, from, end i
 	return nil, err
 }
 
-// searchStep is the most offsets that a search reads before it looks at what it has found.
-const searchStep = 1 << 18
-
 // last returns the last committed record before end that matches, or nil. It searches backward, as far as from.
 func (s *stage) last(
 	ctx context.Context, in health.TopicPartition, from fetch.WhichOffset, end int64, match func(*kgo.Record) bool,
-) (found *kgo.Record, err error) {
+) (*kgo.Record, error) {
 	start, err := s.Readers.Offset(ctx, from, in, window.NoEpoch)
+	if err != nil {
+		return nil, err
+	}
 	logged := time.Now()
-	for back := int64(16); err == nil && found == nil && end > start; back = min(4*back, searchStep) {
+	return backward.Last(func(from, to int64, see func(*kgo.Record) error) error {
 		if time.Since(logged) >= progressEvery {
 			logged = time.Now()
 			s.Log.Info("searching for the last transaction of a task", "stage", s.Name, "topic", in.Topic,
-				"partition", in.Partition, "offsets_left", end-start)
+				"partition", in.Partition, "offsets_left", to-start)
 		}
-		err = s.Readers.ReadRange(ctx, in, max(start, end-back), end, func(r *kgo.Record) error {
-			if !r.Attrs.IsControl() && match(r) {
-				found = r
-			}
-			return nil
-		})
-		end -= back
-	}
-	return found, err
+		return s.Readers.ReadRange(ctx, in, from, to, see)
+	}, start, end, backward.Near, match)
 }
 
 // lastPosition returns the record of the last position before an offset of the changelog, or nil.
