@@ -16,6 +16,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/kafkatest"
 )
 
 const topic = "video_clicks_ingestion"
@@ -154,18 +156,13 @@ func (p *process) exit(signal syscall.Signal) int {
 	}
 }
 
-func broker(t *testing.T, more ...kfake.Opt) *kfake.Cluster {
+func broker(t *testing.T, more ...kfake.Opt) *kafkatest.Cluster {
 	t.Helper()
-	c, err := kfake.NewCluster(append(more, kfake.NumBrokers(1), kfake.SeedTopics(3, topic))...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(c.Close)
-	return c
+	return kafkatest.Start(t, append(more, kfake.SeedTopics(3, topic))...)
 }
 
 // likesIn returns how often each record value occurs in the topic.
-func likesIn(t *testing.T, c *kfake.Cluster, more ...kgo.Opt) map[string]int {
+func likesIn(t *testing.T, c *kafkatest.Cluster, more ...kgo.Opt) map[string]int {
 	t.Helper()
 	got := map[string]int{}
 	for _, r := range recordsIn(t, c, more...) {
@@ -175,14 +172,10 @@ func likesIn(t *testing.T, c *kfake.Cluster, more ...kgo.Opt) map[string]int {
 }
 
 // recordsIn returns all records of the topic.
-func recordsIn(t *testing.T, c *kfake.Cluster, more ...kgo.Opt) []*kgo.Record {
+func recordsIn(t *testing.T, c *kafkatest.Cluster, more ...kgo.Opt) []*kgo.Record {
 	t.Helper()
-	client, err := kgo.NewClient(append(more, kgo.SeedBrokers(c.ListenAddrs()...), kgo.ConsumeTopics(topic),
+	client := c.Client(append(more, kgo.ConsumeTopics(topic),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), kgo.FetchMaxWait(50*time.Millisecond))...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer client.Close()
 	var all int64
 	for _, p := range c.PartitionInfos(topic) {
 		all += p.HighWatermark

@@ -10,6 +10,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/kafkatest"
 )
 
 // written is a hook that signals once a produced batch has been added to the metrics. A client calls
@@ -48,11 +50,7 @@ func TestKafkaMetricsKeepTheirNames(t *testing.T) {
 // All clients share one set of metrics. The metrics keep their values when a client
 // closes, and no label contains a video id.
 func TestKafkaMetricsOutliveClients(t *testing.T) {
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "likes"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer cluster.Close()
+	cluster := kafkatest.Start(t, kfake.SeedTopics(1, "likes"))
 	registry := prometheus.NewRegistry()
 	var log bytes.Buffer
 	opts := clientOptions(slog.New(slog.NewTextHandler(&log, nil)), registry)

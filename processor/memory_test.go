@@ -18,9 +18,9 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/race"
 )
 
@@ -43,11 +43,7 @@ func TestBacklogStaysWithinTheMemory(t *testing.T) {
 			continue
 		}
 		t.Run(fmt.Sprintf("%d partitions, %d videos", backlog.repartition, backlog.videos), func(t *testing.T) {
-			cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
-			if err != nil {
-				t.Fatal(err)
-			}
-			defer cluster.Close()
+			cluster := kafkatest.Start(t)
 			fill(t, cluster.ListenAddrs(), backlog.ingestion, backlog.likes, backlog.videos)
 			admin := freeAddr(t)
 			p := exec.Command(program)

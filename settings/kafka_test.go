@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/settings"
 )
 
@@ -65,11 +66,7 @@ func TestKafkaOptions(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
-			kafka, err := kfake.NewCluster(append(tc.broker, kfake.NumBrokers(1))...)
-			if err != nil {
-				t.Fatal(err)
-			}
-			defer kafka.Close()
+			kafka := kafkatest.Start(t, tc.broker...)
 			s, _, err := settings.Load(tc.env)
 			if err != nil {
 				t.Fatal(err)
@@ -78,11 +75,7 @@ func TestKafkaOptions(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			client, err := kgo.NewClient(append(opts, kgo.SeedBrokers(kafka.ListenAddrs()...), kgo.RequestRetries(0))...)
-			if err != nil {
-				t.Fatal(err)
-			}
-			defer client.Close()
+			client := kafka.Client(append(opts, kgo.RequestRetries(0))...)
 			timeout := 30 * time.Second
 			if tc.refused {
 				timeout = time.Second // if only one side uses TLS, the ping may hang until this timeout
@@ -99,11 +92,7 @@ func TestKafkaOptions(t *testing.T) {
 // Each fetch request carries the client's rack, so that a broker can
 // refer the client to a replica nearby.
 func TestKafkaRack(t *testing.T) {
-	kafka, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "likes"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer kafka.Close()
+	kafka := kafkatest.Start(t, kfake.SeedTopics(1, "likes"))
 	racks := make(chan string, 1)
 	kafka.ControlKey(int16(kmsg.Fetch), func(req kmsg.Request) (kmsg.Response, error, bool) {
 		select {
@@ -120,11 +109,7 @@ func TestKafkaRack(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	client, err := kgo.NewClient(append(opts, kgo.SeedBrokers(kafka.ListenAddrs()...), kgo.ConsumeTopics("likes"))...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer client.Close()
+	kafka.Client(append(opts, kgo.ConsumeTopics("likes"))...)
 	if got := <-racks; got != "zone-2" {
 		t.Errorf("a fetch has the rack %q, want zone-2", got)
 	}

@@ -9,9 +9,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kfake"
-	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/race"
 	"distributed-counter/processor/setup/counttest"
 	"distributed-counter/settings"
@@ -20,11 +19,7 @@ import (
 // Two fleets like the same video on one broker. Each counts its own likes, and uses no name without its prefix.
 func TestPrefixSeparatesFleets(t *testing.T) {
 	race.SkipShort(t)
-	kafka, err := kfake.NewCluster(kfake.NumBrokers(1))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer kafka.Close()
+	kafka := kafkatest.Start(t)
 	var fleets sync.WaitGroup
 	for _, prefix := range []string{"one.", "two."} {
 		s, _, err := settings.Load([]string{"COUNTER_PREFIX=" + prefix, "COUNTER_PEER_ADDR=127.0.0.1:0", "VIDEO_LIKES_LIVE_TOPIC_NAME=live"})
@@ -35,11 +30,7 @@ func TestPrefixSeparatesFleets(t *testing.T) {
 	}
 	fleets.Wait()
 
-	client, err := kgo.NewClient(kgo.SeedBrokers(kafka.ListenAddrs()...))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer client.Close()
+	client := kafka.Client()
 	admin := kadm.NewClient(client)
 	topics, err := admin.ListTopics(t.Context())
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kfake"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/processor/setup/counttest"
 	"distributed-counter/settings"
 )
@@ -51,13 +52,9 @@ func TestRemediesForLogins(t *testing.T) {
 		if _, err := wrong.KafkaOptions(); err == nil || !strings.Contains(err.Error(), tc.remedy) {
 			t.Errorf("%q: %v, want an error with %q", tc.wrong, err, tc.remedy)
 		}
-		kafka, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.TLS(server), kfake.EnableSASL(),
+		kafka := kafkatest.Start(t, kfake.TLS(server), kfake.EnableSASL(),
 			kfake.Superuser("PLAIN", user, password), kfake.Superuser("SCRAM-SHA-256", user, password),
 			kfake.Superuser("SCRAM-SHA-512", user, password))
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(kafka.Close)
 		all.Go(func() { t.Run(tc.remedy, func(t *testing.T) { counttest.Recount(t, right, kafka.ListenAddrs()) }) })
 	}
 	all.Wait()

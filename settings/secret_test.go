@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/settings"
 )
 
@@ -50,11 +51,7 @@ func TestKafkaSecret(t *testing.T) {
 			var secret atomic.Value
 			secret.Store(`{"username":"counter","password":"old"}`)
 			extension(t, &secret)
-			kafka, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.EnableSASL(), kfake.Superuser(method, user, password))
-			if err != nil {
-				t.Fatal(err)
-			}
-			defer kafka.Close()
+			kafka := kafkatest.Start(t, kfake.EnableSASL(), kfake.Superuser(method, user, password))
 			s, _, err := settings.Load([]string{"COUNTER_KAFKA_SASL=" + mechanism, "COUNTER_KAFKA_SECRET=" + secretID})
 			if err != nil {
 				t.Fatal(err)
@@ -63,11 +60,7 @@ func TestKafkaSecret(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			client, err := kgo.NewClient(append(opts, kgo.SeedBrokers(kafka.ListenAddrs()...), kgo.RequestRetries(0))...)
-			if err != nil {
-				t.Fatal(err)
-			}
-			defer client.Close()
+			client := kafka.Client(append(opts, kgo.RequestRetries(0))...)
 			if err := client.Ping(t.Context()); err == nil {
 				t.Error("the broker accepted the old password")
 			}
@@ -97,16 +90,8 @@ func TestKafkaSecretErrors(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		kafka, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.EnableSASL())
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer kafka.Close()
-		client, err := kgo.NewClient(append(opts, kgo.SeedBrokers(kafka.ListenAddrs()...), kgo.RequestRetries(0))...)
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer client.Close()
+		kafka := kafkatest.Start(t, kfake.EnableSASL())
+		client := kafka.Client(append(opts, kgo.RequestRetries(0))...)
 		err = client.Ping(t.Context())
 		if err == nil || !strings.Contains(err.Error(), tc.id) || !strings.Contains(err.Error(), tc.want) || strings.Contains(err.Error(), "hush") {
 			t.Errorf("%s: %v, want an error with the secret's name and %q, but not its content", tc.secret, err, tc.want)

@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus/testutil/promlint"
-	"github.com/twmb/franz-go/pkg/kfake"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/tool"
 	"distributed-counter/processor/disk"
 	"distributed-counter/processor/state"
@@ -79,7 +79,7 @@ func TestArgumentsStartNothing(t *testing.T) {
 
 // run starts a program that listens on free ports and uses the brokers of the given cluster. It
 // returns the program's command and the URL of its metrics. The program is killed when the test ends.
-func run(t *testing.T, name string, cluster *kfake.Cluster, environ ...string) (cmd *exec.Cmd, url string) {
+func run(t *testing.T, name string, cluster *kafkatest.Cluster, environ ...string) (cmd *exec.Cmd, url string) {
 	t.Helper()
 	cmd = program(t, name, append([]string{"COUNTER_LOG_FORMAT=json", "COUNTER_ADMIN_ADDR=127.0.0.1:0", "COUNTER_API_ADDR=127.0.0.1:0",
 		"COUNTER_GATEWAY_ADDR=127.0.0.1:0", "COUNTER_KAFKA_ADDR=127.0.0.1:0", "KAFKA_BROKERS=" + strings.Join(cluster.ListenAddrs(), ",")}, environ...)...)
@@ -140,11 +140,7 @@ func TestStartOnFullDisk(t *testing.T) {
 	} else if free >= reserve<<20 {
 		t.Skip("the disk of temporary files has more free space than the reserve, so it cannot count as full")
 	}
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer cluster.Close()
+	cluster := kafkatest.Start(t)
 	setting := fmt.Sprint("COUNTER_DISK_RESERVE_MIB=", reserve)
 	if keepsStateOnDisk(t) {
 		cmd, url := run(t, "processor", cluster, setting)
@@ -179,11 +175,7 @@ func keepsStateOnDisk(t *testing.T) bool {
 // Prometheus's conventions. If promtool is installed, or the variable PROMTOOL holds its
 // path, promtool checks the metrics, too.
 func TestMetricsFollowConventions(t *testing.T) {
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer cluster.Close()
+	cluster := kafkatest.Start(t)
 	for name, last := range map[string]string{ // the metric that is registered last
 		"functions": "likes_api_in_flight", "gateway": "likes_kafka_connects_total",
 		"processor": "likes_kafka_connects_total", "standalone": "likes_kafka_connects_total",

@@ -16,8 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kfake"
-
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/race"
 )
 
@@ -41,12 +40,7 @@ func newFleet(t *testing.T, brokers ...string) *fleet {
 
 // newFleetWithKafka is like newFleet, but also starts a broker.
 func newFleetWithKafka(t *testing.T) *fleet {
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(cluster.Close)
-	return newFleet(t, cluster.ListenAddrs()...)
+	return newFleet(t, kafkatest.Start(t).ListenAddrs()...)
 }
 
 func freeAddr(t *testing.T) string {

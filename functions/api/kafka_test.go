@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/functions/api"
+	"distributed-counter/internal/kafkatest"
 )
 
 const topic = "video_clicks_ingestion"
@@ -20,12 +21,7 @@ const topic = "video_clicks_ingestion"
 // broker starts a Kafka with the topic for likes.
 func broker(t testing.TB, opts ...kfake.Opt) *kfake.Cluster {
 	t.Helper()
-	c, err := kfake.NewCluster(append([]kfake.Opt{kfake.NumBrokers(1), kfake.SeedTopics(3, topic)}, opts...)...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(c.Close)
-	return c
+	return kafkatest.Start(t, append(opts, kfake.SeedTopics(3, topic))...).Cluster
 }
 
 // newAPI returns an API that is closed when the test ends.

@@ -18,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/functions/api"
+	"distributed-counter/internal/kafkatest"
 )
 
 // world connects an API to Kafka over a virtual network. Tests can start and stop
@@ -79,13 +80,7 @@ func (f *freezable) Write(b []byte) (int, error) {
 // start starts Kafka with the given topics.
 func (w *world) start(topics ...string) *kfake.Cluster {
 	w.t.Helper()
-	c, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.Ports(9092), kfake.ListenFn(w.net.Listen),
-		kfake.SeedTopics(3, topics...), kfake.SleepOutOfOrder())
-	if err != nil {
-		w.t.Fatal(err)
-	}
-	w.t.Cleanup(c.Close)
-	return c
+	return kafkatest.StartOn(w.t, &w.net, kfake.SeedTopics(3, topics...), kfake.SleepOutOfOrder()).Cluster
 }
 
 // hang delays each produce request by d, or until the test ends.

@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
 	"distributed-counter/gateway/feed"
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/pairs"
 	"distributed-counter/likes"
 )
@@ -28,7 +29,7 @@ const pane = time.Minute
 type world struct {
 	*testing.T
 	net     kfake.VirtualNetwork
-	cluster *kfake.Cluster
+	cluster *kafkatest.Cluster
 	topics  likes.Topics
 	client  *kgo.Client // writes records as a processor would
 	start   time.Time
@@ -51,31 +52,19 @@ func inWorld(t *testing.T, f func(w *world), opts ...kfake.Opt) {
 	synctest.Test(t, func(t *testing.T) {
 		w := &world{T: t, topics: likes.DefaultTopics(), start: time.Now(), ready: "starting", guarded: len(opts) > 0}
 		w.startKafka(opts...)
-		defer func() { w.cluster.Close() }()
 		w.client = w.newClient()
-		defer func() { w.client.Close() }()
 		f(w)
 	})
 }
 
 func (w *world) startKafka(opts ...kfake.Opt) {
 	w.Helper()
-	cluster, err := kfake.NewCluster(append(opts, kfake.NumBrokers(1), kfake.Ports(9092), kfake.ListenFn(w.net.Listen),
-		kfake.BrokerConfigs(map[string]string{"log.cleaner.backoff.ms": "999999999999"}))...)
-	if err != nil {
-		w.Fatal(err)
-	}
-	w.cluster = cluster
+	w.cluster = kafkatest.StartOn(w.T, &w.net, opts...)
 }
 
 func (w *world) newClient(opts ...kgo.Opt) *kgo.Client {
 	w.Helper()
-	cl, err := kgo.NewClient(append(opts, kgo.SeedBrokers(w.cluster.ListenAddrs()...), kgo.Dialer(w.net.DialContext),
-		kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerLinger(0), w.login("admin"))...)
-	if err != nil {
-		w.Fatal(err)
-	}
-	return cl
+	return w.cluster.Client(append(opts, kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerLinger(0), w.login("admin"))...)
 }
 
 // login returns the option to log in as a user. The password is the same as the user's name.

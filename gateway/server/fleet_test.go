@@ -14,11 +14,11 @@ import (
 
 	"github.com/gorilla/websocket"
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/gateway/server"
 	"distributed-counter/gateway/socketio/sockettest"
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/likes"
 )
 
@@ -37,15 +37,8 @@ func newFleet(t *testing.T, replicas int, change ...func(*server.Config)) *fleet
 	t.Helper()
 	f := &fleet{world: &world{T: t, topics: likes.DefaultTopics()}}
 	f.http = &http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: 20 * time.Second}
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(cluster.Close)
-	if f.client, err = kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.ProducerLinger(0)); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(f.client.Close)
+	cluster := kafkatest.Start(t)
+	f.client = cluster.Client(kgo.ProducerLinger(0))
 	f.create()
 	var listeners []net.Listener
 	for range replicas {

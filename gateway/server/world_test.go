@@ -18,11 +18,11 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/gateway/server"
 	"distributed-counter/gateway/socketio/sockettest"
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/likes"
 )
 
@@ -35,8 +35,7 @@ const (
 // where time is fake.
 type world struct {
 	*testing.T
-	net     kfake.VirtualNetwork
-	cluster *kfake.Cluster
+	cluster *kafkatest.Cluster
 	topics  likes.Topics
 	client  *kgo.Client // writes counts, as a processor would
 
@@ -48,18 +47,8 @@ func inWorld(t *testing.T, f func(w *world)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		w := &world{T: t, topics: likes.DefaultTopics()}
-		cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.Ports(9092), kfake.ListenFn(w.net.Listen),
-			kfake.BrokerConfigs(map[string]string{"log.cleaner.backoff.ms": "999999999999"}))
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer cluster.Close()
-		w.cluster = cluster
-		w.client, err = kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.Dialer(w.net.DialContext), kgo.ProducerLinger(0))
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer w.client.Close()
+		w.cluster = kafkatest.StartInMemory(t)
+		w.client = w.cluster.Client(kgo.ProducerLinger(0))
 		f(w)
 	})
 }
@@ -88,7 +77,7 @@ func (w *world) dial(ctx context.Context, network, addr string) (net.Conn, error
 	if away {
 		return nil, errors.New("no route to Kafka")
 	}
-	return w.net.DialContext(ctx, network, addr)
+	return w.cluster.Net.DialContext(ctx, network, addr)
 }
 
 // running publishes a record of running counts, with the same count in each current window, and returns the record.

@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/gateway/feed"
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/likes"
 )
 
@@ -24,12 +25,8 @@ import (
 // has the right total.
 func TestRemedies(t *testing.T) {
 	topics := likes.DefaultTopics()
-	kafka, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, append(topics.Aggregations[:], topics.Live)...))
-	must(t, err)
-	defer kafka.Close()
-	cl, err := kgo.NewClient(kgo.SeedBrokers(kafka.ListenAddrs()...))
-	must(t, err)
-	defer cl.Close()
+	kafka := kafkatest.Start(t, kfake.SeedTopics(1, append(topics.Aggregations[:], topics.Live)...))
+	cl := kafka.Client()
 	running := likes.RunningCounts{Video: "cat", Total: 7, AsOf: time.Now().UTC()}
 	for i := range running.Windows {
 		running.Windows[i] = likes.WindowCount{Start: running.AsOf, End: running.AsOf.Add(time.Minute), Count: 7}
@@ -78,7 +75,7 @@ func must(t *testing.T, err error) {
 }
 
 // total reads all counts into a store, as a gateway does, and returns the total of "cat".
-func total(t *testing.T, kafka *kfake.Cluster, cfg Config) (int64, error) {
+func total(t *testing.T, kafka *kafkatest.Cluster, cfg Config) (int64, error) {
 	s, err := Open(cfg)
 	if err != nil {
 		return 0, err

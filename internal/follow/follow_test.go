@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/follow"
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/likes"
 )
 
@@ -28,16 +29,8 @@ func (garbling) Compress(_ *bytes.Buffer, src []byte, _ ...kgo.CompressFlag) ([]
 // Follow reports each unreadable batch once, and goes on after it, even if it is the first batch.
 func TestUnreadableBatchesAreSkipped(t *testing.T) {
 	topics := likes.DefaultTopics()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, topics.Live))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer cluster.Close()
-	cl, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.WithCompressor(garbling{}))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer cl.Close()
+	cluster := kafkatest.Start(t, kfake.SeedTopics(1, topics.Live))
+	cl := cluster.Client(kgo.WithCompressor(garbling{}))
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	erase := func(videos ...string) {
@@ -51,7 +44,7 @@ func TestUnreadableBatchesAreSkipped(t *testing.T) {
 	want := []string{"skipped to offset 1,", `"cat"`, "skipped to offset 3,", `"dog"`}
 	var got []string
 	from := follow.Source{Brokers: cluster.ListenAddrs(), Topics: []string{topics.Live}, From: follow.Recent(10)}
-	err = follow.Follow(ctx, from, topics, func(e follow.Event) {
+	err := follow.Follow(ctx, from, topics, func(e follow.Event) {
 		switch got = append(got, e.Err.Error()); len(got) {
 		case 1:
 			erase("cat", "garbled", "dog")

@@ -16,6 +16,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/internal/kafkatest"
 )
 
 func batchWith(attributes uint16) []byte {
@@ -76,18 +78,10 @@ func TestConnectionMarksReservedBatches(t *testing.T) {
 func TestStopAtReservedKeepsTLS(t *testing.T) {
 	certified := httptest.NewTLSServer(nil) // only its certificate is used
 	defer certified.Close()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "likes"), kfake.TLS(certified.TLS))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer cluster.Close()
+	cluster := kafkatest.Start(t, kfake.SeedTopics(1, "likes"), kfake.TLS(certified.TLS))
 	client := func(more ...kgo.Opt) *kgo.Client {
 		trust := kgo.DialTLSConfig(certified.Client().Transport.(*http.Transport).TLSClientConfig)
-		cl, err := kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(cluster.ListenAddrs()...), trust}, more...)...)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return cl
+		return cluster.Client(append(more, trust)...)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()

@@ -6,9 +6,9 @@ import (
 	"testing/synctest"
 
 	"github.com/twmb/franz-go/pkg/kfake"
-	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/recordbatch"
 	"distributed-counter/internal/unreadable"
 )
@@ -48,12 +48,7 @@ func TestFindSkipsNoIntactBatch(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				var network kfake.VirtualNetwork
-				cluster, err := kfake.NewCluster(kfake.Ports(9092), kfake.ListenFn(network.Listen), kfake.SeedTopics(1, "counts"))
-				if err != nil {
-					t.Fatal(err)
-				}
-				defer cluster.Close()
+				cluster := kafkatest.StartInMemory(t, kfake.SeedTopics(1, "counts"))
 				first := batch(0)
 				tt.damage(first)
 				cluster.ControlKey(kmsg.Fetch.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
@@ -67,11 +62,7 @@ func TestFindSkipsNoIntactBatch(t *testing.T) {
 					resp.Topics = []kmsg.FetchResponseTopic{{Partitions: []kmsg.FetchResponseTopicPartition{p}}}
 					return resp, nil, true
 				})
-				cl, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.Dialer(network.DialContext))
-				if err != nil {
-					t.Fatal(err)
-				}
-				defer cl.Close()
+				cl := cluster.Client()
 				got, err := unreadable.Find(t.Context(), cl, "counts", 0, 0)
 				if err != nil || (got == nil) != (tt.end == 0) || got != nil && (got.End != tt.end || got.Intact) {
 					t.Errorf("got %+v, %v; want a damaged batch that ends at %d", got, err, tt.end)

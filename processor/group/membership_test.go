@@ -13,6 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/internal/kafkatest"
 )
 
 const topic = "likes"
@@ -30,7 +32,7 @@ type processor struct {
 }
 
 // start starts a member. The member's session does not time out during the test.
-func start(t *testing.T, cluster *kfake.Cluster, balancers ...kgo.GroupBalancer) *processor {
+func start(t *testing.T, cluster *kafkatest.Cluster, balancers ...kgo.GroupBalancer) *processor {
 	t.Helper()
 	p := &processor{peers: Listen(Config{Addr: ":0", Host: "127.0.0.1", Log: slog.New(slog.DiscardHandler), Metrics: NewMetrics()})}
 	p.m = p.peers.Join("group")
@@ -131,20 +133,15 @@ func eventually(t *testing.T, what string, ok func() bool) {
 	}
 }
 
-func newCluster(t *testing.T) *kfake.Cluster {
+func newCluster(t *testing.T) *kafkatest.Cluster {
 	t.Helper()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(6, topic),
+	return kafkatest.Start(t, kfake.SeedTopics(6, topic),
 		kfake.BrokerConfigs(map[string]string{"group.max.session.timeout.ms": "600000"}))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(cluster.Close)
-	return cluster
 }
 
 // confirmHeartbeats makes the group's coordinator answer every heartbeat without an error, so that no
 // member learns from Kafka that others join or leave.
-func confirmHeartbeats(cluster *kfake.Cluster) {
+func confirmHeartbeats(cluster *kafkatest.Cluster) {
 	cluster.ControlKey(int16(kmsg.Heartbeat), func(r kmsg.Request) (kmsg.Response, error, bool) {
 		cluster.KeepControl()
 		return r.ResponseKind(), nil, true

@@ -21,6 +21,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/race"
 	"distributed-counter/processor/transaction"
 )
@@ -32,8 +33,7 @@ var topics = []string{"changelog", "counts"}
 // world is a test's cluster of three fake brokers, which run on a simulated clock.
 type world struct {
 	*testing.T
-	cluster *kfake.Cluster
-	network kfake.VirtualNetwork
+	cluster *kafkatest.Cluster
 	lose    atomic.Int32 // number of answers to a producer that will be lost; each loss closes the connection
 	records transaction.Records
 
@@ -48,13 +48,8 @@ func run(t *testing.T, test func(*world)) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				w := &world{T: t, implicit: name == "KIP-890"}
-				var err error
-				w.cluster, err = kfake.NewCluster(kfake.Ports(9092, 9093, 9094), kfake.ListenFn(w.network.Listen),
+				w.cluster = kafkatest.StartInMemory(t, kfake.Ports(9092, 9093, 9094),
 					kfake.SeedTopics(partitions, topics...), kfake.MaxVersions(versions))
-				if err != nil {
-					t.Fatal(err)
-				}
-				t.Cleanup(w.cluster.Close)
 				added := false
 				w.cluster.ControlKey(kmsg.AddPartitionsToTxn.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
 					added = true
@@ -68,16 +63,6 @@ func run(t *testing.T, test func(*world)) {
 			})
 		})
 	}
-}
-
-func (w *world) client(opts ...kgo.Opt) *kgo.Client {
-	cl, err := kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(w.cluster.ListenAddrs()...),
-		kgo.Dialer(w.network.DialContext)}, opts...)...)
-	if err != nil {
-		w.Fatal(err)
-	}
-	w.Cleanup(cl.Close)
-	return cl
 }
 
 // lossy is a connection that breaks instead of delivering an answer, while world.lose is positive.
@@ -96,10 +81,10 @@ func (c lossy) Read(b []byte) (int, error) {
 
 func (w *world) fence(opts ...kgo.Opt) *transaction.Producer {
 	dial := kgo.Dialer(func(ctx context.Context, network, addr string) (net.Conn, error) {
-		conn, err := w.network.DialContext(ctx, network, addr)
+		conn, err := w.cluster.Net.DialContext(ctx, network, addr)
 		return lossy{conn, w}, err
 	})
-	p, err := transaction.Fence(w.Context(), w.client(append(opts, dial)...),
+	p, err := transaction.Fence(w.Context(), w.cluster.Client(append(opts, dial)...),
 		transaction.Config{ID: "task", Timeout: time.Minute})
 	if err != nil {
 		w.Fatal(err)
@@ -134,7 +119,7 @@ func (w *world) mustCommit(p *transaction.Producer, from, to int) {
 // last transaction must have committed.
 func (w *world) want(n int) {
 	w.Helper()
-	cl := w.client(kgo.ConsumeTopics(topics...), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
+	cl := w.cluster.Client(kgo.ConsumeTopics(topics...), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
 	ctx, cancel := context.WithTimeout(w.Context(), 10*time.Second)
 	defer cancel()
 	var all []*kgo.Record
@@ -236,7 +221,7 @@ func TestRefusalFailsTheWholeTransaction(t *testing.T) {
 func TestDeletedTopicFailsTheTransaction(t *testing.T) {
 	for _, again := range []bool{false, true} {
 		run(t, func(w *world) {
-			p, admin := w.fence(), kadm.NewClient(w.client())
+			p, admin := w.fence(), kadm.NewClient(w.cluster.Client())
 			w.mustCommit(p, 0, 1)
 			_, err := admin.DeleteTopic(w.Context(), "counts")
 			if again && err == nil {
@@ -306,7 +291,7 @@ func (w *world) setTransactionVersion(level int16) {
 	}
 	req := kmsg.NewPtrUpdateFeaturesRequest()
 	req.FeatureUpdates = append(req.FeatureUpdates, update)
-	if resp, err := req.RequestWith(w.Context(), w.client()); err != nil || resp.ErrorCode != 0 {
+	if resp, err := req.RequestWith(w.Context(), w.cluster.Client()); err != nil || resp.ErrorCode != 0 {
 		w.Fatalf("set transaction.version to %d: %+v, %v", level, resp, err)
 	}
 }
@@ -360,7 +345,7 @@ func TestDuplicateSequenceFailsTheTransaction(t *testing.T) {
 func TestEpochsRunOut(t *testing.T) {
 	race.SkipSlow(t)
 	run(t, func(w *world) {
-		cl, req := w.client(), kmsg.NewPtrInitProducerIDRequest()
+		cl, req := w.cluster.Client(), kmsg.NewPtrInitProducerIDRequest()
 		req.TransactionalID, req.TransactionTimeoutMillis = new("task"), 60_000
 		for epoch := int16(0); epoch < math.MaxInt16-10; {
 			resp, err := req.RequestWith(w.Context(), cl)

@@ -26,6 +26,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/race"
 	"distributed-counter/processor/setup/counttest"
 	"distributed-counter/settings"
@@ -97,18 +98,13 @@ func certificate(t *testing.T) (server *tls.Config, ca string) {
 }
 
 // iamBroker starts a Kafka with TLS, behind the guard.
-func iamBroker(t *testing.T, g *guard) (kafka *kfake.Cluster, ca string) {
+func iamBroker(t *testing.T, g *guard) (kafka *kafkatest.Cluster, ca string) {
 	t.Helper()
 	server, ca := certificate(t)
-	kafka, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.ListenFn(func(network, addr string) (net.Listener, error) {
+	return kafkatest.Start(t, kfake.ListenFn(func(network, addr string) (net.Listener, error) {
 		l, err := tls.Listen(network, addr, server)
 		return guarded{l, g}, err
-	}))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(kafka.Close)
-	return kafka, ca
+	})), ca
 }
 
 // setRole sets AWS_REGION and the variables in environ, and clears all other variables of AWS.
@@ -123,7 +119,7 @@ func setRole(t *testing.T, environ map[string]string) {
 
 // iamClient returns a client with the options that programs use. The
 // only AWS variables that are set are AWS_REGION and those in environ.
-func iamClient(t *testing.T, kafka *kfake.Cluster, ca string, environ map[string]string) *kgo.Client {
+func iamClient(t *testing.T, kafka *kafkatest.Cluster, ca string, environ map[string]string) *kgo.Client {
 	t.Helper()
 	setRole(t, environ)
 	s, _, err := settings.Load([]string{"COUNTER_KAFKA_TLS=on", "COUNTER_KAFKA_TLS_CA=" + ca, "COUNTER_KAFKA_SASL=aws-msk-iam"})
@@ -134,12 +130,7 @@ func iamClient(t *testing.T, kafka *kfake.Cluster, ca string, environ map[string
 	if err != nil {
 		t.Fatal(err)
 	}
-	client, err := kgo.NewClient(append(opts, kgo.SeedBrokers(kafka.ListenAddrs()...), kgo.RequestRetries(0))...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(client.Close)
-	return client
+	return kafka.Client(append(opts, kgo.RequestRetries(0))...)
 }
 
 // role writes the response of an AWS credentials endpoint: credentials with the given access key and lifetime.

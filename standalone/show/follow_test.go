@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/likes"
 	"distributed-counter/standalone/show"
 )
@@ -23,11 +24,7 @@ import (
 // A reader that starts before its topic exists gets all committed records in order,
 // even those that cannot be parsed. It gets no aborted records.
 func TestFollow(t *testing.T) {
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer cluster.Close()
+	cluster := kafkatest.Start(t)
 	topics := likes.DefaultTopics()
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
@@ -64,12 +61,8 @@ func TestFollowWithoutPermission(t *testing.T) {
 	topics := likes.DefaultTopics()
 	describe := kfake.ACL{Resource: kmsg.ACLResourceTypeTopic, Name: topics.Live, Pattern: kmsg.ACLResourcePatternTypeLiteral,
 		Operation: kmsg.ACLOperationDescribe, Allow: true}
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, topics.Live), kfake.EnableSASL(), kfake.EnableACLs(),
+	cluster := kafkatest.Start(t, kfake.SeedTopics(1, topics.Live), kfake.EnableSASL(), kfake.EnableACLs(),
 		kfake.User("PLAIN", "nobody", "x"), kfake.User("PLAIN", "looker", "x", describe))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer cluster.Close()
 	for _, user := range []string{"nobody", "looker"} {
 		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 		err := show.Follow(ctx, show.Source{
@@ -83,35 +76,23 @@ func TestFollowWithoutPermission(t *testing.T) {
 	}
 }
 
-func write(t *testing.T, cluster *kfake.Cluster, topic string, value []byte) {
+func write(t *testing.T, cluster *kafkatest.Cluster, topic string, value []byte) {
 	t.Helper()
-	cl, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer cl.Close()
-	_, err = kadm.NewClient(cl).CreateTopic(t.Context(), 1, 1, nil, topic)
+	cl := cluster.Client()
+	_, err := kadm.NewClient(cl).CreateTopic(t.Context(), 1, 1, nil, topic)
 	if err != nil && !errors.Is(err, kerr.TopicAlreadyExists) {
 		t.Fatal(err)
 	}
-	if err := cl.ProduceSync(t.Context(), &kgo.Record{Topic: topic, Value: value}).FirstErr(); err != nil {
-		t.Fatal(err)
-	}
+	kafkatest.Produce(t, cl, &kgo.Record{Topic: topic, Value: value})
 }
 
-func abort(t *testing.T, cluster *kfake.Cluster, topic string, value []byte) {
+func abort(t *testing.T, cluster *kafkatest.Cluster, topic string, value []byte) {
 	t.Helper()
-	cl, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.TransactionalID("x"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer cl.Close()
+	cl := cluster.Client(kgo.TransactionalID("x"))
 	if err := cl.BeginTransaction(); err != nil {
 		t.Fatal(err)
 	}
-	if err := cl.ProduceSync(t.Context(), &kgo.Record{Topic: topic, Value: value}).FirstErr(); err != nil {
-		t.Fatal(err)
-	}
+	kafkatest.Produce(t, cl, &kgo.Record{Topic: topic, Value: value})
 	if err := cl.EndTransaction(t.Context(), kgo.TryAbort); err != nil {
 		t.Fatal(err)
 	}
@@ -119,11 +100,7 @@ func abort(t *testing.T, cluster *kfake.Cluster, topic string, value []byte) {
 
 // [show.Windows] logs one line per window, not per video.
 func TestWindows(t *testing.T) {
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer cluster.Close()
+	cluster := kafkatest.Start(t)
 	topics := likes.DefaultTopics()
 	for i, count := range []uint64{3, 4, 5} {
 		f := likes.Final{Type: "1min", Video: likes.VideoID(rune('a' + i)), Count: count, Start: noon, End: noon.Add(time.Minute)}

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kfake"
 	"golang.org/x/sys/unix"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/likes"
 	"distributed-counter/standalone/show"
 )
@@ -97,11 +97,7 @@ func (term *terminal) await(t *testing.T, want ...string) string {
 
 // The table appears, adapts to the terminal's size, and restores the terminal.
 func TestTable(t *testing.T) {
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer cluster.Close()
+	cluster := kafkatest.Start(t)
 	term := openTerminal(t)
 	term.resize(t, 0, 0) // the table assumes 80 columns and 24 lines
 	tail := show.NewTail(term.slave)

@@ -3,7 +3,6 @@ package fetch
 import (
 	"context"
 	"encoding/binary"
-	"slices"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -15,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/recordbatch"
 	"distributed-counter/processor/internal/health"
 	"distributed-counter/processor/window"
@@ -23,20 +23,14 @@ import (
 // onePartition is a Cluster that reads from a broker with one partition.
 type onePartition struct {
 	*testing.T
-	cluster *kfake.Cluster
-	opts    []kgo.Opt
+	cluster *kafkatest.Cluster
 	kafka   *Cluster
 	at      health.TopicPartition
 }
 
 func newOnePartition(t *testing.T) *onePartition {
-	o, network := &onePartition{T: t, at: health.TopicPartition{Topic: "sums", Partition: 0}}, new(kfake.VirtualNetwork)
-	var err error
-	o.cluster, err = kfake.NewCluster(kfake.Ports(9092), kfake.ListenFn(network.Listen), kfake.SeedTopics(1, o.at.Topic))
-	o.must(err)
-	t.Cleanup(o.cluster.Close)
-	o.opts = []kgo.Opt{kgo.SeedBrokers(o.cluster.ListenAddrs()...), kgo.Dialer(network.DialContext)}
-	return o
+	return &onePartition{T: t, at: health.TopicPartition{Topic: "sums"},
+		cluster: kafkatest.StartInMemory(t, kfake.SeedTopics(1, "sums"))}
 }
 
 func (o *onePartition) must(err error) {
@@ -47,11 +41,7 @@ func (o *onePartition) must(err error) {
 }
 
 func (o *onePartition) client(opts ...kgo.Opt) *kgo.Client {
-	cl, err := kgo.NewClient(slices.Concat(o.opts, opts, []kgo.Opt{
-		kgo.DefaultProduceTopic(o.at.Topic), kgo.ProducerBatchCompression(kgo.NoCompression())})...)
-	o.must(err)
-	o.Cleanup(cl.Close)
-	return cl
+	return o.cluster.Client(append(opts, kgo.DefaultProduceTopic(o.at.Topic), kgo.ProducerBatchCompression(kgo.NoCompression()))...)
 }
 
 func (o *onePartition) produce(cl *kgo.Client, value []byte) {
@@ -64,7 +54,7 @@ func (o *onePartition) startReader() {
 	memory, err := newReaderMemory(64 << 20)
 	o.must(err)
 	cl := o.client()
-	r, err := newReader(cl, memory, Sizes{Fetch: 1 << 20, Fetches: 64 << 20}, []string{o.at.Topic}, slices.Clone(o.opts))
+	r, err := newReader(cl, memory, Sizes{Fetch: 1 << 20, Fetches: 64 << 20}, []string{o.at.Topic}, o.cluster.ClientOptions())
 	o.must(err)
 	o.kafka = &Cluster{Client: cl, Admin: kadm.NewClient(cl), Reader: r}
 	go r.run(o.Context())

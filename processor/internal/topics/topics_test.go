@@ -10,9 +10,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kfake"
-	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/likes"
 	"distributed-counter/processor/internal/fetch"
 	"distributed-counter/processor/internal/health"
@@ -22,17 +21,8 @@ import (
 
 // newSet returns a set that is not open yet, on a cluster of one broker.
 func newSet(t *testing.T) *Set {
-	network := new(kfake.VirtualNetwork)
-	cluster, err := kfake.NewCluster(kfake.Ports(9092), kfake.ListenFn(network.Listen))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(cluster.Close)
-	cl, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.Dialer(network.DialContext))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(cl.Close)
+	cluster := kafkatest.StartInMemory(t)
+	cl := cluster.Client()
 	return &Set{
 		Config: schema.Config{
 			Topics: likes.DefaultTopics(), IngestionPartitions: 2, RepartitionPartitions: 1,

@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/tool"
 	"distributed-counter/likes"
 	"distributed-counter/process"
@@ -177,11 +178,7 @@ type kafka struct {
 
 func newKafka(t *testing.T, opts ...kfake.Opt) *kafka {
 	topics := likes.DefaultTopics()
-	cluster, err := kfake.NewCluster(append(opts, kfake.NumBrokers(1), kfake.SeedTopics(2, append(topics.Aggregations[:], topics.Live)...))...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(cluster.Close)
+	cluster := kafkatest.Start(t, append(opts, kfake.SeedTopics(2, append(topics.Aggregations[:], topics.Live)...))...)
 	return &kafka{T: t, opts: []kgo.Opt{kgo.SeedBrokers(cluster.ListenAddrs()...)}, topics: topics}
 }
 
