@@ -16,7 +16,8 @@ type Cluster struct {
 	*kfake.Cluster
 	Net *kfake.VirtualNetwork // nil on loopback
 
-	t testing.TB
+	t    testing.TB
+	opts []kfake.Opt
 }
 
 // Start starts a cluster on free ports of the loopback interface.
@@ -24,12 +25,21 @@ func Start(t testing.TB, opts ...kfake.Opt) *Cluster {
 	t.Helper()
 	// kfake's cleaner may lose the records of an open transaction, so it never runs by itself.
 	noCleaner := kfake.BrokerConfigs(map[string]string{"log.cleaner.backoff.ms": "999999999999"})
-	cluster, err := kfake.NewCluster(append([]kfake.Opt{kfake.NumBrokers(1), noCleaner}, opts...)...)
+	c := &Cluster{t: t, opts: append([]kfake.Opt{kfake.NumBrokers(1), noCleaner}, opts...)}
+	c.Reopen()
+	t.Cleanup(func() { c.Close() })
+	return c
+}
+
+// Reopen starts a closed cluster again with the same options. It keeps its records only with [kfake.DataDir], and
+// its addresses only with fixed ports, as in memory.
+func (c *Cluster) Reopen() {
+	c.t.Helper()
+	cluster, err := kfake.NewCluster(c.opts...)
 	if err != nil {
-		t.Fatalf("start kfake: %v", err)
+		c.t.Fatalf("start kfake: %v", err)
 	}
-	t.Cleanup(cluster.Close)
-	return &Cluster{Cluster: cluster, t: t}
+	c.Cluster = cluster
 }
 
 // StartInMemory starts a cluster at localhost:9092 of a new in-memory network. Fake time needs such a network,
@@ -39,7 +49,7 @@ func StartInMemory(t testing.TB, opts ...kfake.Opt) *Cluster {
 	return StartOn(t, new(kfake.VirtualNetwork), opts...)
 }
 
-// StartOn is like [StartInMemory] on a given network, so that a cluster can start after its clients, or start again.
+// StartOn is like [StartInMemory] on a given network, so that a cluster can start after its clients.
 func StartOn(t testing.TB, network *kfake.VirtualNetwork, opts ...kfake.Opt) *Cluster {
 	t.Helper()
 	c := Start(t, append([]kfake.Opt{kfake.Ports(9092), kfake.ListenFn(network.Listen)}, opts...)...)

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/race"
 	"distributed-counter/processor/pipeline"
 )
@@ -31,13 +32,9 @@ func likeAll(t *testing.T, cfg pipeline.Config, cl *kgo.Client, videos int) {
 func TestPublicationOverASlowLink(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
-		cfg, network := broker(t)
-		cl, err := kgo.NewClient(kgo.SeedBrokers(cfg.Brokers...), kgo.Dialer(network.DialContext))
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer cl.Close()
-		cfg.Client = []kgo.Opt{kgo.Dialer((&link{VirtualNetwork: network, bytes: 100 << 10}).dial)}
+		cfg, kafka := broker(t)
+		cl := kafka.Client()
+		cfg.Client = (&link{VirtualNetwork: kafka.Net, bytes: 100 << 10}).options()
 		stop := start(t, cfg)
 		time.Sleep(10 * time.Second)
 		const videos = 10_000
@@ -59,12 +56,8 @@ func TestPublicationOverASlowLink(t *testing.T) {
 func TestSmallerBatchesAfterARefusal(t *testing.T) {
 	race.SkipShort(t)
 	synctest.Test(t, func(t *testing.T) {
-		cfg, network := broker(t)
-		cl, err := kgo.NewClient(kgo.SeedBrokers(cfg.Brokers...), kgo.Dialer(network.DialContext))
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer cl.Close()
+		cfg, kafka := broker(t)
+		cl := kafka.Client()
 		stop := start(t, cfg)
 		time.Sleep(10 * time.Second)
 		limit := "20000"
@@ -75,9 +68,7 @@ func TestSmallerBatchesAfterARefusal(t *testing.T) {
 		}
 		const videos = 6000
 		likeAll(t, cfg, cl, videos)
-		if err := cl.ProduceSync(t.Context(), &kgo.Record{Topic: cfg.Topics.Ingestion, Value: make([]byte, 900_000)}).FirstErr(); err != nil {
-			t.Fatal(err)
-		}
+		kafkatest.Produce(t, cl, &kgo.Record{Topic: cfg.Topics.Ingestion, Value: make([]byte, 900_000)})
 		time.Sleep(80 * time.Second)
 		c := counters(t, cfg)
 		if got := c["likes_final_counts_total"]; got != videos {

@@ -1,7 +1,6 @@
 package pipeline_test
 
 import (
-	"context"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -9,28 +8,24 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/likes"
-	"distributed-counter/processor/pipeline"
 )
 
 // Likes with old timestamps arrive among current likes. The old likes are counted in the
 // total. They are also counted in the open window, where they are marked as late.
 func TestBackfillDuringLiveLikes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		cfg, network := broker(t)
+		cfg, kafka := broker(t)
 		cfg.CreateTime = true
-		ctx, stop := context.WithCancel(t.Context())
-		done := make(chan error, 1)
-		go func() { done <- pipeline.Run(ctx, cfg) }()
+		stop := start(t, cfg)
 		time.Sleep(10 * time.Second)
-		cl := reading(t, cfg, network, cfg.Topics.Live, cfg.Topics.Aggregations[0])
+		cl := reading(kafka, cfg.Topics.Live, cfg.Topics.Aggregations[0])
 		like := func(n int, age time.Duration) {
 			t.Helper()
 			for range n {
 				r := &kgo.Record{Topic: cfg.Topics.Ingestion, Value: []byte("cat"), Timestamp: time.Now().Add(-age)}
-				if err := cl.ProduceSync(ctx, r).FirstErr(); err != nil {
-					t.Fatal(err)
-				}
+				kafkatest.Produce(t, cl, r)
 			}
 		}
 		like(3, 0)
@@ -38,25 +33,21 @@ func TestBackfillDuringLiveLikes(t *testing.T) {
 		like(2, 0)
 		var running likes.RunningCounts
 		var finals []likes.Final
-		until, cancel := context.WithTimeout(ctx, 90*time.Second)
-		defer cancel()
-		for until.Err() == nil {
-			cl.PollFetches(until).EachRecord(func(r *kgo.Record) {
-				if r.Topic == cfg.Topics.Live {
-					if now, err := likes.ParseRunningCounts(r.Value); err != nil {
-						t.Error(err)
-					} else if now.Total >= running.Total {
-						running = now
-					}
-					return
-				}
-				final, err := likes.ParseFinal(r.Value)
-				if err != nil {
+		kafkatest.Poll(t, cl, 90*time.Second, func(r *kgo.Record) {
+			if r.Topic == cfg.Topics.Live {
+				if now, err := likes.ParseRunningCounts(r.Value); err != nil {
 					t.Error(err)
+				} else if now.Total >= running.Total {
+					running = now
 				}
-				finals = append(finals, final)
-			})
-		}
+				return
+			}
+			final, err := likes.ParseFinal(r.Value)
+			if err != nil {
+				t.Error(err)
+			}
+			finals = append(finals, final)
+		})
 		if w := running.Windows[0]; running.Total != 25 || w.Count != 25 || w.InTime() != 5 {
 			t.Errorf("running counts %+v, want 25 likes, of which 5 came in time", running)
 		}
@@ -64,9 +55,6 @@ func TestBackfillDuringLiveLikes(t *testing.T) {
 			t.Errorf("final counts %+v, want one final count with 25 likes, of which 20 came late", finals)
 		}
 		stop()
-		if err := <-done; err != nil {
-			t.Fatal(err)
-		}
 	})
 }
 
@@ -75,11 +63,11 @@ func TestBackfillDuringLiveLikes(t *testing.T) {
 // are counted.
 func TestRetentionLeavesTimeToCount(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		cfg, _, cluster := controlled(t)
+		cfg, kafka := broker(t)
 		cfg.CreateTime = true
 		created := make(map[string]string)
-		cluster.ControlKey(int16(kmsg.CreateTopics), func(r kmsg.Request) (kmsg.Response, error, bool) {
-			cluster.KeepControl()
+		kafka.ControlKey(int16(kmsg.CreateTopics), func(r kmsg.Request) (kmsg.Response, error, bool) {
+			kafka.KeepControl()
 			if topic := r.(*kmsg.CreateTopicsRequest).Topics[0]; topic.Topic == cfg.Topics.Ingestion {
 				for _, c := range topic.Configs {
 					created[c.Name] = *c.Value
@@ -87,9 +75,7 @@ func TestRetentionLeavesTimeToCount(t *testing.T) {
 			}
 			return nil, nil, false
 		})
-		ctx, stop := context.WithTimeout(t.Context(), 10*time.Second)
-		defer stop()
-		if err := pipeline.Run(ctx, cfg); err != nil {
+		if err := runFor(t, cfg, 10*time.Second); err != nil {
 			t.Fatal(err)
 		}
 		if created["retention.ms"] != "86400000" || created["message.timestamp.before.max.ms"] != "43200000" {

@@ -34,12 +34,12 @@ func TestIntervalFollowsTheLoad(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				cfg, network := broker(t)
+				cfg, kafka := broker(t)
 				cfg.ShortInterval = tt.short
-				cfg.Client = []kgo.Opt{kgo.Dialer((&link{VirtualNetwork: network, commit: tt.transaction}).dial)}
+				cfg.Client = (&link{VirtualNetwork: kafka.Net, commit: tt.transaction}).options()
 				defer start(t, cfg)()
 				time.Sleep(10 * time.Second)
-				cl := reading(t, cfg, network, cfg.Topics.Dead)
+				cl := reading(kafka, cfg.Topics.Dead)
 				stream(t, cl, cfg.Topics.Ingestion, time.Second)
 				before := counters(t, cfg)["likes_transactions_total"]
 				stream(t, cl, cfg.Topics.Ingestion, 2*time.Second)
@@ -56,19 +56,15 @@ func TestIntervalFollowsTheLoad(t *testing.T) {
 // TestALikeWaitsOnce shows that the likes are still fetched in time for that commit.
 func TestLikesAreFetchedBeforeTheBeat(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		cluster, cfg, network := clusterWith(t, nil, 9092)
+		cfg, kafka := broker(t)
 		defer start(t, cfg)()
 		time.Sleep(10 * time.Second)
-		cl, err := kgo.NewClient(kgo.SeedBrokers(cfg.Brokers...), kgo.Dialer(network.DialContext), kgo.ProducerLinger(0),
+		cl := kafka.Client(kgo.ProducerLinger(0),
 			kgo.RecordPartitioner(kgo.ManualPartitioner()))
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer cl.Close()
-		topic := cluster.TopicInfo(cfg.Topics.Ingestion).TopicID
+		topic := kafka.TopicInfo(cfg.Topics.Ingestion).TopicID
 		var fetches atomic.Int64
-		cluster.ControlKey(kmsg.Fetch.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
-			cluster.KeepControl()
+		kafka.ControlKey(kmsg.Fetch.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+			kafka.KeepControl()
 			if topics := r.(*kmsg.FetchRequest).Topics; len(topics) > 0 && topics[0].TopicID == topic {
 				fetches.Add(1)
 			}

@@ -17,10 +17,10 @@ import (
 // interval in each stage. Under fake time, work takes no time, so the test measures only waiting.
 func TestALikeWaitsOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		cfg, network := broker(t)
+		cfg, kafka := broker(t)
 		defer start(t, cfg)()
 		time.Sleep(10*time.Second + 37*time.Millisecond)
-		cl := reading(t, cfg, network, cfg.Topics.Live)
+		cl := reading(kafka, cfg.Topics.Live)
 		const n, apart = 4000, 2 * time.Millisecond
 		began := time.Now()
 		ctx, cancel := context.WithTimeout(t.Context(), n*apart+time.Second)

@@ -14,11 +14,11 @@ import (
 // Only the internal topics are compressed. This test runs in real time,
 // since franz-go cannot read zstd under fake time.
 func TestOnlyInternalTopicsAreCompressed(t *testing.T) {
-	cfg, network := broker(t)
+	cfg, kafka := broker(t)
 	cfg.Compress, cfg.Pane, cfg.Grace, cfg.IdleAfter = true, 200*time.Millisecond, 0, 100*time.Millisecond
 	defer start(t, cfg)()
 	topics := cfg.Topics
-	cl := reading(t, cfg, network, topics.Positions, topics.Repartition, topics.Changelog, topics.Live, topics.Aggregations[0])
+	cl := reading(kafka, topics.Positions, topics.Repartition, topics.Changelog, topics.Live, topics.Aggregations[0])
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	for cl.PollFetches(ctx).NumRecords() == 0 && ctx.Err() == nil { // the first record shows that the topics exist

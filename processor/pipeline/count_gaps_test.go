@@ -27,7 +27,7 @@ func TestResumeThatTakesLong(t *testing.T) {
 		}
 		s.stop()
 		s.truncate(s.cfg.Topics.Repartition, s.partitionOf("cat"), -14)
-		s.cfg.Client = []kgo.Opt{kgo.Dialer((&link{VirtualNetwork: s.net, request: 200 * time.Millisecond}).dial)}
+		s.cfg.Client = (&link{VirtualNetwork: s.cluster.Net, request: 200 * time.Millisecond}).options()
 		s.start()
 		time.Sleep(3 * time.Minute)
 		s.want("cat", 10)
@@ -83,9 +83,7 @@ func TestFirstBatchesLost(t *testing.T) {
 		time.Sleep(20 * time.Second)
 		like := func(n int) {
 			for range n {
-				if err := s.cl.ProduceSync(context.Background(), &kgo.Record{Topic: s.cfg.Topics.Ingestion, Partition: 3, Value: []byte("cat")}).FirstErr(); err != nil {
-					t.Fatal(err)
-				}
+				s.produce(&kgo.Record{Topic: s.cfg.Topics.Ingestion, Partition: 3, Value: []byte("cat")})
 			}
 		}
 		like(10)

@@ -40,10 +40,7 @@ func TestStoreOfAnotherLayout(t *testing.T) {
 	const moveAway = "move the folder"
 	later := func(key string) func(*storage, *otherLayout) {
 		return func(s *storage, d *otherLayout) {
-			r := &kgo.Record{Topic: s.cfg.Topics.Changelog, Partition: int32(d.partition), Key: []byte(key), Value: []byte("\x07later")}
-			if err := s.cl.ProduceSync(s.t.Context(), r).FirstErr(); err != nil {
-				s.t.Fatal(err)
-			}
+			s.produce(&kgo.Record{Topic: s.cfg.Topics.Changelog, Partition: int32(d.partition), Key: []byte(key), Value: []byte("\x07later")})
 		}
 	}
 	for name, tt := range map[string]struct {

@@ -20,18 +20,12 @@ import (
 func TestMoreVideosThanMemory(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
-		cfg, network := broker(t)
+		cfg, kafka := broker(t)
 		cfg.Memory.Videos = 3 * 15_000
-		health := new(parts)
-		cfg.Health = health
+		health := reports(&cfg)
 		stop := start(t, cfg)
 		time.Sleep(10 * time.Second)
-		cl, err := kgo.NewClient(kgo.SeedBrokers(cfg.Brokers...), kgo.Dialer(network.DialContext),
-			kgo.ConsumeTopics(cfg.Topics.Aggregations[0]), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer cl.Close()
+		cl := kafka.Client(kgo.ConsumeTopics(cfg.Topics.Aggregations[0]), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
 		time.Sleep(time.Until(time.Now().Truncate(time.Minute).Add(time.Minute)))
 		const minutes, videos = 3, 3000
 		for range minutes {
@@ -75,7 +69,7 @@ func TestMoreVideosThanMemory(t *testing.T) {
 		time.Sleep(20 * time.Second)
 		if c := counters(t, cfg); !health.ready() || c["likes_parts_total"] > 0 || c["likes_running_counts_total"] < videos {
 			t.Errorf("with more memory: health %v, %v parts, %v running counts; want all ready, no parts, and %d counts",
-				health.bad, c["likes_parts_total"], c["likes_running_counts_total"], videos)
+				health, c["likes_parts_total"], c["likes_running_counts_total"], videos)
 		}
 		stop()
 	})
@@ -85,15 +79,11 @@ func TestMoreVideosThanMemory(t *testing.T) {
 // does not consider the task stuck while the task waits for the pane.
 func TestPartWaitsForItsPane(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		cfg, network := broker(t)
+		cfg, kafka := broker(t)
 		cfg.Pane, cfg.Memory.Videos = 4*time.Minute, 3*2_500
 		stop := start(t, cfg)
 		time.Sleep(10 * time.Second)
-		cl, err := kgo.NewClient(kgo.SeedBrokers(cfg.Brokers...), kgo.Dialer(network.DialContext))
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer cl.Close()
+		cl := kafka.Client()
 		const videos = 300
 		likeAll(t, cfg, cl, videos)
 		time.Sleep(2 * time.Minute)

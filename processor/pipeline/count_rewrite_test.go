@@ -20,8 +20,8 @@ const slowBytes = 5 << 10
 func slowStorage(t *testing.T) (*storage, *link) {
 	t.Cleanup(func() { time.Sleep(time.Minute) }) // until the link has delivered everything
 	s := newStorage(t)
-	l := &link{VirtualNetwork: s.net, request: time.Millisecond}
-	s.cfg.Client = []kgo.Opt{kgo.Dialer(l.dial)}
+	l := &link{VirtualNetwork: s.cluster.Net, request: time.Millisecond}
+	s.cfg.Client = l.options()
 	return s, l
 }
 

@@ -50,10 +50,7 @@ func (s *storage) replaceUnnoticed(video, value string) {
 	s.t.Helper()
 	topic := s.cfg.Topics.Changelog
 	fault := s.cluster.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Fetch}, Topic: topic, Err: kerr.LeaderNotAvailable, Count: -1})
-	r := &kgo.Record{Topic: topic, Partition: s.partitionOf(video), Key: []byte(video), Value: []byte(value)}
-	if err := s.cl.ProduceSync(s.t.Context(), r).FirstErr(); err != nil {
-		s.t.Fatal(err)
-	}
+	s.produce(&kgo.Record{Topic: topic, Partition: s.partitionOf(video), Key: []byte(video), Value: []byte(value)})
 	time.Sleep(s.cfg.Pane + time.Second)
 	s.stop()
 	fault.Remove()

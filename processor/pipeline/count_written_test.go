@@ -2,7 +2,6 @@ package pipeline_test
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -116,16 +115,7 @@ func TestProcessorEndsIfTotalsAreLost(t *testing.T) {
 		s.stop()
 		s.truncate(s.cfg.Topics.Changelog, s.partitionOf("cat"), 0)
 		s.cfg.Stores = new(disks)
-		s.start()
-		select {
-		case err := <-s.ended:
-			s.stopProcessor = nil
-			if err == nil || !strings.Contains(err.Error(), "has lost its position") {
-				t.Errorf("the processor ended with error %v, want one about the lost position", err)
-			}
-		case <-time.After(time.Minute):
-			t.Error("the processor still runs after a minute, want it to end: totals would begin at 0 again")
-		}
+		s.refuses("has lost its position")
 	})
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/pipeline"
@@ -35,6 +36,9 @@ type link struct {
 	paid time.Time  // when sending would end if all bytes so far were sent at the rate of the quota
 	free time.Time  // when everything sent so far has arrived
 }
+
+// options returns the options of a client that sends over the link.
+func (l *link) options() []kgo.Opt { return []kgo.Opt{kgo.Dialer(l.dial)} }
 
 func (l *link) dial(ctx context.Context, network, address string) (net.Conn, error) {
 	conn, err := l.DialContext(ctx, network, address)
@@ -152,7 +156,7 @@ func counters(t *testing.T, cfg pipeline.Config) map[string]float64 {
 // processor has ended by itself.
 func start(t *testing.T, cfg pipeline.Config) (stop func()) {
 	t.Helper()
-	ctx, cancel := context.WithCancel(t.Context())
+	ctx, cancel := context.WithCancel(context.Background()) // not t.Context(), so that stop may run as a cleanup
 	done := make(chan error, 1)
 	go func() { done <- pipeline.Run(ctx, cfg) }()
 	return func() {
@@ -171,23 +175,26 @@ func start(t *testing.T, cfg pipeline.Config) (stop func()) {
 	}
 }
 
+// runFor runs a processor until it ends by itself, or for at most the given time.
+func runFor(t *testing.T, cfg pipeline.Config, d time.Duration) error {
+	ctx, cancel := context.WithTimeout(t.Context(), d)
+	defer cancel()
+	return pipeline.Run(ctx, cfg)
+}
+
 // In each second, 50 videos get likes, but each of three partitions may send only ten
 // running counts. In addition, a transaction takes longer than LiveInterval.
 // Still, every window closes on time, and running counts are sent throughout the test.
 func TestFinalCountsDoNotStarve(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
-		cfg, network := broker(t)
-		cfg.Client = []kgo.Opt{kgo.Dialer((&link{VirtualNetwork: network, request: 60 * time.Millisecond}).dial)}
+		cfg, kafka := broker(t)
+		cfg.Client = (&link{VirtualNetwork: kafka.Net, request: 60 * time.Millisecond}).options()
 		cfg.LiveBudget = 10
 		stop := start(t, cfg)
 		time.Sleep(10 * time.Second)
-		cl, err := kgo.NewClient(kgo.SeedBrokers(cfg.Brokers...), kgo.Dialer(network.DialContext), kgo.ProducerLinger(0),
+		cl := kafka.Client(kgo.ProducerLinger(0),
 			kgo.ConsumeTopics(cfg.Topics.Aggregations[0]), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer cl.Close()
 		time.Sleep(time.Until(time.Now().Truncate(time.Minute).Add(time.Minute)))
 		const minutes = 3
 		end := time.Now().Add(minutes * time.Minute)
@@ -198,18 +205,13 @@ func TestFinalCountsDoNotStarve(t *testing.T) {
 			}
 		}()
 		finals := 0
-		for time.Now().Before(end) {
-			ctx, cancel := context.WithDeadline(t.Context(), end)
-			f := cl.PollFetches(ctx)
-			cancel()
-			f.EachRecord(func(r *kgo.Record) {
-				finals++
-				count, err := likes.ParseFinal(r.Value)
-				if late := time.Since(count.End); err != nil || late > cfg.Grace+cfg.IdleAfter+5*time.Second {
-					t.Errorf("final count %s came %v after its window's end, error %v", r.Value, late, err)
-				}
-			})
-		}
+		kafkatest.Poll(t, cl, time.Until(end), func(r *kgo.Record) {
+			finals++
+			count, err := likes.ParseFinal(r.Value)
+			if late := time.Since(count.End); err != nil || late > cfg.Grace+cfg.IdleAfter+5*time.Second {
+				t.Errorf("final count %s came %v after its window's end, error %v", r.Value, late, err)
+			}
+		})
 		if want := (minutes - 1) * 50; finals != want {
 			t.Errorf("%d final counts in %d minutes, want %d", finals, minutes, want)
 		}
@@ -225,17 +227,13 @@ func TestFinalCountsDoNotStarve(t *testing.T) {
 func TestBacklogStaysInKafka(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
-		cfg, network := broker(t)
-		cfg.Client = []kgo.Opt{kgo.Dialer((&link{VirtualNetwork: network, request: 5 * time.Millisecond}).dial)}
+		cfg, kafka := broker(t)
+		cfg.Client = (&link{VirtualNetwork: kafka.Net, request: 5 * time.Millisecond}).options()
 		cfg.IngestionPartitions = 1 // otherwise a pane stays open until the slowest partition has been read
 		stop := start(t, cfg)
 		time.Sleep(10 * time.Second)
 		stop()
-		cl, err := kgo.NewClient(kgo.SeedBrokers(cfg.Brokers...), kgo.Dialer(network.DialContext))
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer cl.Close()
+		cl := kafka.Client()
 		const panes, each = 600, 30
 		for range panes {
 			time.Sleep(time.Minute)

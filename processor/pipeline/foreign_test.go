@@ -1,9 +1,7 @@
 package pipeline_test
 
 import (
-	"context"
 	"encoding/binary"
-	"log/slog"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -12,9 +10,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/race"
 	"distributed-counter/likes"
-	"distributed-counter/processor/pipeline"
 	"distributed-counter/processor/schema"
 )
 
@@ -23,34 +21,26 @@ import (
 func TestForeignRecordsInStateTopics(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
-		cfg, network := broker(t)
-		health, log := new(parts), new(lines)
-		cfg.Health, cfg.Log = health, slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelWarn}))
-		start := func() (stop func()) {
-			ctx, cancel := context.WithCancel(t.Context())
-			done := make(chan error, 1)
+		cfg, kafka := broker(t)
+		health, log := reports(&cfg), warnings(&cfg)
+		begin := func() (stop func()) {
 			cfg.Metrics = prometheus.NewRegistry()
-			go func() { done <- pipeline.Run(ctx, cfg) }()
+			end := start(t, cfg)
 			time.Sleep(10 * time.Second)
 			return func() {
 				t.Helper()
 				if !health.ready() {
-					t.Errorf("not ready: %v", health.bad)
+					t.Errorf("not ready: %v", health)
 				}
-				cancel()
-				if err := <-done; err != nil {
-					t.Fatal(err)
-				}
+				end()
 			}
 		}
-		stop := start()
-		cl := reading(t, cfg, network, cfg.Topics.Live, cfg.Topics.Changelog)
+		stop := begin()
+		cl := reading(kafka, cfg.Topics.Live, cfg.Topics.Changelog)
 		home := int32(likes.Partition([]byte("cat"), 3))
 		produce := func(topic string, partition int32, key, value string) {
 			t.Helper()
-			if err := cl.ProduceSync(t.Context(), &kgo.Record{Topic: topic, Partition: partition, Key: []byte(key), Value: []byte(value)}).FirstErr(); err != nil {
-				t.Fatal(err)
-			}
+			kafkatest.Produce(t, cl, &kgo.Record{Topic: topic, Partition: partition, Key: []byte(key), Value: []byte(value)})
 		}
 		foreign := func(state ...string) { // the topics given as arguments also get an unreadable batch
 			for p := range int32(3) {
@@ -70,23 +60,19 @@ func TestForeignRecordsInStateTopics(t *testing.T) {
 		total, changelog := uint64(0), ""
 		read := func() {
 			t.Helper()
-			until, cancel := context.WithTimeout(t.Context(), 2*time.Minute+10*time.Second)
-			defer cancel()
-			for until.Err() == nil {
-				cl.PollFetches(until).EachRecord(func(r *kgo.Record) {
-					if r.Topic == cfg.Topics.Changelog {
-						if string(r.Key) == "cat" {
-							changelog = string(r.Value)
-						}
-						return
+			kafkatest.Poll(t, cl, 2*time.Minute+10*time.Second, func(r *kgo.Record) {
+				if r.Topic == cfg.Topics.Changelog {
+					if string(r.Key) == "cat" {
+						changelog = string(r.Value)
 					}
-					running, err := likes.ParseRunningCounts(r.Value)
-					if err != nil {
-						t.Error(err)
-					}
-					total = uint64(running.Total)
-				})
-			}
+					return
+				}
+				running, err := likes.ParseRunningCounts(r.Value)
+				if err != nil {
+					t.Error(err)
+				}
+				total = uint64(running.Total)
+			})
 		}
 		check := func(when string, want uint64) {
 			t.Helper()
@@ -108,12 +94,12 @@ func TestForeignRecordsInStateTopics(t *testing.T) {
 		check("after foreign records reached a running processor", 2)
 		stop()
 		foreign(cfg.Topics.Repartition, cfg.Topics.Positions)
-		stop = start()
+		stop = begin()
 		check("after a restart with the stores", 3)
 		foreign(cfg.Topics.Repartition, cfg.Topics.Positions, cfg.Topics.Changelog)
 		stop()
 		cfg.Stores = new(disks)
-		stop = start()
+		stop = begin()
 		check("after a restart without the stores", 4)
 		stop()
 		if log.with("no processor wrote") == 0 || log.with("interrupted") != 0 {
@@ -127,33 +113,22 @@ func TestForeignRecordsInStateTopics(t *testing.T) {
 func TestRecordOfAnotherVersionHoldsItsPartition(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
-		cfg, network := broker(t)
-		health, log := new(parts), new(lines)
-		cfg.Health, cfg.Log = health, slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelWarn}))
-		ctx, stop := context.WithCancel(t.Context())
-		done := make(chan error, 1)
-		go func() { done <- pipeline.Run(ctx, cfg) }()
+		cfg, kafka := broker(t)
+		health, log := reports(&cfg), warnings(&cfg)
+		stop := start(t, cfg)
 		time.Sleep(10 * time.Second)
-		cl := reading(t, cfg, network, cfg.Topics.Live)
+		cl := reading(kafka, cfg.Topics.Live)
 		videos := make(map[int32]string) // one per partition
 		for _, id := range []string{"a", "b", "c", "d", "e", "f", "g", "h"} {
 			videos[int32(likes.Partition([]byte(id), 3))] = id
 		}
-		if err := cl.ProduceSync(ctx, &kgo.Record{Topic: cfg.Topics.Repartition, Value: []byte("\x07later")}).FirstErr(); err != nil {
-			t.Fatal(err)
-		}
+		kafkatest.Produce(t, cl, &kgo.Record{Topic: cfg.Topics.Repartition, Value: []byte("\x07later")})
 		time.Sleep(10 * time.Minute)
 		for _, id := range videos {
-			if err := cl.ProduceSync(ctx, &kgo.Record{Topic: cfg.Topics.Ingestion, Value: []byte(id)}).FirstErr(); err != nil {
-				t.Fatal(err)
-			}
+			kafkatest.Produce(t, cl, &kgo.Record{Topic: cfg.Topics.Ingestion, Value: []byte(id)})
 		}
 		got := make(map[string]bool)
-		until, cancel := context.WithTimeout(ctx, 5*time.Second)
-		defer cancel()
-		for until.Err() == nil {
-			cl.PollFetches(until).EachRecord(func(r *kgo.Record) { got[string(r.Key)] = true })
-		}
+		kafkatest.Poll(t, cl, 5*time.Second, func(r *kgo.Record) { got[string(r.Key)] = true })
 		if len(got) != 2 || got[videos[0]] {
 			t.Errorf("videos with running counts: %v, want only the videos of partitions 1 and 2; "+
 				"videos by partition: %v", got, videos)
@@ -168,9 +143,6 @@ func TestRecordOfAnotherVersionHoldsItsPartition(t *testing.T) {
 			t.Errorf("%d log lines about the record in ten minutes, want one a minute", n)
 		}
 		stop()
-		if err := <-done; err != nil {
-			t.Fatal(err)
-		}
 	})
 }
 
@@ -185,9 +157,7 @@ func TestStoreHasWhatTheChangelogLacks(t *testing.T) {
 		s.stop()
 		none := schema.NoCounts("cat")
 		none.Topic, none.Partition = s.cfg.Topics.Changelog, s.partitionOf("cat")
-		if err := s.cl.ProduceSync(t.Context(), none).FirstErr(); err != nil {
-			t.Fatal(err)
-		}
+		s.produce(none)
 		s.start()
 		time.Sleep(15 * time.Second)
 		var last *kgo.Record
@@ -246,15 +216,7 @@ func TestUnreadableBatchesInASearch(t *testing.T) {
 		s.start()
 		s.like("cat", 1)
 		time.Sleep(25 * time.Second)
-		var total int64
-		s.read(topics.Live, func(r *kgo.Record) {
-			running, err := likes.ParseRunningCounts(r.Value)
-			if err != nil {
-				t.Error(err)
-			}
-			total = running.Total
-		})
-		if total != 9 {
+		if total := s.total(); total != 9 {
 			t.Errorf("the total is %d, want 9", total)
 		}
 	})

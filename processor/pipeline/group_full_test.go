@@ -16,8 +16,7 @@ import (
 func TestGroupThatIsFull(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStorage(t)
-		health := new(parts)
-		s.cfg.Health = health
+		health := reports(&s.cfg)
 		full := s.cluster.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.JoinGroup}, TopLevel: true, Err: kerr.GroupMaxSizeReached, Count: -1})
 		s.start()
 		s.like("cat", 3)

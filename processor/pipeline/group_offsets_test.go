@@ -17,7 +17,7 @@ import (
 // that partition, because its offsets would be outdated.
 func TestOffsetsOfTheGroupStay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		cfg, net := broker(t)
+		cfg, kafka := broker(t)
 		ctx, stop := context.WithCancel(context.Background())
 		done := make(chan error, 2)
 		for range 2 { // the second processor takes partitions over from the first
@@ -26,11 +26,7 @@ func TestOffsetsOfTheGroupStay(t *testing.T) {
 			go func() { done <- pipeline.Run(ctx, one) }()
 			time.Sleep(30 * time.Second)
 		}
-		cl, err := kgo.NewClient(kgo.SeedBrokers(cfg.Brokers...), kgo.Dialer(net.DialContext), kgo.RecordPartitioner(kgo.ManualPartitioner()))
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer cl.Close()
+		cl := kafka.Client(kgo.RecordPartitioner(kgo.ManualPartitioner()))
 		for p := range int32(3) {
 			if err := cl.ProduceSync(ctx, &kgo.Record{Topic: cfg.Topics.Ingestion, Partition: p, Value: []byte("cat")}).FirstErr(); err != nil {
 				t.Fatal(err)

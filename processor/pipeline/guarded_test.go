@@ -88,15 +88,10 @@ func split(acls []kfake.ACL, missing func(kfake.ACL) bool) (out, in []kfake.ACL)
 // permissions, and the user "admin" may do everything.
 func guarded(t *testing.T, given []kfake.ACL) (cfg pipeline.Config, admin *kgo.Client) {
 	t.Helper()
-	cfg, net := brokersWith(t, []kfake.Opt{kfake.EnableSASL(), kfake.EnableACLs(),
-		kfake.Superuser("PLAIN", "admin", "admin"), kfake.User("PLAIN", "processor", "processor", given...)}, 9092)
+	cfg, kafka := broker(t, kfake.EnableSASL(), kfake.EnableACLs(),
+		kfake.Superuser("PLAIN", "admin", "admin"), kfake.User("PLAIN", "processor", "processor", given...))
 	cfg.Client = append(cfg.Client, user("processor"))
-	admin, err := kgo.NewClient(kgo.SeedBrokers(cfg.Brokers...), kgo.Dialer(net.DialContext), user("admin"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(admin.Close)
-	return cfg, admin
+	return cfg, kafka.Client(user("admin"))
 }
 
 // createTopics uses the admin client to create the topics that a processor would

@@ -19,6 +19,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/pipeline"
@@ -33,7 +34,7 @@ const patient = 5 * time.Minute
 type trial struct {
 	*testing.T
 	cfg     pipeline.Config
-	cluster *kfake.Cluster
+	cluster *kafkatest.Cluster
 	cl      *kgo.Client
 	health  *parts
 	log     *lines
@@ -44,27 +45,22 @@ type trial struct {
 
 func newTrial(t *testing.T) *trial {
 	t.Helper()
-	cluster, cfg, network := clusterWith(t, nil, 9092)
-	r := &trial{T: t, cfg: cfg, cluster: cluster, health: new(parts), log: new(lines)}
+	cfg, kafka := broker(t)
+	r := &trial{T: t, cfg: cfg, cluster: kafka, health: new(parts), log: new(lines)}
 	r.cfg.Hold = r.hold
 	r.cfg.Health, r.cfg.Log = r.health, slog.New(slog.NewTextHandler(r.log, &slog.HandlerOptions{Level: slog.LevelInfo}))
 	r.cfg.Client = []kgo.Opt{kgo.Dialer(func(ctx context.Context, proto, addr string) (net.Conn, error) {
 		if r.away.Load() {
 			return nil, errors.New("no route")
 		}
-		conn, err := network.DialContext(ctx, proto, addr)
+		conn, err := kafka.Net.DialContext(ctx, proto, addr)
 		return &cutConn{conn, &r.away}, err
 	})}
-	cl, err := kgo.NewClient(kgo.SeedBrokers(cfg.Brokers...), kgo.Dialer(network.DialContext), kgo.RecordPartitioner(kgo.ManualPartitioner()))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(cl.Close)
-	r.cl = cl
+	r.cl = kafka.Client(kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	r.stop = start(t, r.cfg)
 	time.Sleep(15 * time.Second)
 	if !r.health.ready() {
-		t.Fatalf("not ready at the beginning: %v", r.health.bad)
+		t.Fatalf("not ready at the beginning: %v", r.health)
 	}
 	return r
 }
@@ -87,9 +83,7 @@ func (c *cutConn) Write(b []byte) (int, error) {
 func (r *trial) like() {
 	r.Helper()
 	for p := range int32(3) {
-		if err := r.cl.ProduceSync(r.Context(), &kgo.Record{Topic: r.cfg.Topics.Ingestion, Partition: p, Value: fmt.Appendf(nil, "video %d", p)}).FirstErr(); err != nil {
-			r.Fatal(err)
-		}
+		kafkatest.Produce(r.T, r.cl, &kgo.Record{Topic: r.cfg.Topics.Ingestion, Partition: p, Value: fmt.Appendf(nil, "video %d", p)})
 	}
 }
 
@@ -127,7 +121,7 @@ func (r *trial) recovers() {
 	}
 	time.Sleep(5 * time.Second)
 	if !r.health.ready() {
-		r.Errorf("the processor is not ready although the fault has ended: %v", r.health.bad)
+		r.Errorf("the processor is not ready although the fault has ended: %v", r.health)
 	}
 	r.stop()
 }
@@ -213,17 +207,11 @@ func TestStrangersOpenTransaction(t *testing.T) {
 		t.Run(topic, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				r := newTrial(t)
-				stranger, err := kgo.NewClient(append(r.cl.Opts(), kgo.TransactionalID("stranger"), kgo.TransactionTimeout(15*time.Minute))...)
-				if err != nil {
-					t.Fatal(err)
-				}
-				defer stranger.Close()
+				stranger := r.cluster.Client(append(r.cl.Opts(), kgo.TransactionalID("stranger"), kgo.TransactionTimeout(15*time.Minute))...)
 				if err := stranger.BeginTransaction(); err != nil {
 					t.Fatal(err)
 				}
-				if err := stranger.ProduceSync(t.Context(), &kgo.Record{Topic: topic, Value: []byte("stranger")}).FirstErr(); err != nil {
-					t.Fatal(err)
-				}
+				kafkatest.Produce(t, stranger, &kgo.Record{Topic: topic, Value: []byte("stranger")})
 				r.like()
 				r.held(part, 30*time.Second)
 				c := counters(t, r.cfg)
@@ -261,9 +249,7 @@ func TestGrowthDelaysOnlyItself(t *testing.T) {
 			t.Helper()
 			admin.ForceMetadataRefresh()
 			for range 100 {
-				if err := admin.ProduceSync(t.Context(), &kgo.Record{Topic: cfg.Topics.Ingestion, Value: []byte(video)}).FirstErr(); err != nil {
-					t.Fatal(err)
-				}
+				kafkatest.Produce(t, admin, &kgo.Record{Topic: cfg.Topics.Ingestion, Value: []byte(video)})
 				time.Sleep(100 * time.Millisecond)
 			}
 		}
@@ -271,7 +257,7 @@ func TestGrowthDelaysOnlyItself(t *testing.T) {
 			like(fmt.Sprint("round ", round))
 			time.Sleep(patient)
 			if health.ready() || !strings.Contains(health.of("partition"), "partition 3 ") {
-				t.Errorf("round %d: parts that are not ready: %v, want one that names partition 3", round, health.bad)
+				t.Errorf("round %d: parts that are not ready: %v, want one that names partition 3", round, health)
 			}
 			if c := counters(t, cfg); c["likes_final_counts_total"] < 2 {
 				t.Errorf("round %d: %v final counts, want at least 2", round, c["likes_final_counts_total"])
@@ -283,7 +269,7 @@ func TestGrowthDelaysOnlyItself(t *testing.T) {
 		grant(t, admin, missing)
 		time.Sleep(20 * time.Second)
 		if !health.ready() || counters(t, cfg)["likes_lag_records"] != 0 {
-			t.Errorf("after the permission was granted: health %v, lag %v; want no lag, and all parts ready", health.bad, counters(t, cfg)["likes_lag_records"])
+			t.Errorf("after the permission was granted: health %v, lag %v; want no lag, and all parts ready", health, counters(t, cfg)["likes_lag_records"])
 		}
 		stop()
 	})

@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/pipeline"
@@ -34,17 +35,11 @@ func TestHoldUpsHaveNames(t *testing.T) {
 		after time.Duration // how long the cause lasts; 0 means 30 s
 	}{
 		{"open transaction", func(r *trial) func() {
-			stranger, err := kgo.NewClient(append(r.cl.Opts(), kgo.TransactionalID("stranger"), kgo.TransactionTimeout(15*time.Minute))...)
-			if err != nil {
-				r.Fatal(err)
-			}
-			r.Cleanup(stranger.Close)
+			stranger := r.cluster.Client(append(r.cl.Opts(), kgo.TransactionalID("stranger"), kgo.TransactionTimeout(15*time.Minute))...)
 			if err := stranger.BeginTransaction(); err != nil {
 				r.Fatal(err)
 			}
-			if err := stranger.ProduceSync(r.Context(), &kgo.Record{Topic: topics.Ingestion, Partition: 1, Value: []byte("cat")}).FirstErr(); err != nil {
-				r.Fatal(err)
-			}
+			kafkatest.Produce(r.T, stranger, &kgo.Record{Topic: topics.Ingestion, Partition: 1, Value: []byte("cat")})
 			return func() {
 				if err := stranger.EndTransaction(r.Context(), kgo.TryCommit); err != nil {
 					r.Fatal(err)

@@ -11,7 +11,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/race"
-	"distributed-counter/processor/pipeline"
 )
 
 // endAll stops all processors at once, and checks that they close their stores in time.
@@ -50,7 +49,7 @@ func TestBrokersEndDuringHandOver(t *testing.T) {
 		f := newFleet(t, 2)
 		ctx, stop := context.WithCancel(context.Background())
 		time.Sleep(20 * time.Second)
-		s := startSilence(t, ctx, f.cfg, f.vnet)
+		s := startSilence(t, ctx, f.cfg, f.cluster)
 		time.Sleep(10 * time.Second)
 		time.AfterFunc(600*time.Millisecond, f.cluster.Close)
 		f.endAll(t)
@@ -105,9 +104,7 @@ func TestStoppedTasksHaveNoGauges(t *testing.T) {
 		cfg, _ := broker(t)
 		registry := prometheus.NewRegistry()
 		cfg.Metrics = registry
-		ctx, stop := context.WithCancel(context.Background())
-		done := make(chan error, 1)
-		go func() { done <- pipeline.Run(ctx, cfg) }()
+		stop := start(t, cfg)
 		time.Sleep(20 * time.Second)
 		tasks := func() (n int) {
 			all, err := registry.Gather()
@@ -125,9 +122,6 @@ func TestStoppedTasksHaveNoGauges(t *testing.T) {
 			t.Errorf("%d tasks have a gauge, want 6: one for each of three partitions in both stages", n)
 		}
 		stop()
-		if err := <-done; err != nil {
-			t.Error(err)
-		}
 		if n := tasks(); n > 0 {
 			t.Errorf("%d tasks have a gauge after the processor has stopped, want none", n)
 		}

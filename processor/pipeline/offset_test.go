@@ -10,6 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/internal/kafkatest"
 )
 
 // A processor starts while one ingestion partition has no leader. The likes of the other
@@ -21,9 +23,7 @@ func TestMissingLeaderDelaysOnlyItsPartition(t *testing.T) {
 		like := func(key string) {
 			record := &kgo.Record{Topic: r.cfg.Topics.Ingestion, Partition: 1, Value: []byte(key),
 				Headers: []kgo.RecordHeader{{Key: "idempotency-key", Value: []byte(key)}}}
-			if err := r.cl.ProduceSync(t.Context(), record).FirstErr(); err != nil {
-				t.Fatal(err)
-			}
+			kafkatest.Produce(t, r.cl, record)
 		}
 		like("before")
 		time.Sleep(time.Minute) // wait until the like is published

@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kfake"
 
@@ -221,13 +222,12 @@ func TestSharedOutputsAreReported(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
 		s, _ := newCluster(t, "shared")
-		health := new(parts)
-		s.cfg.Health = health
+		health := reports(&s.cfg)
 		s.start()
 		staging := s.cfg
 		f := newFolder(t)
 		staging.Group, staging.Topics, staging.Health, staging.Stores, staging.DataDir = "staging", topicsOf("staging-"), new(parts), f, f.dir
-		staging.Topics.Aggregations, staging.Metrics = s.cfg.Topics.Aggregations, processor(t, nil, s.net).Metrics
+		staging.Topics.Aggregations, staging.Metrics = s.cfg.Topics.Aggregations, prometheus.NewRegistry()
 		defer start(t, staging)()
 		time.Sleep(10 * time.Second)
 		s.cfg.Topics.Ingestion = staging.Topics.Ingestion

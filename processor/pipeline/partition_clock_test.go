@@ -1,7 +1,6 @@
 package pipeline_test
 
 import (
-	"context"
 	"encoding/binary"
 	"fmt"
 	"hash/crc32"
@@ -10,10 +9,10 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/pipeline"
@@ -23,7 +22,7 @@ import (
 // LogAppendTime, so appendTimes sets that flag in each produce request. kfake does not update the batch's checksum for
 // the new time, so appendTimes writes that time in advance. Readers should still not verify checksums, since the
 // fake clock may advance before kfake handles the request.
-func appendTimes(cluster *kfake.Cluster) {
+func appendTimes(cluster *kafkatest.Cluster) {
 	cluster.ControlKey(int16(kmsg.Produce), func(r kmsg.Request) (kmsg.Response, error, bool) {
 		cluster.KeepControl()
 		for _, topic := range r.(*kmsg.ProduceRequest).Topics {
@@ -53,9 +52,9 @@ func (a *brokersAhead) OnFetchRecordUnbuffered(*kgo.Record, bool) {}
 // likeAndCount sends one like per second for four minutes, except in the last ten
 // seconds of each minute. For each minute of the brokers' clock it returns how
 // many likes were sent, and how many of them appear in final counts.
-func likeAndCount(t *testing.T, cfg pipeline.Config, network *kfake.VirtualNetwork, ahead *brokersAhead, each func(second int)) (sent, counted map[string]uint64) {
+func likeAndCount(t *testing.T, cfg pipeline.Config, kafka *kafkatest.Cluster, ahead *brokersAhead, each func(second int)) (sent, counted map[string]uint64) {
 	t.Helper()
-	cl := reading(t, cfg, network, cfg.Topics.Aggregations[0])
+	cl := reading(kafka, cfg.Topics.Aggregations[0])
 	sent, counted = make(map[string]uint64), make(map[string]uint64)
 	clock := func() time.Time { return time.Now().Add(time.Duration(ahead.Load())).UTC() }
 	for second := range 6 * 60 {
@@ -63,25 +62,19 @@ func likeAndCount(t *testing.T, cfg pipeline.Config, network *kfake.VirtualNetwo
 		if second < 4*60 && second%60 < 50 {
 			sent[clock().Format("15:04")]++
 			like := &kgo.Record{Topic: cfg.Topics.Ingestion, Partition: int32(second % 3), Value: []byte("cat")}
-			if err := cl.ProduceSync(t.Context(), like).FirstErr(); err != nil {
-				t.Fatal(err)
+			kafkatest.Produce(t, cl, like)
+		}
+		kafkatest.Poll(t, cl, time.Second, func(r *kgo.Record) {
+			final, err := likes.ParseFinal(r.Value)
+			if err != nil {
+				t.Error(err)
 			}
-		}
-		until, cancel := context.WithTimeout(t.Context(), time.Second)
-		for until.Err() == nil {
-			cl.PollFetches(until).EachRecord(func(r *kgo.Record) {
-				final, err := likes.ParseFinal(r.Value)
-				if err != nil {
-					t.Error(err)
-				}
-				if late := clock().Sub(final.End); final.Late > 0 || late < cfg.Grace || late > cfg.Grace+cfg.IdleAfter+2*time.Second {
-					t.Errorf("%s came %v after its window's end; want a delay of %v to %v, and no late likes",
-						r.Value, late, cfg.Grace, cfg.Grace+cfg.IdleAfter+2*time.Second)
-				}
-				counted[final.Start.Format("15:04")] += final.Count
-			})
-		}
-		cancel()
+			if late := clock().Sub(final.End); final.Late > 0 || late < cfg.Grace || late > cfg.Grace+cfg.IdleAfter+2*time.Second {
+				t.Errorf("%s came %v after its window's end; want a delay of %v to %v, and no late likes",
+					r.Value, late, cfg.Grace, cfg.Grace+cfg.IdleAfter+2*time.Second)
+			}
+			counted[final.Start.Format("15:04")] += final.Count
+		})
 	}
 	return sent, counted
 }
@@ -93,18 +86,16 @@ func TestWrongClockOfAProcessor(t *testing.T) {
 	for _, offset := range []time.Duration{-time.Minute, 0, time.Minute} {
 		t.Run(fmt.Sprint(offset), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				cfg, network, cluster := controlled(t)
-				appendTimes(cluster)
+				cfg, kafka := broker(t)
+				appendTimes(kafka)
 				health, log, ahead := new(parts), warnings(&cfg), new(brokersAhead)
 				ahead.Store(int64(offset))
 				cfg.Health, cfg.Client = health, append(cfg.Client, kgo.WithHooks(ahead), kgo.DisableFetchCRCValidation())
-				ctx, stop := context.WithCancel(t.Context())
-				done := make(chan error, 1)
-				go func() { done <- pipeline.Run(ctx, cfg) }()
+				stop := start(t, cfg)
 				time.Sleep(10 * time.Second)
-				sent, counted := likeAndCount(t, cfg, network, ahead, func(int) {
+				sent, counted := likeAndCount(t, cfg, kafka, ahead, func(int) {
 					if !health.ready() {
-						t.Fatalf("not ready: %v", health.bad)
+						t.Fatalf("not ready: %v", health)
 					}
 				})
 				if fmt.Sprint(counted) != fmt.Sprint(sent) {
@@ -118,9 +109,6 @@ func TestWrongClockOfAProcessor(t *testing.T) {
 					t.Errorf("%d lines about the clock, want %d: %s", n, logged, log.all())
 				}
 				stop()
-				if err := <-done; err != nil {
-					t.Fatal(err)
-				}
 			})
 		})
 	}
@@ -130,15 +118,13 @@ func TestWrongClockOfAProcessor(t *testing.T) {
 func TestBrokersClockJumps(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
-		cfg, network, cluster := controlled(t)
-		appendTimes(cluster)
+		cfg, kafka := broker(t)
+		appendTimes(kafka)
 		ahead, right := new(brokersAhead), new(brokersAhead)
 		cfg.Client = append(cfg.Client, kgo.WithHooks(ahead), kgo.DisableFetchCRCValidation())
-		ctx, stop := context.WithCancel(t.Context())
-		done := make(chan error, 1)
-		go func() { done <- pipeline.Run(ctx, cfg) }()
+		stop := start(t, cfg)
 		time.Sleep(10 * time.Second)
-		sent, counted := likeAndCount(t, cfg, network, right, func(second int) {
+		sent, counted := likeAndCount(t, cfg, kafka, right, func(second int) {
 			ahead.Store(0)
 			if second >= 70 && second < 100 {
 				ahead.Store(int64(24 * time.Hour))
@@ -148,9 +134,6 @@ func TestBrokersClockJumps(t *testing.T) {
 			t.Errorf("final counts per minute %v, want %v", counted, sent)
 		}
 		stop()
-		if err := <-done; err != nil {
-			t.Fatal(err)
-		}
 	})
 }
 
@@ -158,10 +141,10 @@ func TestBrokersClockJumps(t *testing.T) {
 func TestTimestampsWithAWrongClock(t *testing.T) {
 	for _, wrong := range []time.Duration{-2 * time.Hour, 2 * time.Hour} {
 		synctest.Test(t, func(t *testing.T) {
-			cluster, cfg, network := clusterWith(t, nil, 9092)
+			cfg, kafka := broker(t)
 			compared := time.Now().Add(10 * time.Second) // by then, the processor has compared the clocks
 			var batches atomic.Int64
-			cluster.ControlKey(kmsg.Produce.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+			kafka.ControlKey(kmsg.Produce.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
 				if time.Now().Before(compared) {
 					return nil, nil, false
 				}
@@ -175,19 +158,13 @@ func TestTimestampsWithAWrongClock(t *testing.T) {
 				}
 				return nil, nil, false
 			})
-			appendTimes(cluster) // after the check above, since it replaces the timestamps
+			appendTimes(kafka) // after the check above, since it replaces the timestamps
 			cfg.Client, cfg.ClockWrong = append(cfg.Client, kgo.DisableFetchCRCValidation()), wrong
 			defer start(t, cfg)()
 			time.Sleep(time.Until(compared))
-			cl, err := kgo.NewClient(kgo.SeedBrokers(cfg.Brokers...), kgo.Dialer(network.DialContext))
-			if err != nil {
-				t.Fatal(err)
-			}
-			defer cl.Close()
+			cl := kafka.Client()
 			like := &kgo.Record{Topic: cfg.Topics.Ingestion, Value: []byte("cat")}
-			if err := cl.ProduceSync(t.Context(), like).FirstErr(); err != nil {
-				t.Fatal(err)
-			}
+			kafkatest.Produce(t, cl, like)
 			time.Sleep(2 * time.Minute)
 			if n := counters(t, cfg)["likes_final_counts_total"]; n == 0 || batches.Load() == 0 {
 				t.Errorf("%v final counts were published in %d batches, want some", n, batches.Load())

@@ -1,7 +1,6 @@
 package pipeline_test
 
 import (
-	"context"
 	"encoding/json"
 	"strings"
 	"testing"
@@ -10,52 +9,39 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/reference"
 	"distributed-counter/internal/reference/conform"
 	"distributed-counter/likes"
-	"distributed-counter/processor/pipeline"
 )
 
 // A record that was sent compressed can be too large for the dead-letter topic. Such a record must not hold up the
 // likes behind it.
 func TestHugeRecordHoldsNothingUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		cfg, net := broker(t)
-		ctx, stop := context.WithCancel(context.Background())
-		done := make(chan error, 1)
-		go func() { done <- pipeline.Run(ctx, cfg) }()
+		cfg, kafka := broker(t)
+		stop := start(t, cfg)
 		time.Sleep(10 * time.Second)
-		cl, err := kgo.NewClient(kgo.SeedBrokers(cfg.Brokers...), kgo.Dialer(net.DialContext),
-			kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerBatchCompression(kgo.GzipCompression()), kgo.ProducerBatchMaxBytes(8<<20),
-			kgo.ConsumeTopics(cfg.Topics.Live, cfg.Topics.Dead), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer cl.Close()
+		cl := kafka.Client(kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerBatchCompression(kgo.GzipCompression()), kgo.ProducerBatchMaxBytes(8<<20),
+			kgo.ConsumeTopics(cfg.Topics.Live, cfg.Topics.Dead), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
 		for _, value := range []string{strings.Repeat("x", 3<<20), "cat"} {
-			if err := cl.ProduceSync(ctx, &kgo.Record{Topic: cfg.Topics.Ingestion, Value: []byte(value)}).FirstErr(); err != nil {
-				t.Fatal(err)
-			}
+			kafkatest.Produce(t, cl, &kgo.Record{Topic: cfg.Topics.Ingestion, Value: []byte(value)})
 		}
 		var counted int64
 		letters := make(map[string]string) // headers of the dead letters
-		until, cancel := context.WithTimeout(ctx, time.Minute)
-		defer cancel()
-		for until.Err() == nil {
-			cl.PollFetches(until).EachRecord(func(r *kgo.Record) {
-				if r.Topic == cfg.Topics.Live {
-					live, err := likes.ParseRunningCounts(r.Value)
-					if err != nil {
-						t.Error(err)
-					}
-					counted = live.Total
-					return
+		kafkatest.Poll(t, cl, time.Minute, func(r *kgo.Record) {
+			if r.Topic == cfg.Topics.Live {
+				live, err := likes.ParseRunningCounts(r.Value)
+				if err != nil {
+					t.Error(err)
 				}
-				for _, h := range r.Headers {
-					letters[h.Key] += string(h.Value)
-				}
-			})
-		}
+				counted = live.Total
+				return
+			}
+			for _, h := range r.Headers {
+				letters[h.Key] += string(h.Value)
+			}
+		})
 		if counted != 1 {
 			t.Errorf("running total: %d, want 1", counted)
 		}
@@ -64,9 +50,6 @@ func TestHugeRecordHoldsNothingUp(t *testing.T) {
 		}
 		checkLetterHeaders(t, letters)
 		stop()
-		if err := <-done; err != nil {
-			t.Fatal(err)
-		}
 	})
 }
 

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -13,6 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/race"
 	"distributed-counter/processor/disk"
 )
@@ -20,10 +22,7 @@ import (
 // likeWithKey appends a like of the video "cat" with an idempotency key.
 func (s *storage) likeWithKey(key string) {
 	s.t.Helper()
-	r := &kgo.Record{Topic: s.cfg.Topics.Ingestion, Value: []byte("cat"), Headers: []kgo.RecordHeader{{Key: "idempotency-key", Value: []byte(key)}}}
-	if err := s.cl.ProduceSync(s.t.Context(), r).FirstErr(); err != nil {
-		s.t.Fatal(err)
-	}
+	s.produce(&kgo.Record{Topic: s.cfg.Topics.Ingestion, Value: []byte("cat"), Headers: []kgo.RecordHeader{{Key: "idempotency-key", Value: []byte(key)}}})
 }
 
 // A like is counted once if it is sent again within COUNTER_DEDUPE_WINDOW, even if the processor was restarted in
@@ -55,11 +54,7 @@ func TestLikeSentAgain(t *testing.T) {
 // client returns a new client. Like s.cl, it writes each record to the partition that Record.Partition names.
 func (s *storage) client(opts ...kgo.Opt) *kgo.Client {
 	s.t.Helper()
-	cl, err := kgo.NewClient(append(opts, kgo.SeedBrokers(s.cfg.Brokers...), kgo.Dialer(s.net.DialContext), kgo.RecordPartitioner(kgo.ManualPartitioner()))...)
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	return cl
+	return s.cluster.Client(slices.Concat(s.login, opts, []kgo.Opt{kgo.RecordPartitioner(kgo.ManualPartitioner())})...)
 }
 
 // When a processor starts, it reads all keys again, whatever kind of batch lies between the likes.
@@ -85,9 +80,7 @@ func TestKeysAreReadAgain(t *testing.T) {
 		return func(s *storage) {
 			cl := s.client(kgo.ProducerBatchCompression(codec), kgo.DisableIdempotentWrite())
 			defer cl.Close()
-			if err := cl.ProduceSync(s.t.Context(), keyed(s, "in between"), keyed(s, "in between")).FirstErr(); err != nil {
-				s.t.Fatal(err)
-			}
+			kafkatest.Produce(s.t, cl, keyed(s, "in between"), keyed(s, "in between"))
 		}
 	}
 	for _, tc := range []struct {
@@ -111,9 +104,7 @@ func TestKeysAreReadAgain(t *testing.T) {
 				s.start()
 				send := func(keys ...string) {
 					for _, key := range keys {
-						if err := s.cl.ProduceSync(t.Context(), keyed(s, key)).FirstErr(); err != nil {
-							t.Fatal(err)
-						}
+						s.produce(keyed(s, key))
 					}
 				}
 				send("a", "b")
@@ -143,9 +134,7 @@ func TestManyKeysAreReadAgain(t *testing.T) {
 					{Key: "idempotency-key", Value: fmt.Append(nil, i)},
 				}})
 			}
-			if err := s.cl.ProduceSync(t.Context(), all...).FirstErr(); err != nil {
-				t.Fatal(err)
-			}
+			s.produce(all...)
 		}
 		s.start()
 		send()
@@ -232,9 +221,7 @@ func (s *storage) manyKeys() int {
 		records[i] = &kgo.Record{Topic: s.cfg.Topics.Ingestion, Value: []byte("cat"),
 			Headers: []kgo.RecordHeader{{Key: "idempotency-key", Value: fmt.Append(nil, i)}}}
 	}
-	if err := s.cl.ProduceSync(s.t.Context(), records...).FirstErr(); err != nil {
-		s.t.Fatal(err)
-	}
+	s.produce(records...)
 	return len(records)
 }
 

@@ -6,7 +6,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -45,7 +44,7 @@ func TestIngestionTruncated(t *testing.T) {
 				time.Sleep(time.Minute)
 				s.want("cat", 19)
 				s.wantLine("Kafka has lost likes that were counted already", 1)
-				if got := metric(t, s.cfg.Metrics.(*prometheus.Registry), "likes_truncated_records_total"); got != 5 {
+				if got := counters(t, s.cfg)["likes_truncated_records_total"]; got != 5 {
 					t.Errorf("%v truncated records, want 5", got)
 				}
 			})
@@ -139,22 +138,6 @@ func TestIngestionCreatedAnewWhileRunning(t *testing.T) {
 	}
 }
 
-// metric returns the value of a counter without labels.
-func metric(t *testing.T, r *prometheus.Registry, name string) float64 {
-	t.Helper()
-	all, err := r.Gather()
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, m := range all {
-		if m.GetName() == name {
-			return m.GetMetric()[0].GetCounter().GetValue()
-		}
-	}
-	t.Errorf("no metric %s", name)
-	return 0
-}
-
 // Kafka loses the last records of both the ingestion partition and the topic of positions. So new likes take the places
 // of lost likes in the chain (the sequence of batches made from the ingestion partition). The repartition partitions,
 // which lost nothing, must not mistake the new likes for the lost ones.
@@ -210,10 +193,7 @@ func TestDeposedLeaderIsNoLoss(t *testing.T) {
 				s := newStorage(t)
 				topic := s.cfg.Topics.Ingestion
 				likeAgain := func() {
-					r := &kgo.Record{Topic: topic, Value: []byte("cat"), Headers: []kgo.RecordHeader{{Key: "idempotency-key", Value: []byte("k")}}}
-					if err := s.cl.ProduceSync(t.Context(), r).FirstErr(); err != nil {
-						t.Fatal(err)
-					}
+					s.produce(&kgo.Record{Topic: topic, Value: []byte("cat"), Headers: []kgo.RecordHeader{{Key: "idempotency-key", Value: []byte("k")}}})
 				}
 				s.start()
 				s.like("cat", 4)

@@ -42,7 +42,7 @@ func (p *pair) begin(i int) {
 	ctx, cancel := context.WithCancel(context.Background())
 	cfg, ended := p.cfg, make(chan error, 1)
 	cfg.Metrics, cfg.Stores, cfg.Log = prometheus.NewRegistry(), new(disks), cfg.Log.With("processor", i)
-	cfg.PeerNetwork, cfg.PeerAddr = p.net, fmt.Sprintf("localhost:%d", 9301+i)
+	cfg.PeerNetwork, cfg.PeerAddr = p.cluster.Net, fmt.Sprintf("localhost:%d", 9301+i)
 	go func() { ended <- pipeline.Run(ctx, cfg) }()
 	p.stops[i] = func() {
 		cancel()

@@ -2,8 +2,7 @@ package pipeline_test
 
 import (
 	"bytes"
-	"context"
-	"log/slog"
+	"fmt"
 	"strings"
 	"sync"
 	"testing"
@@ -16,7 +15,6 @@ import (
 
 	"distributed-counter/internal/race"
 	"distributed-counter/likes"
-	"distributed-counter/processor/pipeline"
 )
 
 // parts is a Health that keeps the last report of each part of the processor.
@@ -46,6 +44,14 @@ func (p *parts) of(part string) string {
 	return ""
 }
 
+// String lists the reports, for the message of a failed test.
+func (p *parts) String() string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return fmt.Sprint(p.bad)
+}
+
+// ready reports whether Kafka, PARTITION and COUNT are ready.
 func (p *parts) ready() bool {
 	return p.of("kafka") == "" && p.of("partition") == "" && p.of("count") == ""
 }
@@ -123,14 +129,11 @@ func TestPermissions(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				missing, given := split(permissions(), tc.missing)
 				cfg, admin := guarded(t, given)
-				health, log := new(parts), new(lines)
-				cfg.Health, cfg.Log = health, slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelWarn}))
+				health, log := reports(&cfg), warnings(&cfg)
 				if tc.topics {
 					createTopics(t, admin)
 				}
-				ctx, stop := context.WithCancel(t.Context())
-				done := make(chan error, 1)
-				go func() { done <- pipeline.Run(ctx, cfg) }()
+				stop := start(t, cfg)
 				time.Sleep(15 * time.Second)
 				// It is enough if the expected reason appears once. Some attempts of a task fail
 				// with other errors, since kfake ends transactions in two steps.
@@ -141,7 +144,7 @@ func TestPermissions(t *testing.T) {
 					reason = health.of(tc.part)
 					named = named || strings.Contains(reason, tc.want)
 					if ready := health.ready(); ready != (tc.part == "") {
-						t.Fatalf("ready: %v, want %v; the reports of the parts: %v", ready, !ready, health.bad)
+						t.Fatalf("ready: %v, want %v; the reports of the parts: %v", ready, !ready, health)
 					}
 				}
 				if !named {
@@ -166,12 +169,9 @@ func TestPermissions(t *testing.T) {
 				grant(t, admin, missing)
 				time.Sleep(10 * time.Second)
 				if !health.ready() {
-					t.Errorf("the processor has all permissions now, but is not ready: %v", health.bad)
+					t.Errorf("the processor has all permissions now, but is not ready: %v", health)
 				}
 				stop()
-				if err := <-done; err != nil {
-					t.Error(err)
-				}
 			})
 		})
 	}
@@ -184,14 +184,11 @@ func TestGrowthThatIsNotAllowed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		missing, given := split(permissions(), func(a kfake.ACL) bool { return a.Operation == kmsg.ACLOperationAlter })
 		cfg, admin := guarded(t, given)
-		health, log := new(parts), new(lines)
-		cfg.Health, cfg.Log = health, slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelWarn}))
-		ctx, stop := context.WithCancel(t.Context())
-		done := make(chan error, 1)
-		go func() { done <- pipeline.Run(ctx, cfg) }()
+		log := warnings(&cfg)
+		stop := start(t, cfg)
 		time.Sleep(10 * time.Second)
 		topics, cl := likes.DefaultTopics(), kadm.NewClient(admin)
-		if _, err := cl.UpdatePartitions(ctx, 5, topics.Ingestion); err != nil {
+		if _, err := cl.UpdatePartitions(t.Context(), 5, topics.Ingestion); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(30 * time.Second)
@@ -200,7 +197,7 @@ func TestGrowthThatIsNotAllowed(t *testing.T) {
 		}
 		grant(t, admin, missing)
 		time.Sleep(10 * time.Second)
-		listed, err := cl.ListTopics(ctx, topics.Positions)
+		listed, err := cl.ListTopics(t.Context(), topics.Positions)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -208,8 +205,5 @@ func TestGrowthThatIsNotAllowed(t *testing.T) {
 			t.Errorf("the topic of positions has %d partitions, want 5", got)
 		}
 		stop()
-		if err := <-done; err != nil {
-			t.Error(err)
-		}
 	})
 }

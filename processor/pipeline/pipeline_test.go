@@ -1,7 +1,6 @@
 package pipeline_test
 
 import (
-	"context"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -10,9 +9,9 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/likes"
 	"distributed-counter/processor/pipeline"
 	"distributed-counter/processor/state"
@@ -26,44 +25,16 @@ func (d *disks) Open(p int) (state.Store, error) { return d[p].Open() }
 func (d *disks) Destroy(p int) error             { return d[p].Destroy() }
 func (d *disks) Partitions() ([]int, error)      { return nil, nil }
 
-type health struct{}
-
-func (health) Set(part string, err error) {}
-func (health) Note(part, note string)     {}
-
-// broker starts a Kafka that is reached over an in-memory network. It returns the configuration of a processor that
-// uses this Kafka and has three partitions. Compaction is turned off, because kfake's cleaner may lose the records of
-// an open transaction.
-func broker(t *testing.T) (pipeline.Config, *kfake.VirtualNetwork) { return brokers(t, 9092) }
-
-// brokers starts a Kafka with a broker per port.
-func brokers(t *testing.T, ports ...int) (pipeline.Config, *kfake.VirtualNetwork) {
-	return brokersWith(t, nil, ports...)
-}
-
-// brokersWith is like brokers, but also takes options for the cluster.
-func brokersWith(t *testing.T, opts []kfake.Opt, ports ...int) (pipeline.Config, *kfake.VirtualNetwork) {
+// broker starts a Kafka on an in-memory network, and returns it with the configuration of a processor that uses it.
+func broker(t *testing.T, opts ...kfake.Opt) (pipeline.Config, *kafkatest.Cluster) {
 	t.Helper()
-	_, cfg, net := clusterWith(t, opts, ports...)
-	return cfg, net
-}
-
-// clusterWith is like brokersWith, and also returns the cluster.
-func clusterWith(t *testing.T, opts []kfake.Opt, ports ...int) (*kfake.Cluster, pipeline.Config, *kfake.VirtualNetwork) {
-	t.Helper()
-	net := new(kfake.VirtualNetwork)
-	cluster, err := kfake.NewCluster(append(opts, kfake.NumBrokers(len(ports)), kfake.Ports(ports...), kfake.ListenFn(net.Listen),
-		kfake.BrokerConfigs(map[string]string{"log.cleaner.backoff.ms": "999999999999"}))...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(cluster.Close)
-	return cluster, processor(t, cluster.ListenAddrs(), net), net
+	kafka := kafkatest.StartInMemory(t, opts...)
+	return processor(t, kafka), kafka
 }
 
 // processor returns the configuration of a processor with three partitions. If
 // the test fails, the processor's log is printed.
-func processor(t *testing.T, brokers []string, net *kfake.VirtualNetwork) pipeline.Config {
+func processor(t *testing.T, kafka *kafkatest.Cluster) pipeline.Config {
 	log := new(lines)
 	t.Cleanup(func() {
 		if t.Failed() {
@@ -71,10 +42,12 @@ func processor(t *testing.T, brokers []string, net *kfake.VirtualNetwork) pipeli
 		}
 	})
 	return pipeline.Config{
-		Brokers: brokers, Client: []kgo.Opt{kgo.Dialer(net.DialContext)}, Group: "g", Topics: likes.DefaultTopics(),
-		IngestionPartitions: 3, RepartitionPartitions: 3, OutputPartitions: [3]int{1, 1, 1}, Replication: 1, IngestionRetention: 24 * time.Hour,
-		Pane: time.Minute, Grace: 5 * time.Second, IdleAfter: 2 * time.Second, CommitInterval: 100 * time.Millisecond,
-		LiveInterval: 100 * time.Millisecond, LiveBudget: 5000, Keys: window.KeyConfig{Window: 10 * time.Minute, Most: 1 << 20}, Stores: new(disks), Metrics: prometheus.NewRegistry(), Health: health{},
+		Brokers: kafka.ListenAddrs(), Client: kafka.ClientOptions(), Group: "g", Topics: likes.DefaultTopics(),
+		IngestionPartitions: 3, RepartitionPartitions: 3, OutputPartitions: [3]int{1, 1, 1}, Replication: 1,
+		IngestionRetention: 24 * time.Hour, Pane: time.Minute, Grace: 5 * time.Second, IdleAfter: 2 * time.Second,
+		CommitInterval: 100 * time.Millisecond, LiveInterval: 100 * time.Millisecond, LiveBudget: 5000,
+		Keys:   window.KeyConfig{Window: 10 * time.Minute, Most: 1 << 20},
+		Stores: new(disks), Metrics: prometheus.NewRegistry(), Health: new(parts),
 		Log: slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelDebug})),
 	}
 }
@@ -83,45 +56,34 @@ func processor(t *testing.T, brokers []string, net *kfake.VirtualNetwork) pipeli
 // each window's final count appears once and on time.
 func TestLikesBecomeCounts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		cfg, net := broker(t)
-		ctx, stop := context.WithCancel(context.Background())
-		done := make(chan error, 1)
-		go func() { done <- pipeline.Run(ctx, cfg) }()
+		cfg, kafka := broker(t)
+		stop := start(t, cfg)
 		time.Sleep(10 * time.Second)
-		cl, _ := kgo.NewClient(kgo.SeedBrokers(cfg.Brokers...), kgo.Dialer(net.DialContext), kgo.ProducerLinger(0),
-			kgo.ConsumeTopics(cfg.Topics.Live, cfg.Topics.Aggregations[0], cfg.Topics.Aggregations[1], cfg.Topics.Aggregations[2]), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
+		cl := reading(kafka, append(cfg.Topics.Aggregations[:], cfg.Topics.Live)...)
 		for i := range 10 {
-			if err := cl.ProduceSync(ctx, &kgo.Record{Topic: cfg.Topics.Ingestion, Value: fmt.Appendf(nil, "cat%d", i%3)}).FirstErr(); err != nil {
-				t.Fatal(err)
-			}
+			kafkatest.Produce(t, cl, &kgo.Record{Topic: cfg.Topics.Ingestion, Value: fmt.Appendf(nil, "cat%d", i%3)})
 		}
 		total := make(map[likes.VideoID]uint64) // the total in each video's latest running counts
 		finals := make(map[string][]uint64)     // by type and video
-		end := time.Now().Add(12 * time.Minute)
-		for time.Now().Before(end) {
-			pctx, cancel := context.WithDeadline(ctx, end)
-			f := cl.PollFetches(pctx)
-			cancel()
-			f.EachRecord(func(r *kgo.Record) {
-				if r.Topic == cfg.Topics.Live {
-					l, err := likes.ParseRunningCounts(r.Value)
-					if err != nil {
-						t.Error(err)
-					}
-					total[l.Video] = uint64(l.Total)
-					return
-				}
-				f, err := likes.ParseFinal(r.Value)
+		kafkatest.Poll(t, cl, 12*time.Minute, func(r *kgo.Record) {
+			if r.Topic == cfg.Topics.Live {
+				l, err := likes.ParseRunningCounts(r.Value)
 				if err != nil {
 					t.Error(err)
 				}
-				finals[f.Type+" "+string(f.Video)] = append(finals[f.Type+" "+string(f.Video)], f.Count)
-				if late := time.Since(f.End); late < cfg.Grace || late > cfg.Grace+cfg.IdleAfter+2*time.Second {
-					t.Errorf("%s came %v after its window's end, want %v to %v",
-						r.Value, late, cfg.Grace, cfg.Grace+cfg.IdleAfter+2*time.Second)
-				}
-			})
-		}
+				total[l.Video] = uint64(l.Total)
+				return
+			}
+			f, err := likes.ParseFinal(r.Value)
+			if err != nil {
+				t.Error(err)
+			}
+			finals[f.Type+" "+string(f.Video)] = append(finals[f.Type+" "+string(f.Video)], f.Count)
+			if late := time.Since(f.End); late < cfg.Grace || late > cfg.Grace+cfg.IdleAfter+2*time.Second {
+				t.Errorf("%s came %v after its window's end, want %v to %v",
+					r.Value, late, cfg.Grace, cfg.Grace+cfg.IdleAfter+2*time.Second)
+			}
+		})
 		for i, want := range []uint64{4, 3, 3} {
 			id := fmt.Sprintf("cat%d", i)
 			if got := total[likes.VideoID(id)]; got != want {
@@ -133,10 +95,6 @@ func TestLikesBecomeCounts(t *testing.T) {
 				}
 			}
 		}
-		cl.Close()
 		stop()
-		if err := <-done; err != nil {
-			t.Fatal(err)
-		}
 	})
 }

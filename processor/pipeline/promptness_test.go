@@ -10,6 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/pipeline"
@@ -36,15 +37,15 @@ func TestBothKindsOfCountsComeInTime(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				cfg, network := broker(t)
-				tt.link.VirtualNetwork = network
-				cfg.Client, cfg.LiveBudget = []kgo.Opt{kgo.Dialer(tt.link.dial)}, tt.budget
+				cfg, kafka := broker(t)
+				tt.link.VirtualNetwork = kafka.Net
+				cfg.Client, cfg.LiveBudget = tt.link.options(), tt.budget
 				// The fake clock starts at the beginning of a ten-minute window.
 				end := time.Now().Add(10 * time.Minute)
 				time.Sleep(7 * time.Minute)
 				defer start(t, cfg)()
 				time.Sleep(time.Until(end.Add(-15 * time.Second)))
-				final, running := delays(t, cfg, kgo.Dialer(network.DialContext), tt.videos, end)
+				final, running := delays(t, cfg, kafka, tt.videos, end)
 				t.Logf("longest delays: %v for final counts, %v for running counts", final, running)
 				if most := cfg.Grace + cfg.IdleAfter + 5*time.Second; final > most {
 					t.Errorf("a final count came %v after its window's end, want at most %v", final, most)
@@ -60,15 +61,11 @@ func TestBothKindsOfCountsComeInTime(t *testing.T) {
 // delays sends likes for many videos at once. A second later it begins to send single likes as probes, until
 // well after the window's end (the argument end). It returns the longest delay of a final count, measured from
 // the window's end, and the longest delay of a probe's running count.
-func delays(t *testing.T, cfg pipeline.Config, dialer kgo.Opt, videos int, end time.Time) (final, running time.Duration) {
+func delays(t *testing.T, cfg pipeline.Config, kafka *kafkatest.Cluster, videos int, end time.Time) (final, running time.Duration) {
 	t.Helper()
-	cl, err := kgo.NewClient(kgo.SeedBrokers(cfg.Brokers...), dialer, kgo.ProducerLinger(0),
+	cl := kafka.Client(kgo.ProducerLinger(0),
 		kgo.ProducerBatchCompression(kgo.NoCompression()), kgo.DefaultProduceTopic(cfg.Topics.Ingestion),
 		kgo.ConsumeTopics(append(cfg.Topics.Aggregations[:], cfg.Topics.Live)...), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer cl.Close()
 	for i := range videos {
 		cl.Produce(t.Context(), &kgo.Record{Value: fmt.Appendf(nil, "one of many videos, number %09d", i)}, nil)
 	}

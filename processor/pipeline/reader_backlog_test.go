@@ -9,12 +9,11 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/race"
-	"distributed-counter/processor/pipeline"
 	"distributed-counter/processor/transaction"
 	"distributed-counter/processor/window"
 )
@@ -55,19 +54,19 @@ func TestBacklog(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				cluster, cfg, network := clusterWith(t, nil, 9092)
+				cfg, kafka := broker(t)
 				stop := start(t, cfg) // creates the topics
 				time.Sleep(10 * time.Second)
 				stop()
 				m := middle{t, cfg.Topics.Ingestion, func(opts ...kgo.Opt) *kgo.Client {
-					return backlogClient(t, cfg, network, opts...)
+					return backlogClient(kafka, opts...)
 				}}
 				cl := m.client()
 				like(m, cl, half)
 				tc.write(m)
 				like(m, cl, half)
 				var single atomic.Int64
-				cluster.ControlKey(kmsg.Fetch.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+				kafka.ControlKey(kmsg.Fetch.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
 					if r.(*kmsg.FetchRequest).MaxWaitMillis == 0 {
 						single.Add(1)
 					}
@@ -95,14 +94,14 @@ func TestBacklog(t *testing.T) {
 func TestBacklogAtStart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const backlog = 6000
-		cluster, cfg, network := clusterWith(t, nil, 9092)
+		cfg, kafka := broker(t)
 		stop := start(t, cfg) // creates the topics
 		time.Sleep(10 * time.Second)
 		stop()
-		likeOften(t, backlogClient(t, cfg, network), cfg.Topics.Ingestion, backlog)
-		ingestion := cluster.TopicInfo(cfg.Topics.Ingestion).TopicID
+		likeOften(t, backlogClient(kafka), cfg.Topics.Ingestion, backlog)
+		ingestion := kafka.TopicInfo(cfg.Topics.Ingestion).TopicID
 		var byConsumer atomic.Bool
-		cluster.ControlKey(kmsg.Fetch.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		kafka.ControlKey(kmsg.Fetch.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
 			req := r.(*kmsg.FetchRequest)
 			for _, topic := range req.Topics {
 				for _, p := range topic.Partitions {
@@ -130,19 +129,19 @@ func TestBacklogAfterStart(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
 		const backlog = 70_000
-		cluster, cfg, network := clusterWith(t, nil, 9092)
+		cfg, kafka := broker(t)
 		cfg.Memory.Fetch = 64 << 10
 		defer start(t, cfg)()
 		time.Sleep(10 * time.Second)
 		var single atomic.Int64
-		ingestion := cluster.TopicInfo(cfg.Topics.Ingestion).TopicID
-		cluster.ControlKey(kmsg.Fetch.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		ingestion := kafka.TopicInfo(cfg.Topics.Ingestion).TopicID
+		kafka.ControlKey(kmsg.Fetch.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
 			if req := r.(*kmsg.FetchRequest); req.MaxWaitMillis == 0 && req.Topics[0].TopicID == ingestion {
 				single.Add(1)
 			}
 			return nil, nil, false
 		})
-		cl := backlogClient(t, cfg, network, kgo.TransactionalID("stranger")) // all likes appear at once
+		cl := backlogClient(kafka, kgo.TransactionalID("stranger")) // all likes appear at once
 		if err := cl.BeginTransaction(); err != nil {
 			t.Fatal(err)
 		}
@@ -161,18 +160,11 @@ func TestBacklogAfterStart(t *testing.T) {
 }
 
 // backlogClient returns a client that writes small plain batches to partition 0.
-func backlogClient(t *testing.T, cfg pipeline.Config, network *kfake.VirtualNetwork, opts ...kgo.Opt) *kgo.Client {
-	t.Helper()
-	cl, err := kgo.NewClient(append([]kgo.Opt{
-		kgo.SeedBrokers(cfg.Brokers...), kgo.Dialer(network.DialContext), kgo.MaxBufferedRecords(100_000),
-		kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerBatchMaxBytes(16 << 10),
-		kgo.ProducerBatchCompression(kgo.NoCompression()),
+func backlogClient(kafka *kafkatest.Cluster, opts ...kgo.Opt) *kgo.Client {
+	return kafka.Client(append([]kgo.Opt{
+		kgo.MaxBufferedRecords(100_000), kgo.RecordPartitioner(kgo.ManualPartitioner()),
+		kgo.ProducerBatchMaxBytes(16 << 10), kgo.ProducerBatchCompression(kgo.NoCompression()),
 	}, opts...)...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(cl.Close)
-	return cl
 }
 
 // likeOften writes n likes for fifty videos.
@@ -197,12 +189,7 @@ func TestBacklogInANewTopic(t *testing.T) {
 			s.cfg.IngestionPartitions = 1
 			s.start()
 			time.Sleep(time.Duration(second) * time.Second)
-			cl, err := kgo.NewClient(append(slices.Clip(s.cfg.Client), kgo.SeedBrokers(s.cfg.Brokers...),
-				kgo.ProducerBatchCompression(kgo.NoCompression()))...)
-			if err != nil {
-				t.Fatal(err)
-			}
-			defer cl.Close()
+			cl := s.cluster.Client(append(slices.Clip(s.cfg.Client), kgo.ProducerBatchCompression(kgo.NoCompression()))...)
 			// After two failures in a row, the task pauses. Meanwhile the processor sees the new topic's end offset.
 			for range 2 {
 				fence := transaction.Config{ID: window.TransactionalID(s.cfg.Topics.Positions, 0), Timeout: time.Minute}

@@ -24,9 +24,9 @@ func TestManySmallBombsFitIntoMemory(t *testing.T) {
 	bomb := poison{gzipCodec, 1, gzipped(record(0, strings.Repeat("\x00", inflated)))}
 	growth := watchHeap()
 	synctest.Test(t, func(t *testing.T) {
-		cfg, network := broker(t)
+		cfg, kafka := broker(t)
 		cfg.Memory.Fetches = 16 << 20
-		cl := reading(t, cfg, network, cfg.Topics.Dead)
+		cl := reading(kafka, cfg.Topics.Dead)
 		create := kadm.NewClient(cl).CreateTopic
 		if _, err := create(t.Context(), 3, 1, map[string]*string{"cleanup.policy": kadm.StringPtr("delete")}, cfg.Topics.Ingestion); err != nil {
 			t.Fatal(err)

@@ -6,7 +6,6 @@ import (
 	"context"
 	"encoding/binary"
 	"hash/crc32"
-	"log/slog"
 	"net"
 	"strconv"
 	"strings"
@@ -20,10 +19,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/race"
 	"distributed-counter/internal/recordbatch"
 	"distributed-counter/likes"
-	"distributed-counter/processor/pipeline"
 )
 
 // poison is a malformed batch.
@@ -109,22 +108,17 @@ func TestUnreadableBatchesHoldNothingUp(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				cfg, network := broker(t)
-				health, log := new(parts), new(lines)
-				cfg.Health, cfg.Log = health, slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelWarn}))
+				cfg, kafka := broker(t)
+				health, log := reports(&cfg), warnings(&cfg)
 				cfg.Client = []kgo.Opt{kgo.Dialer(func(ctx context.Context, proto, addr string) (net.Conn, error) {
-					conn, err := network.DialContext(ctx, proto, addr)
+					conn, err := kafka.Net.DialContext(ctx, proto, addr)
 					return flippingConn{conn}, err
 				})}
-				ctx, stop := context.WithCancel(t.Context())
-				done := make(chan error, 1)
-				go func() { done <- pipeline.Run(ctx, cfg) }()
+				stop := start(t, cfg)
 				time.Sleep(10 * time.Second)
-				cl := reading(t, cfg, network, cfg.Topics.Live, cfg.Topics.Dead)
+				cl := reading(kafka, cfg.Topics.Live, cfg.Topics.Dead)
 				like := func() {
-					if err := cl.ProduceSync(ctx, &kgo.Record{Topic: cfg.Topics.Ingestion, Value: []byte("cat")}).FirstErr(); err != nil {
-						t.Fatal(err)
-					}
+					kafkatest.Produce(t, cl, &kgo.Record{Topic: cfg.Topics.Ingestion, Value: []byte("cat")})
 				}
 				like()
 				var batches [][]byte
@@ -133,23 +127,19 @@ func TestUnreadableBatchesHoldNothingUp(t *testing.T) {
 				}
 				like()
 				counted, letters := uint64(0), []*kgo.Record(nil)
-				until, cancel := context.WithTimeout(ctx, 5*time.Second)
-				defer cancel()
-				for until.Err() == nil {
-					cl.PollFetches(until).EachRecord(func(r *kgo.Record) {
-						if r.Topic == cfg.Topics.Dead {
-							if header(r, "dead.batch") != "" {
-								letters = append(letters, r)
-							}
-							return
+				kafkatest.Poll(t, cl, 5*time.Second, func(r *kgo.Record) {
+					if r.Topic == cfg.Topics.Dead {
+						if header(r, "dead.batch") != "" {
+							letters = append(letters, r)
 						}
-						running, err := likes.ParseRunningCounts(r.Value)
-						if err != nil {
-							t.Error(err)
-						}
-						counted = uint64(running.Total)
-					})
-				}
+						return
+					}
+					running, err := likes.ParseRunningCounts(r.Value)
+					if err != nil {
+						t.Error(err)
+					}
+					counted = uint64(running.Total)
+				})
 				if counted != 2 {
 					t.Errorf("%d likes counted, want 2: one before the batches, and one after them", counted)
 				}
@@ -167,9 +157,6 @@ func TestUnreadableBatchesHoldNothingUp(t *testing.T) {
 					t.Errorf("ready: %v, want true; want \"passed over data\" in the log: %s", health.ready(), log.all())
 				}
 				stop()
-				if err := <-done; err != nil {
-					t.Fatal(err)
-				}
 			})
 		})
 	}
@@ -182,14 +169,12 @@ func TestUnreadableBatchesHoldNothingUp(t *testing.T) {
 func TestBatchThatIsCutHoldsNoWindowUp(t *testing.T) {
 	race.SkipSlow(t)
 	t.Parallel()
-	cfg, network := broker(t)
+	cfg, kafka := broker(t)
 	cfg.Pane, cfg.Grace, cfg.IdleAfter = time.Second, 0, 100*time.Millisecond
-	ctx, stop := context.WithCancel(t.Context())
-	done := make(chan error, 1)
-	go func() { done <- pipeline.Run(ctx, cfg) }()
-	cl := reading(t, cfg, network, cfg.Topics.Aggregations[0], cfg.Topics.Dead)
+	stop := start(t, cfg)
+	cl := reading(kafka, cfg.Topics.Aggregations[0], cfg.Topics.Dead)
 	like := func(video string) {
-		for cl.ProduceSync(ctx, &kgo.Record{Topic: cfg.Topics.Ingestion, Partition: 1, Value: []byte(video)}).FirstErr() != nil {
+		for cl.ProduceSync(t.Context(), &kgo.Record{Topic: cfg.Topics.Ingestion, Partition: 1, Value: []byte(video)}).FirstErr() != nil {
 			time.Sleep(100 * time.Millisecond) // the topic is about to be created
 		}
 	}
@@ -197,7 +182,7 @@ func TestBatchThatIsCutHoldsNoWindowUp(t *testing.T) {
 	poison{0, 3, record(0, "dog")}.produce(t, cl, cfg.Topics.Ingestion, 0)
 	like("cat")
 	got := make(map[string]int)
-	until, cancel := context.WithTimeout(ctx, time.Minute)
+	until, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	for until.Err() == nil && len(got) < 4 {
 		cl.PollFetches(until).EachRecord(func(r *kgo.Record) { got[string(r.Key)+header(r, "dead.offset")]++ })
@@ -206,22 +191,13 @@ func TestBatchThatIsCutHoldsNoWindowUp(t *testing.T) {
 		t.Errorf("final counts and dead letters: %v, want a count of each video, and the rest of the batch from offset 1 on as a dead letter", got)
 	}
 	stop()
-	if err := <-done; err != nil {
-		t.Fatal(err)
-	}
 }
 
 // reading returns a client that reads topics from their start, and writes each record
 // to the partition in the record's field Partition.
-func reading(t *testing.T, cfg pipeline.Config, network *kfake.VirtualNetwork, topics ...string) *kgo.Client {
-	t.Helper()
-	cl, err := kgo.NewClient(kgo.SeedBrokers(cfg.Brokers...), kgo.Dialer(network.DialContext), kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerLinger(0), kgo.DisableFetchCRCValidation(),
-		kgo.ConsumeTopics(topics...), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(cl.Close)
-	return cl
+func reading(kafka *kafkatest.Cluster, topics ...string) *kgo.Client {
+	return kafka.Client(kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerLinger(0),
+		kgo.ConsumeTopics(topics...), kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.DisableFetchCRCValidation())
 }
 
 func header(r *kgo.Record, key string) string {
@@ -270,33 +246,18 @@ func TestUnreadableBatchesDelayNoStart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newStorage(t)
 		s.start()
-		like := func(key string) {
-			r := &kgo.Record{Topic: s.cfg.Topics.Ingestion, Value: []byte("cat"),
-				Headers: []kgo.RecordHeader{{Key: "idempotency-key", Value: []byte(key)}}}
-			if err := s.cl.ProduceSync(t.Context(), r).FirstErr(); err != nil {
-				t.Fatal(err)
-			}
-		}
 		const old = 50
 		for i := range old {
-			like(strconv.Itoa(i))
+			s.likeWithKey(strconv.Itoa(i))
 			poison{codec: 1, claimed: 3, records: []byte("no gzip")}.produce(t, s.cl, s.cfg.Topics.Ingestion, 0)
 		}
 		time.Sleep(10 * time.Second)
 		s.stop()
 		s.start()
-		like(strconv.Itoa(old - 1))
-		like("new")
+		s.likeWithKey(strconv.Itoa(old - 1))
+		s.likeWithKey("new")
 		time.Sleep(3 * time.Second)
-		var total int64
-		s.read(s.cfg.Topics.Live, func(r *kgo.Record) {
-			running, err := likes.ParseRunningCounts(r.Value)
-			if err != nil {
-				t.Error(err)
-			}
-			total = running.Total
-		})
-		if total != old+1 {
+		if total := s.total(); total != old+1 {
 			t.Errorf("the total is %d, want %d", total, old+1)
 		}
 	})

@@ -19,7 +19,7 @@ func TestRemedyForLateLikes(t *testing.T) {
 		late := func() float64 {
 			time.Sleep(2 * delay)
 			before := counters(t, r.cfg)["likes_late_total"]
-			r.send(&kgo.Record{Topic: r.cfg.Topics.Ingestion, Value: []byte("cat"), Timestamp: time.Now().Add(-delay)})
+			r.produce(&kgo.Record{Topic: r.cfg.Topics.Ingestion, Value: []byte("cat"), Timestamp: time.Now().Add(-delay)})
 			r.sent++
 			time.Sleep(2 * delay)
 			return counters(t, r.cfg)["likes_late_total"] - before

@@ -18,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/admin"
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/disk"
@@ -31,18 +32,12 @@ var holdUps = []struct {
 	begin  func(*repair) (follow func()) // begins the hold-up, and returns a function that applies the remedy
 }{
 	{"open transaction", "wait until Kafka ends it", func(r *repair) func() {
-		stranger, err := kgo.NewClient(kgo.SeedBrokers(r.cfg.Brokers...), kgo.Dialer(r.net.DialContext),
-			kgo.TransactionalID("stranger"), kgo.TransactionTimeout(45*time.Second), kgo.RecordPartitioner(kgo.ManualPartitioner()))
-		if err != nil {
-			r.t.Fatal(err)
-		}
+		stranger := r.client(kgo.TransactionalID("stranger"), kgo.TransactionTimeout(45*time.Second))
 		defer stranger.Close()
 		if err := stranger.BeginTransaction(); err != nil {
 			r.t.Fatal(err)
 		}
-		if err := stranger.ProduceSync(r.t.Context(), &kgo.Record{Topic: r.cfg.Topics.Ingestion, Value: []byte("cat")}).FirstErr(); err != nil {
-			r.t.Fatal(err)
-		}
+		kafkatest.Produce(r.t, stranger, &kgo.Record{Topic: r.cfg.Topics.Ingestion, Value: []byte("cat")})
 		return func() {}
 	}},
 	{"no leader", "start the brokers that hold the partition", func(r *repair) func() {
@@ -113,8 +108,8 @@ var holdUps = []struct {
 		return r.fault(kmsg.Produce, kfake.Fault{Topic: r.cfg.Topics.Repartition, Err: kerr.NotEnoughReplicas})
 	}},
 	{"other", "Kafka does not answer: look at the brokers", func(r *repair) func() {
-		l := &link{VirtualNetwork: r.net, request: time.Millisecond}
-		r.cfg.Client = []kgo.Opt{kgo.Dialer(l.dial)}
+		l := &link{VirtualNetwork: r.cluster.Net, request: time.Millisecond}
+		r.cfg.Client = l.options()
 		r.restart()
 		l.hangs.Store(true)
 		return func() { l.hangs.Store(false) }

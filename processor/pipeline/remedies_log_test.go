@@ -65,7 +65,7 @@ func TestRemediesInTheLog(t *testing.T) {
 			return func() { r.cfg.ClockWrong = 0; r.restart() }
 		}},
 		{"set COUNTER_PEER_ADDR to a free address of this machine", func(r *repair) func() {
-			r.cfg.PeerNetwork, r.cfg.PeerAddr = r.net, "localhost:9092" // the broker's address
+			r.cfg.PeerNetwork, r.cfg.PeerAddr = r.cluster.Net, "localhost:9092" // the broker's address
 			r.restart()
 			return func() { r.cfg.PeerAddr = "localhost:9200"; r.restart() }
 		}},
@@ -121,7 +121,7 @@ func TestRemediesForPermissions(t *testing.T) {
 				r := newRepair(s)
 				if tc.missing == kmsg.ACLOperationAlter {
 					r.grow(r.cfg.Topics.Ingestion)
-					r.send(&kgo.Record{Topic: r.cfg.Topics.Ingestion, Partition: 3, Value: []byte("cat")})
+					r.produce(&kgo.Record{Topic: r.cfg.Topics.Ingestion, Partition: 3, Value: []byte("cat")})
 					r.sent++
 					r.line("has no partition 3 yet: grant this user Alter on the topic, or add partitions to it")
 				}
@@ -231,7 +231,7 @@ func (f *firewall) DialContext(ctx context.Context, network, addr string) (net.C
 
 // behindFirewall puts the processor behind a firewall, and adds a second processor.
 func (r *repair) behindFirewall() *firewall {
-	wall := &firewall{VirtualNetwork: r.net}
+	wall := &firewall{VirtualNetwork: r.cluster.Net}
 	r.cfg.PeerNetwork, r.cfg.PeerAddr = wall, "localhost:9201"
 	r.addProcessor()
 	r.cfg.PeerAddr = "localhost:9200"
@@ -242,5 +242,5 @@ func (r *repair) behindFirewall() *firewall {
 // awaitPeer waits until the other processor is connected to this one.
 func (r *repair) awaitPeer() {
 	r.t.Helper()
-	r.await("the processors are connected", func() bool { return connectedPeers(r.t, r.peer) == 1 })
+	r.await("the processors are connected", func() bool { return counters(r.t, r.peer)["likes_connected_peers"] == 1 })
 }

@@ -1,7 +1,6 @@
 package pipeline_test
 
 import (
-	"context"
 	"encoding/binary"
 	"fmt"
 	"hash/crc32"
@@ -13,7 +12,6 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kfake"
-	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/processor/pipeline"
@@ -23,8 +21,8 @@ import (
 type repair struct {
 	*storage
 	health *parts
-	sent   uint64               // likes of "cat" that must be counted
-	peer   *prometheus.Registry // metrics of the processor that was added last
+	sent   uint64          // likes of "cat" that must be counted
+	peer   pipeline.Config // the processor that was added last
 }
 
 // newRepair returns a repair whose running processor has counted seven likes. Five of
@@ -47,13 +45,6 @@ func (r *repair) like(n int) {
 	r.sent += uint64(n)
 }
 
-func (r *repair) send(record *kgo.Record) {
-	r.t.Helper()
-	if err := r.cl.ProduceSync(r.t.Context(), record).FirstErr(); err != nil {
-		r.t.Fatal(err)
-	}
-}
-
 func (r *repair) restart() {
 	r.stop()
 	r.start()
@@ -61,18 +52,9 @@ func (r *repair) restart() {
 
 // addProcessor starts another processor with the same settings.
 func (r *repair) addProcessor() {
-	cfg := r.cfg
-	r.peer = prometheus.NewRegistry()
-	cfg.Stores, cfg.Metrics, cfg.Health = new(disks), r.peer, health{}
-	ctx, stop := context.WithCancel(context.Background())
-	ended := make(chan error, 1)
-	go func() { ended <- pipeline.Run(ctx, cfg) }()
-	r.t.Cleanup(func() {
-		stop()
-		if err := <-ended; err != nil {
-			r.t.Errorf("the other processor ended: %v", err)
-		}
-	})
+	r.peer = r.cfg
+	r.peer.Stores, r.peer.Metrics, r.peer.Health = new(disks), prometheus.NewRegistry(), new(parts)
+	r.t.Cleanup(start(r.t, r.peer))
 }
 
 // await waits for up to two minutes until a condition holds.

@@ -1,8 +1,6 @@
 package pipeline_test
 
 import (
-	"context"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -30,12 +28,7 @@ func TestRemedyForLostPosition(t *testing.T) {
 				s.deleteTopic(s.cfg.Topics.Changelog)
 				store := s.cfg.Stores
 				s.cfg.Stores = new(disks)
-				s.start()
-				if err := <-s.ended; err == nil || !strings.Contains(err.Error(), "start another processor that has the folder count-") {
-					t.Fatalf("the processor ended with %v, want an error with the remedy", err)
-				}
-				s.stopProcessor()
-				s.stopProcessor = nil
+				s.refuses("start another processor that has the folder count-")
 				if found {
 					s.cfg.Stores = store
 				} else {
@@ -77,21 +70,14 @@ func TestRemedyForIncompleteChangelog(t *testing.T) {
 		pos.To = window.TopicID{}
 		s.truncate(s.cfg.Topics.Changelog, s.partitionOf("cat"), 8)
 		for range 20 { // so that the changelog grows beyond the last offset that the store has applied
-			if err := s.cl.ProduceSync(context.Background(), &kgo.Record{Topic: last.Topic, Partition: last.Partition, Key: last.Key, Value: pos.Append(nil)}).FirstErr(); err != nil {
-				t.Fatal(err)
-			}
+			s.produce(&kgo.Record{Topic: last.Topic, Partition: last.Partition, Key: last.Key, Value: pos.Append(nil)})
 		}
 		store := s.cfg.Stores
 		s.cfg.Stores = new(disks)
 		// Start the second processor twice. Its first start fails, and leaves a store with only some of the counts.
 		// Its second start must not treat that store as complete.
 		for range 2 {
-			s.start()
-			if err := <-s.ended; err == nil || !strings.Contains(err.Error(), "start that processor again with the same COUNTER_DATA_DIR") {
-				t.Fatalf("the processor ended with %v, want an error with the remedy", err)
-			}
-			s.stopProcessor()
-			s.stopProcessor = nil
+			s.refuses("start that processor again with the same COUNTER_DATA_DIR")
 		}
 		s.cfg.Stores = store
 		s.start()
@@ -119,12 +105,7 @@ func TestRemedyForOtherSettings(t *testing.T) {
 				s.stop()
 				as := s.cfg
 				change(&s.cfg)
-				s.start()
-				if err := <-s.ended; err == nil || !strings.Contains(err.Error(), remedy) {
-					t.Fatalf("the processor ended with %v, want an error with the remedy", err)
-				}
-				s.stopProcessor()
-				s.stopProcessor = nil
+				s.refuses(remedy)
 				s.cfg = as
 				s.start()
 				s.like("cat", 3)

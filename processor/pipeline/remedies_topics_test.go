@@ -30,6 +30,19 @@ func (s *storage) refuses(remedy string) {
 	}
 }
 
+// total returns the total in the newest running counts. It is for tests with one video.
+func (s *storage) total() (total int64) {
+	s.t.Helper()
+	s.read(s.cfg.Topics.Live, func(r *kgo.Record) {
+		running, err := likes.ParseRunningCounts(r.Value)
+		if err != nil {
+			s.t.Error(err)
+		}
+		total = running.Total
+	})
+	return total
+}
+
 // counted returns a storage whose processor has counted seven likes of "cat", and has
 // stopped. Five of the likes are in a final count.
 func counted(t *testing.T) *storage {
@@ -230,10 +243,7 @@ func TestRemedyForRecordOfNoVersion(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				s := counted(t)
 				for p := range int32(3) {
-					r := &kgo.Record{Topic: topic, Partition: p, Key: []byte(key), Value: []byte("\x07later")}
-					if err := s.cl.ProduceSync(t.Context(), r).FirstErr(); err != nil {
-						t.Fatal(err)
-					}
+					s.produce(&kgo.Record{Topic: topic, Partition: p, Key: []byte(key), Value: []byte("\x07later")})
 				}
 				s.start()
 				if s.log.with("delete the topic") == 0 {

@@ -12,9 +12,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
-	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/race"
 	"distributed-counter/processor/pipeline"
 	"distributed-counter/processor/state"
@@ -22,9 +22,8 @@ import (
 
 // fleet is a set of processors that can be stopped and started again. Each has a disk of its own.
 type fleet struct {
-	cluster *kfake.Cluster
+	cluster *kafkatest.Cluster
 	cfg     pipeline.Config
-	vnet    *kfake.VirtualNetwork
 	log     *lines
 	runs    []run
 }
@@ -40,7 +39,7 @@ type run struct {
 
 func newFleet(t *testing.T, n int) *fleet {
 	f := &fleet{log: new(lines), runs: make([]run, n)}
-	f.cluster, f.cfg, f.vnet = clusterWith(t, nil, 9092)
+	f.cfg, f.cluster = broker(t)
 	f.cfg.Standbys = 1
 	f.cfg.Log = slog.New(slog.NewTextHandler(f.log, nil))
 	for i := range f.runs {
@@ -58,7 +57,7 @@ func newFleet(t *testing.T, n int) *fleet {
 func (f *fleet) start(i int) {
 	ctx, stop := context.WithCancel(context.Background())
 	one, r := f.cfg, &f.runs[i]
-	one.Client, one.PeerNetwork, one.PeerAddr = []kgo.Opt{kgo.Dialer(f.vnet.DialContext)}, f.vnet, fmt.Sprintf("localhost:%d", 9301+i)
+	one.PeerNetwork, one.PeerAddr = f.cluster.Net, fmt.Sprintf("localhost:%d", 9301+i)
 	r.metrics = prometheus.NewRegistry()
 	one.Stores, one.Metrics = r.disks, r.metrics
 	one.Hold = func() error {
@@ -89,7 +88,7 @@ func TestRollingRestart(t *testing.T) {
 		f := newFleet(t, 3)
 		ctx, stop := context.WithCancel(context.Background())
 		time.Sleep(20 * time.Second)
-		s := startSilence(t, ctx, f.cfg, f.vnet)
+		s := startSilence(t, ctx, f.cfg, f.cluster)
 		time.Sleep(90 * time.Second)
 		if n := f.log.with("the standby is current"); n < 6 {
 			t.Errorf("%d standbys have caught up, want 6: one for each of three partitions in both stages", n)
@@ -135,7 +134,7 @@ func TestStoppedProcessorHandsOver(t *testing.T) {
 		f := newFleet(t, 2)
 		ctx, stop := context.WithCancel(context.Background())
 		time.Sleep(20 * time.Second)
-		s := startSilence(t, ctx, f.cfg, f.vnet)
+		s := startSilence(t, ctx, f.cfg, f.cluster)
 		time.Sleep(10 * time.Second)
 		f.cluster.ControlKey(int16(kmsg.SyncGroup), func(kmsg.Request) (kmsg.Response, error, bool) {
 			f.cluster.KeepControl()
@@ -191,7 +190,7 @@ func TestStandbysPassAnUnreadableLastBatch(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFleet(t, 2)
 		time.Sleep(20 * time.Second)
-		cl := reading(t, f.cfg, f.vnet, f.cfg.Topics.Dead)
+		cl := reading(f.cluster, f.cfg.Topics.Dead)
 		// The fault keeps all tasks from committing, so that the unreadable batches remain the last ones.
 		fault := f.cluster.Fault(kfake.Fault{
 			Keys: []kmsg.Key{kmsg.InitProducerID, kmsg.EndTxn}, Err: kerr.TransactionalIDAuthorizationFailed, Count: -1,

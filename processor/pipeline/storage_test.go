@@ -18,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/likes"
 	"distributed-counter/processor/pipeline"
 )
@@ -27,13 +28,11 @@ import (
 type storage struct {
 	t       *testing.T
 	dir     string
-	net     *kfake.VirtualNetwork
-	cluster *kfake.Cluster
+	cluster *kafkatest.Cluster
 	cfg     pipeline.Config
 	log     *lines
 	cl      *kgo.Client
-	kafka   []kfake.Opt // more options of the cluster
-	login   []kgo.Opt   // how the test's own clients log in
+	login   []kgo.Opt // how the test's own clients log in
 
 	// If twice is true, [storage.truncate] imitates two unclean leader elections in a row. The winner of the first
 	// election leads in epoch 1. The winner of the second election has no record of epoch 1, but it has more
@@ -49,22 +48,14 @@ func newStorage(t *testing.T) *storage { return newStorageWith(t, nil) }
 // newStorageWith is like newStorage, but also takes options for the cluster and a login for
 // the test's own clients.
 func newStorageWith(t *testing.T, kafka []kfake.Opt, login ...kgo.Opt) *storage {
-	s := &storage{t: t, dir: t.TempDir(), net: new(kfake.VirtualNetwork), log: new(lines), kafka: kafka, login: login}
-	s.startKafka()
-	t.Cleanup(func() { s.cluster.Close() })
-	s.cfg = processor(t, s.cluster.ListenAddrs(), s.net)
+	s := &storage{t: t, dir: t.TempDir(), log: new(lines), login: login}
+	s.cfg, s.cluster = broker(t, append(kafka, kfake.DataDir(s.dir))...)
 	// Delay each request by a millisecond. Kafka's client repeats its requests for a deleted topic without pausing.
 	// Without the delay, the client would always be busy, and synctest would never advance its fake clock.
-	s.cfg.Client = []kgo.Opt{kgo.Dialer((&link{VirtualNetwork: s.net, request: time.Millisecond}).dial)}
+	s.cfg.Client = (&link{VirtualNetwork: s.cluster.Net, request: time.Millisecond}).options()
 	s.cfg.Pane = 10 * time.Second
 	s.cfg.Log = slog.New(slog.NewTextHandler(s.log, nil))
-	cl, err := kgo.NewClient(append(s.login, kgo.SeedBrokers(s.cfg.Brokers...), kgo.Dialer(s.net.DialContext), kgo.RecordPartitioner(kgo.ManualPartitioner()),
-		kgo.DisableIdempotentWrite(), kgo.MetadataMinAge(100*time.Millisecond))...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(cl.Close)
-	s.cl = cl
+	s.cl = s.client(kgo.DisableIdempotentWrite(), kgo.MetadataMinAge(100*time.Millisecond))
 	t.Cleanup(func() {
 		s.stop()
 		if t.Failed() {
@@ -72,15 +63,6 @@ func newStorageWith(t *testing.T, kafka []kfake.Opt, login ...kgo.Opt) *storage 
 		}
 	})
 	return s
-}
-
-func (s *storage) startKafka() {
-	cluster, err := kfake.NewCluster(append(s.kafka, kfake.NumBrokers(1), kfake.Ports(9092), kfake.ListenFn(s.net.Listen), kfake.DataDir(s.dir),
-		kfake.BrokerConfigs(map[string]string{"log.cleaner.backoff.ms": "999999999999"}))...)
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	s.cluster = cluster
 }
 
 // start starts a processor, and waits until it works.
@@ -139,7 +121,7 @@ func (s *storage) truncate(topic string, partition int32, batches int) {
 	if err := os.Truncate(path, int64(size)); err != nil {
 		s.t.Fatal(err)
 	}
-	s.startKafka()
+	s.cluster.Reopen()
 	end := s.cluster.PartitionInfo(topic, partition).HighWatermark
 	s.cluster.ControlKey(kmsg.OffsetForLeaderEpoch.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
 		s.cluster.KeepControl()
@@ -194,14 +176,18 @@ func (s *storage) hideOffsets() {
 	})
 }
 
+// produce writes records with the test's client.
+func (s *storage) produce(records ...*kgo.Record) {
+	s.t.Helper()
+	kafkatest.Produce(s.t, s.cl, records...)
+}
+
 // like sends likes of a video to ingestion partition 0, each in a request of its
 // own.
 func (s *storage) like(video string, n int) {
 	s.t.Helper()
 	for range n {
-		if err := s.cl.ProduceSync(context.Background(), &kgo.Record{Topic: s.cfg.Topics.Ingestion, Value: []byte(video)}).FirstErr(); err != nil {
-			s.t.Fatal(err)
-		}
+		s.produce(&kgo.Record{Topic: s.cfg.Topics.Ingestion, Value: []byte(video)})
 	}
 }
 
@@ -209,10 +195,7 @@ func (s *storage) like(video string, n int) {
 // [pipeline.Config.CreateTime] is set.
 func (s *storage) likeAt(video string, at time.Time) {
 	s.t.Helper()
-	r := &kgo.Record{Topic: s.cfg.Topics.Ingestion, Value: []byte(video), Timestamp: at}
-	if err := s.cl.ProduceSync(context.Background(), r).FirstErr(); err != nil {
-		s.t.Fatal(err)
-	}
+	s.produce(&kgo.Record{Topic: s.cfg.Topics.Ingestion, Value: []byte(video), Timestamp: at})
 }
 
 // recreateIngestion deletes the ingestion topic, and creates it again.
@@ -268,17 +251,9 @@ func (s *storage) finals(video string) (sum, total uint64) {
 // read calls the given function for each committed record that is currently in a topic.
 func (s *storage) read(topic string, see func(*kgo.Record)) {
 	s.t.Helper()
-	cl, err := kgo.NewClient(append(s.login, kgo.SeedBrokers(s.cfg.Brokers...), kgo.Dialer(s.net.DialContext),
-		kgo.ConsumeTopics(topic), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), kgo.FetchIsolationLevel(kgo.ReadCommitted()))...)
-	if err != nil {
-		s.t.Fatal(err)
-	}
+	cl := s.client(kgo.ConsumeTopics(topic), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
 	defer cl.Close()
-	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
-	defer cancel()
-	for ctx.Err() == nil {
-		cl.PollFetches(ctx).EachRecord(see)
-	}
+	kafkatest.Poll(s.t, cl, 5*time.Second, see)
 }
 
 // want checks that a video has the given number of likes, both in its final counts and in its total.

@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/pipeline"
@@ -93,13 +94,13 @@ func TestTakeoverNeedsNoSession(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
 		const most = time.Second // a takeover usually takes 0.2 to 0.4 s
-		cfg, vnet := broker(t)
+		cfg, kafka := broker(t)
 		ctx, stop := context.WithCancel(context.Background())
 		defer stop()
 		machines := make([]*machine, 3)
 		done := make(chan error, len(machines))
 		for i := range machines {
-			m := &machine{VirtualNetwork: vnet}
+			m := &machine{VirtualNetwork: kafka.Net}
 			one := cfg
 			one.Client, one.PeerNetwork, one.PeerAddr = []kgo.Opt{kgo.Dialer(m.DialContext)}, m, fmt.Sprintf("localhost:%d", 9301+i)
 			one.Stores, one.Metrics = new(disks), prometheus.NewRegistry()
@@ -107,7 +108,7 @@ func TestTakeoverNeedsNoSession(t *testing.T) {
 			go func() { done <- pipeline.Run(ctx, one) }()
 		}
 		time.Sleep(20 * time.Second)
-		s := startSilence(t, ctx, cfg, vnet)
+		s := startSilence(t, ctx, cfg, kafka)
 		time.Sleep(5 * time.Second)
 		for _, m := range machines[1:] {
 			s.begin()
@@ -137,12 +138,9 @@ type silence struct {
 	most time.Duration
 }
 
-func startSilence(t *testing.T, ctx context.Context, cfg pipeline.Config, vnet *kfake.VirtualNetwork) *silence {
-	cl, err := kgo.NewClient(kgo.SeedBrokers(cfg.Brokers...), kgo.Dialer(vnet.DialContext), kgo.RecordPartitioner(kgo.ManualPartitioner()),
+func startSilence(t *testing.T, ctx context.Context, cfg pipeline.Config, kafka *kafkatest.Cluster) *silence {
+	cl := kafka.Client(kgo.RecordPartitioner(kgo.ManualPartitioner()),
 		kgo.ConsumeTopics(cfg.Topics.Live), kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.FetchMaxWait(100*time.Millisecond))
-	if err != nil {
-		t.Fatal(err)
-	}
 	s := &silence{cl: cl, last: make(map[string]time.Time)}
 	var videos [9]string
 	for i := range videos {

@@ -11,21 +11,17 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kfake"
-	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/pipeline"
 )
 
-func adminOf(t *testing.T, cfg pipeline.Config, network *kfake.VirtualNetwork) *kadm.Client {
-	t.Helper()
-	admin, err := kadm.NewOptClient(kgo.SeedBrokers(cfg.Brokers...), kgo.Dialer(network.DialContext))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(admin.Close)
-	return admin
+// reports gives cfg a Health of its own, and returns it.
+func reports(cfg *pipeline.Config) *parts {
+	health := new(parts)
+	cfg.Health = health
+	return health
 }
 
 // warnings gives cfg a log of warnings and errors only, and returns this log.
@@ -63,14 +59,12 @@ func TestWeakerSettingsOfTopics(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				cfg, network := broker(t)
+				cfg, kafka := broker(t)
 				log := warnings(&cfg)
-				if _, err := adminOf(t, cfg, network).CreateTopic(t.Context(), 3, 1, tc.config, tc.topic); err != nil {
+				if _, err := kadm.NewClient(kafka.Client()).CreateTopic(t.Context(), 3, 1, tc.config, tc.topic); err != nil {
 					t.Fatal(err)
 				}
-				ctx, stop := context.WithTimeout(t.Context(), 5*time.Minute)
-				defer stop()
-				if err := pipeline.Run(ctx, cfg); err != nil {
+				if err := runFor(t, cfg, 5*time.Minute); err != nil {
 					t.Fatal(err)
 				}
 				if got := log.with("weaker than ours"); got != len(tc.want) {
@@ -90,15 +84,13 @@ func TestWeakerSettingsOfTopics(t *testing.T) {
 // only one broker has. The processor logs this, with the command that fixes it.
 func TestLikesInASingleCopy(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		cfg, network := brokers(t, 9092, 9093, 9094)
+		cfg, kafka := broker(t, kfake.Ports(9092, 9093, 9094))
 		cfg.Replication = 3
 		log := warnings(&cfg)
-		if _, err := adminOf(t, cfg, network).CreateTopic(t.Context(), 3, 3, configOf("min.insync.replicas", "1"), cfg.Topics.Ingestion); err != nil {
+		if _, err := kadm.NewClient(kafka.Client()).CreateTopic(t.Context(), 3, 3, configOf("min.insync.replicas", "1"), cfg.Topics.Ingestion); err != nil {
 			t.Fatal(err)
 		}
-		ctx, stop := context.WithTimeout(t.Context(), 10*time.Second)
-		defer stop()
-		if err := pipeline.Run(ctx, cfg); err != nil {
+		if err := runFor(t, cfg, 10*time.Second); err != nil {
 			t.Fatal(err)
 		}
 		if log.with("--entity-name video_clicks_ingestion --add-config min.insync.replicas=2") != 1 {
@@ -112,14 +104,12 @@ func TestLikesInASingleCopy(t *testing.T) {
 func TestMorePartitionsThanTheSetting(t *testing.T) {
 	for partitions, want := range map[int32]int{3: 0, 4: 1} {
 		synctest.Test(t, func(t *testing.T) {
-			cfg, network := broker(t)
+			cfg, kafka := broker(t)
 			log := warnings(&cfg)
-			if _, err := adminOf(t, cfg, network).CreateTopic(t.Context(), partitions, 1, nil, cfg.Topics.Ingestion); err != nil {
+			if _, err := kadm.NewClient(kafka.Client()).CreateTopic(t.Context(), partitions, 1, nil, cfg.Topics.Ingestion); err != nil {
 				t.Fatal(err)
 			}
-			ctx, stop := context.WithTimeout(t.Context(), 10*time.Second)
-			defer stop()
-			if err := pipeline.Run(ctx, cfg); err != nil {
+			if err := runFor(t, cfg, 10*time.Second); err != nil {
 				t.Fatal(err)
 			}
 			if got := log.with("set VIDEO_EVENTS_INGESTION_TOPIC_PARTITIONS"); got != want {
@@ -133,8 +123,8 @@ func TestMorePartitionsThanTheSetting(t *testing.T) {
 // resize". A processor that is still running when the resize begins exits with such an error, too.
 func TestNoStartDuringAResize(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		cfg, network := broker(t)
-		admin := adminOf(t, cfg, network)
+		cfg, kafka := broker(t)
+		admin := kadm.NewClient(kafka.Client())
 		begin := func() {
 			if _, err := admin.CreateTopic(t.Context(), 1, 1, nil, cfg.Topics.Resize); err != nil {
 				t.Fatal(err)
@@ -173,18 +163,15 @@ func TestNoStartDuringAResize(t *testing.T) {
 func TestTopicThatIsChangedWhileRunning(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
-		cfg, network := broker(t)
-		health, log := new(parts), warnings(&cfg)
-		cfg.Health = health
-		ctx, stop := context.WithCancel(t.Context())
-		done := make(chan error, 1)
-		go func() { done <- pipeline.Run(ctx, cfg) }()
+		cfg, kafka := broker(t)
+		health, log := reports(&cfg), warnings(&cfg)
+		stop := start(t, cfg)
 		time.Sleep(10 * time.Second)
-		admin := adminOf(t, cfg, network)
+		admin := kadm.NewClient(kafka.Client())
 		retain := func(value string) {
 			t.Helper()
 			change := kadm.AlterConfig{Name: "retention.ms", Value: &value}
-			if _, err := admin.AlterTopicConfigs(ctx, []kadm.AlterConfig{change}, cfg.Topics.Repartition); err != nil {
+			if _, err := admin.AlterTopicConfigs(t.Context(), []kadm.AlterConfig{change}, cfg.Topics.Repartition); err != nil {
 				t.Fatal(err)
 			}
 			time.Sleep(3 * time.Minute)
@@ -201,9 +188,6 @@ func TestTopicThatIsChangedWhileRunning(t *testing.T) {
 			t.Errorf("topics are not ready after the remedy: %s", why)
 		}
 		stop()
-		if err := <-done; err != nil {
-			t.Fatal(err)
-		}
 	})
 }
 
@@ -213,10 +197,9 @@ func TestTopicThatIsChangedWhileRunning(t *testing.T) {
 func TestPartitionsThatWereAdded(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
-		cfg, network := broker(t)
-		health, log := new(parts), warnings(&cfg)
-		cfg.Health = health
-		admin := adminOf(t, cfg, network)
+		cfg, kafka := broker(t)
+		health, log := reports(&cfg), warnings(&cfg)
+		admin := kadm.NewClient(kafka.Client())
 		run := func(during func()) error {
 			ctx, stop := context.WithCancel(t.Context())
 			defer stop()
@@ -232,7 +215,7 @@ func TestPartitionsThatWereAdded(t *testing.T) {
 			for range 120 {
 				time.Sleep(time.Second)
 				if !health.ready() {
-					t.Fatalf("not ready: %v", health.bad)
+					t.Fatalf("not ready: %v", health)
 				}
 			}
 			stop()
@@ -262,16 +245,14 @@ func TestPartitionsThatWereAdded(t *testing.T) {
 // If several topics are wrong, one error names all of them, each with its remedy.
 func TestOneErrorNamesAllWrongTopics(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		cfg, network := broker(t)
-		admin := adminOf(t, cfg, network)
+		cfg, kafka := broker(t)
+		admin := kadm.NewClient(kafka.Client())
 		for topic, partitions := range map[string]int32{cfg.Topics.Repartition: 5, cfg.Topics.Positions: 3} {
 			if _, err := admin.CreateTopic(t.Context(), partitions, 1, configOf("retention.ms", "900000"), topic); err != nil {
 				t.Fatal(err)
 			}
 		}
-		ctx, stop := context.WithTimeout(t.Context(), 10*time.Second)
-		defer stop()
-		err := pipeline.Run(ctx, cfg)
+		err := runFor(t, cfg, 10*time.Second)
 		for _, want := range []string{
 			"set VIDEO_EVENTS_REPARTITIONED_TOPIC_PARTITIONS=5",
 			cfg.Topics.Repartition + " --add-config retention.ms=-1",
@@ -288,11 +269,11 @@ func TestOneErrorNamesAllWrongTopics(t *testing.T) {
 // then have no effect, and the log names them.
 func TestIgnoredSettingsAreNamed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		_, cfg, network := clusterWith(t, nil, 9092, 9093)
+		cfg, kafka := broker(t, kfake.Ports(9092, 9093))
 		log := new(lines)
 		cfg.Log = slog.New(slog.NewTextHandler(log, nil))
 		forever := configOf("retention.ms", "-1")
-		_, err := adminOf(t, cfg, network).CreateTopic(t.Context(), 3, 2, forever, cfg.Topics.Ingestion)
+		_, err := kadm.NewClient(kafka.Client()).CreateTopic(t.Context(), 3, 2, forever, cfg.Topics.Ingestion)
 		if err != nil {
 			t.Fatal(err)
 		}

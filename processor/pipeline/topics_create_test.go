@@ -12,30 +12,15 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
-	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/processor/pipeline"
 )
 
-// controlled starts one fake broker, as the helper broker does, and also returns the cluster for the test to control.
-func controlled(t *testing.T) (pipeline.Config, *kfake.VirtualNetwork, *kfake.Cluster) {
-	t.Helper()
-	cfg, _ := brokers(t, 9192)
-	network := new(kfake.VirtualNetwork)
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.Ports(9092), kfake.ListenFn(network.Listen),
-		kfake.BrokerConfigs(map[string]string{"log.cleaner.backoff.ms": "999999999999"}))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(cluster.Close)
-	cfg.Brokers, cfg.Client = cluster.ListenAddrs(), []kgo.Opt{kgo.Dialer(network.DialContext)}
-	return cfg, network, cluster
-}
-
 // refuse makes a cluster reject the creation of each topic for which the given function returns true. The cluster
 // reports a policy violation, with the given text as the reason.
-func refuse(cluster *kfake.Cluster, text string, bad func(kmsg.CreateTopicsRequestTopic) bool) {
+func refuse(cluster *kafkatest.Cluster, text string, bad func(kmsg.CreateTopicsRequestTopic) bool) {
 	cluster.ControlKey(int16(kmsg.CreateTopics), func(r kmsg.Request) (kmsg.Response, error, bool) {
 		cluster.KeepControl()
 		req := r.(*kmsg.CreateTopicsRequest)
@@ -54,10 +39,9 @@ func refuse(cluster *kfake.Cluster, text string, bad func(kmsg.CreateTopicsReque
 // Then the processor creates its topics without these settings.
 func TestTopicsWithoutWhatAPolicyRefuses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		cfg, _, cluster := controlled(t)
-		health, log := new(parts), warnings(&cfg)
-		cfg.Health = health
-		refuse(cluster, "segment.bytes must be at least 52428800 here, ask platform-team", func(topic kmsg.CreateTopicsRequestTopic) bool {
+		cfg, kafka := broker(t)
+		health, log := reports(&cfg), warnings(&cfg)
+		refuse(kafka, "segment.bytes must be at least 52428800 here, ask platform-team", func(topic kmsg.CreateTopicsRequestTopic) bool {
 			for _, c := range topic.Configs {
 				if c.Name == "segment.bytes" && len(*c.Value) < len("52428800") {
 					return true
@@ -65,20 +49,15 @@ func TestTopicsWithoutWhatAPolicyRefuses(t *testing.T) {
 			}
 			return false
 		})
-		ctx, stop := context.WithCancel(t.Context())
-		done := make(chan error, 1)
-		go func() { done <- pipeline.Run(ctx, cfg) }()
+		stop := start(t, cfg)
 		time.Sleep(10 * time.Second)
 		if !health.ready() {
-			t.Errorf("not ready: %v", health.bad)
+			t.Errorf("not ready: %v", health)
 		}
 		if n := log.with("segment.bytes must be at least 52428800 here"); n != 1 {
 			t.Errorf("%d log lines have the broker's reason, want one, for the positions topic: %s", n, log.all())
 		}
 		stop()
-		if err := <-done; err != nil {
-			t.Fatal(err)
-		}
 	})
 }
 
@@ -86,19 +65,16 @@ func TestTopicsWithoutWhatAPolicyRefuses(t *testing.T) {
 // so no like is accepted.
 func TestTopicThatAPolicyRefuses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		cfg, network, cluster := controlled(t)
-		health, log := new(parts), warnings(&cfg)
-		cfg.Health = health
-		refuse(cluster, "names begin with a team", func(topic kmsg.CreateTopicsRequestTopic) bool { return topic.Topic == cfg.Topics.Aggregations[2] })
-		ctx, stop := context.WithTimeout(t.Context(), time.Minute)
-		defer stop()
-		if err := pipeline.Run(ctx, cfg); err != nil {
+		cfg, kafka := broker(t)
+		health, log := reports(&cfg), warnings(&cfg)
+		refuse(kafka, "names begin with a team", func(topic kmsg.CreateTopicsRequestTopic) bool { return topic.Topic == cfg.Topics.Aggregations[2] })
+		if err := runFor(t, cfg, time.Minute); err != nil {
 			t.Fatal(err)
 		}
 		if why := health.of("kafka"); !strings.Contains(why, "create topic video_aggregations_10: POLICY_VIOLATION") || !strings.Contains(why, "names begin with a team") || log.with("names begin with a team") != 1 {
 			t.Errorf("health of kafka is %q, want the topic and the reason (also in the log): %s", why, log.all())
 		}
-		listed, err := adminOf(t, cfg, network).ListTopics(t.Context())
+		listed, err := kadm.NewClient(kafka.Client()).ListTopics(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -114,7 +90,7 @@ func TestBrokersThatComeLate(t *testing.T) {
 	for _, late := range []time.Duration{30 * time.Second, time.Hour} {
 		t.Run(late.String(), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				cfg, _, cluster := controlled(t)
+				cfg, kafka := broker(t)
 				health, log := new(parts), warnings(&cfg)
 				cfg.Health, cfg.Replication = health, 3
 				ctx, stop := context.WithCancel(t.Context())
@@ -132,13 +108,13 @@ func TestBrokersThatComeLate(t *testing.T) {
 					return
 				}
 				for _, port := range []int{9093, 9094} {
-					if _, _, err := cluster.AddNode(-1, port); err != nil {
+					if _, _, err := kafka.AddNode(-1, port); err != nil {
 						t.Fatal(err)
 					}
 				}
 				time.Sleep(20 * time.Second)
 				if !health.ready() {
-					t.Errorf("not ready: %v", health.bad)
+					t.Errorf("not ready: %v", health)
 				}
 				stop()
 				if err := <-done; err != nil {
@@ -154,9 +130,9 @@ func TestBrokersThatComeLate(t *testing.T) {
 func TestTimeoutsThatBrokersRefuse(t *testing.T) {
 	for _, mended := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
-			cfg, _, cluster := controlled(t)
-			cluster.ControlKey(int16(kmsg.JoinGroup), func(r kmsg.Request) (kmsg.Response, error, bool) {
-				cluster.KeepControl()
+			cfg, kafka := broker(t)
+			kafka.ControlKey(int16(kmsg.JoinGroup), func(r kmsg.Request) (kmsg.Response, error, bool) {
+				kafka.KeepControl()
 				if r.(*kmsg.JoinGroupRequest).SessionTimeoutMillis >= 10_000 {
 					return nil, nil, false
 				}
@@ -164,8 +140,8 @@ func TestTimeoutsThatBrokersRefuse(t *testing.T) {
 				resp.ErrorCode = kerr.InvalidSessionTimeout.Code
 				return resp, nil, true
 			})
-			cluster.ControlKey(int16(kmsg.InitProducerID), func(r kmsg.Request) (kmsg.Response, error, bool) {
-				cluster.KeepControl()
+			kafka.ControlKey(int16(kmsg.InitProducerID), func(r kmsg.Request) (kmsg.Response, error, bool) {
+				kafka.KeepControl()
 				if r.(*kmsg.InitProducerIDRequest).TransactionTimeoutMillis <= 5_000 {
 					return nil, nil, false
 				}
@@ -178,22 +154,15 @@ func TestTimeoutsThatBrokersRefuse(t *testing.T) {
 			if mended {
 				cfg.TransactionTimeout = 5 * time.Second
 			}
-			ctx, stop := context.WithCancel(t.Context())
-			done := make(chan error, 1)
-			go func() { done <- pipeline.Run(ctx, cfg) }()
+			stop := start(t, cfg)
 			time.Sleep(20 * time.Second)
 			if why := health.of("count"); mended && !health.ready() || !mended && !strings.Contains(why, "set COUNTER_TRANSACTION_TIMEOUT") {
 				t.Errorf("valid timeout: %v, problems: %v; want a problem naming the setting only if invalid",
-					mended, health.bad)
+					mended, health)
 			}
 			stop()
-			if err := <-done; err != nil {
-				t.Fatal(err)
-			}
 			cfg.SessionTimeout, cfg.Metrics = 100*time.Millisecond, prometheus.NewRegistry() // the least that the setting allows
-			ctx, stop = context.WithTimeout(t.Context(), 20*time.Second)
-			defer stop()
-			if err := pipeline.Run(ctx, cfg); err != nil {
+			if err := runFor(t, cfg, 20*time.Second); err != nil {
 				t.Fatal(err)
 			}
 			if why := health.of("count"); !strings.Contains(why, "set COUNTER_SESSION_TIMEOUT") {
@@ -218,23 +187,21 @@ func TestTopicsKeepTheSettingsThatAreAllowed(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				cfg, network, cluster := controlled(t)
+				cfg, kafka := broker(t)
 				for _, port := range []int{9093, 9094} {
-					if _, _, err := cluster.AddNode(-1, port); err != nil {
+					if _, _, err := kafka.AddNode(-1, port); err != nil {
 						t.Fatal(err)
 					}
 				}
 				log := warnings(&cfg)
 				cfg.Replication = 3
-				refuse(cluster, "not allowed", func(topic kmsg.CreateTopicsRequestTopic) bool {
+				refuse(kafka, "not allowed", func(topic kmsg.CreateTopicsRequestTopic) bool {
 					return slices.ContainsFunc(topic.Configs, func(c kmsg.CreateTopicsRequestTopicConfig) bool { return !tt.allowed(c.Name) })
 				})
-				ctx, stop := context.WithTimeout(t.Context(), 3*time.Second)
-				defer stop()
-				if err := pipeline.Run(ctx, cfg); err != nil {
+				if err := runFor(t, cfg, 3*time.Second); err != nil {
 					t.Fatal(err)
 				}
-				configs, err := adminOf(t, cfg, network).DescribeTopicConfigs(t.Context(), cfg.Topics.Live, cfg.Topics.Ingestion)
+				configs, err := kadm.NewClient(kafka.Client()).DescribeTopicConfigs(t.Context(), cfg.Topics.Live, cfg.Topics.Ingestion)
 				if err != nil || configs[0].Err != nil || configs[1].Err != nil {
 					t.Fatalf("describe the topics: %+v, %v: %s", configs, err, log.all())
 				}
@@ -259,15 +226,13 @@ func TestTopicsKeepTheSettingsThatAreAllowed(t *testing.T) {
 func TestTopicThatEndangersItsReplicas(t *testing.T) {
 	for copies, want := range map[int16]int{1: 0, 3: 1} {
 		synctest.Test(t, func(t *testing.T) {
-			cfg, network := brokers(t, 9092, 9093, 9094)
+			cfg, kafka := broker(t, kfake.Ports(9092, 9093, 9094))
 			log := warnings(&cfg)
 			config := configOf("cleanup.policy", "compact", "delete.retention.ms", "600000", "unclean.leader.election.enable", "true")
-			if _, err := adminOf(t, cfg, network).CreateTopic(t.Context(), 3, copies, config, cfg.Topics.Live); err != nil {
+			if _, err := kadm.NewClient(kafka.Client()).CreateTopic(t.Context(), 3, copies, config, cfg.Topics.Live); err != nil {
 				t.Fatal(err)
 			}
-			ctx, stop := context.WithTimeout(t.Context(), 70*time.Second)
-			defer stop()
-			if err := pipeline.Run(ctx, cfg); err != nil {
+			if err := runFor(t, cfg, 70*time.Second); err != nil {
 				t.Fatal(err)
 			}
 			for _, remedy := range []string{"delete.retention.ms=86400000", "unclean.leader.election.enable=false"} {

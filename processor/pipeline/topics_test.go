@@ -1,7 +1,6 @@
 package pipeline_test
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"log/slog"
@@ -16,7 +15,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/likes"
-	"distributed-counter/processor/pipeline"
 )
 
 // If an existing topic has unsuitable partitions or settings, the processor refuses to start, with an error that states
@@ -41,12 +39,8 @@ func TestTopicsThatDoNotFit(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				cfg, net := broker(t)
-				cl, err := kgo.NewClient(kgo.SeedBrokers(cfg.Brokers...), kgo.Dialer(net.DialContext))
-				if err != nil {
-					t.Fatal(err)
-				}
-				defer cl.Close()
+				cfg, kafka := broker(t)
+				cl := kafka.Client()
 				config := make(map[string]*string)
 				for k, v := range tc.config {
 					config[k] = &v
@@ -54,9 +48,7 @@ func TestTopicsThatDoNotFit(t *testing.T) {
 				if _, err := kadm.NewClient(cl).CreateTopic(t.Context(), tc.partitions, 1, config, tc.topic); err != nil {
 					t.Fatal(err)
 				}
-				ctx, stop := context.WithTimeout(t.Context(), 10*time.Second)
-				defer stop()
-				if err := pipeline.Run(ctx, cfg); err == nil || err.Error() != tc.want {
+				if err := runFor(t, cfg, 10*time.Second); err == nil || err.Error() != tc.want {
 					t.Errorf("got %v, want %q", err, tc.want)
 				}
 			})
@@ -67,24 +59,18 @@ func TestTopicsThatDoNotFit(t *testing.T) {
 // A topic with fewer copies than COUNTER_REPLICATION requires is used, with a warning.
 func TestTopicsWithFewCopies(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		cfg, net := brokers(t, 9092, 9093, 9094)
-		cl, err := kgo.NewClient(kgo.SeedBrokers(cfg.Brokers...), kgo.Dialer(net.DialContext))
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer cl.Close()
+		cfg, kafka := broker(t, kfake.Ports(9092, 9093, 9094))
+		cl := kafka.Client()
 		if _, err := kadm.NewClient(cl).CreateTopic(t.Context(), 3, 1, nil, cfg.Topics.Ingestion); err != nil {
 			t.Fatal(err)
 		}
-		var log bytes.Buffer
-		cfg.Replication, cfg.Log = 3, slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelWarn}))
-		ctx, stop := context.WithTimeout(t.Context(), 10*time.Second)
-		defer stop()
-		if err := pipeline.Run(ctx, cfg); err != nil {
+		log := warnings(&cfg)
+		cfg.Replication = 3
+		if err := runFor(t, cfg, 10*time.Second); err != nil {
 			t.Fatal(err)
 		}
 		var warned []string
-		for line := range strings.Lines(log.String()) {
+		for line := range strings.Lines(log.all()) {
 			if strings.Contains(line, "copies") {
 				warned = append(warned, line)
 			}
@@ -92,8 +78,8 @@ func TestTopicsWithFewCopies(t *testing.T) {
 		if len(warned) != 1 || !strings.Contains(warned[0], "topic=video_clicks_ingestion copies=1 expected=3") {
 			t.Errorf("warnings %q, want one, about the ingestion topic", warned)
 		}
-		if strings.Contains(log.String(), "min.insync.replicas") {
-			t.Errorf("the log advises a setting that would stop all writes: %s", log.String())
+		if strings.Contains(log.all(), "min.insync.replicas") {
+			t.Errorf("the log advises a setting that would stop all writes: %s", log.all())
 		}
 	})
 }
@@ -102,23 +88,21 @@ func TestTopicsWithFewCopies(t *testing.T) {
 // changes.
 func TestWaitingIsLoggedOncePerReason(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		cfg, network := brokersWith(t, []kfake.Opt{kfake.EnableSASL(), kfake.EnableACLs(), kfake.User("PLAIN", "stranger", "stranger")}, 9092)
+		cfg, kafka := broker(t, kfake.EnableSASL(), kfake.EnableACLs(), kfake.User("PLAIN", "stranger", "stranger"))
 		came := time.Now().Add(time.Minute)
 		cfg.Client = []kgo.Opt{user("stranger"), kgo.Dialer(func(ctx context.Context, proto, addr string) (net.Conn, error) {
 			if time.Now().Before(came) {
 				return nil, errors.New("no route")
 			}
-			return network.DialContext(ctx, proto, addr)
+			return kafka.Net.DialContext(ctx, proto, addr)
 		})}
 		log := new(lines)
 		cfg.Log = slog.New(slog.NewTextHandler(log, nil))
-		ctx, stop := context.WithTimeout(t.Context(), 3*time.Minute)
-		defer stop()
-		if err := pipeline.Run(ctx, cfg); err != nil {
+		if err := runFor(t, cfg, 3*time.Minute); err != nil {
 			t.Fatal(err)
 		}
 		if all, one, two := log.with(""), log.with("no route"), log.with("TOPIC_AUTHORIZATION_FAILED"); all != 2 || one != 1 || two != 1 {
-			t.Errorf("%d lines, of which %d about no route and %d about a missing permission; want 2, 1, 1: %s", all, one, two, log.text.String())
+			t.Errorf("%d lines, of which %d about no route and %d about a missing permission; want 2, 1, 1: %s", all, one, two, log.all())
 		}
 	})
 }

@@ -2,7 +2,6 @@ package pipeline_test
 
 import (
 	"bytes"
-	"context"
 	"encoding/json"
 	"maps"
 	"net/http"
@@ -41,13 +40,10 @@ func newViewerSite(t *testing.T) *viewerSite {
 // second starts another processor with stores of its own, and returns its handler.
 func (s *viewerSite) second() (h http.Handler) {
 	cfg, served := s.cfg, make(chan http.Handler, 1)
-	cfg.Stores, cfg.PairStores, cfg.Metrics, cfg.Health, cfg.AdminAddr = new(disks), nil, prometheus.NewRegistry(), health{}, "second:9100"
-	cfg.Client = []kgo.Opt{kgo.Dialer(s.net.DialContext)}
+	cfg.Stores, cfg.PairStores, cfg.Metrics, cfg.Health, cfg.AdminAddr = new(disks), nil, prometheus.NewRegistry(), new(parts), "second:9100"
+	cfg.Client = s.cluster.ClientOptions()
 	cfg.Serve = func(_ string, h http.Handler) { served <- h }
-	ctx, cancel := context.WithCancel(context.Background())
-	done := make(chan error)
-	go func() { done <- pipeline.Run(ctx, cfg) }()
-	s.t.Cleanup(func() { cancel(); <-done })
+	s.t.Cleanup(start(s.t, cfg))
 	return <-served
 }
 
@@ -60,13 +56,6 @@ func (s *viewerSite) send(viewer string, intents ...string) (next int64) {
 		next = r.Offset + 1
 	}
 	return next
-}
-
-func (s *viewerSite) produce(r *kgo.Record) {
-	s.t.Helper()
-	if err := s.cl.ProduceSync(context.Background(), r).FirstErr(); err != nil {
-		s.t.Fatal(err)
-	}
 }
 
 // click is like send, and lets the intents commit.
