@@ -81,7 +81,7 @@ func TestStopAtReservedKeepsTLS(t *testing.T) {
 	cluster := kafkatest.Start(t, kfake.SeedTopics(1, "likes"), kfake.TLS(certified.TLS))
 	client := func(more ...kgo.Opt) *kgo.Client {
 		trust := kgo.DialTLSConfig(certified.Client().Transport.(*http.Transport).TLSClientConfig)
-		return cluster.Client(append(more, trust)...)
+		return cluster.Client(append([]kgo.Opt{trust}, more...)...)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
