@@ -169,7 +169,7 @@
 //
 // Strangers never write a batch with fewer records than its header states. A Kafka client would fetch such a
 // batch again and again without a pause, so fake time would stand still. Only the ingestion topic gets damaged
-// batches. The tests in processor/pipeline and in chaos cover the cases that are left out here.
+// batches. The tests in processor and in chaos cover the cases that are left out here.
 //
 // All processes share one heap, so a world cannot measure the resident memory of a
 // processor. The tests in the folders processor and chaos measure it.

@@ -92,7 +92,7 @@ var rules = []rule{
 	},
 	{
 		text:    "The embedded broker, kfake, is linked into `standalone` and `simulation` only; tests start it with `internal/kafkatest`.",
-		but:     []string{"standalone", "simulation", "internal/kafkatest"},
+		but:     []string{"standalone", "simulation", "internal/kafkatest", harness},
 		never:   []string{"github.com/twmb/franz-go/pkg/kfake", ours + "/internal/kafkatest"},
 		example: example{"processor/pipeline", "github.com/twmb/franz-go/pkg/kfake"},
 	},

@@ -11,16 +11,17 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/likes"
+	"distributed-counter/processor/internal/pipelinetest"
 )
 
 // Under a steady stream of likes, a typical like waits half a commit interval in total, not half an
 // interval in each stage. Under fake time, work takes no time, so the test measures only waiting.
 func TestALikeWaitsOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		cfg, kafka := broker(t)
-		defer start(t, cfg)()
+		cfg, kafka := pipelinetest.New(t)
+		defer pipelinetest.Start(t, cfg)()
 		time.Sleep(10*time.Second + 37*time.Millisecond)
-		cl := reading(kafka, cfg.Topics.Live)
+		cl := pipelinetest.Reader(kafka, cfg.Topics.Live)
 		const n, apart = 4000, 2 * time.Millisecond
 		began := time.Now()
 		ctx, cancel := context.WithTimeout(t.Context(), n*apart+time.Second)

@@ -1,8 +1,6 @@
 package pipeline_test
 
 import (
-	"encoding/binary"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -13,7 +11,7 @@ import (
 	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/race"
 	"distributed-counter/likes"
-	"distributed-counter/processor/schema"
+	"distributed-counter/processor/internal/pipelinetest"
 )
 
 // Other programs write records into the internal topics. A running processor keeps counting.
@@ -21,22 +19,22 @@ import (
 func TestForeignRecordsInStateTopics(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
-		cfg, kafka := broker(t)
-		health, log := reports(&cfg), warnings(&cfg)
+		cfg, kafka := pipelinetest.New(t)
+		health, log := pipelinetest.WatchHealth(&cfg), pipelinetest.WatchWarnings(&cfg)
 		begin := func() (stop func()) {
 			cfg.Metrics = prometheus.NewRegistry()
-			end := start(t, cfg)
+			end := pipelinetest.Start(t, cfg)
 			time.Sleep(10 * time.Second)
 			return func() {
 				t.Helper()
-				if !health.ready() {
+				if !health.Ready() {
 					t.Errorf("not ready: %v", health)
 				}
 				end()
 			}
 		}
 		stop := begin()
-		cl := reading(kafka, cfg.Topics.Live, cfg.Topics.Changelog)
+		cl := pipelinetest.Reader(kafka, cfg.Topics.Live, cfg.Topics.Changelog)
 		home := int32(likes.Partition([]byte("cat"), 3))
 		produce := func(topic string, partition int32, key, value string) {
 			t.Helper()
@@ -52,7 +50,7 @@ func TestForeignRecordsInStateTopics(t *testing.T) {
 				produce(cfg.Topics.Changelog, p, "\x00p", "hello")
 				produce(cfg.Topics.Changelog, p, "never liked", "hello")
 				for _, topic := range state {
-					poison{2, 1, append(binary.AppendUvarint(nil, 2<<30), 0)}.produce(t, cl, topic, p)
+					pipelinetest.Bomb.Produce(t, cl, topic, p)
 				}
 			}
 			produce(cfg.Topics.Changelog, home, "cat", "hello")
@@ -98,98 +96,13 @@ func TestForeignRecordsInStateTopics(t *testing.T) {
 		check("after a restart with the stores", 3)
 		foreign(cfg.Topics.Repartition, cfg.Topics.Positions, cfg.Topics.Changelog)
 		stop()
-		cfg.Stores = new(disks)
+		cfg.Stores = new(pipelinetest.Disks)
 		stop = begin()
 		check("after a restart without the stores", 4)
 		stop()
-		if log.with("no processor wrote") == 0 || log.with("interrupted") != 0 {
-			t.Errorf("want the log to mention foreign records, and not to mention an interrupted task: %s", log.all())
+		if log.With("no processor wrote") == 0 || log.With("interrupted") != 0 {
+			t.Errorf("want the log to mention foreign records, and not to mention an interrupted task: %s", log.All())
 		}
-	})
-}
-
-// A record cannot be read, but a processor may have written it. The record holds up
-// only its own partition.
-func TestRecordOfAnotherVersionHoldsItsPartition(t *testing.T) {
-	race.SkipSlow(t)
-	synctest.Test(t, func(t *testing.T) {
-		cfg, kafka := broker(t)
-		health, log := reports(&cfg), warnings(&cfg)
-		stop := start(t, cfg)
-		time.Sleep(10 * time.Second)
-		cl := reading(kafka, cfg.Topics.Live)
-		videos := make(map[int32]string) // one per partition
-		for _, id := range []string{"a", "b", "c", "d", "e", "f", "g", "h"} {
-			videos[int32(likes.Partition([]byte(id), 3))] = id
-		}
-		kafkatest.Produce(t, cl, &kgo.Record{Topic: cfg.Topics.Repartition, Value: []byte("\x07later")})
-		time.Sleep(10 * time.Minute)
-		for _, id := range videos {
-			kafkatest.Produce(t, cl, &kgo.Record{Topic: cfg.Topics.Ingestion, Value: []byte(id)})
-		}
-		got := make(map[string]bool)
-		kafkatest.Poll(t, cl, 5*time.Second, func(r *kgo.Record) { got[string(r.Key)] = true })
-		if len(got) != 2 || got[videos[0]] {
-			t.Errorf("videos with running counts: %v, want only the videos of partitions 1 and 2; "+
-				"videos by partition: %v", got, videos)
-		}
-		if why := health.of("count"); !strings.Contains(why, "start the version that wrote it") {
-			t.Errorf("/readyz has %q for COUNT, want it to state what to do", why)
-		}
-		if held(t, cfg, "count", "data missing") != 1 {
-			t.Error("likes_held_up_tasks does not show exactly one task that is held up by missing data")
-		}
-		if n := log.with("start the version that wrote it"); n < 5 || n > 15 {
-			t.Errorf("%d log lines about the record in ten minutes, want one a minute", n)
-		}
-		stop()
-	})
-}
-
-// Another processor has found no counts of a video in the changelog, and has written a
-// record that marks them as missing. A processor whose store has the counts writes them again.
-func TestStoreHasWhatTheChangelogLacks(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		s := newStorage(t)
-		s.start()
-		s.like("cat", 7)
-		time.Sleep(25 * time.Second) // until the counts are final
-		s.stop()
-		none := schema.NoCounts("cat")
-		none.Topic, none.Partition = s.cfg.Topics.Changelog, s.partitionOf("cat")
-		s.produce(none)
-		s.start()
-		time.Sleep(15 * time.Second)
-		var last *kgo.Record
-		s.read(s.cfg.Topics.Changelog, func(r *kgo.Record) {
-			if string(r.Key) == "cat" {
-				last = r
-			}
-		})
-		if last == nil || last.Value == nil {
-			t.Error("the changelog still has no counts of the video")
-		}
-	})
-}
-
-// Records of another program have replaced the counts of more videos than one
-// transaction can write over a slow link. All these counts are written again.
-func TestManyReplacedVideosOnASlowLink(t *testing.T) {
-	race.SkipSlow(t)
-	synctest.Test(t, func(t *testing.T) {
-		s, link := slowStorage(t)
-		videos := s.finalVideos(2000)
-		s.stop()
-		for _, id := range videos {
-			s.cl.Produce(t.Context(), &kgo.Record{Topic: s.cfg.Topics.Changelog, Partition: s.partitionOf(id), Key: []byte(id), Value: []byte("hello")}, nil)
-		}
-		if err := s.cl.Flush(t.Context()); err != nil {
-			t.Fatal(err)
-		}
-		link.bytes = slowBytes
-		s.start()
-		time.Sleep(2 * time.Minute)
-		s.wantCounts(videos)
 	})
 }
 
@@ -198,25 +111,25 @@ func TestManyReplacedVideosOnASlowLink(t *testing.T) {
 func TestUnreadableBatchesInASearch(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
-		s := newStorage(t)
-		s.start()
-		s.like("cat", 7)
+		s := pipelinetest.NewStorage(t)
+		s.Start()
+		s.Like("cat", 7)
 		time.Sleep(25 * time.Second)
-		s.like("cat", 1)
-		s.stop()
-		topics, home := s.cfg.Topics, s.partitionOf("cat")
-		bomb := poison{2, 1, append(binary.AppendUvarint(nil, 2<<30), 0)}
-		bomb.produce(t, s.cl, topics.Repartition, home)
-		bomb.produce(t, s.cl, topics.Changelog, home)
-		bomb.produce(t, s.cl, topics.Aggregations[0], 0)
-		s.deleteTopic(topics.Positions)
-		if err := s.cluster.MoveTopicPartition(topics.Changelog, home, 0); err != nil {
+		s.Like("cat", 1)
+		s.Stop()
+		topics, home := s.Cfg.Topics, s.PartitionOf("cat")
+		bomb := pipelinetest.Bomb
+		bomb.Produce(t, s.Client, topics.Repartition, home)
+		bomb.Produce(t, s.Client, topics.Changelog, home)
+		bomb.Produce(t, s.Client, topics.Aggregations[0], 0)
+		s.DeleteTopic(topics.Positions)
+		if err := s.Kafka.MoveTopicPartition(topics.Changelog, home, 0); err != nil {
 			t.Fatal(err)
 		}
-		s.start()
-		s.like("cat", 1)
+		s.Start()
+		s.Like("cat", 1)
 		time.Sleep(25 * time.Second)
-		if total := s.total(); total != 9 {
+		if total := s.Total(); total != 9 {
 			t.Errorf("the total is %d, want 9", total)
 		}
 	})

@@ -9,9 +9,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
-	"github.com/twmb/franz-go/pkg/sasl/plain"
 
 	"distributed-counter/likes"
+	"distributed-counter/processor/internal/pipelinetest"
 	"distributed-counter/processor/pipeline"
 )
 
@@ -54,10 +54,6 @@ func permissions() []kfake.ACL {
 	return acls
 }
 
-func user(name string) kgo.Opt {
-	return kgo.SASL(plain.Auth{User: name, Pass: name}.AsMechanism())
-}
-
 // grant gives the processor further permissions.
 func grant(t *testing.T, admin *kgo.Client, acls []kfake.ACL) {
 	t.Helper()
@@ -84,14 +80,14 @@ func split(acls []kfake.ACL, missing func(kfake.ACL) bool) (out, in []kfake.ACL)
 	return out, in
 }
 
-// guarded is like [broker], but with an authorizer: the processor has only the given
+// guarded is like [pipelinetest.New], but with an authorizer: the processor has only the given
 // permissions, and the user "admin" may do everything.
 func guarded(t *testing.T, given []kfake.ACL) (cfg pipeline.Config, admin *kgo.Client) {
 	t.Helper()
-	cfg, kafka := broker(t, kfake.EnableSASL(), kfake.EnableACLs(),
+	cfg, kafka := pipelinetest.New(t, kfake.EnableSASL(), kfake.EnableACLs(),
 		kfake.Superuser("PLAIN", "admin", "admin"), kfake.User("PLAIN", "processor", "processor", given...))
-	cfg.Client = append(cfg.Client, user("processor"))
-	return cfg, kafka.Client(user("admin"))
+	cfg.Client = append(cfg.Client, pipelinetest.Login("processor"))
+	return cfg, kafka.Client(pipelinetest.Login("admin"))
 }
 
 // createTopics uses the admin client to create the topics that a processor would

@@ -22,6 +22,7 @@ import (
 	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/race"
 	"distributed-counter/likes"
+	"distributed-counter/processor/internal/pipelinetest"
 	"distributed-counter/processor/pipeline"
 )
 
@@ -36,8 +37,8 @@ type trial struct {
 	cfg     pipeline.Config
 	cluster *kafkatest.Cluster
 	cl      *kgo.Client
-	health  *parts
-	log     *lines
+	health  *pipelinetest.Health
+	log     *pipelinetest.Log
 	away    atomic.Bool // the brokers cannot be reached
 	full    atomic.Bool // the disk is full
 	stop    func()
@@ -45,8 +46,8 @@ type trial struct {
 
 func newTrial(t *testing.T) *trial {
 	t.Helper()
-	cfg, kafka := broker(t)
-	r := &trial{T: t, cfg: cfg, cluster: kafka, health: new(parts), log: new(lines)}
+	cfg, kafka := pipelinetest.New(t)
+	r := &trial{T: t, cfg: cfg, cluster: kafka, health: new(pipelinetest.Health), log: new(pipelinetest.Log)}
 	r.cfg.Hold = r.hold
 	r.cfg.Health, r.cfg.Log = r.health, slog.New(slog.NewTextHandler(r.log, &slog.HandlerOptions{Level: slog.LevelInfo}))
 	r.cfg.Client = []kgo.Opt{kgo.Dialer(func(ctx context.Context, proto, addr string) (net.Conn, error) {
@@ -57,9 +58,9 @@ func newTrial(t *testing.T) *trial {
 		return &cutConn{conn, &r.away}, err
 	})}
 	r.cl = kafka.Client(kgo.RecordPartitioner(kgo.ManualPartitioner()))
-	r.stop = start(t, r.cfg)
+	r.stop = pipelinetest.Start(t, r.cfg)
 	time.Sleep(15 * time.Second)
-	if !r.health.ready() {
+	if !r.health.Ready() {
 		t.Fatalf("not ready at the beginning: %v", r.health)
 	}
 	return r
@@ -94,7 +95,7 @@ func (r *trial) held(part string, within time.Duration) {
 	r.Helper()
 	changes, ready := 0, true
 	for end, began := time.Now().Add(patient), time.Now(); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
-		now := r.health.ready()
+		now := r.health.Ready()
 		if now != ready {
 			changes++
 		}
@@ -103,9 +104,9 @@ func (r *trial) held(part string, within time.Duration) {
 			r.Fatalf("the processor is still ready %v after the fault began", time.Since(began))
 		}
 	}
-	if changes != 1 || r.health.of(part) == "" {
+	if changes != 1 || r.health.Of(part) == "" {
 		r.Errorf("readiness changed %d times, want 1; /readyz shows %q for the part %s, want a reason",
-			changes, r.health.of(part), part)
+			changes, r.health.Of(part), part)
 	}
 }
 
@@ -113,14 +114,14 @@ func (r *trial) held(part string, within time.Duration) {
 // processor is ready soon after.
 func (r *trial) recovers() {
 	r.Helper()
-	before := counters(r.T, r.cfg)["likes_running_counts_total"]
+	before := pipelinetest.Metrics(r.T, r.cfg)["likes_running_counts_total"]
 	r.like()
 	time.Sleep(10 * time.Second)
-	if n := counters(r.T, r.cfg)["likes_running_counts_total"] - before; n < 3 {
+	if n := pipelinetest.Metrics(r.T, r.cfg)["likes_running_counts_total"] - before; n < 3 {
 		r.Errorf("%v running counts were published in the 10 s after the fault, want one for each of 3 videos", n)
 	}
 	time.Sleep(5 * time.Second)
-	if !r.health.ready() {
+	if !r.health.Ready() {
 		r.Errorf("the processor is not ready although the fault has ended: %v", r.health)
 	}
 	r.stop()
@@ -140,13 +141,13 @@ func TestWritesThatFailForLong(t *testing.T) {
 				r := newTrial(t)
 				fault := r.cluster.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Produce}, Topic: tc.topic, Err: kerr.ClusterAuthorizationFailed, Count: -1})
 				r.like()
-				before := counters(t, r.cfg)["likes_tasks_interrupted_total"]
+				before := pipelinetest.Metrics(t, r.cfg)["likes_tasks_interrupted_total"]
 				r.held(tc.part, 90*time.Second) // a window has to close first
-				if n := counters(t, r.cfg)["likes_tasks_interrupted_total"] - before; n > 3*(patient.Seconds()/2+5) {
+				if n := pipelinetest.Metrics(t, r.cfg)["likes_tasks_interrupted_total"] - before; n > 3*(patient.Seconds()/2+5) {
 					t.Errorf("three tasks made %v attempts in %v, want fewer: a task must pause between attempts",
 						n, patient)
 				}
-				if n := r.log.with("task interrupted"); n == 0 || n > 3*7 {
+				if n := r.log.With("task interrupted"); n == 0 || n > 3*7 {
 					t.Errorf("%d interruptions were logged in %v, want about one a minute for each of the three tasks",
 						n, patient)
 				}
@@ -164,15 +165,15 @@ func TestKafkaIsAway(t *testing.T) {
 		r := newTrial(t)
 		r.away.Store(true)
 		r.held("kafka", 30*time.Second)
-		if counters(t, r.cfg)["likes_held_up_tasks"] == 0 {
+		if pipelinetest.Metrics(t, r.cfg)["likes_held_up_tasks"] == 0 {
 			t.Error("likes_held_up_tasks is 0 during the outage")
 		}
-		if n := r.log.with("Kafka does not answer"); n < 4 || n > 6 {
+		if n := r.log.With("Kafka does not answer"); n < 4 || n > 6 {
 			t.Errorf("%d lines about the outage in %v, want one a minute", n, patient)
 		}
 		r.away.Store(false)
 		r.recovers()
-		if n := r.log.with("Kafka answers again"); n != 1 {
+		if n := r.log.With("Kafka answers again"); n != 1 {
 			t.Errorf("the log has %d lines with \"Kafka answers again\", want 1", n)
 		}
 	})
@@ -187,12 +188,12 @@ func TestCoordinatorsAreAway(t *testing.T) {
 		fault := r.cluster.Fault(kfake.Fault{Err: kerr.CoordinatorNotAvailable, Count: -1,
 			Keys: []kmsg.Key{kmsg.Heartbeat, kmsg.JoinGroup, kmsg.EndTxn, kmsg.InitProducerID}})
 		time.Sleep(2 * time.Minute)
-		before := r.log.with("look at the brokers")
+		before := r.log.With("look at the brokers")
 		time.Sleep(3 * time.Minute)
-		if n := r.log.with("look at the brokers") - before; before == 0 || n < 3 || n > 2*4 {
+		if n := r.log.With("look at the brokers") - before; before == 0 || n < 3 || n > 2*4 {
 			t.Errorf("the remedy was logged %d times in the first two minutes, and %d times in the next three; "+
 				"want once a minute for each stage\n%s",
-				before, n, r.log.all())
+				before, n, r.log.All())
 		}
 		fault.Remove()
 		r.recovers()
@@ -214,7 +215,7 @@ func TestStrangersOpenTransaction(t *testing.T) {
 				kafkatest.Produce(t, stranger, &kgo.Record{Topic: topic, Value: []byte("stranger")})
 				r.like()
 				r.held(part, 30*time.Second)
-				c := counters(t, r.cfg)
+				c := pipelinetest.Metrics(t, r.cfg)
 				if c["likes_unstable_records"] < 2 || c["likes_lag_records"] < 2 {
 					t.Errorf("%v records cannot be read, lag %v; want at least 2 each", c["likes_unstable_records"], c["likes_lag_records"])
 				}
@@ -238,9 +239,9 @@ func TestGrowthDelaysOnlyItself(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		missing, given := split(permissions(), func(a kfake.ACL) bool { return a.Operation == kmsg.ACLOperationAlter })
 		cfg, admin := guarded(t, given)
-		health, log := new(parts), new(lines)
+		health, log := new(pipelinetest.Health), new(pipelinetest.Log)
 		cfg.Health, cfg.Log = health, slog.New(slog.NewTextHandler(log, nil))
-		stop := start(t, cfg)
+		stop := pipelinetest.Start(t, cfg)
 		time.Sleep(10 * time.Second)
 		if _, err := kadm.NewClient(admin).UpdatePartitions(t.Context(), 4, cfg.Topics.Ingestion); err != nil {
 			t.Fatal(err)
@@ -256,20 +257,20 @@ func TestGrowthDelaysOnlyItself(t *testing.T) {
 		for round := range 2 {
 			like(fmt.Sprint("round ", round))
 			time.Sleep(patient)
-			if health.ready() || !strings.Contains(health.of("partition"), "partition 3 ") {
+			if health.Ready() || !strings.Contains(health.Of("partition"), "partition 3 ") {
 				t.Errorf("round %d: parts that are not ready: %v, want one that names partition 3", round, health)
 			}
-			if c := counters(t, cfg); c["likes_final_counts_total"] < 2 {
+			if c := pipelinetest.Metrics(t, cfg); c["likes_final_counts_total"] < 2 {
 				t.Errorf("round %d: %v final counts, want at least 2", round, c["likes_final_counts_total"])
 			}
 			stop()
 			cfg.Metrics = prometheus.NewRegistry()
-			stop = start(t, cfg)
+			stop = pipelinetest.Start(t, cfg)
 		}
 		grant(t, admin, missing)
 		time.Sleep(20 * time.Second)
-		if !health.ready() || counters(t, cfg)["likes_lag_records"] != 0 {
-			t.Errorf("after the permission was granted: health %v, lag %v; want no lag, and all parts ready", health, counters(t, cfg)["likes_lag_records"])
+		if !health.Ready() || pipelinetest.Metrics(t, cfg)["likes_lag_records"] != 0 {
+			t.Errorf("after the permission was granted: health %v, lag %v; want no lag, and all parts ready", health, pipelinetest.Metrics(t, cfg)["likes_lag_records"])
 		}
 		stop()
 	})

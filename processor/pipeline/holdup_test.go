@@ -8,7 +8,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -18,7 +17,7 @@ import (
 	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/race"
 	"distributed-counter/likes"
-	"distributed-counter/processor/pipeline"
+	"distributed-counter/processor/internal/pipelinetest"
 	"distributed-counter/processor/state"
 )
 
@@ -76,40 +75,23 @@ func TestHoldUpsHaveNames(t *testing.T) {
 				end := tc.begin(r)
 				named := false // whether /readyz and the metric have named the cause at the same time
 				for last := time.Now().Add(cmp.Or(tc.after, 30*time.Second)); time.Now().Before(last); time.Sleep(500 * time.Millisecond) {
-					named = named || strings.Contains(r.health.of(tc.stage), tc.want) && held(t, r.cfg, tc.stage, tc.cause) > 0
+					named = named || strings.Contains(r.health.Of(tc.stage), tc.want) && pipelinetest.HeldUp(t, r.cfg, tc.stage, tc.cause) > 0
 				}
 				if !named {
 					t.Errorf("stage %s: /readyz has %q, want %q\nlikes_held_up_tasks is %v, want at least 1",
-						tc.stage, r.health.of(tc.stage), tc.want, held(t, r.cfg, tc.stage, tc.cause))
+						tc.stage, r.health.Of(tc.stage), tc.want, pipelinetest.HeldUp(t, r.cfg, tc.stage, tc.cause))
 				}
-				if text := strings.ReplaceAll(r.log.all(), `\"`, `"`); tc.cause != "disk full" && !strings.Contains(text, tc.want) { // disk.Guard logs a full disk
+				if text := strings.ReplaceAll(r.log.All(), `\"`, `"`); tc.cause != "disk full" && !strings.Contains(text, tc.want) { // disk.Guard logs a full disk
 					t.Errorf("no log line contains %q: %s", tc.want, text)
 				}
 				end()
 				r.recovers()
-				if n := held(t, r.cfg, tc.stage, tc.cause); n != 0 {
+				if n := pipelinetest.HeldUp(t, r.cfg, tc.stage, tc.cause); n != 0 {
 					t.Errorf("%v tasks are still held up after the cause has ended", n)
 				}
 			})
 		})
 	}
-}
-
-// held returns how many tasks are held up by a cause.
-func held(t *testing.T, cfg pipeline.Config, stage, cause string) float64 {
-	t.Helper()
-	families, err := cfg.Metrics.(*prometheus.Registry).Gather()
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, f := range families {
-		for _, m := range f.Metric {
-			if f.GetName() == "likes_held_up_tasks" && m.Label[0].GetValue() == cause && m.Label[1].GetValue() == stage {
-				return m.GetGauge().GetValue()
-			}
-		}
-	}
-	return 0
 }
 
 // hold is the trial's Config.Hold: it fails while the disk is full.

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/kafkatest"
+	"distributed-counter/processor/internal/pipelinetest"
 )
 
 // A processor starts while one ingestion partition has no leader. The likes of the other
@@ -31,10 +32,10 @@ func TestMissingLeaderDelaysOnlyItsPartition(t *testing.T) {
 		r.cluster.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.ListOffsets}, Topic: r.cfg.Topics.Ingestion,
 			Partitions: []int32{0}, Err: kerr.NotLeaderForPartition, Count: -1})
 		r.cfg.Metrics = prometheus.NewRegistry()
-		defer start(t, r.cfg)()
+		defer pipelinetest.Start(t, r.cfg)()
 		like("after")
 		time.Sleep(5 * time.Second)
-		if n := counters(t, r.cfg)["likes_running_counts_total"]; n != 1 {
+		if n := pipelinetest.Metrics(t, r.cfg)["likes_running_counts_total"]; n != 1 {
 			t.Errorf("%v running counts, want 1", n)
 		}
 	})

@@ -1,10 +1,7 @@
 package pipeline_test
 
 import (
-	"bytes"
-	"fmt"
 	"strings"
-	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -15,77 +12,8 @@ import (
 
 	"distributed-counter/internal/race"
 	"distributed-counter/likes"
+	"distributed-counter/processor/internal/pipelinetest"
 )
-
-// parts is a Health that keeps the last report of each part of the processor.
-type parts struct {
-	mu  sync.Mutex
-	bad map[string]error
-}
-
-func (p *parts) Set(part string, err error) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.bad == nil {
-		p.bad = make(map[string]error)
-	}
-	p.bad[part] = err
-}
-
-func (p *parts) Note(part, _ string) { p.Set(part, nil) }
-
-// of returns why a part is not ready, or "" if the part is ready.
-func (p *parts) of(part string) string {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if err := p.bad[part]; err != nil {
-		return err.Error()
-	}
-	return ""
-}
-
-// String lists the reports, for the message of a failed test.
-func (p *parts) String() string {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return fmt.Sprint(p.bad)
-}
-
-// ready reports whether Kafka, PARTITION and COUNT are ready.
-func (p *parts) ready() bool {
-	return p.of("kafka") == "" && p.of("partition") == "" && p.of("count") == ""
-}
-
-// lines is a log that several goroutines write.
-type lines struct {
-	mu   sync.Mutex
-	text bytes.Buffer
-}
-
-func (l *lines) Write(b []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.text.Write(b)
-}
-
-func (l *lines) all() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.text.String()
-}
-
-// with counts the lines that contain a text.
-func (l *lines) with(text string) int {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	n := 0
-	for line := range strings.Lines(l.text.String()) {
-		if strings.Contains(line, text) {
-			n++
-		}
-	}
-	return n
-}
 
 // A missing permission is named in the log and in the health report. Once it is
 // granted, nothing has to be restarted.
@@ -129,11 +57,11 @@ func TestPermissions(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				missing, given := split(permissions(), tc.missing)
 				cfg, admin := guarded(t, given)
-				health, log := reports(&cfg), warnings(&cfg)
+				health, log := pipelinetest.WatchHealth(&cfg), pipelinetest.WatchWarnings(&cfg)
 				if tc.topics {
 					createTopics(t, admin)
 				}
-				stop := start(t, cfg)
+				stop := pipelinetest.Start(t, cfg)
 				time.Sleep(15 * time.Second)
 				// It is enough if the expected reason appears once. Some attempts of a task fail
 				// with other errors, since kfake ends transactions in two steps.
@@ -141,21 +69,21 @@ func TestPermissions(t *testing.T) {
 				reason := ""
 				for range 300 {
 					time.Sleep(100 * time.Millisecond)
-					reason = health.of(tc.part)
+					reason = health.Of(tc.part)
 					named = named || strings.Contains(reason, tc.want)
-					if ready := health.ready(); ready != (tc.part == "") {
+					if ready := health.Ready(); ready != (tc.part == "") {
 						t.Fatalf("ready: %v, want %v; the reports of the parts: %v", ready, !ready, health)
 					}
 				}
 				if !named {
 					t.Errorf("%s is not ready for the reason %q, want a reason with %q at least once", tc.part, reason, tc.want)
 				}
-				if held := counters(t, cfg)["likes_held_up_tasks"]; (held > 0) != (tc.part != "") {
+				if held := pipelinetest.Metrics(t, cfg)["likes_held_up_tasks"]; (held > 0) != (tc.part != "") {
 					t.Errorf("likes_held_up_tasks is %v; want 0 if and only if all parts are ready (not ready: %q)",
 						held, tc.part)
 				}
 				got := 0
-				for line := range strings.Lines(log.all()) {
+				for line := range strings.Lines(log.All()) {
 					_, stage, task := strings.Cut(line, " stage=")
 					if strings.Contains(line, "AUTHORIZATION_FAILED") && (!task || tc.part == "" || strings.HasPrefix(stage, tc.part+" ")) {
 						// Tasks of both stages may lack the permission. If tc.part is set, the
@@ -164,11 +92,11 @@ func TestPermissions(t *testing.T) {
 					}
 				}
 				if got != tc.logged {
-					t.Errorf("%d log lines about the missing permission, want %d: %s", got, tc.logged, log.all())
+					t.Errorf("%d log lines about the missing permission, want %d: %s", got, tc.logged, log.All())
 				}
 				grant(t, admin, missing)
 				time.Sleep(10 * time.Second)
-				if !health.ready() {
+				if !health.Ready() {
 					t.Errorf("the processor has all permissions now, but is not ready: %v", health)
 				}
 				stop()
@@ -184,15 +112,15 @@ func TestGrowthThatIsNotAllowed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		missing, given := split(permissions(), func(a kfake.ACL) bool { return a.Operation == kmsg.ACLOperationAlter })
 		cfg, admin := guarded(t, given)
-		log := warnings(&cfg)
-		stop := start(t, cfg)
+		log := pipelinetest.WatchWarnings(&cfg)
+		stop := pipelinetest.Start(t, cfg)
 		time.Sleep(10 * time.Second)
 		topics, cl := likes.DefaultTopics(), kadm.NewClient(admin)
 		if _, err := cl.UpdatePartitions(t.Context(), 5, topics.Ingestion); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(30 * time.Second)
-		if got := log.with("cannot add partitions"); got != 1 {
+		if got := log.With("cannot add partitions"); got != 1 {
 			t.Errorf("%d log lines report that partitions cannot be added, want 1", got)
 		}
 		grant(t, admin, missing)

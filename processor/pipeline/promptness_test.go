@@ -13,6 +13,7 @@ import (
 	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/race"
 	"distributed-counter/likes"
+	"distributed-counter/processor/internal/pipelinetest"
 	"distributed-counter/processor/pipeline"
 )
 
@@ -23,27 +24,27 @@ func TestBothKindsOfCountsComeInTime(t *testing.T) {
 	race.SkipSlow(t)
 	for _, tt := range []struct {
 		name    string
-		link    *link
+		link    *pipelinetest.Link
 		videos  int
 		budget  int
 		running time.Duration // the longest allowed delay from a like to its running count
 	}{
-		{"more videos than LiveBudget allows", &link{request: time.Millisecond}, 20_000, 400, time.Second},
-		{"a network of 1 MB a second", &link{request: time.Millisecond, bytes: 1_000_000}, 4_000, 5000, time.Second},
-		{"the broker enforces a quota", &link{request: time.Millisecond, quota: 400_000}, 6_000, 5000, time.Second},
+		{"more videos than LiveBudget allows", &pipelinetest.Link{Request: time.Millisecond}, 20_000, 400, time.Second},
+		{"a network of 1 MB a second", &pipelinetest.Link{Request: time.Millisecond, Bytes: 1_000_000}, 4_000, 5000, time.Second},
+		{"the broker enforces a quota", &pipelinetest.Link{Request: time.Millisecond, Quota: 400_000}, 6_000, 5000, time.Second},
 		// In the next case, the delay must exceed 1 s, because a like passes through two transactions of 500 ms. The
 		// like may also have to wait for one earlier transaction in PARTITION, and for two in COUNT.
-		{"transactions of 500 ms", &link{commit: 500 * time.Millisecond}, 4_000, 5000, 3500 * time.Millisecond},
+		{"transactions of 500 ms", &pipelinetest.Link{Commit: 500 * time.Millisecond}, 4_000, 5000, 3500 * time.Millisecond},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				cfg, kafka := broker(t)
+				cfg, kafka := pipelinetest.New(t)
 				tt.link.VirtualNetwork = kafka.Net
-				cfg.Client, cfg.LiveBudget = tt.link.options(), tt.budget
+				cfg.Client, cfg.LiveBudget = tt.link.Options(), tt.budget
 				// The fake clock starts at the beginning of a ten-minute window.
 				end := time.Now().Add(10 * time.Minute)
 				time.Sleep(7 * time.Minute)
-				defer start(t, cfg)()
+				defer pipelinetest.Start(t, cfg)()
 				time.Sleep(time.Until(end.Add(-15 * time.Second)))
 				final, running := delays(t, cfg, kafka, tt.videos, end)
 				t.Logf("longest delays: %v for final counts, %v for running counts", final, running)

@@ -9,18 +9,20 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/processor/internal/pipelinetest"
 )
 
 // Brokers may take seconds to list a new topic. That is no reason for a warning.
 func TestFirstStartIsQuiet(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newStorage(t)
-		unlisted := s.cluster.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Metadata}, Topic: s.cfg.Topics.Ingestion, Err: kerr.UnknownTopicOrPartition, Count: -1})
+		s := pipelinetest.NewStorage(t)
+		unlisted := s.Kafka.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Metadata}, Topic: s.Cfg.Topics.Ingestion, Err: kerr.UnknownTopicOrPartition, Count: -1})
 		time.AfterFunc(4*time.Second, unlisted.Remove)
-		s.start()
+		s.Start()
 		time.Sleep(10 * time.Second)
-		s.wantLine(`msg="reading likes"`, 3)
-		s.wantLine("level=WARN", 0)
+		s.WantLine(`msg="reading likes"`, 3)
+		s.WantLine("level=WARN", 0)
 	})
 }
 
@@ -28,18 +30,18 @@ func TestFirstStartIsQuiet(t *testing.T) {
 // task blames no permission, since none is missing.
 func TestNewPartitionBlamesNoPermission(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newStorage(t)
-		s.start()
+		s := pipelinetest.NewStorage(t)
+		s.Start()
 		time.Sleep(5 * time.Second)
-		if _, err := kadm.NewClient(s.cl).UpdatePartitions(t.Context(), 4, s.cfg.Topics.Ingestion); err != nil {
+		if _, err := kadm.NewClient(s.Client).UpdatePartitions(t.Context(), 4, s.Cfg.Topics.Ingestion); err != nil {
 			t.Fatal(err)
 		}
-		failing := s.cluster.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.CreatePartitions}, Err: kerr.UnknownServerError, Count: -1})
+		failing := s.Kafka.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.CreatePartitions}, Err: kerr.UnknownServerError, Count: -1})
 		time.Sleep(20 * time.Second)
 		failing.Remove()
 		time.Sleep(10 * time.Second)
-		s.wantLine("grant this user Alter on the topic", 0)
-		s.wantLine(`works again" stage=partition partition=3`, 1)
-		s.wantLine("same idempotency key may count twice", 1)
+		s.WantLine("grant this user Alter on the topic", 0)
+		s.WantLine(`works again" stage=partition partition=3`, 1)
+		s.WantLine("same idempotency key may count twice", 1)
 	})
 }

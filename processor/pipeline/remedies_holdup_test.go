@@ -23,6 +23,7 @@ import (
 	"distributed-counter/likes"
 	"distributed-counter/processor/disk"
 	holdups "distributed-counter/processor/internal/health"
+	"distributed-counter/processor/internal/pipelinetest"
 )
 
 // holdUps has the cases of TestRemediesForHoldUps.
@@ -32,23 +33,23 @@ var holdUps = []struct {
 	begin  func(*repair) (follow func()) // begins the hold-up, and returns a function that applies the remedy
 }{
 	{"open transaction", "wait until Kafka ends it", func(r *repair) func() {
-		stranger := r.client(kgo.TransactionalID("stranger"), kgo.TransactionTimeout(45*time.Second))
+		stranger := r.NewClient(kgo.TransactionalID("stranger"), kgo.TransactionTimeout(45*time.Second))
 		defer stranger.Close()
 		if err := stranger.BeginTransaction(); err != nil {
-			r.t.Fatal(err)
+			r.T.Fatal(err)
 		}
-		kafkatest.Produce(r.t, stranger, &kgo.Record{Topic: r.cfg.Topics.Ingestion, Value: []byte("cat")})
+		kafkatest.Produce(r.T, stranger, &kgo.Record{Topic: r.Cfg.Topics.Ingestion, Value: []byte("cat")})
 		return func() {}
 	}},
 	{"no leader", "start the brokers that hold the partition", func(r *repair) func() {
-		return r.fault(kmsg.ListOffsets, kfake.Fault{Topic: r.cfg.Topics.Ingestion, Partitions: []int32{0}, Err: kerr.LeaderNotAvailable})
+		return r.fault(kmsg.ListOffsets, kfake.Fault{Topic: r.Cfg.Topics.Ingestion, Partitions: []int32{0}, Err: kerr.LeaderNotAvailable})
 	}},
 	{"topic missing", "the processors create it again", func(r *repair) func() {
-		r.deleteTopic(r.cfg.Topics.Live)
+		r.DeleteTopic(r.Cfg.Topics.Live)
 		return func() {}
 	}},
 	{"permission", "grant this user the missing permission", func(r *repair) func() {
-		return r.fault(kmsg.Produce, kfake.Fault{Topic: r.cfg.Topics.Repartition, Err: kerr.TopicAuthorizationFailed})
+		return r.fault(kmsg.Produce, kfake.Fault{Topic: r.Cfg.Topics.Repartition, Err: kerr.TopicAuthorizationFailed})
 	}},
 	{"throttled", "raise the quota", func(r *repair) func() { return r.answer(kmsg.Produce, overQuota) }},
 	{"disk full", "delete files", func(r *repair) func() {
@@ -56,9 +57,9 @@ var holdUps = []struct {
 		return func() { free.Store(1000 << 20) }
 	}},
 	{"disk full", "lower COUNTER_DISK_RESERVE_MIB", func(r *repair) func() {
-		stores := r.cfg.Stores
+		stores := r.Cfg.Stores
 		r.guardDisk(10, 100)
-		return func() { r.cfg.Stores = stores; r.guardDisk(10, 5) }
+		return func() { r.Cfg.Stores = stores; r.guardDisk(10, 5) }
 	}},
 	{"data missing", "is damaged…delete the topic: the processors rebuild it", damaged(likes.DefaultTopics().Repartition)},
 	{"data missing", "is damaged…delete the topic: the processors rebuild it", damaged(likes.DefaultTopics().Positions)},
@@ -66,53 +67,53 @@ var holdUps = []struct {
 		// Put the current stores aside, let the processor count another like with new stores, and then put the
 		// old stores back. The old stores have not applied the changelog batch that will be damaged, so the
 		// processor has to read that batch.
-		r.stop()
-		older := r.cfg.Stores
-		r.cfg.Stores = new(disks)
-		r.start()
+		r.Stop()
+		older := r.Cfg.Stores
+		r.Cfg.Stores = new(pipelinetest.Disks)
+		r.Start()
 		r.like(1)
 		time.Sleep(20 * time.Second)
-		r.cfg.Stores = older
-		return damaged(r.cfg.Topics.Changelog)(r)
+		r.Cfg.Stores = older
+		return damaged(r.Cfg.Topics.Changelog)(r)
 	}},
 	{"data missing", "start the version that wrote it", func(r *repair) func() {
 		// This case changes a record so that it seems to come from a later version. The remedy is to start that
 		// version, but the case undoes the change instead. The tests of package standalone build a real later version.
-		r.stop()
-		undo := r.changeBatch(r.cfg.Topics.Repartition, r.partitionOf("cat"), laterVersion(r.t))
-		r.start()
-		return func() { r.stop(); undo(); r.start() }
+		r.Stop()
+		undo := r.changeBatch(r.Cfg.Topics.Repartition, r.PartitionOf("cat"), laterVersion(r.T))
+		r.Start()
+		return func() { r.Stop(); undo(); r.Start() }
 	}},
 	{"keys full", "repair the disk", func(r *repair) func() {
 		dir := r.tooManyKeys()
 		return func() {
 			if err := os.Mkdir(dir, 0o755); err != nil {
-				r.t.Fatal(err)
+				r.T.Fatal(err)
 			}
 		}
 	}},
 	{"keys full", "raise COUNTER_DEDUPE_MIB", func(r *repair) func() {
 		r.tooManyKeys()
-		return func() { r.cfg.Keys.Most = 1 << 20; r.restart() }
+		return func() { r.Cfg.Keys.Most = 1 << 20; r.restart() }
 	}},
 	{"memory full", "raise COUNTER_MEMORY_MIB", func(r *repair) func() {
-		return r.tooManyVideos(func() { r.cfg.Memory.Videos *= 3; r.restart() })
+		return r.tooManyVideos(func() { r.Cfg.Memory.Videos *= 3; r.restart() })
 	}},
 	{"memory full", "add processors", func(r *repair) func() {
 		return r.tooManyVideos(func() { r.addProcessor(); r.addProcessor() })
 	}},
 	{"ingestion partition", "run counter status to see which processor sums that partition", func(r *repair) func() {
-		return r.fault(kmsg.Produce, kfake.Fault{Topic: r.cfg.Topics.Repartition, Err: kerr.NotEnoughReplicas})
+		return r.fault(kmsg.Produce, kfake.Fault{Topic: r.Cfg.Topics.Repartition, Err: kerr.NotEnoughReplicas})
 	}},
 	{"other", "context deadline exceeded", func(r *repair) func() {
-		return r.fault(kmsg.Produce, kfake.Fault{Topic: r.cfg.Topics.Repartition, Err: kerr.NotEnoughReplicas})
+		return r.fault(kmsg.Produce, kfake.Fault{Topic: r.Cfg.Topics.Repartition, Err: kerr.NotEnoughReplicas})
 	}},
 	{"other", "Kafka does not answer: look at the brokers", func(r *repair) func() {
-		l := &link{VirtualNetwork: r.cluster.Net, request: time.Millisecond}
-		r.cfg.Client = l.options()
+		l := &pipelinetest.Link{VirtualNetwork: r.Kafka.Net, Request: time.Millisecond}
+		r.Cfg.Client = l.Options()
 		r.restart()
-		l.hangs.Store(true)
-		return func() { l.hangs.Store(false) }
+		l.Hangs.Store(true)
+		return func() { l.Hangs.Store(false) }
 	}},
 }
 
@@ -123,11 +124,13 @@ func TestRemediesForHoldUps(t *testing.T) {
 	for _, tc := range holdUps {
 		t.Run(tc.cause+", "+tc.remedy, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				r := newRepair(newStorage(t))
-				tasks := func() float64 { return held(t, r.cfg, "partition", tc.cause) + held(t, r.cfg, "count", tc.cause) }
+				r := newRepair(pipelinetest.NewStorage(t))
+				tasks := func() float64 {
+					return pipelinetest.HeldUp(t, r.Cfg, "partition", tc.cause) + pipelinetest.HeldUp(t, r.Cfg, "count", tc.cause)
+				}
 				follow := tc.begin(r)
 				r.like(2)
-				r.await("the metric names the cause, and the processor is not ready", func() bool { return tasks() > 0 && !r.health.ready() })
+				r.await("the metric names the cause, and the processor is not ready", func() bool { return tasks() > 0 && !r.health.Ready() })
 				r.line(tc.remedy)
 				follow()
 				r.recount()
@@ -178,11 +181,11 @@ func (r *repair) guardDisk(free, reserve uint64) *atomic.Uint64 {
 	bytes := new(atomic.Uint64)
 	bytes.Store(free << 20)
 	guard, err := disk.New(disk.Config{Dir: "data", Reserve: reserve << 20, Free: func(string) (uint64, error) { return bytes.Load(), nil },
-		Check: new(admin.Health).Check("disk"), Metrics: prometheus.NewRegistry(), Log: r.cfg.Log})
+		Check: new(admin.Health).Check("disk"), Metrics: prometheus.NewRegistry(), Log: r.Cfg.Log})
 	if err != nil {
-		r.t.Fatal(err)
+		r.T.Fatal(err)
 	}
-	r.cfg.Stores = guard.Stores(r.cfg.Stores)
+	r.Cfg.Stores = guard.Stores(r.Cfg.Stores)
 	r.restart()
 	return bytes
 }
@@ -191,20 +194,20 @@ func (r *repair) guardDisk(free, reserve uint64) *atomic.Uint64 {
 // no other copy of these records, so the remedy is to delete the topic.
 func damaged(topic string) func(*repair) func() {
 	return func(r *repair) func() {
-		r.stop()
-		r.changeBatch(topic, r.partitionOf("cat"), flipBit)
-		r.start()
-		return func() { r.deleteTopic(topic) }
+		r.Stop()
+		r.changeBatch(topic, r.PartitionOf("cat"), flipBit)
+		r.Start()
+		return func() { r.DeleteTopic(topic) }
 	}
 }
 
 // tooManyKeys sends more keys than fit into memory, each twice. It returns the folder for keys, which is missing.
 func (r *repair) tooManyKeys() string {
-	dir := filepath.Join(r.t.TempDir(), "missing")
-	r.cfg.Keys.Most, r.cfg.Keys.Disk = 2, disk.Keys(dir, nil)
+	dir := filepath.Join(r.T.TempDir(), "missing")
+	r.Cfg.Keys.Most, r.Cfg.Keys.Disk = 2, disk.Keys(dir, nil)
 	r.restart()
-	r.manyKeys()
-	for range r.manyKeys() {
+	r.ManyKeys()
+	for range r.ManyKeys() {
 		r.sent++
 	}
 	return dir
@@ -215,24 +218,24 @@ func (r *repair) tooManyKeys() string {
 // processor then has enough memory.
 func (r *repair) tooManyVideos(follow func()) func() {
 	const videos = 300
-	r.cfg.Memory.Videos = 3 * 5_000
+	r.Cfg.Memory.Videos = 3 * 5_000
 	r.restart()
 	go func() {
-		for i := 0; r.t.Context().Err() == nil; time.Sleep(time.Second) {
+		for i := 0; r.T.Context().Err() == nil; time.Sleep(time.Second) {
 			for range videos / 10 {
 				i++
-				r.cl.Produce(r.t.Context(), &kgo.Record{Topic: r.cfg.Topics.Ingestion, Value: fmt.Appendf(nil, "video %d", i%videos)}, nil)
+				r.Client.Produce(r.T.Context(), &kgo.Record{Topic: r.Cfg.Topics.Ingestion, Value: fmt.Appendf(nil, "video %d", i%videos)}, nil)
 			}
 		}
 	}()
-	r.t.Cleanup(func() { time.Sleep(time.Second) }) // waits until the goroutine above has ended
+	r.T.Cleanup(func() { time.Sleep(time.Second) }) // waits until the goroutine above has ended
 	return func() {
 		follow()
 		time.Sleep(30 * time.Second)
-		before := counters(r.t, r.cfg)["likes_parts_total"]
+		before := pipelinetest.Metrics(r.T, r.Cfg)["likes_parts_total"]
 		time.Sleep(20 * time.Second)
-		if n := counters(r.t, r.cfg)["likes_parts_total"] - before; n > 0 {
-			r.t.Errorf("after the remedy, the videos were counted in %v more parts, want none", n)
+		if n := pipelinetest.Metrics(r.T, r.Cfg)["likes_parts_total"] - before; n > 0 {
+			r.T.Errorf("after the remedy, the videos were counted in %v more parts, want none", n)
 		}
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/internal/race"
+	"distributed-counter/processor/internal/pipelinetest"
 )
 
 // A processor logs a remedy and keeps running. The test follows the remedy, and checks that each like is counted once.
@@ -30,44 +31,44 @@ func TestRemediesInTheLog(t *testing.T) {
 		{"raise its retention.ms", func(r *repair) func() { return r.expire("retention.ms", "5000", "60000") }},
 		{"or retention.bytes", func(r *repair) func() { return r.expire("retention.bytes", "1", "100000") }},
 		{"--add-config retention.ms=86400000", func(r *repair) func() {
-			r.alter(r.cfg.Topics.Ingestion, "retention.ms", "900000")
+			r.Alter(r.Cfg.Topics.Ingestion, "retention.ms", "900000")
 			return func() {
 				command := regexp.MustCompile(`--entity-name (\S+) --add-config (\S+)=(\d+)`).FindStringSubmatch(r.line("weaker than ours"))
-				r.alter(command[1], command[2], command[3])
+				r.Alter(command[1], command[2], command[3])
 			}
 		}},
 		{"set VIDEO_EVENTS_INGESTION_TOPIC_PARTITIONS to the topic's number of partitions", func(r *repair) func() {
-			r.grow(r.cfg.Topics.Ingestion)
+			r.grow(r.Cfg.Topics.Ingestion)
 			r.restart()
-			return func() { r.cfg.IngestionPartitions = 4; r.restart() }
+			return func() { r.Cfg.IngestionPartitions = 4; r.restart() }
 		}},
 		{"upgrade --feature transaction.version=2", func(r *repair) func() {
-			r.stop()
+			r.Stop()
 			r.setTransactionVersion(0)
-			r.start()
+			r.Start()
 			return func() { r.setTransactionVersion(2) }
 		}},
 		{"set COUNTER_SESSION_TIMEOUT to what the brokers allow", func(r *repair) func() {
-			r.cfg.SessionTimeout = time.Second
+			r.Cfg.SessionTimeout = time.Second
 			r.restart()
-			return func() { r.cfg.SessionTimeout = 6 * time.Second; r.restart() } // the least that kfake allows
+			return func() { r.Cfg.SessionTimeout = 6 * time.Second; r.restart() } // the least that kfake allows
 		}},
 		{"set COUNTER_TRANSACTION_TIMEOUT to at most transaction.max.timeout.ms", func(r *repair) func() {
-			r.cfg.TransactionTimeout = time.Hour
+			r.Cfg.TransactionTimeout = time.Hour
 			r.restart()
-			return func() { r.cfg.TransactionTimeout = 15 * time.Minute; r.restart() } // the most that kfake allows
+			return func() { r.Cfg.TransactionTimeout = 15 * time.Minute; r.restart() } // the most that kfake allows
 		}},
 		{"synchronize them", func(r *repair) func() {
-			appendTimes(r.cluster)
-			r.cfg.Client, r.cfg.ClockWrong = append(r.cfg.Client, kgo.DisableFetchCRCValidation()), time.Minute
-			r.login = []kgo.Opt{kgo.DisableFetchCRCValidation()}
+			pipelinetest.AppendTimes(r.Kafka)
+			r.Cfg.Client, r.Cfg.ClockWrong = append(r.Cfg.Client, kgo.DisableFetchCRCValidation()), time.Minute
+			r.Login = []kgo.Opt{kgo.DisableFetchCRCValidation()}
 			r.restart()
-			return func() { r.cfg.ClockWrong = 0; r.restart() }
+			return func() { r.Cfg.ClockWrong = 0; r.restart() }
 		}},
 		{"set COUNTER_PEER_ADDR to a free address of this machine", func(r *repair) func() {
-			r.cfg.PeerNetwork, r.cfg.PeerAddr = r.cluster.Net, "localhost:9092" // the broker's address
+			r.Cfg.PeerNetwork, r.Cfg.PeerAddr = r.Kafka.Net, "localhost:9092" // the broker's address
 			r.restart()
-			return func() { r.cfg.PeerAddr = "localhost:9200"; r.restart() }
+			return func() { r.Cfg.PeerAddr = "localhost:9200"; r.restart() }
 		}},
 		{"open the port", func(r *repair) func() {
 			wall := r.behindFirewall()
@@ -75,12 +76,12 @@ func TestRemediesInTheLog(t *testing.T) {
 		}},
 		{"or set COUNTER_PEER_ADDR on that processor", func(r *repair) func() {
 			r.behindFirewall()
-			return func() { r.cfg.PeerAddr = "localhost:9202"; r.restart(); r.awaitPeer() }
+			return func() { r.Cfg.PeerAddr = "localhost:9202"; r.restart(); r.awaitPeer() }
 		}},
 	} {
 		t.Run(tc.remedy, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				r := newRepair(newStorage(t))
+				r := newRepair(pipelinetest.NewStorage(t))
 				r.follow(tc.remedy, tc.begin(r))
 			})
 		})
@@ -90,14 +91,14 @@ func TestRemediesInTheLog(t *testing.T) {
 // follow waits for a remedy in the log, applies the remedy by calling the last argument, and checks the counts. It
 // checks that the next start does not log the remedy again.
 func (r *repair) follow(remedy string, do func()) {
-	r.t.Helper()
+	r.T.Helper()
 	r.like(2)
 	r.line(remedy)
 	do()
-	before := r.log.with(remedy)
+	before := r.Log.With(remedy)
 	r.restart()
 	r.recount()
-	r.wantLine(remedy, before)
+	r.WantLine(remedy, before)
 }
 
 // A processor lacks a permission, and its log names that permission.
@@ -115,21 +116,21 @@ func TestRemediesForPermissions(t *testing.T) {
 		t.Run(tc.remedy, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				missing, given := split(permissions(), func(a kfake.ACL) bool { return a.Operation == tc.missing })
-				s := newStorageWith(t, []kfake.Opt{kfake.EnableSASL(), kfake.EnableACLs(),
-					kfake.Superuser("PLAIN", "admin", "admin"), kfake.User("PLAIN", "processor", "processor", given...)}, user("admin"))
-				s.cfg.Client, s.cfg.KeepSums = append(s.cfg.Client, user("processor")), s.cfg.Pane
+				s := pipelinetest.NewStorageWith(t, []kfake.Opt{kfake.EnableSASL(), kfake.EnableACLs(),
+					kfake.Superuser("PLAIN", "admin", "admin"), kfake.User("PLAIN", "processor", "processor", given...)}, pipelinetest.Login("admin"))
+				s.Cfg.Client, s.Cfg.KeepSums = append(s.Cfg.Client, pipelinetest.Login("processor")), s.Cfg.Pane
 				r := newRepair(s)
 				if tc.missing == kmsg.ACLOperationAlter {
-					r.grow(r.cfg.Topics.Ingestion)
-					r.produce(&kgo.Record{Topic: r.cfg.Topics.Ingestion, Partition: 3, Value: []byte("cat")})
+					r.grow(r.Cfg.Topics.Ingestion)
+					r.Produce(&kgo.Record{Topic: r.Cfg.Topics.Ingestion, Partition: 3, Value: []byte("cat")})
 					r.sent++
 					r.line("has no partition 3 yet: grant this user Alter on the topic, or add partitions to it")
 				}
 				r.follow(tc.remedy, func() {
 					if tc.grant {
-						grant(t, r.cl, missing)
+						grant(t, r.Client, missing)
 					} else {
-						r.grow(r.cfg.Topics.Positions)
+						r.grow(r.Cfg.Topics.Positions)
 					}
 				})
 			})
@@ -142,11 +143,11 @@ func TestRemediesForPermissions(t *testing.T) {
 func TestRemedyForAStuckTask(t *testing.T) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
-		s := newStorage(t)
+		s := pipelinetest.NewStorage(t)
 		var hangs atomic.Bool
 		ended := make(chan struct{})
 		defer func() { close(ended); time.Sleep(time.Minute) }() // lets the tasks of the first process end
-		s.cfg.Hold = func() error {
+		s.Cfg.Hold = func() error {
 			if hangs.Load() {
 				<-ended
 			}
@@ -156,9 +157,9 @@ func TestRemedyForAStuckTask(t *testing.T) {
 		hangs.Store(true)
 		r.like(2)
 		select {
-		case err := <-r.ended:
-			r.stopProcessor()
-			r.stopProcessor = nil
+		case err := <-r.Ended:
+			r.Cancel()
+			r.Cancel = nil
 			if err == nil || !strings.Contains(err.Error(), "restart the process") {
 				t.Fatalf("the processor ended with %v, want an error with the remedy", err)
 			}
@@ -166,8 +167,8 @@ func TestRemedyForAStuckTask(t *testing.T) {
 			t.Fatal("the processor still runs, want it to exit because its tasks hang")
 		}
 		hangs.Store(false)
-		r.cfg.Stores = new(disks) // the tasks that hang still have the old stores open
-		r.start()
+		r.Cfg.Stores = new(pipelinetest.Disks) // the tasks that hang still have the old stores open
+		r.Start()
 		r.recount()
 	})
 }
@@ -176,16 +177,16 @@ func TestRemedyForAStuckTask(t *testing.T) {
 // repeats the steps: it sends likes while the processor is stopped. This time, no like may be lost.
 func (r *repair) expire(setting, low, high string) (follow func()) {
 	away := func(value string) {
-		r.alter(r.cfg.Topics.Ingestion, setting, value)
+		r.Alter(r.Cfg.Topics.Ingestion, setting, value)
 		time.Sleep(20 * time.Second) // wait until the earlier likes are in final counts
-		r.stop()
-		r.storage.like("cat", 2)
+		r.Stop()
+		r.Storage.Like("cat", 2)
 		time.Sleep(20 * time.Second)
-		r.cluster.ApplyRetention()
-		r.start()
+		r.Kafka.ApplyRetention()
+		r.Start()
 	}
 	away(low)
-	r.sent += uint64(2 - counters(r.t, r.cfg)["likes_deleted_unread_total"])
+	r.sent += uint64(2 - pipelinetest.Metrics(r.T, r.Cfg)["likes_deleted_unread_total"])
 	return func() {
 		away(high)
 		r.sent += 2
@@ -194,16 +195,16 @@ func (r *repair) expire(setting, low, high string) (follow func()) {
 
 // grow gives a topic a fourth partition.
 func (r *repair) grow(topic string) {
-	r.t.Helper()
-	if _, err := kadm.NewClient(r.cl).UpdatePartitions(r.t.Context(), 4, topic); err != nil {
-		r.t.Fatal(err)
+	r.T.Helper()
+	if _, err := kadm.NewClient(r.Client).UpdatePartitions(r.T.Context(), 4, topic); err != nil {
+		r.T.Fatal(err)
 	}
-	r.cl.PurgeTopicsFromClient(topic)
+	r.Client.PurgeTopicsFromClient(topic)
 }
 
 // setTransactionVersion sends the request that kafka-features.sh would send.
 func (r *repair) setTransactionVersion(level int16) {
-	r.t.Helper()
+	r.T.Helper()
 	const upgrade, downgrade = 1, 2
 	update := kmsg.UpdateFeaturesRequestFeatureUpdate{Feature: "transaction.version", MaxVersionLevel: level, UpgradeType: upgrade}
 	if level == 0 {
@@ -211,8 +212,8 @@ func (r *repair) setTransactionVersion(level int16) {
 	}
 	req := kmsg.NewPtrUpdateFeaturesRequest()
 	req.FeatureUpdates = append(req.FeatureUpdates, update)
-	if resp, err := req.RequestWith(r.t.Context(), r.cl); err != nil || resp.ErrorCode != 0 {
-		r.t.Fatalf("set transaction.version to %d: %+v, %v", level, resp, err)
+	if resp, err := req.RequestWith(r.T.Context(), r.Client); err != nil || resp.ErrorCode != 0 {
+		r.T.Fatalf("set transaction.version to %d: %+v, %v", level, resp, err)
 	}
 }
 
@@ -231,16 +232,16 @@ func (f *firewall) DialContext(ctx context.Context, network, addr string) (net.C
 
 // behindFirewall puts the processor behind a firewall, and adds a second processor.
 func (r *repair) behindFirewall() *firewall {
-	wall := &firewall{VirtualNetwork: r.cluster.Net}
-	r.cfg.PeerNetwork, r.cfg.PeerAddr = wall, "localhost:9201"
+	wall := &firewall{VirtualNetwork: r.Kafka.Net}
+	r.Cfg.PeerNetwork, r.Cfg.PeerAddr = wall, "localhost:9201"
 	r.addProcessor()
-	r.cfg.PeerAddr = "localhost:9200"
+	r.Cfg.PeerAddr = "localhost:9200"
 	r.restart()
 	return wall
 }
 
 // awaitPeer waits until the other processor is connected to this one.
 func (r *repair) awaitPeer() {
-	r.t.Helper()
-	r.await("the processors are connected", func() bool { return counters(r.t, r.peer)["likes_connected_peers"] == 1 })
+	r.T.Helper()
+	r.await("the processors are connected", func() bool { return pipelinetest.Metrics(r.T, r.peer)["likes_connected_peers"] == 1 })
 }

@@ -14,24 +14,25 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"distributed-counter/processor/internal/pipelinetest"
 	"distributed-counter/processor/pipeline"
 )
 
-// repair extends the fixture [storage] for tests that follow a remedy and then check the counts.
+// repair extends the fixture [pipelinetest.Storage] for tests that follow a remedy and then check the counts.
 type repair struct {
-	*storage
-	health *parts
+	*pipelinetest.Storage
+	health *pipelinetest.Health
 	sent   uint64          // likes of "cat" that must be counted
 	peer   pipeline.Config // the processor that was added last
 }
 
 // newRepair returns a repair whose running processor has counted seven likes. Five of
 // them are in a final count.
-func newRepair(s *storage) *repair {
-	r := &repair{storage: s, health: new(parts)}
-	s.cfg.Health = r.health
-	s.cfg.CommitInterval, s.cfg.LiveInterval = time.Second, time.Second // fewer commits make the test faster
-	s.start()
+func newRepair(s *pipelinetest.Storage) *repair {
+	r := &repair{Storage: s, health: new(pipelinetest.Health)}
+	s.Cfg.Health = r.health
+	s.Cfg.CommitInterval, s.Cfg.LiveInterval = time.Second, time.Second // fewer commits make the test faster
+	s.Start()
 	r.like(5)
 	time.Sleep(10 * time.Second)
 	r.like(2)
@@ -40,29 +41,29 @@ func newRepair(s *storage) *repair {
 }
 
 func (r *repair) like(n int) {
-	r.t.Helper()
-	r.storage.like("cat", n)
+	r.T.Helper()
+	r.Storage.Like("cat", n)
 	r.sent += uint64(n)
 }
 
 func (r *repair) restart() {
-	r.stop()
-	r.start()
+	r.Stop()
+	r.Start()
 }
 
 // addProcessor starts another processor with the same settings.
 func (r *repair) addProcessor() {
-	r.peer = r.cfg
-	r.peer.Stores, r.peer.Metrics, r.peer.Health = new(disks), prometheus.NewRegistry(), new(parts)
-	r.t.Cleanup(start(r.t, r.peer))
+	r.peer = r.Cfg
+	r.peer.Stores, r.peer.Metrics, r.peer.Health = new(pipelinetest.Disks), prometheus.NewRegistry(), new(pipelinetest.Health)
+	pipelinetest.Start(r.T, r.peer)
 }
 
 // await waits for up to two minutes until a condition holds.
 func (r *repair) await(what string, is func() bool) {
-	r.t.Helper()
+	r.T.Helper()
 	for end := time.Now().Add(2 * time.Minute); !is(); time.Sleep(500 * time.Millisecond) {
 		if time.Now().After(end) {
-			r.t.Fatalf("timed out after two minutes while waiting for: %s", what)
+			r.T.Fatalf("timed out after two minutes while waiting for: %s", what)
 		}
 	}
 }
@@ -70,9 +71,9 @@ func (r *repair) await(what string, is func() bool) {
 // line waits for a line of the log that matches a pattern, and returns it. In the
 // pattern, … stands for any text.
 func (r *repair) line(pattern string) (found string) {
-	r.t.Helper()
+	r.T.Helper()
 	r.await("a log line with "+pattern, func() bool {
-		for found = range strings.Lines(strings.ReplaceAll(r.log.all(), `\"`, `"`)) {
+		for found = range strings.Lines(strings.ReplaceAll(r.Log.All(), `\"`, `"`)) {
 			if matches(found, pattern) {
 				return true
 			}
@@ -94,31 +95,31 @@ func matches(line, pattern string) (ok bool) {
 // recount sends another like. It checks that the processor becomes ready, and that each
 // like is counted once.
 func (r *repair) recount() {
-	r.t.Helper()
+	r.T.Helper()
 	r.like(1)
 	time.Sleep(20 * time.Second)
-	r.await("the processor is ready", r.health.ready)
-	r.await("all likes are counted", func() bool { sum, _ := r.finals("cat"); return sum >= r.sent })
-	r.want("cat", r.sent)
+	r.await("the processor is ready", r.health.Ready)
+	r.await("all likes are counted", func() bool { sum, _ := r.Finals("cat"); return sum >= r.sent })
+	r.Want("cat", r.sent)
 }
 
 // fault makes Kafka refuse requests until the returned function is called.
 func (r *repair) fault(key kmsg.Key, f kfake.Fault) (end func()) {
 	f.Keys, f.Count = []kmsg.Key{key}, -1
-	return r.cluster.Fault(f).Remove
+	return r.Kafka.Fault(f).Remove
 }
 
 // answer makes Kafka pass each request with the given API key to the function respond, until the returned function is
 // called. If respond returns nil, Kafka answers as usual.
 func (r *repair) answer(key kmsg.Key, respond func(kmsg.Request) kmsg.Response) (end func()) {
 	ended := make(chan struct{})
-	r.cluster.ControlKey(key.Int16(), func(req kmsg.Request) (kmsg.Response, error, bool) {
+	r.Kafka.ControlKey(key.Int16(), func(req kmsg.Request) (kmsg.Response, error, bool) {
 		select {
 		case <-ended:
 			return nil, nil, false
 		default:
 		}
-		r.cluster.KeepControl()
+		r.Kafka.KeepControl()
 		resp := respond(req)
 		return resp, nil, resp != nil
 	})
@@ -128,11 +129,11 @@ func (r *repair) answer(key kmsg.Key, respond func(kmsg.Request) kmsg.Response) 
 // changeBatch changes a partition's last record batch on the broker's disk, not counting control batches.
 // It returns a function that undoes the change.
 func (r *repair) changeBatch(topic string, partition int32, change func(batch []byte)) (undo func()) {
-	r.t.Helper()
-	path := filepath.Join(r.dir, "partitions", fmt.Sprintf("%s-%d", topic, partition), "0.dat")
+	r.T.Helper()
+	path := filepath.Join(r.Dir, "partitions", fmt.Sprintf("%s-%d", topic, partition), "0.dat")
 	log, err := os.ReadFile(path)
 	if err != nil {
-		r.t.Fatal(err)
+		r.T.Fatal(err)
 	}
 	const attributesAt, control = 21, 1 << 5
 	var from, to int
@@ -146,11 +147,11 @@ func (r *repair) changeBatch(topic string, partition int32, change func(batch []
 	write := func(batch []byte) {
 		f, err := os.OpenFile(path, os.O_WRONLY, 0)
 		if err != nil {
-			r.t.Fatal(err)
+			r.T.Fatal(err)
 		}
 		defer f.Close()
 		if _, err := f.WriteAt(batch, int64(from)); err != nil {
-			r.t.Fatal(err)
+			r.T.Fatal(err)
 		}
 	}
 	changed := append([]byte(nil), log[from:to]...)

@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"distributed-counter/internal/race"
+	"distributed-counter/processor/internal/pipelinetest"
 	"distributed-counter/processor/pipeline"
 	"distributed-counter/processor/state"
 )
@@ -40,10 +41,10 @@ func TestSlowStoresAreNoStall(t *testing.T) {
 		r.stop()
 		r.cfg.Stores = &slowStores{r.cfg.Stores, make(chan struct{}, 1), 100 * time.Second}
 		r.cfg.Metrics = prometheus.NewRegistry()
-		r.stop = start(t, r.cfg)
+		r.stop = pipelinetest.Start(t, r.cfg)
 		r.like()
 		time.Sleep(4 * time.Minute)
-		if why := r.health.of("count"); !strings.Contains(why, "is being restored") {
+		if why := r.health.Of("count"); !strings.Contains(why, "is being restored") {
 			t.Errorf("while a store is being read, the health of the COUNT stage is %q, want \"is being restored\"",
 				why)
 		}

@@ -1,0 +1,71 @@
+package commit_test
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/kafkatest"
+	"distributed-counter/internal/race"
+	"distributed-counter/processor/internal/pipelinetest"
+)
+
+// A pane that takes a minute to send is published in several transactions. The first
+// transactions may fail, but the task soon makes them small enough to commit in time.
+func TestPublicationOverASlowLink(t *testing.T) {
+	race.SkipSlow(t)
+	synctest.Test(t, func(t *testing.T) {
+		cfg, kafka := pipelinetest.New(t)
+		cl := kafka.Client()
+		cfg.Client = (&pipelinetest.Link{VirtualNetwork: kafka.Net, Bytes: 100 << 10}).Options()
+		stop := pipelinetest.Start(t, cfg)
+		time.Sleep(10 * time.Second)
+		const videos = 10_000
+		pipelinetest.LikeAll(t, cfg, cl, videos)
+		time.Sleep(3 * time.Minute)
+		c := pipelinetest.Metrics(t, cfg)
+		if got := c["likes_final_counts_total"]; got < videos {
+			t.Errorf("%v final counts after three minutes, want at least %d", got, videos)
+		}
+		if got := c["likes_tasks_interrupted_total"]; got > 6 {
+			t.Errorf("tasks were interrupted %v times, want at most 6", got)
+		}
+		stop()
+	})
+}
+
+// Somebody lowers the size of the largest batch that the topics accept. From then
+// on, the processor sends smaller batches.
+func TestSmallerBatchesAfterARefusal(t *testing.T) {
+	race.SkipShort(t)
+	synctest.Test(t, func(t *testing.T) {
+		cfg, kafka := pipelinetest.New(t)
+		cl := kafka.Client()
+		stop := pipelinetest.Start(t, cfg)
+		time.Sleep(10 * time.Second)
+		limit := "20000"
+		for _, topic := range append(cfg.Topics.Aggregations[:], cfg.Topics.Repartition, cfg.Topics.Changelog, cfg.Topics.Live, cfg.Topics.Dead) {
+			if _, err := kadm.NewClient(cl).AlterTopicConfigs(t.Context(), []kadm.AlterConfig{{Name: "max.message.bytes", Value: &limit}}, topic); err != nil {
+				t.Fatal(err)
+			}
+		}
+		const videos = 6000
+		pipelinetest.LikeAll(t, cfg, cl, videos)
+		kafkatest.Produce(t, cl, &kgo.Record{Topic: cfg.Topics.Ingestion, Value: make([]byte, 900_000)})
+		time.Sleep(80 * time.Second)
+		c := pipelinetest.Metrics(t, cfg)
+		if got := c["likes_final_counts_total"]; got != videos {
+			t.Errorf("%v final counts, want %d", got, videos)
+		}
+		if got := c["likes_tasks_interrupted_total"]; got > 12 {
+			t.Errorf("tasks were interrupted %v times, want at most 12", got)
+		}
+		if got := c["likes_lag_records"]; got != 0 {
+			t.Errorf("lag of %v records, want none", got)
+		}
+		stop()
+	})
+}

@@ -1,0 +1,79 @@
+package commit_test
+
+import (
+	"fmt"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"distributed-counter/internal/race"
+	"distributed-counter/processor/internal/pipelinetest"
+)
+
+// stream sends a like to each of three partitions in turn, one every millisecond, for the given time.
+func stream(t *testing.T, cl *kgo.Client, topic string, d time.Duration) {
+	for i := range int(d / time.Millisecond) {
+		cl.Produce(t.Context(), &kgo.Record{Topic: topic, Partition: int32(i % 3), Value: fmt.Append(nil, i%50)}, nil)
+		time.Sleep(time.Millisecond)
+	}
+}
+
+// Tasks commit at the short interval only while their transactions are quick.
+func TestIntervalFollowsTheLoad(t *testing.T) {
+	race.SkipShort(t)
+	for name, tt := range map[string]struct {
+		short, transaction time.Duration
+		want               float64 // transactions per second, in each of the six tasks
+	}{
+		"transactions are quick":    {50 * time.Millisecond, 10 * time.Millisecond, 20},
+		"transactions are slow":     {50 * time.Millisecond, 30 * time.Millisecond, 10},
+		"the short interval is off": {0, 10 * time.Millisecond, 10},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				cfg, kafka := pipelinetest.New(t)
+				cfg.ShortInterval = tt.short
+				cfg.Client = (&pipelinetest.Link{VirtualNetwork: kafka.Net, Commit: tt.transaction}).Options()
+				defer pipelinetest.Start(t, cfg)()
+				time.Sleep(10 * time.Second)
+				cl := pipelinetest.Reader(kafka, cfg.Topics.Dead)
+				stream(t, cl, cfg.Topics.Ingestion, time.Second)
+				before := pipelinetest.Metrics(t, cfg)["likes_transactions_total"]
+				stream(t, cl, cfg.Topics.Ingestion, 2*time.Second)
+				got := (pipelinetest.Metrics(t, cfg)["likes_transactions_total"] - before) / 2 / 6
+				if got < tt.want-1 || got > tt.want+1 {
+					t.Errorf("each task committed %.1f times a second, want %v", got, tt.want)
+				}
+			})
+		})
+	}
+}
+
+// Under a steady stream, likes are fetched only shortly before each commit, and not as each of them arrives.
+// TestALikeWaitsOnce shows that the likes are still fetched in time for that commit.
+func TestLikesAreFetchedBeforeTheBeat(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		cfg, kafka := pipelinetest.New(t)
+		defer pipelinetest.Start(t, cfg)()
+		time.Sleep(10 * time.Second)
+		cl := kafka.Client(kgo.ProducerLinger(0),
+			kgo.RecordPartitioner(kgo.ManualPartitioner()))
+		topic := kafka.TopicInfo(cfg.Topics.Ingestion).TopicID
+		var fetches atomic.Int64
+		kafka.ControlKey(kmsg.Fetch.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+			kafka.KeepControl()
+			if topics := r.(*kmsg.FetchRequest).Topics; len(topics) > 0 && topics[0].TopicID == topic {
+				fetches.Add(1)
+			}
+			return nil, nil, false
+		})
+		stream(t, cl, cfg.Topics.Ingestion, time.Second)
+		if n := fetches.Load(); n == 0 || n > 300 {
+			t.Errorf("1,000 likes took %d fetches, want 1 to 300", n)
+		}
+	})
+}

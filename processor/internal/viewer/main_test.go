@@ -1,0 +1,9 @@
+package viewer_test
+
+import (
+	"testing"
+
+	"distributed-counter/internal/faketime"
+)
+
+func TestMain(m *testing.M) { faketime.Main(m) }
