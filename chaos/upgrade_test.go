@@ -18,7 +18,7 @@ import (
 )
 
 // beforeReleases is a commit. As long as no release is tagged, TestUpgrade treats it as the last release.
-const beforeReleases = "0644cbd33d00f6758f1dd3ea8fc0c063c0575854"
+const beforeReleases = "bbed283fea4ce6d10d7141ac370dd1d35afd9257"
 
 // lastRelease returns the tag of the newest release before the present commit. If there
 // is no such tag, it returns beforeReleases.

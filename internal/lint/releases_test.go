@@ -25,8 +25,8 @@ const (
 func TestNothingIsGone(t *testing.T) {
 	race.SkipShort(t)
 	releases, _ := filepath.Glob("testdata/releases/*.txt")
-	if len(releases) < 2 {
-		t.Fatalf("the recorded releases are %q, want two or more", releases)
+	if len(releases) < 3 {
+		t.Fatalf("the recorded releases are %q, want three or more", releases)
 	}
 	now := load(t, ".")
 	for _, name := range releases {

@@ -15,11 +15,15 @@ import (
 // The current code can parse the bytes that each release has written. For each release, testdata has a folder with that
 // release's golden files. These files are never updated.
 func TestBytesOfEveryRelease(t *testing.T) {
-	releases, err := filepath.Glob("testdata/v[0-9]*")
-	if err != nil || len(releases) == 0 {
-		t.Fatalf("golden bytes of releases: %q, %v, want at least one folder", releases, err)
+	batches, err := filepath.Glob("testdata/*/batch.hex")
+	if err != nil || len(batches) < 3 {
+		t.Fatalf("golden bytes of releases: %q, %v, want at least three folders", batches, err)
 	}
-	for _, release := range releases {
+	for _, batch := range batches {
+		release := filepath.Dir(batch)
+		if filepath.Base(release) == "e56359cd" {
+			continue // its values lack fields: see version1_test.go
+		}
 		for _, tt := range goldens(t) {
 			dump, err := os.ReadFile(filepath.Join(release, tt.file+".hex"))
 			if os.IsNotExist(err) {

@@ -4,11 +4,18 @@ import (
 	"archive/zip"
 	"errors"
 	"flag"
+	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 
+	"distributed-counter/internal/race"
 	"distributed-counter/likes"
+	"distributed-counter/settings"
+	"distributed-counter/standalone/stack"
 )
 
 var record = flag.String("record", "", "save a data folder of this version as testdata/`VERSION`.zip, "+
@@ -17,8 +24,8 @@ var record = flag.String("record", "", "save a data folder of this version as te
 // Each release reads what every earlier release has left in Kafka and on disk, and
 // continues counting from there. For each release there is a file in testdata, which is
 // written once and never changed. CONTRIBUTING.md describes how such a file is made.
-// A file named after a commit has the folder of that commit's program standalone, after the likes of
-// recordData and a SIGTERM. With "-killed", the program was restarted before the last three likes, and then killed.
+// A file has the folder of that release's standalone, after the likes of
+// recordData and a clean stop. With "-killed", the program was restarted before the last three likes, and then killed.
 func TestDataOfEveryRelease(t *testing.T) {
 	if *record != "" {
 		recordData(t, filepath.Join("testdata", *record+".zip"))
@@ -30,16 +37,7 @@ func TestDataOfEveryRelease(t *testing.T) {
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			t.Parallel()
-			data, err := zip.OpenReader(file)
-			if err != nil {
-				t.Fatal(err)
-			}
-			defer data.Close()
-			dir := t.TempDir()
-			if err := os.CopyFS(dir, data); err != nil {
-				t.Fatal(err)
-			}
-			place, _ := start(t, small(t, dir))
+			place, _ := start(t, small(t, unpack(t, file)))
 			like(t, place, "cat")
 			c := read(t, place, func(c *counts) bool { return all("cat", 6)(c) && all("dog", 1)(c) })
 			for id, want := range map[likes.VideoID]int64{"cat": 6, "dog": 1} {
@@ -56,11 +54,109 @@ func TestDataOfEveryRelease(t *testing.T) {
 	}
 }
 
-// recordData sends six likes to a stack, stops the stack, and writes its data folder to a zip
-// file. Three of the likes are in final counts, and the other three are in open windows.
+// withoutPairs lists the recordings of releases that had neither viewers nor imports.
+var withoutPairs = []string{"e56359cd", "e56359cd-killed", "5a45298a", "5a45298a-killed", "before-v1.0.0", "v1.0.0"}
+
+// The pairs and imports of [recordPairs] are all there, in a release's stores and in its topics.
+func TestPairsOfEveryRelease(t *testing.T) {
+	race.SkipShort(t)
+	files, _ := filepath.Glob("testdata/*.zip")
+	files = slices.DeleteFunc(files, func(file string) bool {
+		return slices.Contains(withoutPairs, strings.TrimSuffix(filepath.Base(file), ".zip"))
+	})
+	if len(files) == 0 {
+		t.Fatal("no release has recorded pairs")
+	}
+	for _, file := range files {
+		for name, store := range map[string][]string{"stores": nil, "topics": {"COUNTER_STORE=memory"}} {
+			t.Run(filepath.Base(file)+"/"+name, func(t *testing.T) {
+				t.Parallel()
+				s := small(t, unpack(t, file), append(store, tokens...)...)
+				place, _ := start(t, s)
+				checkPairs(t, s, &place)
+			})
+		}
+	}
+}
+
+// The files that each recording has imported. The video owl also has anonymous likes and viewers' likes.
+const (
+	importedTotals = "video,total\nowl,1000\nyak,70\n"
+	importedPairs  = "viewer,video,time\nann,elk,2024-01-31T23:59:00Z\ncy,elk,2024-02-01T00:00:00Z\ncy,owl,2024-03-01T00:00:00Z\n"
+)
+
+func recordPairs(t *testing.T, s settings.Settings, place *stack.Place) {
+	importFiles(t, place, "imported")
+	like(t, *place, "owl")
+	like(t, *place, "owl")
+	ann, bob := signIn(t, s, place, "ann"), signIn(t, s, place, "bob")
+	ann.write("PUT", "/likes/owl")
+	bob.write("PUT", "/likes/owl")
+	bob.write("PUT", "/likes/yak")
+	ann.totals("owl,elk,yak", "[{1005} {2} {71}]")
+	bob.write("DELETE", "/likes/yak")
+	ann.totals("owl,elk,yak", "[{1005} {2} {70}]")
+}
+
+func checkPairs(t *testing.T, s settings.Settings, place *stack.Place) {
+	ann, bob, cy := signIn(t, s, place, "ann"), signIn(t, s, place, "bob"), signIn(t, s, place, "cy")
+	ann.totals("owl,elk,yak", "[{1005} {2} {70}]")
+	ann.lists("owl", "elk")
+	bob.lists("owl")
+	var page struct{ Likes []struct{ ID, At string } }
+	cy.send("GET", place.Page+"/viewers/me/likes", 200, &page)
+	if got, want := fmt.Sprint(page.Likes), "[{owl 2024-03-01T00:00:00.000Z} {elk 2024-02-01T00:00:00.000Z}]"; got != want {
+		t.Errorf("the imported pairs are %s, want %s", got, want)
+	}
+
+	// Whatever was there counts once, and can be taken back.
+	importFiles(t, place, "repeated")
+	ann.write("PUT", "/likes/owl")
+	ann.write("DELETE", "/likes/elk")
+	bob.write("DELETE", "/likes/owl")
+	bob.write("PUT", "/likes/yak")
+	cy.write("PUT", "/likes/owl")
+	ann.lists("owl")
+	bob.lists("yak")
+	cy.lists("owl", "elk")
+	ann.totals("owl,elk,yak", "[{1004} {1} {71}]")
+}
+
+// importFiles runs "counter import" for the totals and for the pairs, and expects the given result of both.
+func importFiles(t *testing.T, at *stack.Place, result string) {
+	t.Helper()
+	for file, flag := range map[string]string{importedTotals: "--pairs=false", importedPairs: "--pairs"} {
+		cmd := exec.CommandContext(t.Context(), "go", "run", "../../counter", "import", "--yes", "--output=json", flag, "-")
+		cmd.Env = append(os.Environ(), "KAFKA_BROKERS="+at.Kafka[0], "COUNTER_PANE=300ms", "COUNTER_VIEWERS=on")
+		cmd.Stdin, cmd.Stderr = strings.NewReader(file), t.Output()
+		if out, err := cmd.Output(); err != nil || !strings.Contains(string(out), `"`+result+`"`) {
+			t.Fatalf("counter import %s: %s, %v, want the result %s", flag, out, err, result)
+		}
+	}
+}
+
+// unpack returns a new folder with the content of a zip file.
+func unpack(t *testing.T, file string) (dir string) {
+	t.Helper()
+	data, err := zip.OpenReader(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer data.Close()
+	dir = t.TempDir()
+	if err := os.CopyFS(dir, data); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+// recordData fills a stack, stops it, and writes its data folder to a zip file. After [recordPairs], it sends six
+// likes. Three of them are in final counts, and the other three are in open windows.
 func recordData(t *testing.T, file string) {
 	dir := t.TempDir()
-	place, stop := start(t, small(t, dir))
+	s := small(t, dir, tokens...)
+	place, stop := start(t, s)
+	recordPairs(t, s, &place)
 	for range 3 {
 		like(t, place, "cat")
 	}

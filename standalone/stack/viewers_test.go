@@ -5,11 +5,13 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"distributed-counter/internal/race"
+	"distributed-counter/settings"
 	"distributed-counter/standalone/stack"
 )
 
@@ -19,6 +21,17 @@ type visitor struct {
 	at      *stack.Place
 	token   string
 	receipt string
+}
+
+// tokens holds the settings that [signIn] needs.
+var tokens = []string{"COUNTER_TOKEN_ISSUER=site", "COUNTER_TOKEN_AUDIENCE=likes", "COUNTER_TOKEN_SECRET=" + strings.Repeat("s", 32)}
+
+func signIn(t *testing.T, s settings.Settings, at *stack.Place, viewer string) *visitor {
+	token, err := s.Auth(nil).Sign(viewer, time.Now().Add(time.Hour))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &visitor{t: t, at: at, token: token}
 }
 
 // send sends a request until it gets another status than 503, expects the given one, and decodes the answer.
@@ -54,16 +67,32 @@ func (v *visitor) write(method, path string) {
 // likes expects the videos that the viewer likes after the last write, from a check and from a list in pages.
 func (v *visitor) likes(want ...string) {
 	v.t.Helper()
-	url := v.at.Page + "/viewers/me/likes?after=" + v.receipt
 	var check struct{ Liked []string }
-	v.send("GET", url+"&ids=a%2Fb,cat,dog,never", 200, &check)
+	v.send("GET", v.reads()+"ids=a%2Fb,cat,dog,never", 200, &check)
+	if !slices.Equal(check.Liked, want) {
+		v.t.Fatalf("the check has %q, want %q", check.Liked, want)
+	}
+	v.lists(want...)
+}
+
+// reads returns the beginning of a URL that reads the viewer's likes after the last write, if there was one.
+func (v *visitor) reads() string {
+	if v.receipt == "" {
+		return v.at.Page + "/viewers/me/likes?"
+	}
+	return v.at.Page + "/viewers/me/likes?after=" + v.receipt + "&"
+}
+
+// lists is like [visitor.likes], but reads only the list.
+func (v *visitor) lists(want ...string) {
+	v.t.Helper()
 	var listed []string
 	for cursor := ""; ; {
 		var page struct {
 			Likes  []struct{ ID string }
 			Cursor string
 		}
-		v.send("GET", url+"&limit=2&cursor="+cursor, 200, &page)
+		v.send("GET", v.reads()+"limit=2&cursor="+cursor, 200, &page)
 		for _, l := range page.Likes {
 			listed = append(listed, l.ID)
 		}
@@ -71,20 +100,20 @@ func (v *visitor) likes(want ...string) {
 			break
 		}
 	}
-	if fmt.Sprint(check.Liked) != fmt.Sprint(want) || fmt.Sprint(listed) != fmt.Sprint(want) {
-		v.t.Fatalf("the check has %q and the list %q, want %q", check.Liked, listed, want)
+	if !slices.Equal(listed, want) {
+		v.t.Fatalf("the list has %q, want %q", listed, want)
 	}
 }
 
-// totals waits until the gateway shows the given fresh totals of cat, dog and never.
-func (v *visitor) totals(want string) {
+// totals waits until the gateway shows the given fresh totals of the videos in ids.
+func (v *visitor) totals(ids, want string) {
 	v.t.Helper()
 	for end := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
 		var got struct {
 			Videos []struct{ Total int }
 			Stale  bool
 		}
-		v.send("GET", v.at.Page+"/videos/likes?ids=cat,dog,never", 200, &got)
+		v.send("GET", v.at.Page+"/videos/likes?ids="+ids, 200, &got)
 		if fmt.Sprint(got.Videos) == want && !got.Stale {
 			return
 		}
@@ -97,17 +126,9 @@ func (v *visitor) totals(want string) {
 func TestOneLikePerViewer(t *testing.T) {
 	race.SkipShort(t)
 	t.Parallel()
-	s := small(t, t.TempDir(), "COUNTER_TOKEN_ISSUER=site", "COUNTER_TOKEN_AUDIENCE=likes",
-		"COUNTER_TOKEN_SECRET="+strings.Repeat("s", 32))
+	s := small(t, t.TempDir(), tokens...)
 	place, stop := start(t, s)
-	signIn := func(viewer string) *visitor {
-		token, err := s.Auth(nil).Sign(viewer, time.Now().Add(time.Hour))
-		if err != nil {
-			t.Fatal(err)
-		}
-		return &visitor{t: t, at: &place, token: token}
-	}
-	ann, bob := signIn("ann"), signIn("bob")
+	ann, bob := signIn(t, s, &place, "ann"), signIn(t, s, &place, "bob")
 	ann.write("DELETE", "/likes/never")
 	// Newest first is also the order of the ids, which decides between likes of the same millisecond.
 	for _, video := range []string{"dog", "cat", "cat", "a%2Fb", "dog"} {
@@ -118,7 +139,7 @@ func TestOneLikePerViewer(t *testing.T) {
 	bob.likes("cat")
 	bob.send("GET", place.Page+"/viewers/ann/likes", 403, new(any))
 	bob.send("DELETE", place.API+"/viewers/ann", 403, new(any))
-	ann.totals("[{2} {1} {0}]")
+	ann.totals("cat,dog,never", "[{2} {1} {0}]")
 	bob.write("PUT", "/likes/dog") // may not have been applied at the stop
 	stop()
 
@@ -129,5 +150,5 @@ func TestOneLikePerViewer(t *testing.T) {
 	ann.likes("a/b", "cat")
 	bob.write("DELETE", "")
 	bob.likes()
-	ann.totals("[{1} {0} {0}]")
+	ann.totals("cat,dog,never", "[{1} {0} {0}]")
 }
