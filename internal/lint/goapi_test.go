@@ -250,6 +250,14 @@ func list[T any](items func(func(T) bool), spell func(T) string) string {
 	return strings.Join(all, ", ")
 }
 
+// goAPIOf returns the lines of a package p, which may import a package internal/p with the source moved.
+func goAPIOf(t *testing.T, release []string, moved, source string) []string {
+	c := newChecker(nil)
+	c.add(t, "internal/p", moved)
+	c.add(t, "p", source)
+	return c.goAPI(release)
+}
+
 func TestGoAPIBites(t *testing.T) {
 	const before = `package p
 		const Max = 1
@@ -260,13 +268,7 @@ func TestGoAPIBites(t *testing.T) {
 		type Box[X any] struct{ V X }
 		func F(t T, more ...I) Box[T] { panic(0) }
 	`
-	api := func(release []string, moved, source string) []string {
-		c := newChecker(nil)
-		c.add(t, "internal/p", moved)
-		c.add(t, "p", source)
-		return c.goAPI(release)
-	}
-	release := api(nil, "package p", before)
+	release := goAPIOf(t, nil, "package p", before)
 	for _, tc := range []struct{ old, new, gone string }{
 		{"A int;", "A, B int;", ""},
 		{"M(a int) {}", "M(b int) {}; func (T) N() {}", ""},
@@ -283,7 +285,7 @@ func TestGoAPIBites(t *testing.T) {
 		{"X any", "X comparable", "type p.Box"},
 		{"Do(T)", "Do(T); Undo()", "type p.I"},
 	} {
-		gone := missing(release, api(release, "package p", strings.Replace(before, tc.old, tc.new, 1)))
+		gone := missing(release, goAPIOf(t, release, "package p", strings.Replace(before, tc.old, tc.new, 1)))
 		if (len(gone) == 0) != (tc.gone == "") || !strings.Contains(strings.Join(gone, "\n"), tc.gone) {
 			t.Errorf("with %q for %q, gone are %q, want %q", tc.new, tc.old, gone, tc.gone)
 		}
@@ -296,10 +298,10 @@ func TestGoAPIBites(t *testing.T) {
 		type (T = moved.T; I = moved.I; Box[X any] = moved.Box[X])
 		func F(t T, more ...I) Box[T] { return moved.F(t, more...) }
 	`
-	if gone := missing(release, api(release, before, forwarding)); len(gone) > 0 {
+	if gone := missing(release, goAPIOf(t, release, before, forwarding)); len(gone) > 0 {
 		t.Errorf("after a move that leaves aliases, gone are %q", gone)
 	}
-	if gone := missing(release, api(release, strings.Replace(before, "A int;", "", 1), forwarding)); len(gone) != 1 {
+	if gone := missing(release, goAPIOf(t, release, strings.Replace(before, "A int;", "", 1), forwarding)); len(gone) != 1 {
 		t.Errorf("after a move that loses a field, gone are %q, want that field", gone)
 	}
 }
