@@ -14,9 +14,10 @@ import (
 )
 
 var (
-	seeds    = flag.Int("seeds", 0, "how many random worlds to run (default 16)")
-	onlySeed = flag.Uint64("seed", 0, "run only the random world of this seed; with -v, also print its story")
-	planFile = flag.String("plan", "testdata/small.plan", "the plan file that TestPlan runs")
+	seeds     = flag.Int("seeds", 0, "how many random worlds to run (default 16)")
+	firstSeed = flag.Uint64("first", 1, "the seed of the first random world")
+	onlySeed  = flag.Uint64("seed", 0, "run only the random world of this seed; with -v, also print its story")
+	planFile  = flag.String("plan", "testdata/small.plan", "the plan file that TestPlan runs")
 	// The default of two minutes is enough to run about fifty smaller worlds.
 	shrinkFor = flag.Duration("shrink", 2*time.Minute, "how long to look for a smaller plan when a seed fails")
 )
@@ -36,9 +37,9 @@ func TestSimulation(t *testing.T) {
 	}
 	t.Run("seeds", func(t *testing.T) {
 		for s := range uint64(n) {
-			t.Run(fmt.Sprint(s+1), func(t *testing.T) {
+			t.Run(fmt.Sprint(*firstSeed+s), func(t *testing.T) {
 				t.Parallel()
-				runRandom(t, randomPlan(s+1), &sum)
+				runRandom(t, randomPlan(*firstSeed+s), &sum)
 			})
 		}
 	})

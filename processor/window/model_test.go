@@ -45,8 +45,9 @@ import (
 // In the model, a fence is a single step. Brokers and rebalances are tested in
 // package simulation, whose package comment explains the invariants I1 to I5.
 var (
-	seeds = flag.Int("seeds", 1500, "number of schedules (random runs of the model) to run")
-	seed  = flag.Int64("seed", -1, "run only the schedule with this seed, and print its steps")
+	seeds     = flag.Int("seeds", 1500, "number of schedules (random runs of the model) to run")
+	firstSeed = flag.Int64("first", 0, "the seed of the first schedule")
+	seed      = flag.Int64("seed", -1, "run only the schedule with this seed, and print its steps")
 )
 
 func TestModel(t *testing.T) {
@@ -60,7 +61,7 @@ func TestModel(t *testing.T) {
 		return
 	}
 	var sum tally
-	for s := range int64(*seeds) {
+	for s := *firstSeed; s < *firstSeed+int64(*seeds); s++ {
 		w := runWorld(s, mutation{})
 		sum.add(&w.tally)
 		if len(w.errs) > 0 {
