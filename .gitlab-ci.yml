@@ -1,5 +1,6 @@
-# Checks every change, and makes a release of each tag such as v1.2.3. This file does the same as
-# .github/workflows/ci.yml.
+# Checks every change, runs the longer checks every night, and makes a release of each tag such as v1.2.3. This file
+# does the same as .github/workflows/ci.yml. GitLab keeps schedules in the project's settings, so add one for each night
+# under Build > Pipeline schedules.
 default:
   image: golang:1.26-bookworm
 
@@ -9,12 +10,15 @@ workflow:
 
 stages: [check, build, release]
 
+variables: {GIT_DEPTH: 0} # the steps fresh, upgrade and kafka-long need the history
+
 check:
   stage: check
-  timeout: 2h
+  timeout: 1h
   rules: [{if: $CI_PIPELINE_SOURCE != "schedule"}]
-  variables: {GIT_DEPTH: 0} # scripts/test/try-fresh.sh needs the full history
-  script: [.ci/run]
+  parallel:
+    matrix: [{TARGET: [test, check, check-web, test-race, test-web, test-kafka-quick]}]
+  script: [.ci/run "$TARGET"]
 
 # Also runs on a schedule, to find vulnerabilities that have become known since the last push.
 vulnerabilities:
@@ -22,14 +26,21 @@ vulnerabilities:
   timeout: 20m
   script: [make check-security]
 
-upgrade:
+nightly:
   stage: check
-  timeout: 30m
-  rules: [{if: $CI_COMMIT_TAG =~ /^v\d/}, {if: $CI_PIPELINE_SOURCE == "schedule"}]
-  variables: {GIT_DEPTH: 0} # the test builds the last release from the history
-  script:
-    - apt-get update -qq && apt-get install -y -qq --no-install-recommends default-jre-headless maven
-    - make test-upgrade
+  timeout: 90m
+  rules: [{if: $CI_PIPELINE_SOURCE == "schedule"}, {if: $CI_COMMIT_TAG =~ /^v\d/}]
+  parallel:
+    matrix: [{STEP: [tests, nocgo, clients, platform, fresh, kafka, upgrade, release]}]
+  script: [.ci/run test-nightly "STEPS=$STEP"]
+
+# These steps search for rare faults for a long time, so a release does not wait for them.
+search:
+  extends: nightly
+  timeout: 6h
+  rules: [{if: $CI_PIPELINE_SOURCE == "schedule"}]
+  parallel:
+    matrix: [{STEP: [simulate, fuzz, kafka-long, soak]}]
 
 build:
   stage: build

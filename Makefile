@@ -13,6 +13,9 @@ PORT   ?= ## the port that serves the Lambda:  make start-serverless PORT=3005
 KILLS  ?= 200 ## the number of processors to kill:  make test-kafka-kills KILLS=2000
 SEED   ?= 0 ## the seed of the faults on Kafka; 0 takes a new one:  make test-kafka SEED=7
 SEEDS  ?= 1000 ## the number of random runs:  make simulate SEEDS=20
+FIRST  ?= 1 ## the seed of the first random run:  make simulate FIRST=5000
+FUZZTIME ?= 1m ## how long each fuzz target runs:  make fuzz PKG=./likes FUZZTIME=10s
+STEPS  ?= ## the nightly steps to run, by default all; scripts/test/nightly.sh lists them:  make test-nightly STEPS="nocgo fuzz"
 DURATION ?= 1h ## how long the soak runs:  make soak DURATION=10m
 BENCH  ?= ## flags for the benchmark:  make bench BENCH="-work zipf -runs 1"
 OLD    ?= ## the commit to compare with:  make bench-compare OLD=HEAD~1
@@ -148,9 +151,21 @@ start-sam: ## run the Lambda with AWS SAM, at http://localhost:3001; needs Docke
 
 ##@ Is it right?
 
+.PHONY: test-race
+test-race: deps ## the tests that are fast enough for the race detector, with the detector
+	@scripts/build/go.sh scripts/test/test.sh race $(PKG)
+
 .PHONY: test-all
 test-all: deps ## all tests, with the slow ones and the race detector
 	@scripts/build/go.sh scripts/test/test.sh all $(PKG)
+
+.PHONY: test-nightly
+test-nightly: deps ## the checks that take too long for each change, with new seeds: many hours, unless STEPS selects some
+	@scripts/test/nightly.sh $(STEPS)
+
+.PHONY: test-kafka-quick
+test-kafka-quick: deps ## the part of test-kafka that each change must pass, with the same faults in every run
+	$(GO) test ./chaos -run '^TestKafka$$/^(chaos|viewers)$$|^TestAccidents$$' -count 1 -timeout 20m -v -args -kafka -seed 1798351360709931931
 
 .PHONY: test-kafka
 test-kafka: deps ## exactly-once counting on a real Kafka, under kill -9: about ten minutes
@@ -210,7 +225,11 @@ check-security: ## known vulnerabilities in what is shipped, by govulncheck and 
 
 .PHONY: simulate
 simulate: deps ## simulate SEEDS random runs with crashes, and check each run against a plain recount
-	$(GO) test -tags synctests ./simulation -count 1 -timeout 0 -args -seeds $(SEEDS)
+	$(GO) test -tags synctests ./simulation -count 1 -timeout 0 -args -seeds $(SEEDS) -first $(FIRST)
+
+.PHONY: fuzz
+fuzz: deps ## run each fuzz target of PKG for FUZZTIME
+	@scripts/build/go.sh scripts/test/fuzz.sh $(FUZZTIME) $(PKG)
 
 ##@ Is it fast? On a separate Kafka, from its jars
 

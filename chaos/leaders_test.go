@@ -9,8 +9,7 @@ import (
 )
 
 // TestMovedLeaders moves the Kafka leaders of a counter's topics once, while likes are counted. The seed
-// chooses the order of the topics, and the new leader. This test is a short form of TestLeaders, and runs in
-// every CI run.
+// chooses the order of the topics, and the new leader. This test is a short form of TestLeaders.
 func TestMovedLeaders(t *testing.T) {
 	random := rand.New(rand.NewPCG(needKafka(t), 0))
 	brokers := startBrokers(t, workDir(t), false)

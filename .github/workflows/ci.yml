@@ -1,9 +1,9 @@
-# Checks every change, and makes a release of each tag such as v1.2.3.
+# Checks every change, runs the longer checks every night, and makes a release of each tag such as v1.2.3.
 name: CI
 on:
   push: {branches: [main], tags: ["v*"]}
   pull_request:
-  schedule: [{cron: "23 4 * * 1"}] # finds newly published vulnerabilities
+  schedule: [{cron: "23 1 * * *"}]
 permissions: {contents: read}
 
 env:
@@ -17,12 +17,16 @@ jobs:
     if: github.event_name != 'schedule'
     runs-on: ubuntu-24.04
     container: golang:1.26-bookworm
-    timeout-minutes: 120
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix: {TARGET: [test, check, check-web, test-race, test-web, test-kafka-quick]}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with: {persist-credentials: false, fetch-depth: 0} # scripts/test/try-fresh.sh needs the full history
-      - run: .ci/run
+        with: {persist-credentials: false, fetch-depth: 0}
+      - run: .ci/run ${{ matrix.TARGET }}
 
+  # Also runs at night, to find vulnerabilities that have become known since the last push.
   vulnerabilities:
     runs-on: ubuntu-24.04
     container: golang:1.26-bookworm
@@ -32,20 +36,36 @@ jobs:
         with: {persist-credentials: false}
       - run: make check-security
 
-  upgrade:
-    if: startsWith(github.ref, 'refs/tags/v') || github.event_name == 'schedule'
+  nightly:
+    if: github.event_name == 'schedule' || startsWith(github.ref, 'refs/tags/v')
     runs-on: ubuntu-24.04
     container: golang:1.26-bookworm
-    timeout-minutes: 30
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix: {STEP: [tests, nocgo, clients, platform, fresh, kafka, upgrade, release]}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with: {persist-credentials: false, fetch-depth: 0} # the test builds the last release from the history
-      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends default-jre-headless maven
-      - run: make test-upgrade
+        with: {persist-credentials: false, fetch-depth: 0} # the steps fresh and upgrade need the history
+      - run: .ci/run test-nightly STEPS=${{ matrix.STEP }}
+
+  # These steps search for rare faults for a long time, so a release does not wait for them.
+  search:
+    if: github.event_name == 'schedule'
+    runs-on: ubuntu-24.04
+    container: golang:1.26-bookworm
+    timeout-minutes: 360
+    strategy:
+      fail-fast: false
+      matrix: {STEP: [simulate, fuzz, kafka-long, soak]}
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with: {persist-credentials: false, fetch-depth: 0} # the step kafka-long needs the history
+      - run: .ci/run test-nightly STEPS=${{ matrix.STEP }}
 
   release:
     if: startsWith(github.ref, 'refs/tags/v')
-    needs: [check, vulnerabilities, upgrade]
+    needs: [check, vulnerabilities, nightly]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     permissions: {contents: write, packages: write}

@@ -37,6 +37,7 @@ step python scripts/test/lint.sh python
 step javascript scripts/test/lint.sh javascript
 step linters scripts/test/lint_test.sh
 step paths scripts/test/paths_test.sh
+step tiers scripts/test/tiers_test.sh
 step building scripts/build/build_test.sh
 step starting scripts/run/start_test.sh
 step settings scripts/run/env_test.sh

@@ -1,11 +1,15 @@
 #!/usr/bin/env bash
-# Runs one tier of the tests:  scripts/build/go.sh scripts/test/test.sh [quick|all] PACKAGE…
+# Runs one tier of the tests:  scripts/build/go.sh scripts/test/test.sh [quick|race|all] PACKAGE…
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
 export RAPID_SEED=${RAPID_SEED:-1} # the same cases in every run; 0 draws new ones
+if [ "$RAPID_SEED" != 1 ]; then # Go's cache of test results does not notice this variable
+  GOFLAGS="$(go env GOFLAGS) -count=1"
+  export GOFLAGS
+fi
 tier=all
-case ${1:-} in quick | all) tier=$1 && shift ;; esac
+case ${1:-} in quick | race | all) tier=$1 && shift ;; esac
 programs=$(go list -f '{{if .GoFiles}}{{.ImportPath}}{{end}}' "$@") # go build refuses packages that have only tests
 race=""
 [ "$tier" = quick ] || [ "$(go env CGO_ENABLED)" != 1 ] || race=-race

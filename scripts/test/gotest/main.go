@@ -1,9 +1,10 @@
 // Gotest runs one tier of the tests, and shows its progress:
 //
 //	gotest quick PACKAGE…   the tests that -short leaves in
+//	gotest race PACKAGE…    every test that is not too slow for the race detector, with the detector
 //	gotest all PACKAGE…     every test, once
 //
-// The tier "all" runs go test with the race detector. The tests that skip themselves there, as too
+// The tier "all" begins as the tier "race" does. The tests that skip themselves there, as too
 // slow, then run without the detector. Package internal/faketime explains the build tag.
 package main
 
@@ -13,6 +14,7 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -21,8 +23,8 @@ import (
 )
 
 func main() {
-	if len(os.Args) < 3 || os.Args[1] != "quick" && os.Args[1] != "all" {
-		fmt.Fprintln(os.Stderr, "usage: gotest quick|all PACKAGE…")
+	if len(os.Args) < 3 || !slices.Contains([]string{"quick", "race", "all"}, os.Args[1]) {
+		fmt.Fprintln(os.Stderr, "usage: gotest quick|race|all PACKAGE…")
 		os.Exit(2)
 	}
 	ctx, r := context.Background(), newReport(os.Stdout)
@@ -38,6 +40,9 @@ func main() {
 		// Many tests wait for real time to pass, so more packages than cores run at once.
 		parallel := strconv.Itoa(2 * runtime.GOMAXPROCS(0))
 		err = goTest(ctx, r, append([]string{"-short", "-p", parallel}, packages...)...)
+	case os.Args[1] == "race":
+		// The other tiers vet the packages. For the detector's build, vet would analyze each of them anew.
+		err = goTest(ctx, r, append([]string{"-race", "-vet=off"}, packages...)...)
 	case hasCgo(ctx):
 		err = testAll(ctx, r, packages)
 	default:

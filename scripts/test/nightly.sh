@@ -1,0 +1,47 @@
+#!/usr/bin/env bash
+# Runs the checks that take too long for each change:  scripts/test/nightly.sh [STEP…]
+# No step depends on another. All steps run, even if one fails. Variables such as PKG, SEEDS, FUZZTIME and DURATION
+# reach the targets that the steps call:  make test-nightly STEPS="fuzz soak" FUZZTIME=10s DURATION=10m
+set -uo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.." || exit 1
+. scripts/lib/process.sh
+
+steps=(tests nocgo clients platform fresh kafka upgrade release simulate fuzz kafka-long soak)
+
+# run STEP
+run() {
+  # The clock gives each night its own range of seeds. The ranges do not overlap below 86,400 seeds a night.
+  local first
+  first=$(date +%s)
+  case $1 in
+    tests) RAPID_SEED=0 make test-all ;; # with the slow tests, and with new cases for the property tests
+    nocgo) scripts/test/check-nocgo.sh ;;
+    clients) make test-clients ;;
+    platform) make check-platform ;;
+    fresh) # All of these packages except ./likes use other code if cgo is off.
+      STORE=auto PKG="./likes ./processor/state ./standalone/stack" scripts/test/try-fresh.sh pure ;;
+    kafka) make test-kafka ;;
+    upgrade) make test-upgrade ;;
+    release) make release VERSION=v0.0.0-nightly && make test-release VERSION=v0.0.0-nightly ;;
+    simulate)
+      scripts/build/go.sh go test ./processor/window -run '^TestModel$' -count 1 -args -first "$first" &&
+        make simulate FIRST="$first"
+      ;;
+    fuzz) make fuzz ;;
+    kafka-long) make test-kafka-long ;;
+    soak) make soak ;;
+  esac
+}
+
+[ $# -gt 0 ] || set -- "${steps[@]}"
+for step in "$@"; do
+  [[ " ${steps[*]} " == *" $step "* ]] || die "there is no nightly step $step: expected some of ${steps[*]}"
+done
+failed=()
+for step in "$@"; do
+  begin=$SECONDS result=passed
+  say "" "== nightly step $step"
+  run "$step" || { result=FAILED && failed+=("$step"); }
+  say "== nightly step $step: $result after $((SECONDS - begin)) s"
+done
+[ ${#failed[@]} = 0 ] || die "some steps failed; repeat them with: make test-nightly STEPS=\"${failed[*]}\""

@@ -1,0 +1,53 @@
+#!/usr/bin/env bash
+# Tests that the forges run every check, and that a failure at night is reported:  scripts/test/tiers_test.sh
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+. scripts/lib/process.sh
+. scripts/lib/testing.sh
+
+# words PATTERN FILE prints the sorted words of the lists in a file. The first group of PATTERN is such a list.
+words() { sed -En "s/$1/\1/p" "$2" | tr -s ', ' '\n' | sort | xargs; }
+
+test_both_forges_run_every_target_and_step() {
+  local forge
+  for forge in .github/workflows/ci.yml .gitlab-ci.yml; do
+    want "the targets of $forge" "$(words '.*TARGET: \[([^]]*).*' $forge)" "$(words '^targets=\((.*)\)' .ci/run)"
+    want "the steps of $forge" "$(words '.*STEP: \[([^]]*).*' $forge)" "$(words '^steps=\((.*)\)' scripts/test/nightly.sh)"
+  done
+}
+
+test_a_failed_step_fails_the_night_but_does_not_end_it() {
+  machine nightly
+  printf '#!/bin/sh\necho "made $1"\n[ "$1" != fuzz ]\n' >"$dir/bin/make"
+  chmod +x "$dir/bin/make"
+  nightly() { PATH=$dir/bin:$PATH "$dir/scripts/test/nightly.sh" "$@" 2>&1 || say refused; }
+  want "a failed step" "$(nightly fuzz soak)" '*made fuzz*made soak*STEPS="fuzz"*refused'
+  want "a passed step" "$(nightly soak)" '*made soak*passed after * s'
+  want "an unknown step" "$(nightly soak sock)" 'there is no nightly step sock*refused'
+}
+
+test_fuzzing_finds_each_target_and_prints_the_input_that_fails() {
+  machine fuzz
+  rm "$dir/go.sum"
+  printf 'module example\n\ngo 1.21\n' >"$dir/go.mod"
+  mkdir "$dir/p"
+  cat >"$dir/p/p_test.go" <<'GO'
+package p
+
+import "testing"
+
+func FuzzBad(f *testing.F) {
+	f.Fuzz(func(t *testing.T, b []byte) {
+		if len(b) > 0 {
+			t.Fail()
+		}
+	})
+}
+
+func FuzzBadly(f *testing.F) { f.Fuzz(func(*testing.T, []byte) {}) }
+GO
+  want fuzz.sh "$(GOFLAGS=-buildvcs=false "$dir/scripts/test/fuzz.sh" 1000x ./p 2>&1 || say refused)" \
+    '*go test fuzz v1*1 passed, 1 failed*p: FuzzBad?refused'
+}
+
+run_tests
