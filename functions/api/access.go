@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"distributed-counter/internal/auth"
+	"distributed-counter/internal/problem"
 	"distributed-counter/internal/remote"
 )
 
@@ -22,8 +23,8 @@ func newAccess(cfg Config) (access, error) {
 	a := access{verifier: verifier, anonymous: cfg.Anonymous, addressHeader: cfg.AddressHeader}
 	if cfg.Rate > 0 {
 		a.limiter = remote.NewLimiter(cfg.Rate)
-		a.tooFast = problem{status: http.StatusTooManyRequests, detail: fmt.Sprintf(
-			"this address sends more than %d requests a second (COUNTER_API_RATE): send this again in a second", cfg.Rate)}
+		a.tooFast = problem.New(http.StatusTooManyRequests, fmt.Sprintf(
+			"this address sends more than %d requests a second (COUNTER_API_RATE): send this again in a second", cfg.Rate))
 	}
 	return a, err
 }
@@ -61,6 +62,6 @@ func (a *API) serveCaller(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	writeJSON(w, r, http.StatusOK, jsonType, caller)
+	problem.WriteJSON(w, r, http.StatusOK, caller)
 	return nil
 }

@@ -2,7 +2,6 @@ package api
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"log/slog"
 	"net/http"
@@ -16,6 +15,7 @@ import (
 
 	"distributed-counter/internal/auth"
 	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/problem"
 	"distributed-counter/internal/remote"
 	"distributed-counter/internal/trace"
 	"distributed-counter/likes"
@@ -187,17 +187,17 @@ type resource struct {
 // ServeHTTP answers one request.
 func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	begin := time.Now()
-	answer := &recorder{ResponseWriter: w, code: http.StatusOK}
+	answer := &problem.Recorder{ResponseWriter: w, Code: http.StatusOK}
 	res := a.resource(r.Method, r.URL)
 	a.cors.allow(w.Header(), r)
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	r, span := a.traceRequest(r, res)
 	if err := a.dispatch(answer, r, res); err != nil {
-		writeProblem(answer, r, err)
+		problem.Write(answer, r, err, "the API failed with an internal error")
 	}
-	span.Set(slog.Int("http.response.status_code", answer.code))
+	span.Set(slog.Int("http.response.status_code", answer.Code))
 	span.End()
-	a.metrics.requests.WithLabelValues(res.name, codeLabel(answer.code)).Inc()
+	a.metrics.requests.WithLabelValues(res.name, codeLabel(answer.Code)).Inc()
 	a.metrics.duration.WithLabelValues(res.name).Observe(time.Since(begin).Seconds())
 }
 
@@ -212,7 +212,7 @@ func (a *API) dispatch(w http.ResponseWriter, r *http.Request, res resource) err
 		return nil
 	case !allows(res.methods, r.Method):
 		w.Header().Set("Allow", res.methods)
-		return problem{status: http.StatusMethodNotAllowed, detail: "this resource takes " + res.methods + res.hint}
+		return problem.New(http.StatusMethodNotAllowed, "this resource takes "+res.methods+res.hint)
 	}
 	return res.serve(w, r)
 }
@@ -259,7 +259,7 @@ const readMethods = "GET, HEAD, OPTIONS"
 // and their 503 tells a client more than a load balancer's.
 func serveHealth(w http.ResponseWriter, r *http.Request) error {
 	w.Header().Set("Cache-Control", "no-store")
-	writeBody(w, r, http.StatusOK, "text/plain; charset=utf-8", []byte("ok\n"))
+	problem.WriteBody(w, r, http.StatusOK, "text/plain; charset=utf-8", []byte("ok\n"))
 	return nil
 }
 
@@ -268,19 +268,7 @@ func serveHealth(w http.ResponseWriter, r *http.Request) error {
 const countsHint = "; the counts of a video are read from the gateway, on port 8000 by default: GET /videos/{id}/likes"
 
 // errNoResource lists the resources, for clients that mistyped a path.
-var errNoResource = error(problem{status: http.StatusNotFound,
-	detail: "no such resource: use POST /videos/{id}/likes, DELETE /videos/{id}/likes, " +
-		"POST /likes, GET /whoami or GET /videos/metadata, optionally with a stage prefix such as /dev; " +
-		"write a slash within an id as %2F"})
-
-// asProblem returns the error of type problem that err wraps. If there is none, it returns a problem with status 500.
-func asProblem(err error) problem {
-	var p problem
-	if errors.As(err, &p) {
-		return p
-	}
-	if refusal, is := errors.AsType[auth.Refusal](err); is {
-		return problem{status: refusal.Status, detail: refusal.Detail, challenge: refusal.Challenge}
-	}
-	return problem{status: http.StatusInternalServerError, detail: "the API failed with an internal error"}
-}
+var errNoResource = problem.New(http.StatusNotFound,
+	"no such resource: use POST /videos/{id}/likes, DELETE /videos/{id}/likes, "+
+		"POST /likes, GET /whoami or GET /videos/metadata, optionally with a stage prefix such as /dev; "+
+		"write a slash within an id as %2F")

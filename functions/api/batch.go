@@ -7,6 +7,8 @@ import (
 	"net/http"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/problem"
 )
 
 // Size limits of a batch, which is a request with several likes.
@@ -25,8 +27,8 @@ func (a *API) serveBatch(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if len(r.Header["Idempotency-Key"]) > 0 {
-		return problem{status: http.StatusBadRequest,
-			detail: "a batch takes no Idempotency-Key header: give each like a key of its own, in its member 'key'"}
+		return problem.New(http.StatusBadRequest,
+			"a batch takes no Idempotency-Key header: give each like a key of its own, in its member 'key'")
 	}
 	body, err := a.readBatch(w, r)
 	defer a.bodies.give(cap(body))
@@ -38,8 +40,8 @@ func (a *API) serveBatch(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if most := a.inFlight.most; len(batch) > most {
-		return problem{status: http.StatusRequestEntityTooLarge,
-			detail: fmt.Sprintf("this server takes at most %d likes at once (COUNTER_API_IN_FLIGHT): send several batches", most)}
+		return problem.New(http.StatusRequestEntityTooLarge,
+			fmt.Sprintf("this server takes at most %d likes at once (COUNTER_API_IN_FLIGHT): send several batches", most))
 	}
 	records := make([]*kgo.Record, len(batch))
 	for i := range batch {
@@ -53,7 +55,7 @@ func (a *API) serveBatch(w http.ResponseWriter, r *http.Request) error {
 		return unconfirmed(failed, len(batch))
 	}
 	w.Header().Set("Cache-Control", "no-store")
-	writeJSON(w, r, http.StatusOK, jsonType, map[string]int{"stored": len(batch)})
+	problem.WriteJSON(w, r, http.StatusOK, map[string]int{"stored": len(batch)})
 	return nil
 }
 
@@ -61,8 +63,8 @@ func (a *API) serveBatch(w http.ResponseWriter, r *http.Request) error {
 // even if it returns an error, and the caller must release them. The buffer grows only as the
 // body arrives, so that slow clients cannot reserve the memory that other clients need.
 func (a *API) readBatch(w http.ResponseWriter, r *http.Request) (body []byte, err error) {
-	tooLarge := problem{status: http.StatusRequestEntityTooLarge,
-		detail: fmt.Sprintf("a batch has at most %d likes and %d bytes: send several batches", maxBatch, maxBatchBody)}
+	tooLarge := problem.New(http.StatusRequestEntityTooLarge,
+		fmt.Sprintf("a batch has at most %d likes and %d bytes: send several batches", maxBatch, maxBatchBody))
 	if r.ContentLength > maxBatchBody {
 		return nil, tooLarge
 	}
@@ -74,8 +76,8 @@ func (a *API) readBatch(w http.ResponseWriter, r *http.Request) (body []byte, er
 		if len(body) == cap(body) {
 			more := max(cap(body), firstRead)
 			if !a.bodies.take(more) {
-				return body, problem{status: http.StatusTooManyRequests,
-					detail: "too many batches at once: send this one again in a second"}
+				return body, problem.New(http.StatusTooManyRequests,
+					"too many batches at once: send this one again in a second")
 			}
 			body = append(make([]byte, 0, cap(body)+more), body...)
 		}
@@ -88,7 +90,7 @@ func (a *API) readBatch(w http.ResponseWriter, r *http.Request) (body []byte, er
 	case errors.As(err, &limit):
 		return body, tooLarge
 	case !errors.Is(err, io.EOF):
-		return body, problem{status: http.StatusBadRequest, detail: "the body ended early: send all of it"}
+		return body, problem.New(http.StatusBadRequest, "the body ended early: send all of it")
 	}
 	return body, nil
 }
@@ -97,19 +99,19 @@ func (a *API) readBatch(w http.ResponseWriter, r *http.Request) (body []byte, er
 func unconfirmed(failed []failure, n int) error {
 	const which = "send again those likes whose indexes are in the member 'unconfirmed'"
 	cause, remedy := notStored(failed[0].err)
-	p := problem{status: http.StatusServiceUnavailable}
+	p := problem.Error{Status: http.StatusServiceUnavailable}
 	for _, f := range failed {
-		p.unconfirmed = append(p.unconfirmed, f.index)
+		p.Unconfirmed = append(p.Unconfirmed, f.index)
 		if other, _ := notStored(f.err); other == "" {
 			cause = "" // this like may be stored
 		}
 	}
 	if cause == "" {
-		p.detail = fmt.Sprintf("Kafka did not confirm %d of %d likes: %s; "+
+		p.Detail = fmt.Sprintf("Kafka did not confirm %d of %d likes: %s; "+
 			"a like with a key is counted once, but a like without a key may be counted twice",
 			len(failed), n, which)
 	} else {
-		p.detail = fmt.Sprintf("%s, and %d of %d likes are not stored: %s%s", cause, len(failed), n, remedy, which)
+		p.Detail = fmt.Sprintf("%s, and %d of %d likes are not stored: %s%s", cause, len(failed), n, remedy, which)
 	}
 	return fmt.Errorf("%w: %w", p, failed[0].err)
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"testing"
 
+	"distributed-counter/internal/problem"
 	"distributed-counter/internal/text"
 	"distributed-counter/likes"
 )
@@ -25,7 +26,7 @@ func FuzzParseBatch(f *testing.F) {
 	f.Fuzz(func(t *testing.T, body []byte) {
 		got, err := parseBatch(body)
 		if err != nil {
-			if p := (problem{}); !errors.As(err, &p) || p.status != 400 || p.detail == "" {
+			if p := (problem.Error{}); !errors.As(err, &p) || p.Status != 400 || p.Detail == "" {
 				t.Fatalf("%q: %v, want a 400 with a text", body, err)
 			}
 			return

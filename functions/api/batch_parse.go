@@ -11,6 +11,7 @@ import (
 	"slices"
 	"unicode/utf8"
 
+	"distributed-counter/internal/problem"
 	"distributed-counter/internal/text"
 	"distributed-counter/likes"
 )
@@ -19,12 +20,6 @@ import (
 type batchItem struct {
 	video, key []byte // may alias the body; key is nil if there is none
 	count      int64  // negative for likes taken back
-}
-
-// itemError describes what is wrong with one item. It is part of the answer to a bad batch.
-type itemError struct {
-	Index  int    `json:"index"`
-	Detail string `json:"detail"`
 }
 
 // batchForm is appended to each error message about a request body that is not a batch of likes.
@@ -38,7 +33,7 @@ const batchForm = `: send {"likes":[{"video":"cat","key":"k1","count":1},…]} w
 // UTF-8. A client's mistake could then silently store a like that the client did not intend.
 func parseBatch(body []byte) ([]batchItem, error) {
 	items := make([]batchItem, 0, 16)
-	var faults []itemError
+	var faults []problem.Item
 	body, err := decodeJSON(body)
 	if err == nil {
 		err = members(body, func(name, value []byte) error {
@@ -51,7 +46,7 @@ func parseBatch(body []byte) ([]batchItem, error) {
 				}
 				item, err := parseItem(value)
 				if err != nil {
-					faults = append(faults, itemError{i, lineOf(body, value) + err.Error()})
+					faults = append(faults, problem.Item{Index: i, Detail: lineOf(body, value) + err.Error()})
 				}
 				items = append(items, item)
 				return nil
@@ -63,12 +58,12 @@ func parseBatch(body []byte) ([]batchItem, error) {
 	}
 	switch {
 	case err != nil:
-		return nil, problem{status: http.StatusBadRequest, detail: err.Error() + batchForm}
+		return nil, problem.New(http.StatusBadRequest, err.Error()+batchForm)
 	case len(items) == 0:
-		return nil, problem{status: http.StatusBadRequest, detail: "the batch has no likes" + batchForm}
+		return nil, problem.New(http.StatusBadRequest, "the batch has no likes"+batchForm)
 	case len(faults) > 0:
-		return nil, problem{status: http.StatusBadRequest, errors: faults,
-			detail: fmt.Sprintf("%d of %d likes are invalid, so no like of the batch is stored: "+
+		return nil, problem.Error{Status: http.StatusBadRequest, Items: faults,
+			Detail: fmt.Sprintf("%d of %d likes are invalid, so no like of the batch is stored: "+
 				"the member 'errors' lists each invalid like with its index and the reason", len(faults), len(items))}
 	}
 	return items, nil
@@ -99,7 +94,7 @@ func lineOf(body, part []byte) string {
 
 // reusedKeys returns a fault for each item that has the video and the key of an earlier one, but another count.
 // The processors would drop it as a repetition.
-func reusedKeys(items []batchItem) (faults []itemError) {
+func reusedKeys(items []batchItem) (faults []problem.Item) {
 	if !slices.ContainsFunc(items, func(item batchItem) bool { return item.count != items[0].count }) {
 		return nil
 	}
@@ -121,11 +116,11 @@ func reusedKeys(items []batchItem) (faults []itemError) {
 		if first < 0 || compare(first, i) != 0 {
 			first = i
 		} else if items[i].count != items[first].count {
-			faults = append(faults, itemError{i, fmt.Sprintf("the like at index %d has the same video and key but another "+
+			faults = append(faults, problem.Item{Index: i, Detail: fmt.Sprintf("the like at index %d has the same video and key but another "+
 				"count, and only one of them would be counted: give each a key of its own", first)})
 		}
 	}
-	slices.SortFunc(faults, func(a, b itemError) int { return a.Index - b.Index })
+	slices.SortFunc(faults, func(a, b problem.Item) int { return a.Index - b.Index })
 	return faults
 }
 

@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"strings"
 
+	"distributed-counter/internal/problem"
 	"distributed-counter/internal/remote"
 )
 
@@ -41,8 +42,8 @@ func (c cors) checkWrite(r *http.Request) error {
 	if origin == "null" {
 		remedy = "serve the page over HTTP, outside a sandbox, from an origin in COUNTER_API_ORIGINS"
 	}
-	return problem{status: http.StatusForbidden,
-		detail: fmt.Sprintf("pages of the origin %.200q may not send likes, and nothing is stored: %s", origin, remedy)}
+	return problem.New(http.StatusForbidden,
+		fmt.Sprintf("pages of the origin %.200q may not send likes, and nothing is stored: %s", origin, remedy))
 }
 
 // ownPageBehindProxy reports whether a page has sent a request to its own site, whose proxy has replaced the

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"distributed-counter/internal/problem"
 	"distributed-counter/likes"
 )
 
@@ -26,16 +27,16 @@ func requestKey(h http.Header) ([]byte, error) {
 		return nil, nil
 	case 1:
 	default:
-		return nil, problem{status: http.StatusBadRequest,
-			detail: fmt.Sprintf("%d Idempotency-Key headers: send one, since a request is one like", len(values))}
+		return nil, problem.New(http.StatusBadRequest,
+			fmt.Sprintf("%d Idempotency-Key headers: send one, since a request is one like", len(values)))
 	}
 	text, err := parseKey(strings.Trim(values[0], " \t"))
 	if err != nil {
-		return nil, problem{status: http.StatusBadRequest, detail: "Idempotency-Key " + err.Error() + keyHint}
+		return nil, problem.New(http.StatusBadRequest, "Idempotency-Key "+err.Error()+keyHint)
 	}
 	key, err := storedKey([]byte(text))
 	if err != nil {
-		return nil, problem{status: http.StatusBadRequest, detail: err.Error() + keyHint}
+		return nil, problem.New(http.StatusBadRequest, err.Error()+keyHint)
 	}
 	return key, nil
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/problem"
 	"distributed-counter/internal/trace"
 	"distributed-counter/likes"
 )
@@ -53,7 +54,7 @@ func (a *API) serveLike(w http.ResponseWriter, r *http.Request, escapedID string
 		return unavailable(failed[0].err, key != nil)
 	}
 	w.Header().Set("Cache-Control", "no-store")
-	writeJSON(w, r, http.StatusOK, jsonType, likeAnswer{id})
+	problem.WriteJSON(w, r, http.StatusOK, likeAnswer{id})
 	return nil
 }
 
@@ -78,9 +79,9 @@ func (a *API) produce(r *http.Request, p *producer, inFlight *places, records []
 	n := len(records)
 	if !inFlight.take(n) {
 		a.count(0, slices.Repeat([]string{"busy"}, n), 0)
-		return nil, problem{status: http.StatusTooManyRequests,
-			detail: fmt.Sprintf("the API is busy; more than %d likes would wait for Kafka: send this again in a second",
-				inFlight.most)}
+		return nil, problem.New(http.StatusTooManyRequests,
+			fmt.Sprintf("the API is busy; more than %d likes would wait for Kafka: send this again in a second",
+				inFlight.most))
 	}
 	defer inFlight.give(n)
 	a.metrics.inFlight.Add(float64(n))
@@ -147,22 +148,22 @@ func (p *places) give(n int) { p.taken.Add(-int64(n)) }
 func parseID(escaped string) (likes.VideoID, error) {
 	text, err := url.PathUnescape(escaped)
 	if err != nil {
-		return "", problem{status: http.StatusBadRequest, detail: "the video id is not percent-encoded (RFC 3986)"}
+		return "", problem.New(http.StatusBadRequest, "the video id is not percent-encoded (RFC 3986)")
 	}
 	id, err := likes.ParseAddressableID([]byte(text))
 	switch {
 	case errors.Is(err, likes.ErrDots):
-		return "", problem{status: http.StatusBadRequest, detail: err.Error() + ": give the video another id"}
+		return "", problem.New(http.StatusBadRequest, err.Error()+": give the video another id")
 	case err != nil:
-		return "", problem{status: http.StatusBadRequest,
-			detail: fmt.Sprintf("%s: send 1 to %d bytes of UTF-8 without control characters, percent-encoded", err, likes.MaxVideoID)}
+		return "", problem.New(http.StatusBadRequest,
+			fmt.Sprintf("%s: send 1 to %d bytes of UTF-8 without control characters, percent-encoded", err, likes.MaxVideoID))
 	}
 	return id, nil
 }
 
-var errLikeTooLarge = error(problem{status: http.StatusRequestEntityTooLarge,
-	detail: fmt.Sprintf("the request body is too large, and a like needs no body: send none, or at most %d bytes",
-		maxBody)})
+var errLikeTooLarge = problem.New(http.StatusRequestEntityTooLarge,
+	fmt.Sprintf("the request body is too large, and a like needs no body: send none, or at most %d bytes",
+		maxBody))
 
 // readBody reads and discards a body of up to [maxBody] bytes, since a connection can be reused
 // only once a request has been read completely. The content type is ignored, because
@@ -180,7 +181,7 @@ func readBody(w http.ResponseWriter, r *http.Request) error {
 	case errors.As(err, &limit):
 		return errLikeTooLarge
 	case err != nil:
-		return problem{status: http.StatusBadRequest, detail: "the body ended early: send all of it, or none"}
+		return problem.New(http.StatusBadRequest, "the body ended early: send all of it, or none")
 	}
 	return nil
 }

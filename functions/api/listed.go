@@ -3,6 +3,8 @@ package api
 import (
 	"fmt"
 	"net/http"
+
+	"distributed-counter/internal/problem"
 )
 
 // checkListed enforces [Config.ListedOnly]. Every video that was ever liked takes room for good.
@@ -10,7 +12,7 @@ func (a *API) checkListed(video []byte) error {
 	if !a.producer.cfg.ListedOnly || len(a.videos.catalog.find([]string{string(video)})) > 0 {
 		return nil
 	}
-	return problem{status: http.StatusNotFound,
-		detail: fmt.Sprintf("video %q is not in the list of videos, so nothing was stored: "+
-			"send an id from GET /videos/metadata", video)}
+	return problem.New(http.StatusNotFound,
+		fmt.Sprintf("video %q is not in the list of videos, so nothing was stored: "+
+			"send an id from GET /videos/metadata", video))
 }

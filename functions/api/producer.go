@@ -12,6 +12,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/problem"
 )
 
 // Errors of [producer.send] that do not come from the Kafka client.
@@ -156,7 +158,7 @@ func unavailable(err error, keyed bool) error {
 	} else if errors.As(err, &refused) {
 		detail = "Kafka refused the like: " + unknown
 	}
-	return fmt.Errorf("%w: %w", problem{status: http.StatusServiceUnavailable, detail: detail}, err)
+	return fmt.Errorf("%w: %w", problem.New(http.StatusServiceUnavailable, detail), err)
 }
 
 // notStored returns two texts if err means that the like is certainly not stored: the cause, and

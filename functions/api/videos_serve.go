@@ -13,6 +13,7 @@ import (
 	"unicode/utf8"
 
 	"distributed-counter/internal/content"
+	"distributed-counter/internal/problem"
 )
 
 // maxAnswer bounds a page as [lambdaSize] measures it. A Lambda may return 6 MiB, with headers.
@@ -60,11 +61,11 @@ func newVideoList(cfg Config) (*videoList, error) {
 func (l *videoList) serve(w http.ResponseWriter, r *http.Request) error {
 	q, err := parseListQuery(r.URL.RawQuery)
 	if err != nil {
-		return problem{status: http.StatusBadRequest, detail: err.Error()}
+		return problem.New(http.StatusBadRequest, err.Error())
 	}
 	p, ok := l.await(r.Context().Done(), q)
 	if !ok || !l.unread.take(p.own) {
-		return problem{status: http.StatusTooManyRequests, detail: "too many searches at once: try again in a second"}
+		return problem.New(http.StatusTooManyRequests, "too many searches at once: try again in a second")
 	}
 	defer l.unread.give(p.own)
 	w.Header().Set("X-Total-Count", strconv.Itoa(p.total))

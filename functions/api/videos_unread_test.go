@@ -1,12 +1,14 @@
 package api
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
 
+	"distributed-counter/internal/problem"
 	"distributed-counter/likes"
 )
 
@@ -40,8 +42,8 @@ func TestUnreadPagesAreBounded(t *testing.T) {
 			t.Fatalf("slow clients hold %d bytes", held)
 		}
 		if err := get(slowClient{httptest.NewRecorder(), request}, "?offset=1"); err != nil {
-			if got := asProblem(err).status; got != http.StatusTooManyRequests {
-				t.Errorf("got status %d, want 429", got)
+			if got, _ := errors.AsType[problem.Error](err); got.Status != http.StatusTooManyRequests {
+				t.Errorf("got %v, want status 429", err)
 			}
 			if err := get(httptest.NewRecorder(), ""); err != nil {
 				t.Errorf("the first page, which all clients share: %v", err)

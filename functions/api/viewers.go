@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/problem"
 )
 
 // intents sends viewers' intents. They have their own Kafka client, circuit breaker and places, so that trouble
@@ -68,16 +69,16 @@ func (a *API) viewerResource(segments []string) resource {
 		return resource{name: "viewer_like", route: "/viewers/{viewer}/likes/{video}", methods: "PUT, DELETE, OPTIONS",
 			hint: hint, serve: serve}
 	}
-	return resource{name: "none", missing: problem{status: http.StatusNotFound,
-		detail: "no such resource: use PUT or DELETE /viewers/{viewer}/likes/{video}, " +
-			"and write a slash within an id as %2F" + hint}}
+	return resource{name: "none", missing: problem.New(http.StatusNotFound,
+		"no such resource: use PUT or DELETE /viewers/{viewer}/likes/{video}, "+
+			"and write a slash within an id as %2F"+hint)}
 }
 
 // serveIntent stores the intent of a request, and answers 202 once it is durable.
 func (a *API) serveIntent(w http.ResponseWriter, r *http.Request, segments []string) error {
 	w.Header().Set("Cache-Control", private)
 	if a.intents == nil {
-		return problem{status: http.StatusNotFound, detail: "viewers are off in this API: set COUNTER_VIEWERS to on"}
+		return problem.New(http.StatusNotFound, "viewers are off in this API: set COUNTER_VIEWERS to on")
 	}
 	intent, err := a.intentOf(r, segments)
 	if err != nil {
@@ -100,7 +101,7 @@ func (a *API) serveIntent(w http.ResponseWriter, r *http.Request, segments []str
 	case record.Offset < 0: // a broker may confirm a retry without saying where the first try went
 		return intentUnavailable(errDeadline)
 	}
-	writeJSON(w, r, http.StatusAccepted, jsonType,
+	problem.WriteJSON(w, r, http.StatusAccepted,
 		intentAnswer{pairs.Receipt{Partition: record.Partition, Offset: record.Offset}.String()})
 	return nil
 }
@@ -121,8 +122,8 @@ func (a *API) intentOf(r *http.Request, segments []string) (pairs.Intent, error)
 	}
 	named, err := url.PathUnescape(segments[0])
 	if err != nil {
-		return pairs.Intent{}, problem{status: http.StatusBadRequest,
-			detail: "the viewer id is not percent-encoded (RFC 3986)"}
+		return pairs.Intent{}, problem.New(http.StatusBadRequest,
+			"the viewer id is not percent-encoded (RFC 3986)")
 	}
 	viewer, err := a.access.verifier.Viewer(caller, named)
 	if err != nil || len(segments) == 1 {
@@ -151,5 +152,5 @@ func intentUnavailable(err error) error {
 	case cause != "":
 		detail = cause + ": " + remedy + again
 	}
-	return fmt.Errorf("%w: %w", problem{status: http.StatusServiceUnavailable, detail: detail}, err)
+	return fmt.Errorf("%w: %w", problem.New(http.StatusServiceUnavailable, detail), err)
 }

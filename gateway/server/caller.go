@@ -1,6 +1,10 @@
 package server
 
-import "net/http"
+import (
+	"net/http"
+
+	"distributed-counter/internal/problem"
+)
 
 // serveCaller answers GET /whoami.
 func (g *gateway) serveCaller(w http.ResponseWriter, r *http.Request) error {
@@ -9,8 +13,7 @@ func (g *gateway) serveCaller(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	w.Header().Set("Content-Type", "application/json; charset=utf-8")
-	writeBody(w, r, http.StatusOK, encode(caller))
+	problem.WriteJSON(w, r, http.StatusOK, caller)
 	return nil
 }
 

@@ -5,6 +5,7 @@ import (
 	"net/url"
 	"time"
 
+	"distributed-counter/internal/problem"
 	"distributed-counter/internal/remote"
 )
 
@@ -24,8 +25,7 @@ func (c cors) admitsSocket(w http.ResponseWriter, r *http.Request) bool {
 		return true
 	}
 	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(answerTimeout))
-	w.Header().Set("Content-Type", "application/json")
-	writeBody(w, r, http.StatusForbidden, []byte(`{"code":4,"message":"Forbidden"}`))
+	problem.WriteBody(w, r, http.StatusForbidden, "application/json", []byte(`{"code":4,"message":"Forbidden"}`))
 	return false
 }
 

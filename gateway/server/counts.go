@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"distributed-counter/gateway/feed"
+	"distributed-counter/internal/problem"
 	"distributed-counter/likes"
 )
 
@@ -82,7 +83,7 @@ func (g *gateway) video(id likes.VideoID) (feed.Video, error) {
 }
 
 // unreadable is the error response that the gateway sends while it cannot read its disk. The store logs the cause.
-var unreadable = problem{http.StatusServiceUnavailable, "the gateway cannot read the counts of this video at the moment: try again"}
+var unreadable = problem.New(http.StatusServiceUnavailable, "the gateway cannot read the counts of this video at the moment: try again")
 
 // serveLikes answers GET /videos/{id}/likes.
 func (g *gateway) serveLikes(w http.ResponseWriter, r *http.Request, segment string, _ query) error {
@@ -131,11 +132,11 @@ func (g *gateway) serveManyLikes(w http.ResponseWriter, r *http.Request, _ strin
 func pathID(segment string) (likes.VideoID, error) {
 	text, err := url.PathUnescape(segment)
 	if err != nil {
-		return "", problem{http.StatusBadRequest, "the id in the path is not correctly percent-encoded"}
+		return "", problem.New(http.StatusBadRequest, "the id in the path is not correctly percent-encoded")
 	}
 	id, err := likes.ParseAddressableID([]byte(text))
 	if err != nil {
-		return "", problem{http.StatusBadRequest, err.Error()}
+		return "", problem.New(http.StatusBadRequest, err.Error())
 	}
 	return id, nil
 }

@@ -11,6 +11,7 @@ import (
 	"distributed-counter/gateway/feed"
 	"distributed-counter/gateway/internal/calendar"
 	"distributed-counter/internal/content"
+	"distributed-counter/internal/problem"
 	"distributed-counter/likes"
 )
 
@@ -86,11 +87,11 @@ func (g *gateway) serveHistory(w http.ResponseWriter, r *http.Request, segment s
 // keeps returns an error if the gateway has no history, or if sums are needed and it has none.
 func (c *Config) keeps(sums bool) error {
 	if c.HistoryBytes == 0 {
-		return problem{http.StatusNotFound, "this gateway keeps no history: set COUNTER_GATEWAY_HISTORY_MIB"}
+		return problem.New(http.StatusNotFound, "this gateway keeps no history: set COUNTER_GATEWAY_HISTORY_MIB")
 	}
 	if sums && !feed.HasSums(c.Pane) {
-		return problem{http.StatusNotFound, fmt.Sprintf("this gateway cannot sum hours and days: "+
-			"COUNTER_PANE is %v, and must divide 6 minutes, so that no window spans two hours", c.Pane)}
+		return problem.New(http.StatusNotFound, fmt.Sprintf("this gateway cannot sum hours and days: "+
+			"COUNTER_PANE is %v, and must divide 6 minutes, so that no window spans two hours", c.Pane))
 	}
 	return nil
 }
@@ -127,9 +128,9 @@ func (g *gateway) period(q query, w window, zone *time.Location, now time.Time) 
 		return from, to, errBackward
 	}
 	if to.Sub(from) > feed.MaxHistory*length {
-		return from, to, problem{http.StatusBadRequest,
+		return from, to, problem.New(http.StatusBadRequest,
 			fmt.Sprintf("the parameters 'from' and 'to' are more than %d windows apart: "+
-				"request a shorter period, or longer windows", feed.MaxHistory)}
+				"request a shorter period, or longer windows", feed.MaxHistory))
 	}
 	return from, to, nil
 }

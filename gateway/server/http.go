@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"distributed-counter/gateway/feed"
+	"distributed-counter/internal/problem"
 )
 
 // answerTimeout limits how long the gateway may take to write a response to a slow client.
@@ -36,7 +37,7 @@ func (g *gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Connection", "close") // keeps net/http from reading the body, which no resource uses
 	}
 	begin := time.Now()
-	answer := &recorder{ResponseWriter: w, code: http.StatusOK}
+	answer := &problem.Recorder{ResponseWriter: w, Code: http.StatusOK}
 	found := g.resource(r)
 	g.cors.allow(w.Header(), r)
 	if found.private {
@@ -49,7 +50,7 @@ func (g *gateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if err != nil {
 		writeProblem(answer, r, err)
 	}
-	g.metrics.requests.WithLabelValues(found.name, codeLabel(answer.code)).Inc()
+	g.metrics.requests.WithLabelValues(found.name, codeLabel(answer.Code)).Inc()
 	if !found.stream {
 		g.metrics.duration.WithLabelValues(found.name).Observe(time.Since(begin).Seconds())
 	}
@@ -126,10 +127,10 @@ func (g *gateway) serveNothing(_ http.ResponseWriter, r *http.Request) error {
 	for _, route := range routes {
 		paths = append(paths, "GET "+route.path)
 	}
-	return problem{http.StatusNotFound, "no such resource: there are " + strings.Join(paths, ", ") +
-		", explained at " + baseURL(r) + "/docs; " +
-		"a slash within an id is written %2F; likes are sent to the API, POST " + api + "/videos/{id}/likes; " +
-		"the API also lists the videos, GET " + api + "/videos/metadata"}
+	return problem.New(http.StatusNotFound, "no such resource: there are "+strings.Join(paths, ", ")+
+		", explained at "+baseURL(r)+"/docs; "+
+		"a slash within an id is written %2F; likes are sent to the API, POST "+api+"/videos/{id}/likes; "+
+		"the API also lists the videos, GET "+api+"/videos/metadata")
 }
 
 // isClientFile reports whether the path names a file of the Socket.IO client: /socket.io/socket.io.js, one of its
@@ -141,9 +142,9 @@ func isClientFile(path string) bool {
 
 // serveNoClient returns a 404 that states where to get the Socket.IO client.
 func serveNoClient(http.ResponseWriter, *http.Request) error {
-	return problem{http.StatusNotFound, "the gateway does not serve the Socket.IO client library: " +
-		"take dist/socket.io.min.js of the npm package socket.io-client, " +
-		"version 4, or https://cdn.socket.io/4.8.1/socket.io.min.js"}
+	return problem.New(http.StatusNotFound, "the gateway does not serve the Socket.IO client library: "+
+		"take dist/socket.io.min.js of the npm package socket.io-client, "+
+		"version 4, or https://cdn.socket.io/4.8.1/socket.io.min.js")
 }
 
 func (g *gateway) serveReplica(w http.ResponseWriter, r *http.Request) error {
@@ -166,7 +167,7 @@ func (g *gateway) dispatch(w http.ResponseWriter, r *http.Request, found resourc
 		return found.serve(w, r)
 	}
 	w.Header().Set("Allow", methods)
-	return problem{http.StatusMethodNotAllowed, "this resource takes " + methods + found.hint}
+	return problem.New(http.StatusMethodNotAllowed, "this resource takes "+methods+found.hint)
 }
 
 // caughtUp returns an error until the feed has caught up. Before that, counts would be too low.
@@ -175,6 +176,6 @@ func caughtUp(f *feed.Feed) error {
 	case <-f.Ready():
 		return nil
 	default:
-		return problem{http.StatusServiceUnavailable, "the gateway has not read all counts yet: try again in a second"}
+		return problem.New(http.StatusServiceUnavailable, "the gateway has not read all counts yet: try again in a second")
 	}
 }

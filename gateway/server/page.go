@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"distributed-counter/internal/content"
+	"distributed-counter/internal/problem"
 	"distributed-counter/likes"
 )
 
@@ -103,9 +104,8 @@ func (p *page) serve(w http.ResponseWriter, r *http.Request) error {
 		f.ServeHTTP(w, r)
 		return nil
 	}
-	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	w.Header().Set("Cache-Control", "no-cache")
-	writeBody(w, r, http.StatusOK, []byte(noPage))
+	problem.WriteBody(w, r, http.StatusOK, "text/plain; charset=utf-8", []byte(noPage))
 	return nil
 }
 
@@ -133,7 +133,7 @@ func (g *gateway) serveConfig(w http.ResponseWriter, r *http.Request) error {
 		config.Windows = append(config.Windows,
 			pageWindow{l.Name, g.cfg.EventNames[i], int64(l.Panes) * g.cfg.Pane.Milliseconds()})
 	}
-	body := encode(config)
+	body := problem.Encode(config)
 	writeTagged(w, r, body, body)
 	return nil
 }

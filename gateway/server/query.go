@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"distributed-counter/gateway/internal/calendar"
+	"distributed-counter/internal/problem"
 	"distributed-counter/likes"
 )
 
@@ -55,7 +56,7 @@ func parseQuery(raw string, parameters []parameter) (query, error) {
 }
 
 func badRequest(format string, args ...any) error {
-	return problem{http.StatusBadRequest, fmt.Sprintf(format, args...)}
+	return problem.New(http.StatusBadRequest, fmt.Sprintf(format, args...))
 }
 
 // fold returns a text in lower case, without the spaces around it.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"distributed-counter/internal/content"
+	"distributed-counter/internal/problem"
 	"distributed-counter/internal/reference"
 )
 
@@ -26,7 +27,7 @@ var freshnessHeaders = map[string]any{
 // and of the API.
 func openAPI(base, api string) map[string]any {
 	type object = map[string]any
-	errorContent := object{"application/problem+json": object{"schema": schemaOf(reflect.TypeFor[problemDetails]())}}
+	errorContent := object{"application/problem+json": object{"schema": schemaOf(reflect.TypeFor[problem.Details]())}}
 	paths := make(object)
 	for _, route := range routes {
 		parameters := []any{}
@@ -189,12 +190,12 @@ func schemaOf(t reflect.Type) map[string]any {
 
 // serveOpenAPI answers GET /docs/openapi.json.
 func (g *gateway) serveOpenAPI(w http.ResponseWriter, r *http.Request) error {
-	content.New("application/json; charset=utf-8", "no-cache", encode(openAPI(baseURL(r), g.apiURL(r)))).ServeHTTP(w, r)
+	content.New("application/json; charset=utf-8", "no-cache", problem.Encode(openAPI(baseURL(r), g.apiURL(r)))).ServeHTTP(w, r)
 	return nil
 }
 
 // serveAsyncAPI answers GET /docs/events.json.
 func (g *gateway) serveAsyncAPI(w http.ResponseWriter, r *http.Request) error {
-	content.New("application/json; charset=utf-8", "no-cache", encode(reference.Events())).ServeHTTP(w, r)
+	content.New("application/json; charset=utf-8", "no-cache", problem.Encode(reference.Events())).ServeHTTP(w, r)
 	return nil
 }

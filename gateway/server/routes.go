@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"distributed-counter/internal/auth"
+	"distributed-counter/internal/problem"
 	"distributed-counter/likes"
 )
 
@@ -143,7 +144,7 @@ var routes = []route{
 			"at most twice a second. The events are 'feed_state' and 'trending'. " +
 			"The event 'trending' carries the response to GET /videos/trending.",
 		query: slices.Concat(trendingParameters, streamParameters),
-		other: "text/event-stream", sample: "event: trending\ndata: " + string(encode(exampleTrending)) + "\n\n",
+		other: "text/event-stream", sample: "event: trending\ndata: " + string(problem.Encode(exampleTrending)) + "\n\n",
 	},
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/problem"
 	"distributed-counter/likes"
 )
 
@@ -41,8 +42,8 @@ func checkSize(r *http.Request) error {
 		}
 	}
 	if size > maxHeaders {
-		return problem{http.StatusRequestHeaderFieldsTooLarge, fmt.Sprintf(
-			"the URL and the headers have %d bytes, not counting a list of videos: at most %d are allowed", size, maxHeaders)}
+		return problem.New(http.StatusRequestHeaderFieldsTooLarge, fmt.Sprintf(
+			"the URL and the headers have %d bytes, not counting a list of videos: at most %d are allowed", size, maxHeaders))
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 
 	"distributed-counter/gateway/socketio"
 	"distributed-counter/gateway/socketio/engineio"
+	"distributed-counter/internal/problem"
 )
 
 // streamBuffer bounds the bytes that the kernel holds for a client of a stream.
@@ -64,7 +65,7 @@ func (g *gateway) stream(w http.ResponseWriter, r *http.Request, q query, entere
 		entered(s)
 	})
 	if refused := (*engineio.RefusedError)(nil); errors.As(err, &refused) {
-		return problem{refused.Status, refused.Message + ": try again later"}
+		return problem.New(refused.Status, refused.Message+": try again later")
 	}
 	return err
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"distributed-counter/gateway/socketio"
+	"distributed-counter/internal/problem"
 )
 
 // trendingEvent is the name of the event with rankings. Its payload is a trendingAnswer.
@@ -112,7 +113,7 @@ func (t *trends) renew(query trendingQuery, ranking *followedRanking) {
 		return // the store logs the cause, and the next update tries again
 	}
 	ranking.answer, ranking.message = answer, nil
-	lasting := encode(ranking.answer.lasting())
+	lasting := problem.Encode(ranking.answer.lasting())
 	if bytes.Equal(lasting, ranking.lasting) {
 		return
 	}

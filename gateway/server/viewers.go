@@ -15,6 +15,7 @@ import (
 
 	"distributed-counter/gateway/internal/owners"
 	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/problem"
 	"distributed-counter/likes"
 )
 
@@ -72,15 +73,15 @@ func (g *gateway) viewerResource(r *http.Request) resource {
 		return resource{name: viewerRoute.name, private: true, serve: g.serveViewer, hint: hint}
 	}
 	return resource{name: "none", none: true, private: true, serve: func(http.ResponseWriter, *http.Request) error {
-		return problem{http.StatusNotFound, "no such resource: there is GET " + viewerRoute.path +
-			", in which a slash within an id is written %2F" + hint}
+		return problem.New(http.StatusNotFound, "no such resource: there is GET "+viewerRoute.path+
+			", in which a slash within an id is written %2F"+hint)
 	}}
 }
 
 // serveViewer answers GET /viewers/{viewer}/likes.
 func (g *gateway) serveViewer(w http.ResponseWriter, r *http.Request) error {
 	if g.owners == nil {
-		return problem{http.StatusNotFound, "viewers are off in this gateway: set COUNTER_VIEWERS to on"}
+		return problem.New(http.StatusNotFound, "viewers are off in this gateway: set COUNTER_VIEWERS to on")
 	}
 	viewer, err := g.viewer(r)
 	if err != nil {
@@ -103,8 +104,7 @@ func (g *gateway) serveViewer(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return readProblem(err)
 	}
-	w.Header().Set("Content-Type", "application/json; charset=utf-8")
-	writeBody(w, r, http.StatusOK, encode(answer))
+	problem.WriteJSON(w, r, http.StatusOK, answer)
 	return nil
 }
 
@@ -125,7 +125,7 @@ func (g *gateway) viewer(r *http.Request) (string, error) {
 // readProblem turns an error of [owners.Client.Read] into a problem, and returns other errors as they are.
 func readProblem(err error) error {
 	if u, is := errors.AsType[owners.Unavailable](err); is {
-		return problem{http.StatusServiceUnavailable, u.Reason + ": try again in a second"}
+		return problem.New(http.StatusServiceUnavailable, u.Reason+": try again in a second")
 	}
 	if errors.Is(err, owners.ErrReceipt) {
 		return badRequest("after: %v", err)
@@ -195,7 +195,7 @@ func (g *gateway) listLikes(ctx context.Context, viewer string, q query, after *
 		answer.Likes[i] = likedVideo{l.Video, instant(time.UnixMilli(l.At))}
 	}
 	if n := len(read.Likes); read.More && n > 0 {
-		answer.Cursor = base64.RawURLEncoding.EncodeToString(encode(read.Likes[n-1]))
+		answer.Cursor = base64.RawURLEncoding.EncodeToString(problem.Encode(read.Likes[n-1]))
 	}
 	return answer, err
 }
