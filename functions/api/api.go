@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/functions/internal/catalog"
 	"distributed-counter/internal/auth"
 	"distributed-counter/internal/pairs"
 	"distributed-counter/internal/problem"
@@ -91,7 +92,7 @@ type API struct {
 	stages   map[string]bool
 	cors     cors
 	access   access
-	videos   *videoList
+	videos   *catalog.Server
 	inFlight places // limits the number of likes that are waiting for Kafka
 	bodies   places // limits the number of bytes that the bodies of batches occupy in memory
 	producer *producer
@@ -134,9 +135,11 @@ func New(cfg Config) (*API, error) {
 	if cfg.InFlight < 1 {
 		return nil, fmt.Errorf("the limit on likes in flight is %d: expected at least 1", cfg.InFlight)
 	}
-	videos, err := newVideoList(cfg)
-	if err != nil {
-		return nil, err
+	if cfg.Catalog == nil {
+		var err error
+		if cfg.Catalog, err = catalog.New(cfg.Videos); err != nil {
+			return nil, err
+		}
 	}
 	access, err := newAccess(cfg)
 	if err != nil {
@@ -156,7 +159,7 @@ func New(cfg Config) (*API, error) {
 	}
 	return &API{
 		stages: stages, cors: cors{remote.NewOrigins(cfg.Origins)}, access: access,
-		videos:   videos,
+		videos:   catalog.NewServer(cfg.Catalog),
 		inFlight: places{most: cfg.InFlight}, bodies: places{most: maxBodies}, producer: p, metrics: m,
 		intents: newIntents(cfg, m), answered: cfg.Answered, tracer: cfg.Tracer,
 	}, nil
@@ -237,7 +240,7 @@ func (a *API) resource(method string, u *url.URL) resource {
 	}
 	switch {
 	case len(segments) == 2 && segments[0] == "videos" && segments[1] == "metadata":
-		return resource{name: "metadata", methods: readMethods, serve: a.videos.serve}
+		return resource{name: "metadata", methods: readMethods, serve: a.videos.Serve}
 	case len(segments) == 3 && segments[0] == "videos" && segments[2] == "likes":
 		return resource{name: "likes", route: "/videos/{id}/likes", methods: "POST, DELETE, OPTIONS", hint: countsHint,
 			serve: func(w http.ResponseWriter, r *http.Request) error { return a.serveLike(w, r, segments[1]) }}

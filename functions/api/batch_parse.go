@@ -11,6 +11,7 @@ import (
 	"slices"
 	"unicode/utf8"
 
+	"distributed-counter/functions/internal/rawjson"
 	"distributed-counter/internal/problem"
 	"distributed-counter/internal/text"
 	"distributed-counter/likes"
@@ -36,11 +37,11 @@ func parseBatch(body []byte) ([]batchItem, error) {
 	var faults []problem.Item
 	body, err := decodeJSON(body)
 	if err == nil {
-		err = members(body, func(name, value []byte) error {
+		err = rawjson.Members(body, func(name, value []byte) error {
 			if string(name) != "likes" {
 				return fmt.Errorf("the body has the unknown member %.40q", name)
 			}
-			return elements(value, func(i int, value []byte) error {
+			return rawjson.Elements(value, func(i int, value []byte) error {
 				if i == maxBatch {
 					return fmt.Errorf("the batch has more than %d likes", maxBatch)
 				}
@@ -78,7 +79,7 @@ func decodeJSON(body []byte) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("the body is not UTF-8: %w", err)
 	}
-	if err := syntaxError(body, 1); err != nil {
+	if err := rawjson.SyntaxError(body, 1); err != nil {
 		return nil, fmt.Errorf("the body is not JSON: %w", err)
 	}
 	return body, nil
@@ -126,16 +127,16 @@ func reusedKeys(items []batchItem) (faults []problem.Item) {
 
 func parseItem(value []byte) (batchItem, error) {
 	item := batchItem{count: 1}
-	err := members(value, func(name, value []byte) (err error) {
+	err := rawjson.Members(value, func(name, value []byte) (err error) {
 		switch string(name) {
 		case "video":
-			item.video, err = parseStringOrInteger(value)
+			item.video, err = rawjson.StringOrInteger(value)
 		case "key":
-			if item.key, err = parseString(value); err == nil {
+			if item.key, err = rawjson.String(value); err == nil {
 				item.key, err = storedKey(item.key)
 			}
 		case "count":
-			item.count, err = likes.ParseCount(trimZeroFraction(value))
+			item.count, err = likes.ParseCount(rawjson.TrimZeroFraction(value))
 		default:
 			err = errors.New("a like in a batch has no such member; its members are 'video', 'key' and 'count'")
 		}

@@ -22,8 +22,6 @@ import (
 // web page sends "{}".
 const maxBody = 64 << 10
 
-const jsonType = "application/json; charset=utf-8"
-
 // serveLike stores a like (for POST) or an unlike (for DELETE), and answers 200 once it is durable.
 // All checks come before the record is produced, so that a refused like is never stored.
 func (a *API) serveLike(w http.ResponseWriter, r *http.Request, escapedID string) error {

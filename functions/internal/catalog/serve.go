@@ -1,4 +1,4 @@
-package api
+package catalog
 
 import (
 	"bytes"
@@ -11,6 +11,8 @@ import (
 	"time"
 	"unicode"
 	"unicode/utf8"
+
+	"golang.org/x/sync/semaphore"
 
 	"distributed-counter/internal/content"
 	"distributed-counter/internal/problem"
@@ -25,49 +27,50 @@ const maxUnread = 64 << 20
 // turnTimeout is how long a request for the list waits for its turn.
 const turnTimeout = 5 * time.Second
 
-// videoList answers GET /videos/metadata.
-type videoList struct {
+// Server answers GET /videos/metadata.
+type Server struct {
 	catalog *Catalog
 	first   func() page // the answer without parameters, built once
-	// turns limits the requests that search the list or encode a page, so that likes keep half of the CPUs.
-	turns chan struct{}
+	// Turns limits the requests that search the list or encode a page, so that likes keep half of the CPUs.
+	Turns chan struct{}
 	// unread limits the bytes of the pages that are being written, since slow clients keep them in memory.
-	unread places
+	unread *semaphore.Weighted
 }
 
 // page is one answer.
 type page struct {
 	body  *content.Content
-	own   int // bytes that this answer shares with no other
-	total int // matches on all pages
-	next  int // offset of the next page; 0 if there is none
+	own   int64 // bytes that this answer shares with no other
+	total int   // matches on all pages
+	next  int   // offset of the next page; 0 if there is none
 }
 
-func newVideoList(cfg Config) (*videoList, error) {
-	l := &videoList{catalog: cfg.Catalog, turns: make(chan struct{}, max(runtime.GOMAXPROCS(0)/2, 1))}
-	l.unread.most = maxUnread
-	l.first = sync.OnceValue(func() page {
-		p := l.page(listQuery{limit: MaxPage})
+// NewServer returns a Server of a catalog.
+func NewServer(c *Catalog) *Server {
+	s := &Server{catalog: c, Turns: make(chan struct{}, max(runtime.GOMAXPROCS(0)/2, 1)),
+		unread: semaphore.NewWeighted(maxUnread)}
+	s.first = sync.OnceValue(func() page {
+		p := s.page(listQuery{limit: MaxPage})
 		p.own = 0
 		return p
 	})
-	var err error
-	if l.catalog == nil {
-		l.catalog, err = newCatalog(cfg.Videos)
-	}
-	return l, err
+	return s
 }
 
-func (l *videoList) serve(w http.ResponseWriter, r *http.Request) error {
+// Has reports whether a video is in the list.
+func (s *Server) Has(id []byte) bool { return len(s.catalog.find([]string{string(id)})) > 0 }
+
+// Serve answers a request, or returns a [problem.Error] for the caller to answer with.
+func (s *Server) Serve(w http.ResponseWriter, r *http.Request) error {
 	q, err := parseListQuery(r.URL.RawQuery)
 	if err != nil {
 		return problem.New(http.StatusBadRequest, err.Error())
 	}
-	p, ok := l.await(r.Context().Done(), q)
-	if !ok || !l.unread.take(p.own) {
+	p, ok := s.await(r.Context().Done(), q)
+	if !ok || !s.unread.TryAcquire(p.own) {
 		return problem.New(http.StatusTooManyRequests, "too many searches at once: try again in a second")
 	}
-	defer l.unread.give(p.own)
+	defer s.unread.Release(p.own)
 	w.Header().Set("X-Total-Count", strconv.Itoa(p.total))
 	if p.next > 0 {
 		q.offset = p.next
@@ -78,27 +81,27 @@ func (l *videoList) serve(w http.ResponseWriter, r *http.Request) error {
 }
 
 // await returns a page, or false if the request ends or runs out of patience before its turn.
-func (l *videoList) await(ended <-chan struct{}, q listQuery) (page, bool) {
+func (s *Server) await(ended <-chan struct{}, q listQuery) (page, bool) {
 	switch {
 	case q.ids != nil:
-		return l.page(q), true
+		return s.page(q), true
 	case q.search == "" && q.offset == 0 && q.limit == MaxPage:
-		return l.first(), true
+		return s.first(), true
 	}
 	select {
-	case l.turns <- struct{}{}:
-		defer func() { <-l.turns }()
-		return l.page(q), true
+	case s.Turns <- struct{}{}:
+		defer func() { <-s.Turns }()
+		return s.page(q), true
 	case <-ended:
 	case <-time.After(turnTimeout):
 	}
 	return page{}, false
 }
 
-func (l *videoList) page(q listQuery) page {
-	entries := l.catalog.entries
+func (s *Server) page(q listQuery) page {
+	entries := s.catalog.entries
 	if q.ids != nil {
-		entries = l.catalog.find(q.ids)
+		entries = s.catalog.find(q.ids)
 	}
 	total := len(entries)
 	if q.search != "" {
@@ -108,8 +111,8 @@ func (l *videoList) page(q listQuery) page {
 		entries = entries[:min(q.limit, len(entries))]
 	}
 	body, n := encodeEntries(entries)
-	p := page{body: content.New(jsonType, "no-cache", body), total: total} // browsers cache it, but revalidate it
-	p.own = cap(body)
+	// no-cache: browsers keep the page, but revalidate it.
+	p := page{body: content.New("application/json; charset=utf-8", "no-cache", body), own: int64(cap(body)), total: total}
 	if q.offset+n < total {
 		p.next = q.offset + n
 	}

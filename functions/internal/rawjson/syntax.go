@@ -1,4 +1,4 @@
-package api
+package rawjson
 
 import (
 	"bytes"
@@ -9,11 +9,12 @@ import (
 	"unicode/utf8"
 )
 
-var errEndsEarly = errors.New("the text ends early")
+// ErrEndsEarly is the cause of a [SyntaxError] if the text is valid as far as it goes.
+var ErrEndsEarly = errors.New("the text ends early")
 
-// syntaxError returns nil for valid JSON, and otherwise an error with the line, the cause and the text before it.
+// SyntaxError returns nil for valid JSON, and otherwise an error with the line, the cause and the text before it.
 // The text is UTF-8, and begins in line firstLine.
-func syntaxError(text []byte, firstLine int) error {
+func SyntaxError(text []byte, firstLine int) error {
 	if json.Valid(text) {
 		return nil
 	}
@@ -25,10 +26,10 @@ func syntaxError(text []byte, firstLine int) error {
 	at := min(int(syntax.Offset)-1, len(text))
 	line := firstLine + bytes.Count(text[:at], []byte("\n"))
 	if at == len(text) {
-		return fmt.Errorf("line %d: %w", line, errEndsEarly)
+		return fmt.Errorf("line %d: %w", line, ErrEndsEarly)
 	}
 	c, _ := utf8.DecodeRune(text[at:]) // encoding/json would quote only its first byte
-	before := bytes.TrimRight(text[:at], jsonSpace)
+	before := bytes.TrimRight(text[:at], Space)
 	cause := fmt.Sprintf("unexpected %q", c)
 	switch {
 	case (c == ']' || c == '}') && bytes.HasSuffix(before, []byte(",")):

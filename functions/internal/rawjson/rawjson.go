@@ -1,4 +1,6 @@
-package api
+// Package rawjson takes JSON apart without decoding it. Unlike encoding/json, it shows repeated members and all digits
+// of a number. Each function but [SyntaxError] needs JSON whose syntax is valid.
+package rawjson
 
 import (
 	"bytes"
@@ -11,14 +13,13 @@ import (
 	"unicode/utf8"
 )
 
-// The functions in this file read JSON whose syntax is known to be valid.
+// Space holds the characters that JSON takes for white space.
+const Space = " \t\r\n"
 
-const jsonSpace = " \t\r\n"
-
-// members calls f for each member of a JSON object. It returns an error if two members have the same name.
-func members(value []byte, f func(name, value []byte) error) error {
+// Members calls f for each member of a JSON object. It returns an error if two members have the same name.
+func Members(value []byte, f func(name, value []byte) error) error {
 	seen := make([][]byte, 0, 4)
-	return allMembers(value, func(name, member []byte) error {
+	return AllMembers(value, func(name, member []byte) error {
 		if slices.ContainsFunc(seen, func(other []byte) bool { return bytes.Equal(name, other) }) {
 			return fmt.Errorf("the member %.40q appears twice in one JSON object", name)
 		}
@@ -27,42 +28,42 @@ func members(value []byte, f func(name, value []byte) error) error {
 	})
 }
 
-// allMembers calls f for each member of a JSON object, even if its name is repeated.
-func allMembers(value []byte, f func(name, value []byte) error) error {
-	value = bytes.TrimLeft(value, jsonSpace)
+// AllMembers calls f for each member of a JSON object, even if its name is repeated.
+func AllMembers(value []byte, f func(name, value []byte) error) error {
+	value = bytes.TrimLeft(value, Space)
 	if value[0] != '{' {
 		return errors.New("the JSON value is not an object")
 	}
-	for rest := bytes.TrimLeft(value[1:], jsonSpace); rest[0] != '}'; {
+	for rest := bytes.TrimLeft(value[1:], Space); rest[0] != '}'; {
 		var quoted, member []byte
 		quoted, rest = cutValue(rest)
 		_, rest, _ = bytes.Cut(rest, []byte(":"))
-		member, rest = cutValue(bytes.TrimLeft(rest, jsonSpace))
-		name, err := parseString(quoted)
+		member, rest = cutValue(bytes.TrimLeft(rest, Space))
+		name, err := String(quoted)
 		if err != nil {
 			return err
 		}
 		if err := f(name, member); err != nil {
 			return err
 		}
-		rest = bytes.TrimLeft(rest, jsonSpace+",")
+		rest = bytes.TrimLeft(rest, Space+",")
 	}
 	return nil
 }
 
-// elements calls f for each element of an array.
-func elements(value []byte, f func(i int, value []byte) error) error {
+// Elements calls f for each element of an array.
+func Elements(value []byte, f func(i int, value []byte) error) error {
 	if value[0] != '[' {
 		return errors.New("the JSON value is not an array")
 	}
-	rest := bytes.TrimLeft(value[1:], jsonSpace)
+	rest := bytes.TrimLeft(value[1:], Space)
 	for i := 0; rest[0] != ']'; i++ {
 		var element []byte
 		element, rest = cutValue(rest)
 		if err := f(i, element); err != nil {
 			return err
 		}
-		rest = bytes.TrimLeft(rest, jsonSpace+",")
+		rest = bytes.TrimLeft(rest, Space+",")
 	}
 	return nil
 }
@@ -70,7 +71,7 @@ func elements(value []byte, f func(i int, value []byte) error) error {
 // cutValue splits a text after its first value. The text must begin with a value.
 func cutValue(text []byte) (value, rest []byte) {
 	if strings.IndexByte(`{["`, text[0]) < 0 { // a number, true, false or null
-		end := bytes.IndexAny(text, ",]}"+jsonSpace)
+		end := bytes.IndexAny(text, ",]}"+Space)
 		return text[:end], text[end:]
 	}
 	for i, depth := 0, 0; ; i++ {
@@ -92,11 +93,11 @@ func cutValue(text []byte) (value, rest []byte) {
 	}
 }
 
-// parseStringOrInteger decodes a string, or returns the digits of an integer, however many there are.
-func parseStringOrInteger(value []byte) ([]byte, error) {
+// StringOrInteger decodes a string, or returns the digits of an integer, however many there are.
+func StringOrInteger(value []byte) ([]byte, error) {
 	switch {
 	case value[0] != '-' && (value[0] < '0' || value[0] > '9'):
-		return parseString(value)
+		return String(value)
 	case bytes.ContainsAny(value, ".eE"):
 		return nil, fmt.Errorf("the number %.40s has a fraction or an exponent, so its digits are uncertain: "+
 			"write the exact text in quotes", value)
@@ -104,16 +105,16 @@ func parseStringOrInteger(value []byte) ([]byte, error) {
 	return value, nil
 }
 
-// trimZeroFraction turns 3.0 into 3, and leaves all other values as they are.
-func trimZeroFraction(value []byte) []byte {
+// TrimZeroFraction turns 3.0 into 3, and leaves all other values as they are.
+func TrimZeroFraction(value []byte) []byte {
 	if whole, ok := bytes.CutSuffix(bytes.TrimRight(value, "0"), []byte(".")); ok {
 		return whole
 	}
 	return value
 }
 
-// parseString decodes a JSON string. If the string has no escapes, the result aliases the argument.
-func parseString(value []byte) ([]byte, error) {
+// String decodes a JSON string. If the string has no escapes, the result aliases the argument.
+func String(value []byte) ([]byte, error) {
 	if value[0] != '"' {
 		return nil, errors.New("the JSON value is not a string")
 	}

@@ -1,4 +1,4 @@
-package api
+package catalog
 
 import (
 	"bufio"
@@ -11,6 +11,7 @@ import (
 	"os"
 	"strings"
 
+	"distributed-counter/functions/internal/rawjson"
 	"distributed-counter/internal/text"
 	"distributed-counter/likes"
 )
@@ -20,22 +21,9 @@ const maxEntry = 4 << 20
 
 const listForm = `expected [{"unique_identifier":"…","title":"…"}]`
 
-// ReadVideos returns the videos that [ReadCatalog] reads. It logs to [slog.Default].
-func ReadVideos(path string) ([]Video, error) {
-	c, err := ReadCatalog(path, slog.Default())
-	if err != nil {
-		return nil, err
-	}
-	return c.First(c.Len()), nil
-}
-
-// ReadCatalog reads a list of videos from a JSON file in UTF-8 or UTF-16, one entry at a time:
-// [{"unique_identifier":"…","title":"…"}]. An id may be an integer, and may be named "id". Names may have any letter
-// case, and unknown members are ignored. An error names its line.
-//
-// A list that is exported from elsewhere may use "thumbnail" and "link" for other things. So a value that is
-// not allowed there is left out, with a warning in log, which may be nil.
-func ReadCatalog(path string, log *slog.Logger) (*Catalog, error) {
+// Read reads a list of videos from a JSON file, one entry at a time. An error names its line. Thumbnails and links
+// that are not allowed are left out, with a warning in log, which may be nil.
+func Read(path string, log *slog.Logger) (*Catalog, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, fmt.Errorf("open list of videos: %w", err)
@@ -104,7 +92,7 @@ func (r *listReader) skipSpace() (string, error) {
 			return "", err
 		case b == '\n':
 			r.line++
-		case strings.IndexByte(jsonSpace, b) < 0:
+		case strings.IndexByte(rawjson.Space, b) < 0:
 			return string([]byte{b}), r.src.UnreadByte()
 		}
 	}
@@ -143,10 +131,10 @@ func (r *listReader) nextEntry() (end byte, err error) {
 	case end != 0 && json.Valid(r.entry):
 		return end, nil
 	case end != 0:
-		return 0, syntaxError(append(r.entry, end), first)
+		return 0, rawjson.SyntaxError(append(r.entry, end), first)
 	}
 	// A missing quote or brace makes an entry swallow those after it, so look for that first.
-	if bad := syntaxError(r.entry, first); bad != nil && !errors.Is(bad, errEndsEarly) {
+	if bad := rawjson.SyntaxError(r.entry, first); bad != nil && !errors.Is(bad, rawjson.ErrEndsEarly) {
 		return 0, bad
 	}
 	if err != nil {
@@ -209,7 +197,7 @@ func (m listMember) parse(parser func([]byte) ([]byte, error)) (string, error) {
 func (r *listReader) parseVideo() (Video, error) {
 	id, short := listMember{name: "unique_identifier"}, listMember{name: "id"}
 	title, thumbnail, link := listMember{name: "title"}, listMember{name: "thumbnail"}, listMember{name: "link"}
-	err := allMembers(r.entry, func(name, value []byte) error {
+	err := rawjson.AllMembers(r.entry, func(name, value []byte) error {
 		for _, m := range []*listMember{&id, &short, &title, &thumbnail, &link} {
 			if bytes.EqualFold(name, []byte(m.name)) && string(value) != "null" {
 				m.conflict = m.conflict || m.value != nil && !bytes.Equal(m.value, value)
@@ -227,18 +215,18 @@ func (r *listReader) parseVideo() (Video, error) {
 	if id.value == nil {
 		return Video{}, errors.New(`"unique_identifier" (or "id") is missing`)
 	}
-	video, err := id.parse(parseStringOrInteger)
+	video, err := id.parse(rawjson.StringOrInteger)
 	if err != nil {
 		return Video{}, err
 	}
 	v := Video{ID: likes.VideoID(video), Thumbnail: r.parseURL(thumbnail), Link: r.parseURL(link)}
-	v.Title, err = title.parse(parseStringOrInteger)
+	v.Title, err = title.parse(rawjson.StringOrInteger)
 	return v, err
 }
 
 // parseURL returns a thumbnail or a link, or "" if it must be left out.
 func (r *listReader) parseURL(m listMember) string {
-	value, err := m.parse(parseString)
+	value, err := m.parse(rawjson.String)
 	value = strings.TrimSpace(value)
 	if err == nil {
 		err = checkURL(m.name, value)

@@ -1,4 +1,4 @@
-package api
+package catalog
 
 import (
 	"errors"
@@ -28,12 +28,13 @@ func TestUnreadPagesAreBounded(t *testing.T) {
 	for i := range videos {
 		videos[i] = Video{ID: likes.VideoID(fmt.Sprint(i)), Title: strings.Repeat("x", maxTitle)}
 	}
-	l, err := newVideoList(Config{Videos: videos})
+	c, err := New(videos)
 	if err != nil {
 		t.Fatal(err)
 	}
+	s := NewServer(c)
 	get := func(w http.ResponseWriter, query string) error {
-		return l.serve(w, httptest.NewRequest(http.MethodGet, "/videos/metadata"+query, nil))
+		return s.Serve(w, httptest.NewRequest(http.MethodGet, "/videos/metadata"+query, nil))
 	}
 	held := 0
 	var request func(int)
