@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync"
 
+	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/likes"
 )
 
@@ -93,7 +94,7 @@ func (f *Feed) refillAllTime() error {
 	err := f.values.eachTotal(func(id likes.VideoID, total int64) { best.insert(byTotal(id, total)) })
 	if err == nil {
 		f.allTime.set(best)
-	} else if errors.Is(err, errNoScan) {
+	} else if errors.Is(err, kv.ErrNoScan) {
 		return nil
 	}
 	return err

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"distributed-counter/gateway/feed"
+	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/likes"
 )
 
@@ -80,12 +81,12 @@ func TestSavedWithoutEpochs(t *testing.T) {
 		if _, err := kadm.NewClient(w.client).DeleteRecords(w.Context(), read); err != nil {
 			t.Fatal(err)
 		}
-		state, err := w.store.Get([]byte{feed.StateKey})
+		state, err := w.store.Get([]byte{kv.StateKey})
 		old := regexp.MustCompile(`,"epochs":{[^}]*}`).ReplaceAll(state, nil)
 		if err != nil || len(old) == len(state) {
 			t.Fatalf("no epochs in %s, %v", state, err)
 		}
-		if err := w.store.Write([]feed.Row{{Key: []byte{feed.StateKey}, Value: old}}); err != nil {
+		if err := w.store.Write([]feed.Row{{Key: []byte{kv.StateKey}, Value: old}}); err != nil {
 			t.Fatal(err)
 		}
 		w.running("dog", 2, 2)

@@ -81,7 +81,7 @@ func (f *Feed) eraseHistory(r *kgo.Record) (id likes.VideoID, until time.Time, i
 	}
 	id, until = likes.VideoID(r.Key), time.UnixMilli(ms)
 	f.erasures.add(id, until)
-	return id, until, true, f.history.erase(id, until)
+	return id, until, true, f.history.Erase(id, until)
 }
 
 // erase deletes the final counts of windows that have ended by the given instant.

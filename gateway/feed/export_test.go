@@ -12,9 +12,6 @@ type Board struct{ b board }
 func (b *Board) Update(window likes.WindowCount, r Ranked) { b.b.update(window, r) }
 func (b *Board) Rankings() (last, newest []Ranked)         { return b.b.before.shown(), b.b.newest.shown() }
 
-// StateKey is the key of the saved state.
-const StateKey = stateKey
-
 // NewDisk returns a Store in memory.
 func NewDisk() Store { return &disk{rows: make(map[string][]byte)} }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/gateway/internal/history"
 	"distributed-counter/internal/pairs"
 	"distributed-counter/internal/trace"
 	"distributed-counter/internal/wait"
@@ -86,7 +87,7 @@ type Feed struct {
 	values   *table
 	boards   [len(likes.Windows)]board
 	allTime  allTime
-	history  history
+	history  *history.History
 	rankings rankings
 	erasures erasures
 
@@ -125,8 +126,7 @@ func New(cfg Config) (*Feed, error) {
 	}
 	f := &Feed{cfg: cfg, values: newTable(cfg.Store), created: time.Now(), ready: make(chan struct{}),
 		next:    make(offsets),
-		history: history{bound: cfg.HistoryBytes, pane: cfg.Pane, store: cfg.Store, log: cfg.Log}}
-	f.history.clear()
+		history: history.New(cfg.HistoryBytes, cfg.Pane, cfg.Store, cfg.Log)}
 	f.erasures.seed = maphash.MakeSeed()
 	m, err := newMetrics(cfg.Metrics, f)
 	if err != nil {

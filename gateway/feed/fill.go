@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/gateway/internal/history"
 	"distributed-counter/internal/unreadable"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
@@ -113,7 +114,7 @@ func (f *Feed) readPast(ctx context.Context) error {
 			return failed
 		}
 		wait.Sleep(ctx, time.Since(began)) // so that reading the past takes at most half of a CPU
-		for f.history.isFull() && wait.Sleep(ctx, pollEvery) {
+		for f.history.IsFull() && wait.Sleep(ctx, pollEvery) {
 		}
 	}
 	f.finishPast()
@@ -122,7 +123,7 @@ func (f *Feed) readPast(ctx context.Context) error {
 
 func (f *Feed) finishPast() {
 	f.past.done = true
-	f.history.setFilled(f.past.since, true)
+	f.history.SetFilled(f.past.since, true)
 	f.cfg.Log.Info("read the final counts of past windows",
 		"complete_since", slices.MaxFunc(f.past.since[:], time.Time.Compare).UTC())
 }
@@ -141,7 +142,7 @@ func (f *Feed) planPast(ctx context.Context, kafka *kadm.Client) error {
 	}
 	left := make(map[partition]*span)
 	for i, topic := range f.cfg.Topics.Aggregations {
-		most := f.historyCounts(i) / partitions[topic]
+		most := f.history.Capacity(i) / partitions[topic]
 		for at, start := range starts {
 			end, is := f.past.from[at]
 			if at.topic != topic || !is {
@@ -160,26 +161,6 @@ func (f *Feed) planPast(ctx context.Context, kafka *kadm.Client) error {
 	return nil
 }
 
-// bytesPerCount is the space that one final count takes if its video gets likes in
-// most windows. A count of a rarely liked video takes more space. If the history
-// has no room for all counts that were read, it drops the oldest.
-const bytesPerCount = 16
-
-// historyCounts returns how many final counts of one window length fit into the
-// history. Shorter windows are more numerous, so they get a proportionally larger
-// share of the space. The counts that days are summed from are needed for as many days as fit.
-func (f *Feed) historyCounts(window int) int64 {
-	if h := &f.history; window == source && HasSums(h.pane) {
-		return int64(h.bound) * int64(shares[days]) / 100 / bytesPerCount * (h.length(days) / h.length(source))
-	}
-	all := 0.0
-	for _, w := range likes.Windows {
-		all += 1 / float64(w.Panes)
-	}
-	share := 1 / float64(likes.Windows[window].Panes) / all
-	return int64(share * float64(f.cfg.HistoryBytes) / bytesPerCount)
-}
-
 // takePast adds records of a partition to the history. It returns any error from the
 // store. After an error, it is safe to call takePast again with the same records.
 func (f *Feed) takePast(s *span, records []*kgo.Record) error {
@@ -194,7 +175,7 @@ func (f *Feed) takePast(s *span, records []*kgo.Record) error {
 			case err != nil:
 				_, _, _, err = f.eraseHistory(r)
 			case !f.erased(&final):
-				err = f.history.add(i, &final)
+				err = f.history.Add(i, &final)
 			}
 			if err != nil {
 				return err
@@ -209,13 +190,13 @@ func (f *Feed) takePast(s *span, records []*kgo.Record) error {
 // f.next. From there on, the topics have the counts of all windows that end after the time
 // 'begin'. The argument 'saved' describes the history in the store, or is nil if there is
 // none. If that history already contains the whole past, the past is not read again.
-func (f *Feed) resetPast(begin time.Time, saved *savedHistory) {
+func (f *Feed) resetPast(begin time.Time, saved *history.State) {
 	f.past = past{begin: begin, since: forAll(time.Unix(0, 0)), from: maps.Clone(f.next)}
-	if f.history.clear(); saved != nil {
-		f.history.resume(saved)
+	if f.history.Clear(); saved != nil {
+		f.history.Resume(saved)
 	}
 	if f.past.done = saved != nil && saved.Done; !f.past.done {
-		f.history.setFilled(forAll(begin), false)
+		f.history.SetFilled(forAll(begin), false)
 	}
 }
 

@@ -1,306 +1,94 @@
 package feed
 
 import (
-	"log/slog"
-	"maps"
-	"math"
 	"sync"
-	"sync/atomic"
 	"time"
 
+	"distributed-counter/gateway/internal/history"
 	"distributed-counter/likes"
 )
 
 // MaxHistory is the maximum number of windows in a History: a day of minutes, and one hour more.
 const MaxHistory = 1500
 
-// History holds the final counts of a video in the closed windows of one length.
-type History struct {
-	// From and To delimit the requested time range, extended to whole windows.
-	From, To time.Time
-	// CompleteSince is the start of a window. From that window on, no count is
-	// missing. Older counts may be missing because Kafka no longer has them, because
-	// the feed has dropped them to make room, or because it has not read them yet.
-	CompleteSince time.Time
-	// Counts holds the windows with likes or unlikes, oldest first.
-	Counts []likes.Final
-}
+// History holds the Counts of a video in the closed windows between From and To, oldest first. Counts before
+// CompleteSince may be missing.
+type History = history.Series
+
+// Sum holds the Likes, Late likes and Unlikes of a video between From and To. Counts before CompleteSince may be
+// missing.
+type Sum = history.Sum
+
+// HasSums reports whether hours and days can be summed with panes of this length: no window may span two hours.
+func HasSums(pane time.Duration) bool { return history.HasSums(pane) }
 
 // History returns the final counts of a video in the windows that overlap [from, to). This time
 // range must not contain more than MaxHistory windows. History returns any error from the store.
 func (f *Feed) History(window int, id likes.VideoID, from, to time.Time) (History, error) {
-	first := empty(window, from, f.cfg.Pane)
-	last := empty(window, to.Add(-time.Millisecond), f.cfg.Pane)
-	h := History{From: first.Start, To: last.End, CompleteSince: f.history.completeSince(window)}
-	length := first.End.Sub(first.Start).Milliseconds()
-	err := f.history.read(window, id, first.Start.UnixMilli()/length, last.End.UnixMilli()/length,
-		func(n int64, c closedCount) {
-			h.Counts = append(h.Counts, likes.Final{Type: likes.Windows[window].Name, Video: id, Count: c.count,
-				Start: at(n * length), End: at((n + 1) * length), Late: c.late, Total: c.total, Unlikes: c.unlikes})
-		})
-	return h, err
+	return f.history.Windows(window, id, from, to)
 }
 
-// history keeps the final counts of closed windows. A row has the counts of one video in one period, which
-// is a series of 32 windows of one length. When the size of all rows exceeds the field 'bound', old windows
-// are dropped for all videos: see [history.makeRoom].
-//
-// With a store, only the rows that have changed since the last save are in memory.
-type history struct {
-	bound int // bytes; 0: nothing is kept
-	pane  time.Duration
-	store Store // nil: everything stays in memory
-	log   *slog.Logger
-
-	version atomic.Uint64 // grows with each change
-
-	mu      sync.Mutex // guards the rest
-	periods map[period]*videoRows
-	saving  map[period]map[likes.VideoID][]byte // rows that are being written to the store; read-only
-	size    int                                 // estimated bytes of all rows, including those in the store
-	unsaved int                                 // rows in memory
-	filled  [len(likes.Windows)]int64           // each topic's windows since this instant have been read; in ms
-	done    bool                                // no older counts will be read, so the field 'filled' is final
-	dropped [levels]int64                       // windows that begin before this instant were dropped; in ms
-	lost    [levels]int64                       // sums that begin before this instant may lack counts; in ms
+// Sum adds up the final counts of a video in [from, to). It widens the range to the shortest windows that the
+// history still has there. Like [Feed.Sums] and [Feed.MostLiked], it needs a pane that [HasSums] accepts, and
+// returns any error from the store.
+func (f *Feed) Sum(id likes.VideoID, from, to, now time.Time) (Sum, error) {
+	return f.history.Sum(id, from, to, now)
 }
 
-// videoRows are the rows of all videos in a period.
-type videoRows struct {
-	size     int // estimated bytes of these rows, including those in the store
-	inMemory map[likes.VideoID][]byte
+// Sums returns the sums of a video's final counts between each two neighbors of the ascending bounds. A bound within
+// a window whose details are gone moves to the end of that window.
+func (f *Feed) Sums(id likes.VideoID, bounds []time.Time, now time.Time) (History, error) {
+	return f.history.Sums(id, bounds, now)
 }
 
-// length returns the length of a level's windows in milliseconds.
-func (h *history) length(level int) int64 {
-	switch level {
-	case hours:
-		return time.Hour.Milliseconds()
-	case days:
-		return 24 * time.Hour.Milliseconds()
-	}
-	return int64(likes.Windows[level].Panes) * h.pane.Milliseconds()
+// PeriodRanking lists the videos with the most likes in a range of time.
+type PeriodRanking struct {
+	Ranking
+	CompleteSince time.Time // counts before this instant may be missing
 }
 
-// add adds a final count; window is an index of likes.Windows. Adding the same count twice has no effect.
-func (h *history) add(window int, f *likes.Final) error {
-	if h.bound == 0 {
-		return nil
-	}
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	n, c := f.Start.UnixMilli()/h.length(window), closedCount{f.Count, f.Late, f.Unlikes, f.Total}
-	var old *closedCount
-	if f.Start.UnixMilli() >= h.dropped[window] {
-		err := h.change(period{window, n / perPeriod}, f.Video, func(row []byte) []byte {
-			row, old = setCount(row, byte(n%perPeriod), &c)
-			return row
-		})
-		if err != nil {
-			return err
-		}
-	}
-	if window == source && n >= 0 {
-		if err := h.addToSums(f.Video, n, c, old); err != nil {
-			return err
-		}
-	}
-	return h.makeRoom()
+const (
+	maxRankings = 1024 // more than there are current periods in all time zones
+	// restFactor limits the cost of a ranking: it is reused for this many times as long as it took to compute.
+	restFactor = 20
+)
+
+// rankings holds the rankings that were asked for. Computing them on demand costs nothing per final count, and is
+// exact in any time zone, whatever is unliked or erased.
+type rankings struct {
+	mu    sync.Mutex // guards known, and lets only one ranking be computed at a time
+	known map[[2]int64]knownRanking
 }
 
-// change replaces the row of a video with the result of the function 'by'. The caller holds mu.
-func (h *history) change(p period, id likes.VideoID, by func(row []byte) []byte) error {
-	before, err := h.row(p, id)
-	if err != nil {
-		return err
-	}
-	if after := by(before); len(before)+len(after) > 0 {
-		h.replace(p, id, before, after)
-	}
-	return nil
+type knownRanking struct {
+	PeriodRanking
+	version uint64     // of the history
+	pane    likes.Pane // the pieces of a range change with time
+	rest    time.Time
 }
 
-// replace replaces the row 'before' of a video. The caller holds mu.
-func (h *history) replace(p period, id likes.VideoID, before, after []byte) {
-	if len(after) == 0 {
-		after = nil // only nil deletes a row from the store
+// MostLiked ranks the videos by the sums of their final counts in [from, to). The bounds move as in [Feed.Sums].
+// The caller must not change the result.
+func (f *Feed) MostLiked(from, to, now time.Time) (PeriodRanking, error) {
+	r, key := &f.rankings, [2]int64{from.UnixMilli(), to.UnixMilli()}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	began, version, pane := time.Now(), f.history.Version(), likes.PaneOf(now.UnixMilli(), f.cfg.Pane)
+	k, is := r.known[key]
+	if is && (k.version == version && k.pane == pane || began.Before(k.rest)) {
+		return k.PeriodRanking, nil
 	}
-	h.version.Add(1)
-	r := h.periods[p]
-	if r == nil {
-		r = &videoRows{inMemory: make(map[likes.VideoID][]byte)}
-		h.periods[p] = r
-	}
-	if _, is := r.inMemory[id]; !is {
-		h.unsaved++
-	}
-	if r.inMemory[id] = after; len(after) == 0 && h.store == nil {
-		delete(r.inMemory, id)
-	}
-	grown := rowSize(id, after) - rowSize(id, before)
-	r.size += grown
-	h.size += grown
-}
-
-// row returns the row of a video, or nothing if it has none. The caller holds mu.
-func (h *history) row(p period, id likes.VideoID) ([]byte, error) {
-	if row, known := h.known(p, id); known {
-		return row, nil
-	}
-	return h.load(p, id)
-}
-
-// known returns the row of a video from memory. It reports false if the row has to be
-// looked up in the store. The caller holds mu.
-func (h *history) known(p period, id likes.VideoID) ([]byte, bool) {
-	r := h.periods[p]
-	if r == nil {
-		return nil, true
-	}
-	if row, is := r.inMemory[id]; is || h.store == nil {
-		return row, true
-	}
-	row, is := h.saving[p][id]
-	return row, is
-}
-
-// load returns the row of a video in the store, or nothing if it has none.
-func (h *history) load(p period, id likes.VideoID) ([]byte, error) {
-	row, err := h.store.Get(p.key(id))
-	if err != nil {
-		return nil, &storeError{err}
-	}
-	return row, nil
-}
-
-// lookUp is like [history.row], for callers that do not hold mu.
-func (h *history) lookUp(p period, id likes.VideoID) ([]byte, error) {
-	h.mu.Lock()
-	row, known := h.known(p, id)
-	h.mu.Unlock()
-	if known {
-		return row, nil
-	}
-	return h.load(p, id) // without holding mu, or the feed and all viewers would wait for the disk
-}
-
-// rowSource returns the row of a video, or nothing if it has none.
-type rowSource func(period, likes.VideoID) ([]byte, error)
-
-// read calls the function 'use' with each count of a video in the windows [begin,
-// end), oldest first. Windows are numbered from the Unix epoch.
-func (h *history) read(window int, id likes.VideoID, begin, end int64, use func(n int64, c closedCount)) error {
-	return h.each(h.lookUp, window, id, begin, end, use)
-}
-
-// each is like [history.read], with the given source of rows.
-func (h *history) each(rows rowSource, level int, id likes.VideoID, begin, end int64,
-	use func(n int64, c closedCount),
-) error {
-	for p := (period{level, begin / perPeriod}); p.number*perPeriod < end; p.number++ {
-		row, err := rows(p, id)
-		if err != nil {
-			return err
-		}
-		p.each(row, begin, end, use)
-	}
-	return nil
-}
-
-// unsavedRows returns the rows of a period that are in memory, or nil if there is no such period. The caller holds mu.
-func (h *history) unsavedRows(p period) map[likes.VideoID][]byte {
-	r := h.periods[p]
-	if r == nil {
-		return nil
-	}
-	rows := make(map[likes.VideoID][]byte, len(h.saving[p])+len(r.inMemory))
-	maps.Copy(rows, h.saving[p])
-	maps.Copy(rows, r.inMemory)
-	return rows
-}
-
-// scan calls the function 'use' with each row of a period, given the result of [history.unsavedRows]. A row is valid
-// only during the call.
-func (h *history) scan(p period, unsaved map[likes.VideoID][]byte, use func(likes.VideoID, []byte)) error {
-	for id, row := range unsaved {
-		if len(row) > 0 {
-			use(id, row)
-		}
-	}
-	if unsaved == nil || h.store == nil {
-		return nil
-	}
-	prefix := p.key("")
-	return scan(h.store, prefix, period{p.window, p.number + 1}.key(""), func(key, row []byte) {
-		id := likes.VideoID(key[len(prefix):])
-		if _, newer := unsaved[id]; !newer {
-			use(id, row)
-		}
+	var best top
+	s, err := f.history.SumAll(from, to, now, func(c likes.Final) {
+		best.insert(Ranked{c.Video, c.InTime(), c.Unlikes, c.Total})
 	})
-}
-
-// since returns the instant from which on no window of a level lacks a count, in ms. The caller holds mu.
-func (h *history) since(level int) int64 {
-	return max(h.filled[min(level, source)], h.dropped[level], h.lost[level])
-}
-
-// completeSince returns the instant at which the complete part of the history begins.
-func (h *history) completeSince(window int) time.Time {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	since := at(h.since(window))
-	if w := empty(window, since, h.pane); w.Start.Before(since) {
-		return w.End
+	if err != nil {
+		return PeriodRanking{}, err
 	}
-	return since
-}
-
-// erase deletes the counts of a video in windows that have ended by the given instant.
-func (h *history) erase(id likes.VideoID, until time.Time) error {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	for p := range h.periods {
-		ended := until.UnixMilli()/h.length(p.window) - p.number*perPeriod // how many of the period's windows ended
-		if ended <= 0 {
-			continue
-		}
-		first := byte(min(ended, math.MaxUint8))
-		if err := h.change(p, id, func(row []byte) []byte { return keepFrom(row, p.window, first) }); err != nil {
-			return err
-		}
+	k.PeriodRanking = PeriodRanking{Ranking{Start: s.From, End: s.To, Videos: best.shown()}, s.CompleteSince}
+	if r.known == nil || len(r.known) >= maxRankings {
+		r.known = make(map[[2]int64]knownRanking)
 	}
-	for level := hours; level < levels && HasSums(h.pane) && until.UnixMilli() > 0; level++ {
-		if err := h.eraseWithin(level, id, until.UnixMilli()); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// bytes returns the estimated size.
-func (h *history) bytes() int {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	return h.size
-}
-
-// setFilled sets the instants since which the counts of each window length have been read.
-// The argument 'done' is true if no older counts will be read.
-func (h *history) setFilled(since [len(likes.Windows)]time.Time, done bool) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	for i := range since {
-		h.filled[i] = since[i].UnixMilli()
-	}
-	h.done = done
-	h.version.Add(1)
-}
-
-// clear drops everything in memory, as if nothing had ever been there.
-func (h *history) clear() {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	h.periods, h.size, h.unsaved = make(map[period]*videoRows), 0, 0
-	h.filled, h.done, h.dropped, h.lost = [len(likes.Windows)]int64{}, false, [levels]int64{}, [levels]int64{}
-	h.version.Add(1)
+	r.known[key] = knownRanking{k.PeriodRanking, version, pane, began.Add(restFactor * time.Since(began))}
+	return k.PeriodRanking, nil
 }

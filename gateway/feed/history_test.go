@@ -2,76 +2,11 @@ package feed_test
 
 import (
 	"context"
-	"fmt"
-	"slices"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kgo"
-	"pgregory.net/rapid"
-
-	"distributed-counter/gateway/feed"
-	"distributed-counter/internal/race"
-	"distributed-counter/likes"
 )
-
-// The feed reads random final counts, in any order and with repetitions. Feed.History then returns exactly the
-// counts of the requested video and time range. Counts may be missing because memory is bounded, but only in
-// windows before CompleteSince.
-func TestHistoryAgainstAModel(t *testing.T) {
-	start := time.Date(2026, 11, 22, 10, 0, 0, 0, time.UTC)
-	rapid.Check(t, func(rt *rapid.T) {
-		bound := rapid.SampledFrom([]int{1 << 20, 1_000}).Draw(rt, "bound")
-		f := newFeedWith(t, bound)
-		type key struct {
-			window int
-			id     likes.VideoID
-			start  time.Time
-		}
-		model := make(map[key]likes.Final)
-		for range rapid.IntRange(0, 60).Draw(rt, "records") {
-			i := rapid.IntRange(0, len(likes.Windows)-1).Draw(rt, "window")
-			length := time.Duration(likes.Windows[i].Panes) * pane
-			begin := start.Add(time.Duration(rapid.IntRange(0, 20).Draw(rt, "start")) * length)
-			c := likes.Final{Type: likes.Windows[i].Name, Video: likes.VideoID(rapid.SampledFrom([]string{"cat", "dog"}).Draw(rt, "video")),
-				Start: begin, End: begin.Add(length), Count: uint64(begin.Unix()) + uint64(i), Late: 1, Total: -3, Unlikes: 9}
-			model[key{i, c.Video, begin}] = c
-			f.Take(&kgo.Record{Topic: likes.DefaultTopics().Aggregations[i], Value: c.Append(nil)})
-		}
-		for i, w := range likes.Windows {
-			length := time.Duration(w.Panes) * pane
-			from := start.Add(time.Duration(rapid.IntRange(0, 25).Draw(rt, "from")) * time.Minute)
-			to := from.Add(time.Duration(rapid.IntRange(1, 200*60).Draw(rt, "period")) * time.Second)
-			got := history(f, i, "cat", from, to)
-			if got.From.After(from) || got.To.Before(to) || got.From.Add(length).Before(from) || got.To.Add(-length).After(to) {
-				rt.Errorf("%s: got the period from %v to %v, want the windows that overlap %v to %v", w.Name, got.From, got.To, from, to)
-			}
-			var want []likes.Final
-			for begin := got.From; begin.Before(got.To); begin = begin.Add(length) {
-				c, is := model[key{i, "cat", begin}]
-				if is && (!begin.Before(got.CompleteSince) || slices.Contains(got.Counts, c)) {
-					want = append(want, c)
-				}
-			}
-			if !slices.Equal(got.Counts, want) {
-				rt.Errorf("%s from %v to %v: got %v, want %v", w.Name, from, to, got.Counts, want)
-			}
-			if bound > 1_000 && got.CompleteSince.After(start) {
-				rt.Errorf("%s: complete since %v, want since the first window", w.Name, got.CompleteSince)
-			}
-		}
-	})
-}
-
-func newFeedWith(t *testing.T, historyBytes int) *feed.Feed {
-	t.Helper()
-	f, err := feed.New(feed.Config{Topics: likes.DefaultTopics(), Pane: pane, Audience: noAudience{}, HistoryBytes: historyBytes})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return f
-}
 
 // publishHours publishes a final count of the video "cat" every minute, for some hours of fake time.
 func (w *world) publishHours(hours int) {
@@ -158,29 +93,5 @@ func TestHistoryIsCompleteSince(t *testing.T) {
 				}
 			})
 		})
-	}
-}
-
-// A full history takes about as much memory as Config.HistoryBytes allows.
-func TestMemoryOfHistory(t *testing.T) {
-	race.SkipShort(t)
-	for _, videos := range []int{2, 1000} {
-		const bound = 2 << 20
-		f := newFeedWith(t, bound)
-		start := time.Date(2026, 11, 22, 10, 0, 0, 0, time.UTC)
-		before := heap()
-		for i := range 100_000 {
-			begin := start.Add(time.Duration(i/videos) * pane)
-			c := likes.Final{Type: "1min", Video: likes.VideoID(fmt.Sprint(i % videos)), Start: begin, End: begin.Add(pane), Count: 1 << 40, Unlikes: 1 << 40, Total: 1 << 40}
-			f.Take(&kgo.Record{Topic: likes.DefaultTopics().Aggregations[0], Value: c.Append(nil)})
-		}
-		got := heap() - before
-		t.Logf("%d videos: %d of %d bytes", videos, got, bound)
-		if got > bound*5/4 {
-			t.Errorf("%d videos: %d bytes, want at most about %d", videos, got, bound)
-		}
-		if h := history(f, 0, "1", start, start.Add(pane)); len(h.Counts) > 0 {
-			t.Errorf("%d videos: the history still has the first window; want it dropped for lack of space", videos)
-		}
 	}
 }

@@ -50,7 +50,7 @@ func newMetrics(r prometheus.Registerer, f *Feed) (*metrics, error) {
 	}, func() float64 { return float64(f.Videos()) })
 	past := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "likes_gateway_history_bytes", Help: "Estimated size of the final counts of past windows.",
-	}, func() float64 { return float64(f.history.bytes()) })
+	}, func() float64 { return float64(f.history.Bytes()) })
 	for _, c := range []prometheus.Collector{m.records, m.foreign, m.age, up, staleness, videos, past} {
 		if err := r.Register(c); err != nil {
 			return nil, fmt.Errorf("register metrics of the feed: %w", err)

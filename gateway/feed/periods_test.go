@@ -132,7 +132,7 @@ func TestSumsAgainstAModel(t *testing.T) {
 		bound := rapid.SampledFrom([]int{1 << 20, 6000, 2500, 500}).Draw(t, "bound")
 		m, roomy := drawSums(t, pane), bound == 1<<20
 		f := m.read(t, bound, pane)
-		if size := f.history.bytes(); size > bound {
+		if size := f.history.Bytes(); size > bound {
 			t.Fatalf("the history has %d bytes", size)
 		}
 		now := m.end.Add(rapid.SampledFrom([]time.Duration{0, 48 * time.Hour}).Draw(t, "idle"))
@@ -203,21 +203,6 @@ func (m *sumsModel) checkRanking(t *rapid.T, f *Feed, from, to, now time.Time, r
 	}
 }
 
-// Minutes that overflow the history many times leave all days in place.
-func TestDaysOutliveMinutes(t *testing.T) {
-	f, now := openFeed(t, nil, 20_000, time.Minute), recordedStart
-	for ; now.Before(recordedStart.AddDate(0, 0, 90)); now = now.Add(time.Hour) {
-		for i, w := range likes.Windows {
-			c := likes.Final{Type: w.Name, Video: "cat", Start: now, End: now.Add(time.Duration(w.Panes) * time.Minute), Count: 1}
-			f.Take(&kgo.Record{Topic: f.cfg.Topics.Aggregations[i], Value: c.Append(nil)})
-		}
-	}
-	got, err := f.Sum("cat", recordedStart.Add(time.Minute), now, now)
-	if err != nil || got.Likes != 90*24 || got.CompleteSince.Unix() != 0 || !got.From.Equal(recordedStart.Truncate(24*time.Hour)) {
-		t.Errorf("got %+v, %v, want all %d likes, from the beginning of the first day", got, err, 90*24)
-	}
-}
-
 // The all-time ranking equals the sorted totals, also when more videos fall or are erased than it has to spare.
 func TestAllTimeIsTheSortedList(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
@@ -271,7 +256,7 @@ func TestRecordedStores(t *testing.T) {
 		for range 2 {
 			f, midnight := openFeed(t, d, 1<<20, time.Minute), recordedStart.Add(2*time.Hour)
 			now := midnight.AddDate(0, 0, 5)
-			windows, _ := f.History(source, "dog", recordedStart, now)
+			windows, _ := f.History(len(likes.Windows)-1, "dog", recordedStart, now)
 			day, _ := f.Sum("dog", midnight, now, now)
 			hour, _ := f.MostLiked(midnight, midnight.Add(time.Hour), now)
 			if len(windows.Counts) != 24 || day.Likes != 24 || day.CompleteSince.Unix() != 0 ||

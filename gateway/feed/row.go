@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 
+	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/likes"
 )
 
@@ -67,58 +68,32 @@ func parseRow(row []byte) (values, error) {
 	if len(row) == 0 {
 		return v, nil
 	}
-	flags, r := row[0], rowReader{row: row[1:]}
+	flags, r := row[0], kv.Reader{Rest: row[1:]}
 	if v.live = flags&rowRunning != 0; v.live {
-		v.total, v.asOf = r.signed(), r.signed()
+		v.total, v.asOf = r.Signed(), r.Signed()
 		for i := range v.running {
-			v.running[i] = r.running()
+			v.running[i] = readRunning(&r)
 		}
 	}
 	for i := range v.finals {
 		if flags&(2<<i) != 0 {
-			v.finals[i] = final{r.running(), r.unsigned(), r.signed()}
+			v.finals[i] = final{readRunning(&r), r.Unsigned(), r.Signed()}
 		}
 	}
 	if flags&rowRare != 0 {
 		v.rare = new(rare)
 		for i := range likes.Windows {
-			v.rare.runningUnlikes[i], v.rare.runningLate[i] = r.unsigned(), r.unsigned()
-			v.rare.finalUnlikes[i] = r.unsigned()
+			v.rare.runningUnlikes[i], v.rare.runningLate[i] = r.Unsigned(), r.Unsigned()
+			v.rare.finalUnlikes[i] = r.Unsigned()
 		}
 	}
-	if r.bad || len(r.row) > 0 {
+	if r.Bad || len(r.Rest) > 0 {
 		return values{}, errRow
 	}
 	return v, nil
 }
 
-// rowReader reads numbers. Once a number cannot be read, the field bad is set and all further reads return 0.
-type rowReader struct {
-	row []byte
-	bad bool
-}
-
-func (r *rowReader) signed() int64 {
-	n, size := binary.Varint(r.row)
-	r.skip(size)
-	return n
-}
-
-func (r *rowReader) unsigned() uint64 {
-	n, size := binary.Uvarint(r.row)
-	r.skip(size)
-	return n
-}
-
-func (r *rowReader) skip(size int) {
-	if size <= 0 {
-		r.row, r.bad = nil, true
-		return
-	}
-	r.row = r.row[size:]
-}
-
-func (r *rowReader) running() running {
-	start := r.signed()
-	return running{start, start + r.signed(), r.unsigned()}
+func readRunning(r *kv.Reader) running {
+	start := r.Signed()
+	return running{start, start + r.Signed(), r.Unsigned()}
 }

@@ -7,44 +7,21 @@ import (
 	"maps"
 	"time"
 
+	"distributed-counter/gateway/internal/history"
+	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/likes"
 )
 
-// Store keeps rows outside of memory. Its content is only a copy of what is in Kafka. All methods may be called
-// from any goroutine, but Write and Clear are called one at a time.
-type Store interface {
-	// Get returns the value of a key, or nil if there is none.
-	Get(key []byte) ([]byte, error)
-	// Write applies all rows at once. A crash may undo the most recent calls of Write. A call is never undone
-	// in part. If a call is undone, all later calls are undone, too.
-	Write(rows []Row) error
-	// Clear deletes all rows whose keys lie in the range [begin, end). A crash may undo a Clear, like a Write.
-	Clear(begin, end []byte) error
-}
+// Store keeps rows outside of memory, with the methods Get, Write and Clear. Its content is only a copy of what is
+// in Kafka.
+type Store = kv.Store
 
 // Scanner is a Store that can list its rows. With any other Store, [Feed.MostLiked] fails, [Feed.AllTime] may be
 // too short, and rows of format 1 are cleared.
-type Scanner interface {
-	// Scan calls use with each row whose key lies in [begin, end). The arguments are valid only during the call.
-	// The function may call Get.
-	Scan(begin, end []byte, use func(key, value []byte)) error
-}
+type Scanner = kv.Scanner
 
-var errNoScan = errors.New("the store cannot list its rows")
-
-func scan(s Store, begin, end []byte, use func(key, value []byte)) error {
-	scanner, can := s.(Scanner)
-	if !can {
-		return &storeError{errNoScan}
-	}
-	if err := scanner.Scan(begin, end, use); err != nil {
-		return &storeError{err}
-	}
-	return nil
-}
-
-// Row is a row of a Store. Writing a Row whose Value is nil deletes the row.
-type Row struct{ Key, Value []byte }
+// Row is a Key and a Value in a Store. Writing a Row whose Value is nil deletes the row.
+type Row = kv.Row
 
 const (
 	// storeFormat is the version of all rows. Format 1 lacks hours, days and the all-time ranking, which
@@ -52,16 +29,7 @@ const (
 	storeFormat = 2
 	saveEvery   = time.Second
 	saveAgain   = 10 * time.Second       // the wait after the store has refused a write
-	maxUnsaved  = 20_000                 // with this many unsaved rows, the feed saves them at once
 	pollEvery   = 250 * time.Millisecond // the longest poll, so that changes are saved even if no record comes
-)
-
-// These are the first bytes of special keys. The key of every other row is a video id,
-// which never contains these bytes.
-const (
-	stateKey   = 0
-	historyKey = 1
-	endOfKeys  = 0xff
 )
 
 // savedState holds the offsets up to which the topics have been read. It is written to the store
@@ -75,9 +43,9 @@ type savedState struct {
 	// Boards holds two rankings for each window length: for the newest window, and for the window before it.
 	Boards [len(likes.Windows)][2]savedRanking `json:"boards"`
 	// History describes the final counts of closed windows.
-	History savedHistory `json:"history"`
-	Away    awayErasures `json:"away,omitempty"`
-	AllTime top          `json:"all_time"`
+	History history.State `json:"history"`
+	Away    awayErasures  `json:"away,omitempty"`
+	AllTime top           `json:"all_time"`
 }
 
 type savedTopic struct {
@@ -97,7 +65,7 @@ type savedRanking struct {
 type saving struct {
 	at     time.Time
 	failed bool
-	past   savedHistory // the history as of the last save
+	past   history.State // the history as of the last save
 	// resumed reports whether the feed has begun with saved counts and has not caught up yet.
 	resumed bool
 	away    awayErasures // nil without a store
@@ -110,7 +78,7 @@ func (f *Feed) saveIfDue() {
 	if f.saving.failed {
 		wait = saveAgain
 	}
-	full := f.values.unsaved >= maxUnsaved || f.history.isFull()
+	full := f.values.unsaved >= kv.MaxUnsaved || f.history.IsFull()
 	if time.Since(f.saving.at) >= wait || full && !f.saving.failed {
 		f.save()
 	}
@@ -126,13 +94,13 @@ func (f *Feed) save() {
 		f.saving.away.forget(f.saving.at.Add(-keepErasures))
 	}
 	rows, videos := f.values.changed()
-	closed, past := f.history.changed()
-	rows = append(append(rows, closed...), Row{[]byte{stateKey}, f.state(videos, past)})
+	closed, past := f.history.Changed()
+	rows = append(append(rows, closed...), Row{Key: []byte{kv.StateKey}, Value: f.state(videos, past)})
 	err := f.cfg.Store.Write(rows)
-	f.history.saved(err == nil)
+	f.history.Saved(err == nil)
 	if err == nil {
 		f.values.clear(videos)
-		err = f.history.clearDropped(&f.saving.past, &past)
+		err = f.history.ClearDropped(&f.saving.past, &past)
 	}
 	if err == nil {
 		f.saving.past = past
@@ -149,7 +117,7 @@ func (f *Feed) save() {
 
 // state encodes the state of the feed. The argument 'videos' is the number of videos that
 // have counts, and the argument 'past' describes the history.
-func (f *Feed) state(videos int64, past savedHistory) []byte {
+func (f *Feed) state(videos int64, past history.State) []byte {
 	s := savedState{Format: storeFormat, Pane: f.cfg.Pane, At: f.saving.at.UTC(), Topics: make(map[string]savedTopic),
 		Videos: videos, History: past, Away: f.saving.away, AllTime: f.allTime.top}
 	for name, topic := range f.layout {
@@ -176,9 +144,9 @@ func (f *Feed) state(videos int64, past savedHistory) []byte {
 // resume loads the saved state if it fits the topics, and reports whether it did so. If
 // no saved state fits, resume clears the store.
 func (f *Feed) resume(p plan) (bool, error) {
-	row, err := f.cfg.Store.Get([]byte{stateKey})
+	row, err := f.cfg.Store.Get([]byte{kv.StateKey})
 	if err != nil {
-		return false, &storeError{err}
+		return false, &kv.Error{Err: err}
 	}
 	s, next := savedState{}, offsets(nil)
 	if row != nil {
@@ -186,7 +154,7 @@ func (f *Feed) resume(p plan) (bool, error) {
 			next, err = s.fits(f.cfg.Pane, p)
 		}
 		if _, can := f.cfg.Store.(Scanner); err == nil && s.Format == 1 && !can {
-			next, err = nil, errNoScan
+			next, err = nil, kv.ErrNoScan
 		}
 		if err != nil {
 			f.cfg.Log.Warn("cannot resume from the counts on disk: reading all counts from Kafka again", "err", err)
@@ -198,10 +166,10 @@ func (f *Feed) resume(p plan) (bool, error) {
 	// If the history is switched off, delete any history on disk, because it gets no new counts from now on.
 	// If the old data stayed and the history were switched on again, the feed would not notice the gap in the data.
 	if f.cfg.HistoryBytes == 0 {
-		if err := f.cfg.Store.Clear([]byte{historyKey}, []byte{historyKey + 1}); err != nil {
+		if err := f.cfg.Store.Clear([]byte{kv.HistoryKey}, []byte{kv.HistoryKey + 1}); err != nil {
 			return false, fmt.Errorf("clear the history on disk: %w", err)
 		}
-		s.History = savedHistory{}
+		s.History = history.State{}
 	}
 	f.next = next
 	for at := range next {
@@ -221,14 +189,14 @@ func (f *Feed) resume(p plan) (bool, error) {
 	if s.Format == 1 {
 		f.cfg.Log.Info("adding hours, days and the all-time ranking to the counts on disk")
 		f.allTime.set(top{More: true})
-		return true, errors.Join(f.history.sumOldRows(), f.refillAllTime())
+		return true, errors.Join(f.history.SumOldRows(), f.refillAllTime())
 	}
 	f.allTime.set(s.AllTime)
 	return true, nil
 }
 
 func (f *Feed) clearStore() error {
-	if err := f.cfg.Store.Clear(nil, []byte{endOfKeys}); err != nil {
+	if err := f.cfg.Store.Clear(nil, []byte{kv.EndOfKeys}); err != nil {
 		return fmt.Errorf("clear the counts on disk: %w", err)
 	}
 	return nil

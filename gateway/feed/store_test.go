@@ -70,6 +70,13 @@ func (d *disk) Scan(begin, end []byte, use func(key, value []byte)) error {
 	return nil
 }
 
+// dropped returns the instant before which the history has dropped windows of a length, in ms.
+func dropped(f *Feed, window int) int64 {
+	_, state := f.history.Changed()
+	f.history.Saved(false)
+	return state.Dropped[window]
+}
+
 // nobody is an Audience that ignores all calls.
 type nobody struct{}
 
@@ -266,7 +273,7 @@ func (m *model) compare() {
 		if !slices.Equal(wantLast.Videos, last.Videos) || !slices.Equal(wantNow.Videos, now.Videos) {
 			m.Errorf("%s: trending %v and %v, want %v and %v", w.Name, last, now, wantLast, wantNow)
 		}
-		since := at(max(m.memory.history.dropped[i], m.stored.history.dropped[i], m.at(0).UnixMilli()))
+		since := at(max(dropped(m.memory, i), dropped(m.stored, i), m.at(0).UnixMilli()))
 		if until := m.at(m.minute + 1); since.After(until) {
 			since = until
 		}
@@ -333,11 +340,11 @@ func TestHistoryAfterAStartWithoutOne(t *testing.T) {
 			t.Errorf("with a history of %d bytes: the past is marked as read, want it to be read again", bytes)
 		}
 		final := likes.Final{Type: likes.Windows[0].Name, Video: "cat", Count: 1, Start: time.Unix(0, 0), End: time.Unix(60, 0), Total: 1}
-		if err := f.history.add(0, &final); err != nil {
+		if err := f.history.Add(0, &final); err != nil {
 			t.Fatal(err)
 		}
 		if bytes > 0 {
-			f.history.setFilled(forAll(time.Unix(0, 0)), true) // as fillHistory does
+			f.history.SetFilled(forAll(time.Unix(0, 0)), true) // as fillHistory does
 		}
 		f.save()
 		if bytes == 0 && len(d.rows) != 1 {

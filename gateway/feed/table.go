@@ -6,6 +6,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/likes"
 )
 
@@ -55,21 +56,15 @@ func (t *table) get(s *shard, id likes.VideoID) (*values, error) {
 	}
 	row, err := t.store.Get([]byte(id))
 	if err != nil {
-		return nil, &storeError{err}
+		return nil, &kv.Error{Err: err}
 	}
 	v, err := parseRow(row)
 	if err != nil {
-		return nil, &storeError{fmt.Errorf("counts of video %q: %w", id, err)}
+		return nil, &kv.Error{Err: fmt.Errorf("counts of video %q: %w", id, err)}
 	}
 	v.stored = row != nil
 	return &v, nil
 }
-
-// storeError is the error of a Store.
-type storeError struct{ error }
-
-func (e *storeError) Error() string { return "read counts from disk: " + e.error.Error() }
-func (e *storeError) Unwrap() error { return e.error }
 
 // view calls the function 'use' with the counts of a video. If the counts cannot be read, view returns an error.
 func (t *table) view(id likes.VideoID, use func(Video)) error {
@@ -148,7 +143,7 @@ func (t *table) changed() (rows []Row, videos int64) {
 // eachTotal calls the function 'use' with the total in the running counts of each video, or 0.
 func (t *table) eachTotal(use func(likes.VideoID, int64)) error {
 	if t.store != nil {
-		err := scan(t.store, []byte{historyKey + 1}, []byte{endOfKeys}, func(key, row []byte) {
+		err := kv.Scan(t.store, []byte{kv.HistoryKey + 1}, []byte{kv.EndOfKeys}, func(key, row []byte) {
 			id := likes.VideoID(key)
 			if v, err := parseRow(row); err == nil && t.shard(t.hash(id)).videos[id] == nil {
 				use(id, v.total) // a damaged row is reported when its video is read

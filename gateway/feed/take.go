@@ -7,6 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/likes"
 )
 
@@ -29,7 +30,7 @@ func (f *Feed) take(r *kgo.Record) error {
 		err = f.takeFinal(r)
 	}
 	if err != nil {
-		if failed := (*storeError)(nil); errors.As(err, &failed) {
+		if failed := (*kv.Error)(nil); errors.As(err, &failed) {
 			return err
 		}
 		f.metrics.foreign.Inc()
@@ -77,7 +78,7 @@ func (f *Feed) takeFinal(r *kgo.Record) error {
 	}
 	closed := likes.WindowCount{Start: final.Start, End: final.End}
 	f.boards[i].update(closed, Ranked{final.Video, final.InTime(), final.Unlikes, final.Total})
-	if err := f.history.add(i, &final); err != nil {
+	if err := f.history.Add(i, &final); err != nil {
 		return err
 	}
 	if f.caughtUp {

@@ -1,9 +1,12 @@
-package feed
+package history
 
-import "distributed-counter/likes"
+import (
+	"distributed-counter/gateway/internal/kv"
+	"distributed-counter/likes"
+)
 
-// savedHistory describes the rows of a history in a store.
-type savedHistory struct {
+// State describes the rows of a history in a store.
+type State struct {
 	Filled        int64                     `json:"filled,omitempty"` // format 1 has this one instant for all topics
 	FilledByTopic [len(likes.Windows)]int64 `json:"filled_by_topic"`
 	Done          bool                      `json:"done"` // no older counts will be read from Kafka
@@ -18,11 +21,11 @@ type savedPeriod struct {
 	Size   int   `json:"size"`
 }
 
-// changed returns the rows that are only in memory, and a description of the history for the store. The caller writes
-// both, and then calls [history.saved]. Meanwhile, the history may change.
-func (h *history) changed() ([]Row, savedHistory) {
+// Changed returns the rows that are only in memory, and a description of the history for the store. The caller writes
+// both, and then calls [History.Saved]. Meanwhile, the history may change.
+func (h *History) Changed() ([]kv.Row, State) {
 	h.mu.Lock()
-	s := savedHistory{FilledByTopic: h.filled, Done: h.done, Dropped: h.dropped, Lost: h.lost}
+	s := State{FilledByTopic: h.filled, Done: h.done, Dropped: h.dropped, Lost: h.lost}
 	h.saving = make(map[period]map[likes.VideoID][]byte)
 	for p, r := range h.periods {
 		s.Periods = append(s.Periods, savedPeriod{p.window, p.number, r.size})
@@ -30,20 +33,20 @@ func (h *history) changed() ([]Row, savedHistory) {
 			h.saving[p], r.inMemory = r.inMemory, make(map[likes.VideoID][]byte)
 		}
 	}
-	all := make([]Row, 0, h.unsaved)
+	all := make([]kv.Row, 0, h.unsaved)
 	h.unsaved = 0
 	h.mu.Unlock()
 	for p, videos := range h.saving { // no lock is needed: only this goroutine replaces h.saving
 		for id, row := range videos {
-			all = append(all, Row{p.key(id), row})
+			all = append(all, kv.Row{Key: p.key(id), Value: row})
 		}
 	}
 	return all, s
 }
 
-// saved must be called after each call of [history.changed], which returns rows. If the caller has
+// Saved must be called after each call of [History.Changed], which returns rows. If the caller has
 // written these rows, the method drops them from memory. Otherwise it keeps them for the next save.
-func (h *history) saved(written bool) {
+func (h *History) Saved(written bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for p, videos := range h.saving {
@@ -61,10 +64,10 @@ func (h *history) saved(written bool) {
 	h.saving = nil
 }
 
-// clearDropped deletes the rows of dropped periods from the store. The arguments describe the history at
+// ClearDropped deletes the rows of dropped periods from the store. The arguments describe the history at
 // two saves; if no period was dropped between them, nothing is deleted. A crash may have undone an earlier
 // deletion, so the deleted range always begins with period 0.
-func (h *history) clearDropped(before, now *savedHistory) error {
+func (h *History) ClearDropped(before, now *State) error {
 	for i := range levels {
 		if before.Dropped[i] == now.Dropped[i] {
 			continue
@@ -77,9 +80,9 @@ func (h *history) clearDropped(before, now *savedHistory) error {
 	return nil
 }
 
-// resume sets the history to the saved state s, so that it uses the rows that are already in the store.
-func (h *history) resume(s *savedHistory) {
-	h.clear()
+// Resume sets the history to the saved state s, so that it uses the rows that are already in the store.
+func (h *History) Resume(s *State) {
+	h.Clear()
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.done, h.dropped, h.lost = s.Done, s.Dropped, s.Lost
@@ -92,10 +95,10 @@ func (h *history) resume(s *savedHistory) {
 	}
 }
 
-// isFull reports whether too many rows are unsaved. While that is the case, the
+// IsFull reports whether too many rows are unsaved. While that is the case, the
 // feed stops reading the final counts of past windows from Kafka.
-func (h *history) isFull() bool {
+func (h *History) IsFull() bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return h.store != nil && h.unsaved >= maxUnsaved
+	return h.store != nil && h.unsaved >= kv.MaxUnsaved
 }

@@ -1,4 +1,4 @@
-package feed
+package history
 
 import (
 	"cmp"
@@ -77,9 +77,9 @@ func (c *closedCount) add(later closedCount) {
 func (r *rowReader) entry(level int) sum {
 	s := sum{closedCount: r.closedCount()}
 	if level > source {
-		s.skipped = int(r.unsigned())
-		size := min(r.unsigned(), uint64(len(r.row)))
-		s.parts, r.row = r.row[:size], r.row[size:]
+		s.skipped = int(r.Unsigned())
+		size := min(r.Unsigned(), uint64(len(r.Rest)))
+		s.parts, r.Rest = r.Rest[:size], r.Rest[size:]
 	}
 	return s
 }
@@ -89,9 +89,9 @@ func changeSum(row []byte, index byte, by func(*sum)) []byte {
 	rest := keepFrom(row, hours, index)
 	before, s := row[:len(row)-len(rest)], sum{}
 	if len(rest) > 0 && rest[0] == index {
-		r := rowReader{row: rest}
+		r := reader(rest)
 		s = r.entry(hours)
-		rest = r.row
+		rest = r.Rest
 	}
 	by(&s)
 	var entry []byte
@@ -104,7 +104,7 @@ func changeSum(row []byte, index byte, by func(*sum)) []byte {
 
 // addToSums adds the count of window n of the level 'source' to its hour and its day. See [sum.include] for 'old'.
 // The caller holds mu.
-func (h *history) addToSums(id likes.VideoID, n int64, c closedCount, old *closedCount) error {
+func (h *History) addToSums(id likes.VideoID, n int64, c closedCount, old *closedCount) error {
 	for level := hours; level < levels && HasSums(h.pane); level++ {
 		parts := h.length(level) / h.length(source)
 		if n/parts*h.length(level) < h.dropped[level] {
@@ -123,7 +123,7 @@ func (h *history) addToSums(id likes.VideoID, n int64, c closedCount, old *close
 // eraseWithin removes the windows that have ended by an instant from the sum that contains this instant. A sum
 // cannot be taken apart, so it is made again from its later windows. If the history has dropped one of them, the
 // level is no longer complete. The caller holds mu.
-func (h *history) eraseWithin(level int, id likes.VideoID, until int64) error {
+func (h *History) eraseWithin(level int, id likes.VideoID, until int64) error {
 	n, parts := until/h.length(level), h.length(level)/h.length(source)
 	first := int(until / h.length(source) % parts) // the first window that stays
 	later := make(map[int]closedCount)
@@ -163,8 +163,8 @@ func (s *sum) keepFrom(first int, later map[int]closedCount) bool {
 	return whole || !erased
 }
 
-// sumOldRows makes the hours and days of a store of format 1, which has none.
-func (h *history) sumOldRows() error {
+// SumOldRows makes the hours and days of a store of format 1, which has none.
+func (h *History) SumOldRows() error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.lost[hours], h.lost[days] = h.dropped[source], h.dropped[source]

@@ -1,19 +1,40 @@
-package feed
+package history
 
 import (
 	"cmp"
 	"slices"
 	"time"
 
+	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/likes"
 )
 
 // shares holds the percentage of the history that each level can count on. A level may use more while there is room.
 var shares = [levels]int{40, 8, 12, 20, 20}
 
+// bytesPerCount is the space that one final count takes if its video gets likes in
+// most windows. A count of a rarely liked video takes more space. If the history
+// has no room for all counts that were read, it drops the oldest.
+const bytesPerCount = 16
+
+// Capacity returns how many final counts of one window length fit into the
+// history. Shorter windows are more numerous, so they get a proportionally larger
+// share of the space. The counts that days are summed from are needed for as many days as fit.
+func (h *History) Capacity(window int) int64 {
+	if window == source && HasSums(h.pane) {
+		return int64(h.bound) * int64(shares[days]) / 100 / bytesPerCount * (h.length(days) / h.length(source))
+	}
+	all := 0.0
+	for _, w := range likes.Windows {
+		all += 1 / float64(w.Panes)
+	}
+	share := 1 / float64(likes.Windows[window].Panes) / all
+	return int64(share * float64(h.bound) / bytesPerCount)
+}
+
 // makeRoom drops old counts until the history is within its bound. It takes them from the level that exceeds its
 // share most. The caller holds mu.
-func (h *history) makeRoom() error {
+func (h *History) makeRoom() error {
 	for h.size > h.bound {
 		var sizes [levels]int64
 		for p, r := range h.periods {
@@ -33,7 +54,7 @@ func (h *history) makeRoom() error {
 }
 
 // periodsOf returns the periods of a level that have rows, oldest first. The caller holds mu.
-func (h *history) periodsOf(level int) []period {
+func (h *History) periodsOf(level int) []period {
 	var all []period
 	for p, r := range h.periods {
 		if p.window == level && r.size > 0 {
@@ -46,10 +67,10 @@ func (h *history) periodsOf(level int) []period {
 
 // dropOldest drops the oldest period of a level, which is cheap. If that would leave the level with little or
 // nothing, it drops only half of that period. The caller holds mu.
-func (h *history) dropOldest(level int) error {
+func (h *History) dropOldest(level int) error {
 	all := h.periodsOf(level)
 	oldest := all[0]
-	if _, can := h.store.(Scanner); len(all) <= 2 && (can || h.store == nil) {
+	if _, can := h.store.(kv.Scanner); len(all) <= 2 && (can || h.store == nil) {
 		if err := h.halve(oldest); err != nil {
 			return err
 		}
@@ -72,7 +93,7 @@ func (h *history) dropOldest(level int) error {
 }
 
 // halve drops the older half of the windows that a period has, and at least one. The caller holds mu.
-func (h *history) halve(p period) error {
+func (h *History) halve(p period) error {
 	rows := make(map[likes.VideoID][]byte)
 	first, last := byte(perPeriod-1), byte(0)
 	err := h.scan(p, h.unsavedRows(p), func(id likes.VideoID, row []byte) {

@@ -1,9 +1,10 @@
-package feed
+package history
 
 import (
 	"encoding/binary"
 	"slices"
 
+	"distributed-counter/gateway/internal/kv"
 	"distributed-counter/likes"
 )
 
@@ -20,7 +21,7 @@ type period struct {
 // key returns the key of a row in a store. The keys of one period share a prefix,
 // so that all its rows can be deleted as one range.
 func (p period) key(id likes.VideoID) []byte {
-	key := append([]byte{historyKey, byte(p.window)}, make([]byte, 8)...)
+	key := append([]byte{kv.HistoryKey, byte(p.window)}, make([]byte, 8)...)
 	binary.BigEndian.PutUint64(key[2:], uint64(p.number))
 	return append(key, id...)
 }
@@ -55,28 +56,28 @@ func (c *closedCount) append(dst []byte, window byte) []byte {
 
 // setCount returns a row with a count added or replaced, and the replaced count or nil. It is not for rows of sums.
 func setCount(row []byte, window byte, c *closedCount) (changed []byte, old *closedCount) {
-	r := rowReader{row: keepFrom(row, source, window)}
-	before := row[:len(row)-len(r.row)]
-	if len(r.row) > 0 && r.row[0] == window {
+	r := reader(keepFrom(row, source, window))
+	before := row[:len(row)-len(r.Rest)]
+	if len(r.Rest) > 0 && r.Rest[0] == window {
 		old = new(r.closedCount())
 	}
 	var entry [1 + 4*binary.MaxVarintLen64]byte
-	return slices.Concat(before, c.append(entry[:0], window), r.row), old
+	return slices.Concat(before, c.append(entry[:0], window), r.Rest), old
 }
 
 // keepFrom returns a row without the counts of windows before the given one.
 func keepFrom(row []byte, level int, window byte) []byte {
-	r := rowReader{row: row}
-	for len(r.row) > 0 && r.row[0] < window {
+	r := reader(row)
+	for len(r.Rest) > 0 && r.Rest[0] < window {
 		r.entry(level)
 	}
-	return r.row
+	return r.Rest
 }
 
 // eachCount calls the function 'use' with each count of a row, in order.
 func eachCount(row []byte, level int, use func(window byte, c closedCount)) {
-	for r := (rowReader{row: row}); len(r.row) > 0; {
-		window := r.row[0]
+	for r := reader(row); len(r.Rest) > 0; {
+		window := r.Rest[0]
 		use(window, r.entry(level).closedCount)
 	}
 }
@@ -90,9 +91,14 @@ func (p period) each(row []byte, begin, end int64, use func(n int64, c closedCou
 	})
 }
 
+// rowReader reads the entries of a row.
+type rowReader struct{ kv.Reader }
+
+func reader(row []byte) rowReader { return rowReader{kv.Reader{Rest: row}} }
+
 // closedCount skips the byte with a window's index, and returns the count that
 // follows it. The reader must not be at the end of the row.
 func (r *rowReader) closedCount() closedCount {
-	r.row = r.row[1:]
-	return closedCount{r.unsigned(), r.unsigned(), r.unsigned(), r.signed()}
+	r.Rest = r.Rest[1:]
+	return closedCount{r.Unsigned(), r.Unsigned(), r.Unsigned(), r.Signed()}
 }

@@ -1,0 +1,183 @@
+package history
+
+import (
+	"slices"
+	"time"
+
+	"distributed-counter/gateway/internal/calendar"
+	"distributed-counter/likes"
+)
+
+// Series holds the final counts of a video in the closed windows of one length.
+type Series struct {
+	// From and To delimit the requested time range, extended to whole windows.
+	From, To time.Time
+	// CompleteSince is the start of a window. From that window on, no count is
+	// missing. Older counts may be missing because Kafka no longer has them, because
+	// the feed has dropped them to make room, or because it has not read them yet.
+	CompleteSince time.Time
+	// Counts holds the windows with likes or unlikes, oldest first.
+	Counts []likes.Final
+}
+
+// Windows returns the final counts of a video in the windows that overlap [from, to); window is an index of
+// likes.Windows.
+func (h *History) Windows(window int, id likes.VideoID, from, to time.Time) (Series, error) {
+	w, length := likes.Windows[window], h.length(window)
+	number := func(ms int64) int64 { return int64(w.First(likes.PaneOf(ms, h.pane))) / int64(w.Panes) }
+	begin, end := number(from.UnixMilli()), number(to.UnixMilli()-1)+1
+	h.mu.Lock()
+	complete := number(h.since(window)-1) + 1
+	h.mu.Unlock()
+	s := Series{From: at(begin * length), To: at(end * length), CompleteSince: at(complete * length)}
+	err := h.each(h.lookUp, window, id, begin, end, func(n int64, c closedCount) {
+		final := c.final(id, n*length, (n+1)*length)
+		final.Type = w.Name
+		s.Counts = append(s.Counts, final)
+	})
+	return s, err
+}
+
+// Sum is the sum of a video's final counts in a range of time.
+type Sum struct {
+	From, To      time.Time // the range that was summed
+	CompleteSince time.Time // counts before this instant may be missing
+	// Likes includes Late, the likes that belong to an earlier window than the one that counted them.
+	Likes, Late, Unlikes uint64
+}
+
+// Sum adds up the final counts of a video in [from, to), widened to the shortest windows that are kept there.
+func (h *History) Sum(id likes.VideoID, from, to, now time.Time) (Sum, error) {
+	var s Sum
+	err := h.withStock(now, func(stock *calendar.Stock) error {
+		cover := stock.Cover(from.UnixMilli(), to.Add(time.Millisecond-1).UnixMilli())
+		c, err := h.sum(id, cover, h.lookUp)
+		s = Sum{at(cover.From), at(cover.To), at(cover.Since), c.count, c.late, c.unlikes}
+		return err
+	})
+	return s, err
+}
+
+// Sums returns the sums of a video's final counts between each two neighbors of the ascending bounds. A bound within
+// a window whose details are gone moves to the end of that window.
+func (h *History) Sums(id likes.VideoID, bounds []time.Time, now time.Time) (Series, error) {
+	var s Series
+	err := h.withStock(now, func(stock *calendar.Stock) error {
+		start := stock.Snap(bounds[0].UnixMilli())
+		s = Series{From: at(start), To: at(start), CompleteSince: at(stock.Cover(start, start).Since)}
+		rows := remembering(h.lookUp)
+		for _, bound := range bounds[1:] {
+			end := stock.Snap(bound.UnixMilli())
+			if end <= start {
+				continue
+			}
+			cover := stock.Cover(start, end)
+			c, err := h.sum(id, cover, rows)
+			if err != nil {
+				return err
+			}
+			if c.count+c.unlikes > 0 {
+				s.Counts = append(s.Counts, c.final(id, start, end))
+			}
+			if cover.Since > start {
+				s.CompleteSince = at(max(cover.Since, end))
+			}
+			start, s.To = end, at(end)
+		}
+		return nil
+	})
+	return s, err
+}
+
+// remembering returns a function that looks up each row of one video only once.
+func remembering(lookUp rowSource) rowSource {
+	rows := make(map[period][]byte)
+	return func(p period, id likes.VideoID) (row []byte, err error) {
+		row, known := rows[p]
+		if !known {
+			row, err = lookUp(p, id)
+			rows[p] = row
+		}
+		return row, err
+	}
+}
+
+// withStock calls read with a description of the history. It calls it again if counts were dropped meanwhile.
+func (h *History) withStock(now time.Time, read func(*calendar.Stock) error) error {
+	for {
+		stock := h.stock(now)
+		if err := read(&stock); err != nil || slices.Equal(stock.Levels, h.stock(now).Levels) {
+			return err
+		}
+	}
+}
+
+func (h *History) stock(now time.Time) calendar.Stock {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	// A final count is published a little after its window's end. The horizon allows for clocks that differ.
+	s := calendar.Stock{Settled: now.UnixMilli() - h.length(source), Horizon: now.UnixMilli() + h.length(source)}
+	for level := range levels {
+		s.Levels = append(s.Levels, calendar.Level{Length: h.length(level), Since: h.since(level)})
+	}
+	return s
+}
+
+func (h *History) sum(id likes.VideoID, cover calendar.Cover, rows rowSource) (closedCount, error) {
+	var all closedCount
+	for _, p := range cover.Pieces {
+		length := h.length(p.Level)
+		err := h.each(rows, p.Level, id, p.From/length, p.To/length, func(_ int64, c closedCount) { all.add(c) })
+		if err != nil {
+			return all, err
+		}
+	}
+	return all, nil
+}
+
+// SumAll adds up the final counts of each video in [from, to), and calls the function 'use' for each video that has
+// any. The bounds move as in [History.Sums]. The result has only the instants.
+func (h *History) SumAll(from, to, now time.Time, use func(likes.Final)) (Sum, error) {
+	var cover calendar.Cover
+	var sums map[likes.VideoID]closedCount
+	err := h.withStock(now, func(stock *calendar.Stock) (err error) {
+		cover = stock.Cover(stock.Snap(from.UnixMilli()), stock.Snap(to.UnixMilli()))
+		sums, err = h.sumAll(cover)
+		return err
+	})
+	for id, c := range sums {
+		use(c.final(id, cover.From, cover.To))
+	}
+	return Sum{From: at(cover.From), To: at(cover.To), CompleteSince: at(cover.Since)}, err
+}
+
+// sumAll reads the rows of all videos in the pieces of a cover.
+func (h *History) sumAll(cover calendar.Cover) (map[likes.VideoID]closedCount, error) {
+	sums := make(map[likes.VideoID]closedCount)
+	for _, piece := range cover.Pieces {
+		begin, end := piece.From/h.length(piece.Level), piece.To/h.length(piece.Level)
+		for p := (period{piece.Level, begin / perPeriod}); p.number*perPeriod < end; p.number++ {
+			h.mu.Lock()
+			unsaved := h.unsavedRows(p)
+			h.mu.Unlock()
+			err := h.scan(p, unsaved, func(id likes.VideoID, row []byte) {
+				s := sums[id]
+				if p.each(row, begin, end, func(_ int64, c closedCount) { s.add(c) }); s != (closedCount{}) {
+					sums[id] = s
+				}
+			})
+			if err != nil {
+				return nil, err
+			}
+		}
+	}
+	return sums, nil
+}
+
+// final returns the count as that of a video between two instants, in ms.
+func (c closedCount) final(id likes.VideoID, start, end int64) likes.Final {
+	return likes.Final{Video: id, Start: at(start), End: at(end),
+		Count: c.count, Late: c.late, Unlikes: c.unlikes, Total: c.total}
+}
+
+func at(ms int64) time.Time { return time.UnixMilli(ms).UTC() }

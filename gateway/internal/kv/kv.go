@@ -1,0 +1,89 @@
+// Package kv defines the store in which the feed and the history keep their rows, and divides its keys between them.
+package kv
+
+import (
+	"encoding/binary"
+	"errors"
+)
+
+// Store keeps rows outside of memory. Its content is only a copy of what is in Kafka. All methods may be called
+// from any goroutine, but Write and Clear are called one at a time.
+type Store interface {
+	// Get returns the value of a key, or nil if there is none.
+	Get(key []byte) ([]byte, error)
+	// Write applies all rows at once. A crash may undo the most recent calls of Write. A call is never undone
+	// in part. If a call is undone, all later calls are undone, too.
+	Write(rows []Row) error
+	// Clear deletes all rows whose keys lie in the range [begin, end). A crash may undo a Clear, like a Write.
+	Clear(begin, end []byte) error
+}
+
+// Scanner is a Store that can list its rows.
+type Scanner interface {
+	// Scan calls use with each row whose key lies in [begin, end). The arguments are valid only during the call.
+	// The function may call Get.
+	Scan(begin, end []byte, use func(key, value []byte)) error
+}
+
+// ErrNoScan is the error of [Scan] for a Store that is no Scanner.
+var ErrNoScan = errors.New("the store cannot list its rows")
+
+// Scan calls [Scanner.Scan], and returns any error as an [*Error].
+func Scan(s Store, begin, end []byte, use func(key, value []byte)) error {
+	scanner, can := s.(Scanner)
+	if !can {
+		return &Error{ErrNoScan}
+	}
+	if err := scanner.Scan(begin, end, use); err != nil {
+		return &Error{err}
+	}
+	return nil
+}
+
+// Row is a row of a Store. Writing a Row whose Value is nil deletes the row.
+type Row struct{ Key, Value []byte }
+
+// These are the first bytes of special keys. The key of every other row is a video id,
+// which never contains these bytes.
+const (
+	StateKey   = 0
+	HistoryKey = 1
+	EndOfKeys  = 0xff
+)
+
+// MaxUnsaved is the number of changed rows in memory at which they are written at once.
+const MaxUnsaved = 20_000
+
+// Error is the error of a Store.
+type Error struct{ Err error }
+
+func (e *Error) Error() string { return "read counts from disk: " + e.Err.Error() }
+func (e *Error) Unwrap() error { return e.Err }
+
+// Reader reads the varints of a row. Once a number cannot be read, Bad is set and all further reads return 0.
+type Reader struct {
+	Rest []byte
+	Bad  bool
+}
+
+// Signed reads a signed number.
+func (r *Reader) Signed() int64 {
+	n, size := binary.Varint(r.Rest)
+	r.skip(size)
+	return n
+}
+
+// Unsigned reads an unsigned number.
+func (r *Reader) Unsigned() uint64 {
+	n, size := binary.Uvarint(r.Rest)
+	r.skip(size)
+	return n
+}
+
+func (r *Reader) skip(size int) {
+	if size <= 0 {
+		r.Rest, r.Bad = nil, true
+		return
+	}
+	r.Rest = r.Rest[size:]
+}
