@@ -1,6 +1,7 @@
 package api_test
 
 import (
+	"encoding/binary"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -12,6 +13,7 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+	"unicode/utf16"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -309,4 +311,10 @@ func TestBatchNeedsRoom(t *testing.T) {
 			t.Errorf("the first like: %d, want 200", code)
 		}
 	})
+}
+
+// inUTF16 returns a text as Windows PowerShell sends it.
+func inUTF16(text string) string {
+	b, _ := binary.Append(nil, binary.LittleEndian, utf16.Encode([]rune("\ufeff"+text)))
+	return string(b)
 }

@@ -3,6 +3,7 @@ package api_test
 import (
 	"encoding/json"
 	"net/http"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -100,7 +101,13 @@ func TestStartsWithoutKafkaAndServesTheList(t *testing.T) {
 
 // The list of videos can come from a JSON file, which is checked at the start.
 func TestListFromAFile(t *testing.T) {
-	write := func(text string) string { return listFile(t, text) }
+	write := func(text string) string {
+		path := filepath.Join(t.TempDir(), "videos.json")
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		return path
+	}
 	videos, err := api.ReadVideos(write(`[{"unique_identifier":"a/b","title":"Cats & <dogs>","more":1}]`))
 	if diff := cmp.Diff([]api.Video{{ID: "a/b", Title: "Cats & <dogs>"}}, videos); err != nil || diff != "" {
 		t.Fatalf("ReadVideos: error %v (-want +got):\n%s", err, diff)

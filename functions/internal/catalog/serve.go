@@ -112,7 +112,8 @@ func (s *Server) page(q listQuery) page {
 	}
 	body, n := encodeEntries(entries)
 	// no-cache: browsers keep the page, but revalidate it.
-	p := page{body: content.New("application/json; charset=utf-8", "no-cache", body), own: int64(cap(body)), total: total}
+	p := page{body: content.New("application/json; charset=utf-8", "no-cache", body), total: total}
+	p.own = int64(cap(body))
 	if q.offset+n < total {
 		p.next = q.offset + n
 	}
