@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"distributed-counter/counter/fleet"
+	"distributed-counter/counter/internal/adopt"
 	"distributed-counter/internal/terminal"
 )
 
@@ -43,7 +43,7 @@ The command asks for a confirmation first, unless --yes is given.`,
 				return err
 			}
 			defer f.Close()
-			plan, err := f.PlanAdoption(cmd.Context())
+			plan, err := adopt.Plan(cmd.Context(), f)
 			if err != nil {
 				return fmt.Errorf("adopt: %w", err)
 			}
@@ -58,7 +58,7 @@ The command asks for a confirmation first, unless --yes is given.`,
 			if err := c.confirm(cmd.Context(), adoptionText(plan), yes); err != nil {
 				return err
 			}
-			if err := f.Adopt(cmd.Context(), plan); err != nil {
+			if err := adopt.Run(cmd.Context(), f, plan); err != nil {
 				return fmt.Errorf("adopt: %w", err)
 			}
 			c.done("topics adopted", "from", plan.From, "likes", plan.Likes, "risks", len(plan.Risks))
@@ -71,7 +71,7 @@ The command asks for a confirmation first, unless --yes is given.`,
 }
 
 // adoptionText says what an adoption will do, and what it cannot put right.
-func adoptionText(plan *fleet.Adoption) string {
+func adoptionText(plan *adopt.Adoption) string {
 	local := func(t time.Time) string { return t.Local().Format(time.DateTime) }
 	from := "the first like"
 	if !plan.From.IsZero() {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"distributed-counter/counter/audit"
+	"distributed-counter/counter/internal/audit"
 	"distributed-counter/internal/terminal"
 )
 

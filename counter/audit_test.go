@@ -11,7 +11,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/counter/audit"
+	"distributed-counter/counter/internal/audit"
 	"distributed-counter/likes"
 )
 

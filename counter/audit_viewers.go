@@ -6,7 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"distributed-counter/counter/audit"
+	"distributed-counter/counter/internal/audit"
+	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/terminal"
 )
 
@@ -17,7 +18,7 @@ func (c *console) findViewers(ctx context.Context, cfg *audit.Config) error {
 		return err
 	}
 	defer f.Close()
-	t, err := f.ViewerTopics(ctx)
+	t, err := viewers.Find(ctx, f)
 	if t != nil {
 		cfg.Topics.Intents, cfg.Topics.Pairs = t.Pairs.Intents, t.Pairs.Likes
 	}

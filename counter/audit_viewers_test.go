@@ -20,7 +20,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"distributed-counter/counter/audit"
+	"distributed-counter/counter/internal/audit"
 	"distributed-counter/internal/pairs"
 	"distributed-counter/likes"
 	"distributed-counter/settings"

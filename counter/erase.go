@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"distributed-counter/counter/fleet"
+	"distributed-counter/counter/internal/erase"
 	"distributed-counter/internal/terminal"
 	"distributed-counter/likes"
 )
@@ -50,13 +50,12 @@ The command asks for a confirmation first, unless --yes is given.`,
 				return err
 			}
 			defer f.Close()
-			f.Narrate(c.say)
 			if err := c.confirm(cmd.Context(), fmt.Sprintf("This erases all likes and counts of %s. It cannot be undone.\n"+
 				"The processors that own these videos will read their stores from Kafka again.", visibleIDs(videos)), yes); err != nil {
 				return err
 			}
-			erased, known, unknown := []fleet.Erasure{}, 0, []string(nil)
-			err = f.Erase(cmd.Context(), videos, func(e fleet.Erasure) {
+			erased, known, unknown := []erase.Erasure{}, 0, []string(nil)
+			err = erase.Videos(cmd.Context(), f, videos, func(e erase.Erasure) {
 				erased, known, unknown = append(erased, e), known+len(e.Videos), append(unknown, e.Unknown...)
 				if len(e.Videos) > 0 {
 					c.done("videos erased", "videos", strings.Join(e.Videos, " "), "until", e.Until)

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"distributed-counter/counter/audit"
+	"distributed-counter/counter/internal/audit"
 	"distributed-counter/internal/race"
 )
 

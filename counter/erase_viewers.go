@@ -6,7 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"distributed-counter/counter/fleet"
+	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/erase"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/pairs"
 	"distributed-counter/internal/terminal"
@@ -26,17 +27,17 @@ func (c *console) eraseViewers(ctx context.Context, ids []string, yes bool) erro
 		}
 	}
 	ids = slices.Compact(slices.Sorted(slices.Values(ids)))
-	return c.withViewers(ctx, func(_ *fleet.Fleet, t *viewers.Topics) error {
+	return c.withViewers(ctx, func(_ *cluster.Cluster, t *viewers.Topics) error {
 		plan := "This takes back all likes of " + visibleIDs(ids) + ". It cannot be undone."
 		if err := c.confirm(ctx, plan, yes); err != nil {
 			return err
 		}
-		if err := t.EraseViewers(ctx, ids); err != nil {
+		if err := erase.Viewers(ctx, t, ids); err != nil {
 			return fmt.Errorf("erase: %w", err)
 		}
 		c.done("viewers erased", "viewers", len(ids)) // without the ids, which a log would keep
 		result, when := erasedViewers{Viewers: len(ids)}, ""
-		if keeps, err := t.Keeps(ctx); err != nil {
+		if keeps, err := erase.Keeps(ctx, t); err != nil {
 			when = fmt.Sprintf("It is not known when their ids leave Kafka: %v.", err)
 		} else {
 			result.GoneBy = time.Now().Add(keeps).UTC().Truncate(time.Second)

@@ -74,15 +74,19 @@ func (c *console) export(ctx context.Context, path string, flags exportFlags) er
 		return err
 	}
 	defer w.Abort()
+	f, err := c.fleet()
+	if err != nil {
+		return err
+	}
+	defer f.Close()
 	if flags.wait {
-		if err := c.awaitFinal(ctx); err != nil {
+		c.say("waiting until the likes so far are final: usually within " + age(f.Pane+f.Grace+f.IdleAfter))
+		if err := export.AwaitFinal(ctx, f); err != nil {
 			return fmt.Errorf("wait for the likes so far: %w", err)
 		}
 	}
 	show, end := c.progressOrLines("read", "records")
-	all, err := export.Read(ctx, export.Config{
-		Brokers: c.settings.Brokers, Kafka: c.kafka, Topics: c.settings.Topics, Progress: show,
-	})
+	all, err := export.Read(ctx, f, show)
 	end()
 	if err != nil {
 		return fmt.Errorf("export: %w", err)
@@ -121,18 +125,6 @@ func writeTotals(ctx context.Context, w *totals.Writer, all *export.Totals, say 
 		return totals.Manifest{}, err
 	}
 	return w.Finish(all.AsOf)
-}
-
-func (c *console) awaitFinal(ctx context.Context) error {
-	f, err := c.fleet()
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	f.Narrate(c.say)
-	fmt.Fprintf(c.err, "waiting until the likes so far are final: usually within %s\n",
-		age(c.settings.Pane+c.settings.Grace+c.settings.IdleAfter))
-	return f.AwaitFinal(ctx)
 }
 
 // exportNote says which likes an export of the given age lacks.

@@ -5,7 +5,8 @@ import (
 	"fmt"
 	"time"
 
-	"distributed-counter/counter/fleet"
+	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/export"
 	"distributed-counter/counter/internal/pairfile"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/pairs"
@@ -18,8 +19,8 @@ func (c *console) exportPairs(ctx context.Context, path string, flags exportFlag
 		return err
 	}
 	defer w.Abort()
-	var all *viewers.Snapshot
-	err = c.withViewers(ctx, func(_ *fleet.Fleet, t *viewers.Topics) (err error) {
+	var all *export.Pairs
+	err = c.withViewers(ctx, func(_ *cluster.Cluster, t *viewers.Topics) (err error) {
 		if flags.wait {
 			if err := t.Drain(ctx); err != nil {
 				return err
@@ -27,7 +28,7 @@ func (c *console) exportPairs(ctx context.Context, path string, flags exportFlag
 		}
 		show, end := c.progressOrLines("read", "records")
 		defer end()
-		all, err = t.Snapshot(ctx, show)
+		all, err = export.ReadPairs(ctx, t, show)
 		return err
 	})
 	if err != nil {
@@ -52,7 +53,7 @@ func (c *console) exportPairs(ctx context.Context, path string, flags exportFlag
 	return c.print(manifest, func(terminal.Screen) []string { return nil })
 }
 
-func writePairs(ctx context.Context, w pairfile.Writer, all *viewers.Snapshot, say func(string)) error {
+func writePairs(ctx context.Context, w pairfile.Writer, all *export.Pairs, say func(string)) error {
 	const checkEvery = 10_000
 	var rows int64
 	return all.Each(func(row pairs.Row) error {
@@ -69,7 +70,7 @@ func writePairs(ctx context.Context, w pairfile.Writer, all *viewers.Snapshot, s
 // mentionPairs says that an export of totals lacks the pairs, if there are any. Trouble with the topics of viewers
 // must not fail that export.
 func (c *console) mentionPairs(ctx context.Context) {
-	_ = c.withViewers(ctx, func(_ *fleet.Fleet, t *viewers.Topics) error {
+	_ = c.withViewers(ctx, func(_ *cluster.Cluster, t *viewers.Topics) error {
 		positions, err := t.Positions(ctx)
 		for _, pos := range positions {
 			if pos != nil && pos.Pairs > 0 {

@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/export"
 	"distributed-counter/internal/race"
 	"distributed-counter/likes"
@@ -33,7 +34,12 @@ func (r *running) exported() map[string]int64 {
 	if status, _, errOut := execute(r.t, r.environ, "export", "--wait"); status != exitGood {
 		r.t.Fatalf("export: status %d, %s", status, errOut)
 	}
-	all, err := export.Read(r.t.Context(), export.Config{Brokers: r.at.Kafka, Topics: likes.DefaultTopics()})
+	c, err := cluster.Open(cluster.Config{Brokers: r.at.Kafka, Topics: likes.DefaultTopics()})
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	defer c.Close()
+	all, err := export.Read(r.t.Context(), c, func(int64, int64) {})
 	if err != nil {
 		r.t.Fatal(err)
 	}

@@ -10,7 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"distributed-counter/counter/fleet"
+	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/imports"
 	"distributed-counter/counter/internal/totals"
 	"distributed-counter/internal/terminal"
 	"distributed-counter/processor/window"
@@ -88,7 +89,7 @@ func (c *console) importFile(ctx context.Context, path string, flags importFlags
 		return err
 	}
 	defer f.Close()
-	if err := f.CheckTopics(ctx); err != nil { // before the file, whose check may take long
+	if _, err := f.Owners(ctx); err != nil { // before the file, whose check may take long
 		return err
 	}
 	report := c.everyFewSeconds()
@@ -98,7 +99,7 @@ func (c *console) importFile(ctx context.Context, path string, flags importFlags
 		return err
 	}
 	defer file.Close()
-	plan, err := f.PlanImport(ctx, window.ImportID(file.Digest[:]))
+	plan, err := imports.PlanTotals(ctx, f, window.ImportID(file.Digest[:]))
 	if err != nil {
 		return err
 	}
@@ -125,11 +126,11 @@ func (c *console) importFile(ctx context.Context, path string, flags importFlags
 }
 
 func (c *console) sendTotals(
-	ctx context.Context, f *fleet.Fleet, plan *fleet.Import, each func(func([]byte, int64) error) error, videos int64,
+	ctx context.Context, f *cluster.Cluster, plan *imports.TotalsPlan, each func(func([]byte, int64) error) error, videos int64,
 ) error {
 	show, end := c.progressOrLines("sent", "totals")
 	defer end()
-	return f.Import(ctx, plan, each, func(done int64) { show(done, videos) })
+	return imports.Totals(ctx, f, plan, each, func(done int64) { show(done, videos) })
 }
 
 // everyFewSeconds returns a function that prints a line of progress, unless it has just done so.
@@ -148,7 +149,7 @@ func (c *console) printImport(i imported, result, line string) error {
 	return c.print(i, func(s terminal.Screen) []string { return s.Wrap(line, 0) })
 }
 
-func describeImport(file *totals.File, plan *fleet.Import) string {
+func describeImport(file *totals.File, plan *imports.TotalsPlan) string {
 	sum := file.Sum.String()
 	if file.Sum.IsInt64() {
 		sum = thousands(file.Sum.Int64())

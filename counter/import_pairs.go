@@ -9,7 +9,8 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"distributed-counter/counter/fleet"
+	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/imports"
 	"distributed-counter/counter/internal/pairfile"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/terminal"
@@ -48,14 +49,13 @@ func (p *pairFlags) check(f *pflag.FlagSet) error {
 }
 
 // withViewers calls do with a fleet that has viewers.
-func (c *console) withViewers(ctx context.Context, do func(*fleet.Fleet, *viewers.Topics) error) error {
+func (c *console) withViewers(ctx context.Context, do func(*cluster.Cluster, *viewers.Topics) error) error {
 	f, err := c.fleet()
 	if err != nil {
 		return err
 	}
 	defer f.Close()
-	f.Narrate(c.say)
-	t, err := f.NeedViewers(ctx)
+	t, err := viewers.Need(ctx, f)
 	if err != nil {
 		return err
 	}
@@ -63,7 +63,7 @@ func (c *console) withViewers(ctx context.Context, do func(*fleet.Fleet, *viewer
 }
 
 func (c *console) importPairs(ctx context.Context, path string, flags importFlags) error {
-	return c.withViewers(ctx, func(f *fleet.Fleet, t *viewers.Topics) error {
+	return c.withViewers(ctx, func(f *cluster.Cluster, t *viewers.Topics) error {
 		if err := t.Running(ctx); err != nil && !flags.dryRun { // before the file, whose check may take long
 			return err
 		}
@@ -84,25 +84,25 @@ func (c *console) importPairs(ctx context.Context, path string, flags importFlag
 // pairImport is an import of a checked file of pairs.
 type pairImport struct {
 	c      *console
-	fleet  *fleet.Fleet
+	fleet  *cluster.Cluster
 	topics *viewers.Topics
 	file   *pairfile.File
 	flags  importFlags
 
-	plan   *viewers.Import
-	totals *fleet.Import // nil if the totals are kept
+	plan   *imports.PairsPlan
+	totals *imports.TotalsPlan // nil if the totals are kept
 }
 
 func (i *pairImport) run(ctx context.Context) (err error) {
 	c, file := i.c, i.file
-	if i.plan, err = i.topics.PlanImport(ctx, file.Digest, i.flags.pairs.keepTotals); err != nil {
+	if i.plan, err = imports.PlanPairs(ctx, i.topics, file.Digest, i.flags.pairs.keepTotals); err != nil {
 		return err
 	}
 	result := imported{ID: i.plan.ID.String(), Videos: file.Videos, Pairs: &file.Pairs, Sum: new(big.Int)}
 	if !i.flags.pairs.keepTotals {
 		result.Sum.SetInt64(file.Pairs)
 		// The id comes from the pairs, since other pairs can have the same totals.
-		if i.totals, err = i.fleet.PlanImport(ctx, window.ImportID(i.plan.ID)); err != nil {
+		if i.totals, err = imports.PlanTotals(ctx, i.fleet, window.ImportID(i.plan.ID)); err != nil {
 			return err
 		}
 	}
@@ -135,7 +135,7 @@ func (i *pairImport) send(ctx context.Context) error {
 		i.totals.Queued = false // no pair may be there before its like
 		return i.c.sendTotals(ctx, i.fleet, i.totals, i.file.EachTotal, i.file.Videos)
 	}
-	return i.topics.Import(ctx, i.plan.ID, addTotals, i.file.Each, func(done int64) { show(done, i.file.Pairs) })
+	return imports.Pairs(ctx, i.topics, i.plan.ID, addTotals, i.file.Each, func(done int64) { show(done, i.file.Pairs) })
 }
 
 func (i *pairImport) describe() string {
@@ -159,7 +159,7 @@ func (i *pairImport) describe() string {
 }
 
 func (c *console) abandonImports(ctx context.Context, flags importFlags) error {
-	return c.withViewers(ctx, func(_ *fleet.Fleet, t *viewers.Topics) error {
+	return c.withViewers(ctx, func(_ *cluster.Cluster, t *viewers.Topics) error {
 		state, err := t.State(ctx)
 		if err != nil {
 			return err
@@ -177,7 +177,7 @@ func (c *console) abandonImports(ctx context.Context, flags importFlags) error {
 		if err := c.confirm(ctx, plan, flags.yes); err != nil {
 			return err
 		}
-		if err := t.Abandon(ctx, ids); err != nil {
+		if err := imports.Abandon(ctx, t, ids); err != nil {
 			return err
 		}
 		c.done("imports abandoned", "ids", strings.Join(ids, " "))

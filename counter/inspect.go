@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"distributed-counter/counter/audit"
-	"distributed-counter/counter/fleet"
+	"distributed-counter/counter/internal/audit"
+	"distributed-counter/counter/internal/status"
 	"distributed-counter/internal/terminal"
 )
 
@@ -32,7 +32,7 @@ a video that has no recent likes.`,
 type inspection struct {
 	*audit.Inspection
 	// Problems keep likes from being counted. The stages may then agree on counts that are out of date.
-	Problems []fleet.Problem `json:"problems,omitempty"`
+	Problems []status.Problem `json:"problems,omitempty"`
 }
 
 func (c *console) inspect(ctx context.Context, video string) error {
@@ -41,13 +41,13 @@ func (c *console) inspect(ctx context.Context, video string) error {
 		return err
 	}
 	defer f.Close()
-	status, err := f.Look(ctx)
+	st, err := status.Look(ctx, f)
 	if err != nil {
 		return fmt.Errorf("inspect %s: %w", video, err)
 	}
 	var cfg audit.Config
 	c.auditable(&cfg)
-	i := inspection{Problems: status.Blocking}
+	i := inspection{Problems: st.Blocking}
 	if i.Inspection, err = audit.Inspect(ctx, cfg, video); err != nil {
 		if len(i.Problems) > 0 {
 			err = fmt.Errorf("%w; %s: %s", err, i.Problems[0].What, i.Problems[0].Remedy)

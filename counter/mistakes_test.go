@@ -9,8 +9,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/counter/audit"
 	"distributed-counter/counter/fleet"
+	"distributed-counter/counter/internal/audit"
 )
 
 // Suspect likes count as they are written. The status and the log report them, the status for ten minutes.

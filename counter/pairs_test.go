@@ -9,11 +9,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/counter/internal/viewers"
+	"distributed-counter/counter/fleet"
+	"distributed-counter/counter/internal/resize"
 	"distributed-counter/internal/pairs"
 	"distributed-counter/internal/race"
 )
@@ -91,14 +91,19 @@ func TestKilledResizeOfViewers(t *testing.T) {
 	before := s.must(exitGood, "exported 16000 pairs", "export", "--pairs")
 	s.must(exitUnknown, "nothing was changed", "resize", "--viewers", "3")
 
-	topics, err := viewers.Find(t.Context(), viewers.Kafka{Brokers: cluster.ListenAddrs(), Admin: kadm.NewClient(cl),
-		Pairs: pairs.Config{Intents: pairs.DefaultIntents, Likes: pairs.DefaultLikes, Group: "g"}})
+	f, err := fleet.Open(fleet.Config{Brokers: cluster.ListenAddrs(),
+		Viewers: pairs.Config{Intents: pairs.DefaultIntents, Likes: pairs.DefaultLikes, Group: "g"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+	topics, err := f.ViewerTopics(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 	ctx, kill := context.WithCancel(t.Context())
 	defer kill()
-	err = topics.Resize(ctx, 3, 2, func(int64, int64) {
+	err = resize.Viewers(ctx, topics, 3, 2, func(int64, int64) {
 		if positions, _ := topics.Positions(t.Context()); len(positions) == 3 && positions[1] != nil {
 			kill()
 		}

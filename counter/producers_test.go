@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"distributed-counter/counter/audit"
 	"distributed-counter/counter/fleet"
+	"distributed-counter/counter/internal/audit"
 	"distributed-counter/internal/tool"
 )
 

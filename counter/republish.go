@@ -2,6 +2,8 @@ package main
 
 import (
 	"github.com/spf13/cobra"
+
+	"distributed-counter/counter/internal/republish"
 )
 
 func republishCommand(c *console) *cobra.Command {
@@ -32,7 +34,7 @@ The command asks for a confirmation first, unless --yes is given.`,
 			if err := c.confirm(cmd.Context(), question, yes); err != nil {
 				return err
 			}
-			partitions, err := f.Republish(cmd.Context())
+			partitions, err := republish.Run(cmd.Context(), f)
 			if partitions > 0 {
 				c.done("running counts are being written again", "topic", topic, "partitions", partitions)
 			}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"distributed-counter/counter/resize"
+	"distributed-counter/counter/internal/resize"
 	"distributed-counter/internal/terminal"
 )
 

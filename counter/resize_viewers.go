@@ -4,14 +4,15 @@ import (
 	"context"
 	"fmt"
 
-	"distributed-counter/counter/fleet"
+	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/resize"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/terminal"
 )
 
 func (c *console) resizeViewers(ctx context.Context, n int, yes bool) error {
-	return c.withViewers(ctx, func(f *fleet.Fleet, t *viewers.Topics) error {
-		plan, err := t.PlanResize(ctx, n)
+	return c.withViewers(ctx, func(f *cluster.Cluster, t *viewers.Topics) error {
+		plan, err := resize.PlanViewers(ctx, t, n)
 		if err != nil {
 			return fmt.Errorf("resize: %w", err)
 		}
@@ -27,7 +28,7 @@ func (c *console) resizeViewers(ctx context.Context, n int, yes bool) error {
 }
 
 func (c *console) spreadViewers(
-	ctx context.Context, f *fleet.Fleet, t *viewers.Topics, plan *viewers.Resize, yes bool,
+	ctx context.Context, f *cluster.Cluster, t *viewers.Topics, plan *resize.ViewersPlan, yes bool,
 ) error {
 	ingestion, err := f.IngestionPartitions(ctx)
 	if err != nil {
@@ -38,7 +39,7 @@ func (c *console) spreadViewers(
 		return err
 	}
 	show, end := c.progressOrLines("read", "records")
-	err = t.Resize(ctx, plan.To, ingestion, show)
+	err = resize.Viewers(ctx, t, plan.To, ingestion, show)
 	if end(); err != nil {
 		return fmt.Errorf("%w; run the command again to finish: until then, viewers' likes may wait", err)
 	}

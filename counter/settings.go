@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"distributed-counter/counter/internal/status"
 	"distributed-counter/internal/terminal"
 	"distributed-counter/processor/schema"
 	"distributed-counter/settings"
@@ -46,7 +47,7 @@ func (c *console) checkSettings(ctx context.Context) error {
 		return err
 	}
 	defer f.Close()
-	misfits, err := f.Misfits(ctx, c.schema())
+	misfits, err := status.Misfits(ctx, f, c.schema())
 	if err != nil {
 		return err
 	}

@@ -22,7 +22,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
-	"distributed-counter/counter/audit"
+	"distributed-counter/counter/internal/audit"
 	"distributed-counter/internal/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/pipeline"

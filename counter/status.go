@@ -9,7 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"distributed-counter/counter/fleet"
+	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/status"
 	"distributed-counter/internal/terminal"
 	"distributed-counter/internal/wait"
 )
@@ -37,7 +38,7 @@ does not answer. A warning, such as one about an id in quotes, does not change i
 			if watch {
 				return c.watchStatus(cmd.Context(), f)
 			}
-			s, err := f.Look(cmd.Context())
+			s, err := status.Look(cmd.Context(), f)
 			if err != nil {
 				return err
 			}
@@ -55,25 +56,29 @@ does not answer. A warning, such as one about an id in quotes, does not change i
 }
 
 // fleet returns the fleet that the settings name.
-func (c *console) fleet() (*fleet.Fleet, error) {
+func (c *console) fleet() (*cluster.Cluster, error) {
 	s := c.settings
 	port := ""
 	if _, p, err := net.SplitHostPort(s.AdminAddr); err == nil && p != "0" {
 		port = p
 	}
 	const defaultTimeout = 10 * time.Second // by default, no processor has a longer transaction timeout
-	return fleet.Open(fleet.Config{
+	f, err := cluster.Open(cluster.Config{
 		Brokers: s.Brokers, Kafka: c.kafka, Topics: s.Topics, Group: s.Group, Viewers: s.Pairs(),
 		Pane: s.Pane, Grace: s.Grace, IdleAfter: s.IdleAfter, AdminPort: port,
 		TransactionTimeout: cmp.Or(s.TransactionTimeout, defaultTimeout),
 	})
+	if err == nil {
+		f.Say = c.say
+	}
+	return f, err
 }
 
 // statusEvery is the time between two updates with --watch.
 const statusEvery = time.Second
 
 // watchStatus shows the status until ctx ends. It keeps running while Kafka cannot be reached.
-func (c *console) watchStatus(ctx context.Context, f *fleet.Fleet) error {
+func (c *console) watchStatus(ctx context.Context, f *cluster.Cluster) error {
 	show := c.print
 	if c.output != outputJSON {
 		page := terminal.NewPage(c.out, c.getenv)
@@ -81,7 +86,7 @@ func (c *console) watchStatus(ctx context.Context, f *fleet.Fleet) error {
 		show = func(_ any, lines func(terminal.Screen) []string) error { return page.Show(lines) }
 	}
 	for {
-		s, err := f.Look(ctx)
+		s, err := status.Look(ctx, f)
 		if ctx.Err() != nil {
 			return nil
 		}
@@ -108,7 +113,7 @@ func awayLines(err error, s terminal.Screen) []string {
 }
 
 // statusLines lays out a status: what is wrong comes first.
-func statusLines(st *fleet.Status, s terminal.Screen) []string {
+func statusLines(st *status.Status, s terminal.Screen) []string {
 	lines := append([]string{headline(st, s)}, problemLines(st.Problems, s)...)
 	if len(st.Warnings) > 0 {
 		lines = append(append(lines, "", s.Paint(terminal.Yellow, "WARNINGS")), problemLines(st.Warnings, s)...)
@@ -126,7 +131,7 @@ func statusLines(st *fleet.Status, s terminal.Screen) []string {
 }
 
 // problemLines lays out problems with their remedies, each after an empty line.
-func problemLines(problems []fleet.Problem, s terminal.Screen) (lines []string) {
+func problemLines(problems []status.Problem, s terminal.Screen) (lines []string) {
 	for i, p := range problems {
 		number := fmt.Sprintf("%d. ", i+1)
 		what := s.Wrap(p.What, len(number))
@@ -143,7 +148,7 @@ func problemLines(problems []fleet.Problem, s terminal.Screen) (lines []string) 
 	return lines
 }
 
-func headline(st *fleet.Status, s terminal.Screen) string {
+func headline(st *status.Status, s terminal.Screen) string {
 	state := s.Paint(terminal.Green, "OK")
 	switch n := len(st.Problems); {
 	case n == 1:

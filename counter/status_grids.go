@@ -5,11 +5,11 @@ import (
 	"strings"
 	"time"
 
-	"distributed-counter/counter/fleet"
+	"distributed-counter/counter/internal/status"
 	"distributed-counter/internal/terminal"
 )
 
-func processorGrid(st *fleet.Status) *terminal.Grid {
+func processorGrid(st *status.Status) *terminal.Grid {
 	g := &terminal.Grid{Columns: []terminal.Column{
 		{Name: "PROCESSOR", Cut: true}, {Name: "PARTITION"}, {Name: "COUNT"},
 	}}
@@ -20,9 +20,9 @@ func processorGrid(st *fleet.Status) *terminal.Grid {
 	for _, p := range st.Processors {
 		color := terminal.NoColor
 		switch p.Ready {
-		case fleet.IsReady:
+		case status.IsReady:
 			color = terminal.Green
-		case fleet.NotReady, fleet.Gone:
+		case status.NotReady, status.Gone:
 			color = terminal.Red
 		}
 		row := []terminal.Cell{{Text: p.Name}, {Text: partitions(p.Partition)}, {Text: partitions(p.Count)}}
@@ -59,12 +59,12 @@ func partitions(all []int32) string {
 // that are behind are listed first.
 const maxTasks = 24
 
-func taskGrid(st *fleet.Status) *terminal.Grid {
+func taskGrid(st *status.Status) *terminal.Grid {
 	g := &terminal.Grid{Columns: []terminal.Column{
 		{Name: "STAGE"}, {Name: "NO.", Right: true}, {Name: "PROCESSOR", Cut: true, Spare: 1},
 		{Name: "WAITING", Right: true}, {Name: "HELD BACK", Right: true}, {Name: "COMPLETE UP TO"},
 	}}
-	behind, rest := []fleet.Task{}, []fleet.Task{}
+	behind, rest := []status.Task{}, []status.Task{}
 	for _, t := range st.Tasks {
 		if len(st.Tasks) > maxTasks && t.Processor != "" && t.HeldBack == 0 && t.Waiting < manyWaiting {
 			rest = append(rest, t)
@@ -87,7 +87,7 @@ func taskGrid(st *fleet.Status) *terminal.Grid {
 // The number of waiting records is then shown in color.
 const manyWaiting = 10_000
 
-func taskRow(st *fleet.Status, t fleet.Task) []terminal.Cell {
+func taskRow(st *status.Status, t status.Task) []terminal.Cell {
 	processor := terminal.Cell{Text: t.Processor}
 	if t.Processor == "" {
 		processor = terminal.Cell{Text: "none", Color: terminal.Red}

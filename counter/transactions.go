@@ -9,7 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"distributed-counter/counter/fleet"
+	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/transactions"
 	"distributed-counter/internal/terminal"
 )
 
@@ -36,16 +37,18 @@ Without --abort, the exit status is 1 if a transaction has been open for too lon
 				return err
 			}
 			defer f.Close()
-			all, err := f.Transactions(cmd.Context())
+			all, err := transactions.List(cmd.Context(), f)
 			if err != nil {
 				return err
 			}
-			chosen := slices.DeleteFunc(slices.Clone(all), func(t fleet.Transaction) bool { return !t.Named(ids) })
+			chosen := slices.DeleteFunc(slices.Clone(all), func(t transactions.Transaction) bool { return !t.Named(ids) })
 			if !abort {
 				return c.listTransactions(f, chosen, len(ids) > 0)
 			}
 			if len(ids) == 0 {
-				chosen = slices.DeleteFunc(chosen, func(t fleet.Transaction) bool { return !f.TooLong(&t) })
+				chosen = slices.DeleteFunc(chosen, func(t transactions.Transaction) bool {
+					return !transactions.TooLong(&t, f.TransactionTimeout, time.Now())
+				})
 			}
 			return c.abortTransactions(cmd.Context(), f, chosen, yes)
 		},
@@ -57,7 +60,7 @@ Without --abort, the exit status is 1 if a transaction has been open for too lon
 
 // listTransactions prints transactions. The last argument is true if the user has
 // chosen the transactions by their ids.
-func (c *console) listTransactions(f *fleet.Fleet, all []fleet.Transaction, named bool) error {
+func (c *console) listTransactions(f *cluster.Cluster, all []transactions.Transaction, named bool) error {
 	err := c.print(all, func(s terminal.Screen) []string {
 		switch {
 		case len(all) == 0 && named:
@@ -67,13 +70,15 @@ func (c *console) listTransactions(f *fleet.Fleet, all []fleet.Transaction, name
 		}
 		return transactionGrid(all).Lines(s, 0)
 	})
-	if err == nil && slices.ContainsFunc(all, func(t fleet.Transaction) bool { return f.TooLong(&t) }) {
+	if err == nil && slices.ContainsFunc(all, func(t transactions.Transaction) bool {
+		return transactions.TooLong(&t, f.TransactionTimeout, time.Now())
+	}) {
 		return errFinding
 	}
 	return err
 }
 
-func transactionGrid(all []fleet.Transaction) *terminal.Grid {
+func transactionGrid(all []transactions.Transaction) *terminal.Grid {
 	g := &terminal.Grid{Columns: []terminal.Column{
 		{Name: "TRANSACTIONAL ID", Cut: true}, {Name: "PRODUCER", Right: true}, {Name: "OPEN FOR"},
 		{Name: "ENDS BY ITSELF", Spare: 2}, {Name: "WHERE"},
@@ -90,7 +95,7 @@ func transactionGrid(all []fleet.Transaction) *terminal.Grid {
 	return g
 }
 
-func (c *console) abortTransactions(ctx context.Context, f *fleet.Fleet, chosen []fleet.Transaction, yes bool) error {
+func (c *console) abortTransactions(ctx context.Context, f *cluster.Cluster, chosen []transactions.Transaction, yes bool) error {
 	if len(chosen) == 0 {
 		fmt.Fprintln(c.err, "nothing to end: no open transaction matches. Without an id, --abort ends only transactions that have been open for too long")
 		return nil
@@ -103,7 +108,7 @@ func (c *console) abortTransactions(ctx context.Context, f *fleet.Fleet, chosen 
 		return err
 	}
 	for _, t := range chosen {
-		if err := f.Abort(ctx, &t); err != nil {
+		if err := transactions.Abort(ctx, f, &t); err != nil {
 			return err
 		}
 		c.done("transaction aborted", "transactional_id", t.ID, "producer_id", t.Producer, "partitions", t.Places())

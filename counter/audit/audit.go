@@ -1,230 +1,51 @@
+// Package audit recounts what Kafka still holds, and changes nothing. It only forwards to counter/internal/audit, whose
+// comments have the details.
 package audit
 
 import (
 	"context"
-	"fmt"
-	"strings"
-	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
-
-	"distributed-counter/internal/record"
+	"distributed-counter/counter/internal/audit"
 )
 
-// Config describes what to audit.
-type Config struct {
-	Brokers []string
-	Kafka   []kgo.Opt // how to reach the brokers
-	Topics  Topics
-	Keys    time.Duration // how long idempotency keys are remembered
-	// Since and Until bound the period that is audited. A window is audited only if
-	// it lies wholly within this period, and Kafka still has all of the window's
-	// records. A zero time sets no bound.
-	Since, Until time.Time
-	// Videos is how many videos to hold in memory; a million takes about 400 MB. If there
-	// are more videos, only half of them are audited, or a quarter, and so on. The audit leaves
-	// out videos in the same way if it would have to remember more than 2 * Videos idempotency keys at once.
-	Videos int
-	// Progress, if set, is called now and then with the number of records read so far,
-	// and the total number to read.
-	Progress func(done, all int64)
-}
+// The arguments and results of an audit.
+type (
+	Config        = audit.Config
+	Topics        = audit.Topics
+	Report        = audit.Report
+	Sums          = audit.Sums
+	ViewersReport = audit.ViewersReport
+	Finding       = audit.Finding
+	Kind          = audit.Kind
+	Inspection    = audit.Inspection
+)
 
-// Topics holds the names of the topics.
-type Topics struct {
-	Ingestion, Repartition, Changelog, Live, Dead string
-	Finals                                        [len(windows)]string
-	// Positions is where the audit learns whether processors forget keys early. If it is empty, they must not.
-	Positions string
-	// Intents and Pairs are the topics of viewers, or empty if there are none. [Viewers] needs them. With them, [Run]
-	// reads the likes after Config.Until too, since a sum may come long after its pane.
-	Intents, Pairs string
-}
+// The values of [Kind].
+const (
+	Lost           = audit.Lost
+	TooMany        = audit.TooMany
+	LateTooMany    = audit.LateTooMany
+	NoRecord       = audit.NoRecord
+	WindowOff      = audit.WindowOff
+	TotalOff       = audit.TotalOff
+	UnlikesLost    = audit.UnlikesLost
+	UnlikesTooMany = audit.UnlikesTooMany
+	DeadOff        = audit.DeadOff
+	Readable       = audit.Readable
+	KeyTwice       = audit.KeyTwice
+	PairsOff       = audit.PairsOff
+	TallyOff       = audit.TallyOff
+	PositionOff    = audit.PositionOff
+	Misplaced      = audit.Misplaced
+)
 
-// Report is the result of an audit. The counts are exact if there are no findings.
-type Report struct {
-	// From and To bound the period that was audited. From is zero if the audit
-	// begins with the first like.
-	From time.Time `json:"from,omitzero"`
-	To   time.Time `json:"to,omitzero"`
-	Sums
-	// Share is n if one video in n was audited. Even then, the sums include all videos.
-	Share int `json:"share"`
-	// ByVideo is true if producers set the times of likes. Then the likes of a
-	// video were compared over the whole time, not window by window.
-	ByVideo  bool          `json:"by_video"`
-	Findings int           `json:"findings"`
-	List     []Finding     `json:"list"` // the first thousand findings
-	Took     time.Duration `json:"took_ns"`
-}
+// Run checks that every like is counted once.
+func Run(ctx context.Context, cfg Config) (*Report, error) { return audit.Run(ctx, cfg) }
 
-// Sums holds numbers that are added up over all videos. If there are no findings and no
-// Unchecked records, Likes = Counted + Open.
-type Sums struct {
-	Likes   int64 `json:"likes"`   // likes that were acknowledged in the audited period
-	Counted int64 `json:"counted"` // those of the acknowledged likes that are in final counts
-	Open    int64 `json:"open"`    // likes that are summed, and wait for the end of their windows
-	Unlikes int64 `json:"unlikes"` // likes taken back
-	Waiting int64 `json:"waiting"` // records that no processor has summed yet; not in Likes
-	Dead    int64 `json:"dead"`    // records that are not likes
-	// PassedOver is the number of records in batches that processors could not read. The field Likes
-	// does not include these records. The dead-letter topic should have each such batch.
-	PassedOver int64 `json:"passed_over"`
-	// Repeated is the number of likes that were sent again with their key. The field Likes does not include them.
-	Repeated int64 `json:"repeated"`
-	// Unchecked is the number of records that have an idempotency key and belong to a video that was
-	// not audited. The field Likes includes them, even if they repeat another record.
-	Unchecked int64 `json:"unchecked"`
-	Late      int64 `json:"late"` // counted likes that are in a later window than their own
-	// Earlier is the number of late likes that arrived before the audited period, but were
-	// counted in a window within that period. The audit cannot check these likes.
-	Earlier int64 `json:"earlier"`
-	Finals  int64 `json:"finals"`  // the number of final counts in the audited period
-	Foreign int64 `json:"foreign"` // records in the topics of final counts that are not final counts
-	Videos  int   `json:"videos"`  // videos that were audited; erased ones may be among them
-	Erased  int   `json:"erased"`  // videos that an operator has erased; they are not audited
-}
+// Viewers checks the totals against the pairs.
+func Viewers(ctx context.Context, cfg Config) (*ViewersReport, error) { return audit.Viewers(ctx, cfg) }
 
-type auditor struct {
-	cfg   Config
-	cl    *kgo.Client // the client that the field admin wraps
-	admin *kadm.Client
-}
-
-// newAuditor returns an auditor. The caller must close the auditor's admin client.
-func newAuditor(cfg Config) (*auditor, error) {
-	opts := []kgo.Opt{kgo.SeedBrokers(cfg.Brokers...), kgo.ClientID("distributed-counter-operator")}
-	cl, err := kgo.NewClient(append(opts, cfg.Kafka...)...)
-	if err != nil {
-		return nil, fmt.Errorf("create client: %w", err)
-	}
-	return &auditor{cfg, cl, kadm.NewClient(cl)}, nil
-}
-
-// Run audits a running counter, and changes nothing. An error means that there
-// is no result.
-func Run(ctx context.Context, cfg Config) (*Report, error) {
-	a, err := newAuditor(cfg)
-	if err != nil {
-		return nil, err
-	}
-	defer a.admin.Close()
-	var report *Report
-	err = a.whileSame(ctx, func() (err error) {
-		report, err = a.run(ctx)
-		return err
-	}, cfg.Topics.Changelog)
-	if err != nil {
-		return nil, err
-	}
-	return report, nil
-}
-
-// whileSame runs an audit, and fails if one of the topics is replaced meanwhile. The audit may then have read a mixture
-// of old and new topics, so its findings would be false.
-func (a *auditor) whileSame(ctx context.Context, audit func() error, topics ...string) error {
-	before, err := a.topicIDs(ctx, topics)
-	if err != nil {
-		return err
-	}
-	err = audit()
-	after, failed := a.topicIDs(ctx, topics)
-	for _, topic := range topics {
-		if failed == nil && after[topic] != before[topic] {
-			return fmt.Errorf("topic %s was replaced during the audit, for example by counter resize: try again", topic)
-		}
-	}
-	return err
-}
-
-// topicIDs returns the ids that topics have now, which are zero for those that do not exist.
-// It does not use the admin client, whose answer may be some seconds old.
-func (a *auditor) topicIDs(ctx context.Context, topics []string) (map[string][16]byte, error) {
-	req := kmsg.NewPtrMetadataRequest()
-	for _, topic := range topics {
-		req.Topics = append(req.Topics, kmsg.MetadataRequestTopic{Topic: &topic})
-	}
-	resp, err := req.RequestWith(ctx, a.cl)
-	if err != nil {
-		return nil, fmt.Errorf("list topic %s: %w", strings.Join(topics, ", "), err)
-	}
-	ids := make(map[string][16]byte)
-	for _, topic := range resp.Topics {
-		if topic.Topic != nil {
-			ids[*topic.Topic] = topic.TopicID
-		}
-	}
-	return ids, nil
-}
-
-func (a *auditor) run(ctx context.Context) (*Report, error) {
-	began := time.Now()
-	c, err := a.cut(ctx)
-	if err != nil {
-		return nil, err
-	}
-	// The cut c is a snapshot of the processors' progress. List the topics' end offsets only after taking
-	// the snapshot. Then all records that the snapshot covers lie before those offsets.
-	p, err := a.plan(ctx, c)
-	if err != nil {
-		return nil, err
-	}
-	r, err := a.recount(ctx, c, p)
-	if err != nil {
-		return nil, err
-	}
-	if err := r.read(ctx, &a.cfg); err != nil {
-		return nil, err
-	}
-	if err := a.explainJumps(ctx, r.ledger); err != nil {
-		return nil, err
-	}
-	for at, n := range c.pending {
-		r.ledger.pending([]byte(at.video), at.pane, n)
-	}
-	r.ledger.verdict(c.published)
-	r.deadLetters()
-	return r.report(began), nil
-}
-
-// recount returns a recount that forgets keys as the processors do.
-func (a *auditor) recount(ctx context.Context, c *cut, p *plan) (*recount, error) {
-	limits, err := a.keyLimits(ctx)
-	if err != nil {
-		return nil, err
-	}
-	r := newRecount(c, p, &a.cfg)
-	for i := range r.keys {
-		if most, ok := limits[i]; ok {
-			r.keys[i].limit = newKeyLimit(most, r.window)
-		}
-	}
-	return r, nil
-}
-
-// report returns the result. Call it after the methods verdict and deadLetters, because they add findings.
-func (r *recount) report(began time.Time) *Report {
-	l := r.ledger
-	l.sums.Videos = len(l.index)
-	report := &Report{
-		Sums: l.sums, Share: int(l.mask) + 1, ByVideo: l.loose,
-		Findings: l.findings.count, List: l.findings.sorted(r.cut.pane), Took: time.Since(began),
-	}
-	if l.panes.from != record.Never {
-		report.From = r.start(l.panes.from)
-	}
-	to := l.panes.to
-	for i := range r.cut.owners {
-		to = min(to, r.cut.owners[i].pos.Published)
-	}
-	if to != record.Never {
-		report.To = r.start(to)
-	}
-	return report
-}
-
-func (r *recount) start(pane int64) time.Time {
-	return time.UnixMilli(pane * r.cut.pane.Milliseconds()).UTC()
+// Inspect shows what each stage has of one video.
+func Inspect(ctx context.Context, cfg Config, video string) (*Inspection, error) {
+	return audit.Inspect(ctx, cfg, video)
 }

@@ -10,8 +10,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/counter/audit"
 	"distributed-counter/counter/fleet"
+	"distributed-counter/counter/internal/audit"
 	"distributed-counter/internal/race"
 )
 

@@ -16,10 +16,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/counter/audit"
 	"distributed-counter/counter/fleet"
+	"distributed-counter/counter/internal/audit"
+	"distributed-counter/counter/internal/resize"
 	"distributed-counter/counter/reader"
-	"distributed-counter/counter/resize"
 	"distributed-counter/internal/race"
 	"distributed-counter/internal/record"
 	"distributed-counter/likes"

@@ -14,6 +14,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/fleet"
+	"distributed-counter/counter/internal/erase"
+	"distributed-counter/counter/internal/export"
+	"distributed-counter/counter/internal/imports"
+	"distributed-counter/counter/internal/resize"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/pairs"
 	"distributed-counter/internal/race"
@@ -73,7 +77,7 @@ func (s *pairSite) forget(id string) {
 func (s *pairSite) check() {
 	s.Helper()
 	s.must(s.fleet.AwaitFinal(s.Context()))
-	snapshot, err := s.topics().Snapshot(s.Context(), func(int64, int64) {})
+	snapshot, err := export.ReadPairs(s.Context(), s.topics(), func(int64, int64) {})
 	s.must(err)
 	defer snapshot.Close()
 	got, want := map[[2]string]bool{}, map[string]int64{}
@@ -93,7 +97,7 @@ func (s *pairSite) check() {
 // importPairs imports n viewers' likes of a video, and fails after limit of them.
 func (s *pairSite) importPairs(ctx context.Context, video string, n, limit int, keepTotals bool) error {
 	t := s.topics()
-	plan, err := t.PlanImport(ctx, [32]byte([]byte(fmt.Sprintf("%-32s", video))), keepTotals)
+	plan, err := imports.PlanPairs(ctx, t, [32]byte([]byte(fmt.Sprintf("%-32s", video))), keepTotals)
 	if err != nil || plan.Finished {
 		return err
 	}
@@ -104,7 +108,7 @@ func (s *pairSite) importPairs(ctx context.Context, video string, n, limit int, 
 		}
 		return s.fleet.Import(ctx, totals, func(see func([]byte, int64) error) error { return see([]byte(video), int64(n)) }, func(int64) {})
 	}
-	return t.Import(ctx, plan.ID, addTotals, func(see func(pairs.Row) error) error {
+	return imports.Pairs(ctx, t, plan.ID, addTotals, func(see func(pairs.Row) error) error {
 		for i := range n {
 			if i == limit {
 				return errKilled
@@ -143,30 +147,30 @@ func (s *pairSite) killed(first time.Duration, command func(context.Context) err
 func TestErasePairs(t *testing.T) {
 	inPairSite(t, func(s *pairSite) {
 		var unknown []string
-		erase := func(ctx context.Context, videos ...string) error {
+		eraseVideos := func(ctx context.Context, videos ...string) error {
 			unknown = nil
 			return s.fleet.Erase(ctx, videos, func(e fleet.Erasure) { unknown = append(unknown, e.Unknown...) })
 		}
 		stop := s.start(s.site)
 		s.must(s.importPairs(s.Context(), "owl", 3, -1, true)) // pairs without counts
-		s.must(erase(s.Context(), "owl", "typo"))
+		s.must(eraseVideos(s.Context(), "owl", "typo"))
 		if s.forget("owl"); !slices.Equal(unknown, []string{"typo"}) {
 			s.Errorf("%v are unknown, want only the typo", unknown)
 		}
 
 		s.click(pairs.Like, "dog", 6, 2)
 		s.click(pairs.Like, "cat", 9, 2) // these still wait when the command begins
-		s.killed(200*time.Millisecond, func(ctx context.Context) error { return erase(ctx, "cat") })
+		s.killed(200*time.Millisecond, func(ctx context.Context) error { return eraseVideos(ctx, "cat") })
 		s.click(pairs.Unlike, "cat", 9, 2)
 		s.click(pairs.Like, "cat", 2, 2)
-		s.must(s.topics().EraseViewers(s.Context(), []string{"u1", "nobody"}))
+		s.must(erase.Viewers(s.Context(), s.topics(), []string{"u1", "nobody"}))
 		s.forget("u1")
 		s.check()
 
 		stop()
 		time.Sleep(time.Minute)
-		s.fails(erase(s.Context(), "dog"), "COUNTER_VIEWERS=on")
-		s.fails(s.topics().EraseViewers(s.Context(), []string{"u2"}), "COUNTER_VIEWERS=on")
+		s.fails(eraseVideos(s.Context(), "dog"), "COUNTER_VIEWERS=on")
+		s.fails(erase.Viewers(s.Context(), s.topics(), []string{"u2"}), "COUNTER_VIEWERS=on")
 		defer s.start(s.site)()
 		s.check()
 	})
@@ -188,7 +192,7 @@ func TestImportPairs(t *testing.T) {
 		s.fails(s.importPairs(s.Context(), "dog", 5, 0, false), "killed")
 		state, err := s.topics().State(s.Context())
 		s.must(err)
-		s.must(s.topics().Abandon(s.Context(), state.Unfinished()))
+		s.must(imports.Abandon(s.Context(), s.topics(), state.Unfinished()))
 		s.must(s.fleet.Erase(s.Context(), []string{"dog"}, func(fleet.Erasure) {}))
 		s.check()
 	})
@@ -196,26 +200,26 @@ func TestImportPairs(t *testing.T) {
 
 func TestResizeViewers(t *testing.T) {
 	inPairSite(t, func(s *pairSite) {
-		resize := func(ctx context.Context, n int, progress func()) error {
-			return s.topics().Resize(ctx, n, 2, func(int64, int64) { progress() })
+		spread := func(ctx context.Context, n int, progress func()) error {
+			return resize.Viewers(ctx, s.topics(), n, 2, func(int64, int64) { progress() })
 		}
 		stop := s.start(s.site)
 		s.must(s.importPairs(s.Context(), "owl", 30, -1, false))
 		s.click(pairs.Like, "cat", 30, 2)
 		s.click(pairs.Unlike, "cat", 5, 2)
-		s.fails(resize(s.Context(), 3, nil), "stop them first")
+		s.fails(spread(s.Context(), 3, nil), "stop them first")
 		stop()
 		time.Sleep(time.Minute)
-		s.fails(resize(s.Context(), 1, nil), "choose 2 to")
+		s.fails(spread(s.Context(), 1, nil), "choose 2 to")
 		s.click(pairs.Unlike, "owl", 10, 2) // these wait in the old partitions
 
 		ctx, kill := context.WithCancel(s.Context())
-		s.fails(resize(ctx, 3, kill), "canceled")
-		_, err := s.topics().Snapshot(s.Context(), func(int64, int64) {})
+		s.fails(spread(ctx, 3, kill), "canceled")
+		_, err := export.ReadPairs(s.Context(), s.topics(), func(int64, int64) {})
 		s.fails(err, "counter resize --viewers 3")
-		s.must(resize(s.Context(), 3, func() {}))
-		s.must(resize(s.Context(), 5, func() {}))
-		s.must(resize(s.Context(), 5, nil)) // nothing is read
+		s.must(spread(s.Context(), 3, func() {}))
+		s.must(spread(s.Context(), 5, func() {}))
+		s.must(spread(s.Context(), 5, nil)) // nothing is read
 
 		s.cfg.Viewers.Partitions = 5
 		s.cl.ForceMetadataRefresh()
@@ -224,7 +228,7 @@ func TestResizeViewers(t *testing.T) {
 		s.must(s.importPairs(s.Context(), "owl", 30, 0, false))
 		s.click(pairs.Like, "cat", 30, 5) // only five of these are new
 		s.click(pairs.Unlike, "owl", 20, 5)
-		s.must(s.topics().EraseViewers(s.Context(), []string{"u25", "u26", "u27"}))
+		s.must(erase.Viewers(s.Context(), s.topics(), []string{"u25", "u26", "u27"}))
 		for _, id := range []string{"u25", "u26", "u27"} {
 			s.forget(id)
 		}
@@ -242,7 +246,7 @@ func TestAdoptSums(t *testing.T) {
 		}
 		time.Sleep(time.Second)
 		stop()
-		file, err := s.topics().Snapshot(s.Context(), func(int64, int64) {})
+		file, err := export.ReadPairs(s.Context(), s.topics(), func(int64, int64) {})
 		s.must(err)
 		defer file.Close()
 
@@ -265,7 +269,7 @@ func TestAdoptSums(t *testing.T) {
 		}
 		s.must(to.fleet.Adopt(s.Context(), plan))
 		defer to.start(to.site)()
-		s.must(to.topics().Import(s.Context(), viewers.ImportID{1}, func() error { return nil }, file.Each, func(int64) {}))
+		s.must(imports.Pairs(s.Context(), to.topics(), viewers.ImportID{1}, func() error { return nil }, file.Each, func(int64) {}))
 		to.click(pairs.Unlike, "v0", 4, 2)
 		to.check()
 	})

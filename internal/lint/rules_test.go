@@ -119,12 +119,12 @@ var rules = []rule{
 		example: example{"chaos/judge/cmd/judge", ours + "/likes"},
 	},
 	{
-		text:    "The audit must not share the processors' mistakes either: of our packages, `counter/audit` imports `internal/record`, `internal/spool`, `internal/wait` and `counter/reader` only.",
-		in:      []string{"counter/audit"},
+		text:    "The audit must not share the processors' mistakes either: of our packages, `counter/internal/audit` imports `internal/record`, `internal/spool`, `internal/wait` and `counter/reader` only.",
+		in:      []string{"counter/internal/audit"},
 		never:   []string{ours},
 		may:     []string{ours + "/internal/record", ours + "/internal/spool", ours + "/internal/wait", ours + "/counter/reader"},
 		tests:   true,
-		example: example{"counter/audit", ours + "/processor/window"},
+		example: example{"counter/internal/audit", ours + "/processor/window"},
 	},
 	{
 		text:    "Nothing is imported from `standalone`, `simulation` or `counter`: they are at the top.",
@@ -143,7 +143,7 @@ var rules = []rule{
 		text:    "No shipped program imports `chaos`.",
 		but:     []string{"chaos", "bench", "simulation"},
 		never:   []string{ours + "/chaos"},
-		example: example{"counter/audit", ours + "/chaos/record"},
+		example: example{"counter/internal/audit", ours + "/chaos/record"},
 	},
 }
 

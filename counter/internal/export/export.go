@@ -1,4 +1,4 @@
-// Package export reads all totals as of one instant from the changelog, while counting goes on. It writes nothing
+// Package export reads all pairs, and all totals as of one instant, while counting goes on. It writes nothing
 // to Kafka.
 //
 // The instant is chosen after reading: it is the end of the newest pane that all partitions have published. A video's
@@ -12,23 +12,13 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/reader"
 	"distributed-counter/internal/spool"
-	"distributed-counter/likes"
 )
-
-// Config says where the totals are.
-type Config struct {
-	Brokers []string
-	Kafka   []kgo.Opt // how to reach the brokers
-	Topics  likes.Topics
-	// Progress is called with the number of offsets read so far, and the number known to exist. It may be nil.
-	Progress func(done, all int64)
-}
 
 // Totals holds all totals at an instant, in a temporary file if there are many. It must be closed.
 type Totals struct {
@@ -51,24 +41,17 @@ func (t *Totals) Each(see func(video []byte, total int64) error) error {
 func (t *Totals) Close() { t.sorter.Close() }
 
 const (
-	maxRounds     = 100 // each round reads what was written during the one before
-	listTimeout   = 10 * time.Second
+	maxRounds     = 100    // each round reads what was written during the one before
 	progressEvery = 50_000 // offsets
 )
 
 // Read reads the changelog. It fails if the totals cannot be known exactly.
-func Read(ctx context.Context, cfg Config) (*Totals, error) {
-	cl, err := kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(cfg.Brokers...),
-		kgo.ClientID("distributed-counter-operator"), kgo.MetadataMinAge(10 * time.Millisecond)}, cfg.Kafka...)...)
-	if err != nil {
-		return nil, fmt.Errorf("create client: %w", err)
-	}
-	defer cl.Close()
-	t, r := new(Totals), source{Config: cfg, admin: kadm.NewClient(cl)}
+func Read(ctx context.Context, c *cluster.Cluster, progress func(done, all int64)) (_ *Totals, err error) {
+	t, r := new(Totals), source{Cluster: c, progress: progress}
 	if r.layout, err = r.look(ctx); err != nil {
 		return nil, err
 	}
-	t.snapshot = newSnapshot(cfg.Topics.Changelog, r.layout.id, r.layout.owners, r.layout.partitions, &t.sorter)
+	t.snapshot = newSnapshot(c.Topics.Changelog, r.layout.id, r.layout.owners, r.layout.partitions, &t.sorter)
 	if err = r.readWhole(ctx, t.snapshot); err == nil {
 		t.cut, err = t.snapshot.cut()
 	}
@@ -82,10 +65,10 @@ func Read(ctx context.Context, cfg Config) (*Totals, error) {
 
 // source is the changelog in Kafka.
 type source struct {
-	Config
-	admin  *kadm.Client
-	layout layout
-	done   int64 // offsets read
+	*cluster.Cluster
+	progress func(done, all int64) // gets the offsets read so far, and those known to exist
+	layout   layout
+	done     int64 // offsets read
 }
 
 // layout is what must not change while the changelog is read.
@@ -96,10 +79,10 @@ type layout struct {
 
 // look returns the layout, or an error if a command is changing the totals.
 func (r *source) look(ctx context.Context) (layout, error) {
-	ctx, cancel := context.WithTimeout(ctx, listTimeout)
+	ctx, cancel := context.WithTimeout(ctx, cluster.RequestTimeout)
 	defer cancel()
 	t := r.Topics
-	listed, err := r.admin.ListTopics(ctx, t.Changelog, t.Repartition, t.Resize)
+	listed, err := r.Admin.ListTopics(ctx, t.Changelog, t.Repartition, t.Resize)
 	if err != nil {
 		return layout{}, fmt.Errorf("list the topics at %v: %w", r.Brokers, err)
 	}
@@ -153,9 +136,9 @@ func (r *source) readRound(ctx context.Context, s *snapshot) (whole bool, err er
 	for p, unread := range ranges {
 		at := unread.From
 		err := reader.AllIntact(ctx, r.Kafka, r.Brokers, unread, func(rec *kgo.Record) error {
-			if rec.Offset >= at+progressEvery && r.Progress != nil {
+			if rec.Offset >= at+progressEvery {
 				at = rec.Offset
-				r.Progress(r.done+at-unread.From, all)
+				r.progress(r.done+at-unread.From, all)
 			}
 			return s.add(rec)
 		})
@@ -173,23 +156,17 @@ func (r *source) readRound(ctx context.Context, s *snapshot) (whole bool, err er
 
 // unread returns each partition's range up to its last stable offset, and the number of offsets, read or not.
 func (r *source) unread(ctx context.Context, s *snapshot) (ranges []reader.Range, all int64, err error) {
-	ctx, cancel := context.WithTimeout(ctx, listTimeout)
-	defer cancel()
-	topic := r.Topics.Changelog
-	starts, startErr := r.admin.ListStartOffsets(ctx, topic)
-	ends, endErr := r.admin.ListCommittedOffsets(ctx, topic)
-	if err := errors.Join(startErr, endErr, starts.Error(), ends.Error()); err != nil {
-		return nil, 0, fmt.Errorf("list offsets of %s: %w", topic, err)
+	if ranges, err = r.Ranges(ctx, r.Topics.Changelog, len(s.partitions)); err != nil {
+		return nil, 0, err
 	}
 	all = r.done
 	for i, p := range s.partitions {
-		end, listed := ends.Lookup(topic, int32(i))
-		if !listed || end.Offset < p.next {
-			return nil, 0, fmt.Errorf("%s/%d has lost its end while it was read: try again", topic, i)
+		unread := &ranges[i]
+		if unread.To < p.next {
+			return nil, 0, fmt.Errorf("%s/%d has lost its end while it was read: try again", unread.Topic, i)
 		}
-		from := max(p.next, starts[topic][int32(i)].Offset)
-		ranges = append(ranges, reader.Range{Topic: topic, Partition: int32(i), From: from, To: end.Offset})
-		all += end.Offset - from
+		unread.From = max(p.next, unread.From)
+		all += unread.To - unread.From
 	}
 	return ranges, all, nil
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/likes"
 	"distributed-counter/processor/schema"
 	"distributed-counter/processor/window"
@@ -68,15 +69,12 @@ func (s *snapshot) add(rec *kgo.Record) error {
 	case err == nil:
 		p.position = &pos
 		p.next++ // a position ends its transaction, so the marker follows
-	case len(rec.Value) > 0 && rec.Value[0] >= 1 && rec.Value[0] <= maxVersion:
+	case cluster.Versioned(rec.Value):
 		return fmt.Errorf("%s/%d holds a record at offset %d that this version cannot read (%w): use the version that wrote it",
 			s.changelog, rec.Partition, rec.Offset, err)
 	}
 	return nil
 }
-
-// maxVersion bounds the first byte of a value that any release writes. Other values come from other programs.
-const maxVersion = 7
 
 func (s *snapshot) addVideo(rec *kgo.Record) error {
 	v, err := window.ParseVideo(rec.Value)

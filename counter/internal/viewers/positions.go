@@ -14,17 +14,18 @@ type State []*pairs.Position
 
 // State returns the positions, or an error unless VIEWER can work with the topics.
 func (t *Topics) State(ctx context.Context) (State, error) {
-	if err := t.bothExist(); err != nil {
+	if err := t.BothExist(); err != nil {
 		return nil, err
 	}
 	positions, err := t.Positions(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return positions, t.settled(positions, max(len(t.Intents.Partitions), len(positions)))
+	return positions, t.Settled(positions, max(len(t.Intents.Partitions), len(positions)))
 }
 
-func (t *Topics) bothExist() error {
+// BothExist returns an error unless both topics exist.
+func (t *Topics) BothExist() error {
 	missing := t.Pairs.Intents
 	if len(t.Likes.Partitions) == 0 {
 		missing = t.Pairs.Likes
@@ -34,20 +35,21 @@ func (t *Topics) bothExist() error {
 	return fmt.Errorf(`there is no topic %s: "counter status" shows what to do`, missing)
 }
 
-// settled returns an error unless the viewers are spread over n partitions, each of which has a position.
-func (t *Topics) settled(positions []*pairs.Position, n int) error {
+// Settled returns an error unless the viewers are spread over n partitions, each of which has a position.
+func (t *Topics) Settled(positions []*pairs.Position, n int) error {
 	for _, pos := range positions {
 		if pos != nil && (pos.Owners != n || len(positions) != n) {
 			return fmt.Errorf("the viewers are not spread over all partitions: stop the processors, and run counter resize --viewers %d", n)
 		}
 	}
 	if p := slices.Index(positions, nil); p >= 0 {
-		return t.noPosition(p)
+		return t.NoPosition(p)
 	}
 	return nil
 }
 
-func (t *Topics) noPosition(p int) error {
+// NoPosition returns the error for a partition without a position.
+func (t *Topics) NoPosition(p int) error {
 	return fmt.Errorf(`%s/%d has no position: start the processors with COUNTER_VIEWERS=on; if they run, "counter status" shows the reason`, t.Pairs.Likes, p)
 }
 
@@ -75,8 +77,8 @@ type ImportID [16]byte
 
 func (id ImportID) String() string { return hex.EncodeToString(id[:]) }
 
-// imported returns how far an import has come in a partition.
-func (s State) imported(p int, id string) pairs.Imported {
+// Imported returns how far an import has come in a partition.
+func (s State) Imported(p int, id string) pairs.Imported {
 	for _, i := range s[p].Imports {
 		if i.ID == id {
 			return i
@@ -100,7 +102,7 @@ func (s State) Imports() (ids []string) {
 func (s State) Unfinished() []string {
 	return slices.DeleteFunc(s.Imports(), func(id string) bool {
 		for p := range s {
-			if !s.imported(p, id).Done {
+			if !s.Imported(p, id).Done {
 				return false
 			}
 		}

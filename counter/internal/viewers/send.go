@@ -9,10 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/counter/reader"
 	"distributed-counter/internal/pairs"
 	"distributed-counter/internal/wait"
 )
@@ -25,28 +23,18 @@ var ErrStopped = errors.New("no processor handles viewers' likes: start the proc
 
 // Running returns [ErrStopped] if VIEWER's group has no member.
 func (t *Topics) Running(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, listTimeout)
-	defer cancel()
-	groups, err := t.Admin.DescribeGroups(ctx, t.Pairs.Group)
-	if err == nil {
-		err = groups.Error()
-	}
-	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
-		return fmt.Errorf("describe group %s: %w", t.Pairs.Group, err)
-	}
-	if len(groups[t.Pairs.Group].Members) == 0 {
+	members, err := t.Cluster.Members(ctx, t.Pairs.Group)
+	if err == nil && len(members) == 0 {
 		return ErrStopped
 	}
-	return nil
+	return err
 }
 
-func (t *Topics) client() []kgo.Opt {
-	return append([]kgo.Opt{kgo.SeedBrokers(t.Brokers...), kgo.ClientID("distributed-counter-operator")}, t.Options...)
-}
+// IntentsID returns the id of the topic of intents, as positions have it.
+func (t *Topics) IntentsID() string { return hex.EncodeToString(t.Intents.ID[:]) }
 
-func (t *Topics) intentsID() string { return hex.EncodeToString(t.Intents.ID[:]) }
-
-func (t *Topics) record(p int, in pairs.Intent) *kgo.Record {
+// Record returns the record of an intent in a partition.
+func (t *Topics) Record(p int, in pairs.Intent) *kgo.Record {
 	rec := &kgo.Record{Topic: t.Pairs.Intents, Partition: int32(p), Value: in.AppendValue(nil)}
 	if in.Viewer != "" {
 		rec.Key = []byte(in.Viewer)
@@ -54,8 +42,8 @@ func (t *Topics) record(p int, in pairs.Intent) *kgo.Record {
 	return rec
 }
 
-// ask writes intents, waits until VIEWER has handled them, and returns the state after that.
-func (t *Topics) ask(ctx context.Context, records []*kgo.Record) (State, error) {
+// Ask writes intents, waits until VIEWER has handled them, and returns the state after that.
+func (t *Topics) Ask(ctx context.Context, records []*kgo.Record) (State, error) {
 	if err := t.send(ctx, records); err != nil {
 		return nil, err
 	}
@@ -70,7 +58,7 @@ func (t *Topics) ask(ctx context.Context, records []*kgo.Record) (State, error) 
 }
 
 func (t *Topics) send(ctx context.Context, records []*kgo.Record) error {
-	cl, err := kgo.NewClient(append(t.client(), kgo.RecordPartitioner(kgo.ManualPartitioner()))...)
+	cl, err := kgo.NewClient(t.Cluster.Options(kgo.RecordPartitioner(kgo.ManualPartitioner()))...)
 	if err != nil {
 		return fmt.Errorf("create producer: %w", err)
 	}
@@ -113,7 +101,7 @@ func (t *Topics) awaitOne(ctx context.Context, p int32, next int64) error {
 			if told, err = time.Now(), t.Running(ctx); err != nil {
 				return err
 			}
-			t.sayf("waiting for %d records of %s/%d", next-at, t.Pairs.Intents, p)
+			t.Cluster.Sayf("waiting for %d records of %s/%d", next-at, t.Pairs.Intents, p)
 		}
 		if !wait.Sleep(ctx, pause) {
 			return ctx.Err()
@@ -128,7 +116,7 @@ func (t *Topics) handled(ctx context.Context, p int32) (int64, error) {
 		return 0, err
 	}
 	pos, err := t.Position(ctx, ranges[p])
-	if pos == nil || pos.Topic != t.intentsID() {
+	if pos == nil || pos.Topic != t.IntentsID() {
 		return 0, err
 	}
 	return pos.Next, nil
@@ -137,7 +125,7 @@ func (t *Topics) handled(ctx context.Context, p int32) (int64, error) {
 // Drain waits until VIEWER has handled all intents so far.
 func (t *Topics) Drain(ctx context.Context) error {
 	for range 2 { // the first round may forward intents to their owners
-		next, err := t.lastIntents(ctx)
+		next, err := t.LastIntents(ctx)
 		if err == nil {
 			err = t.await(ctx, next)
 		}
@@ -148,16 +136,16 @@ func (t *Topics) Drain(ctx context.Context) error {
 	return nil
 }
 
-// lastIntents returns the offset after the last intent of each partition that has one. A position need not pass the
+// LastIntents returns the offset after the last intent of each partition that has one. A position need not pass the
 // transaction markers after it.
-func (t *Topics) lastIntents(ctx context.Context) (map[int32]int64, error) {
-	ranges, err := t.ranges(ctx, t.Intents)
+func (t *Topics) LastIntents(ctx context.Context) (map[int32]int64, error) {
+	ranges, err := t.Cluster.Ranges(ctx, t.Pairs.Intents, len(t.Intents.Partitions))
 	if err != nil {
 		return nil, err
 	}
 	next := make(map[int32]int64)
 	for _, r := range ranges {
-		last, err := reader.Last(ctx, t.Options, t.Brokers, r, func(*kgo.Record) bool { return true })
+		last, err := t.Cluster.Last(ctx, r, func(*kgo.Record) bool { return true })
 		if err != nil {
 			return nil, err
 		}
@@ -166,10 +154,4 @@ func (t *Topics) lastIntents(ctx context.Context) (map[int32]int64, error) {
 		}
 	}
 	return next, nil
-}
-
-func (t *Topics) sayf(format string, args ...any) {
-	if t.Say != nil {
-		t.Say(fmt.Sprintf(format, args...))
-	}
 }

@@ -1,59 +1,45 @@
-// Package viewers is how an operator's commands see and change the topics of "one like per viewer".
+// Package viewers is how the verbs of counter reach VIEWER: its topics, positions and rows, and sending intents.
 package viewers
 
 import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"golang.org/x/sync/errgroup"
 
+	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/reader"
 	"distributed-counter/internal/pairs"
 )
 
-// Kafka says where the topics are.
-type Kafka struct {
-	Brokers []string
-	Options []kgo.Opt    // how to reach the brokers
-	Admin   *kadm.Client // stays the caller's
-	Pairs   pairs.Config
-	// Say gets a line for people now and then, while a method waits. It may be nil.
-	Say func(line string)
-}
-
 // Topics are the two topics as [Find] saw them.
 type Topics struct {
-	Kafka
+	Cluster *cluster.Cluster
+	Pairs   pairs.Config
 	// Intents and Likes have no partitions if only the other topic exists.
 	Intents, Likes kadm.TopicDetail
 }
 
-const (
-	listTimeout = 10 * time.Second
-	readers     = 8 // partitions that are read at a time
-)
-
 // Find returns the topics, or nil if neither exists. Unless viewers are on, topics that this user may not
 // describe count as absent: a site without viewers grants no rights to them.
-func Find(ctx context.Context, k Kafka) (*Topics, error) {
-	if k.Pairs.Intents == "" || k.Pairs.Likes == "" {
+func Find(ctx context.Context, c *cluster.Cluster) (*Topics, error) {
+	if c.Viewers.Intents == "" || c.Viewers.Likes == "" {
 		return nil, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, listTimeout)
+	ctx, cancel := context.WithTimeout(ctx, cluster.RequestTimeout)
 	defer cancel()
-	listed, err := k.Admin.ListTopics(ctx, k.Pairs.Intents, k.Pairs.Likes)
-	if errors.Is(err, kerr.TopicAuthorizationFailed) && !k.Pairs.On {
+	listed, err := c.Admin.ListTopics(ctx, c.Viewers.Intents, c.Viewers.Likes)
+	if errors.Is(err, kerr.TopicAuthorizationFailed) && !c.Viewers.On {
 		return nil, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("list topics %s and %s: %w", k.Pairs.Intents, k.Pairs.Likes, err)
+		return nil, fmt.Errorf("list topics %s and %s: %w", c.Viewers.Intents, c.Viewers.Likes, err)
 	}
-	t := &Topics{Kafka: k, Intents: listed[k.Pairs.Intents], Likes: listed[k.Pairs.Likes]}
+	t := &Topics{Cluster: c, Pairs: c.Viewers, Intents: listed[c.Viewers.Intents], Likes: listed[c.Viewers.Likes]}
 	for _, d := range []kadm.TopicDetail{t.Intents, t.Likes} {
 		if d.Err != nil && !errors.Is(d.Err, kerr.UnknownTopicOrPartition) {
 			return nil, fmt.Errorf("list topic %s: %w", d.Topic, d.Err)
@@ -65,6 +51,30 @@ func Find(ctx context.Context, k Kafka) (*Topics, error) {
 	return t, nil
 }
 
+// Need is like [Find], but fails if there are no topics.
+func Need(ctx context.Context, c *cluster.Cluster) (*Topics, error) {
+	if err := c.Ping(ctx); err != nil {
+		return nil, err
+	}
+	t, err := Find(ctx, c)
+	if t == nil && err == nil {
+		err = fmt.Errorf("there is no topic %s, or this user may not see it: start the processors with COUNTER_VIEWERS=on",
+			c.Viewers.Likes)
+	}
+	return t, err
+}
+
+// Names returns the names of those topics that exist. t may be nil.
+func (t *Topics) Names() (names []string) {
+	if t != nil && len(t.Intents.Partitions) > 0 {
+		names = append(names, t.Intents.Topic)
+	}
+	if t != nil && len(t.Likes.Partitions) > 0 {
+		names = append(names, t.Likes.Topic)
+	}
+	return names
+}
+
 // Positions returns the last committed position of each partition of the likes, or nil where there is none.
 func (t *Topics) Positions(ctx context.Context) ([]*pairs.Position, error) {
 	ranges, err := t.Committed(ctx)
@@ -73,7 +83,7 @@ func (t *Topics) Positions(ctx context.Context) ([]*pairs.Position, error) {
 	}
 	positions := make([]*pairs.Position, len(ranges))
 	reading, ctx := errgroup.WithContext(ctx)
-	reading.SetLimit(readers)
+	reading.SetLimit(cluster.Readers)
 	for p, r := range ranges {
 		reading.Go(func() (err error) {
 			if positions[p], err = t.Position(ctx, r); positions[p] != nil || err != nil || r.From == r.To {
@@ -94,16 +104,18 @@ func (t *Topics) Positions(ctx context.Context) ([]*pairs.Position, error) {
 
 // Position returns the last committed position in a range of the likes, or nil if there is none.
 func (t *Topics) Position(ctx context.Context, r reader.Range) (*pairs.Position, error) {
-	rec, err := reader.Last(ctx, t.Options, t.Brokers, r, isPosition)
+	rec, err := t.Cluster.Last(ctx, r, IsPosition)
 	if rec == nil || err != nil {
 		return nil, err
 	}
-	return parsePosition(rec)
+	return ParsePosition(rec)
 }
 
-func isPosition(rec *kgo.Record) bool { return string(rec.Key) == pairs.PositionKey }
+// IsPosition reports whether a record of the likes is a position.
+func IsPosition(rec *kgo.Record) bool { return string(rec.Key) == pairs.PositionKey }
 
-func parsePosition(rec *kgo.Record) (*pairs.Position, error) {
+// ParsePosition parses the record of a position.
+func ParsePosition(rec *kgo.Record) (*pairs.Position, error) {
 	pos, err := pairs.ParsePosition(rec.Value)
 	if err != nil {
 		return nil, fmt.Errorf("read %s/%d at offset %d: %w", rec.Topic, rec.Partition, rec.Offset, err)
@@ -113,29 +125,5 @@ func parsePosition(rec *kgo.Record) (*pairs.Position, error) {
 
 // Committed returns the range of each partition of the likes, from its start to its last stable offset.
 func (t *Topics) Committed(ctx context.Context) ([]reader.Range, error) {
-	return t.ranges(ctx, t.Likes)
-}
-
-func (t *Topics) ranges(ctx context.Context, topic kadm.TopicDetail) ([]reader.Range, error) {
-	if len(topic.Partitions) == 0 {
-		return nil, nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, listTimeout)
-	defer cancel()
-	starts, startErr := t.Admin.ListStartOffsets(ctx, topic.Topic)
-	ends, endErr := t.Admin.ListCommittedOffsets(ctx, topic.Topic)
-	if err := errors.Join(startErr, endErr, starts.Error(), ends.Error()); err != nil {
-		return nil, fmt.Errorf("list offsets of %s: %w", topic.Topic, err)
-	}
-	ranges := make([]reader.Range, len(topic.Partitions))
-	for i := range ranges {
-		p := int32(i)
-		start, hasStart := starts.Lookup(topic.Topic, p)
-		end, hasEnd := ends.Lookup(topic.Topic, p)
-		if !hasStart || !hasEnd {
-			return nil, fmt.Errorf("list offsets of %s: Kafka does not know partition %d", topic.Topic, p)
-		}
-		ranges[p] = reader.Range{Topic: topic.Topic, Partition: p, From: start.Offset, To: end.Offset}
-	}
-	return ranges, nil
+	return t.Cluster.Ranges(ctx, t.Pairs.Likes, len(t.Likes.Partitions))
 }

@@ -1,0 +1,146 @@
+// Package fleet offers the verbs of the command counter to Go programs. It only forwards to the packages in
+// counter/internal, whose comments have the details.
+//
+// Only Abort, Fence, Erase, Republish, Import and Adopt change anything in Kafka.
+package fleet
+
+import (
+	"context"
+	"time"
+
+	"distributed-counter/counter/internal/adopt"
+	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/erase"
+	"distributed-counter/counter/internal/export"
+	"distributed-counter/counter/internal/imports"
+	"distributed-counter/counter/internal/republish"
+	"distributed-counter/counter/internal/status"
+	"distributed-counter/counter/internal/transactions"
+	"distributed-counter/counter/internal/viewers"
+	"distributed-counter/processor/schema"
+	"distributed-counter/processor/window"
+)
+
+// The arguments and results of the verbs.
+type (
+	Config        = cluster.Config
+	Status        = status.Status
+	Viewers       = status.Viewers
+	Problem       = status.Problem
+	Processor     = status.Processor
+	Ready         = status.Ready
+	Task          = status.Task
+	Transaction   = transactions.Transaction
+	Partition     = transactions.Partition
+	Adoption      = adopt.Adoption
+	MissingFinals = adopt.MissingFinals
+	Erasure       = erase.Erasure
+	Import        = imports.TotalsPlan
+)
+
+// The values of [Ready], and the names of the stages.
+const (
+	IsReady        = status.IsReady
+	NotReady       = status.NotReady
+	Gone           = status.Gone
+	Unknown        = status.Unknown
+	StagePartition = status.StagePartition
+	StageCount     = status.StageCount
+	StageViewer    = status.StageViewer
+)
+
+// Fleet is a fleet in Kafka. It is safe for concurrent use.
+type Fleet struct{ c *cluster.Cluster }
+
+// Open returns a Fleet. It does not wait for Kafka.
+func Open(cfg Config) (*Fleet, error) {
+	c, err := cluster.Open(cfg)
+	if err != nil {
+		return nil, err
+	}
+	return &Fleet{c}, nil
+}
+
+// Close closes the connections to Kafka.
+func (f *Fleet) Close() { f.c.Close() }
+
+// Narrate sets the function that gets a line for people while a method waits. Call it before any other method.
+func (f *Fleet) Narrate(say func(line string)) { f.c.Say = say }
+
+// Look returns the status of the whole fleet.
+func (f *Fleet) Look(ctx context.Context) (*Status, error) { return status.Look(ctx, f.c) }
+
+// Misfits returns where the topics differ from those that the settings describe.
+func (f *Fleet) Misfits(ctx context.Context, want *schema.Config) ([]Problem, error) {
+	return status.Misfits(ctx, f.c, want)
+}
+
+// CheckTopics returns an error unless Kafka answers, and has all topics.
+func (f *Fleet) CheckTopics(ctx context.Context) error {
+	_, err := f.c.Owners(ctx)
+	return err
+}
+
+// IngestionPartitions returns the number of partitions of the ingestion topic.
+func (f *Fleet) IngestionPartitions(ctx context.Context) (int, error) {
+	return f.c.IngestionPartitions(ctx)
+}
+
+// ViewerTopics returns the topics of viewers, or nil if the fleet has none.
+func (f *Fleet) ViewerTopics(ctx context.Context) (*viewers.Topics, error) {
+	return viewers.Find(ctx, f.c)
+}
+
+// NeedViewers is like [Fleet.ViewerTopics], but fails if there are none.
+func (f *Fleet) NeedViewers(ctx context.Context) (*viewers.Topics, error) {
+	return viewers.Need(ctx, f.c)
+}
+
+// Transactions returns the open transactions, the oldest first.
+func (f *Fleet) Transactions(ctx context.Context) ([]Transaction, error) {
+	return transactions.List(ctx, f.c)
+}
+
+// TooLong reports whether a transaction has been open for longer than that of a processor can be.
+func (f *Fleet) TooLong(t *Transaction) bool {
+	return transactions.TooLong(t, f.c.TransactionTimeout, time.Now())
+}
+
+// Abort ends an open transaction.
+func (f *Fleet) Abort(ctx context.Context, t *Transaction) error {
+	return transactions.Abort(ctx, f.c, t)
+}
+
+// Fence takes over a transactional id, and waits until its open transaction has ended.
+func (f *Fleet) Fence(ctx context.Context, id string) error { return f.c.Fence(ctx, id) }
+
+// Republish asks the processors to write the running counts of every video again.
+func (f *Fleet) Republish(ctx context.Context) (partitions int, err error) {
+	return republish.Run(ctx, f.c)
+}
+
+// Erase removes the pairs and the counts of videos, and calls done after each partition.
+func (f *Fleet) Erase(ctx context.Context, videos []string, done func(Erasure)) error {
+	return erase.Videos(ctx, f.c, videos, done)
+}
+
+// AwaitFinal waits until all likes so far are in final counts.
+func (f *Fleet) AwaitFinal(ctx context.Context) error { return export.AwaitFinal(ctx, f.c) }
+
+// PlanImport finds out how much of some content is imported already.
+func (f *Fleet) PlanImport(ctx context.Context, id window.ImportID) (*Import, error) {
+	return imports.PlanTotals(ctx, f.c, id)
+}
+
+// Import adds the totals that each yields in ascending order of their ids.
+func (f *Fleet) Import(
+	ctx context.Context, plan *Import, each func(func(video []byte, total int64) error) error, progress func(int64),
+) error {
+	return imports.Totals(ctx, f.c, plan, each, progress)
+}
+
+// PlanAdoption returns how counting can go on in copies of the topics, or nil if the topics are no copies.
+func (f *Fleet) PlanAdoption(ctx context.Context) (*Adoption, error) { return adopt.Plan(ctx, f.c) }
+
+// Adopt carries out a plan.
+func (f *Fleet) Adopt(ctx context.Context, plan *Adoption) error { return adopt.Run(ctx, f.c, plan) }

@@ -1,0 +1,175 @@
+// Package cluster is how the verbs of counter reach a fleet in Kafka: the clients, the offsets, the positions of COUNT,
+// waiting for them, and writing in the place of a task.
+package cluster
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/pairs"
+	"distributed-counter/likes"
+)
+
+// Cluster is the way to a fleet. It is safe for concurrent use.
+type Cluster struct {
+	Config
+	Client *kgo.Client
+	Admin  *kadm.Client
+	// Say gets a line for people now and then, while a verb waits. It may be nil.
+	Say func(line string)
+}
+
+const (
+	// RequestTimeout is how long Kafka may take before it is treated as unreachable.
+	RequestTimeout = 10 * time.Second
+	// Readers is how many partitions are read at a time.
+	Readers = 8
+)
+
+// Open returns a Cluster. It does not wait for Kafka.
+func Open(cfg Config) (*Cluster, error) {
+	c := &Cluster{Config: cfg}
+	cl, err := kgo.NewClient(c.Options(kgo.RetryTimeout(RequestTimeout/2), kgo.MetadataMinAge(250*time.Millisecond))...)
+	if err != nil {
+		return nil, fmt.Errorf("create client: %w", err)
+	}
+	c.Client, c.Admin = cl, kadm.NewClient(cl)
+	return c, nil
+}
+
+// Close closes the connections to Kafka.
+func (c *Cluster) Close() { c.Client.Close() }
+
+// Options returns the options of another client.
+func (c *Cluster) Options(more ...kgo.Opt) []kgo.Opt {
+	return slices.Concat([]kgo.Opt{kgo.SeedBrokers(c.Brokers...), kgo.ClientID("distributed-counter-operator")},
+		more, c.Kafka)
+}
+
+// Sayf passes a line to [Cluster.Say].
+func (c *Cluster) Sayf(format string, args ...any) {
+	if c.Say != nil {
+		c.Say(fmt.Sprintf(format, args...))
+	}
+}
+
+// CountGroup returns the consumer group of COUNT.
+func (c *Cluster) CountGroup() string { return c.Group + "-count" }
+
+// Members returns the members of a consumer group, which need not exist.
+func (c *Cluster) Members(ctx context.Context, group string) ([]kadm.DescribedGroupMember, error) {
+	ctx, cancel := context.WithTimeout(ctx, RequestTimeout)
+	defer cancel()
+	groups, err := c.Admin.DescribeGroups(ctx, group)
+	if err == nil {
+		err = groups.Error()
+	}
+	if err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
+		return nil, fmt.Errorf("describe group %s: %w", group, err)
+	}
+	return groups[group].Members, nil
+}
+
+// Config describes the fleet to look at.
+type Config struct {
+	Brokers []string
+	Kafka   []kgo.Opt // how to reach the brokers
+	Topics  likes.Topics
+	Group   string // the consumer group of PARTITION; COUNT uses the group Group + "-count"
+	// Pane, Grace and IdleAfter are the settings of the processors. They determine the
+	// time by which a window should be final. A window is overdue if it is still open after that time.
+	Pane, Grace, IdleAfter time.Duration
+	// TransactionTimeout is the timeout that the processors use. If a transaction stays open
+	// for longer, it must belong to a program other than a processor.
+	TransactionTimeout time.Duration
+	// AdminPort is the port on which to request the health of a process that has not
+	// published its admin address. It is empty if there is no such port.
+	AdminPort string
+	// Viewers names the topics and the group of VIEWER. They are covered if the topics exist.
+	Viewers pairs.Config
+}
+
+// Names returns the names of the topics, without those of viewers.
+func (c *Cluster) Names() []string {
+	t := c.Topics
+	return append([]string{t.Ingestion, t.Positions, t.Repartition, t.Changelog, t.Live, t.Dead}, t.Aggregations[:]...)
+}
+
+// Ping returns an error if Kafka does not answer. The error names the addresses, the cause and what to do.
+func (c *Cluster) Ping(ctx context.Context) error {
+	err := c.Client.Ping(ctx)
+	if err == nil {
+		return nil
+	}
+	brokers := strings.Join(c.Brokers, ", ")
+	if refused(err) {
+		return fmt.Errorf("cannot log in to Kafka at %s: %w: set COUNTER_KAFKA_TLS, COUNTER_KAFKA_TLS_CA, COUNTER_KAFKA_SASL, COUNTER_KAFKA_USER and COUNTER_KAFKA_PASSWORD as the brokers require",
+			brokers, err)
+	}
+	why := err.Error()
+	if unreachable := (*net.OpError)(nil); errors.As(err, &unreachable) {
+		why = unreachable.Err.Error()
+	} else if errors.Is(err, context.DeadlineExceeded) {
+		why = "no answer"
+	}
+	const remedy = "start the brokers, or set KAFKA_BROKERS to where they are; likes that were acknowledged are safe, and are counted when the brokers are back"
+	return fmt.Errorf("no Kafka at %s: %s: %s", brokers, why, remedy)
+}
+
+// refused reports whether a broker was reached, but the connection failed: the
+// broker answered with an error code, closed the connection, or presented a certificate
+// that is not trusted here.
+func refused(err error) bool {
+	var (
+		code        *kerr.Error
+		certificate *tls.CertificateVerificationError
+	)
+	return errors.As(err, &code) || errors.Is(err, io.EOF) || errors.As(err, &certificate)
+}
+
+// Owners returns the number of repartition partitions in which counts are kept.
+func (c *Cluster) Owners(ctx context.Context) (int, error) {
+	if err := c.Ping(ctx); err != nil {
+		return 0, err
+	}
+	listed, err := c.Admin.ListTopics(ctx, c.Names()...)
+	if err != nil {
+		return 0, fmt.Errorf("list topics: %w", err)
+	}
+	t := c.Topics
+	resize, err := c.Admin.ListTopics(ctx, t.Resize)
+	if err != nil {
+		return 0, fmt.Errorf("list topics: %w", err)
+	}
+	if resize[t.Resize].Err == nil {
+		return 0, errors.New("the counts are being moved to another number of partitions: finish counter resize first")
+	}
+	if err := listed.Error(); err != nil { // the check for a resize comes first, because a resize deletes topics
+		return 0, fmt.Errorf(`list topics: %w: "counter status" shows what is missing`, err)
+	}
+	return min(len(listed[t.Repartition].Partitions), len(listed[t.Changelog].Partitions)), nil
+}
+
+// IngestionPartitions returns the number of partitions of the ingestion topic.
+func (c *Cluster) IngestionPartitions(ctx context.Context) (int, error) {
+	topic := c.Topics.Ingestion
+	listed, err := c.Admin.ListTopics(ctx, topic)
+	if err == nil {
+		err = listed.Error()
+	}
+	if err != nil {
+		return 0, fmt.Errorf("list topic %s: %w", topic, err)
+	}
+	return len(listed[topic].Partitions), nil
+}

@@ -1,0 +1,111 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/counter/reader"
+	"distributed-counter/internal/wait"
+)
+
+// Bounds holds the first and the last stable offsets of some partitions.
+type Bounds struct{ Start, Stable kadm.ListedOffsets }
+
+// Bounds lists the offsets of a topic. A partition without a leader is no error.
+func (c *Cluster) Bounds(ctx context.Context, topic string) (b Bounds, err error) {
+	ctx, cancel := context.WithTimeout(ctx, RequestTimeout)
+	defer cancel()
+	if b.Start, err = c.Admin.ListStartOffsets(ctx, topic); err == nil {
+		b.Stable, err = c.Admin.ListCommittedOffsets(ctx, topic)
+	}
+	if err != nil {
+		return b, fmt.Errorf("list offsets of %s: %w", topic, err)
+	}
+	return b, nil
+}
+
+// Readable returns the range of a partition that can be read. It is empty if the partition has no leader.
+func (b Bounds) Readable(topic string, partition int32) reader.Range {
+	r := reader.Range{Topic: topic, Partition: partition}
+	start, listed := b.Start[topic][partition]
+	if end := b.Stable[topic][partition]; listed && start.Err == nil && end.Err == nil {
+		r.From, r.To = start.Offset, end.Offset
+	}
+	return r
+}
+
+// Ranges returns the readable ranges of the first n partitions of a topic. It fails unless each has a leader.
+func (c *Cluster) Ranges(ctx context.Context, topic string, n int) ([]reader.Range, error) {
+	if n == 0 {
+		return nil, nil
+	}
+	b, err := c.Bounds(ctx, topic)
+	if err != nil {
+		return nil, err
+	}
+	if err := errors.Join(b.Start.Error(), b.Stable.Error()); err != nil {
+		return nil, fmt.Errorf("list offsets of %s: %w", topic, err)
+	}
+	if known := min(len(b.Start[topic]), len(b.Stable[topic])); known < n {
+		return nil, fmt.Errorf("list offsets of %s: Kafka does not know partition %d", topic, known)
+	}
+	ranges := make([]reader.Range, n)
+	for p := range ranges {
+		ranges[p] = b.Readable(topic, int32(p))
+	}
+	return ranges, nil
+}
+
+// Read passes the committed records of a range to see, as [reader.All] does.
+func (c *Cluster) Read(ctx context.Context, r reader.Range, see func(*kgo.Record) error) error {
+	return reader.All(ctx, c.Kafka, c.Brokers, r, see)
+}
+
+// Last returns the last record of a range that matches, or nil.
+func (c *Cluster) Last(ctx context.Context, r reader.Range, match func(*kgo.Record) bool) (*kgo.Record, error) {
+	return reader.Last(ctx, c.Kafka, c.Brokers, r, match)
+}
+
+// Checked fails unless every partition has answered: a missing offset would look like 0.
+func Checked(listed kadm.ListedOffsets, err error) (kadm.ListedOffsets, error) {
+	if err == nil {
+		err = listed.Error()
+	}
+	if err != nil {
+		return nil, fmt.Errorf("list offsets: %w", err)
+	}
+	return listed, nil
+}
+
+// SettledEnds returns the end offsets of topics, once no open transaction hides a record before them.
+func (c *Cluster) SettledEnds(ctx context.Context, topics ...string) (kadm.ListedOffsets, error) {
+	ends, err := Checked(c.Admin.ListEndOffsets(ctx, topics...))
+	if err != nil {
+		return nil, err
+	}
+	for began := time.Now(); ; {
+		stable, err := Checked(c.Admin.ListCommittedOffsets(ctx, topics...))
+		if err != nil {
+			return nil, err
+		}
+		open := ""
+		stable.Each(func(o kadm.ListedOffset) {
+			if o.Offset < ends[o.Topic][o.Partition].Offset {
+				open = o.Topic
+			}
+		})
+		switch {
+		case open == "":
+			return ends, nil
+		case time.Since(began) > 2*takeoverWithin:
+			return nil, fmt.Errorf("an open transaction hides the end of topic %s: stop any copying, run counter transactions --abort, and try again", open)
+		case !wait.Sleep(ctx, takeoverPause):
+			return nil, ctx.Err()
+		}
+	}
+}

@@ -1,0 +1,93 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/internal/wait"
+	"distributed-counter/processor/transaction"
+	"distributed-counter/processor/window"
+)
+
+// Bounds of a takeover.
+const (
+	// takeovers is the maximum number of attempts. Each attempt fences a processor's task. That task
+	// restarts within a tenth of a second and takes its transactional id back, so the attempt can fail.
+	takeovers      = 20
+	takeoverPause  = 250 * time.Millisecond
+	takeoverWithin = 10 * time.Second // bounds each attempt, from the moment at which the task is fenced
+)
+
+// TakeOver writes records in one transaction. It uses the transactional id of the
+// COUNT task that owns a repartition partition. If the task is running, takeOver fences
+// it; the task then starts again, and reads these records. The given function supplies the
+// records. It is called in each attempt, after the task has been fenced.
+func (c *Cluster) TakeOver(ctx context.Context, partition int32, records func() ([]*kgo.Record, error)) error {
+	id := window.TransactionalID(c.Topics.Changelog, partition)
+	var err error
+	for range takeovers {
+		err = c.tryTakeOver(ctx, id, records)
+		if err == nil || !fenced(err) {
+			break
+		}
+		if !wait.Sleep(ctx, takeoverPause) {
+			return ctx.Err()
+		}
+	}
+	if err != nil {
+		return fmt.Errorf("write with transactional id %s: %w", id, err)
+	}
+	return nil
+}
+
+// fenced reports whether a transaction failed because another producer had
+// taken over its transactional id.
+func fenced(err error) bool {
+	for _, e := range []error{
+		kerr.ProducerFenced, kerr.InvalidProducerEpoch, kerr.InvalidTxnState, kerr.InvalidProducerIDMapping,
+		kerr.ConcurrentTransactions, kerr.TransactionAbortable, kerr.UnknownProducerID,
+	} {
+		if errors.Is(err, e) {
+			return true
+		}
+	}
+	return false
+}
+
+func (c *Cluster) tryTakeOver(ctx context.Context, id string, plan func() ([]*kgo.Record, error)) error {
+	fencing, cancel := context.WithTimeout(ctx, FencePatience)
+	defer cancel()
+	p, err := NewProducer(fencing, c.Options(), id, takeoverWithin)
+	if err != nil {
+		return err
+	}
+	defer p.Close()
+	ctx, cancel = context.WithTimeout(ctx, takeoverWithin)
+	defer cancel()
+	records, err := plan()
+	if err != nil {
+		return err
+	}
+	return p.Commit(ctx, records...)
+}
+
+// FencePatience is the longest time to wait for an open transaction to end. While topics were being
+// deleted, Kafka was seen to take 34 s to write the end marker.
+const FencePatience = time.Minute
+
+// Fence takes over a transactional id by requesting a producer id for it, as a new producer
+// would. Fence returns nil once the previous producer's open transaction has ended.
+func (c *Cluster) Fence(ctx context.Context, id string) error {
+	const timeout = time.Second // the request needs a transaction timeout, but no transaction follows
+	ctx, cancel := context.WithTimeout(ctx, FencePatience)
+	defer cancel()
+	if _, err := transaction.Fence(ctx, c.Client, transaction.Config{ID: id, Timeout: timeout}); err != nil {
+		return fmt.Errorf("abort transaction %s: %w", id, err)
+	}
+	return nil
+}

@@ -1,0 +1,157 @@
+package erase
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/likes"
+	"distributed-counter/processor/schema"
+	"distributed-counter/processor/window"
+)
+
+func eraseCounts(ctx context.Context, c *cluster.Cluster, videos []string, done func(Erasure)) error {
+	owners, err := c.Owners(ctx)
+	if err != nil {
+		return err
+	}
+	ends, err := c.Admin.ListTopics(ctx, c.Topics.Aggregations[:]...)
+	if err != nil {
+		return fmt.Errorf("list topics: %w", err)
+	}
+	byOwner := make(map[int32][]string)
+	for _, v := range slices.Compact(slices.Sorted(slices.Values(videos))) {
+		p := int32(likes.Partition([]byte(v), owners))
+		byOwner[p] = append(byOwner[p], v)
+	}
+	soFar, err := c.LikesSoFar(ctx)
+	if err != nil {
+		return err
+	}
+	for p := range int32(owners) {
+		if len(byOwner[p]) == 0 {
+			continue
+		}
+		erasure, err := eraseIn(ctx, c, p, byOwner[p], soFar, ends)
+		if err != nil {
+			return err
+		}
+		done(erasure)
+	}
+	return nil
+}
+
+// eraseIn erases videos of one repartition partition.
+func eraseIn(
+	ctx context.Context, c *cluster.Cluster, p int32, videos []string, soFar *cluster.LikesSoFar, finals kadm.TopicDetails,
+) (Erasure, error) {
+	e := Erasure{Partition: p}
+	pos, err := c.AwaitPublished(ctx, p, soFar)
+	if err != nil {
+		return e, err
+	}
+	if e.Unknown, err = unknown(ctx, c, p, videos); err != nil {
+		return e, err
+	}
+	e.Videos = slices.DeleteFunc(videos, func(v string) bool { return slices.Contains(e.Unknown, v) })
+	if len(e.Videos) > 0 {
+		var positions []*window.Position
+		if positions, err = c.Positions(ctx); err != nil {
+			return e, err
+		}
+		err = c.TakeOver(ctx, p, func() ([]*kgo.Record, error) {
+			if pos, err = c.Position(ctx, p); err == nil && pos == nil {
+				err = errors.New(`the changelog has no record of what was published: "counter status" shows the reason`)
+			}
+			if err != nil {
+				return nil, fmt.Errorf("read the position again: %w", err)
+			}
+			spared, err := spare(c, p, *pos, window.UnfinishedImports(positions), e.Videos)
+			return append(tombstones(c, p, e.Videos, pos, finals), spared...), err
+		})
+	}
+	if err == nil {
+		e.Until = pos.Published.Start(pos.Pane)
+	}
+	return e, err
+}
+
+// unknown returns the videos of a partition that have no record in the changelog, nor among the running
+// counts. A tombstone counts as a record, so that an interrupted erasure can be repeated.
+func unknown(ctx context.Context, c *cluster.Cluster, partition int32, videos []string) ([]string, error) {
+	missing := make(map[string]bool, len(videos))
+	for _, v := range videos {
+		missing[v] = true
+	}
+	for _, topic := range []string{c.Topics.Changelog, c.Topics.Live} {
+		b, err := c.Bounds(ctx, topic)
+		if err == nil {
+			r := b.Readable(topic, partition)
+			_, err = c.Last(ctx, r, func(rec *kgo.Record) bool {
+				delete(missing, string(rec.Key))
+				return len(missing) == 0
+			})
+		}
+		if err != nil || len(missing) == 0 {
+			return nil, err
+		}
+	}
+	return slices.Sorted(maps.Keys(missing)), nil
+}
+
+// tombstones returns the records that erase videos of a repartition partition.
+func tombstones(
+	c *cluster.Cluster, partition int32, videos []string, pos *window.Position, finals kadm.TopicDetails,
+) []*kgo.Record {
+	var records []*kgo.Record
+	add := func(topic string, partition int32, r *kgo.Record) {
+		r.Topic, r.Partition = topic, partition
+		records = append(records, r)
+	}
+	for _, v := range videos {
+		until := pos.Unpublished([]byte(v)).Start(pos.Pane)
+		add(c.Topics.Changelog, partition, schema.Tombstone(v, until))
+		add(c.Topics.Live, partition, schema.Tombstone(v, until))
+		for _, topic := range c.Topics.Aggregations {
+			to := int32(likes.Partition([]byte(v), len(finals[topic].Partitions)))
+			add(topic, to, schema.Tombstone(v, until))
+		}
+	}
+	add(c.Topics.Changelog, partition, &kgo.Record{Key: schema.ErasedKey})
+	return records
+}
+
+// maxSpared bounds the erased videos that a position lists for unfinished imports.
+const maxSpared = 2000
+
+// spare returns a position that keeps unfinished imports from reviving erased videos, if there are such imports.
+func spare(c *cluster.Cluster, p int32, pos window.Position, imports []window.ImportID, videos []string) ([]*kgo.Record, error) {
+	var spared []window.Receipt
+	for _, id := range imports {
+		for _, v := range videos {
+			spared = append(spared, window.Receipt{Import: id, Through: v})
+		}
+	}
+	if len(spared) == 0 {
+		return nil, nil
+	}
+	pos.Imports, spared = pos.Imports.With(spared...), nil
+	for _, r := range pos.Imports.Receipts {
+		if r.Partitions == 0 && slices.Contains(imports, r.Import) {
+			spared = append(spared, r)
+		}
+	}
+	if len(spared) > maxSpared {
+		return nil, fmt.Errorf("at most %d videos of a partition can be erased while an import is unfinished: "+
+			"run counter import again first", maxSpared)
+	}
+	return []*kgo.Record{
+		{Topic: c.Topics.Changelog, Partition: p, Key: []byte(window.PositionKey), Value: pos.Append(nil)},
+	}, nil
+}

@@ -1,0 +1,62 @@
+// Package erase removes videos and viewers from the topics and the stores.
+package erase
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/viewers"
+)
+
+// Erasure is what was erased in a repartition partition.
+type Erasure struct {
+	Partition int32    `json:"partition"`
+	Videos    []string `json:"videos"`
+	// Until is the end of the last pane that was erased. The new totals include only
+	// the likes since then.
+	Until time.Time `json:"until"`
+	// Unknown lists the videos that have neither counts nor pairs, and were never erased.
+	Unknown []string `json:"unknown,omitempty"`
+}
+
+// Videos removes the pairs of videos, and their counts from the topics of counts, the changelog and the stores. First
+// it waits until all likes so far are in final counts, so that none of these likes escapes the erasure.
+// It calls the function "done" after each partition. If Videos was interrupted, it can safely be called again.
+func Videos(ctx context.Context, c *cluster.Cluster, videos []string, done func(Erasure)) error {
+	if _, err := c.Owners(ctx); err != nil { // before any video is closed
+		return err
+	}
+	t, err := viewers.Find(ctx, c)
+	if err != nil {
+		return err
+	}
+	if t == nil {
+		return eraseCounts(ctx, c, videos, done)
+	}
+	return eraseWithPairs(ctx, c, t, videos, done)
+}
+
+func eraseWithPairs(ctx context.Context, c *cluster.Cluster, t *viewers.Topics, videos []string, done func(Erasure)) error {
+	for some := range slices.Chunk(slices.Compact(slices.Sorted(slices.Values(videos))), maxErase) {
+		err := withoutPairs(ctx, t, some, func(paired map[string]bool) error {
+			if err := c.AwaitSums(ctx); err != nil {
+				return err
+			}
+			return eraseCounts(ctx, c, some, func(e Erasure) {
+				for _, v := range e.Unknown {
+					if paired[v] {
+						e.Videos = append(e.Videos, v)
+					}
+				}
+				e.Unknown = slices.DeleteFunc(e.Unknown, func(v string) bool { return paired[v] })
+				done(e)
+			})
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}

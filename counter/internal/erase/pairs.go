@@ -1,0 +1,226 @@
+package erase
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/viewers"
+	"distributed-counter/counter/reader"
+	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/wait"
+)
+
+// Viewers removes the pairs of viewers, and takes back their likes.
+func Viewers(ctx context.Context, t *viewers.Topics, ids []string) error {
+	s, err := t.State(ctx)
+	if err != nil {
+		return err
+	}
+	if err := t.Running(ctx); err != nil {
+		return err
+	}
+	if err := t.Drain(ctx); err != nil { // after a resize, an earlier like may wait in another partition
+		return err
+	}
+	var records []*kgo.Record
+	for _, id := range ids {
+		records = append(records, t.Record(int(pairs.Owner(id, len(s))), pairs.Intent{Op: pairs.Erase, Viewer: id}))
+	}
+	if s, err = t.Ask(ctx, records); err == nil && s.NoImport() != nil {
+		t.Cluster.Sayf("Warning: an import of pairs is unfinished. If its file has these viewers, erase them again after it.")
+	}
+	return err
+}
+
+// maxErase is the most videos for one call of [withoutPairs]. It leaves room for interrupted erasures.
+const maxErase = pairs.MaxClosed / 2
+
+// withoutPairs removes the pairs of videos, and calls eraseCounts while the videos take no likes of viewers. So no pair
+// outlives its like. The argument of eraseCounts has the videos that had pairs. EraseVideos can be repeated after any
+// failure.
+func withoutPairs(ctx context.Context, t *viewers.Topics, videos []string, eraseCounts func(map[string]bool) error) error {
+	if err := t.Running(ctx); errors.Is(err, viewers.ErrStopped) && unused(ctx, t) {
+		return eraseCounts(nil)
+	} else if err != nil {
+		return err
+	}
+	before, err := t.State(ctx)
+	if err != nil {
+		return err
+	}
+	if err := before.NoImport(); err != nil { // the rest of it would add pairs whose likes are erased
+		return err
+	}
+	closed := before.Closed()
+	if all := slices.Sorted(slices.Values(append(closed, videos...))); len(slices.Compact(all)) > pairs.MaxClosed {
+		return fmt.Errorf(`at most %d videos can be in erasure at a time: first erase those that "counter status" names`, pairs.MaxClosed)
+	}
+	after, err := whileClosed(ctx, t, videos, eraseCounts)
+	if err != nil {
+		return fmt.Errorf("%w; viewers may be unable to like these videos until you run the command again", err)
+	}
+	if !slices.Equal(before.Imports(), after.Imports()) {
+		return errors.New("an import of pairs has begun meanwhile: run the command again when that has finished")
+	}
+	return nil
+}
+
+// unused reports whether it is known that there are neither pairs nor intents that wait.
+func unused(ctx context.Context, t *viewers.Topics) bool {
+	s, errState := t.State(ctx)
+	next, errIntents := t.LastIntents(ctx)
+	if errState != nil || errIntents != nil {
+		return false
+	}
+	for p, next := range next {
+		if s[p].Topic != t.IntentsID() || s[p].Next < next {
+			return false
+		}
+	}
+	return s.Pairs() == 0 && len(s.Closed()) == 0 && s.NoImport() == nil
+}
+
+func whileClosed(ctx context.Context, t *viewers.Topics, videos []string, do func(map[string]bool) error) (viewers.State, error) {
+	paired, err := purge(ctx, t, videos)
+	if err != nil {
+		return nil, err
+	}
+	if err := do(paired); err != nil {
+		return nil, err
+	}
+	s, err := t.State(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if purgedIn(s, videos) < len(s) {
+		return nil, errors.New("another counter erase has opened a video to likes meanwhile")
+	}
+	return t.Ask(ctx, everywhere(t, pairs.Open, videos))
+}
+
+// purge closes videos, waits until their pairs are gone, and returns the videos that had some.
+func purge(ctx context.Context, t *viewers.Topics, videos []string) (map[string]bool, error) {
+	from, err := t.Committed(ctx)
+	if err != nil {
+		return nil, err
+	}
+	// A long scan may commit nothing. Closing again changes nothing, but shows that the tasks are alive.
+	for pause := 50 * time.Millisecond; ; pause = min(2*pause, 5*time.Second) {
+		s, err := t.Ask(ctx, everywhere(t, pairs.Close, videos))
+		if err != nil {
+			return nil, err
+		}
+		done := purgedIn(s, videos)
+		if done == len(s) {
+			return removedSince(ctx, t, from, videos)
+		}
+		if len(s.Closed()) >= pairs.MaxClosed && !containsAll(s.Closed(), videos) {
+			return nil, fmt.Errorf("other commands are erasing %d videos, which is the limit", pairs.MaxClosed)
+		}
+		if pause > time.Second {
+			t.Cluster.Sayf("the pairs are removed in %d of %d partitions", done, len(s))
+		}
+		if !wait.Sleep(ctx, pause) {
+			return nil, ctx.Err()
+		}
+	}
+}
+
+func containsAll(list, wanted []string) bool {
+	return !slices.ContainsFunc(wanted, func(v string) bool { return !slices.Contains(list, v) })
+}
+
+// purgedIn returns the number of partitions in which all of the videos are closed, and have no pairs.
+func purgedIn(s viewers.State, videos []string) (n int) {
+	for _, pos := range s {
+		var purged []string
+		for _, c := range pos.Closed {
+			if c.Purged {
+				purged = append(purged, c.Video)
+			}
+		}
+		if containsAll(purged, videos) {
+			n++
+		}
+	}
+	return n
+}
+
+func everywhere(t *viewers.Topics, op pairs.Op, videos []string) (records []*kgo.Record) {
+	for p := range len(t.Intents.Partitions) {
+		for _, v := range videos {
+			records = append(records, t.Record(p, pairs.Intent{Op: op, Video: v}))
+		}
+	}
+	return records
+}
+
+// removedSince reports for each video whether a pair of it was removed after the ends of the ranges.
+func removedSince(ctx context.Context, t *viewers.Topics, from []reader.Range, videos []string) (map[string]bool, error) {
+	ranges, err := t.Committed(ctx)
+	if err != nil {
+		return nil, err
+	}
+	removed := make(map[string]bool, len(videos))
+	for _, v := range videos {
+		removed[v] = false
+	}
+	for p, r := range ranges {
+		r.From = from[p].To
+		err := t.Cluster.Read(ctx, r, func(rec *kgo.Record) error {
+			if rec.Value == nil {
+				row, _ := pairs.ParseRow(rec.Key, nil) // other records give no video
+				if _, wanted := removed[row.Video]; wanted {
+					removed[row.Video] = true
+				}
+			}
+			return nil
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	return removed, nil
+}
+
+// Keeps returns for how long after an erasure the topics can hold a viewer's id, by their settings. Stores drop it
+// sooner.
+func Keeps(ctx context.Context, t *viewers.Topics) (time.Duration, error) {
+	ctx, cancel := context.WithTimeout(ctx, cluster.RequestTimeout)
+	defer cancel()
+	described, err := t.Cluster.Admin.DescribeTopicConfigs(ctx, t.Pairs.Intents, t.Pairs.Likes)
+	if err != nil {
+		return 0, fmt.Errorf("describe the topics: %w", err)
+	}
+	// A tombstone has the id in its key. It waits for one cleaning to start its clock, and for another to go.
+	waits := map[string][]string{
+		t.Pairs.Intents: {"segment.ms", "retention.ms"},
+		t.Pairs.Likes:   {"max.compaction.lag.ms", "delete.retention.ms", "max.compaction.lag.ms"},
+	}
+	const noLimit = 10 * 365 * 24 * time.Hour
+	var longest time.Duration
+	for _, topic := range described {
+		var sum time.Duration
+		for _, key := range waits[topic.Name] {
+			ms := int64(-1)
+			if i := slices.IndexFunc(topic.Configs, func(c kadm.Config) bool { return c.Key == key }); i >= 0 {
+				ms, _ = strconv.ParseInt(topic.Configs[i].MaybeValue(), 10, 64)
+			}
+			if ms < 0 || ms > noLimit.Milliseconds() {
+				return 0, cmp.Or(topic.Err, fmt.Errorf("topic %s has no limit in %s", topic.Name, key))
+			}
+			sum += time.Duration(ms) * time.Millisecond
+		}
+		longest = max(longest, sum)
+	}
+	return longest, nil
+}

@@ -1,0 +1,64 @@
+package export
+
+import (
+	"context"
+	"time"
+
+	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/viewers"
+	"distributed-counter/internal/wait"
+	"distributed-counter/likes"
+)
+
+// AwaitFinal waits until all partitions have published a pane that ends after every like so far was counted.
+func AwaitFinal(ctx context.Context, c *cluster.Cluster) error {
+	owners, err := c.Owners(ctx)
+	if err != nil {
+		return err
+	}
+	if err := awaitViewers(ctx, c); err != nil {
+		return err
+	}
+	soFar, err := c.LikesSoFar(ctx)
+	if err != nil {
+		return err
+	}
+	if now := time.Now(); soFar.Newest.Before(now) {
+		soFar.Newest = now // a late like counts in a later pane than its timestamp says
+	}
+	target := likes.Never + 1
+	for p := range int32(owners) {
+		pos, err := c.AwaitPublished(ctx, p, soFar)
+		if err != nil {
+			return err
+		}
+		target = max(target, pos.Unpublished([]byte{0})) // of the lowest id, so a pane that is begun counts
+	}
+	// A partition without new likes was ready at once, and may be a pane behind the others.
+	for p, began := int32(0), time.Now(); p < int32(owners); {
+		pos, err := c.Position(ctx, p)
+		switch {
+		case err != nil:
+			return err
+		case pos != nil && pos.Published >= target:
+			p++
+		case time.Since(began) > c.Pane+cluster.OverdueAfter:
+			return cluster.ErrOverdue
+		case !wait.Sleep(ctx, min(c.Pane/10, time.Second)):
+			return ctx.Err()
+		}
+	}
+	return nil
+}
+
+// awaitViewers waits until the intents so far are likes in the ingestion topic, if the fleet has viewers.
+func awaitViewers(ctx context.Context, c *cluster.Cluster) error {
+	t, err := viewers.Find(ctx, c)
+	if t == nil {
+		return err
+	}
+	if err := t.Drain(ctx); err != nil {
+		return err
+	}
+	return c.AwaitSums(ctx)
+}

@@ -1,0 +1,100 @@
+package export
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/counter/internal/viewers"
+	"distributed-counter/counter/reader"
+	"distributed-counter/internal/pairs"
+)
+
+// Pairs holds all pairs, each partition's at one of its positions. It must be closed.
+type Pairs struct {
+	AsOf  time.Time // every pair that was committed before then is included
+	State viewers.State
+	rows  viewers.Rows
+}
+
+// Each calls see for every pair, in the order of viewers and videos. Videos that are being erased are left out.
+func (s *Pairs) Each(see func(pairs.Row) error) error {
+	closed := s.State.Closed()
+	return s.rows.Live(func(row pairs.Row) error {
+		if _, erased := slices.BinarySearch(closed, row.Video); erased {
+			return nil
+		}
+		return see(row)
+	})
+}
+
+// Close releases the temporary file.
+func (s *Pairs) Close() { s.rows.Close() }
+
+// ReadPairs reads all pairs, while VIEWER goes on. It needs only the topic of likes, which may be a copy. The function
+// progress gets the number of offsets read so far, and the number known to exist.
+func ReadPairs(ctx context.Context, t *viewers.Topics, progress func(done, all int64)) (_ *Pairs, err error) {
+	if len(t.Likes.Partitions) == 0 {
+		return nil, t.BothExist()
+	}
+	s := &Pairs{AsOf: time.Now(), State: make(viewers.State, len(t.Likes.Partitions))}
+	defer func() {
+		if err != nil {
+			s.Close()
+		}
+	}()
+	ranges, err := t.Committed(ctx)
+	if err != nil {
+		return nil, err
+	}
+	m := viewers.NewMeter(ranges, progress)
+	for p, r := range ranges {
+		if s.State[p], err = readPairsOf(ctx, t, r, &s.rows, m); err != nil {
+			return nil, err
+		}
+	}
+	now, err := viewers.Find(ctx, t.Cluster)
+	if err != nil {
+		return nil, err
+	}
+	if now == nil || now.Likes.ID != t.Likes.ID || len(now.Likes.Partitions) != len(ranges) {
+		return nil, fmt.Errorf("topic %s was replaced or got more partitions while it was read: try again", t.Pairs.Likes)
+	}
+	return s, t.Settled(s.State, len(ranges))
+}
+
+// readPairsOf reads the pairs of a partition, and returns the position that they belong to.
+//
+// Where offsets are missing, compaction may have removed a row in favor of one beyond the end of the range. That one
+// lies before any end that is listed afterwards, so reading goes on until a range has no gap.
+func readPairsOf(ctx context.Context, t *viewers.Topics, r reader.Range, to *viewers.Rows, m *viewers.Meter) (pos *pairs.Position, _ error) {
+	// A resize leaves tombstones, which must not hide the rows in their new partitions.
+	owned := func(row pairs.Row) bool {
+		return !row.IsTally() && pairs.Owner(row.Viewer, len(t.Likes.Partitions)) == r.Partition
+	}
+	for range maxRounds {
+		next, gap := r.From, false
+		err := t.Read(ctx, r, m, func(rec *kgo.Record) (err error) {
+			if gap, next = gap || rec.Offset > next, rec.Offset+1; !viewers.IsPosition(rec) {
+				return to.Take(rec, owned)
+			}
+			next++ // a position ends its transaction, so the marker follows
+			pos, err = viewers.ParsePosition(rec)
+			return err
+		})
+		if err != nil || !gap && next >= r.To {
+			return pos, err
+		}
+		now, err := t.Committed(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if r.From, r.To = r.To, now[r.Partition].To; r.To < r.From {
+			return nil, fmt.Errorf("%s/%d has lost its end while it was read: try again", r.Topic, r.Partition)
+		}
+	}
+	return nil, fmt.Errorf("topic %s is compacted faster than it can be read: raise its min.compaction.lag.ms", r.Topic)
+}

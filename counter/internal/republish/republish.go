@@ -1,0 +1,29 @@
+// Package republish makes processors write all running counts again.
+package republish
+
+import (
+	"context"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/processor/schema"
+)
+
+// Run asks the processors to write the running counts of every video again.
+// It writes one request for each repartition partition, and returns the number of
+// requests that it has written.
+func Run(ctx context.Context, c *cluster.Cluster) (partitions int, err error) {
+	owners, err := c.Owners(ctx)
+	if err != nil {
+		return 0, err
+	}
+	for p := range owners {
+		if err := c.TakeOver(ctx, int32(p), func() ([]*kgo.Record, error) {
+			return []*kgo.Record{{Topic: c.Topics.Changelog, Partition: int32(p), Key: schema.ResendKey}}, nil
+		}); err != nil {
+			return p, err
+		}
+	}
+	return owners, nil
+}

@@ -1,0 +1,61 @@
+package status
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/counter/internal/transactions"
+	"distributed-counter/counter/reader"
+)
+
+const (
+	// maxSkew is how far the brokers' clock may differ from this machine's before that is a problem.
+	maxSkew = 5 * time.Second
+	// positionWithin is how long to wait for a new position. A processor at work writes one each second.
+	positionWithin = 2 * time.Second
+)
+
+func stampedByBroker(rec *kgo.Record) bool { return rec.Attrs.TimestampType() == 1 }
+
+// now returns the time of the look by the brokers' clock.
+func (s *sight) now() time.Time { return s.At.Add(s.skew) }
+
+// compareClocks finds out whether windows and transactions only seem late, because the brokers' clock is behind.
+// An old timestamp does not prove that, since processors may be stuck. So it takes the timestamp of a position
+// that is written after the look began. If none comes, the clocks are taken to be equal.
+func (f observer) compareClocks(ctx context.Context, s *sight) {
+	tooLong := func(t transactions.Transaction) bool {
+		return transactions.TooLong(&t, s.cfg.TransactionTimeout, s.now())
+	}
+	if len(s.Processors) == 0 || s.overdue() == 0 && !slices.ContainsFunc(s.Transactions, tooLong) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, positionWithin)
+	defer cancel()
+	topic := f.Topics.Positions
+	end, ok := s.end.Lookup(topic, 0)
+	if !ok || end.Err != nil {
+		return
+	}
+	const enough = 4 // offsets: transaction markers take some
+	r := reader.Open(f.Kafka, f.Brokers,
+		reader.Range{Topic: topic, From: end.Offset, To: end.Offset + enough})
+	defer r.Close()
+	if records, err := r.Next(ctx); err == nil && stampedByBroker(records[0]) {
+		if skew := records[0].Timestamp.Sub(s.At); skew < 0 {
+			s.skew = skew
+		}
+	}
+}
+
+func (s *sight) clockProblems(add adder) {
+	const remedy = "synchronize the clocks of the brokers and of this machine: the brokers' clock gives likes their minutes"
+	if s.skew > maxSkew {
+		add(remedy, "the brokers' clock is %v ahead of this machine's clock", s.skew.Round(time.Second))
+	} else if s.skew < -maxSkew {
+		add(remedy, "the brokers' clock is %v behind this machine's clock", -s.skew.Round(time.Second))
+	}
+}

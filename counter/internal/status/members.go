@@ -1,0 +1,179 @@
+package status
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"net"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+)
+
+// member adds a member of a consumer group to s.Processors. Each processor is a member of one
+// group for each stage. Its client ids differ only in their last part.
+func (s *sight) member(stage *stage, m kadm.DescribedGroupMember) {
+	host := strings.TrimPrefix(m.ClientHost, "/")
+	if alone, _, err := net.SplitHostPort(host); err == nil {
+		host = alone // some brokers add the port of the connection
+	}
+	id := strings.TrimSuffix(m.ClientID, "-"+stage.name)
+	i := slices.IndexFunc(s.Processors, func(p Processor) bool { return p.id == id && p.Host == host })
+	if i < 0 {
+		i = len(s.Processors)
+		s.Processors = append(s.Processors, Processor{id: id, Host: host, Partition: []int32{}, Count: []int32{},
+			Ready: Unknown})
+	}
+	p := &s.Processors[i]
+	assigned, ok := m.Assigned.AsConsumer()
+	if !ok {
+		return
+	}
+	leads := p.leads(stage.name)
+	for _, t := range assigned.Topics {
+		if t.Topic == stage.topic {
+			*leads = append(*leads, t.Partitions...)
+		}
+	}
+	slices.Sort(*leads)
+	for _, partition := range *leads {
+		// The process that works on a partition puts its admin address into the metadata
+		// of the partition's committed offset.
+		if addr, ok := strings.CutPrefix(stage.committed[partition].Metadata, "admin="); ok {
+			addr, _, _ = strings.Cut(addr, " ") // the rest of the metadata identifies the topic
+			if at := adminAddr(addr, host); at.addr != "" && !slices.Contains(p.admin, at) {
+				p.admin = append(p.admin, at)
+			}
+		}
+	}
+}
+
+// leads returns the list of the processor's tasks in a stage.
+func (p *Processor) leads(stage string) *[]int32 {
+	switch stage {
+	case StageCount:
+		return &p.Count
+	case StageViewer:
+		return &p.Viewer
+	}
+	return &p.Partition
+}
+
+// adminAddr returns the address at which a processor serves its health. Normally that is addr.
+// But the host part of addr may be empty, a wildcard or a loopback address. adminAddr then replaces
+// that part with the argument host, which is the processor's host as the brokers report it.
+func adminAddr(addr, host string) adminPlace {
+	own, port, err := net.SplitHostPort(addr)
+	if err != nil {
+		return adminPlace{}
+	}
+	local := false
+	switch {
+	case own == "" || isIP(own, net.IP.IsUnspecified):
+	case own == "localhost" || isIP(own, net.IP.IsLoopback):
+		local = true
+	default:
+		host = own
+	}
+	return adminPlace{net.JoinHostPort(host, port), local}
+}
+
+func isIP(host string, is func(net.IP) bool) bool {
+	ip := net.ParseIP(host)
+	return ip != nil && is(ip)
+}
+
+// healthTimeout bounds how long one process may take to answer.
+const healthTimeout = 2 * time.Second
+
+// directClient ignores HTTP_PROXY, which is for the way out of a network. A proxy would also hide
+// that a process refuses the connection.
+var directClient = &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
+
+// health requests the health of all processes, and sets their names.
+func (f observer) health(ctx context.Context, s *sight) {
+	var asking sync.WaitGroup
+	for i := range s.Processors {
+		p := &s.Processors[i]
+		if len(p.admin) == 0 && f.AdminPort != "" {
+			p.admin = []adminPlace{{addr: net.JoinHostPort(p.Host, f.AdminPort)}}
+		}
+		p.Name = p.Host + " " + strings.TrimPrefix(p.id, "distributed-counter-")
+		asking.Go(func() { p.askHealth(ctx) })
+	}
+	asking.Wait()
+	slices.SortFunc(s.Processors, func(a, b Processor) int { return cmp.Compare(a.Name, b.Name) })
+}
+
+// askHealth tries the addresses of a process in turn, until it gets the health of the process.
+// It marks the process as gone if every address refuses the connection.
+func (p *Processor) askHealth(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, healthTimeout)
+	defer cancel()
+	gone := 0
+	for _, at := range p.admin {
+		p.Name, p.Ready = at.addr, Unknown
+		if at.local && !isIP(p.Host, net.IP.IsLoopback) {
+			continue
+		}
+		switch p.Ready, p.Reasons = requestHealth(ctx, at.addr); p.Ready {
+		case IsReady, NotReady:
+			return
+		case Gone:
+			gone++
+		}
+	}
+	if p.Ready = Unknown; gone > 0 && gone == len(p.admin) {
+		p.Ready = Gone
+	}
+}
+
+func requestHealth(ctx context.Context, addr string) (Ready, []string) {
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+addr+"/readyz", nil)
+	if err != nil {
+		return Unknown, nil
+	}
+	resp, err := directClient.Do(req)
+	if errors.Is(err, syscall.ECONNREFUSED) {
+		return Gone, nil
+	}
+	if err != nil {
+		return Unknown, nil
+	}
+	defer resp.Body.Close()
+	var answer struct {
+		OK     bool
+		Checks []struct{ Name, State, Reason string }
+	}
+	const longest = 1 << 20
+	if err := json.NewDecoder(io.LimitReader(resp.Body, longest)).Decode(&answer); err != nil {
+		return Unknown, nil
+	}
+	if answer.OK {
+		return IsReady, nil
+	}
+	var reasons []string
+	for _, c := range answer.Checks {
+		if c.Reason != "" {
+			reasons = append(reasons, c.Name+": "+c.Reason)
+		}
+	}
+	return NotReady, reasons
+}
+
+// leader returns the name of the processor that works on a partition.
+func (s *sight) leader(stage string, partition int32) string {
+	for _, p := range s.Processors {
+		if slices.Contains(*p.leads(stage), partition) {
+			return p.Name
+		}
+	}
+	return ""
+}

@@ -1,0 +1,175 @@
+package status
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"golang.org/x/sync/errgroup"
+
+	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/reader"
+	"distributed-counter/processor/window"
+)
+
+// tail is how many offsets are read from the end of the repartition topic. They cover some seconds.
+const tail = 400
+
+// progress reads the newest records of the internal topics, to find out how far counting has come, and
+// whether it can go on. It does not depend on a processor being alive.
+func (f observer) progress(ctx context.Context, s *sight) error {
+	s.published, s.watermarks = make(map[int32]time.Time), make(map[int32]time.Time)
+	s.positions = make(map[int32]*window.Position)
+	var mu sync.Mutex // guards what the goroutines write to s
+	var reading errgroup.Group
+	reading.SetLimit(cluster.Readers)
+	// read runs fetch in the background, and then the function that it returns, under the lock.
+	read := func(fetch func() (note func(), err error)) {
+		reading.Go(func() error {
+			note, err := fetch()
+			mu.Lock()
+			defer mu.Unlock()
+			if unreadable, ok := errors.AsType[*cluster.UnreadableError](err); ok {
+				s.unusable = unusable(unreadable)
+				return nil
+			}
+			if err == nil {
+				note()
+			}
+			return err
+		})
+	}
+	for partition := range s.stable[f.Topics.Changelog] {
+		read(func() (func(), error) {
+			r := s.readable(f.Topics.Changelog, partition)
+			pos, _, err := cluster.LastPosition(ctx, f.Cluster, r, window.ParsePosition)
+			return func() { s.notePosition(partition, pos) }, err
+		})
+	}
+	for partition := range s.stable[f.Topics.Positions] {
+		read(func() (func(), error) {
+			ahead, err := f.checkIngestionPosition(ctx, s, partition)
+			return func() { s.skew = max(s.skew, ahead) }, err
+		})
+	}
+	read(func() (func(), error) {
+		marks, err := f.newestWatermarks(ctx, s)
+		return func() { s.watermarks = marks }, err
+	})
+	if err := reading.Wait(); err != nil || len(s.published) > 0 {
+		return err
+	}
+	return f.findFirstLike(ctx, s)
+}
+
+// notePosition takes in the newest position of a repartition partition, which may be nil.
+func (s *sight) notePosition(partition int32, pos *window.Position) {
+	if pos == nil {
+		return
+	}
+	s.positions[partition] = pos
+	if pos.Published >= 0 {
+		s.published[partition], s.pane = pos.Published.Start(pos.Pane), pos.Pane
+	}
+	changelog := s.details[s.cfg.Topics.Changelog]
+	if s.unusable == nil && !pos.Incomplete() && pos.To != window.TopicID(changelog.ID) {
+		s.unusable = &Problem{
+			fmt.Sprintf("topic %s is a copy of another topic, and processors do not count in it", changelog.Topic),
+			"stop the copying and all processors, and run counter adopt",
+		}
+	}
+}
+
+func unusable(e *cluster.UnreadableError) *Problem {
+	return &Problem{
+		e.Error() + ": processors of this version do not count past it",
+		"use the version that wrote it, for the processors and for this command; the log of a processor says more",
+	}
+}
+
+// readable returns the range of a partition that can be read. [sight.diagnose] reports one without a leader.
+func (s *sight) readable(topic string, partition int32) reader.Range {
+	return cluster.Bounds{Start: s.start, Stable: s.stable}.Readable(topic, partition)
+}
+
+// checkIngestionPosition checks that the newest position of an ingestion partition can be read. It returns
+// how far the broker's timestamp on it lies in the future.
+func (f observer) checkIngestionPosition(ctx context.Context, s *sight, partition int32) (time.Duration, error) {
+	_, rec, err := cluster.LastPosition(ctx, f.Cluster, s.readable(f.Topics.Positions, partition), window.ParseIngestionPosition)
+	if rec == nil || !stampedByBroker(rec) {
+		return 0, unlessDeleted(err)
+	}
+	return time.Until(rec.Timestamp), nil
+}
+
+// unlessDeleted returns err, unless it means that records were deleted after their offsets had been listed.
+func unlessDeleted(err error) error {
+	if errors.Is(err, kerr.OffsetOutOfRange) {
+		return nil
+	}
+	return err
+}
+
+// findFirstLike finds the time of the oldest like. While nothing is published, only that time shows
+// whether anything should be.
+func (f observer) findFirstLike(ctx context.Context, s *sight) error {
+	topic := f.Topics.Ingestion
+	for partition := range s.stable[topic] {
+		r := s.readable(topic, partition)
+		r.To = min(r.To, r.From+1)
+		err := f.Read(ctx, r, func(rec *kgo.Record) error {
+			if s.firstLike.IsZero() || rec.Timestamp.Before(s.firstLike) {
+				s.firstLike = rec.Timestamp
+			}
+			return nil
+		})
+		if err := unlessDeleted(err); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// newestWatermarks returns the watermarks of the ingestion partitions, from the last
+// batches in the repartition topic. Every repartition partition gets all watermarks,
+// so reading one partition is enough.
+func (f observer) newestWatermarks(ctx context.Context, s *sight) (map[int32]time.Time, error) {
+	topic := f.Topics.Repartition
+	marks := make(map[int32]time.Time)
+	for partition, end := range s.stable[topic] {
+		start := s.start[topic][partition]
+		if end.Err != nil || start.Err != nil {
+			continue
+		}
+		r := reader.Range{Topic: topic, Partition: partition, From: max(start.Offset, end.Offset-tail), To: end.Offset}
+		err := f.Read(ctx, r, func(rec *kgo.Record) error {
+			b, err := window.ParseBatch(rec.Value)
+			if err != nil && cluster.Versioned(rec.Value) && rec.Offset >= s.stages[1].committed[partition].At {
+				return &cluster.UnreadableError{Record: rec, Err: err}
+			}
+			if err == nil && b.Last {
+				marks[int32(b.IngestionPartition)] = time.UnixMilli(b.Watermark)
+			}
+			return nil
+		})
+		return marks, err
+	}
+	return marks, nil
+}
+
+// importWarnings names the imports that are begun, but not finished.
+func (s *sight) importWarnings(warn func(remedy, what string, args ...any)) {
+	t := &s.cfg.Topics
+	positions := make([]*window.Position, min(len(s.stable[t.Repartition]), len(s.stable[t.Changelog])))
+	for p := range positions {
+		positions[p] = s.positions[int32(p)]
+	}
+	for _, id := range window.UnfinishedImports(positions) {
+		warn("if counter import is no longer running, run it again with the same file",
+			"import %x has added only a part of its totals", id)
+	}
+}

@@ -1,0 +1,106 @@
+package status
+
+import (
+	"time"
+
+	"distributed-counter/counter/internal/transactions"
+)
+
+// Status is the state of the fleet.
+type Status struct {
+	At      time.Time `json:"at"`
+	Brokers int       `json:"brokers"` // how many brokers the cluster has now
+	Topics  int       `json:"topics"`  // how many of the counter's topics exist
+	// FinalUntil is the time up to which the counts of all videos are final;
+	// zero if no window has closed yet.
+	FinalUntil time.Time `json:"final_until,omitzero"`
+	// Problems lists what is wrong, one for each cause.
+	Problems []Problem `json:"problems"`
+	// Warnings lists what may be wrong, but may also be meant.
+	Warnings     []Problem                  `json:"warnings"`
+	Processors   []Processor                `json:"processors"`
+	Tasks        []Task                     `json:"tasks"`
+	Transactions []transactions.Transaction `json:"transactions"`
+	// Viewers is nil unless the fleet has the topics of "one like per viewer".
+	Viewers *Viewers `json:"viewers,omitempty"`
+	// Blocking holds those of the Problems that keep likes from being stored or counted until somebody acts.
+	Blocking []Problem `json:"-"`
+}
+
+// Viewers describes the viewers' likes.
+type Viewers struct {
+	Partitions int   `json:"partitions"`
+	Pairs      int64 `json:"pairs"`
+}
+
+// Problem is something that is wrong, and what to do about it.
+type Problem struct {
+	What   string `json:"what"`
+	Remedy string `json:"remedy"`
+}
+
+// Processor is a member of the processors' groups.
+type Processor struct {
+	Name      string  `json:"name"` // its admin address, or its host and id
+	Host      string  `json:"host"`
+	Partition []int32 `json:"partition"`        // the tasks that it leads in stage PARTITION
+	Count     []int32 `json:"count"`            // the tasks that it leads in stage COUNT
+	Viewer    []int32 `json:"viewer,omitempty"` // the tasks that it leads in stage VIEWER
+	Ready     Ready   `json:"ready"`
+	// Reasons explains why the processor is not ready.
+	Reasons []string `json:"reasons,omitempty"`
+
+	id string
+	// admin lists the addresses at which the process may serve its health. The addresses come from the
+	// metadata of committed offsets; if there are none, [cluster.Config.AdminPort] on the process's host is tried.
+	// Some addresses may be outdated: after a takeover, a partition's committed offset carries the
+	// previous owner's address until this process commits an offset of its own.
+	admin []adminPlace
+}
+
+// adminPlace is where a process serves its health.
+type adminPlace struct {
+	addr  string
+	local bool // the address can be reached only from the host on which the process runs
+}
+
+// Ready is the health of a process, as far as it can be seen from here.
+type Ready string
+
+// The values of Ready.
+const (
+	IsReady  Ready = "yes"
+	NotReady Ready = "no"
+	// Gone means that nothing listens at the address of the process any more.
+	Gone Ready = "gone"
+	// Unknown means that the process cannot be reached from here.
+	Unknown Ready = "unknown"
+)
+
+// The stages, as processors name them.
+const (
+	StagePartition = "partition"
+	StageCount     = "count"
+	StageViewer    = "viewer"
+)
+
+// Task is the work on one partition in one stage.
+type Task struct {
+	Stage     string `json:"stage"`
+	Partition int32  `json:"partition"`
+	Processor string `json:"processor,omitempty"` // empty if no process does the work
+	// Waiting is how many records are still to be read, up to the last one that
+	// the broker has. HeldBack is how many of these are behind an open transaction.
+	Waiting  int64 `json:"waiting"`
+	HeldBack int64 `json:"held_back"`
+	// Until is the time up to which the work is complete: in PARTITION, all
+	// likes up to then are summed; in COUNT, all counts up to then are final;
+	// in VIEWER, all intents up to then are handled.
+	// Until is zero if the time is not known.
+	Until time.Time `json:"until,omitzero"`
+
+	topic      string
+	committed  bool // true if the group has committed an offset for this partition
+	next       int64
+	start, end int64
+}

@@ -1,0 +1,257 @@
+package status
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+	"golang.org/x/sync/errgroup"
+
+	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/viewers"
+	"distributed-counter/counter/reader"
+	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/terminal"
+)
+
+// intentsWithin is how long an intent may wait before that is a problem. It allows for a takeover.
+const intentsWithin = 2 * cluster.OverdueAfter
+
+// viewerSight is what a look finds out about the stage VIEWER.
+type viewerSight struct {
+	*viewers.Topics
+	tasks []viewerTask // by partition of the likes
+}
+
+// viewerTask is how far a partition has come.
+type viewerTask struct {
+	position   *pairs.Position // nil if there is none that can be read
+	unreadable *cluster.UnreadableError
+	oldest     time.Time // of the first intent that waits; zero if none does
+}
+
+// findViewers adds the topics of viewers to a sight, if there are any.
+func (f observer) findViewers(ctx context.Context, s *sight) error {
+	t, err := viewers.Find(ctx, f.Cluster)
+	if t == nil {
+		return err
+	}
+	s.viewers = &viewerSight{Topics: t, tasks: make([]viewerTask, len(t.Likes.Partitions))}
+	if len(t.Intents.Partitions) > 0 {
+		s.details[t.Intents.Topic] = t.Intents
+	}
+	if len(t.Likes.Partitions) > 0 {
+		s.details[t.Likes.Topic] = t.Likes
+	}
+	s.Topics += len(t.Names())
+	return nil
+}
+
+// viewerProgress reads the position of each partition, and the first intent after it.
+func (f observer) viewerProgress(ctx context.Context, s *sight) error {
+	v := s.viewers
+	if v == nil {
+		return nil
+	}
+	var reading errgroup.Group
+	reading.SetLimit(cluster.Readers)
+	for p := range int32(len(v.tasks)) {
+		reading.Go(func() (err error) {
+			t := &v.tasks[p]
+			if *t, err = f.viewerTask(ctx, s.readable(v.Pairs.Likes, p)); err != nil {
+				return err
+			}
+			waiting := s.readable(v.Pairs.Intents, p)
+			if next, known := v.next(p); known {
+				waiting.From = max(waiting.From, next)
+			}
+			t.oldest, err = f.firstTime(ctx, waiting)
+			return err
+		})
+	}
+	return reading.Wait()
+}
+
+// viewerTask reads the last position in a range of the likes.
+func (f observer) viewerTask(ctx context.Context, r reader.Range) (viewerTask, error) {
+	rec, err := f.Last(ctx, r,
+		func(rec *kgo.Record) bool { return string(rec.Key) == pairs.PositionKey })
+	if rec == nil || err != nil {
+		return viewerTask{}, err
+	}
+	pos, err := pairs.ParsePosition(rec.Value)
+	if err != nil {
+		return viewerTask{unreadable: &cluster.UnreadableError{Record: rec, Err: err}}, nil
+	}
+	return viewerTask{position: &pos}, nil
+}
+
+// firstTime returns the timestamp of the first record of a range, or the zero time if none can be read.
+func (f observer) firstTime(ctx context.Context, r reader.Range) (time.Time, error) {
+	records := reader.Open(f.Kafka, f.Brokers, r)
+	defer records.Close()
+	first, err := records.Next(ctx)
+	if _, bad := errors.AsType[*reader.UnreadableError](err); bad || errors.Is(err, io.EOF) {
+		return time.Time{}, nil
+	}
+	if err != nil {
+		return time.Time{}, unlessDeleted(err)
+	}
+	return first[0].Timestamp, nil
+}
+
+// next returns the offset of the first intent that a partition has not handled, if its position says so.
+func (v *viewerSight) next(partition int32) (offset int64, known bool) {
+	if int(partition) >= len(v.tasks) {
+		return 0, false
+	}
+	pos := v.tasks[partition].position
+	if pos == nil || pos.Topic != hex.EncodeToString(v.Intents.ID[:]) {
+		return 0, false
+	}
+	return pos.Next, true
+}
+
+// until returns the time up to which a task has handled all intents, or the zero time if that is not known.
+func (v *viewerSight) until(t *Task, now time.Time) time.Time {
+	if int(t.Partition) >= len(v.tasks) {
+		return time.Time{}
+	}
+	if task := v.tasks[t.Partition]; !task.oldest.IsZero() || task.position == nil || t.HeldBack > 0 {
+		return task.oldest
+	}
+	return now
+}
+
+func (v *viewerSight) summary() *Viewers {
+	sum := &Viewers{Partitions: len(v.Intents.Partitions)}
+	for _, t := range v.tasks {
+		if t.position != nil {
+			sum.Pairs += t.position.Pairs
+		}
+	}
+	return sum
+}
+
+// misfit returns what keeps tasks from working in the topics as they are, or nil.
+func (v *viewerSight) misfit() *Problem {
+	intents, likes := len(v.Intents.Partitions), len(v.Likes.Partitions)
+	resize := fmt.Sprintf("stop the processors, and run counter resize --viewers %d", max(intents, likes))
+	switch {
+	case intents == 0:
+		return &Problem{
+			fmt.Sprintf("topic %s is missing, so viewers cannot like", v.Pairs.Intents),
+			"start or restart a processor with COUNTER_VIEWERS=on, which creates it; intents that were waiting are lost",
+		}
+	case likes == 0:
+		return &Problem{
+			fmt.Sprintf("topic %s is missing, which says who likes what", v.Pairs.Likes),
+			"keep the processors' data folders, which may have the last copy, and follow the remedy in the log of a processor with COUNTER_VIEWERS=on",
+		}
+	case intents != likes:
+		return &Problem{fmt.Sprintf("topics %s and %s have %d and %d partitions, so intents wait: a resize is unfinished, or somebody has added partitions",
+			v.Pairs.Intents, v.Pairs.Likes, intents, likes), resize}
+	}
+	for _, t := range v.tasks {
+		if t.unreadable != nil {
+			return unusable(t.unreadable)
+		}
+		if t.position != nil && t.position.Owners != likes {
+			return &Problem{fmt.Sprintf("topic %s has %d partitions, but its pairs are spread over %d, so intents wait: a resize is unfinished, or somebody has added partitions",
+				v.Pairs.Likes, likes, t.position.Owners), resize}
+		}
+	}
+	return nil
+}
+
+// viewerProblems reports what holds up viewers' likes. None of it keeps other likes from being counted.
+// If explained is set, another problem is reason enough for intents to wait.
+func (s *sight) viewerProblems(add, warn adder, explained bool) {
+	v := s.viewers
+	if v == nil {
+		return
+	}
+	v.unfinished(warn)
+	var oldest time.Time
+	partition := 0
+	for p, t := range v.tasks {
+		if !t.oldest.IsZero() && (oldest.IsZero() || t.oldest.Before(oldest)) {
+			oldest, partition = t.oldest, p
+		}
+	}
+	overdue := !oldest.IsZero() && s.now().Sub(oldest) > intentsWithin
+	nobody := len(s.Processors) > 0 && s.stages[len(s.stages)-1].members == 0
+	const switchOn = "start processors with COUNTER_VIEWERS=on"
+	switch misfit := v.misfit(); {
+	case misfit != nil:
+		add(misfit.Remedy, "%s", misfit.What)
+	case nobody && overdue:
+		add(switchOn, "no processor handles viewers' likes, which have waited since %s", clock(oldest))
+	case nobody:
+		warn(switchOn+", unless viewers are meant to be off", "no processor handles viewers' likes")
+	case overdue && !explained:
+		add("read the log of its processor, which may be restoring pairs; if intents come faster than they are handled, add processors",
+			"viewers' likes in %s/%d have waited since %s", v.Pairs.Intents, partition, clock(oldest))
+	}
+}
+
+// unfinished warns of what a command has begun, and not ended. The command may still be running.
+func (v *viewerSight) unfinished(warn adder) {
+	closed, done := make(map[string]bool), make(map[string]int)
+	for _, t := range v.tasks {
+		if t.position == nil {
+			continue
+		}
+		for _, c := range t.position.Closed {
+			closed[terminal.Quote(c.Video)] = true
+		}
+		for _, i := range t.position.Imports {
+			if n := done[i.ID]; i.Done {
+				done[i.ID] = n + 1
+			} else {
+				done[i.ID] = n
+			}
+		}
+	}
+	const named = 3
+	if videos := slices.Sorted(maps.Keys(closed)); len(videos) > 0 {
+		if len(videos) > named {
+			videos = append(videos[:named], fmt.Sprintf("and %d more", len(closed)-named))
+		}
+		warn("if counter erase is no longer running, run it again for these videos",
+			"viewers cannot like videos that are being erased: %s", strings.Join(videos, ", "))
+	}
+	for _, id := range slices.Sorted(maps.Keys(done)) {
+		if done[id] < len(v.tasks) {
+			warn("if counter import --pairs is no longer running, run it again with the same file",
+				"import %s has added only a part of its pairs", id)
+		}
+	}
+}
+
+// viewerMisfits is the part of [Misfits] that does not depend on the topics' settings.
+func (f observer) viewerMisfits(ctx context.Context, t *viewers.Topics) ([]Problem, error) {
+	ranges, err := t.Committed(ctx)
+	if err != nil {
+		return nil, err
+	}
+	v := viewerSight{Topics: t}
+	if len(ranges) > 0 { // a resize changes this position last
+		first, err := f.viewerTask(ctx, ranges[0])
+		if err != nil {
+			return nil, err
+		}
+		v.tasks = append(v.tasks, first)
+	}
+	if misfit := v.misfit(); misfit != nil {
+		return []Problem{*misfit}, nil
+	}
+	return nil, nil
+}

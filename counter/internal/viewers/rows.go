@@ -1,0 +1,92 @@
+package viewers
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/counter/reader"
+	"distributed-counter/internal/pairs"
+	"distributed-counter/internal/spool"
+)
+
+// Rows holds records of the likes, in a temporary file if there are many. It must be closed.
+type Rows struct{ spool.Sorter }
+
+// Take takes the next record of a partition, if it is a row that keep accepts.
+func (r *Rows) Take(rec *kgo.Record, keep func(pairs.Row) bool) error {
+	if row, err := pairs.ParseRow(rec.Key, rec.Value); err == nil && keep(row) {
+		return r.Add(rec.Key, rec.Value)
+	}
+	return nil
+}
+
+// Live calls see for every row whose last record is no tombstone, in the order of the keys.
+func (r *Rows) Live(see func(pairs.Row) error) error {
+	var key, value []byte
+	flush := func() error {
+		if len(value) == 0 {
+			return nil
+		}
+		row, err := pairs.ParseRow(key, value)
+		if err != nil {
+			return fmt.Errorf("read the sorted records: %w", err)
+		}
+		return see(row)
+	}
+	err := r.Each(func(k, v []byte) error {
+		if !bytes.Equal(k, key) {
+			if err := flush(); err != nil {
+				return err
+			}
+		}
+		key, value = append(key[:0], k...), append(value[:0], v...)
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return flush()
+}
+
+// Read passes the records of a range to see. It fails at a damaged batch.
+func (t *Topics) Read(ctx context.Context, r reader.Range, m *Meter, see func(*kgo.Record) error) error {
+	const every = 50_000
+	at := r.From
+	err := reader.AllIntact(ctx, t.Cluster.Kafka, t.Cluster.Brokers, r, func(rec *kgo.Record) error {
+		if rec.Offset >= at+every {
+			m.Add(rec.Offset - at)
+			at = rec.Offset
+		}
+		return see(rec)
+	})
+	if _, damaged := errors.AsType[*reader.UnreadableError](err); damaged {
+		return fmt.Errorf("%w: let another replica lead the partition", err)
+	}
+	m.Add(r.To - at)
+	return err
+}
+
+// Meter reports how many offsets are read.
+type Meter struct {
+	done, all int64
+	report    func(done, all int64)
+}
+
+// NewMeter returns a meter for some ranges.
+func NewMeter(ranges []reader.Range, report func(done, all int64)) *Meter {
+	m := &Meter{report: report}
+	for _, r := range ranges {
+		m.all += r.To - r.From
+	}
+	return m
+}
+
+// Add notes that more offsets are read.
+func (m *Meter) Add(n int64) {
+	m.done += n
+	m.report(m.done, max(m.done, m.all))
+}
