@@ -9,8 +9,6 @@ export default defineConfig({
     sequence: { concurrent: true },
     maxConcurrency: 3,
     maxWorkers: 2,
-    // Windows of two seconds leave a busy machine little slack. The report names each test that needed a second try.
-    retry: process.env['CI'] ? 1 : 0,
     testTimeout: 180_000,
     hookTimeout: 120_000,
   },

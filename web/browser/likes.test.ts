@@ -99,7 +99,7 @@ test('if the answers of the API are lost, the likes are sent again, and counted 
   expect(await sender.locator('.failures').innerText()).toContain('3 failed tries; the likes were sent again, and each counts once.')
   await eventually(() => sender.locator('.ledger').innerText()).toContain('Every like that was sent is counted, once.')
   expect(await settled(sender)).toEqual([20, 20, 20])
-  expect(await total(page, first)).toBe(20)
+  await eventually(() => total(page, first)).toBe(20)
 })
 
 test('the focus can move on from a cell that Escape has restored', async ({ here }) => {

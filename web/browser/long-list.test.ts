@@ -39,6 +39,8 @@ test('a list longer than one answer: a video near its end is found, ranked and s
   await page.getByRole('searchbox').fill('')
   await here.like(encodeURIComponent(far.unique_identifier), 1) // the ranking has only recent likes
   await page.locator('.trending').getByRole('link', { name: far.title }).click()
+  // Let the thumbnail load first, so that the next request for it is not one that the reload cuts off.
+  await eventually(() => page.locator('.video-sheet img').evaluate((img: HTMLImageElement) => img.naturalWidth)).toBeGreaterThan(0)
   const thumbnail = page.waitForRequest(`${here.origin}${far.thumbnail}`)
   await page.route('**/icon.svg?thumbnail', (route) => route.continue()) // a route turns off the browser's cache
   await page.reload()

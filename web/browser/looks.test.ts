@@ -51,6 +51,7 @@ test('nothing is cut off at widths from 320 to 2,000 px', async ({ here }) => {
 test('nothing moves while numbers change', async ({ here }) => {
   const page = await here.visit()
   await ready(page)
+  await eventually(() => page.locator('.card [data-total]').count()).toBe(12) // cards are drawn bit by bit
   await page.evaluate(() => {
     const seen = globalThis as unknown as { moved: number }
     seen.moved = 0

@@ -247,7 +247,7 @@ describe('mistakes of the original page that must not return', () => {
     expect(await window.locator('h4').innerText()).toBe('10 s')
     // A card shows when a window begins and ends. The test's windows are short, so these times include seconds.
     // The top of the page shows how much time is left in the window.
-    expect(await page.locator('.lane[data-row="1"]').innerText()).toMatch(/\d+ s left/)
+    await eventually(() => page.locator('.lane[data-row="1"]').innerText()).toMatch(/\d+ s left/)
     expect(await window.innerText()).toMatch(/\d\d:\d\d:\d0–(\d\d:)?\d0/)
     expect(await page.locator('body').innerText()).not.toMatch(/last (1|5|10) min/i)
     expect(await finished(page, first, 1)).not.toBeUndefined()

@@ -6,12 +6,20 @@ import { join } from 'node:path'
 const root = new URL('../..', import.meta.url).pathname
 const startWithin = 60_000
 
-/** Returns n different free ports of this machine. */
+// A port stays unused until its program has started, and again while a test restarts the program. So ports come from
+// below the range that the system gives to other sockets, and each of Vitest's workers has its own ports.
+const workers = 8
+let nextPort = 11_000 + workers * Math.floor(Math.random() * 2000) + Number(process.env['VITEST_POOL_ID'] ?? 0) % workers
+
+/** Returns n free ports of this machine. No port is returned twice. */
 export async function freePorts(n: number): Promise<number[]> {
-  const servers = Array.from({ length: n }, () => createServer().listen(0, '127.0.0.1'))
-  await Promise.all(servers.map((server) => once(server, 'listening')))
-  const ports = servers.map((server) => (server.address() as { port: number }).port)
-  await Promise.all(servers.map((server) => once(server.close(), 'close')))
+  const ports: number[] = []
+  while (ports.length < n) {
+    const port = (nextPort += workers)
+    const server = createServer().listen(port)
+    if (await once(server, 'listening').then(() => true, () => false)) ports.push(port)
+    await once(server.close(), 'close')
+  }
   return ports
 }
 

@@ -58,19 +58,16 @@ test('a long right-to-left title is cut off at its end; a title that overrides t
     return ranked.count()
   }).toBe(1)
   expect(await card(page, here.ids[1]!).locator('h3').textContent()).toBe('photogpj.exe')
-  const begins = async (title: Locator) => {
-    expect(await title.evaluate((e) => getComputedStyle(e).direction)).toBe('rtl')
-    // Even if the title is cut off, its first character is inside the box.
-    const inside = await title.evaluate((e) => {
+  // Even if the title is cut off, its first character is inside the box. The ranking may change during a look.
+  const begins = (title: Locator) =>
+    eventually(() => title.evaluate((e) => {
       const text = document.createTreeWalker(e, NodeFilter.SHOW_TEXT).nextNode()!
       const range = document.createRange()
       range.setStart(text, 0)
       range.setEnd(text, 1)
       const [first, box] = [range.getBoundingClientRect(), e.getBoundingClientRect()]
-      return first.left >= box.left - 1 && first.right <= box.right + 1
-    })
-    expect(inside).toBe(true)
-  }
+      return { direction: getComputedStyle(e).direction, inside: first.left >= box.left - 1 && first.right <= box.right + 1 }
+    })).toEqual({ direction: 'rtl', inside: true })
   await begins(card(page, here.ids[0]!).locator('h3'))
   await begins(ranked)
   await page.getByRole('link', { name: 'Like generator' }).click()

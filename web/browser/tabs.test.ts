@@ -8,15 +8,14 @@ const test = storiesWith(3)
 const quiet = Array(10).fill(0)
 
 test('while one tab sends a plan, a second tab must wait; after the first tab has crashed, the second tab can send', async ({ here }) => {
-  const first = here.ids[0]!
   const list = await here.visit()
   await ready(list)
   const [one, two] = [await generator(list), await generator(list)]
-  for (const page of [one, two]) {
-    await page.bringToFront()
-    await plan(page, [Array(10).fill(3), quiet, quiet])
-  }
+  // Each tab likes its own video, since nobody knows how many likes the first tab sends before it crashes.
+  await two.bringToFront()
+  await plan(two, [quiet, Array(10).fill(3), quiet])
   await one.bringToFront()
+  await plan(one, [Array(10).fill(3), quiet, quiet])
   await send(one).click()
   await eventually(() => ledger(one, 'sent')).toBeGreaterThan(2)
   await eventually(() => send(two).innerText()).toBe('Wait')
@@ -26,10 +25,9 @@ test('while one tab sends a plan, a second tab must wait; after the first tab ha
   const crash = await one.context().newCDPSession(one)
   void crash.send('Page.crash').catch(() => undefined)
   await eventually(() => send(two).innerText()).toBe('Send likes')
-  const before = (await total(list, first))!
   await send(two).click()
   await sentAll(two, 30)
-  await eventually(() => total(list, first)).toBe(before + 30)
+  await eventually(() => total(list, here.ids[1]!)).toBe(30)
 })
 
 test('if a tab is duplicated while it sends a plan, the duplicate does not send the plan again', async ({ here }) => {

@@ -134,7 +134,8 @@ test.for([
   const page = await here.open()
   let sendState = (_: object) => {}
   await page.routeWebSocket(/socket\.io/, (socket) => {
-    socket.connectToServer()
+    // The gateway's own reports would replace those of the test.
+    socket.connectToServer().onMessage((message) => String(message).startsWith('42["feed_state"') || socket.send(message))
     sendState = (state) => socket.send(`42${JSON.stringify(['feed_state', state])}`)
   })
   await page.goto(here.origin)
@@ -159,7 +160,8 @@ test.sequential('while Kafka is down, the page shows how old its counts are; aft
   await eventually(() => total(page, first)).toBe(1)
   await world.kafka.stop()
   await eventually(() => lamps(page)).toMatch(asOf)
-  expect(await page.locator('.trouble').first().innerText()).toContain('Kafka does not answer')
+  // The processor stops before the broker does, so the page may first name the processors as the reason.
+  await eventually(() => page.locator('.trouble').first().innerText()).toContain('Kafka does not answer')
   expect(await page.locator('.now').innerText()).not.toContain('left')
   expect(await total(page, first)).toBe(1)
   await page.reload() // a page that is loaded while Kafka is down also shows the stale counts

@@ -39,7 +39,9 @@ test('every id has a page at /v/{id}, even if the id is not in the list of video
   await eventually(() => page.locator('[data-total]').textContent()).toBe('1')
   // The HTML snippet that the page offers for copying works on another site.
   await page.getByRole('button', { name: 'Copy live count' }).click()
-  const code = await page.evaluate(() => navigator.clipboard.readText())
+  const copied = () => page.evaluate(() => navigator.clipboard.readText())
+  await eventually(copied).toContain('<like-counter')
+  const code = await copied()
   const other = await page.context().newPage()
   await other.goto(await here.site(`<!doctype html>${code}`))
   await eventually(() => other.locator('like-counter').evaluate((e) => e.shadowRoot?.textContent)).toBe('1 like')
@@ -66,7 +68,7 @@ test('the chart shows the likes of past windows, and works with the keyboard', a
   await page.reload()
   await eventually(() => page.locator('.plot-read').innerText()).toMatch(/^Peak: 1 like/)
   const csv = await page.getByRole('link', { name: 'As CSV' }).getAttribute('href')
-  expect(await (await fetch(csv!)).text()).toMatch(/^start,end,count,late,total,unlikes\n.*,1,0,1,0\n/)
+  await eventually(async () => (await fetch(csv!)).text()).toMatch(/^start,end,count,late,total,unlikes\n.*,1,0,1,0\n/)
   // Days are those of the viewer.
   await page.getByRole('radio', { name: '90 days' }).check()
   await eventually(() => page.locator('.plot-read').innerText()).toMatch(/^Peak: 1 like on [A-Z][a-z]{2} \d+/)
