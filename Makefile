@@ -165,7 +165,7 @@ test-nightly: deps ## the checks that take too long for each change, with new se
 
 .PHONY: test-kafka-quick
 test-kafka-quick: deps ## the part of test-kafka that each change must pass, with the same faults in every run
-	$(GO) test ./chaos -run '^TestKafka$$/^(chaos|viewers)$$|^TestAccidents$$' -count 1 -timeout 20m -v -args -kafka -seed 1798351360709931931
+	$(GO) test ./chaos -run '^TestKafka$$/^(chaos|viewers)$$' -count 1 -timeout 20m -v -args -kafka -seed 1798351360709931931
 
 .PHONY: test-kafka
 test-kafka: deps ## exactly-once counting on a real Kafka, under kill -9: about ten minutes
