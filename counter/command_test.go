@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/likes"
 )
 
@@ -79,23 +80,13 @@ func TestSettingsAreWhatAProcessUses(t *testing.T) {
 func TestWatch(t *testing.T) {
 	topics := likes.DefaultTopics()
 	names := append([]string{topics.Live}, topics.Aggregations[:]...)
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, names...))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer cluster.Close()
-	cl, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer cl.Close()
+	cluster := kafkatest.Start(t, kfake.SeedTopics(1, names...))
+	cl := cluster.Client()
 	start := time.Unix(0, 0).UTC()
 	for _, id := range []likes.VideoID{"dog", "cat"} {
 		f := likes.Final{Type: "1min", Video: id, Count: 2, Start: start, End: start.Add(time.Minute), Total: 5}
 		r := &kgo.Record{Topic: topics.Aggregations[0], Key: []byte(id), Value: f.Append(nil)}
-		if err := cl.ProduceSync(t.Context(), r).FirstErr(); err != nil {
-			t.Fatal(err)
-		}
+		kafkatest.Produce(t, cl, r)
 	}
 	ctx, stop := context.WithTimeout(t.Context(), 20*time.Second)
 	defer stop()

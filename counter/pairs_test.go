@@ -14,6 +14,7 @@ import (
 
 	"distributed-counter/counter/fleet"
 	"distributed-counter/counter/internal/resize"
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/pairs"
 	"distributed-counter/internal/race"
 )
@@ -66,28 +67,18 @@ func TestLifeCycleOfPairs(t *testing.T) {
 // A resize is killed after it has moved some rows, and finished with another number. No pair is lost or doubled.
 func TestKilledResizeOfViewers(t *testing.T) {
 	race.SkipShort(t)
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, pairs.DefaultIntents, pairs.DefaultLikes),
+	cluster := kafkatest.Start(t, kfake.SeedTopics(1, pairs.DefaultIntents, pairs.DefaultLikes),
 		kfake.SeedTopics(2, "video_clicks_ingestion"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer cluster.Close()
 	s := &running{t: t, environ: []string{"KAFKA_BROKERS=" + cluster.ListenAddrs()[0]}}
-	cl, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.DefaultProduceTopic(pairs.DefaultLikes),
+	cl := cluster.Client(kgo.DefaultProduceTopic(pairs.DefaultLikes),
 		kgo.MetadataMinAge(10*time.Millisecond))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer cl.Close()
 	const n = 16_000 // two thirds of them move, which takes two transactions
 	var records []*kgo.Record
 	for i := range n {
 		records = append(records, kgo.KeyStringRecord(fmt.Sprintf("u%d\tcat", i), "1000"))
 	}
 	records = append(records, kgo.KeySliceRecord([]byte(pairs.PositionKey), pairs.Position{Owners: 1, Pairs: n}.Encode()))
-	if err := cl.ProduceSync(t.Context(), records...).FirstErr(); err != nil {
-		t.Fatal(err)
-	}
+	kafkatest.Produce(t, cl, records...)
 	before := s.must(exitGood, "exported 16000 pairs", "export", "--pairs")
 	s.must(exitUnknown, "nothing was changed", "resize", "--viewers", "3")
 

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kfake"
+
+	"distributed-counter/internal/kafkatest"
 )
 
 // "counter resize" changes nothing while processors run. It also changes nothing if nobody
@@ -18,11 +20,7 @@ func TestResizeAsksFirst(t *testing.T) {
 	}
 
 	topics := []string{"video_clicks_partitioned", "video_clicks_partitioned-changelog", "video_likes_live", "video_clicks_ingestion-positions"}
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(3, topics...))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer cluster.Close()
+	cluster := kafkatest.Start(t, kfake.SeedTopics(3, topics...))
 	environ := []string{"USER=ann", "KAFKA_BROKERS=" + cluster.ListenAddrs()[0]}
 	for _, tc := range []struct {
 		args         string

@@ -23,6 +23,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
 	"distributed-counter/counter/internal/audit"
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/pipeline"
@@ -37,7 +38,7 @@ import (
 type site struct {
 	*testing.T
 	net     kfake.VirtualNetwork
-	cluster *kfake.Cluster
+	cluster *kafkatest.Cluster
 	cl      *kgo.Client
 	topics  likes.Topics
 	environ []string    // the environment of the commands and the processors
@@ -66,7 +67,6 @@ func inSite(t *testing.T, test func(*site)) {
 		defer func() {
 			s.stop()
 			s.cl.Close()
-			s.cluster.Close()
 			if t.Failed() {
 				t.Logf("the log:\n%s", s.log.String())
 			}
@@ -82,11 +82,8 @@ func inSite(t *testing.T, test func(*site)) {
 
 // startKafka starts a Kafka without topics. Its user "guest" has no permissions.
 func (s *site) startKafka() {
-	var err error
-	s.cluster, err = kfake.NewCluster(kfake.NumBrokers(1), kfake.Ports(9092), kfake.ListenFn(s.listen),
-		kfake.EnableSASL(), kfake.EnableACLs(), kfake.Superuser("PLAIN", "admin", "admin"), kfake.User("PLAIN", "guest", "guest"),
-		kfake.BrokerConfigs(map[string]string{"log.cleaner.backoff.ms": "999999999999"}))
-	s.check(err)
+	s.cluster = kafkatest.StartOn(s.T, &s.net, kfake.ListenFn(s.listen), kfake.EnableSASL(), kfake.EnableACLs(),
+		kfake.Superuser("PLAIN", "admin", "admin"), kfake.User("PLAIN", "guest", "guest"))
 	s.cl = s.client(kgo.DisableIdempotentWrite())
 	s.stores, s.sent = new(siteStores), 0
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
 	"distributed-counter/counter/fleet"
+	"distributed-counter/internal/kafkatest"
 )
 
 // If the login fails, the brokers are evidently running. So the error names the settings
@@ -29,11 +30,7 @@ func TestRefusedLogin(t *testing.T) {
 		{"a wrong password", passwords, []kgo.Opt{kgo.SASL(plain.Auth{User: "ann", Pass: "guess"}.AsMechanism())}},
 		{"an unknown certificate authority", certificate, []kgo.Opt{kgo.DialTLS()}},
 	} {
-		cluster, err := kfake.NewCluster(append(tc.broker, kfake.NumBrokers(1))...)
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer cluster.Close()
+		cluster := kafkatest.Start(t, tc.broker...)
 		f, err := fleet.Open(fleet.Config{Brokers: cluster.ListenAddrs(), Kafka: tc.login})
 		if err != nil {
 			t.Fatal(err)

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/counter/fleet"
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/likes"
 )
 
@@ -17,22 +18,12 @@ import (
 // complete. Fencing does not end such a transaction, so Abort must write the end marker itself.
 func TestAbortHangingTransaction(t *testing.T) {
 	topics := likes.DefaultTopics()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(2, topics.Ingestion))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer cluster.Close()
-	cl, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.TransactionalID("x"), kgo.DefaultProduceTopic(topics.Ingestion))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer cl.Close()
+	cluster := kafkatest.Start(t, kfake.SeedTopics(2, topics.Ingestion))
+	cl := cluster.Client(kgo.TransactionalID("x"), kgo.DefaultProduceTopic(topics.Ingestion))
 	if err := cl.BeginTransaction(); err != nil {
 		t.Fatal(err)
 	}
-	if err := cl.ProduceSync(t.Context(), &kgo.Record{Value: []byte("cat")}).FirstErr(); err != nil {
-		t.Fatal(err)
-	}
+	kafkatest.Produce(t, cl, &kgo.Record{Value: []byte("cat")})
 	cluster.ControlKey(int16(kmsg.InitProducerID), func(req kmsg.Request) (kmsg.Response, error, bool) {
 		return req.ResponseKind(), nil, true
 	})

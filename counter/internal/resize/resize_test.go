@@ -19,6 +19,7 @@ import (
 	"distributed-counter/counter/fleet"
 	"distributed-counter/counter/internal/audit"
 	"distributed-counter/counter/internal/resize"
+	"distributed-counter/internal/kafkatest"
 	"distributed-counter/internal/race"
 	"distributed-counter/likes"
 	"distributed-counter/processor/pipeline"
@@ -64,7 +65,7 @@ type counter struct {
 	*testing.T
 	rng        *rand.Rand
 	net        *kfake.VirtualNetwork
-	cluster    *kfake.Cluster
+	cluster    *kafkatest.Cluster
 	cfg        pipeline.Config
 	stores     stores
 	partitions int
@@ -87,24 +88,15 @@ func (health) Note(string, string) {}
 func newCounter(t *testing.T, seed uint64) *counter {
 	t.Helper()
 	c := &counter{T: t, rng: rand.New(rand.NewPCG(seed, 0)), net: new(kfake.VirtualNetwork), partitions: 3, stores: stores{make([]state.Disk, 10)}}
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.Ports(9092), kfake.ListenFn(c.net.Listen),
-		kfake.BrokerConfigs(map[string]string{"log.cleaner.backoff.ms": "999999999999"}))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(cluster.Close)
-	c.cluster = cluster
+	c.cluster = kafkatest.StartOn(t, c.net)
 	c.cfg = pipeline.Config{
-		Brokers: cluster.ListenAddrs(), Client: []kgo.Opt{kgo.Dialer(c.net.DialContext)}, Group: "g", Topics: likes.DefaultTopics(),
+		Brokers: c.cluster.ListenAddrs(), Client: []kgo.Opt{kgo.Dialer(c.net.DialContext)}, Group: "g", Topics: likes.DefaultTopics(),
 		IngestionPartitions: 2, OutputPartitions: [3]int{1, 1, 1}, Replication: 1, IngestionRetention: 24 * time.Hour,
 		Pane: time.Minute, Grace: 5 * time.Second, IdleAfter: 2 * time.Second, CommitInterval: 100 * time.Millisecond,
 		LiveInterval: 100 * time.Millisecond, LiveBudget: 5000, Keys: window.KeyConfig{Window: 10 * time.Minute, Most: 1 << 20},
 		Stores: &c.stores, Health: health{}, Log: slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn})),
 	}
-	if c.cl, err = kgo.NewClient(kgo.SeedBrokers(c.cfg.Brokers...), kgo.Dialer(c.net.DialContext), kgo.DefaultProduceTopic(c.cfg.Topics.Ingestion)); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(c.cl.Close)
+	c.cl = c.cluster.Client(kgo.DefaultProduceTopic(c.cfg.Topics.Ingestion))
 	return c
 }
 

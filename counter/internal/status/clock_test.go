@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/internal/kafkatest"
 )
 
 // Only a position that is written during the look shows that the brokers' clock is behind.
@@ -20,12 +20,7 @@ func TestCompareClocks(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := healthy()
 		topic := s.cfg.Topics.Positions
-		var network kfake.VirtualNetwork
-		kafka, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.Ports(9092), kfake.ListenFn(network.Listen))
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer kafka.Close()
+		kafka := kafkatest.StartInMemory(t)
 		if err := kafka.CreateTopic(topic, 1, nil); err != nil {
 			t.Fatal(err)
 		}
@@ -36,7 +31,7 @@ func TestCompareClocks(t *testing.T) {
 			binary.BigEndian.PutUint32(batch[17:], crc32.Checksum(batch[21:], crc32.MakeTable(crc32.Castagnoli)))
 			return nil, nil, false
 		})
-		s.cfg.Brokers, s.cfg.Kafka = kafka.ListenAddrs(), []kgo.Opt{kgo.Dialer(network.DialContext), kgo.DisableFetchCRCValidation()}
+		s.cfg.Brokers, s.cfg.Kafka = kafka.ListenAddrs(), kafka.ClientOptions(kgo.DisableFetchCRCValidation())
 		c, err := cluster.Open(*s.cfg)
 		if err != nil {
 			t.Fatal(err)
