@@ -59,14 +59,15 @@ func (a *API) serveBatch(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
+var errBatchTooLarge = problem.New(http.StatusRequestEntityTooLarge,
+	fmt.Sprintf("a batch has at most %d likes and %d bytes: send several batches", maxBatch, maxBatchBody))
+
 // readBatch returns the body of a batch. It reserves cap(body) bytes in a.bodies,
 // even if it returns an error, and the caller must release them. The buffer grows only as the
 // body arrives, so that slow clients cannot reserve the memory that other clients need.
 func (a *API) readBatch(w http.ResponseWriter, r *http.Request) (body []byte, err error) {
-	tooLarge := problem.New(http.StatusRequestEntityTooLarge,
-		fmt.Sprintf("a batch has at most %d likes and %d bytes: send several batches", maxBatch, maxBatchBody))
 	if r.ContentLength > maxBatchBody {
-		return nil, tooLarge
+		return nil, errBatchTooLarge
 	}
 	if r.Body == nil {
 		return nil, nil
@@ -88,7 +89,7 @@ func (a *API) readBatch(w http.ResponseWriter, r *http.Request) (body []byte, er
 	var limit *http.MaxBytesError
 	switch {
 	case errors.As(err, &limit):
-		return body, tooLarge
+		return body, errBatchTooLarge
 	case !errors.Is(err, io.EOF):
 		return body, problem.New(http.StatusBadRequest, "the body ended early: send all of it")
 	}

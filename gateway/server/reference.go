@@ -190,7 +190,8 @@ func schemaOf(t reflect.Type) map[string]any {
 
 // serveOpenAPI answers GET /docs/openapi.json.
 func (g *gateway) serveOpenAPI(w http.ResponseWriter, r *http.Request) error {
-	content.New("application/json; charset=utf-8", "no-cache", problem.Encode(openAPI(baseURL(r), g.apiURL(r)))).ServeHTTP(w, r)
+	document := problem.Encode(openAPI(baseURL(r), g.apiURL(r)))
+	content.New("application/json; charset=utf-8", "no-cache", document).ServeHTTP(w, r)
 	return nil
 }
 
