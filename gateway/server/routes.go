@@ -143,8 +143,9 @@ var routes = []route{
 		summary: "A stream of server-sent events with the current rankings of videos, and then each change, " +
 			"at most twice a second. The events are 'feed_state' and 'trending'. " +
 			"The event 'trending' carries the response to GET /videos/trending.",
-		query: slices.Concat(trendingParameters, streamParameters),
-		other: "text/event-stream", sample: "event: trending\ndata: " + string(problem.Encode(exampleTrending)) + "\n\n",
+		query:  slices.Concat(trendingParameters, streamParameters),
+		other:  "text/event-stream",
+		sample: "event: trending\ndata: " + string(problem.Encode(exampleTrending)) + "\n\n",
 	},
 }
 
