@@ -24,6 +24,8 @@ const (
 	// TimeHeader says when viewers gave the likes that the record sums up, in Unix milliseconds: at most 15 digits,
 	// without a sign or a leading zero. It chooses the pane of the likes, and nothing else. See [Headers.Time].
 	TimeHeader = "viewer-time"
+	// KindHeader names the [Kind] of a sum of VIEWER. Without it, or with another value, the likes are [Other].
+	KindHeader = "viewer-share"
 )
 
 const (
@@ -48,6 +50,8 @@ type Headers struct {
 	Key []byte
 	// Count is the number of likes, or 0 if there is no such header: see [Headers.Likes].
 	Count int64
+	// Kind is what the last [KindHeader] names.
+	Kind Kind
 
 	timed bool  // there is a TimeHeader
 	valid bool  // there is only one, and it is well-formed
@@ -55,7 +59,7 @@ type Headers struct {
 }
 
 // Add parses one header of a record. It ignores names other than [KeyHeader],
-// [CountHeader] and [TimeHeader]. It allocates nothing unless it returns an error: [ErrKey],
+// [CountHeader], [TimeHeader] and [KindHeader]. It allocates nothing unless it returns an error: [ErrKey],
 // [ErrCount] or [ErrDuplicate], wrapped with details of the malformed header.
 func (h *Headers) Add(name string, value []byte) error {
 	switch name {
@@ -79,6 +83,8 @@ func (h *Headers) Add(name string, value []byte) error {
 	case TimeHeader:
 		h.time, h.valid = parseTime(value)
 		h.valid, h.timed = h.valid && !h.timed, true
+	case KindHeader:
+		h.Kind = parseKind(value)
 	}
 	return nil
 }

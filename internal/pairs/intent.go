@@ -19,47 +19,64 @@ const (
 	Erase  Op = 'x' // key: the viewer, whose likes are taken back
 	Close  Op = 'c' // in every partition: the video's pairs are removed without unlikes, and it takes no new ones
 	Open   Op = 'o' // in every partition: the video takes likes again
-	Import Op = 'i' // a parcel follows
+	Add    Op = 'a' // a parcel follows, whose new pairs are added with their likes
+	Share  Op = 's' // in every partition: sums name their kind from here on
+	Import Op = 'i' // a parcel of release bbed283f follows, whose likes are among the other likes already
 )
 
 // Intent is a record of the topic of intents.
 type Intent struct {
 	Op     Op
-	Viewer string // the record's key; empty for Close, Open and Import
+	Viewer string // the record's key; only for Like, Unlike and Erase
 	Video  string
-	Parcel *Parcel // only for Import
+	Parcel *Parcel // only for Add and Import
 }
 
 // MaxParcel is the most pairs in one parcel.
 const MaxParcel = 1000
 
-// Parcel is a part of the pairs that an import gives to one partition. Their likes are in the totals
-// already, so VIEWER writes no like for them, but an unlike for each pair that it cannot add.
+// Parcel is a part of the pairs that an import gives to one partition.
 type Parcel struct {
-	ID   [16]byte // of the import
-	Seq  int64    // counts the import's parcels in this partition, from 0
-	Last bool
 	Rows []Row // pairs: Viewer, Video and At
+
+	// These are for Add.
+	Seen       int64 // the sender has left out the pairs that the partition's intents before this offset take back
+	KeepTotals bool  // the likes are among the other likes already
+
+	// These are for Import.
+	ID   [16]byte
+	Seq  int64 // counts the import's parcels in this partition, from 0
+	Last bool
 }
+
+// MaxUnseen is the most intents between [Parcel.Seen] and the parcel. VIEWER ignores a parcel that comes later.
+const MaxUnseen = 1 << 20
 
 // AppendValue appends the value of the intent's record.
 func (in Intent) AppendValue(b []byte) []byte {
 	b = append(b, byte(in.Op))
-	if in.Op != Import {
+	p := in.Parcel
+	switch in.Op {
+	case Add:
+		b = appendHead(b, p.Seen, p.KeepTotals)
+	case Import:
+		b = appendHead(append(b, p.ID[:]...), p.Seq, p.Last)
+	default:
 		return append(b, in.Video...)
 	}
-	p, last := in.Parcel, byte(0)
-	if p.Last {
-		last = 1
-	}
-	b = binary.BigEndian.AppendUint64(append(b, p.ID[:]...), uint64(p.Seq))
-	b = append(b, last)
 	for _, r := range p.Rows {
 		b = binary.BigEndian.AppendUint64(b, uint64(r.At))
 		b = append(b, byte(len(r.Viewer)), byte(len(r.Video)))
 		b = append(append(b, r.Viewer...), r.Video...)
 	}
 	return b
+}
+
+func appendHead(b []byte, n int64, flag bool) []byte {
+	if b = binary.BigEndian.AppendUint64(b, uint64(n)); flag {
+		return append(b, 1)
+	}
+	return append(b, 0)
 }
 
 var errParcel = errors.New("malformed parcel of pairs")
@@ -86,8 +103,12 @@ func ParseIntent(key, value []byte) (Intent, error) {
 		if err = likes.CheckVideoID(rest); len(key) > 0 {
 			err = errUnknown(value)
 		}
-	case Import:
-		if in.Parcel, err = parseParcel(rest); len(key) > 0 {
+	case Share:
+		if len(key)+len(rest) > 0 {
+			err = errUnknown(value)
+		}
+	case Add, Import:
+		if in.Parcel, err = parseParcel(in.Op, rest); len(key) > 0 {
 			err = errUnknown(value)
 		}
 	default:
@@ -100,12 +121,20 @@ func errUnknown(value []byte) error {
 	return fmt.Errorf("an intent begins with + or -, not with %q", value[:1])
 }
 
-func parseParcel(b []byte) (*Parcel, error) {
-	const head, rowHead = 16 + 8 + 1, 8 + 2
+func parseParcel(op Op, b []byte) (*Parcel, error) {
+	const head, rowHead = 8 + 1, 8 + 2
+	p := new(Parcel)
+	if op == Import {
+		b = b[copy(p.ID[:], b):]
+	}
 	if len(b) < head || b[head-1] > 1 {
 		return nil, errParcel
 	}
-	p := &Parcel{ID: [16]byte(b), Seq: int64(binary.BigEndian.Uint64(b[16:])), Last: b[head-1] == 1}
+	if n, flag := int64(binary.BigEndian.Uint64(b)), b[head-1] == 1; op == Import {
+		p.Seq, p.Last = n, flag
+	} else {
+		p.Seen, p.KeepTotals = n, flag
+	}
 	for b = b[head:]; len(b) > 0; {
 		if len(b) < rowHead || len(p.Rows) == MaxParcel {
 			return nil, errParcel

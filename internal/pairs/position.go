@@ -9,10 +9,11 @@ import (
 // PositionKey is the key of a position in the topic of likes. A position is the last record of each transaction.
 const PositionKey = "\x00p"
 
-const version = 1
+// version is that of a position with Shares. Others have version 1, which release bbed283f can read.
+const version = 2
 
-// MaxImports is the most imports of pairs that a position remembers, and MaxClosed the most videos that can be
-// closed at a time.
+// MaxImports is the most imports of release bbed283f that a position remembers, and MaxClosed the most videos that
+// can be closed at a time.
 const MaxImports, MaxClosed = 100, 1000
 
 // Position is how far a VIEWER task has come, and all of its state but the rows.
@@ -23,8 +24,20 @@ type Position struct {
 	Mark
 	Pairs   int64      `json:"pairs"` // how many the partition has
 	Closed  []Closed   `json:"closed,omitempty"`
-	Imports []Imported `json:"imports,omitempty"`
+	Imports []Imported `json:"imports,omitempty"` // those that release bbed283f has begun
+	Added   int64      `json:"added,omitempty"`   // how many pairs imports have added
+	Shares  Shares     `json:"shares,omitempty"`
+	Likes   string     `json:"likes,omitempty"` // the id of the topic of likes, in hex; in a copy, that of the original
 }
+
+// Shares says since when the sums of a partition name their kind. It is empty if they do not yet.
+type Shares string
+
+// The values of Shares.
+const (
+	Always Shares = "always" // so the viewers' shares have all of its pairs
+	Since  Shares = "since"  // since an intent Share; the shares lack earlier pairs until "counter repair" records them
+)
 
 // Mark is a place in a partition of the intents.
 type Mark struct {
@@ -54,7 +67,11 @@ type versioned struct {
 
 // Encode returns the value of the position's record.
 func (p Position) Encode() []byte {
-	b, _ := json.Marshal(versioned{version, p}) // no field can fail
+	v := versioned{version, p}
+	if p.Shares == "" {
+		v.Version = 1
+	}
+	b, _ := json.Marshal(v) // no field can fail
 	return b
 }
 

@@ -4,9 +4,9 @@ import "encoding/binary"
 
 // Delta is a number of likes and unlikes of a video in a pane, by event time.
 type Delta struct {
-	Pane  int64
-	Video string
-	Count Count // Count.Late is always 0
+	Pane   int64
+	Video  string
+	Effect // Count.Late is always 0
 }
 
 // TopicID is the identity that Kafka gives a topic when it is created.
@@ -27,13 +27,13 @@ type Batch struct {
 
 // ParseBatch parses the value of a repartition record. The value has these fields, in order:
 //
-//   - the version, 2
+//   - the version, 2 or 3
 //   - Last, as 0 or 1
 //   - the id of the repartition topic (16 bytes)
 //   - PaneMS, IngestionPartition, IngestionPartitions, From and To
 //   - only if Last is 1: Watermark, IngestionTopic (16 bytes), Base and the leader epoch
-//   - for each pane: the pane number, then the pane's videos, and then a 0. Each video is
-//     written as the length of its id, the id, and a count.
+//   - for each pane: the pane number, in version 3 a byte with the kind (see [Effect]), then the
+//     pane's videos, and then a 0. Each video is written as the length of its id, the id, and a count.
 //
 // The watermark, the base, the leader epoch and the pane number are signed varints
 // (zigzag). All other numbers are unsigned.
@@ -41,7 +41,7 @@ type Batch struct {
 // Version 1 lacks both topic ids, Base and the leader epoch. Each of its counts is a plain number of likes.
 func ParseBatch(value []byte) (b Batch, err error) {
 	err = parse("batch", value, func(f *fields) {
-		version := f.version(2)
+		version := f.version(3)
 		last := f.byte()
 		f.must(last <= 1)
 		b.Last = last == 1
@@ -58,11 +58,15 @@ func ParseBatch(value []byte) (b Batch, err error) {
 			b.IngestionTopic, b.Base = f.origin(version)
 		}
 		for len(*f) > 0 {
-			pane := f.signed()
+			pane, kind := f.signed(), 0
+			if version == 3 {
+				kind = int(f.byte())
+				f.must(kind < len(kinds))
+			}
 			for id := f.text(); id != ""; id = f.text() {
 				n := f.sum(version)
 				f.must(n.Late == 0)
-				b.Deltas = append(b.Deltas, Delta{pane, id, n})
+				b.Deltas = append(b.Deltas, Delta{pane, id, effect(kinds[kind], n)})
 			}
 		}
 	})
@@ -92,6 +96,9 @@ type Published struct {
 	HasImport     bool
 	Imported      int64 // the sum of imported totals, which Ever lacks
 	ImportedSince int64 // the part of Imported that came after the pane Newest was published
+
+	Share int64 // the part of the total that belongs to pairs
+	Last  int64 // the last pane that has changed the record: Newest, or a later pane without a count
 }
 
 // ParsePublished parses a Published. The value has these fields, in order:
@@ -104,10 +111,18 @@ type Published struct {
 //   - one count for each bit that is set, beginning with the lowest bit. In version 3,
 //     each is followed by what was imported while its pane was the newest (signed).
 //
+// Version 4 has the version, Share (signed), and either a 0, or a 1 and Last (signed). A value of version 2 or 3 follows.
+//
 // In version 1, Ever is a plain number of likes, and each count is two plain numbers: likes and late likes.
 func ParsePublished(value []byte) (p Published, err error) {
 	err = parse("changelog record", value, func(f *fields) {
-		version := f.version(3)
+		version := f.version(4)
+		if p.Last = Never; version == 4 {
+			if p.Share = f.signed(); f.byte() != 0 {
+				p.Last = f.signed()
+			}
+			version = f.version(3)
+		}
 		if p.HasImport = version == 3; p.HasImport {
 			p.Imported, p.Newest = f.signed(), Never
 			if f.bytes(8); len(*f) == 0 {
@@ -115,6 +130,7 @@ func ParsePublished(value []byte) (p Published, err error) {
 			}
 		}
 		p.Ever, p.Newest = f.sum(version), f.signed()
+		p.Last = max(p.Last, p.Newest)
 		mask := binary.LittleEndian.Uint16(f.bytes(2))
 		f.must(mask < 1<<len(p.Counts))
 		for i := range p.Counts {
@@ -155,7 +171,10 @@ type Position struct {
 	Ingestion []IngestionProgress
 
 	HasImports bool
-	Incomplete bool // the changelog is being written again, and lacks counts
+	Steps      uint64 // grows with each import, correction or erasure
+	// SharesRecorded is set once "counter repair" has moved the likes of earlier pairs to the viewers' shares.
+	SharesRecorded bool
+	Incomplete     bool // the changelog is being written again, and lacks counts
 }
 
 // IngestionProgress is the progress of an ingestion partition in the repartition
@@ -179,7 +198,7 @@ type IngestionProgress struct {
 //   - the id of the topic of running counts (16 bytes)
 //   - from version 3 on, for each of the three window lengths: the pane (signed) and the
 //     video of the last final count that Kafka has
-//   - only in version 4: a number, the number of receipts of imports, and for each of these
+//   - only in version 4: Steps, the number of receipts of imports, and for each of these
 //     16 bytes, two numbers and a video
 //
 // Version 1 lacks Topic, Base, the leader epoch and the id of the topic of running counts.
@@ -211,17 +230,19 @@ func ParsePosition(value []byte) (p Position, err error) {
 			}
 		}
 		if p.HasImports = version == 4; p.HasImports {
-			f.receipts()
+			f.receipts(&p)
 		}
 	})
 	return p, err
 }
 
-// receipts skips what a position says of imports.
-func (f *fields) receipts() {
-	f.unsigned()
+// receipts parses what a position says of imports.
+func (f *fields) receipts(p *Position) {
+	p.Steps = f.unsigned()
 	for n := f.unsigned(); n > 0; n-- {
-		f.bytes(16)
+		if string(f.bytes(16)) == "shares known\xfftag" {
+			p.SharesRecorded = true
+		}
 		f.unsigned()
 		f.unsigned()
 		f.text()

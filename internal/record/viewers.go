@@ -95,14 +95,16 @@ type ViewerPosition struct {
 		Parcels int64  `json:"parcels"`
 		Done    bool   `json:"done"`
 	} `json:"imports"`
+	// Shares is "always" if all sums of the partition have named their kind, and "since" if they do now.
+	Shares string `json:"shares"`
 }
 
-// ParseViewerPosition parses a ViewerPosition of version 1.
+// ParseViewerPosition parses a ViewerPosition of version 1 or 2.
 func ParseViewerPosition(value []byte) (p ViewerPosition, err error) {
 	if err := json.Unmarshal(value, &p); err != nil {
 		return p, fmt.Errorf("position of VIEWER: %w: %w", ErrMalformed, err)
 	}
-	if p.Version != 1 || p.Owners < 1 {
+	if p.Version < 1 || p.Version > 2 || p.Owners < 1 {
 		return p, fmt.Errorf("position of VIEWER: %w: version %d, %d owners", ErrMalformed, p.Version, p.Owners)
 	}
 	return p, nil

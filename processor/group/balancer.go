@@ -34,7 +34,7 @@ func (b *balancer) JoinGroupMetadata(topics []string, owned map[string][]int32, 
 	if b.m.copies != nil {
 		meta.UserData = appendCopies(meta.UserData, b.m.copies())
 	}
-	meta.UserData = append(appendUnable(meta.UserData, unable), readsImports...)
+	meta.UserData = append(appendUnable(meta.UserData, unable), readsShares+readsImports...)
 	return meta.AppendTo(nil)
 }
 

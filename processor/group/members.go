@@ -113,8 +113,16 @@ func appendUnable(b []byte, unable bool) []byte {
 // readsImports ends the data of a member. Together with the byte before it, it is no valid list of copies.
 const readsImports = "imports"
 
+// readsShares comes before readsImports.
+const readsShares = "shares "
+
 // ReadsImports reports whether the member that has joined with this data can read imported totals.
 func ReadsImports(userData []byte) bool { return bytes.HasSuffix(userData, []byte(readsImports)) }
+
+// ReadsShares reports whether the member that has joined with this data knows the viewers' share of a total.
+func ReadsShares(userData []byte) bool {
+	return bytes.HasSuffix(userData, []byte(readsShares+readsImports))
+}
 
 // parseUnable takes the same bytes as parseCopies. A single byte is too short for a list of copies.
 func parseUnable(b []byte) bool {

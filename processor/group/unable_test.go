@@ -35,6 +35,8 @@ func TestUnableEncoding(t *testing.T) {
 		{"\x01", 0, false, true},
 		{"\x00" + readsImports, 0, false, false},
 		{"\x01" + readsImports, 0, false, true},
+		{"\x00" + readsShares + readsImports, 0, false, false},
+		{"\x01" + readsShares + readsImports, 0, false, true},
 		{"\x00\x00\x00" + readsImports, 0, true, false},
 		{"\x00\x00\x01", 0, true, true},
 		{"\x00\x01\x00\x00\x00\x02\x01", 1, true, false},

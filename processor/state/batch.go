@@ -77,13 +77,17 @@ func (b *WriteBatch) Size() int {
 	return n
 }
 
-// Publish stores the published state of a video, and its row in pane p. The video must have
-// likes or unlikes in that pane. Publish is for the active task, which publishes the videos of a
+// Publish stores the published state of a video, and its row in pane p if it has a
+// count there. Publish is for the active task, which publishes the videos of a
 // pane in ascending order of their ids, each once. Publish packs consecutive rows into blocks,
 // and readers of the pane assume that the blocks' ranges of ids do not overlap. Therefore no
 // later call may write a row of this pane whose id lies within the range of a block.
 func (b *WriteBatch) Publish(id string, v *window.Video, p likes.Pane) {
 	b.video(id, v)
+	count := v.At(p)
+	if count == (window.Count{}) {
+		return
+	}
 	if len(b.block.key) > 0 && b.block.pane == p && id <= b.block.last {
 		panic(fmt.Sprintf("state: video %q was published after %q, but ids must ascend", id, b.block.last))
 	}
@@ -91,7 +95,7 @@ func (b *WriteBatch) Publish(id string, v *window.Video, p likes.Pane) {
 		b.endSingles() // rows from Put go first, so that a block replaces such a row if their keys are equal
 		b.endBlock()
 	}
-	b.block.add(p, id, v.At(p), v.PublishedTotal(p))
+	b.block.add(p, id, count, v.PublishedTotal(p))
 	b.has(p)
 }
 

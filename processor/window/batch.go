@@ -28,7 +28,7 @@ import (
 //
 // A batch is encoded as follows:
 //
-//	byte     version, 2
+//	byte     version: 2 if all likes of the commit are [likes.Other], otherwise 3
 //	byte     1 in the commit's last batch for this repartition partition, otherwise 0
 //	         id of the repartition topic, 16 bytes
 //	uvarint  pane length, ms
@@ -40,8 +40,9 @@ import (
 //	  varint   watermark minus grace, ms
 //	           Origin of the place where the commit ends: 16 bytes ingestion topic, varint base, varint
 //	           leader epoch
-//	per pane:
+//	per pane and kind:
 //	  varint   pane
+//	  byte     only in version 3: the [likes.Kind]
 //	  per video:
 //	    uvarint  length of the id, at least 1, and its bytes
 //	             count, as Count.Append writes it; Late is always 0
@@ -60,6 +61,7 @@ type Batch struct {
 	sum   uint64 // number of all likes and unlikes in the batch
 
 	version1 bool // the batch names no topic, and may begin a chain at any place
+	kinds    bool // each pane is followed by a kind
 }
 
 // For reports whether the batch was written for the given repartition topic. A batch
@@ -71,8 +73,9 @@ func (b *Batch) For(topic TopicID) bool { return b.Topic == topic || b.version1 
 const MaxBatch = 512 << 10
 
 const (
-	batchVersion = 2
-	endOfPane    = 0 // a length of 0 can mark the end, because no id is empty
+	batchVersion      = 2
+	batchKindsVersion = 3
+	endOfPane         = 0 // a length of 0 can mark the end, because no id is empty
 )
 
 // Delta is the number of likes and unlikes to add to the count of one video in one pane.
@@ -80,6 +83,7 @@ type Delta struct {
 	Pane likes.Pane
 	ID   []byte // aliases the encoding
 	Count
+	Kind likes.Kind
 }
 
 // ParseBatch parses a batch and checks all of it. The Batch aliases b.
@@ -89,9 +93,10 @@ func ParseBatch(b []byte) (Batch, error) {
 		b = translateBatch(b)
 	}
 	r := reader{b: b}
-	if version := r.byte(); version != batchVersion && r.err == nil {
+	version := r.byte()
+	if version != batchVersion && version != batchKindsVersion && r.err == nil {
 		return Batch{}, fmt.Errorf("parse batch: version %d, this program supports 1 to %d: %w", version,
-			batchVersion, errCorrupt)
+			batchKindsVersion, errCorrupt)
 	}
 	last := r.byte()
 	var topic TopicID
@@ -106,7 +111,7 @@ func ParseBatch(b []byte) (Batch, error) {
 		Topic: topic, Pane: time.Duration(ms) * time.Millisecond,
 		IngestionPartition: int(partition), IngestionPartitions: int(partitions),
 		From: from, To: to,
-		Last: last == 1, version1: version1,
+		Last: last == 1, version1: version1, kinds: version == batchKindsVersion,
 	}
 	if batch.Last {
 		batch.Watermark = r.varint()
@@ -134,7 +139,7 @@ func (b *Batch) check(r *reader) {
 	first, last := likes.PaneOf(earliest, b.Pane), likes.PaneOf(latest, b.Pane)
 	most := b.most()
 	for len(r.b) > 0 {
-		if p := likes.Pane(r.varint()); p < first || p > last {
+		if s := b.section(r); s.pane < first || s.pane > last || s.kind > likes.Moved {
 			r.fail()
 		}
 		for len(r.bytes(likes.MaxVideoID)) != endOfPane {
@@ -148,6 +153,20 @@ func (b *Batch) check(r *reader) {
 	}
 }
 
+// section is what the deltas in one part of a batch have in common.
+type section struct {
+	pane likes.Pane
+	kind likes.Kind
+}
+
+func (b *Batch) section(r *reader) section {
+	s := section{pane: likes.Pane(r.varint())}
+	if b.kinds {
+		s.kind = likes.Kind(r.byte())
+	}
+	return s
+}
+
 // most returns the greatest number of likes and unlikes that the batch may have.
 func (b *Batch) most() uint64 {
 	return min(uint64(b.To-b.From), maxLikes/likes.MaxCount) * likes.MaxCount
@@ -158,7 +177,8 @@ func (b *Batch) Deltas() iter.Seq[Delta] {
 	return func(yield func(Delta) bool) {
 		r := reader{b: b.panes}
 		for len(r.b) > 0 {
-			d := Delta{Pane: likes.Pane(r.varint())}
+			s := b.section(&r)
+			d := Delta{Pane: s.pane, Kind: s.kind}
 			for {
 				if d.ID = r.bytes(likes.MaxVideoID); len(d.ID) == endOfPane {
 					break
@@ -181,21 +201,23 @@ type batchWriter struct {
 	size   int // expected size of a batch, in bytes
 	done   [][]byte
 	buf    []byte
-	pane   likes.Pane
+	at     section
 	inPane bool
 }
 
-func (w *batchWriter) add(p likes.Pane, id []byte, n Count) {
+func (w *batchWriter) add(s section, id []byte, n Count) {
 	if len(w.buf) >= w.limit {
 		w.cut()
 	}
 	if w.buf == nil {
 		w.buf = w.head.appendHead(make([]byte, 0, w.size))
 	}
-	if !w.inPane || w.pane != p {
+	if !w.inPane || w.at != s {
 		w.endPane()
-		w.buf = binary.AppendVarint(w.buf, int64(p))
-		w.pane, w.inPane = p, true
+		if w.buf = binary.AppendVarint(w.buf, int64(s.pane)); w.head.kinds {
+			w.buf = append(w.buf, byte(s.kind))
+		}
+		w.at, w.inPane = s, true
 	}
 	w.buf = appendBytes(w.buf, id)
 	w.buf = n.Append(w.buf)
@@ -233,11 +255,11 @@ func (w *batchWriter) finish() [][]byte {
 }
 
 func (b *Batch) appendHead(dst []byte) []byte {
-	last := byte(0)
-	if b.Last {
-		last = 1
+	version := byte(batchVersion)
+	if b.kinds {
+		version = batchKindsVersion
 	}
-	dst = append(dst, batchVersion, last)
+	dst = appendBool(append(dst, version), b.Last)
 	dst = append(dst, b.Topic[:]...)
 	dst = binary.AppendUvarint(dst, uint64(b.Pane.Milliseconds()))
 	dst = binary.AppendUvarint(dst, uint64(b.IngestionPartition))

@@ -70,6 +70,7 @@ type Combiner struct {
 // lastPane is the pane of the last like. The next like nearly always belongs to the same pane.
 type lastPane struct {
 	index        int32 // see [sums.pane]
+	kind         likes.Kind
 	from, length int64 // in ms
 }
 
@@ -107,7 +108,7 @@ func (c *Combiner) Next() int64 { return c.pos.Next }
 // [likes.CheckVideoID] and counts nothing, but still advances position and
 // watermark: a bad record must not hold up the good ones.
 func (c *Combiner) Add(offset, eventTime int64, value []byte) error {
-	return c.add(offset, eventTime, value, 1)
+	return c.add(offset, eventTime, value, 1, likes.Other)
 }
 
 // AddLikes is like Add, but for a record with headers. If the record repeats an earlier one
@@ -125,11 +126,11 @@ func (c *Combiner) AddLikes(offset, eventTime int64, value []byte, h *likes.Head
 		}
 	}
 	c.see(eventTime) // add may get an earlier time, which moves nothing
-	return c.add(offset, h.Time(eventTime), value, h.Likes())
+	return c.add(offset, h.Time(eventTime), value, h.Likes(), h.Kind)
 }
 
 // add counts a record as n likes or, if n is negative, as −n unlikes.
-func (c *Combiner) add(offset, eventTime int64, value []byte, n int64) error {
+func (c *Combiner) add(offset, eventTime int64, value []byte, n int64, kind likes.Kind) error {
 	c.Skip(offset)
 	eventTime = c.see(eventTime)
 	video, hash := c.videos.find(value)
@@ -142,9 +143,9 @@ func (c *Combiner) add(offset, eventTime int64, value []byte, n int64) error {
 	if c.resume != nil && c.has(video.to, offset) {
 		return nil
 	}
-	if uint64(eventTime-c.last.from) >= uint64(c.last.length) {
+	if uint64(eventTime-c.last.from) >= uint64(c.last.length) || kind != c.last.kind {
 		p, length := likes.PaneOf(eventTime, c.pos.Pane), c.pos.Pane.Milliseconds()
-		c.last = lastPane{c.sums.pane(p), int64(p) * length, length}
+		c.last = lastPane{c.sums.pane(section{p, kind}), kind, int64(p) * length, length}
 	}
 	if t := c.sums.of(video, c.last.index); n < 0 {
 		t.unlikes += uint64(-n)
@@ -274,6 +275,7 @@ func (c *Combiner) encode(partitions int) [][][]byte {
 		IngestionPartition: c.cfg.IngestionPartition, IngestionPartitions: partitions,
 		From: c.flushed.Chain(), To: c.pos.Chain(),
 		Watermark: c.pos.Watermark - c.cfg.Grace.Milliseconds(), Origin: c.pos.Origin(),
+		kinds: slices.ContainsFunc(c.sums.panes, func(p paneSums) bool { return p.kind != likes.Other }),
 	}
 	if !c.flushed.Known {
 		head.From = 0 // the first offset may not be 0, but each chain begins at 0

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"iter"
 	"slices"
-
-	"distributed-counter/likes"
 )
 
 // sums holds the likes and unlikes of one commit, with one sum for each video and pane that has any. Its memory
@@ -27,19 +25,19 @@ type sum struct {
 
 const noSum = -1
 
-// paneSums locates the sums of a pane: they are all in list[from:end]. If likes
+// paneSums locates the sums of a pane and kind: they are all in list[from:end]. If likes
 // are out of order, that range also has sums of other panes.
 type paneSums struct {
-	number    likes.Pane
+	section
 	from, end int32
 }
 
-// pane returns the index of a pane. It adds the pane if it is new.
-func (s *sums) pane(number likes.Pane) int32 {
-	i := slices.IndexFunc(s.panes, func(p paneSums) bool { return p.number == number })
+// pane returns the index of a pane and kind, which it adds if they are new.
+func (s *sums) pane(at section) int32 {
+	i := slices.IndexFunc(s.panes, func(p paneSums) bool { return p.section == at })
 	if i < 0 {
 		i = len(s.panes)
-		s.panes = append(s.panes, paneSums{number, int32(len(s.list)), int32(len(s.list))})
+		s.panes = append(s.panes, paneSums{at, int32(len(s.list)), int32(len(s.list))})
 	}
 	return int32(i)
 }
@@ -66,12 +64,12 @@ func (s *sums) of(v *knownVideo, pane int32) *sum {
 }
 
 // all returns all sums with their panes, in ascending order of the panes.
-func (s *sums) all() iter.Seq2[likes.Pane, *sum] {
-	return func(yield func(likes.Pane, *sum) bool) {
-		byNumber := func(a, b paneSums) int { return cmp.Compare(a.number, b.number) }
-		for _, p := range slices.SortedFunc(slices.Values(s.panes), byNumber) {
+func (s *sums) all() iter.Seq2[section, *sum] {
+	return func(yield func(section, *sum) bool) {
+		byPane := func(a, b paneSums) int { return cmp.Or(cmp.Compare(a.pane, b.pane), cmp.Compare(a.kind, b.kind)) }
+		for _, p := range slices.SortedFunc(slices.Values(s.panes), byPane) {
 			for i := p.from; i < p.end; i++ {
-				if t := &s.list[i]; s.panes[t.pane].number == p.number && !yield(p.number, t) {
+				if t := &s.list[i]; s.panes[t.pane].section == p.section && !yield(p.section, t) {
 					return
 				}
 			}

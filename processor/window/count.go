@@ -1,6 +1,10 @@
 package window
 
-import "encoding/binary"
+import (
+	"encoding/binary"
+
+	"distributed-counter/likes"
+)
 
 // Count is a number of likes and unlikes in one pane, or in several.
 type Count struct {
@@ -90,4 +94,23 @@ func (r *reader) flaggedCount(v uint64) Count {
 		}
 	}
 	return c
+}
+
+// shift is what viewers' likes change beside a pane's count.
+type shift struct {
+	share    int64 // the change of the viewers' share
+	imported int64 // the change of the total that lies in no window
+}
+
+// split divides likes of a kind into what counts in windows, and the rest.
+func (c Count) split(kind likes.Kind) (Count, shift) {
+	switch kind {
+	case likes.Other:
+		return c, shift{}
+	case likes.Clicked:
+		return c, shift{share: c.Net()}
+	case likes.Imported:
+		return Count{}, shift{c.Net(), c.Net()}
+	}
+	return Count{}, shift{share: c.Net()}
 }

@@ -146,11 +146,12 @@ func (c *Counter) Fold(offset int64, value []byte) (FoldResult, error) {
 		if p != d.Pane {
 			d.Late = d.Likes
 		}
-		folded.Likes += d.Likes
-		folded.Late += d.Late
-		folded.Unlikes += d.Unlikes
+		n, by := d.split(d.Kind)
+		folded.Likes += n.Likes
+		folded.Late += n.Late
+		folded.Unlikes += n.Unlikes
 		t := c.videos.get(d.hash, d.ID)
-		if c.videos.add(t, p, d.Count) {
+		if c.videos.add(t, p, n, by) {
 			current.add(t)
 		}
 		c.queues.add(t, d.Likes+d.Unlikes)

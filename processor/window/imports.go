@@ -11,6 +11,30 @@ import (
 // ImportID identifies the content of an import.
 type ImportID [16]byte
 
+// Purpose is what an import is for. The last four bytes of its id tell.
+type Purpose string
+
+const (
+	// Adds is the purpose of an import of totals. Its id is a hash, so the same totals are added once.
+	Adds Purpose = ""
+	// Corrects is the purpose of an import that was worked out from the totals at one moment. A partition applies it
+	// only while nothing else changes its [Imports], and then forgets it. Its id is random.
+	Corrects Purpose = "\xffcor"
+	// Tags is the purpose of an import without totals, whose receipt states a fact about the fleet for good.
+	Tags Purpose = "\xfftag"
+)
+
+// ID returns the id with a name and this purpose, which must not be Adds.
+func (p Purpose) ID(name [12]byte) ImportID { return ImportID(append(name[:], p...)) }
+
+// Purpose returns what the import is for.
+func (id ImportID) Purpose() Purpose {
+	if p := Purpose(id[12:]); p == Corrects || p == Tags {
+		return p
+	}
+	return Adds
+}
+
 // mark returns what the import leaves in a [Video]. It is never 0.
 func (id ImportID) mark() uint64 { return binary.LittleEndian.Uint64(id[:]) | 1 }
 
@@ -19,7 +43,7 @@ const (
 	AllVideos = "\xff"
 	// MaxImported bounds the magnitude of an imported total.
 	MaxImported = 1 << 53
-	// MaxImports bounds the number of imports. Each stays in every position, and their sum must not overflow.
+	// MaxImports is how many imports of totals a position remembers.
 	MaxImports = 500
 )
 
@@ -41,8 +65,8 @@ func (r *Receipt) covers(video string) bool {
 
 // Imports is what a partition has imported. Positions share the receipts, so these are never changed in place.
 type Imports struct {
-	Steps    uint64 // grows with each change, which orders positions that have published the same
-	Receipts []Receipt
+	Steps    uint64    // grows with each change, which orders positions that have published the same
+	Receipts []Receipt // those of the oldest import come first
 }
 
 // Through returns the last video up to which an import is applied in a partition: "" before
@@ -57,30 +81,50 @@ func (m *Imports) Through(id ImportID, partition, partitions int) string {
 	return through
 }
 
-// Admits reports whether an import is known already, or is within [MaxImports].
+// Admits reports whether an import is known already, or can be noted without forgetting another.
 func (m *Imports) Admits(id ImportID) bool {
-	all := map[ImportID]bool{id: true}
-	for _, r := range m.Receipts {
-		all[r.Import] = true
-	}
-	return len(all) <= MaxImports
+	all := m.adding()
+	return len(all) < MaxImports || slices.Contains(all, id)
 }
 
-// With returns m and more receipts, without those that others make needless.
+// adding returns the imports that add totals, the oldest first.
+func (m *Imports) adding() (ids []ImportID) {
+	for _, r := range m.Receipts {
+		if r.Import.Purpose() == Adds {
+			ids = append(ids, r.Import)
+		}
+	}
+	return slices.Compact(ids)
+}
+
+// With returns m and more receipts, without those that others make needless. It ends a correction that more does not
+// continue. Beyond [MaxImports], it forgets the oldest import that is finished.
 func (m *Imports) With(more ...Receipt) Imports {
-	all := slices.Concat(m.Receipts, more)
+	all := slices.DeleteFunc(slices.Clone(m.Receipts), func(r Receipt) bool { return r.Import.Purpose() == Corrects })
+	all = append(all, more...)
+	age, unfinished := make(map[ImportID]int), make(map[ImportID]bool)
+	for i, r := range all {
+		age[r.Import] = i
+	}
 	slices.SortFunc(all, func(a, b Receipt) int {
-		return cmp.Or(slices.Compare(a.Import[:], b.Import[:]), cmp.Compare(a.Partitions, b.Partitions),
+		return cmp.Or(cmp.Compare(age[a.Import], age[b.Import]), cmp.Compare(a.Partitions, b.Partitions),
 			cmp.Compare(a.Partition, b.Partition), cmp.Compare(b.Through, a.Through))
 	})
-	all = slices.CompactFunc(all, func(a, b Receipt) bool {
+	next := Imports{Steps: m.Steps + 1, Receipts: slices.CompactFunc(all, func(a, b Receipt) bool {
 		return a.Import == b.Import && a.Partitions == b.Partitions && a.Partition == b.Partition &&
 			(a.Partitions > 0 || a.Through == b.Through)
-	})
-	return Imports{Steps: m.Steps + 1, Receipts: all}
+	})}
+	for _, r := range next.Receipts {
+		unfinished[r.Import] = unfinished[r.Import] || r.Partitions > 0 && r.Through != AllVideos
+	}
+	for ids := next.adding(); len(ids) > MaxImports; ids = next.adding() {
+		oldest := ids[max(slices.IndexFunc(ids[:MaxImports], func(id ImportID) bool { return !unfinished[id] }), 0)]
+		next.Receipts = slices.DeleteFunc(next.Receipts, func(r Receipt) bool { return r.Import == oldest })
+	}
+	return next
 }
 
-// UnfinishedImports returns the imports that are running, or were interrupted. It takes the
+// UnfinishedImports returns the imports of totals that are running, or were interrupted. It takes the
 // positions of all partitions, in order, with nil for a partition that has none.
 func UnfinishedImports(positions []*Position) []ImportID {
 	var ids []ImportID
@@ -89,11 +133,11 @@ func UnfinishedImports(positions []*Position) []ImportID {
 		if pos == nil {
 			continue
 		}
-		for _, r := range pos.Imports.Receipts {
-			if !seen[r.Import] && !ImportFinished(positions, r.Import) {
-				ids = append(ids, r.Import)
+		for _, id := range pos.Imports.adding() {
+			if !seen[id] && !ImportFinished(positions, id) {
+				ids = append(ids, id)
 			}
-			seen[r.Import] = true
+			seen[id] = true
 		}
 	}
 	return ids
@@ -101,8 +145,18 @@ func UnfinishedImports(positions []*Position) []ImportID {
 
 // ImportFinished reports whether all partitions have applied all of an import. See [UnfinishedImports].
 func ImportFinished(positions []*Position, id ImportID) bool {
+	// Partitions do not forget an import at the same moment. Where it is missing, its age elsewhere tells whether it
+	// was forgotten or has not arrived.
+	old := func(pos *Position) bool {
+		if pos == nil {
+			return false
+		}
+		ids := pos.Imports.adding()
+		return slices.Contains(ids[:max(len(ids)-MaxImports/2, 0)], id)
+	}
 	for p, pos := range positions {
-		if pos == nil || pos.Imports.Through(id, p, len(positions)) != AllVideos {
+		if pos == nil || pos.Imports.Through(id, p, len(positions)) != AllVideos &&
+			(pos.Imports.Admits(id) || !slices.ContainsFunc(positions, old)) {
 			return false
 		}
 	}
@@ -120,6 +174,9 @@ func mergeImports(from []*Unpublished) Imports {
 	for _, pos := range positions {
 		all.Steps += pos.Imports.Steps
 		for _, r := range pos.Imports.Receipts {
+			if r.Import.Purpose() == Tags && !ImportFinished(positions, r.Import) {
+				continue // the command that it belongs to was killed, and sends it again
+			}
 			if !slices.Contains(unfinished, r.Import) {
 				r = Receipt{Import: r.Import, Partitions: 1, Through: AllVideos}
 			}

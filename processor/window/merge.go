@@ -183,6 +183,9 @@ func (r *plannedRows) Next() bool {
 		}
 		r.failed, r.before = r.before.Close(), nil
 	}
+	for len(r.values) > 0 && r.values[0].Video.At(r.pane) == (Count{}) {
+		r.values = r.values[1:]
+	}
 	if r.failed != nil || len(r.values) == 0 {
 		return false
 	}

@@ -17,29 +17,47 @@ type Parcel struct {
 	Receipt // what holds once the parcel is applied
 	After   string
 	Totals  []ImportedTotal // in ascending order of ids
+	// Base is, in an import that [Corrects], the partition's Imports.Steps at the moment for which it was worked out.
+	Base uint64
 }
 
 // ImportedTotal is a number to add to the total of a video.
 type ImportedTotal struct {
 	ID    string
 	Total int64
+	Share int64 // is added to the viewers' share; 0 unless the import [Corrects]
 }
 
-const parcelVersion = 1
+const (
+	parcelVersion      = 1
+	parcelShareVersion = 2
+)
 
 // Append appends the encoding of p to dst:
 //
 //	byte     0, so that a processor that knows no parcels passes over the record
-//	byte     version, 1
+//	byte     version: 2 for a correction, or if a total is beyond MaxImported, otherwise 1
 //	         the receipt, as in a position
 //	uvarint  length of After, then its bytes
+//	uvarint  only in version 2: Base
 //	per total, up to the end:
 //	  uvarint  length of the id, then its bytes
 //	  varint   total
+//	  varint   only in version 2: share
 func (p *Parcel) Append(dst []byte) []byte {
-	dst = appendBytes(p.append(append(dst, 0, parcelVersion)), p.After)
+	version := byte(parcelVersion)
+	if p.Import.Purpose() == Corrects || slices.ContainsFunc(p.Totals, func(t ImportedTotal) bool {
+		return t.Total < -MaxImported || t.Total > MaxImported
+	}) {
+		version = parcelShareVersion
+	}
+	if dst = appendBytes(p.append(append(dst, 0, version)), p.After); version == parcelShareVersion {
+		dst = binary.AppendUvarint(dst, p.Base)
+	}
 	for _, t := range p.Totals {
-		dst = binary.AppendVarint(appendBytes(dst, t.ID), t.Total)
+		if dst = binary.AppendVarint(appendBytes(dst, t.ID), t.Total); version == parcelShareVersion {
+			dst = binary.AppendVarint(dst, t.Share)
+		}
 	}
 	return dst
 }
@@ -47,18 +65,24 @@ func (p *Parcel) Append(dst []byte) []byte {
 // ParseParcel parses what [Parcel.Append] wrote.
 func ParseParcel(b []byte) (*Parcel, error) {
 	r := reader{b: b}
-	if r.byte() != 0 || r.byte() != parcelVersion {
-		r.fail()
-	}
+	zero, version := r.byte(), r.byte()
 	p := &Parcel{Receipt: r.receipt(), After: string(r.bytes(likes.MaxVideoID))}
-	if p.Partitions == 0 {
+	most, corrects := int64(MaxImported), p.Import.Purpose() == Corrects
+	if version == parcelShareVersion {
+		p.Base, most = r.uvarint(), maxImportedSum
+	}
+	if zero != 0 || version < parcelVersion || version > parcelShareVersion || p.Partitions == 0 ||
+		p.Base != 0 && !corrects {
 		r.fail()
 	}
 	for last := p.After; len(r.b) > 0 && r.err == nil; {
 		id := r.bytes(likes.MaxVideoID)
-		t := ImportedTotal{string(id), r.varint()}
+		t := ImportedTotal{ID: string(id), Total: r.varint()}
+		if version == parcelShareVersion {
+			t.Share = r.varint()
+		}
 		if t.ID <= last || !p.covers(t.ID) || likes.CheckVideoID(id) != nil ||
-			t.Total < -MaxImported || t.Total > MaxImported {
+			t.Total < -most || t.Total > most || t.Share != 0 && !corrects {
 			r.fail()
 		}
 		p.Totals, last = append(p.Totals, t), t.ID
@@ -72,7 +96,13 @@ func ParseParcel(b []byte) (*Parcel, error) {
 // Continues reports whether a parcel has something new, and leaves no gap after what is applied.
 func (p *Parcel) Continues(m *Imports) bool {
 	through := m.Through(p.Import, p.Partition, p.Partitions)
-	return p.After <= through && through < p.Through && m.Admits(p.Import)
+	return p.After <= through && through < p.Through && !p.Overtaken(m)
+}
+
+// Overtaken reports whether the parcel is of a correction that the partition can no longer apply, because another
+// import or an erasure has come between.
+func (p *Parcel) Overtaken(m *Imports) bool {
+	return p.Import.Purpose() == Corrects && m.Steps != p.Base && m.Through(p.Import, p.Partition, p.Partitions) == ""
 }
 
 // ImportStep is what one transaction of an import writes.
@@ -89,7 +119,7 @@ func (c *Counter) PlanImport(published Table, p *Parcel, limit int) (*ImportStep
 	had := slices.DeleteFunc(slices.Clone(c.pos.Imports.Receipts), func(r Receipt) bool { return r.Import != p.Import })
 	receipt := p.Receipt
 	var ids []string
-	var totals []int64
+	var totals []ImportedTotal
 	for _, t := range p.Totals {
 		if slices.ContainsFunc(had, func(r Receipt) bool { return r.covers(t.ID) }) {
 			continue
@@ -98,7 +128,7 @@ func (c *Counter) PlanImport(published Table, p *Parcel, limit int) (*ImportStep
 			receipt.Through = ids[limit-1]
 			break
 		}
-		ids, totals = append(ids, t.ID), append(totals, t.Total)
+		ids, totals = append(ids, t.ID), append(totals, t)
 	}
 	videos := make([]Video, len(ids))
 	if err := published.Videos(ids, videos); err != nil {
@@ -107,7 +137,7 @@ func (c *Counter) PlanImport(published Table, p *Parcel, limit int) (*ImportStep
 	step := &ImportStep{Position: c.pos, Values: make([]Value, len(ids))}
 	step.Position.Imports = c.pos.Imports.With(receipt)
 	for i, id := range ids {
-		videos[i].Import(p.Import, totals[i])
+		videos[i].correct(p.Import, totals[i].Total, totals[i].Share)
 		step.Values[i] = Value{id, videos[i]}
 	}
 	if c.Partial() {

@@ -37,7 +37,8 @@ type ChunkPane struct {
 	Finals []Final
 	// Values are the published states of the videos that have likes in the pane, sorted by video
 	// in byte order. They are written to the changelog and to the store. Each state is as of the
-	// end of the pane. A later pane of the chunk may have a newer state of the same video.
+	// end of the pane. A later pane of the chunk may have a newer state of the same video. If none of a video's
+	// likes in the pane counts in windows, its state has no count in the pane.
 	Values []Value
 
 	own  []*tally // the tallies of Values
@@ -235,8 +236,8 @@ func (c *Counter) fill(
 	return last, false, nil
 }
 
-// publishOwn adds the merge's current video to the chunk, and returns the video's total. The video must have likes
-// in the pane p.
+// publishOwn adds the merge's current video to the chunk, and returns the total for its final counts. The video must
+// have likes in the pane p, of any kind.
 func (c *Counter) publishOwn(chunk *Chunk, p *ChunkPane, m *merge) (int64, error) {
 	var buffer [2]paneCount
 	id, t := m.id, m.own
@@ -251,7 +252,7 @@ func (c *Counter) publishOwn(chunk *Chunk, p *ChunkPane, m *merge) (int64, error
 		return 0, fmt.Errorf("video %q has %d likes and %d unlikes: adding %d likes and %d unlikes would overflow",
 			id, video.Likes, video.Unlikes, count.Likes, count.Unlikes)
 	}
-	video.Add(p.Pane, count)
+	video.publish(p.Pane, count, open[at].shift)
 	sent := uint16(0)
 	if t.rank > 0 && first {
 		sent = min(t.unsent, maxUnsent-1)
@@ -264,6 +265,9 @@ func (c *Counter) publishOwn(chunk *Chunk, p *ChunkPane, m *merge) (int64, error
 	chunk.records++
 	if len(next) > 0 && next[0].pane < c.progress.Frontier {
 		chunk.last[t] = &p.Values[len(p.Values)-1].Video
+	}
+	if count == (Count{}) {
+		return m.total, nil // a longer window has the total of its last pane with a count
 	}
 	return video.Total(), nil
 }

@@ -25,6 +25,7 @@ type Unpublished struct {
 type place struct {
 	counts, own likes.Pane
 	id          string
+	kind        likes.Kind
 }
 
 // NewUnpublished returns an Unpublished that starts to fold at pos.Replay.
@@ -44,7 +45,7 @@ func (u *Unpublished) Fold(offset int64, value []byte) error {
 		return err
 	}
 	for d := range b.Deltas() {
-		at := place{max(d.Pane, frontier), d.Pane, string(d.ID)}
+		at := place{max(d.Pane, frontier), d.Pane, string(d.ID), d.Kind}
 		if !c.pos.covers(at.counts, d.ID) {
 			n := u.deltas[at]
 			n.add(d.Count)
@@ -262,7 +263,8 @@ func (r *resize) collect(from []*Unpublished, partitions int) {
 }
 
 func inOrder(a, b delta) int {
-	return cmp.Or(cmp.Compare(a.counts, b.counts), cmp.Compare(a.own, b.own), cmp.Compare(a.id, b.id))
+	return cmp.Or(cmp.Compare(a.counts, b.counts), cmp.Compare(a.own, b.own), cmp.Compare(a.kind, b.kind),
+		cmp.Compare(a.id, b.id))
 }
 
 // batches returns the records of a new partition. They come in the following order, so that a counter puts every like
@@ -324,6 +326,7 @@ func (r *resize) mark(ingestion int, to *IngestionProgress) []byte {
 // deltas returns batches that contain the given deltas. These batches move neither a chain nor a watermark.
 func (r *resize) deltas(deltas []delta) [][]byte {
 	w := batchWriter{head: r.head(r.carrier, &r.end.Ingestion[r.carrier]), limit: r.limit}
+	w.head.kinds = slices.ContainsFunc(deltas, func(d delta) bool { return d.kind != likes.Other })
 	most := w.head.most()
 	if most == 0 && len(deltas) > 0 {
 		panic("window: there are unpublished likes, but no ingestion records that they could have come from")
@@ -337,7 +340,7 @@ func (r *resize) deltas(deltas []delta) [][]byte {
 			}
 			n := Count{Likes: min(rest.Likes, room)}
 			n.Unlikes = min(rest.Unlikes, room-n.Likes)
-			w.add(d.own, []byte(d.id), n)
+			w.add(section{d.own, d.kind}, []byte(d.id), n)
 			room -= n.Likes + n.Unlikes
 			rest.Likes -= n.Likes
 			rest.Unlikes -= n.Unlikes

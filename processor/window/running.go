@@ -117,7 +117,7 @@ func (c *Counter) running(id string, v *Video, open paneCounts) RunningCounts {
 		}
 	}
 	for _, o := range open {
-		r.Total += o.Net()
+		r.Total += o.Net() + o.imported
 	}
 	return r
 }

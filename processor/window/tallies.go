@@ -51,14 +51,14 @@ func (s *tallies) newTally() *tally {
 }
 
 // add adds a count to a video, and reports whether this is the video's first count in pane p.
-func (s *tallies) add(t *tally, p likes.Pane, c Count) (first bool) {
+func (s *tallies) add(t *tally, p likes.Pane, c Count, by shift) (first bool) {
 	fits := false
-	if !t.wide {
+	if !t.wide && by == (shift{}) && c.Likes > 0 {
 		first, fits = t.small.add(p, c)
 	}
 	if !fits {
 		s.widen(t)
-		if first = t.details.panes.add(p, c); first {
+		if first = t.details.panes.add(p, c, by); first {
 			s.extra += wideBytes
 		}
 	}

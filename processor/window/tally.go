@@ -65,7 +65,7 @@ func (t *tally) panes(buffer *[2]paneCount) paneCounts {
 		if n == 0 {
 			return buffer[:i]
 		}
-		buffer[i] = paneCount{likes.Pane(t.small.panes[i]), Count{Likes: uint64(n)}}
+		buffer[i] = paneCount{pane: likes.Pane(t.small.panes[i]), Count: Count{Likes: uint64(n)}}
 	}
 	return buffer[:]
 }
@@ -112,8 +112,9 @@ func (s *smallCounts) dropOldest() {
 type paneCounts []paneCount
 
 type paneCount struct {
-	pane likes.Pane
-	Count
+	pane  likes.Pane
+	Count // zero if the pane has only likes that count in no window
+	shift
 }
 
 // search returns the number of counts before pane p, and reports whether p itself has a count.
@@ -125,7 +126,7 @@ func (all paneCounts) search(p likes.Pane) (i int, found bool) {
 }
 
 // add adds a count to a pane, and reports whether the pane had no count before.
-func (all *paneCounts) add(p likes.Pane, c Count) (first bool) {
+func (all *paneCounts) add(p likes.Pane, c Count, by shift) (first bool) {
 	s := *all
 	i := len(s)
 	for i > 0 && s[i-1].pane > p {
@@ -133,11 +134,12 @@ func (all *paneCounts) add(p likes.Pane, c Count) (first bool) {
 	}
 	if i > 0 && s[i-1].pane == p {
 		s[i-1].add(c)
+		s[i-1].shift = shift{s[i-1].share + by.share, s[i-1].imported + by.imported}
 		return false
 	}
 	s = append(s, paneCount{})
 	copy(s[i+1:], s[i:])
-	s[i] = paneCount{p, c}
+	s[i] = paneCount{p, c, by}
 	*all = s
 	return true
 }

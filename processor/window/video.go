@@ -1,6 +1,7 @@
 package window
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -17,10 +18,14 @@ import (
 type Video struct {
 	_              [0]func() // not comparable: == would compare the pointers in the field rare, not the counts
 	Likes, Unlikes uint64
-	Imported       int64                       // the sum of imported totals, which are in no pane
-	mark           uint64                      // of the last import; 0 if there was none
-	Newest         likes.Pane                  // the newest pane with a count; meaningless unless [Video.Liked]
-	panes          [likes.LongestWindow]uint64 // likes by pane; see also the field rare
+	Imported       int64  // the sum of imported totals and pairs, which are in no pane
+	Share          int64  // the part of the total that belongs to viewers' pairs
+	mark           uint64 // of the last import, or pairsMark; 0 if there was none
+	// quiet is the last pane that was published for the video, less [likes.Never], if that pane has no count.
+	// Otherwise it is 0.
+	quiet  uint64
+	Newest likes.Pane                  // the newest pane with a count; meaningless unless [Video.Liked]
+	panes  [likes.LongestWindow]uint64 // likes by pane; see also the field rare
 	// rare holds the late likes, unlikes and imports of the panes. It is nil if
 	// there are none, which is true of nearly all videos. Copies of the
 	// Video share the array, so the array must never be changed in place.
@@ -84,6 +89,49 @@ func (v *Video) Import(id ImportID, total int64) {
 		return
 	}
 	v.mark = id.mark()
+	v.addImported(total)
+}
+
+// correct is like Import, and also changes the share.
+func (v *Video) correct(id ImportID, total, share int64) {
+	if v.mark != id.mark() {
+		v.Share += share
+	}
+	v.Import(id, total)
+}
+
+// pairsMark is the mark of a video that has got imported pairs, but no total. No [ImportID] has an even mark.
+const pairsMark = 2
+
+// publish adds all that a video has got in pane p.
+func (v *Video) publish(p likes.Pane, c Count, by shift) {
+	v.Share, v.quiet = v.Share+by.share, 0
+	if by.imported != 0 || c == (Count{}) {
+		v.mark = cmp.Or(v.mark, pairsMark)
+		v.addImported(by.imported)
+	}
+	if c == (Count{}) {
+		v.quiet = uint64(p - likes.Never)
+	} else {
+		v.Add(p, c)
+	}
+}
+
+// Last returns the last pane whose publication has changed the video, or [likes.Never]. It is later than v.Newest
+// if that pane had only likes that count in no window.
+func (v *Video) Last() likes.Pane {
+	if v.quiet == 0 && v.Liked() {
+		return v.Newest
+	}
+	return likes.Never + likes.Pane(v.quiet)
+}
+
+// maxImportedSum bounds the magnitude of Video.Imported, so that no total overflows. It takes 512 imports of the
+// greatest total to reach it.
+const maxImportedSum = maxLikes
+
+func (v *Video) addImported(total int64) {
+	total = min(max(v.Imported+total, -maxImportedSum), maxImportedSum) - v.Imported
 	v.Imported += total
 	if !v.Liked() {
 		v.Newest = likes.Never
@@ -160,10 +208,11 @@ func slot(p likes.Pane) int {
 	return int(s)
 }
 
-// Only a video with an imported total has the later version, so earlier programs can read all others.
+// A video has the earliest version that can hold it, so a plain video pays nothing for imports or viewers.
 const (
 	videoVersion         = 2
 	videoImportedVersion = 3
+	videoShareVersion    = 4
 )
 
 var errCorrupt = errors.New("the bytes are corrupt, or in a format that this program does not know")
@@ -180,7 +229,20 @@ var errCorrupt = errors.New("the bytes are corrupt, or in a format that this pro
 //	per set bit, lowest first:
 //	         Count
 //	  varint   only in version 3: what was imported while this pane was the newest
+//
+// If the video has a share, or its last pane has no count, version 4 puts this in front:
+//
+//	byte     4
+//	varint   share
+//	byte     1 if the last pane has no count, otherwise 0
+//	varint   that pane; only after a 1
 func (v *Video) Append(dst []byte) []byte {
+	if v.Share != 0 || v.quiet != 0 {
+		dst = binary.AppendVarint(append(dst, videoShareVersion), v.Share)
+		if dst = appendBool(dst, v.quiet != 0); v.quiet != 0 {
+			dst = binary.AppendVarint(dst, int64(v.Last()))
+		}
+	}
 	if v.mark == 0 {
 		dst = append(dst, videoVersion)
 	} else {
@@ -215,7 +277,14 @@ func ParseVideo(b []byte) (Video, error) {
 	}
 	r := reader{b: b}
 	var v Video
-	switch version := r.byte(); {
+	version := r.byte()
+	if version == videoShareVersion {
+		if v.Share = r.varint(); r.bool() {
+			v.quiet = uint64(likes.Pane(r.varint()) - likes.Never)
+		}
+		version = r.byte()
+	}
+	switch {
 	case version == videoImportedVersion:
 		var mark [8]byte
 		v.Imported, v.Newest = r.varint(), likes.Never
@@ -225,7 +294,7 @@ func ParseVideo(b []byte) (Video, error) {
 		}
 	case version != videoVersion && r.err == nil:
 		return Video{}, fmt.Errorf("parse video: version %d, this program supports 1 to %d: %w", version,
-			videoImportedVersion, errCorrupt)
+			videoShareVersion, errCorrupt)
 	}
 	if v.mark == 0 || len(r.b) > 0 {
 		v.parseCounts(&r)

@@ -208,7 +208,7 @@ func (t *countTask) rewrite(
 		more = len(page) == restoreBatch
 		for i := range page {
 			after = page[i].ID
-			if page[i].Video.Newest < since {
+			if page[i].Video.Last() < since {
 				continue
 			}
 			if len(records) >= t.Size.Records() {

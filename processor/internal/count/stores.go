@@ -72,8 +72,8 @@ func (t *countTask) inspect(ctx context.Context, store state.Store, pos *window.
 		more = len(page) == restoreBatch
 		for i := range page {
 			after = page[i].ID
-			id := []byte(after)
-			faults.partial = faults.partial || page[i].Video.Liked() && page[i].Video.Newest >= pos.Unpublished(id)
+			id, last := []byte(after), page[i].Video.Last()
+			faults.partial = faults.partial || last != likes.Never && last >= pos.Unpublished(id)
 			faults.foreign = faults.foreign || likes.Partition(id, t.RepartitionPartitions) != int(t.Partition)
 		}
 	}

@@ -102,7 +102,7 @@ func (r *leader) read(ctx context.Context) error {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for {
-		more, err := r.step()
+		more, err := r.step(ctx)
 		if err == nil && r.ledger.Dirty() {
 			if wait := r.untilCommit(more); wait > 0 {
 				timer.Reset(wait)
@@ -149,14 +149,14 @@ func (r *leader) untilCommit(more bool) time.Duration {
 }
 
 // step does a bounded amount of work, and reports whether more intents can be applied at once.
-func (r *leader) step() (more bool, err error) {
+func (r *leader) step(ctx context.Context) (more bool, err error) {
 	if r.ledger.Purging() {
 		if err := r.ledger.Purge(purgeRows); err != nil {
 			return false, err
 		}
 	}
 	if len(r.entries) == 0 {
-		if err := r.parse(); err != nil || len(r.entries) == 0 {
+		if err := r.parse(ctx); err != nil || len(r.entries) == 0 {
 			return false, err
 		}
 	}
@@ -170,7 +170,7 @@ func (r *leader) step() (more bool, err error) {
 }
 
 // parse turns the next fetched records into entries.
-func (r *leader) parse() error {
+func (r *leader) parse(ctx context.Context) error {
 	f := &r.fetched
 	if len(f.Records) == 0 && f.Unreadable == nil && f.Err == nil {
 		select {
@@ -184,6 +184,11 @@ func (r *leader) parse() error {
 		e := ledger.Entry{Offset: rec.Offset, Epoch: rec.LeaderEpoch, At: rec.Timestamp.UnixMilli()}
 		if !rec.Attrs.IsControl() {
 			e.Intent = r.intentOf(rec)
+		}
+		if e.Op == pairs.Add {
+			if err := r.leaveOutRemoved(ctx, &e); err != nil {
+				return err
+			}
 		}
 		entries = append(entries, e)
 	}
@@ -316,6 +321,14 @@ func (r *leader) write(ctx context.Context, c *ledger.Changes) error {
 	return nil
 }
 
+// kinds holds the values of [likes.KindHeader].
+var kinds = func() (all [likes.Moved + 1][]byte) {
+	for k := range all {
+		all[k] = []byte(likes.Kind(k).String())
+	}
+	return all
+}()
+
 func (r *leader) addSums(txn *transaction.Records, c *ledger.Changes) {
 	if len(c.Sums) == 0 {
 		return
@@ -330,6 +343,9 @@ func (r *leader) addSums(txn *transaction.Records, c *ledger.Changes) {
 		if s.Count != 1 {
 			count = strconv.AppendInt(count[:0], s.Count, 10)
 			rec.Headers = append(rec.Headers, kgo.RecordHeader{Key: likes.CountHeader, Value: count})
+		}
+		if s.Kind != likes.Other {
+			rec.Headers = append(rec.Headers, kgo.RecordHeader{Key: likes.KindHeader, Value: kinds[s.Kind]})
 		}
 		if i == len(c.Sums)-1 {
 			mark := kgo.RecordHeader{Key: pairs.MarkHeader, Value: []byte(c.Position.Mark.String())}

@@ -6,6 +6,7 @@
 package ledger
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -40,6 +41,7 @@ type Sum struct {
 	Video string
 	Pane  likes.Pane
 	Count int64
+	Kind  likes.Kind
 }
 
 // Result is what became of an intent.
@@ -163,7 +165,7 @@ func (l *Ledger) Apply(entries []Entry, limit int) (int, error) {
 			return i, err
 		}
 		l.pos.Next, l.pos.Epoch, l.dirty = e.Offset+1, e.Epoch, true
-		if l.weight++; (e.Op == pairs.Erase || e.Op == pairs.Import) && l.Full(limit) {
+		if l.weight++; (e.Op == pairs.Erase || e.Parcel != nil) && l.Full(limit) {
 			return i + 1, nil
 		}
 	}
@@ -201,8 +203,12 @@ func (l *Ledger) apply(e *Entry, row int32) error {
 		}
 	case e.Op == pairs.Erase:
 		return l.erase(row, e.At)
-	case e.Op == pairs.Import:
-		return l.unpack(e.Parcel, e.At)
+	case e.Op == pairs.Import && !l.accept(e.Parcel):
+		l.count(Unchanged)
+	case e.Parcel != nil:
+		return l.unpack(e)
+	case e.Op == pairs.Share:
+		l.pos.Shares = cmp.Or(l.pos.Shares, pairs.Since)
 	case e.Op == pairs.Close:
 		l.close(e.Video)
 	case e.Op == pairs.Open:
@@ -216,7 +222,7 @@ func (l *Ledger) apply(e *Entry, row int32) error {
 		return l.like(row, e.At)
 	default:
 		l.remove(row)
-		l.sum(e.Video, e.At, -1)
+		l.sum(e.Video, e.At, -1, likes.Clicked)
 		l.count(Unliked)
 	}
 	return nil
@@ -239,7 +245,7 @@ func (l *Ledger) like(row int32, at int64) error {
 	}
 	tally.Used++
 	l.add(row, at)
-	l.sum(l.rows.rows[row].Video, at, +1)
+	l.sum(l.rows.rows[row].Video, at, +1, likes.Clicked)
 	l.count(Liked)
 	return nil
 }
@@ -261,7 +267,7 @@ func (l *Ledger) erase(tally int32, at int64) error {
 	for _, row := range all {
 		l.remove(row)
 		if video := l.rows.rows[row].Video; !l.closed[video] {
-			l.sum(video, at, -1)
+			l.sum(video, at, -1, likes.Clicked)
 		}
 	}
 	if r := l.rows.rows[tally]; r.Exists {
@@ -292,11 +298,14 @@ func (l *Ledger) tally(row int32, n int32) {
 	l.dirty = true
 }
 
-func (l *Ledger) sum(video string, at, sign int64) {
-	if l.silent {
+func (l *Ledger) sum(video string, at, sign int64, kind likes.Kind) {
+	if l.pos.Shares == "" && kind == likes.Clicked {
+		kind = likes.Other // processors of an earlier release may still be counting
+	}
+	if l.silent || l.pos.Shares == "" && kind == likes.Moved {
 		return
 	}
-	key := Sum{video, likes.PaneOf(at, l.cfg.Pane), sign}
+	key := Sum{video, likes.PaneOf(at, l.cfg.Pane), sign, kind}
 	if i, ok := l.sums[key]; ok {
 		l.changes.Sums[i].Count += sign
 		return

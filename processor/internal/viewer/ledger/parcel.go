@@ -5,14 +5,15 @@ import (
 	"slices"
 
 	"distributed-counter/internal/pairs"
+	"distributed-counter/likes"
 )
 
-// unpack adds the pairs of a parcel. The totals have their likes already, so it takes back the like of each pair
-// that it cannot add.
-func (l *Ledger) unpack(p *pairs.Parcel, at int64) error {
-	if !l.accept(p) {
-		l.count(Unchanged)
-		return nil
+// unpack adds those pairs of a parcel that are new, each with a like that lies in no window. An Import has put all of
+// its likes into the totals beforehand, so it takes back the like of each pair that it cannot add.
+func (l *Ledger) unpack(e *Entry) error {
+	p, kind := e.Parcel, likes.Imported
+	if p.KeepTotals || e.Op == pairs.Import {
+		kind = likes.Moved
 	}
 	places, err := l.rows.loadPairs(p.Rows)
 	if err != nil {
@@ -29,15 +30,17 @@ func (l *Ledger) unpack(p *pairs.Parcel, at int64) error {
 			return err
 		case room && !l.rows.rows[places[i]].Exists && l.owns(r.Viewer):
 			l.add(places[i], r.At)
+			l.sum(r.Video, e.At, +1, kind)
+			l.pos.Added++
 			l.count(Imported)
-		default:
-			l.sum(r.Video, at, -1)
+		case e.Op == pairs.Import:
+			l.sum(r.Video, e.At, -1, likes.Other)
 		}
 	}
 	return nil
 }
 
-// accept reports whether a parcel is the next one of its import, and notes it in the position if so.
+// accept reports whether a parcel of an Import is the next one of its import, and notes it in the position if so.
 func (l *Ledger) accept(p *pairs.Parcel) bool {
 	id, all := hex.EncodeToString(p.ID[:]), l.pos.Imports
 	now := pairs.Imported{ID: id, Parcels: p.Seq + 1, Done: p.Last}
