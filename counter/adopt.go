@@ -21,13 +21,14 @@ processors can go on counting there. The offsets in a copy differ from those in
 the original. So processors use the timestamps of likes to find where to resume,
 and skip the likes that are in the totals and the final counts that exist already.
 
-Copy the changelog, the topics of final counts, and the ingestion topic. Copy only
-committed records (isolation.level=read_committed), each once, and keep their
+Copy the changelog, the topics of final counts, the ingestion topic and, if there
+are viewers, viewer_likes. Copy only committed records, each once, and keep their
 timestamps. deploy/kafka/mirror-maker.properties configures MirrorMaker 2 that way.
 
 Stop copying, and start a processor. It creates the remaining topics, and then
 ends with an error, because the copies are not adopted yet. Then run this command,
-and start all processors. docs/failover.md has the details.
+start all processors and, if there are viewers, run counter repair.
+docs/failover.md has the details.
 
 If totals may come out wrong, the command says why and changes nothing, unless
 --accept-inexact is given. It also names final counts that are missing or repeated.
@@ -62,7 +63,12 @@ The command asks for a confirmation first, unless --yes is given.`,
 				return fmt.Errorf("adopt: %w", err)
 			}
 			c.done("topics adopted", "from", plan.From, "likes", plan.Likes, "risks", len(plan.Risks))
-			return c.print(plan, func(terminal.Screen) []string { return []string{"adopted: start the processors"} })
+			return c.print(plan, func(terminal.Screen) []string {
+				if plan.Pairs != nil {
+					return []string{"adopted: start the processors, and then run counter repair"}
+				}
+				return []string{"adopted: start the processors"}
+			})
 		},
 	}
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask for a confirmation")
@@ -78,6 +84,12 @@ func adoptionText(plan *adopt.Adoption) string {
 		from = local(plan.From)
 	}
 	lines := []string{fmt.Sprintf("The changelog is a copy. Processors will go on from %s, and read %s likes again.", from, thousands(plan.Likes))}
+	if plan.OnlyPairs {
+		lines = nil
+	}
+	if plan.Pairs != nil {
+		lines = append(lines, fmt.Sprintf("The %s copied pairs are taken as they are. Totals may differ from them until you run counter repair.", thousands(*plan.Pairs)))
+	}
 	for _, m := range plan.Missing {
 		lines = append(lines, fmt.Sprintf("%s lacks final counts of the windows from %s to %s. They will not be written again, but their likes are in the totals.", m.Topic, local(m.From), local(m.Until)))
 	}
@@ -85,7 +97,7 @@ func adoptionText(plan *adopt.Adoption) string {
 		lines = append(lines, fmt.Sprintf("At least %s final counts are in their topics twice: they were copied twice, or without isolation.level=read_committed. Readers that add up final counts must skip the repeats.", thousands(plan.Repeated)))
 	}
 	if plan.WithoutPairs {
-		lines = append(lines, "Viewers' likes stay in the totals, but who likes what is not adopted. Before viewers return, run counter import --pairs --keep-totals with the newest file of counter export --pairs: see docs/failover.md.")
+		lines = append(lines, "Viewers' likes stay in the totals, but who likes what was not copied. Before viewers return, and before any repair, run counter restore --only-pairs with the newest backup: see docs/failover.md.")
 	}
 	for _, risk := range plan.Risks {
 		lines = append(lines, "Totals may come out wrong: "+risk+".")

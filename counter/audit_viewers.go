@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"distributed-counter/counter/internal/audit"
@@ -59,14 +60,14 @@ func viewersAuditLines(r *audit.ViewersReport, s terminal.Screen) []string {
 	}
 	grid := terminal.Grid{Columns: []terminal.Column{{Right: true}, {}}}
 	grid.Add(thousands(r.Pairs), "pairs, of "+thousands(r.Viewers)+" viewers")
-	grid.Add(thousands(r.Equal), "videos whose totals equal their pairs and anonymous likes")
+	grid.Add(thousands(r.Equal), "videos whose viewers' likes equal their pairs")
 	for _, row := range []struct {
 		n    int64
 		text string
 	}{
-		{r.Anonymous, "anonymous likes, less those taken back"},
+		{r.Anonymous, "other likes: anonymous ones, and imported totals"},
 		{r.Undecided, "videos that are undecided"},
-		{r.Changing, "videos that are being erased or imported: they were not compared"},
+		{r.Changing, "videos that are being erased: they were not compared"},
 		{r.Foreign, "records in the topic of pairs that cannot be read"},
 	} {
 		if row.n != 0 {
@@ -76,8 +77,12 @@ func viewersAuditLines(r *audit.ViewersReport, s terminal.Screen) []string {
 	lines := []string{fmt.Sprintf("%s  %s videos, in %v", verdict, thousands(r.Videos), r.Took.Round(time.Millisecond)), ""}
 	lines = append(lines, grid.Lines(s, 0)[1:]...)
 	if r.Undecided > 0 {
-		lines = append(append(lines, ""), s.Wrap("Imported totals, or anonymous likes that Kafka no longer has, can explain these differences. So can a fault: the audit cannot tell.", 0)...)
+		lines = append(append(lines, ""), s.Wrap("These totals are from an earlier release, which did not record which likes belong to viewers. Run counter repair once: it records that, and changes no total. If all your likes come from viewers, add --only-viewers.", 0)...)
 		lines = append(lines, listLines(r.UndecidedList, s)...)
 	}
-	return append(lines, findingLines(r.Findings, r.List, s)...)
+	lines = append(lines, findingLines(r.Findings, r.List, s)...)
+	if slices.ContainsFunc(r.List, func(f audit.Finding) bool { return f.What == audit.PairsOff }) {
+		lines = append(append(lines, ""), s.Wrap("counter repair makes each video's likes of viewers equal to its pairs.", 0)...)
+	}
+	return lines
 }

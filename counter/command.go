@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/internal/terminal"
 	"distributed-counter/process"
 	"distributed-counter/settings"
@@ -57,8 +58,8 @@ func run(ctx context.Context, args []string, c *console) int {
 	return exitUnknown
 }
 
-const rootHelp = `counter shows what the fleet is doing, verifies the counts, and ends transactions
-that block counting.
+const rootHelp = `counter shows what the fleet is doing, verifies and repairs the counts, imports
+likes, and makes backups.
 
 It reads its settings from the environment, as the other programs do. KAFKA_BROKERS
 names the brokers (default localhost:9094); COUNTER_KAFKA_TLS and
@@ -86,7 +87,8 @@ func newRoot(c *console) *cobra.Command {
 	_ = root.RegisterFlagCompletionFunc("output", cobra.FixedCompletions(outputFormats, cobra.ShellCompDirectiveNoFileComp))
 	root.AddCommand(statusCommand(c), auditCommand(c), inspectCommand(c), transactionsCommand(c), watchCommand(c),
 		settingsCommand(c), resizeCommand(c), republishCommand(c), eraseCommand(c), adoptCommand(c), keyCommand(c),
-		tokenCommand(c), importCommand(c), exportCommand(c), idleCommand())
+		tokenCommand(c), importCommand(c), exportCommand(c), repairCommand(c), backupCommand(c), restoreCommand(c),
+		idleCommand())
 	return root
 }
 
@@ -132,6 +134,24 @@ func (c *console) print(value any, lines func(terminal.Screen) []string) error {
 	}
 	if _, err := fmt.Fprintln(c.out, strings.Join(lines(terminal.ScreenOf(c.out, c.getenv)), "\n")); err != nil {
 		return fmt.Errorf("print: %w", err)
+	}
+	return nil
+}
+
+// printLine is like print for a result that people get as one sentence.
+func (c *console) printLine(value any, line string) error {
+	return c.print(value, func(s terminal.Screen) []string { return s.Wrap(line, 0) })
+}
+
+// withFleet calls do with the fleet that the settings name, and puts the verb before its error.
+func (c *console) withFleet(verb string, do func(*cluster.Cluster) error) error {
+	f, err := c.fleet()
+	if err == nil {
+		defer f.Close()
+		err = do(f)
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", verb, err)
 	}
 	return nil
 }

@@ -7,7 +7,36 @@ import (
 	"fmt"
 	"log/slog"
 	"strings"
+
+	"github.com/spf13/pflag"
 )
+
+// changeFlags are the flags of a command that shows a plan before it changes totals.
+type changeFlags struct{ yes, dryRun bool }
+
+func (f *changeFlags) define(set *pflag.FlagSet) {
+	set.BoolVar(&f.yes, "yes", false, "do not ask for a confirmation")
+	set.BoolVar(&f.dryRun, "dry-run", false, "show the plan, but change nothing")
+}
+
+// checkInput refuses to read both a file and a confirmation from standard input.
+func (f changeFlags) checkInput(path string) error {
+	if path == "-" && !f.yes && !f.dryRun {
+		return errors.New("standard input cannot hold both the file and a confirmation: add --yes or --dry-run")
+	}
+	return nil
+}
+
+var errDryRun = errors.New("this was a dry run, so nothing was changed")
+
+// approve is like confirm, but returns errDryRun in a dry run.
+func (c *console) approve(ctx context.Context, plan string, flags changeFlags) error {
+	if flags.dryRun {
+		c.say(plan)
+		return errDryRun
+	}
+	return c.confirm(ctx, plan, flags.yes)
+}
 
 // confirm prints the planned change. If the argument yes is false, it then asks for a confirmation.
 // It returns nil if the change may be made.

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"distributed-counter/counter/internal/export"
+	"distributed-counter/counter/internal/lineage"
 	"distributed-counter/counter/internal/totals"
 	"distributed-counter/internal/terminal"
 )
@@ -36,7 +37,9 @@ small file beside FILE, which "counter import" checks. FILE is replaced only by 
 complete export. Many totals are sorted in a temporary file in TMPDIR.
 
 With --pairs, the command writes who likes what instead: viewer, video and time. These
-are current; --wait first waits for the requests that processors have not handled yet.`,
+are current; --wait first waits for the requests that processors have not handled yet.
+
+For a file that brings everything back, use "counter backup".`,
 		Example: "  counter export --wait totals.csv\n  counter export --format jsonl | jq .total",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -63,7 +66,7 @@ are current; --wait first waits for the requests that processors have not handle
 	}
 	cmd.Flags().StringVar(&flags.format, "format", "", "csv or jsonl (default: by the name of FILE, otherwise csv)")
 	cmd.Flags().BoolVar(&flags.wait, "wait", false, "include every like so far: first wait until they are final")
-	cmd.Flags().BoolVar(&flags.partialImport, "allow-partial-import", false, "export although an import is unfinished")
+	cmd.Flags().BoolVar(&flags.partialImport, "allow-partial-import", false, "do not warn of an unfinished import")
 	cmd.Flags().BoolVar(&flags.pairs, "pairs", false, "write which viewer likes which video, not the totals")
 	return cmd
 }
@@ -93,10 +96,14 @@ func (c *console) export(ctx context.Context, path string, flags exportFlags) er
 	}
 	defer all.Close()
 	if all.PartialImport && !flags.partialImport {
-		return errors.New("an import has added only some of its totals: wait for it, or run it again if it was interrupted; if its file is lost, add --allow-partial-import")
+		c.say("Warning: an import has added only some of its totals. If it was killed, run it again, or end it with counter import --abandon.")
+	}
+	names, err := lineage.Of(ctx, f)
+	if err != nil {
+		return fmt.Errorf("export: %w", err)
 	}
 	note := c.exportNote(all, time.Since(all.AsOf), flags.wait) // before writing, which a pipe may hold up
-	manifest, err := writeTotals(ctx, w, all, c.everyFewSeconds())
+	manifest, err := writeTotals(ctx, w, all, names, c.everyFewSeconds())
 	if err != nil {
 		return fmt.Errorf("export: %w", err)
 	}
@@ -109,7 +116,9 @@ func (c *console) export(ctx context.Context, path string, flags exportFlags) er
 	return c.print(manifest, func(terminal.Screen) []string { return nil })
 }
 
-func writeTotals(ctx context.Context, w *totals.Writer, all *export.Totals, say func(string)) (totals.Manifest, error) {
+func writeTotals(
+	ctx context.Context, w *totals.Writer, all *export.Totals, fleet []lineage.Name, say func(string),
+) (totals.Manifest, error) {
 	const checkEvery = 10_000
 	var rows int64
 	err := all.Each(func(video []byte, total int64) error {
@@ -124,7 +133,7 @@ func writeTotals(ctx context.Context, w *totals.Writer, all *export.Totals, say 
 	if err != nil {
 		return totals.Manifest{}, err
 	}
-	return w.Finish(all.AsOf)
+	return w.Finish(all.AsOf, fleet...)
 }
 
 // exportNote says which likes an export of the given age lacks.

@@ -36,7 +36,7 @@ func (c *console) exportPairs(ctx context.Context, path string, flags exportFlag
 	}
 	defer all.Close()
 	if err := all.State.NoImport(); err != nil && !flags.partialImport {
-		return fmt.Errorf("export: %w, or add --allow-partial-import", err)
+		c.say(fmt.Sprintf("Warning: %v.", err))
 	}
 	if err := writePairs(ctx, w, all, c.everyFewSeconds()); err != nil {
 		return fmt.Errorf("export: %w", err)
@@ -74,7 +74,7 @@ func (c *console) mentionPairs(ctx context.Context) {
 		positions, err := t.Positions(ctx)
 		for _, pos := range positions {
 			if pos != nil && pos.Pairs > 0 {
-				c.say(`Who likes what is not included: "counter export --pairs" writes that.`)
+				c.say(`Who likes what is not included: "counter export --pairs" writes that, and "counter backup" both.`)
 				break
 			}
 		}

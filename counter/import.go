@@ -6,21 +6,23 @@ import (
 	"fmt"
 	"math/big"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/imports"
+	"distributed-counter/counter/internal/lineage"
+	"distributed-counter/counter/internal/parcels"
+	"distributed-counter/counter/internal/repair"
 	"distributed-counter/counter/internal/totals"
-	"distributed-counter/internal/terminal"
 	"distributed-counter/processor/window"
 )
 
 type importFlags struct {
 	totals.Options
-	yes, dryRun bool
-	pairs       pairFlags
+	changeFlags
+	set, abandon bool
+	pairs        pairFlags
 }
 
 func importCommand(c *console) *cobra.Command {
@@ -34,43 +36,46 @@ video and total; "-" is standard input. It is checked before anything is written
 
 The same totals imported twice are added once. If the command is interrupted, run
 it again. If no processor is running, the totals wait in Kafka until one starts.
-Upgrade all processors first: earlier versions cannot read imported totals.
+
+With --set, each listed total becomes the file's. Use it to correct an import.
 
 With --pairs, the file says who likes what, in the columns viewer, video and, if it has
-one, time. Each pair is added, and adds one like to its video's total. Processors must
-be running.
+one, time. Each pair that the fleet lacks is added with one like, unless its viewer has
+taken it back since. So the same, a longer or a corrected file can be imported at any time.
 
+Upgrade all processors first. With --set or --pairs, they must be running.
 The command asks for a confirmation first, unless --yes is given.`,
-		Example: "  counter import --dry-run totals.csv\n  counter import totals.csv\n  counter import --pairs likes.csv",
+		Example: "  counter import --dry-run totals.csv\n  counter import totals.csv\n" +
+			"  counter import --set totals.csv\n  counter import --pairs likes.csv",
 		Args: func(cmd *cobra.Command, args []string) error {
-			if flags.pairs.abandon {
+			if flags.abandon {
 				return cobra.ExactArgs(0)(cmd, args)
 			}
 			return cobra.ExactArgs(1)(cmd, args)
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			err := flags.pairs.check(cmd.Flags())
-			switch {
-			case err != nil:
-			case flags.pairs.abandon:
-				err = c.abandonImports(cmd.Context(), flags)
-			case args[0] == "-" && !flags.yes && !flags.dryRun:
-				err = errors.New("standard input cannot hold both the file and a confirmation: add --yes or --dry-run")
-			case flags.pairs.on:
-				err = c.importPairs(cmd.Context(), args[0], flags)
-			default:
-				err = c.importFile(cmd.Context(), args[0], flags)
-			}
-			if err != nil {
-				return fmt.Errorf("import: %w", err)
-			}
-			return nil
+			return c.withFleet("import", func(f *cluster.Cluster) error {
+				if err := flags.pairs.check(cmd.Flags()); err != nil {
+					return err
+				}
+				if flags.abandon {
+					return c.abandonImports(cmd.Context(), f, flags)
+				}
+				if err := flags.checkInput(args[0]); err != nil {
+					return err
+				}
+				if flags.pairs.on {
+					return c.importPairs(cmd.Context(), f, args[0], flags)
+				}
+				return c.importTotals(cmd.Context(), f, args[0], flags)
+			})
 		},
 	}
 	flags.Flags(cmd.Flags())
 	flags.pairs.define(cmd.Flags())
-	cmd.Flags().BoolVar(&flags.yes, "yes", false, "do not ask for a confirmation")
-	cmd.Flags().BoolVar(&flags.dryRun, "dry-run", false, "check the file and show the plan, but change nothing")
+	flags.define(cmd.Flags())
+	cmd.Flags().BoolVar(&flags.set, "set", false, "make the listed totals equal to the file's, instead of adding to them")
+	cmd.Flags().BoolVar(&flags.abandon, "abandon", false, "without a file: end interrupted imports whose files are lost")
 	return cmd
 }
 
@@ -80,15 +85,11 @@ type imported struct {
 	Videos int64    `json:"videos"`
 	Sum    *big.Int `json:"sum"`
 	Pairs  *int64   `json:"pairs,omitempty"`
-	Result string   `json:"result"` // imported, queued, repeated or planned
+	Added  *int64   `json:"added,omitempty"` // those of the pairs that were new
+	Result string   `json:"result"`          // imported, queued, repeated or planned
 }
 
-func (c *console) importFile(ctx context.Context, path string, flags importFlags) error {
-	f, err := c.fleet()
-	if err != nil {
-		return err
-	}
-	defer f.Close()
+func (c *console) importTotals(ctx context.Context, f *cluster.Cluster, path string, flags importFlags) error {
 	if _, err := f.Owners(ctx); err != nil { // before the file, whose check may take long
 		return err
 	}
@@ -99,22 +100,46 @@ func (c *console) importFile(ctx context.Context, path string, flags importFlags
 		return err
 	}
 	defer file.Close()
-	plan, err := imports.PlanTotals(ctx, f, window.ImportID(file.Digest[:]))
+	if !flags.set {
+		return c.addTotals(ctx, f, file, flags)
+	}
+	for _, note := range file.Notes {
+		c.say(note)
+	}
+	return c.correct(ctx, flags.changeFlags, "the totals equal those of the file",
+		func(confirm func(*repair.Plan) error) (*repair.Plan, error) {
+			return imports.Set(ctx, f, file.Each, confirm)
+		})
+}
+
+func (c *console) addTotals(ctx context.Context, f *cluster.Cluster, file *totals.File, flags importFlags) error {
+	plan, err := parcels.Prepare(ctx, f, window.ImportID(file.Digest[:]))
 	if err != nil {
 		return err
 	}
 	result := imported{ID: fmt.Sprintf("%x", plan.ID), Videos: file.Videos, Sum: file.Sum}
-	switch {
-	case plan.Finished:
+	if plan.Finished {
 		return c.printImport(result, "repeated", "these totals were imported before, so nothing was changed")
-	case flags.dryRun:
-		fmt.Fprintln(c.err, describeImport(file, plan))
-		return c.printImport(result, "planned", "this was a dry run, so nothing was changed")
 	}
-	if err := c.confirm(ctx, describeImport(file, plan), flags.yes); err != nil {
+	var source []lineage.Name
+	if file.Manifest != nil {
+		source = file.Manifest.Fleet
+	}
+	if err := lineage.Check(ctx, f, source, file.Digest); errors.Is(err, lineage.ErrKnown) {
+		return fmt.Errorf("%w; to make the totals equal to the file's, add --set", err)
+	} else if err != nil {
 		return err
 	}
-	if err := c.sendTotals(ctx, f, plan, file.Each, file.Videos); err != nil {
+	if err := c.approve(ctx, describeImport(file, plan), flags.changeFlags); errors.Is(err, errDryRun) {
+		return c.printImport(result, "planned", err.Error())
+	} else if err != nil {
+		return err
+	}
+	show, end := c.progressOrLines("sent", "totals")
+	if err = lineage.Claim(ctx, f, source, file.Digest); err == nil {
+		err = parcels.Send(ctx, f, plan, parcels.Totals(file.Each), func(done int64) { show(done, file.Videos) })
+	}
+	if end(); err != nil {
 		return fmt.Errorf("%w; some totals may be added: run the command again to add the rest", err)
 	}
 	c.done("totals imported", "id", result.ID, "videos", file.Videos, "sum", file.Sum, "queued", plan.Queued)
@@ -125,44 +150,46 @@ func (c *console) importFile(ctx context.Context, path string, flags importFlags
 	return c.printImport(result, "imported", "imported the totals of "+thousands(file.Videos)+" videos")
 }
 
-func (c *console) sendTotals(
-	ctx context.Context, f *cluster.Cluster, plan *imports.TotalsPlan, each func(func([]byte, int64) error) error, videos int64,
-) error {
-	show, end := c.progressOrLines("sent", "totals")
-	defer end()
-	return imports.Totals(ctx, f, plan, each, func(done int64) { show(done, videos) })
-}
-
-// everyFewSeconds returns a function that prints a line of progress, unless it has just done so.
-func (c *console) everyFewSeconds() func(line string) {
-	last := time.Now()
-	return func(line string) {
-		if time.Since(last) >= 3*time.Second {
-			last = time.Now()
-			fmt.Fprintln(c.err, line)
-		}
-	}
-}
-
 func (c *console) printImport(i imported, result, line string) error {
 	i.Result = result
-	return c.print(i, func(s terminal.Screen) []string { return s.Wrap(line, 0) })
+	return c.printLine(i, line)
 }
 
-func describeImport(file *totals.File, plan *imports.TotalsPlan) string {
-	sum := file.Sum.String()
-	if file.Sum.IsInt64() {
-		sum = thousands(file.Sum.Int64())
-	}
+func describeImport(file *totals.File, plan *parcels.Plan) string {
 	lines := append([]string(nil), file.Notes...)
 	lines = append(lines,
-		fmt.Sprintf("This adds %s likes to the totals of %s videos. No window changes.", sum, thousands(file.Videos)),
+		fmt.Sprintf("This adds %s likes to the totals of %s videos. No window changes.", bigThousands(file.Sum), thousands(file.Videos)),
 		"Afterwards, processors of versions without this command cannot count here.")
 	if plan.Begun {
 		lines = append(lines, "An earlier run has added a part of these totals. Only the rest is added.")
+	} else if plan.Follows {
+		lines = append(lines, "Warning: other totals were imported before, and these are added to them. If this file corrects or replaces an earlier one, use --set.")
 	}
 	if plan.Queued {
 		lines = append(lines, "No processor is running, so the totals wait in Kafka until one starts.")
 	}
 	return strings.Join(lines, "\n")
+}
+
+func (c *console) abandonImports(ctx context.Context, f *cluster.Cluster, flags importFlags) error {
+	unfinished, err := imports.FindUnfinished(ctx, f)
+	if err != nil {
+		return err
+	}
+	ids := unfinished.IDs()
+	if len(ids) == 0 {
+		return errors.New("no import is unfinished")
+	}
+	plan := fmt.Sprintf("This ends import %s for good. What it has added stays; counter import --set corrects totals.",
+		strings.Join(ids, " and "))
+	if err := c.approve(ctx, plan, flags.changeFlags); errors.Is(err, errDryRun) {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	if err := unfinished.Abandon(ctx, f); err != nil {
+		return err
+	}
+	c.done("imports abandoned", "ids", strings.Join(ids, " "))
+	return c.printLine(map[string][]string{"abandoned": ids}, "no import is unfinished any more")
 }

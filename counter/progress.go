@@ -48,3 +48,14 @@ func progressBar(done, all int64, took time.Duration, width int) string {
 	full := int(int64(bar) * done / all)
 	return terminal.Fit("["+strings.Repeat("#", full)+strings.Repeat(" ", bar-full)+"]"+text, width)
 }
+
+// everyFewSeconds returns a function that prints a line of progress, unless it has just done so.
+func (c *console) everyFewSeconds() func(line string) {
+	last := time.Now()
+	return func(line string) {
+		if time.Since(last) >= 3*time.Second {
+			last = time.Now()
+			fmt.Fprintln(c.err, line)
+		}
+	}
+}

@@ -1,22 +1,27 @@
 // Package fleet offers the verbs of the command counter to Go programs. It only forwards to the packages in
 // counter/internal, whose comments have the details.
 //
-// Only Abort, Fence, Erase, Republish, Import and Adopt change anything in Kafka.
+// Only Abort, Fence, Erase, Republish, Adopt, and the methods that import, repair or restore change anything in Kafka.
 package fleet
 
 import (
 	"context"
+	"io"
 	"time"
 
 	"distributed-counter/counter/internal/adopt"
+	"distributed-counter/counter/internal/backup"
 	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/counter/internal/erase"
 	"distributed-counter/counter/internal/export"
 	"distributed-counter/counter/internal/imports"
+	"distributed-counter/counter/internal/parcels"
+	"distributed-counter/counter/internal/repair"
 	"distributed-counter/counter/internal/republish"
 	"distributed-counter/counter/internal/status"
 	"distributed-counter/counter/internal/transactions"
 	"distributed-counter/counter/internal/viewers"
+	"distributed-counter/internal/pairs"
 	"distributed-counter/processor/schema"
 	"distributed-counter/processor/window"
 )
@@ -35,7 +40,7 @@ type (
 	Adoption      = adopt.Adoption
 	MissingFinals = adopt.MissingFinals
 	Erasure       = erase.Erasure
-	Import        = imports.TotalsPlan
+	Import        = parcels.Plan
 )
 
 // The values of [Ready], and the names of the stages.
@@ -129,14 +134,14 @@ func (f *Fleet) AwaitFinal(ctx context.Context) error { return export.AwaitFinal
 
 // PlanImport finds out how much of some content is imported already.
 func (f *Fleet) PlanImport(ctx context.Context, id window.ImportID) (*Import, error) {
-	return imports.PlanTotals(ctx, f.c, id)
+	return parcels.Prepare(ctx, f.c, id)
 }
 
 // Import adds the totals that each yields in ascending order of their ids.
 func (f *Fleet) Import(
 	ctx context.Context, plan *Import, each func(func(video []byte, total int64) error) error, progress func(int64),
 ) error {
-	return imports.Totals(ctx, f.c, plan, each, progress)
+	return parcels.Send(ctx, f.c, plan, parcels.Totals(each), progress)
 }
 
 // PlanAdoption returns how counting can go on in copies of the topics, or nil if the topics are no copies.
@@ -144,3 +149,41 @@ func (f *Fleet) PlanAdoption(ctx context.Context) (*Adoption, error) { return ad
 
 // Adopt carries out a plan.
 func (f *Fleet) Adopt(ctx context.Context, plan *Adoption) error { return adopt.Run(ctx, f.c, plan) }
+
+// ImportPairs adds those pairs that are new, and returns their number. The function each yields them in the order of
+// viewers and videos, with their times in Unix milliseconds.
+func (f *Fleet) ImportPairs(
+	ctx context.Context, keepTotals bool, each func(func(viewer, video string, at int64) error) error,
+) (int64, error) {
+	return imports.Pairs(ctx, f.c, keepTotals, func(see func(pairs.Row) error) error {
+		return each(func(viewer, video string, at int64) error {
+			return see(pairs.Row{Viewer: viewer, Video: video, At: at})
+		})
+	}, func(int64) {})
+}
+
+// RecordShares moves the likes of an earlier release's pairs to the viewers' shares, unless that is done. It changes
+// no total.
+func (f *Fleet) RecordShares(ctx context.Context) error { return repair.Record(ctx, f.c) }
+
+// Repair makes the viewers' share of each total equal to the pairs.
+func (f *Fleet) Repair(ctx context.Context) error {
+	_, err := repair.Run(ctx, f.c, false, nil)
+	return err
+}
+
+// Backup writes the other likes and the pairs to w.
+func (f *Fleet) Backup(ctx context.Context, w io.Writer) error {
+	_, err := backup.Write(ctx, f.c, w)
+	return err
+}
+
+// Restore adds what Backup wrote, unless the fleet has these likes.
+func (f *Fleet) Restore(ctx context.Context, r io.Reader) error {
+	file, err := backup.Read(ctx, r, f.c.Progress)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	return file.Restore(ctx, f.c)
+}

@@ -26,7 +26,7 @@ func TestParseBatch(t *testing.T) {
 	want := record.Batch{
 		PaneMS: 2000, IngestionPartition: 2, IngestionPartitions: 3, From: 5, To: 300, Last: true, Watermark: 2000,
 		IngestionTopic: record.TopicID([]byte("0123456789abcdef")), Base: 4,
-		Deltas: []record.Delta{{1, "cat", record.Count{Likes: 7}}, {1, "dog", record.Count{Likes: 1, Unlikes: 9}}, {-1, "cat", record.Count{Likes: 2}}},
+		Deltas: []record.Delta{{1, "cat", record.Effect{Count: record.Count{Likes: 7}}}, {1, "dog", record.Effect{Count: record.Count{Likes: 1, Unlikes: 9}}}, {-1, "cat", record.Effect{Count: record.Count{Likes: 2}}}},
 	}
 	got, err := record.ParseBatch(value)
 	if err != nil {
@@ -113,7 +113,7 @@ func TestParseVersion1(t *testing.T) {
 	want := []any{
 		record.Batch{
 			PaneMS: 60_000, IngestionPartition: 1, IngestionPartitions: 3, From: 1000, To: 1004, Last: true, Watermark: 55_001,
-			Deltas: []record.Delta{{-1, "é", record.Count{Likes: 1}}, {0, "dog", record.Count{Likes: 1}}, {1, "cat", record.Count{Likes: 2}}},
+			Deltas: []record.Delta{{-1, "é", record.Effect{Count: record.Count{Likes: 1}}}, {0, "dog", record.Effect{Count: record.Count{Likes: 1}}}, {1, "cat", record.Effect{Count: record.Count{Likes: 2}}}},
 		},
 		record.Published{Ever: record.Count{Likes: 1303}, Newest: 4, Counts: [10]record.Count{{Likes: 2}, {}, {Likes: 301, Late: 6}}},
 		record.Position{

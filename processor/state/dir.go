@@ -12,7 +12,8 @@ import (
 	"strings"
 	"sync"
 	"syscall"
-	"time"
+
+	"distributed-counter/processor/internal/aside"
 )
 
 // Dir is the data directory of a process. It holds the stores of the process's
@@ -141,21 +142,7 @@ const folderPrefix = "count-"
 // SetAside moves the closed store of a partition into a new folder below set-aside, and returns its
 // new path. Only an operator deletes it there. The stores must be in RocksDB.
 func (d *Dir) SetAside(partition int) (string, error) {
-	name := folderPrefix + strconv.Itoa(partition)
-	for when := time.Now().UTC(); ; when = when.Add(time.Second) {
-		to := filepath.Join(d.path, "set-aside", when.Format("20060102T150405Z"), name)
-		if _, err := os.Stat(to); err == nil {
-			continue
-		}
-		err := os.MkdirAll(filepath.Dir(to), 0o755)
-		if err == nil {
-			err = os.Rename(filepath.Join(d.path, name), to)
-		}
-		if err != nil {
-			return "", fmt.Errorf("set store %d aside: %w", partition, err)
-		}
-		return to, nil
-	}
+	return aside.Move(d.path, filepath.Join(d.path, folderPrefix+strconv.Itoa(partition)))
 }
 
 // Interrupt stops calls of Open that are reading a whole store to check it for damage. Call it when the

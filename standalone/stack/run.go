@@ -168,6 +168,7 @@ func (c *Config) run(ctx context.Context, on *ports, kafka *broker.Broker, dir *
 	})
 	parts.Go(func() error { return server.Run(ctx, gateway) })
 	parts.Go(func() error { return warm(ctx, likes, p.Health, ready) })
+	parts.Go(func() error { recordShares(ctx, p, ready); return nil })
 	if c.Show != nil {
 		parts.Go(func() error { return c.Show(ctx, place) })
 	}

@@ -4,12 +4,14 @@ package adopt
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/lineage"
 	"distributed-counter/counter/reader"
 	"distributed-counter/internal/wait"
 	"distributed-counter/likes"
@@ -33,11 +35,16 @@ type Adoption struct {
 	Missing []MissingFinals `json:"missing,omitempty"`
 	// Repeated is how many of the newest final counts are in their topics twice.
 	Repeated int64 `json:"repeated,omitempty"`
-	// WithoutPairs is true if the fleet has viewers, whose pairs must be imported: they cannot be adopted, because a
-	// copy does not keep a pair and its like in one transaction.
+	// WithoutPairs is true if the fleet has viewers, but their pairs were not copied.
 	WithoutPairs bool `json:"without_pairs,omitempty"`
+	// Pairs is how many copied pairs are adopted. They need not agree with the totals until a repair.
+	Pairs *int64 `json:"pairs,omitempty"`
+	// OnlyPairs is true if the changelog is no copy.
+	OnlyPairs bool `json:"only_pairs,omitempty"`
 
 	records []*kgo.Record
+	topics  []string           // that the plan may read
+	closed  []string           // those of them that must get no more records
 	ends    kadm.ListedOffsets // how far the plan has read the topics
 	began   time.Time          // when ends was listed
 	counted time.Time          // no like from this time on is in the copied totals
@@ -62,12 +69,14 @@ const quiet = 3 * time.Second
 // been copied up to another moment.
 type copies struct {
 	*cluster.Cluster
-	plan   *Adoption
-	listed kadm.TopicDetails
-	starts kadm.ListedOffsets
-	owners []*copiedOwner // by partition of the changelog
-	pane   time.Duration  // not cfg.Pane: processors may use another length
-	since  time.Time      // every like before this time is in the copied totals
+	plan    *Adoption
+	listed  kadm.TopicDetails
+	starts  kadm.ListedOffsets
+	owners  []*copiedOwner   // by partition of the changelog
+	origins []window.Receipt // the names of the fleet that was copied
+	pairs   *copiedPairs     // nil unless the topic of viewers' likes is a copy
+	pane    time.Duration    // not cfg.Pane: processors may use another length
+	since   time.Time        // every like before this time is in the copied totals
 
 	// judged is, by window and partition of its topic, the first pane of which all final counts were read.
 	judged  [len(likes.Windows)][]likes.Pane
@@ -81,11 +90,15 @@ func Plan(ctx context.Context, cl *cluster.Cluster) (*Adoption, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &copies{Cluster: cl, plan: &Adoption{}}
+	c := &copies{Cluster: cl, plan: &Adoption{topics: cl.Names()}}
 	if c.listed, err = cl.Admin.ListTopics(ctx, cl.Names()...); err != nil {
 		return nil, fmt.Errorf("list topics: %w", err)
 	}
-	if copied, err := c.copied(ctx, owners); err != nil || !copied {
+	copied, err := c.copied(ctx, owners)
+	if err != nil {
+		return nil, err
+	}
+	if err := c.findPairs(ctx); err != nil || !copied && c.pairs == nil {
 		return nil, err
 	}
 	if err := noProcessors(ctx, cl); err != nil {
@@ -95,13 +108,20 @@ func Plan(ctx context.Context, cl *cluster.Cluster) (*Adoption, error) {
 	if have, want := c.partitions(t.Positions), c.partitions(t.Ingestion); have < want {
 		return nil, fmt.Errorf("topic %s has only %d partitions, but needs as many as topic %s, which has %d: start a processor, which adds what is missing, and try again", t.Positions, have, t.Ingestion, want)
 	}
-	if c.starts, err = cluster.Checked(cl.Admin.ListStartOffsets(ctx, cl.Names()...)); err != nil {
+	if c.starts, err = cluster.Checked(cl.Admin.ListStartOffsets(ctx, c.plan.topics...)); err != nil {
 		return nil, err
 	}
-	if c.plan.ends, err = cl.SettledEnds(ctx, cl.Names()...); err != nil {
+	if c.plan.ends, err = cl.SettledEnds(ctx, c.plan.topics...); err != nil {
 		return nil, err
 	}
 	c.plan.began = time.Now()
+	if err := c.planPairs(ctx); err != nil {
+		return nil, err
+	}
+	if c.plan.OnlyPairs = !copied; c.plan.OnlyPairs {
+		return c.plan, nil
+	}
+	c.plan.closed = slices.Concat(c.plan.closed, t.Aggregations[:], []string{t.Changelog, t.Positions, t.Ingestion})
 	for _, step := range []func(context.Context) error{c.readChangelog, c.readFinals, c.findMissing, c.planLikes} {
 		if err := step(ctx); err != nil {
 			return nil, err
@@ -114,6 +134,7 @@ func Plan(ctx context.Context, cl *cluster.Cluster) (*Adoption, error) {
 	}
 	for q, o := range c.owners {
 		o.pos.Group, o.pos.To, o.pos.Running = cl.Group, c.id(t.Changelog), window.TopicID{}
+		o.pos.Imports = o.pos.Imports.With(c.origins...)
 		c.write(t.Changelog, int32(q), window.PositionKey, o.pos.Append(nil))
 	}
 	return c.plan, nil
@@ -133,6 +154,12 @@ func (c *copies) copied(ctx context.Context, owners int) (bool, error) {
 			return false, fmt.Errorf("%s/%d: %w; if the topic is a copy, let the copying catch up, or restore another backup", topic, q, cluster.ErrIncomplete)
 		}
 		c.owners = append(c.owners, &copiedOwner{pos: *pos})
+		c.origins = append(c.origins, lineage.Adopted(pos.To))
+		for _, at := range pos.At.Ingestion {
+			if at.Origin.Topic != (window.TopicID{}) {
+				c.origins = append(c.origins, lineage.Adopted(at.Origin.Topic))
+			}
+		}
 		c.pane, copied = pos.Pane, copied || pos.To != c.id(topic)
 	}
 	for q, o := range c.owners {
@@ -189,11 +216,11 @@ func noProcessors(ctx context.Context, cl *cluster.Cluster) error {
 // may arrive, but not those that can be in the totals already.
 func noCopying(ctx context.Context, cl *cluster.Cluster, plan *Adoption) error {
 	t := cl.Topics
-	ends, err := cl.SettledEnds(ctx, cl.Names()...)
+	ends, err := cl.SettledEnds(ctx, plan.topics...)
 	if err != nil {
 		return err
 	}
-	for _, topic := range append(t.Aggregations[:], t.Changelog, t.Positions, t.Ingestion) {
+	for _, topic := range plan.closed {
 		if topic == t.Ingestion && plan.counted.IsZero() {
 			continue
 		}

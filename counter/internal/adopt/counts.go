@@ -115,14 +115,14 @@ func (c *copies) readTotals(ctx context.Context, q int32, o *copiedOwner) error 
 			delete(o.beyond, id) // erased
 		}
 		v, err := window.ParseVideo(rec.Value)
-		if err != nil || likes.CheckVideoID(rec.Key) != nil || !v.Liked() {
+		if err != nil || likes.CheckVideoID(rec.Key) != nil || v.Last() == likes.Never {
 			return
 		}
-		at := place{v.Newest, id}
-		if had, ok := o.beyond[id]; ok && v.Newest < had.pane {
+		at := place{v.Last(), id}
+		if had, ok := o.beyond[id]; ok && at.pane < had.pane {
 			o.beyond[id] = copiedVideo{had.pane, had.value, true}
 		} else if o.committed.before(at) {
-			o.beyond[id] = copiedVideo{v.Newest, slices.Clone(rec.Value), false}
+			o.beyond[id] = copiedVideo{at.pane, slices.Clone(rec.Value), false}
 		}
 		if furthest.before(at) {
 			furthest = at

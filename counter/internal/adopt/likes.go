@@ -9,7 +9,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/likes"
 	"distributed-counter/processor/window"
 )
@@ -46,15 +45,13 @@ func (c *copies) planLikes(ctx context.Context) error {
 	if found.disordered > 0 {
 		c.plan.riskf("%d records in %s are out of order, because they came late or were copied twice, and each may be counted twice, or not at all: if the original is left, copy it again with the shipped configuration", found.disordered, topic)
 	}
-	viewers, err := viewers.Find(ctx, c.Cluster)
-	if err != nil {
-		return err
-	}
-	c.plan.WithoutPairs = viewers != nil || c.Viewers.On
 	c.checkAhead()
 	c.restart(next)
 	return c.checkExpired(ctx, next)
 }
+
+// logAppendTime is the type of a timestamp that the broker has set.
+const logAppendTime = 1
 
 // likesFound is what is wrong with the likes that are read again.
 type likesFound struct {
@@ -65,7 +62,6 @@ type likesFound struct {
 // readLikes reads the likes that processors will read again, and subtracts those that are in final counts from
 // [copiedOwner.ahead].
 func (c *copies) readLikes(ctx context.Context, p int32, next int64, found *likesFound) error {
-	const logAppendTime = 1
 	var newest time.Time
 	// Begin one record earlier, which is a copy even if all later ones are new likes.
 	return c.read(ctx, c.Topics.Ingestion, p, next-1, func(rec *kgo.Record) {
@@ -92,8 +88,8 @@ func (c *copies) readLikes(ctx context.Context, p int32, next int64, found *like
 	})
 }
 
-// amount returns how many likes or unlikes a record stands for, or 0 if it is malformed, and the time that
-// chooses their pane.
+// amount returns how many likes or unlikes a record stands for, or 0 if it is malformed or counts in no
+// window, and the time that chooses their pane.
 func amount(rec *kgo.Record) (n, at int64) {
 	var h likes.Headers
 	for _, header := range rec.Headers {
@@ -101,7 +97,7 @@ func amount(rec *kgo.Record) (n, at int64) {
 			return 0, 0
 		}
 	}
-	if likes.CheckVideoID(rec.Value) != nil {
+	if likes.CheckVideoID(rec.Value) != nil || !h.Kind.InWindows() {
 		return 0, 0
 	}
 	return max(h.Likes(), -h.Likes()), h.Time(rec.Timestamp.UnixMilli())

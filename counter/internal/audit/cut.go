@@ -22,8 +22,6 @@ type cut struct {
 	// pending holds the likes that are summed and not yet published. A like is listed
 	// under the pane of its event time, even if it is late.
 	pending map[videoPane]record.Count
-	// partial is set if likes were counted whose records the ingestion topic may no longer have.
-	partial bool
 }
 
 type videoPane struct {
@@ -110,33 +108,37 @@ func (a *auditor) cutPartition(ctx context.Context, c *cut, partition int) error
 	if err != nil {
 		return err
 	}
-	pending, err := a.cutAt(ctx, c, partition, pos)
-	maps.Copy(c.pending, pending)
+	pending := make(map[videoPane]record.Count)
+	err = a.cutAt(ctx, c, partition, pos, func(d *record.Delta) {
+		if n := pending[videoPane{d.Video, d.Pane}]; d.Count != (record.Count{}) {
+			n.Add(d.Count)
+			pending[videoPane{d.Video, d.Pane}] = n
+		}
+	})
+	if err == nil {
+		maps.Copy(c.pending, pending)
+	}
 	return err
 }
 
-// cutAt cuts a repartition partition at a position, and returns the likes that the position does not cover.
+// cutAt cuts a repartition partition at a position, and passes the likes that the position does not cover to open.
 func (a *auditor) cutAt(
-	ctx context.Context, c *cut, partition int, pos record.Position,
-) (map[videoPane]record.Count, error) {
+	ctx context.Context, c *cut, partition int, pos record.Position, open func(*record.Delta),
+) error {
 	// List the repartition topic's offsets only after reading the position. Then the listed
 	// range includes all records that the position covers.
 	repartition, err := a.used(ctx, a.cfg.Topics.Repartition)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if len(repartition) != len(c.owners) {
-		return nil, fmt.Errorf("the number of partitions of %s has just changed", a.cfg.Topics.Repartition)
+		return fmt.Errorf("the number of partitions of %s has just changed", a.cfg.Topics.Repartition)
 	}
 	c.owners[partition] = owner{pos: pos}
 	c.pane = time.Duration(pos.PaneMS) * time.Millisecond
 	r := repartition[partition]
 	r.From = pos.Replay
-	pending := make(map[videoPane]record.Count)
-	if err := a.fold(ctx, c, partition, r, pending); err != nil {
-		return nil, err
-	}
-	return pending, nil
+	return a.fold(ctx, c, partition, r, open)
 }
 
 // position returns the last position in a range of the changelog.
@@ -164,9 +166,9 @@ func errNoPosition(r reader.Range) error {
 // fold reads the repartition topic from the replay offset on, and applies the documented
 // rule: a like counts in its own pane, or, if that pane has closed, in the first open pane.
 // The deltas of a record are folded before its watermark is applied. The likes that
-// are not published are added to the map "pending".
+// are not published are passed to open.
 func (a *auditor) fold(
-	ctx context.Context, c *cut, partition int, r reader.Range, pending map[videoPane]record.Count,
+	ctx context.Context, c *cut, partition int, r reader.Range, open func(*record.Delta),
 ) error {
 	o := &c.owners[partition]
 	progress, frontier := append([]record.IngestionProgress(nil), o.pos.Ingestion...), o.pos.Frontier
@@ -179,9 +181,7 @@ func (a *auditor) fold(
 		}
 		for _, d := range b.Deltas {
 			if !c.published(d.Video, max(d.Pane, frontier)) {
-				n := pending[videoPane{d.Video, d.Pane}]
-				n.Add(d.Count)
-				pending[videoPane{d.Video, d.Pane}] = n
+				open(&d)
 			}
 		}
 		for len(progress) < b.IngestionPartitions {
@@ -201,7 +201,6 @@ func (a *auditor) fold(
 	})
 	for _, i := range progress {
 		o.next = append(o.next, i.Next-i.Base)
-		c.partial = c.partial || i.Base != 0 // the topic was created again, or has lost its end
 	}
 	return err
 }

@@ -45,15 +45,15 @@
 //
 // # Pairs
 //
-// [Viewers] needs no common instant, and waits for no window. It takes two cuts, and corrects for what lies between:
+// [ReadBooks] needs no common instant, and waits for no window. It takes two cuts, and corrects for what lies between:
 //
 //  1. The totals: the changelog up to a position, and the open likes. Their cut is a set of ingestion offsets.
 //  2. The pairs, up to a position in each partition. Their cut is a set of marks. It comes later, and so has every
 //     sum that the totals have.
-//  3. The ingestion topic, up to an end that is listed after both cuts. So it has the whole of each transaction that is
-//     in either. A sum's offset shows whether it is in the total, and the mark of its transaction whether it is in the
-//     pairs. The same pass finds the anonymous likes.
-//  4. The changelog since the first cut, which shows the videos that were erased or imported meanwhile.
+//  3. The ingestion topic, from the first cut up to an end that is listed after both. A sum's offset shows whether it
+//     is in the total, and the mark of its transaction whether it is in the pairs. Those that are only in the pairs are
+//     added to the total.
+//  4. The changelog since the first cut, which shows the videos that were erased meanwhile.
 //
 // Rows and accounts are sorted on disk, so memory does not grow with the pairs or the videos.
 package audit

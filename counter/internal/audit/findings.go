@@ -44,7 +44,7 @@ const (
 
 // Kinds of findings of [Viewers].
 const (
-	PairsOff    Kind = "pairs off"    // the total, minus the pairs and the anonymous likes
+	PairsOff    Kind = "pairs off"    // the viewers' share of the total, minus the pairs
 	TallyOff    Kind = "tally off"    // the number in the viewer's tally, minus the viewer's pairs
 	PositionOff Kind = "position off" // the number in a partition's position, minus the partition's pairs
 	Misplaced   Kind = "misplaced"    // pairs in a partition that does not own their viewer
@@ -71,7 +71,7 @@ func (f Finding) String() string {
 		DeadOff:        "the dead letters do not match the records that are not likes: their numbers differ by %+d",
 		Readable:       "%d records were passed over as unreadable, but can be read",
 		KeyTwice:       "%d likes were counted again, since their idempotency key is in two ingestion partitions: partitions were added, or a producer does not partition by key",
-		PairsOff:       "the total differs from the pairs and anonymous likes by %+d",
+		PairsOff:       "the viewers' likes in the total differ from the pairs by %+d",
 		TallyOff:       "the tally differs from the viewer's pairs by %+d",
 		PositionOff:    "the position differs from the partition's pairs by %+d",
 		Misplaced:      "%d pairs are in a partition that does not own the viewer",

@@ -2,7 +2,6 @@ package audit
 
 import (
 	"context"
-	"slices"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -46,11 +45,6 @@ func (j *jumps) explain(p *record.Published, earlier bool) {
 	if want := p.Imported - p.ImportedSince; p.HasImport && !earlier && j.compared && j.sum != want {
 		j.explained, j.first.By = false, j.sum-want
 	}
-}
-
-// hasImports reports whether any partition has imported totals.
-func (c *cut) hasImports() bool {
-	return slices.ContainsFunc(c.owners, func(o owner) bool { return o.pos.HasImports })
 }
 
 // explainJumps reports the jumps that no import explains.

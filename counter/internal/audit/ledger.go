@@ -45,7 +45,7 @@ type ledger struct {
 	open  map[cell]balance
 
 	erased map[string]bool   // videos that are not balanced, since an operator has erased them
-	jumps  map[string]*jumps // by video; nil if nothing was ever imported
+	jumps  map[string]*jumps // by video; if nil, no import can explain a jump
 
 	sums     Sums
 	findings findings

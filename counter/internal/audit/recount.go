@@ -34,9 +34,7 @@ func newRecount(c *cut, p *plan, cfg *Config) *recount {
 		dead: make([]letters, len(p.ingestion)),
 		keys: make([]keys, len(p.ingestion)), keySeed: maphash.MakeSeed(), window: cfg.Keys.Milliseconds(),
 	}
-	if c.hasImports() {
-		r.ledger.jumps = make(map[string]*jumps)
-	}
+	r.ledger.jumps = make(map[string]*jumps)
 	r.ledger.sums.Waiting = p.waiting
 	for i := range p.ingestion {
 		low, _ := c.bounds(int32(i))
@@ -176,6 +174,9 @@ func (r *recount) like(rec *kgo.Record) (int64, error) {
 	if repeats {
 		r.ledger.sums.Repeated++
 		return at, nil
+	}
+	if record.EffectOf(rec, likes).Count == (record.Count{}) {
+		return at, nil // imported pairs are in no window
 	}
 	own := record.Time(rec)
 	earliest := own

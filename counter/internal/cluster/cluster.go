@@ -11,6 +11,7 @@ import (
 	"net"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -28,6 +29,8 @@ type Cluster struct {
 	Admin  *kadm.Client
 	// Say gets a line for people now and then, while a verb waits. It may be nil.
 	Say func(line string)
+
+	shown atomic.Int64 // when Progress last spoke, in Unix milliseconds
 }
 
 const (
@@ -40,6 +43,7 @@ const (
 // Open returns a Cluster. It does not wait for Kafka.
 func Open(cfg Config) (*Cluster, error) {
 	c := &Cluster{Config: cfg}
+	c.shown.Store(time.Now().UnixMilli())
 	cl, err := kgo.NewClient(c.Options(kgo.RetryTimeout(RequestTimeout/2), kgo.MetadataMinAge(250*time.Millisecond))...)
 	if err != nil {
 		return nil, fmt.Errorf("create client: %w", err)
@@ -61,6 +65,19 @@ func (c *Cluster) Options(more ...kgo.Opt) []kgo.Opt {
 func (c *Cluster) Sayf(format string, args ...any) {
 	if c.Say != nil {
 		c.Say(fmt.Sprintf(format, args...))
+	}
+}
+
+// Progress says a line such as "read 5 of 9 records", every few seconds. all is 0 if it is not known.
+func (c *Cluster) Progress(verb string, done, all int64, things string) {
+	const every = 3000
+	if last, now := c.shown.Load(), time.Now().UnixMilli(); now-last < every || !c.shown.CompareAndSwap(last, now) {
+		return
+	}
+	if all > 0 {
+		c.Sayf("%s %d of %d %s", verb, done, all, things)
+	} else {
+		c.Sayf("%s %d %s", verb, done, things)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/reader"
@@ -108,4 +109,12 @@ func (c *Cluster) SettledEnds(ctx context.Context, topics ...string) (kadm.Liste
 			return nil, ctx.Err()
 		}
 	}
+}
+
+// UnlessDeleted returns err, unless it means that records were deleted after their offsets had been listed.
+func UnlessDeleted(err error) error {
+	if errors.Is(err, kerr.OffsetOutOfRange) {
+		return nil
+	}
+	return err
 }

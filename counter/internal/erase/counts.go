@@ -130,16 +130,14 @@ func tombstones(
 // maxSpared bounds the erased videos that a position lists for unfinished imports.
 const maxSpared = 2000
 
-// spare returns a position that keeps unfinished imports from reviving erased videos, if there are such imports.
+// spare returns a position that keeps unfinished imports from reviving erased videos. Its new step also ends any
+// correction that was worked out from their old totals.
 func spare(c *cluster.Cluster, p int32, pos window.Position, imports []window.ImportID, videos []string) ([]*kgo.Record, error) {
 	var spared []window.Receipt
 	for _, id := range imports {
 		for _, v := range videos {
 			spared = append(spared, window.Receipt{Import: id, Through: v})
 		}
-	}
-	if len(spared) == 0 {
-		return nil, nil
 	}
 	pos.Imports, spared = pos.Imports.With(spared...), nil
 	for _, r := range pos.Imports.Receipts {
@@ -149,7 +147,7 @@ func spare(c *cluster.Cluster, p int32, pos window.Position, imports []window.Im
 	}
 	if len(spared) > maxSpared {
 		return nil, fmt.Errorf("at most %d videos of a partition can be erased while an import is unfinished: "+
-			"run counter import again first", maxSpared)
+			"run that import again first, or end it with counter import --abandon", maxSpared)
 	}
 	return []*kgo.Record{
 		{Topic: c.Topics.Changelog, Partition: p, Key: []byte(window.PositionKey), Value: pos.Append(nil)},

@@ -64,12 +64,8 @@ func withoutPairs(ctx context.Context, t *viewers.Topics, videos []string, erase
 	if all := slices.Sorted(slices.Values(append(closed, videos...))); len(slices.Compact(all)) > pairs.MaxClosed {
 		return fmt.Errorf(`at most %d videos can be in erasure at a time: first erase those that "counter status" names`, pairs.MaxClosed)
 	}
-	after, err := whileClosed(ctx, t, videos, eraseCounts)
-	if err != nil {
+	if err := whileClosed(ctx, t, videos, eraseCounts); err != nil {
 		return fmt.Errorf("%w; viewers may be unable to like these videos until you run the command again", err)
-	}
-	if !slices.Equal(before.Imports(), after.Imports()) {
-		return errors.New("an import of pairs has begun meanwhile: run the command again when that has finished")
 	}
 	return nil
 }
@@ -89,22 +85,23 @@ func unused(ctx context.Context, t *viewers.Topics) bool {
 	return s.Pairs() == 0 && len(s.Closed()) == 0 && s.NoImport() == nil
 }
 
-func whileClosed(ctx context.Context, t *viewers.Topics, videos []string, do func(map[string]bool) error) (viewers.State, error) {
+func whileClosed(ctx context.Context, t *viewers.Topics, videos []string, do func(map[string]bool) error) error {
 	paired, err := purge(ctx, t, videos)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if err := do(paired); err != nil {
-		return nil, err
+		return err
 	}
 	s, err := t.State(ctx)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if purgedIn(s, videos) < len(s) {
-		return nil, errors.New("another counter erase has opened a video to likes meanwhile")
+		return errors.New("another counter erase has opened a video to likes meanwhile")
 	}
-	return t.Ask(ctx, everywhere(t, pairs.Open, videos))
+	_, err = t.Ask(ctx, everywhere(t, pairs.Open, videos))
+	return err
 }
 
 // purge closes videos, waits until their pairs are gone, and returns the videos that had some.

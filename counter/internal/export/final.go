@@ -2,6 +2,7 @@ package export
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"distributed-counter/counter/internal/cluster"
@@ -57,7 +58,9 @@ func awaitViewers(ctx context.Context, c *cluster.Cluster) error {
 	if t == nil {
 		return err
 	}
-	if err := t.Drain(ctx); err != nil {
+	if err := t.Drain(ctx); errors.Is(err, viewers.ErrStopped) {
+		c.Sayf("Warning: viewers' clicks that wait in Kafka are not included: %v.", err)
+	} else if err != nil {
 		return err
 	}
 	return c.AwaitSums(ctx)

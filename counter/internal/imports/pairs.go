@@ -1,162 +1,130 @@
 package imports
 
 import (
+	"cmp"
 	"context"
-	"encoding/hex"
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/parcels"
+	"distributed-counter/counter/internal/repair"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/pairs"
 )
 
+// Pairs adds those pairs that the fleet lacks, and returns their number. It leaves out what viewers have taken back
+// since, as far as the topic of intents reaches. The function each yields the pairs in the order of viewers and videos,
+// and progress gets the number of those that are done.
+//
+// Each new pair commits together with its like, and a known pair changes nothing. So Pairs keeps no state, and can be
+// killed and repeated.
+func Pairs(
+	ctx context.Context, c *cluster.Cluster, keepTotals bool, each func(func(pairs.Row) error) error,
+	progress func(int64),
+) (added int64, err error) {
+	t, err := viewers.Need(ctx, c)
+	if err != nil {
+		return 0, err
+	}
+	if err := cmp.Or(t.Running(ctx), parcels.CheckShares(ctx, c)); err != nil {
+		return 0, err
+	}
+	if err = repair.Record(ctx, c); err == nil && keepTotals {
+		err = repair.Release(ctx, c, t)
+	}
+	if err != nil {
+		return 0, err
+	}
+	before, err := t.State(ctx)
+	if err != nil {
+		return 0, err
+	}
+	removed := &removals{t: t, seen: make([]int64, len(before))}
+	defer removed.close()
+	if err := removed.readEarlier(ctx); err != nil {
+		return 0, err
+	}
+	err = ship(ctx, t, removed.without(each), progress, func(round []load) error {
+		if err := removed.readRecent(ctx); err != nil {
+			return err
+		}
+		for _, l := range round {
+			p := l.Parcel
+			p.Rows, p.Seen, p.KeepTotals = slices.DeleteFunc(p.Rows, removed.recent.Cover), removed.seen[l.partition], keepTotals
+		}
+		return nil
+	})
+	if err != nil {
+		return 0, err
+	}
+	after, err := t.State(ctx)
+	if err != nil {
+		return 0, err
+	}
+	return after.Added() - before.Added(), c.AwaitSummed(ctx)
+}
+
 // roundParcels is how many parcels are sent before they must be applied. Viewers' likes wait behind them.
 const roundParcels = 50
 
-// Pairs is the plan of an import of pairs.
-type PairsPlan struct {
-	ID viewers.ImportID
-	// Begun and Finished report whether some, or all, of the same pairs were imported before.
-	Begun, Finished bool
-	Existing        int64 // the pairs that the fleet has
+// load is a parcel on its way.
+type load struct {
+	pairs.Intent
+	partition int
+	last      bool // of its partition
 }
 
-// PlanPairs finds out how much of some content is imported already. It changes nothing.
-func PlanPairs(ctx context.Context, t *viewers.Topics, digest [32]byte, keepTotals bool) (*PairsPlan, error) {
-	s, err := t.State(ctx)
-	if err != nil {
-		return nil, err
-	}
-	// The id remembers the choice, since a run that forgets --keep-totals would count all likes twice.
-	with, without := viewers.ImportID(digest[:]), viewers.ImportID(digest[:])
-	with[len(with)-1], without[len(without)-1] = 1, 0
-	id, other, word := with, without, "without"
-	if !keepTotals {
-		id, other, word = without, with, "with"
-	}
-	begun, unfinished := s.Imports(), s.Unfinished()
-	if slices.Contains(unfinished, other.String()) {
-		return nil, fmt.Errorf("an import of these pairs was begun %s --keep-totals: finish it in the same way", word)
-	}
-	if slices.Contains(begun, other.String()) {
-		id = other
-	}
-	plan := &PairsPlan{ID: id, Begun: slices.Contains(begun, id.String()), Existing: s.Pairs()}
-	plan.Finished = plan.Begun && !slices.Contains(unfinished, id.String())
-	if !plan.Begun && len(begun) >= pairs.MaxImports {
-		return nil, fmt.Errorf("a fleet takes at most %d imports of pairs: send further likes through the API", pairs.MaxImports)
-	}
-	return plan, nil
-}
-
-// Pairs calls addTotals, sends the pairs, and waits until they are applied. The function each must yield the same
-// pairs in the same order in every run, and progress gets the number of those that are done. Import can be repeated
-// after any failure.
-func Pairs(
-	ctx context.Context, t *viewers.Topics, id viewers.ImportID, addTotals func() error,
-	each func(func(pairs.Row) error) error, progress func(int64),
+// ship cuts pairs into parcels, and sends them in rounds. It passes each round to complete, right before it leaves.
+func ship(
+	ctx context.Context, t *viewers.Topics, each func(func(pairs.Row) error) error, progress func(int64),
+	complete func([]load) error,
 ) error {
-	state, err := t.State(ctx)
-	if err != nil {
-		return err
-	}
-	s := &pairShipment{t: t, id: id.String(), state: state, open: make([]pairs.Parcel, len(state))}
-	// An empty first parcel makes the import known before its totals are, so that an erasure cannot come between.
-	for p := range s.open {
-		s.open[p].ID = id
-		s.seal(p)
-	}
-	if err := s.round(ctx); err != nil {
-		return err
-	}
-	if err := addTotals(); err != nil {
-		return err
+	open := make([][]pairs.Row, len(t.Intents.Partitions))
+	var round []load
+	seal := func(p int, last bool) {
+		round = append(round, load{pairs.Intent{Op: pairs.Add, Parcel: &pairs.Parcel{Rows: open[p]}}, p, last})
+		open[p] = nil
 	}
 	var done int64
-	err = each(func(row pairs.Row) error {
-		// Positions count parcels, so where they are cut must be the same in all releases.
-		p := int(pairs.Owner(row.Viewer, len(s.open)))
-		if s.open[p].Rows = append(s.open[p].Rows, row); len(s.open[p].Rows) == pairs.MaxParcel {
-			s.seal(p)
+	err := each(func(row pairs.Row) error {
+		p := int(pairs.Owner(row.Viewer, len(open)))
+		if open[p] = append(open[p], row); len(open[p]) == pairs.MaxParcel {
+			seal(p, false)
 		}
-		if done++; len(s.sealed) < roundParcels {
+		if done++; len(round) < roundParcels {
 			return nil
 		}
-		defer progress(done)
-		return s.round(ctx)
+		defer func() { round = nil; progress(done) }()
+		return send(ctx, t, round, complete)
 	})
 	if err != nil {
 		return err
 	}
-	for p := range s.open {
-		s.open[p].Last = true
-		s.seal(p)
+	for p := range open {
+		seal(p, true)
 	}
-	return s.round(ctx)
+	return send(ctx, t, round, complete)
 }
 
-// pairShipment is an import under way.
-type pairShipment struct {
-	t      *viewers.Topics
-	id     string
-	state  viewers.State
-	open   []pairs.Parcel // by partition
-	sealed []*kgo.Record
-}
-
-// seal ends the open parcel of a partition, and queues it unless it is applied already.
-func (s *pairShipment) seal(p int) {
-	parcel := &s.open[p]
-	if at := s.state.Imported(p, s.id); parcel.Seq >= at.Parcels && !at.Done {
-		s.sealed = append(s.sealed, s.t.Record(p, pairs.Intent{Op: pairs.Import, Parcel: parcel}))
-	}
-	parcel.Seq, parcel.Rows = parcel.Seq+1, parcel.Rows[:0]
-}
-
-// round sends the sealed parcels, and waits for them.
-func (s *pairShipment) round(ctx context.Context) (err error) {
-	if s.state, err = s.t.Ask(ctx, s.sealed); err != nil {
+// send sends a round, and waits until it is applied.
+func send(ctx context.Context, t *viewers.Topics, round []load, complete func([]load) error) error {
+	if err := complete(round); err != nil {
 		return err
 	}
-	s.sealed = nil
-	for p, parcel := range s.open {
-		if at := s.state.Imported(p, s.id); at.Parcels < parcel.Seq {
-			return fmt.Errorf("partition %d has applied only %d of %d parcels", p, at.Parcels, parcel.Seq)
+	records := make([]*kgo.Record, len(round))
+	for i, l := range round {
+		records[i] = t.Record(l.partition, l.Intent)
+	}
+	if _, err := t.Ask(ctx, records); err != nil {
+		return err
+	}
+	for i, l := range round {
+		if l.Op == pairs.Add && l.Parcel.Seen < records[i].Offset-pairs.MaxUnseen {
+			return errors.New("some pairs were left out, because the command was held up for too long")
 		}
-	}
-	return nil
-}
-
-// Abandon ends unfinished imports where they are.
-func Abandon(ctx context.Context, t *viewers.Topics, ids []string) error {
-	if err := t.Drain(ctx); err != nil {
-		return err
-	}
-	s, err := t.State(ctx)
-	if err != nil {
-		return err
-	}
-	var records []*kgo.Record
-	for _, id := range ids {
-		raw, err := hex.DecodeString(id)
-		if err != nil || len(raw) != len(viewers.ImportID{}) {
-			return fmt.Errorf("a position has the malformed import id %q", id)
-		}
-		for p := range s {
-			if at := s.Imported(p, id); !at.Done {
-				last := &pairs.Parcel{ID: viewers.ImportID(raw), Seq: at.Parcels, Last: true}
-				records = append(records, t.Record(p, pairs.Intent{Op: pairs.Import, Parcel: last}))
-			}
-		}
-	}
-	if s, err = t.Ask(ctx, records); err != nil {
-		return err
-	}
-	if slices.ContainsFunc(s.Unfinished(), func(id string) bool { return slices.Contains(ids, id) }) {
-		return errors.New("the import is still running: let it finish, or stop it first")
 	}
 	return nil
 }

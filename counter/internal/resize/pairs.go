@@ -111,7 +111,7 @@ func Viewers(ctx context.Context, t *viewers.Topics, n, ingestion int, progress 
 	for p := len(m.state); p < n; p++ {
 		first := *m.state[0] // for its group
 		first.Mark = pairs.Mark{Topic: t.IntentsID(), Partition: int32(p), Epoch: -1}
-		first.Ingestion, first.Pairs = int32(p%ingestion), 0
+		first.Ingestion, first.Pairs, first.Added = int32(p%ingestion), 0, 0
 		m.state, m.touched[p] = append(m.state, &first), true
 	}
 	m.shareWork()

@@ -8,6 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/internal/terminal"
 )
 
@@ -28,7 +29,7 @@ func (f observer) deadLetters(ctx context.Context, s *sight) error {
 		rec, err := f.Last(ctx, r, func(rec *kgo.Record) bool {
 			return header(rec, "dead.reason") != "" && !rec.Timestamp.Before(since)
 		})
-		if err := unlessDeleted(err); err != nil {
+		if err := cluster.UnlessDeleted(err); err != nil {
 			return err
 		}
 		if rec != nil && (s.letter == nil || rec.Timestamp.After(s.letter.Timestamp)) {

@@ -7,7 +7,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"golang.org/x/sync/errgroup"
 
@@ -101,17 +100,9 @@ func (s *sight) readable(topic string, partition int32) reader.Range {
 func (f observer) checkIngestionPosition(ctx context.Context, s *sight, partition int32) (time.Duration, error) {
 	_, rec, err := cluster.LastPosition(ctx, f.Cluster, s.readable(f.Topics.Positions, partition), window.ParseIngestionPosition)
 	if rec == nil || !stampedByBroker(rec) {
-		return 0, unlessDeleted(err)
+		return 0, cluster.UnlessDeleted(err)
 	}
 	return time.Until(rec.Timestamp), nil
-}
-
-// unlessDeleted returns err, unless it means that records were deleted after their offsets had been listed.
-func unlessDeleted(err error) error {
-	if errors.Is(err, kerr.OffsetOutOfRange) {
-		return nil
-	}
-	return err
 }
 
 // findFirstLike finds the time of the oldest like. While nothing is published, only that time shows
@@ -127,7 +118,7 @@ func (f observer) findFirstLike(ctx context.Context, s *sight) error {
 			}
 			return nil
 		})
-		if err := unlessDeleted(err); err != nil {
+		if err := cluster.UnlessDeleted(err); err != nil {
 			return err
 		}
 	}
@@ -161,15 +152,20 @@ func (f observer) newestWatermarks(ctx context.Context, s *sight) (map[int32]tim
 	return marks, nil
 }
 
-// importWarnings names the imports that are begun, but not finished.
-func (s *sight) importWarnings(warn func(remedy, what string, args ...any)) {
+// counts returns the positions of COUNT, with nil where there is none.
+func (s *sight) counts() []*window.Position {
 	t := &s.cfg.Topics
 	positions := make([]*window.Position, min(len(s.stable[t.Repartition]), len(s.stable[t.Changelog])))
 	for p := range positions {
 		positions[p] = s.positions[int32(p)]
 	}
-	for _, id := range window.UnfinishedImports(positions) {
-		warn("if counter import is no longer running, run it again with the same file",
+	return positions
+}
+
+// importWarnings names the imports that are begun, but not finished.
+func (s *sight) importWarnings(warn adder) {
+	for _, id := range window.UnfinishedImports(s.counts()) {
+		warn("if counter import is no longer running, run it again with the same file, or end it with counter import --abandon",
 			"import %x has added only a part of its totals", id)
 	}
 }

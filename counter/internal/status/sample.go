@@ -73,7 +73,7 @@ func (f observer) sampleLikes(ctx context.Context, s *sight) {
 		r := s.readable(topic, partition)
 		r.From = max(r.From, r.To-sampleOffsets, recent[topic][partition].Offset)
 		reading.Go(func() error {
-			return unlessDeleted(f.Read(ctx, r, func(rec *kgo.Record) error {
+			return cluster.UnlessDeleted(f.Read(ctx, r, func(rec *kgo.Record) error {
 				if !rec.Timestamp.Before(since) {
 					s.sample.add(rec)
 				}

@@ -102,7 +102,7 @@ func (f observer) firstTime(ctx context.Context, r reader.Range) (time.Time, err
 		return time.Time{}, nil
 	}
 	if err != nil {
-		return time.Time{}, unlessDeleted(err)
+		return time.Time{}, cluster.UnlessDeleted(err)
 	}
 	return first[0].Timestamp, nil
 }
@@ -163,6 +163,12 @@ func (v *viewerSight) misfit() *Problem {
 		if t.unreadable != nil {
 			return unusable(t.unreadable)
 		}
+		if t.position != nil && t.position.Likes != "" && t.position.Likes != hex.EncodeToString(v.Likes.ID[:]) {
+			return &Problem{
+				fmt.Sprintf("topic %s is a copy of another topic, so intents wait", v.Pairs.Likes),
+				"stop the copying and all processors, and run counter adopt",
+			}
+		}
 		if t.position != nil && t.position.Owners != likes {
 			return &Problem{fmt.Sprintf("topic %s has %d partitions, but its pairs are spread over %d, so intents wait: a resize is unfinished, or somebody has added partitions",
 				v.Pairs.Likes, likes, t.position.Owners), resize}
@@ -179,6 +185,14 @@ func (s *sight) viewerProblems(add, warn adder, explained bool) {
 		return
 	}
 	v.unfinished(warn)
+	var state viewers.State
+	for _, t := range v.tasks {
+		state = append(state, t.position)
+	}
+	if !slices.Contains(state, nil) && !state.Recorded(s.counts()) {
+		warn("once all processors are upgraded, run counter repair, which then changes no total",
+			"the totals do not record yet which of their likes belong to viewers, so the audit cannot compare them with the pairs")
+	}
 	var oldest time.Time
 	partition := 0
 	for p, t := range v.tasks {
@@ -230,7 +244,7 @@ func (v *viewerSight) unfinished(warn adder) {
 	}
 	for _, id := range slices.Sorted(maps.Keys(done)) {
 		if done[id] < len(v.tasks) {
-			warn("if counter import --pairs is no longer running, run it again with the same file",
+			warn("if counter import --pairs is no longer running, run it again with the same file, or end it with counter import --abandon",
 				"import %s has added only a part of its pairs", id)
 		}
 	}

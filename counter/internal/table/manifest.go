@@ -11,6 +11,8 @@ import (
 	"os"
 	"syscall"
 	"time"
+
+	"distributed-counter/counter/internal/lineage"
 )
 
 // version is that of the format of exports.
@@ -22,6 +24,8 @@ type Manifest struct {
 	AsOf     time.Time `json:"as_of"`
 	Rows     int64     `json:"rows"`
 	Checksum string    `json:"checksum"` // "sha256:" and the hash of the file's bytes
+	// Fleet has the names of the fleet that wrote an export of totals.
+	Fleet []lineage.Name `json:"fleet,omitempty"`
 }
 
 // ManifestPath returns the path of a file's manifest.

@@ -3,7 +3,6 @@ package table
 import (
 	"bufio"
 	"compress/gzip"
-	"crypto/rand"
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
@@ -16,10 +15,15 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"distributed-counter/counter/internal/draft"
+	"distributed-counter/counter/internal/lineage"
 )
 
 // A Writer writes CSV or JSON Lines. A file appears under its name only when it is complete.
 type Writer struct {
+	Fleet []lineage.Name // for the manifest
+
 	names []string
 	json  bool
 	row   []byte
@@ -29,7 +33,7 @@ type Writer struct {
 	out  *bufio.Writer
 	gzip *gzip.Writer // or nil
 	hash hash.Hash
-	file *draft // nil for stdout
+	file *draft.File // nil for stdout
 }
 
 // Create begins a table with the given columns. The paths "" and "-" mean stdout. The format is "csv",
@@ -42,7 +46,7 @@ func Create(path string, stdout io.Writer, format string, names ...string) (*Wri
 		return nil, err
 	}
 	if path != "" && path != "-" {
-		if w.file, err = newDraft(path); err != nil {
+		if w.file, err = draft.Create(path, 0o666); err != nil {
 			return nil, err
 		}
 		stdout = w.file
@@ -124,87 +128,38 @@ func (w *Writer) Finish(asOf time.Time) (Manifest, error) {
 	if err == nil && w.gzip != nil {
 		err = w.gzip.Close()
 	}
-	m := Manifest{version, asOf.UTC(), w.rows, checksum(w.hash)}
+	m := Manifest{version, asOf.UTC(), w.rows, checksum(w.hash), w.Fleet}
 	switch {
 	case err != nil || w.file == nil:
 		return m, err
-	case w.file.target == "":
+	case w.file.Target == "":
 		return m, w.file.Close()
 	}
 	return m, w.publish(m)
 }
 
 func (w *Writer) publish(m Manifest) error {
-	beside, err := newDraft(ManifestPath(w.file.path))
+	beside, err := draft.Create(ManifestPath(w.file.Path), 0o666)
 	if err != nil {
 		return err
 	}
-	defer beside.discard()
+	defer beside.Discard()
 	if err := errors.Join(json.NewEncoder(beside).Encode(m), beside.Sync(), w.file.Sync()); err != nil {
 		return err
 	}
 	// The old manifest goes first: a crash may leave a file without one, but never with a wrong one.
-	if err := os.Remove(beside.target); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := os.Remove(beside.Target); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	if err := w.file.rename(); err != nil {
+	if err := w.file.Rename(); err != nil {
 		return err
 	}
-	return beside.rename()
+	return beside.Rename()
 }
 
 // Abort discards an unfinished file, and leaves an older one of that name alone. After Finish it does nothing.
 func (w *Writer) Abort() {
 	if w.file != nil {
-		w.file.discard()
-	}
-}
-
-// A draft is a file that is written under a temporary name.
-type draft struct {
-	*os.File
-	path   string
-	target string // path without links, or "" for a pipe or a device, which is written in place
-}
-
-func newDraft(path string) (*draft, error) {
-	old, err := os.Stat(path)
-	if err == nil && !old.Mode().IsRegular() {
-		file, err := os.OpenFile(path, os.O_WRONLY, 0)
-		return &draft{File: file, path: path}, err
-	}
-	d := &draft{path: path, target: path}
-	mode := fs.FileMode(0o666)
-	if err == nil {
-		if d.target, err = filepath.EvalSymlinks(path); err != nil {
-			return nil, err
-		}
-		mode = old.Mode().Perm()
-	}
-	d.File, err = os.OpenFile(d.target+"."+rand.Text()[:8]+".part", os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
-	if err != nil {
-		return nil, fmt.Errorf("create %s: %w", path, errors.Unwrap(err))
-	}
-	return d, nil
-}
-
-func (d *draft) rename() error {
-	if err := d.Close(); err != nil {
-		return err
-	}
-	if err := os.Rename(d.Name(), d.target); err != nil {
-		return err
-	}
-	if folder, err := os.Open(filepath.Dir(d.target)); err == nil {
-		_ = folder.Sync() // some file systems cannot sync a folder
-		_ = folder.Close()
-	}
-	return nil
-}
-
-func (d *draft) discard() {
-	_ = d.Close()
-	if d.target != "" {
-		_ = os.Remove(d.Name())
+		w.file.Discard()
 	}
 }

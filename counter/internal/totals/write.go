@@ -5,6 +5,7 @@ import (
 	"io"
 	"time"
 
+	"distributed-counter/counter/internal/lineage"
 	"distributed-counter/counter/internal/table"
 	"distributed-counter/likes"
 )
@@ -28,13 +29,13 @@ func Create(path string, stdout io.Writer, format string) (*Writer, error) {
 	return &Writer{t}, nil
 }
 
-// Write adds a video. It refuses what [Read] would refuse, so that a backup fails now and not in a restore.
+// Write adds a video. It refuses what [Read] would refuse, so that an export fails now and not its import.
 func (w *Writer) Write(video []byte, total int64) error {
 	if err := likes.CheckVideoID(video); err != nil {
 		return fmt.Errorf("export %q: %w", video, err)
 	}
 	if total > Max || total < -Max {
-		return fmt.Errorf("export %q: its total of %d is beyond the limit of ±2^53", video, total)
+		return fmt.Errorf("export %q: its total of %d is beyond the limit of ±2^53: lower it with counter import --set, or use counter backup, which has no such limit", video, total)
 	}
 	w.table.ID(video)
 	w.table.Number(total)
@@ -42,7 +43,10 @@ func (w *Writer) Write(video []byte, total int64) error {
 }
 
 // Finish completes the export. A file gets its name and its manifest, and is on disk afterwards.
-func (w *Writer) Finish(asOf time.Time) (Manifest, error) { return w.table.Finish(asOf) }
+func (w *Writer) Finish(asOf time.Time, fleet ...lineage.Name) (Manifest, error) {
+	w.table.Fleet = fleet
+	return w.table.Finish(asOf)
+}
 
 // Abort discards an unfinished file. After Finish it does nothing.
 func (w *Writer) Abort() { w.table.Abort() }

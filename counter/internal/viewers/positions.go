@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"distributed-counter/internal/pairs"
+	"distributed-counter/processor/window"
 )
 
 // State is the last committed position of every partition. None is nil.
@@ -61,6 +62,25 @@ func (s State) Pairs() (n int64) {
 	return n
 }
 
+// Added returns how many pairs imports have added.
+func (s State) Added() (n int64) {
+	for _, pos := range s {
+		n += pos.Added
+	}
+	return n
+}
+
+// SharesKnown is the tag that COUNT's positions get once the viewers' shares have the pairs of an earlier release.
+var SharesKnown = window.Tags.ID([12]byte([]byte("shares known")))
+
+// Recorded reports whether the viewers' shares of the totals stand for all pairs. It takes the positions of COUNT.
+func (s State) Recorded(counts []*window.Position) bool {
+	tagged := window.ImportFinished(counts, SharesKnown)
+	return !slices.ContainsFunc(s, func(pos *pairs.Position) bool {
+		return pos.Shares == "" || pos.Shares != pairs.Always && !tagged
+	})
+}
+
 // Closed returns the videos that are closed in some partition, in order.
 func (s State) Closed() (videos []string) {
 	for _, pos := range s {
@@ -72,7 +92,7 @@ func (s State) Closed() (videos []string) {
 	return slices.Compact(videos)
 }
 
-// ImportID names an import of pairs.
+// ImportID names an import of pairs that release bbed283f has begun. Later imports leave no trace in a position.
 type ImportID [16]byte
 
 func (id ImportID) String() string { return hex.EncodeToString(id[:]) }
@@ -113,7 +133,7 @@ func (s State) Unfinished() []string {
 // NoImport returns an error if an import is unfinished.
 func (s State) NoImport() error {
 	if ids := s.Unfinished(); len(ids) > 0 {
-		return fmt.Errorf("import %s has added only some of its pairs: wait for it, or run it again if it was interrupted; if its file is lost, run counter import --pairs --abandon", ids[0])
+		return fmt.Errorf("import %s has added only some of its pairs: run it again; if its file is lost, run counter import --abandon", ids[0])
 	}
 	return nil
 }

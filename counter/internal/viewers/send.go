@@ -7,16 +7,13 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"distributed-counter/counter/internal/cluster"
 	"distributed-counter/internal/pairs"
-	"distributed-counter/internal/wait"
 )
-
-// patience is how long a partition may handle no intent before a command gives up.
-const patience = 2 * time.Minute
 
 // ErrStopped is the error if no processor runs VIEWER.
 var ErrStopped = errors.New("no processor handles viewers' likes: start the processors with COUNTER_VIEWERS=on")
@@ -63,7 +60,7 @@ func (t *Topics) send(ctx context.Context, records []*kgo.Record) error {
 		return fmt.Errorf("create producer: %w", err)
 	}
 	defer cl.Close()
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, cluster.Patience)
 	defer cancel()
 	defer context.AfterFunc(ctx, cl.Close)() // a context alone does not end the wait for a record in flight
 	if err := cl.ProduceSync(ctx, records...).FirstErr(); err != nil {
@@ -75,38 +72,13 @@ func (t *Topics) send(ctx context.Context, records []*kgo.Record) error {
 // await waits until the position of each listed partition has reached an offset of the intents.
 func (t *Topics) await(ctx context.Context, next map[int32]int64) error {
 	for _, p := range slices.Sorted(maps.Keys(next)) {
-		if err := t.awaitOne(ctx, p, next[p]); err != nil {
+		goal := kadm.ListedOffset{Topic: t.Pairs.Intents, Partition: p, Offset: next[p]}
+		err := t.Cluster.Await(ctx, t.Pairs.Group, ErrStopped, goal, func() (int64, error) { return t.handled(ctx, p) })
+		if err != nil {
 			return err
 		}
 	}
 	return nil
-}
-
-func (t *Topics) awaitOne(ctx context.Context, p int32, next int64) error {
-	const restart = 15 * time.Second // for which the group may be empty
-	at, moved, told := int64(0), time.Now(), time.Now()
-	for pause := 10 * time.Millisecond; ; pause = min(pause*3/2, time.Second) {
-		now, err := t.handled(ctx, p)
-		if err != nil || now >= next {
-			return err
-		}
-		if now != at {
-			at, moved = now, time.Now()
-		}
-		if time.Since(moved) > patience {
-			return fmt.Errorf(`no processor has handled an intent of %s/%d for %v: "counter status" shows the reason`,
-				t.Pairs.Intents, p, patience)
-		}
-		if time.Since(told) > restart {
-			if told, err = time.Now(), t.Running(ctx); err != nil {
-				return err
-			}
-			t.Cluster.Sayf("waiting for %d records of %s/%d", next-at, t.Pairs.Intents, p)
-		}
-		if !wait.Sleep(ctx, pause) {
-			return ctx.Err()
-		}
-	}
 }
 
 // handled returns the offset before which VIEWER has handled the intents of a partition.

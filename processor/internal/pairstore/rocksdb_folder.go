@@ -10,6 +10,7 @@ import (
 
 	"github.com/linxGnu/grocksdb"
 
+	"distributed-counter/processor/internal/aside"
 	"distributed-counter/processor/state"
 )
 
@@ -57,6 +58,10 @@ func (f *folder) Open(partition int32) (Store, error) {
 }
 
 func (f *folder) Destroy(partition int32) error { return state.DestroyDB(f.path(partition)) }
+
+func (f *folder) SetAside(partition int32) (string, error) {
+	return aside.Move(filepath.Dir(f.dir), f.path(partition))
+}
 
 func (f *folder) Partitions() ([]int32, error) {
 	numbers, err := state.Numbered(f.dir, folderPrefix)

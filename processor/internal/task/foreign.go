@@ -72,7 +72,7 @@ func (e *Env) rebuildRemedy(topic string) string {
 // RestorePairs returns what an operator should do if the topic of viewers' likes has lost pairs.
 func (e *Env) RestorePairs() string {
 	v := &e.TopicSet.Viewers
-	return fmt.Sprintf("stop all processors, delete the topics %s and %s, move the folder viewers out of each COUNTER_DATA_DIR, start the processors, and load the last export with counter import --pairs --keep-totals",
+	return fmt.Sprintf("stop all processors, delete the topics %s and %s, move the folder viewers out of each COUNTER_DATA_DIR, start the processors, and load the last backup with counter restore --only-pairs",
 		v.Intents, v.Likes)
 }
 

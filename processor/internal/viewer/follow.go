@@ -106,6 +106,27 @@ func (f *follower) misfit(ctx context.Context, start int64) (why string, err err
 	return "", nil
 }
 
+// checkStore sets the open store aside if it has the pairs of another topic, and the present topic is in use. The
+// argument is the record of that topic's last position, or nil.
+func (t *viewerTask) checkStore(last *kgo.Record) error {
+	foreign := t.stage.checkTopic(t.Partition, t.store.Head())
+	if foreign == nil || last == nil {
+		return foreign
+	}
+	if pos, _ := pairs.ParsePosition(last.Value); pos.Likes != fmt.Sprintf("%x", t.TopicID(t.likes)) {
+		return foreign
+	}
+	if err := t.closeStore(); err != nil {
+		return err
+	}
+	folder, err := t.stage.Stores.SetAside(t.Partition)
+	if err != nil {
+		return err
+	}
+	t.Log.Warn("a store of pairs was set aside, because it was filled from another topic: delete its folder once you have seen that the pairs are right", "folder", folder)
+	return t.openStore()
+}
+
 // checkTopic holds a task whose store may be the last copy of the pairs in a deleted topic.
 func (s *stage) checkTopic(partition int32, h pairstore.Head) error {
 	if h.Next == 0 || h.Topic == s.TopicID(s.Viewers.Likes) {
@@ -207,9 +228,6 @@ func (t *viewerTask) followLeader(ctx context.Context) error {
 		return err
 	}
 	head, goal := t.store.Head(), health.EndOffset{Time: time.Now()}
-	if err := t.stage.checkTopic(t.Partition, head); err != nil {
-		return err
-	}
 	if head.Topic != t.TopicID(t.likes) {
 		head.Epoch = window.NoEpoch
 	}
@@ -219,6 +237,9 @@ func (t *viewerTask) followLeader(ctx context.Context) error {
 	}
 	last, err := t.stage.lastPosition(ctx, t.Partition, goal.Offset)
 	if err != nil {
+		return err
+	}
+	if err := t.checkStore(last); err != nil {
 		return err
 	}
 	if last == nil && head.Next > 0 {

@@ -39,6 +39,7 @@ type leader struct {
 	fetched fetch.Fetched  // what is left of the last fetch
 	entries []ledger.Entry // parsed, and not applied yet
 	buffer  []ledger.Entry
+	unseen  unseen
 	newest  int64 // time of the last entry that was applied, in Unix milliseconds
 
 	began     time.Time // of the last transaction
@@ -98,7 +99,7 @@ func (r *leader) read(ctx context.Context) error {
 	r.sub = reader.SubscribeBriefly(r.intents, r.Partition, kgo.NewOffset().At(mark.Next).WithEpoch(mark.Epoch),
 		r.Kafka.Unread(r.intents, r.Partition, mark.Next))
 	defer r.sub.Close()
-	r.fetched, r.entries = fetch.Fetched{}, nil
+	r.fetched, r.entries, r.unseen = fetch.Fetched{}, nil, unseen{}
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for {

@@ -81,20 +81,22 @@ func (t *viewerTask) restore(ctx context.Context, r *leader, barrier *kgo.Record
 	if err := t.openStore(); err != nil {
 		return err
 	}
-	if err := t.stage.checkTopic(t.Partition, t.store.Head()); err != nil {
-		return err
-	}
 	last, err := t.stage.lastPosition(ctx, t.Partition, barrier.Offset)
 	if err != nil {
 		return err
 	}
 	pos, changed, err := t.position(last, owners)
+	if err == nil {
+		err = t.checkStore(last)
+	}
 	if err != nil {
 		return err
 	}
 	replay, err := r.findReplay(ctx, t, &pos)
 	if err == nil && last == nil {
-		err = t.checkFirstStart(ctx, &pos, replay)
+		if err = t.checkFirstStart(ctx, &pos, replay); replay.Next > 0 {
+			pos.Shares = "" // the lost position knew whether the shares have the replayed pairs
+		}
 	}
 	if err != nil {
 		return err
@@ -138,8 +140,11 @@ func (t *viewerTask) restore(ctx context.Context, r *leader, barrier *kgo.Record
 func (t *viewerTask) position(last *kgo.Record, owners int) (pos pairs.Position, changed bool, err error) {
 	group, ingestion := t.stage.Viewers.Group, int32(t.TopicSet.Summed())
 	start := pairs.Mark{Topic: fmt.Sprintf("%x", t.TopicID(t.intents)), Partition: t.Partition, Epoch: -1}
+	own := fmt.Sprintf("%x", t.TopicID(t.likes))
 	if last == nil {
-		return pairs.Position{Group: group, Owners: owners, Ingestion: t.Partition % ingestion, Mark: start}, true, nil
+		return pairs.Position{
+			Group: group, Owners: owners, Ingestion: t.Partition % ingestion, Mark: start, Shares: pairs.Always, Likes: own,
+		}, true, nil
 	}
 	switch pos, err = pairs.ParsePosition(last.Value); {
 	case err != nil:
@@ -148,6 +153,10 @@ func (t *viewerTask) position(last *kgo.Record, owners int) (pos pairs.Position,
 		return pos, false, health.Holdf("%s was written by group %q, but this processor is in group %q: correct KAFKA_GROUP_ID_FOR_WORKER, or give this fleet topics of its own", t.PositionIn(t.likes), pos.Group, group)
 	case pos.Owners != owners:
 		return pos, false, t.otherOwners(owners, owners, pos.Owners)
+	case pos.Likes == "":
+		pos.Likes, changed = own, true
+	case pos.Likes != own:
+		return pos, false, health.Holdf("topic %s is a copy of another topic: stop the copying and all processors, and run counter adopt", t.likes)
 	}
 	if pos.Topic != start.Topic {
 		t.Log.Error("the topic of intents was deleted and created again: all pairs are kept, and intents that waited in the old topic are lost", "topic", t.intents)

@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -12,27 +13,27 @@ import (
 )
 
 // readPairs enters the pairs of each video, and checks the tallies and the positions against them.
-func (v *pairAudit) readPairs(ctx context.Context) error {
+func (b *Books) readPairs(ctx context.Context) error {
 	// Kafka ends a transaction partition by partition. The wait makes sure that each counted sum is in the pairs.
-	ranges, err := v.settled(ctx, v.cfg.Topics.Pairs)
+	ranges, err := b.settled(ctx, b.cfg.Topics.Pairs)
 	if err != nil {
 		return err
 	}
-	v.positions = make([]record.ViewerPosition, len(ranges))
+	b.positions = make([]record.ViewerPosition, len(ranges))
 	for _, r := range ranges {
 		r.To = 0
-		if err := v.readPairsOf(ctx, r); err != nil {
+		if err := b.readPairsOf(ctx, r); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (v *pairAudit) readPairsOf(ctx context.Context, r reader.Range) error {
+func (b *Books) readPairsOf(ctx context.Context, r reader.Range) error {
 	var rows spool.Sorter
 	defer rows.Close()
 	var position []byte
-	err := v.catchUp(ctx, &r, func(rec *kgo.Record) error {
+	err := b.catchUp(ctx, &r, func(rec *kgo.Record) error {
 		if record.IsViewerPosition(rec.Key) {
 			position = append(position[:0], rec.Value...)
 		}
@@ -40,7 +41,7 @@ func (v *pairAudit) readPairsOf(ctx context.Context, r reader.Range) error {
 			return nil
 		}
 		if _, err := record.ParseViewerRow(rec.Key, rec.Value); err != nil {
-			v.report.Foreign++
+			b.report.Foreign++
 			return nil
 		}
 		return rows.Add(rec.Key, rec.Value)
@@ -52,17 +53,17 @@ func (v *pairAudit) readPairsOf(ctx context.Context, r reader.Range) error {
 	switch {
 	case err != nil:
 		return errNoPosition(r)
-	case pos.Owners != len(v.positions):
+	case pos.Owners != len(b.positions):
 		return fmt.Errorf("%s has %d partitions, but its pairs are spread over %d: run counter resize --viewers %d",
-			r.Topic, len(v.positions), pos.Owners, len(v.positions))
+			r.Topic, len(b.positions), pos.Owners, len(b.positions))
 	}
-	v.positions[r.Partition] = pos
-	pairs, err := v.countPairs(ctx, &rows, int(r.Partition))
+	b.positions[r.Partition] = pos
+	pairs, err := b.countPairs(ctx, &rows, int(r.Partition))
 	if pairs != pos.Pairs {
 		where := fmt.Sprintf("%s/%d", r.Topic, r.Partition)
-		v.findings.add(Finding{What: PositionOff, Video: where, By: pos.Pairs - pairs, pane: record.Never})
+		b.findings.add(Finding{What: PositionOff, Video: where, By: pos.Pairs - pairs, pane: record.Never})
 	}
-	v.report.Pairs += pairs
+	b.report.Pairs += pairs
 	return err
 }
 
@@ -73,7 +74,11 @@ type viewer struct {
 }
 
 // countPairs takes the newest row of each key of a partition, and returns the number of pairs.
-func (v *pairAudit) countPairs(ctx context.Context, rows *spool.Sorter, partition int) (pairs int64, err error) {
+func (b *Books) countPairs(ctx context.Context, rows *spool.Sorter, partition int) (pairs int64, err error) {
+	closed := make(map[string]bool)
+	for _, c := range b.positions[partition].Closed {
+		closed[c.Video] = true
+	}
 	var newest []byte
 	var who viewer // the keys of a viewer begin alike, so they come one after the other
 	err = eachKey(rows, func(value []byte) error {
@@ -88,7 +93,7 @@ func (v *pairAudit) countPairs(ctx context.Context, rows *spool.Sorter, partitio
 			return fmt.Errorf("read the sorted records: %w", err)
 		}
 		if row.Viewer != who.id {
-			v.checkViewer(who, partition)
+			b.checkViewer(who, partition)
 			who = viewer{id: row.Viewer}
 		}
 		if row.Video == "" {
@@ -97,22 +102,25 @@ func (v *pairAudit) countPairs(ctx context.Context, rows *spool.Sorter, partitio
 		}
 		pairs++
 		who.pairs++
-		v.books.of(row.Video).Pairs++
-		return v.books.err
+		b.accounts.of(row.Video).Pairs++
+		if b.onPair != nil && !closed[row.Video] {
+			return cmp.Or(b.onPair(row), b.accounts.err)
+		}
+		return b.accounts.err
 	})
-	v.checkViewer(who, partition)
+	b.checkViewer(who, partition)
 	return pairs, err
 }
 
-func (v *pairAudit) checkViewer(who viewer, partition int) {
+func (b *Books) checkViewer(who viewer, partition int) {
 	if who.tally != who.pairs {
-		v.findings.add(Finding{What: TallyOff, Viewer: who.id, By: who.tally - who.pairs, pane: record.Never})
+		b.findings.add(Finding{What: TallyOff, Viewer: who.id, By: who.tally - who.pairs, pane: record.Never})
 	}
 	if who.pairs == 0 {
 		return
 	}
-	v.report.Viewers++
-	if record.Partition(who.id, len(v.positions)) != partition {
-		v.findings.add(Finding{What: Misplaced, Viewer: who.id, By: who.pairs, pane: record.Never})
+	b.report.Viewers++
+	if record.Partition(who.id, len(b.positions)) != partition {
+		b.findings.add(Finding{What: Misplaced, Viewer: who.id, By: who.pairs, pane: record.Never})
 	}
 }

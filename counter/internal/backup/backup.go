@@ -1,0 +1,168 @@
+// Package backup writes all likes of a fleet to one file, and adds such a file to another fleet.
+//
+// The file holds the pairs, and the other likes of each video. The viewers' shares are not in it, since they follow
+// from the pairs. So the two parts need no common instant, and a restored total always agrees with its pairs.
+//
+// Each line has fields with tabs between them. Pairs and totals come in any order.
+//
+//	counter-backup  1  {"as_of":"…","fleet":["…"]}
+//	pair            viewer  video  time in Unix milliseconds, or 0
+//	other           video   number of other likes
+//	end             the SHA-256 of all earlier lines, in hex
+package backup
+
+import (
+	"bufio"
+	"cmp"
+	"compress/gzip"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"hash"
+	"io"
+	"math/big"
+	"strings"
+	"time"
+
+	"distributed-counter/counter/internal/audit"
+	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/draft"
+	"distributed-counter/counter/internal/lineage"
+	"distributed-counter/counter/internal/repair"
+	"distributed-counter/counter/internal/viewers"
+	"distributed-counter/internal/record"
+	"distributed-counter/processor/window"
+)
+
+const magic, version = "counter-backup", 1
+
+// Header is what a file says of itself.
+type Header struct {
+	AsOf  time.Time      `json:"as_of"` // it has the likes from before then
+	Fleet []lineage.Name `json:"fleet"`
+}
+
+// Summary describes a file.
+type Summary struct {
+	Header
+	Pairs    int64    `json:"pairs"`
+	Videos   int64    `json:"videos"` // that have other likes
+	Other    *big.Int `json:"other_likes"`
+	Checksum string   `json:"checksum"`
+	Warnings []string `json:"warnings,omitempty"` // what a new file lacks
+
+	digest [32]byte
+}
+
+func (s *Summary) addOther(n int64) {
+	s.Videos++
+	s.Other.Add(s.Other, big.NewInt(n))
+}
+
+func (s *Summary) setDigest(h hash.Hash) { s.Checksum = fmt.Sprintf("sha256:%x", h.Sum(s.digest[:0])) }
+
+func (s *Summary) warnf(format string, args ...any) {
+	s.Warnings = append(s.Warnings, fmt.Sprintf(format, args...))
+}
+
+// WriteFile is like [Write]. The file appears only when it is complete, and is compressed if its name ends in .gz.
+func WriteFile(ctx context.Context, c *cluster.Cluster, path string) (s *Summary, err error) {
+	file, err := draft.Create(path, 0o600) // pairs are personal data
+	if err != nil {
+		return nil, err
+	}
+	defer file.Discard()
+	if strings.HasSuffix(strings.ToLower(path), ".gz") {
+		packed, _ := gzip.NewWriterLevel(file, gzip.BestSpeed) // the level is valid
+		s, err = Write(ctx, c, packed)
+		err = cmp.Or(err, packed.Close())
+	} else {
+		s, err = Write(ctx, c, file)
+	}
+	if err == nil && file.Target != "" {
+		err = file.Sync()
+	}
+	if err != nil {
+		return nil, err
+	}
+	return s, file.Rename()
+}
+
+// Write writes a backup while counting goes on. It changes nothing in Kafka, and works without processors.
+func Write(ctx context.Context, c *cluster.Cluster, to io.Writer) (_ *Summary, err error) {
+	s := &Summary{Header: Header{AsOf: time.Now().UTC().Truncate(time.Second)}, Other: new(big.Int)}
+	if s.Fleet, err = lineage.Of(ctx, c); err != nil {
+		return nil, err
+	}
+	t, err := viewers.Find(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.await(ctx, c, t); err != nil {
+		return nil, err
+	}
+	h := sha256.New()
+	w := bufio.NewWriterSize(io.MultiWriter(to, h), 256<<10)
+	header, _ := json.Marshal(s.Header) // no field can fail
+	fmt.Fprintf(w, "%s\t%d\t%s\n", magic, version, header)
+	b, err := repair.ReadBooks(ctx, c, t, func(p record.ViewerRow) error {
+		s.Pairs++
+		c.Progress("wrote", s.Pairs, 0, "pairs")
+		_, err := fmt.Fprintf(w, "pair\t%s\t%s\t%d\n", p.Viewer, p.Video, p.At)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	defer b.Close()
+	if err := s.writeOthers(ctx, c, b, w); err != nil {
+		return nil, err
+	}
+	s.setDigest(h)
+	_, err = fmt.Fprintf(to, "end\t%x\n", s.digest)
+	return s, err
+}
+
+// await waits for the requests that are acknowledged so far. Stopped or stuck processors only cause a warning: a backup
+// that lacks the newest likes is better than none.
+func (s *Summary) await(ctx context.Context, c *cluster.Cluster, t *viewers.Topics) error {
+	if t != nil {
+		if err := t.Drain(ctx); err != nil {
+			s.warnf("viewers' clicks that wait in Kafka are not included: %v", err)
+		}
+	}
+	if err := c.AwaitSummed(ctx); err != nil {
+		s.warnf("anonymous likes that wait in Kafka are not included: %v", err)
+	}
+	positions, err := c.Positions(ctx)
+	if len(window.UnfinishedImports(positions)) > 0 {
+		s.warnf("an import has added only some of its totals, and the rest is not included")
+	}
+	return err
+}
+
+func (s *Summary) writeOthers(ctx context.Context, c *cluster.Cluster, b *audit.Books, w *bufio.Writer) error {
+	differ := 0
+	err := b.Each(func(a audit.Account) (err error) {
+		if a.Erased {
+			return nil
+		}
+		if a.Share != a.Pairs && (b.Recorded || s.Pairs == 0) {
+			differ++
+		}
+		if n := b.Other(a); n != 0 {
+			s.addOther(n)
+			c.Progress("wrote", s.Videos, 0, "totals")
+			_, err = fmt.Fprintf(w, "other\t%s\t%d\n", a.Video, n)
+		}
+		return cmp.Or(err, ctx.Err())
+	})
+	switch {
+	case differ > 0 && b.Recorded:
+		s.warnf(`the viewers' likes of %d videos differ from their pairs, and a restore follows the pairs: see "counter audit --viewers"`, differ)
+	case differ > 0:
+		s.warnf("%d videos have viewers' likes, but no pairs were found, so these are saved as other likes: check that this user may read topic %s", differ, c.Viewers.Likes)
+	}
+	return cmp.Or(err, w.Flush())
+}

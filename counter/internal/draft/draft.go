@@ -1,0 +1,62 @@
+// Package draft writes files that appear under their names only when they are complete.
+package draft
+
+import (
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+)
+
+// File is a file that is written under a temporary name.
+type File struct {
+	*os.File
+	Path   string
+	Target string // Path without links, or "" for a pipe or a device, which is written in place
+}
+
+// Create begins a file. It gets the mode of the file that it replaces, or else the given one.
+func Create(path string, mode fs.FileMode) (*File, error) {
+	old, err := os.Stat(path)
+	if err == nil && !old.Mode().IsRegular() {
+		file, err := os.OpenFile(path, os.O_WRONLY, 0)
+		return &File{File: file, Path: path}, err
+	}
+	d := &File{Path: path, Target: path}
+	if err == nil {
+		if d.Target, err = filepath.EvalSymlinks(path); err != nil {
+			return nil, err
+		}
+		mode = old.Mode().Perm()
+	}
+	d.File, err = os.OpenFile(d.Target+"."+rand.Text()[:8]+".part", os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
+	if err != nil {
+		return nil, fmt.Errorf("create %s: %w", path, errors.Unwrap(err))
+	}
+	return d, nil
+}
+
+// Rename closes the file, which must be synced, and gives it its name.
+func (d *File) Rename() error {
+	if err := d.Close(); err != nil || d.Target == "" {
+		return err
+	}
+	if err := os.Rename(d.Name(), d.Target); err != nil {
+		return err
+	}
+	if folder, err := os.Open(filepath.Dir(d.Target)); err == nil {
+		_ = folder.Sync() // some file systems cannot sync a folder
+		_ = folder.Close()
+	}
+	return nil
+}
+
+// Discard removes the file, unless it has got its name.
+func (d *File) Discard() {
+	_ = d.Close()
+	if d.Target != "" {
+		_ = os.Remove(d.Name())
+	}
+}

@@ -1,0 +1,273 @@
+// Package parcels changes totals outside of windows: it sends parcels to COUNT, and waits for their receipts.
+package parcels
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/internal/wait"
+	"distributed-counter/likes"
+	"distributed-counter/processor/group"
+	"distributed-counter/processor/window"
+)
+
+// Bounds of an import.
+const (
+	// roundTotals is how many totals are sent before they must be applied. Later likes wait behind them.
+	roundTotals = 30_000
+	parcelBytes = 256 << 10
+	// resendAfter is how long a partition may apply nothing before its parcels are sent again.
+	resendAfter = 15 * time.Second
+)
+
+// Plan is the plan of an import.
+type Plan struct {
+	ID window.ImportID
+	// Begun and Finished report whether some, or all, of the same content was imported before.
+	Begun, Finished bool
+	// Follows reports that other totals were imported before.
+	Follows bool
+	// Queued reports that no processor runs, so the totals will wait in Kafka until one starts.
+	Queued bool
+
+	through []string // by partition, the last video that is applied
+	base    []uint64 // by partition, for a correction
+}
+
+// Prepare finds out how much of some content is imported already. It changes nothing.
+func Prepare(ctx context.Context, c *cluster.Cluster, id window.ImportID) (*Plan, error) {
+	positions, err := c.Positions(ctx)
+	if err != nil {
+		return nil, err
+	}
+	plan := &Plan{ID: id, Finished: window.ImportFinished(positions, id), through: make([]string, len(positions))}
+	plan.Begun = plan.Finished || slices.Contains(window.UnfinishedImports(positions), id)
+	for p, pos := range positions {
+		switch {
+		case pos == nil:
+		case pos.Incomplete():
+			return nil, cluster.ErrIncomplete
+		default:
+			plan.through[p] = pos.Imports.Through(id, p, len(positions))
+			plan.Follows = plan.Follows || slices.ContainsFunc(pos.Imports.Receipts, func(r window.Receipt) bool {
+				return r.Import != id && r.Import.Purpose() == window.Adds
+			})
+		}
+	}
+	plan.Queued, err = checkProcessors(ctx, c, group.ReadsImports)
+	return plan, err
+}
+
+var errRebalancing = errors.New(`the processors do not finish dividing their partitions: see "counter status"`)
+
+// CheckShares returns an error unless processors run, and all of them know the viewers' share.
+func CheckShares(ctx context.Context, c *cluster.Cluster) error {
+	none, err := checkProcessors(ctx, c, group.ReadsShares)
+	if none {
+		return cluster.ErrStopped
+	}
+	return err
+}
+
+// checkProcessors reports whether no processor runs. It refuses processors whose data in the group is not able.
+func checkProcessors(ctx context.Context, c *cluster.Cluster, able func([]byte) bool) (none bool, err error) {
+	// Brokers leave out the members' data during a rebalance.
+	rebalancing := func(m kadm.DescribedGroupMember) bool {
+		joined, ok := m.Join.AsConsumer()
+		return !ok || len(joined.Topics) == 0
+	}
+	members, err := c.Members(ctx, c.CountGroup())
+	for began := time.Now(); slices.ContainsFunc(members, rebalancing); members, err = c.Members(ctx, c.CountGroup()) {
+		if time.Since(began) > cluster.Patience || !wait.Sleep(ctx, time.Second) {
+			return false, errRebalancing
+		}
+	}
+	for _, m := range members {
+		if joined, _ := m.Join.AsConsumer(); !able(joined.UserData) {
+			return false, fmt.Errorf("the processor %s on %s is of a release that cannot do this: upgrade all processors first",
+				m.ClientID, strings.TrimPrefix(m.ClientHost, "/"))
+		}
+	}
+	return err == nil && len(members) == 0, err
+}
+
+// Each yields changes of totals, in ascending order of their ids.
+type Each = func(see func(window.ImportedTotal) error) error
+
+// Totals turns a function that yields ids and totals into an [Each].
+func Totals(each func(func(video []byte, total int64) error) error) Each {
+	return func(see func(window.ImportedTotal) error) error {
+		return each(func(video []byte, total int64) error {
+			return see(window.ImportedTotal{ID: string(video), Total: total})
+		})
+	}
+}
+
+// Seal finishes an import without adding anything more to it. That is all that a tag needs.
+func Seal(ctx context.Context, c *cluster.Cluster, id window.ImportID) error {
+	plan, err := Prepare(ctx, c, id)
+	if err != nil {
+		return err
+	}
+	return Send(ctx, c, plan, func(func(window.ImportedTotal) error) error { return nil }, func(int64) {})
+}
+
+// ErrOvertaken is the error of [Correct] if something else has changed totals outside of windows.
+var ErrOvertaken = errors.New("another import, repair or erasure has come between")
+
+// Correct applies changes that were worked out while the partitions had the given steps. Each partition applies them
+// once or, from some video on, not at all.
+func Correct(ctx context.Context, c *cluster.Cluster, steps []uint64, each Each, progress func(int64)) error {
+	var name [12]byte
+	_, _ = rand.Read(name[:]) // it never fails
+	return Send(ctx, c, &Plan{ID: window.Corrects.ID(name), through: make([]string, len(steps)), base: steps}, each, progress)
+}
+
+// Send sends totals to the processors and, unless the plan is queued, waits until they are applied. The function
+// progress gets the number of those that are done. Send can be repeated after any failure, and beside any other import.
+func Send(ctx context.Context, c *cluster.Cluster, plan *Plan, each Each, progress func(int64)) error {
+	cl, err := kgo.NewClient(c.Options(
+		kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerBatchMaxBytes(2*parcelBytes))...)
+	if err != nil {
+		return fmt.Errorf("create producer: %w", err)
+	}
+	defer cl.Close()
+	defer context.AfterFunc(ctx, cl.Close)() // a context alone does not end the wait for a record in flight
+	s := &shipment{c: c, cl: cl, plan: plan, lanes: make([]lane, len(plan.through))}
+	for p := range s.lanes {
+		s.lanes[p].open = window.Parcel{After: plan.through[p],
+			Receipt: window.Receipt{Import: plan.ID, Partitions: len(s.lanes), Partition: p}}
+		if plan.base != nil {
+			s.lanes[p].open.Base = plan.base[p]
+		}
+	}
+	var done int64
+	err = each(func(t window.ImportedTotal) error {
+		s.lanes[likes.Partition([]byte(t.ID), len(s.lanes))].add(t)
+		if done++; done%roundTotals != 0 {
+			return nil
+		}
+		defer progress(done)
+		return s.round(ctx, t.ID)
+	})
+	if err != nil {
+		return err
+	}
+	return s.round(ctx, window.AllVideos)
+}
+
+// shipment is an import under way.
+type shipment struct {
+	c     *cluster.Cluster
+	cl    *kgo.Client
+	plan  *Plan
+	lanes []lane // by partition
+}
+
+// lane holds the parcels of one partition in one round.
+type lane struct {
+	sealed [][]byte
+	open   window.Parcel
+	size   int // an upper bound on the bytes of the open parcel's totals
+}
+
+func (l *lane) add(t window.ImportedTotal) {
+	if t.Total|t.Share == 0 || t.ID <= l.open.After {
+		return
+	}
+	const overhead = 22 // the id's length, the total and the share
+	l.open.Totals = append(l.open.Totals, t)
+	if l.size += len(t.ID) + overhead; l.size >= parcelBytes {
+		l.seal(t.ID)
+	}
+}
+
+// seal ends the open parcel at a video, unless that is sent already.
+func (l *lane) seal(through string) {
+	if through <= l.open.After {
+		return
+	}
+	l.open.Through = through
+	l.sealed = append(l.sealed, l.open.Append(nil))
+	l.open.After, l.open.Totals, l.size = through, l.open.Totals[:0], 0
+}
+
+// round sends all totals up to a video, and waits for them.
+func (s *shipment) round(ctx context.Context, through string) error {
+	for p := range s.lanes {
+		s.lanes[p].seal(through)
+		if err := s.send(ctx, p); err != nil {
+			return err
+		}
+	}
+	for p := range s.lanes {
+		if !s.plan.Queued && len(s.lanes[p].sealed) > 0 {
+			if err := s.await(ctx, p, through); err != nil {
+				return err
+			}
+		}
+		s.lanes[p].sealed = nil
+	}
+	return ctx.Err()
+}
+
+func (s *shipment) send(ctx context.Context, p int) error {
+	ctx, cancel := context.WithTimeout(ctx, cluster.Patience)
+	defer cancel()
+	topic, sent := s.c.Topics.Repartition, make(chan error, len(s.lanes[p].sealed))
+	for _, parcel := range s.lanes[p].sealed {
+		rec := &kgo.Record{Topic: topic, Partition: int32(p), Key: []byte(window.ParcelKey), Value: parcel}
+		s.cl.Produce(ctx, rec, func(_ *kgo.Record, err error) { sent <- err })
+	}
+	for range cap(sent) {
+		var err error
+		select {
+		case err = <-sent:
+		case <-ctx.Done():
+			err = ctx.Err()
+		}
+		if err != nil {
+			return fmt.Errorf("write to %s/%d: %w", topic, p, err)
+		}
+	}
+	return nil
+}
+
+// await waits until a partition has applied all totals up to a video.
+func (s *shipment) await(ctx context.Context, p int, through string) error {
+	applied, moved, sent := "", time.Now(), time.Now()
+	for pause := 10 * time.Millisecond; wait.Sleep(ctx, pause); pause = min(pause*3/2, time.Second) {
+		pos, err := s.c.Position(ctx, int32(p))
+		if err != nil {
+			return err
+		}
+		if pos != nil {
+			if now := pos.Imports.Through(s.plan.ID, p, len(s.lanes)); now != applied {
+				applied, moved, sent = now, time.Now(), time.Now()
+			}
+		}
+		switch {
+		case applied >= through:
+			return nil
+		case pos != nil && s.lanes[p].open.Overtaken(&pos.Imports):
+			return ErrOvertaken
+		case time.Since(moved) > cluster.Patience:
+			return fmt.Errorf("no processor has applied the totals of partition %d for %v: "+
+				`"counter status" shows the reason`, p, cluster.Patience)
+		case time.Since(sent) > resendAfter:
+			if sent, err = time.Now(), s.send(ctx, p); err != nil {
+				return err
+			}
+		}
+	}
+	return ctx.Err()
+}

@@ -1,0 +1,105 @@
+// Package repair makes totals right while counting goes on. The pairs are the truth:
+//
+//	total = other likes + viewers' share        viewers' share = number of pairs
+package repair
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"distributed-counter/counter/internal/audit"
+	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/parcels"
+	"distributed-counter/counter/internal/viewers"
+	"distributed-counter/internal/pairs"
+)
+
+// each returns the rule that asks want for the total and the share of every video.
+func each(want func(a audit.Account) (total, share int64)) Rule {
+	return func(b *audit.Books, see func(audit.Account, int64, int64) error) error {
+		return b.Each(func(a audit.Account) error {
+			total, share := want(a)
+			return see(a, total, share)
+		})
+	}
+}
+
+// Run makes the viewers' share of each total equal to the pairs. It keeps the other likes, or removes them if
+// onlyViewers is set. If the shares are not recorded yet, it records them, which leaves no difference to the pairs.
+// It calls confirm, which may be nil, before it changes anything.
+func Run(ctx context.Context, c *cluster.Cluster, onlyViewers bool, confirm func(*Plan) error) (*Plan, error) {
+	t, recorded, err := look(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	pending := !recorded
+	begin := func(p *Plan) error {
+		if p.Records = pending; confirm != nil {
+			if err := confirm(p); err != nil {
+				return err
+			}
+		}
+		pending = false
+		return Record(ctx, c)
+	}
+	plan := newPlan()
+	switch {
+	case onlyViewers:
+		plan, err = Correct(ctx, c, t, each(func(a audit.Account) (int64, int64) { return a.Pairs, a.Pairs }), begin)
+	case recorded:
+		plan, err = Correct(ctx, c, t, each(func(a audit.Account) (int64, int64) {
+			return a.Total - a.Share + a.Pairs, a.Pairs
+		}), confirm)
+	}
+	if err == nil && pending {
+		err = begin(plan)
+	}
+	return plan, err
+}
+
+// look returns the topics of viewers, and whether the shares are recorded.
+func look(ctx context.Context, c *cluster.Cluster) (t *viewers.Topics, recorded bool, err error) {
+	if t, err = viewers.Need(ctx, c); err != nil {
+		return nil, false, err
+	}
+	state, err := t.State(ctx)
+	if err != nil {
+		return nil, false, err
+	}
+	counts, err := c.Positions(ctx)
+	return t, err == nil && state.Recorded(counts), err
+}
+
+// Record moves the likes of an earlier release's pairs from the other likes to the viewers' shares, unless that is
+// done. It changes no total, and can be repeated after any failure.
+func Record(ctx context.Context, c *cluster.Cluster) error {
+	t, recorded, err := look(ctx, c)
+	if err != nil || recorded {
+		return err
+	}
+	if err := cmp.Or(parcels.CheckShares(ctx, c), t.Running(ctx)); err != nil {
+		return err
+	}
+	c.Sayf("recording the viewers' share of each total; no total changes")
+	// From here on, clicks change the shares. The correction below makes up for all earlier ones.
+	var records []*kgo.Record
+	for p := range len(t.Intents.Partitions) {
+		records = append(records, t.Record(p, pairs.Intent{Op: pairs.Share}))
+	}
+	if _, err := t.Ask(ctx, records); err != nil {
+		return err
+	}
+	if _, err := Correct(ctx, c, t, each(func(a audit.Account) (int64, int64) { return a.Total, a.Pairs }), nil); err != nil {
+		return err
+	}
+	return parcels.Seal(ctx, c, viewers.SharesKnown)
+}
+
+// Release moves viewers' likes whose pairs are lost to the other likes, where an import that keeps the totals expects
+// them. It changes no total.
+func Release(ctx context.Context, c *cluster.Cluster, t *viewers.Topics) error {
+	_, err := Correct(ctx, c, t, each(func(a audit.Account) (int64, int64) { return a.Total, min(a.Share, a.Pairs) }), nil)
+	return err
+}

@@ -1,0 +1,106 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/big"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"distributed-counter/counter/internal/cluster"
+	"distributed-counter/counter/internal/repair"
+	"distributed-counter/internal/terminal"
+)
+
+func repairCommand(c *console) *cobra.Command {
+	var flags changeFlags
+	var onlyViewers bool
+	cmd := &cobra.Command{
+		Use:   "repair",
+		Short: "Make each video's likes of viewers equal to its pairs",
+		Long: `A video's total consists of its viewers' likes and its other likes: anonymous ones,
+and imported totals. This command makes the viewers' likes equal to the number of
+the video's pairs, and keeps the other likes. Counting goes on, and no window changes.
+
+With --only-viewers, it also removes all other likes, so that totals equal pairs.
+
+Totals of an earlier release do not say which likes belong to viewers. The first
+repair records that, and changes no total. Upgrade all processors before it.
+
+If the command is interrupted, run it again. It shows its plan and asks for a
+confirmation first, unless --yes is given.`,
+		Example: "  counter repair --dry-run\n  counter repair",
+		Args:    cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return c.withFleet("repair", func(f *cluster.Cluster) error {
+				return c.correct(cmd.Context(), flags, "the viewers' likes of every video equal its pairs",
+					func(confirm func(*repair.Plan) error) (*repair.Plan, error) {
+						return repair.Run(cmd.Context(), f, onlyViewers, confirm)
+					})
+			})
+		},
+	}
+	flags.define(cmd.Flags())
+	cmd.Flags().BoolVar(&onlyViewers, "only-viewers", false, "also remove all likes that belong to no pair")
+	return cmd
+}
+
+// corrected is the result of "counter repair" and "counter import --set".
+type corrected struct {
+	*repair.Plan
+	Result string `json:"result"` // corrected, unchanged or planned
+}
+
+// correct runs a correction of totals, and prints its result. The text right says why there may be nothing to do.
+func (c *console) correct(
+	ctx context.Context, flags changeFlags, right string, run func(confirm func(*repair.Plan) error) (*repair.Plan, error),
+) error {
+	began := false
+	plan, err := run(func(p *repair.Plan) error {
+		err := c.approve(ctx, describeCorrection(p), flags)
+		began = err == nil
+		return err
+	})
+	switch {
+	case errors.Is(err, errDryRun):
+		return c.printLine(corrected{plan, "planned"}, err.Error())
+	case err != nil && began:
+		return fmt.Errorf("%w; some totals may be corrected: run the command again for the rest", err)
+	case err != nil:
+		return err
+	case !began:
+		return c.printLine(corrected{plan, "unchanged"}, right+", so nothing was changed")
+	case plan.Videos == 0:
+		c.done("shares recorded")
+		return c.printLine(corrected{plan, "corrected"}, "recorded which likes belong to viewers")
+	}
+	c.done("totals corrected", "videos", plan.Videos, "added", plan.Added, "removed", plan.Removed)
+	return c.printLine(corrected{plan, "corrected"}, "corrected "+thousands(plan.Videos)+" videos")
+}
+
+func describeCorrection(p *repair.Plan) string {
+	var lines []string
+	if p.Records {
+		lines = append(lines, "This records which likes of each total belong to viewers. That alone changes no total.")
+	}
+	if p.Videos > 0 {
+		lines = append(lines, fmt.Sprintf("This corrects %s videos: it adds %s likes to totals, and removes %s. No window changes.",
+			thousands(p.Videos), bigThousands(p.Added), bigThousands(p.Removed)))
+	}
+	for _, v := range p.First {
+		lines = append(lines, fmt.Sprintf("  %s: from %s to %s", terminal.Visible(v.Video), thousands(v.From), thousands(v.To)))
+	}
+	if more := p.Videos - int64(len(p.First)); more > 0 {
+		lines = append(lines, "  and "+thousands(more)+" more")
+	}
+	return strings.Join(lines, "\n")
+}
+
+func bigThousands(n *big.Int) string {
+	if n.IsInt64() {
+		return thousands(n.Int64())
+	}
+	return n.String()
+}

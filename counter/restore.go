@@ -1,0 +1,111 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"distributed-counter/counter/internal/backup"
+	"distributed-counter/counter/internal/cluster"
+)
+
+func restoreCommand(c *console) *cobra.Command {
+	var flags changeFlags
+	var onlyPairs bool
+	cmd := &cobra.Command{
+		Use:   "restore FILE",
+		Short: "Bring back the totals and viewers' likes of a backup, in a new fleet",
+		Long: `Adds the likes in a file of "counter backup" to a running fleet, which may take new
+likes meanwhile. What viewers have taken back there does not return. The whole file is
+checked before anything is written; "-" is standard input.
+
+The command refuses a fleet that has the file's likes: the one that wrote it, one that
+goes on from that fleet, or one that has got another backup of it.
+
+With --only-pairs, it adds only who likes what, and changes no total. That is for a
+fleet that has lost its pairs, but kept its totals.
+
+If the command is interrupted, run it again with the same file. It asks for a
+confirmation first, unless --yes is given.`,
+		Example: "  counter restore --dry-run likes.backup.gz\n  counter restore likes.backup.gz",
+		Args:    cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return c.withFleet("restore", func(f *cluster.Cluster) error {
+				file, err := c.readBackup(cmd.Context(), f, args[0], flags)
+				if err != nil {
+					return err
+				}
+				defer file.Close()
+				if onlyPairs {
+					err = c.restorePairs(cmd.Context(), f, file, flags)
+				} else {
+					err = c.restore(cmd.Context(), f, file, flags)
+				}
+				if errors.Is(err, errDryRun) {
+					return c.printLine(restored{&file.Summary, "planned"}, err.Error())
+				}
+				return err
+			})
+		},
+	}
+	flags.define(cmd.Flags())
+	cmd.Flags().BoolVar(&onlyPairs, "only-pairs", false, "add only the pairs, and keep the totals as they are")
+	return cmd
+}
+
+// restored is the result of "counter restore".
+type restored struct {
+	*backup.Summary
+	Result string `json:"result"` // restored, repeated or planned
+}
+
+func (c *console) readBackup(ctx context.Context, f *cluster.Cluster, path string, flags changeFlags) (*backup.File, error) {
+	if err := flags.checkInput(path); err != nil {
+		return nil, err
+	}
+	if _, err := f.Owners(ctx); err != nil { // before the file, whose check may take long
+		return nil, err
+	}
+	if path == "-" {
+		return backup.Read(ctx, c.in, f.Progress)
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	return backup.Read(ctx, file, f.Progress)
+}
+
+func (c *console) restore(ctx context.Context, f *cluster.Cluster, file *backup.File, flags changeFlags) error {
+	switch done, err := file.Check(ctx, f); {
+	case err != nil:
+		return err
+	case done:
+		return c.printLine(restored{&file.Summary, "repeated"}, "this backup was restored before, so nothing was changed")
+	}
+	if err := c.approve(ctx, "This adds "+describeBackup(&file.Summary)+". No window changes.", flags); err != nil {
+		return err
+	}
+	if err := file.Restore(ctx, f); err != nil {
+		return fmt.Errorf("%w; some likes may be added: run the command again with the same file", err)
+	}
+	c.done("backup restored", "checksum", file.Checksum, "pairs", file.Pairs, "videos", file.Videos)
+	return c.printLine(restored{&file.Summary, "restored"}, "restored "+describeBackup(&file.Summary))
+}
+
+func (c *console) restorePairs(ctx context.Context, f *cluster.Cluster, file *backup.File, flags changeFlags) error {
+	plan := "This adds those of the backup's " + thousands(file.Pairs) + " pairs that the fleet lacks. No total changes."
+	if err := c.approve(ctx, plan, flags); err != nil {
+		return err
+	}
+	added, err := file.RestorePairs(ctx, f, true)
+	if err != nil {
+		return fmt.Errorf("%w; some pairs may be added: run the command again to add the rest", err)
+	}
+	c.done("pairs restored", "checksum", file.Checksum, "added", added)
+	return c.printLine(restored{&file.Summary, "restored"}, "restored "+thousands(added)+" pairs")
+}

@@ -1,0 +1,31 @@
+package stack
+
+import (
+	"context"
+
+	"distributed-counter/counter/fleet"
+	"distributed-counter/process"
+)
+
+// recordShares takes the step that a folder of an earlier release needs, as the first "counter repair" would. A fleet
+// leaves it to its operator, who knows when all processors are upgraded.
+func recordShares(ctx context.Context, p *process.Process, ready <-chan struct{}) {
+	select {
+	case <-ready:
+	case <-ctx.Done():
+		return
+	}
+	s := &p.Settings
+	if !s.Pairs().On {
+		return
+	}
+	f, err := fleet.Open(fleet.Config{Brokers: s.Brokers, Kafka: p.Kafka, Topics: s.Topics, Group: s.Group, Viewers: s.Pairs()})
+	if err == nil {
+		defer f.Close()
+		f.Narrate(func(line string) { p.Log.Info("upgrading the data of an earlier release", "step", line) })
+		err = f.RecordShares(ctx)
+	}
+	if err != nil && ctx.Err() == nil {
+		p.Log.Warn("cannot record which likes belong to viewers: counting goes on, and the next start tries again", "err", err)
+	}
+}
