@@ -107,6 +107,7 @@ func (s pairSite) transact(rec *kgo.Record, end kgo.TransactionEndTry) {
 func (s pairSite) sumOf(video string) *kgo.Record {
 	return &kgo.Record{Topic: s.topics.Ingestion, Value: []byte(video), Headers: []kgo.RecordHeader{
 		{Key: pairs.TimeHeader, Value: strconv.AppendInt(nil, time.Now().UnixMilli(), 10)},
+		{Key: likes.KindHeader, Value: []byte(likes.Clicked.String())},
 		{Key: pairs.MarkHeader, Value: []byte(pairs.Mark{Topic: "00", Next: 1}.String())},
 	}}
 }
@@ -116,9 +117,7 @@ func (s pairSite) importPair(viewer, video string) {
 	file := filepath.Join(s.TempDir(), "totals.csv")
 	s.check(os.WriteFile(file, []byte("video,total\n"+video+",1\n"), 0o600))
 	s.works("import --yes " + file)
-	if r := s.audited(); r.Undecided != 1 || r.Findings > 0 {
-		s.Errorf("%+v, want the imported total undecided", r)
-	}
+	s.proven()
 	parcel := pairs.Intent{Op: pairs.Import, Parcel: &pairs.Parcel{Last: true, Rows: []pairs.Row{{Viewer: viewer, Video: video}}}}
 	s.produce(&kgo.Record{Topic: pairs.DefaultIntents, Partition: pairs.Owner(viewer, pairOwners), Value: parcel.AppendValue(nil)})
 	s.awaitPairs(1)
@@ -211,6 +210,7 @@ func TestAuditOfViewersFindsFaults(t *testing.T) {
 		time.Sleep(3 * time.Second)
 		doubled := audit.Finding{What: audit.PairsOff, Video: "dog", By: 1}
 		s.finds(doubled)
+		s.prints("audit --viewers", "counter repair")
 
 		s.stop()
 		s.produce(&kgo.Record{Topic: pairs.DefaultLikes, Partition: pairs.Owner("ann", pairOwners), Key: []byte("ann\teel")})
@@ -237,8 +237,8 @@ func TestAuditOfViewersAfterRetention(t *testing.T) {
 
 		s.expireLikes()
 		s.finds(audit.Finding{What: audit.PairsOff, Video: "dog", By: -1})
-		if got := s.audited().UndecidedList; !slices.Equal(got, []audit.Finding{{What: audit.PairsOff, Video: "cat", By: 7}}) {
-			s.Errorf("undecided: %v, want the seven likes of cat", got)
+		if r := s.audited(); r.Equal != 1 || r.Anonymous != 7 {
+			s.Errorf("%+v, want a proof for cat, with its seven likes", r)
 		}
 	})
 }

@@ -88,7 +88,7 @@ func (s *site) copy(to *site, topic string, without int) {
 		s.Fatal(err)
 	}
 	policy := "delete"
-	if topic == s.cfg.Topics.Changelog {
+	if topic == s.cfg.Topics.Changelog || topic == s.cfg.Viewers.Likes {
 		policy = "compact"
 	}
 	config := map[string]*string{"cleanup.policy": &policy}

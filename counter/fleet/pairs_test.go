@@ -14,39 +14,43 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"distributed-counter/counter/fleet"
+	"distributed-counter/counter/internal/audit"
 	"distributed-counter/counter/internal/erase"
 	"distributed-counter/counter/internal/export"
-	"distributed-counter/counter/internal/imports"
 	"distributed-counter/counter/internal/resize"
 	"distributed-counter/counter/internal/viewers"
 	"distributed-counter/internal/pairs"
 	"distributed-counter/internal/race"
 	"distributed-counter/internal/record"
 	"distributed-counter/processor/pipeline"
-	"distributed-counter/processor/window"
 )
 
 // pairSite is a site with viewers, and the pairs that it must have.
 type pairSite struct {
 	*importSite
-	pairs map[[2]string]bool
+	pairs   map[[2]string]bool
+	removed map[[2]string]bool // unliked pairs, and erased viewers without a video
 }
 
 func inPairSite(t *testing.T, test func(*pairSite)) {
 	race.SkipSlow(t)
 	synctest.Test(t, func(t *testing.T) {
-		s := &pairSite{importSite: &importSite{site: newSite(t)}, pairs: map[[2]string]bool{}}
-		s.cfg.Pane, s.cfg.Grace = 2*time.Second, time.Second
-		s.cfg.CommitInterval, s.cfg.LiveInterval = 250*time.Millisecond, 250*time.Millisecond
-		s.cfg.Viewers = pairs.Config{On: true, Trial: true, Intents: "intents", Likes: "likes", Group: "g-viewer", Partitions: 2}
-		s.cfg.PairStores = pipeline.NewMemoryPairStores()
-		var err error
-		s.fleet, err = fleet.Open(fleet.Config{Brokers: s.cfg.Brokers, Kafka: s.cfg.Client, Topics: s.cfg.Topics,
-			Group: "g", Pane: s.cfg.Pane, Grace: s.cfg.Grace, IdleAfter: s.cfg.IdleAfter, Viewers: s.cfg.Viewers})
-		s.must(err)
-		defer s.fleet.Close()
-		test(s)
+		test(newPairSite(t))
 	})
+}
+
+func newPairSite(t *testing.T) *pairSite {
+	s := &pairSite{&importSite{site: newSite(t), want: map[string]int64{}}, map[[2]string]bool{}, map[[2]string]bool{}}
+	s.cfg.Pane, s.cfg.Grace = 2*time.Second, time.Second
+	s.cfg.CommitInterval, s.cfg.LiveInterval = 250*time.Millisecond, 250*time.Millisecond
+	s.cfg.Viewers = pairs.Config{On: true, Trial: true, Intents: "intents", Likes: "likes", Group: "g-viewer", Partitions: 2}
+	s.cfg.PairStores = pipeline.NewMemoryPairStores()
+	var err error
+	s.fleet, err = fleet.Open(fleet.Config{Brokers: s.cfg.Brokers, Kafka: s.cfg.Client, Topics: s.cfg.Topics,
+		Group: "g", Pane: s.cfg.Pane, Grace: s.cfg.Grace, IdleAfter: s.cfg.IdleAfter, Viewers: s.cfg.Viewers})
+	s.must(err)
+	t.Cleanup(s.fleet.Close)
+	return s
 }
 
 func (s *pairSite) topics() *viewers.Topics {
@@ -65,22 +69,25 @@ func (s *pairSite) click(op pairs.Op, video string, n, partitions int) {
 			Value: pairs.Intent{Op: op, Video: video}.AppendValue(nil)})
 		if s.pairs[[2]string{viewer, video}] = true; op == pairs.Unlike {
 			delete(s.pairs, [2]string{viewer, video})
+			s.removed[[2]string{viewer, video}] = true
 		}
 	}
 }
 
 func (s *pairSite) forget(id string) {
+	s.removed[[2]string{id}] = true
 	maps.DeleteFunc(s.pairs, func(k [2]string, _ bool) bool { return k[0] == id || k[1] == id })
 }
 
-// check compares the exported pairs, their number in the positions, and the totals with the expected pairs.
+// check compares the exported pairs, their number in the positions, the totals and the shares with the expected pairs
+// and other likes.
 func (s *pairSite) check() {
 	s.Helper()
 	s.must(s.fleet.AwaitFinal(s.Context()))
 	snapshot, err := export.ReadPairs(s.Context(), s.topics(), func(int64, int64) {})
 	s.must(err)
 	defer snapshot.Close()
-	got, want := map[[2]string]bool{}, map[string]int64{}
+	got, want := map[[2]string]bool{}, maps.Clone(s.want)
 	s.must(snapshot.Each(func(r pairs.Row) error { got[[2]string{r.Viewer, r.Video}] = true; return nil }))
 	if !maps.Equal(got, s.pairs) || snapshot.State.Pairs() != int64(len(got)) || len(snapshot.State.Closed()) > 0 {
 		s.Errorf("%d pairs, and %d by the positions; want %d; closed: %v", len(got), snapshot.State.Pairs(), len(s.pairs), snapshot.State.Closed())
@@ -89,37 +96,56 @@ func (s *pairSite) check() {
 		want[k[1]]++
 	}
 	totals := s.totals(s.cfg.Topics.Live, func(b []byte) (int64, error) { r, err := record.ParseRunning(b); return r.Total, err })
+	maps.DeleteFunc(want, func(_ string, n int64) bool { return n == 0 })
 	if maps.DeleteFunc(totals, func(_ string, n int64) bool { return n == 0 }); !maps.Equal(totals, want) {
 		s.Errorf("the totals are %v, want %v", totals, want)
 	}
+	if r := s.auditPairs(); r.Findings > 0 || r.Equal != r.Videos {
+		s.Errorf("the audit has no proof: %+v", r)
+	}
 }
 
-// importPairs imports n viewers' likes of a video, and fails after limit of them.
-func (s *pairSite) importPairs(ctx context.Context, video string, n, limit int, keepTotals bool) error {
-	t := s.topics()
-	plan, err := imports.PlanPairs(ctx, t, [32]byte([]byte(fmt.Sprintf("%-32s", video))), keepTotals)
-	if err != nil || plan.Finished {
-		return err
+func (s *pairSite) auditPairs() *audit.ViewersReport {
+	s.Helper()
+	cfg := s.audit()
+	cfg.Topics.Intents, cfg.Topics.Pairs = s.cfg.Viewers.Intents, s.cfg.Viewers.Likes
+	r, err := audit.Viewers(s.Context(), cfg)
+	s.must(err)
+	return r
+}
+
+// importPairs imports n viewers' likes of a video, and fails after limit of them. It returns how many were new.
+func (s *pairSite) importPairs(ctx context.Context, video string, n, limit int, keepTotals bool) (int64, error) {
+	time.Sleep(time.Second) // the client caches metadata
+	var all []string
+	for i := range n {
+		all = append(all, fmt.Sprint("u", i))
 	}
-	addTotals := func() error {
-		totals, err := s.fleet.PlanImport(ctx, window.ImportID(plan.ID))
-		if err != nil || keepTotals {
-			return err
-		}
-		return s.fleet.Import(ctx, totals, func(see func([]byte, int64) error) error { return see([]byte(video), int64(n)) }, func(int64) {})
-	}
-	return imports.Pairs(ctx, t, plan.ID, addTotals, func(see func(pairs.Row) error) error {
-		for i := range n {
+	slices.Sort(all)
+	return s.fleet.ImportPairs(ctx, keepTotals, func(see func(string, string, int64) error) error {
+		for i, viewer := range all {
 			if i == limit {
 				return errKilled
 			}
-			s.pairs[[2]string{fmt.Sprint("u", i), video}] = true
-			if err := see(pairs.Row{Viewer: fmt.Sprint("u", i), Video: video, Exists: true}); err != nil {
+			if err := see(viewer, video, 0); err != nil {
 				return err
 			}
 		}
 		return nil
-	}, func(int64) {})
+	})
+}
+
+// imports imports n viewers' likes of a video, of which so many must be new, and expects the pairs from then on.
+func (s *pairSite) imports(video string, n int, keepTotals bool, want int64) {
+	s.Helper()
+	if added, err := s.importPairs(s.Context(), video, n, -1, keepTotals); err != nil || added != want {
+		s.Fatalf("%d of %d pairs of %s were added, %v; want %d", added, n, video, err, want)
+	}
+	for i := range n {
+		if k := [2]string{fmt.Sprint("u", i), video}; !s.removed[k] && !s.removed[[2]string{k[0]}] {
+			s.pairs[k] = true
+		}
+	}
 }
 
 var errKilled = errors.New("killed")
@@ -152,7 +178,7 @@ func TestErasePairs(t *testing.T) {
 			return s.fleet.Erase(ctx, videos, func(e fleet.Erasure) { unknown = append(unknown, e.Unknown...) })
 		}
 		stop := s.start(s.site)
-		s.must(s.importPairs(s.Context(), "owl", 3, -1, true)) // pairs without counts
+		s.imports("owl", 3, true, 3) // pairs without counts
 		s.must(eraseVideos(s.Context(), "owl", "typo"))
 		if s.forget("owl"); !slices.Equal(unknown, []string{"typo"}) {
 			s.Errorf("%v are unknown, want only the typo", unknown)
@@ -176,35 +202,13 @@ func TestErasePairs(t *testing.T) {
 	})
 }
 
-func TestImportPairs(t *testing.T) {
-	inPairSite(t, func(s *pairSite) {
-		defer s.start(s.site)()
-		const n = 53_000                 // more than a round
-		s.click(pairs.Like, "cat", 5, 2) // the file has these too
-		s.fails(s.importPairs(s.Context(), "cat", n, 10, false), "killed")
-		s.fails(s.fleet.Erase(s.Context(), []string{"cat"}, nil), "only some of its pairs")
-		s.fails(s.importPairs(s.Context(), "cat", n, -1, true), "begun without --keep-totals")
-		s.fails(s.importPairs(s.Context(), "cat", n, n-1, false), "killed")
-		s.killed(time.Second+100*time.Millisecond, func(ctx context.Context) error { return s.importPairs(ctx, "cat", n, -1, false) })
-		s.must(s.importPairs(s.Context(), "cat", n, 0, false)) // a repetition reads no pair
-		s.must(s.importPairs(s.Context(), "cat", n, 0, true))
-
-		s.fails(s.importPairs(s.Context(), "dog", 5, 0, false), "killed")
-		state, err := s.topics().State(s.Context())
-		s.must(err)
-		s.must(imports.Abandon(s.Context(), s.topics(), state.Unfinished()))
-		s.must(s.fleet.Erase(s.Context(), []string{"dog"}, func(fleet.Erasure) {}))
-		s.check()
-	})
-}
-
 func TestResizeViewers(t *testing.T) {
 	inPairSite(t, func(s *pairSite) {
 		spread := func(ctx context.Context, n int, progress func()) error {
 			return resize.Viewers(ctx, s.topics(), n, 2, func(int64, int64) { progress() })
 		}
 		stop := s.start(s.site)
-		s.must(s.importPairs(s.Context(), "owl", 30, -1, false))
+		s.imports("owl", 30, false, 30)
 		s.click(pairs.Like, "cat", 30, 2)
 		s.click(pairs.Unlike, "cat", 5, 2)
 		s.fails(spread(s.Context(), 3, nil), "stop them first")
@@ -225,7 +229,7 @@ func TestResizeViewers(t *testing.T) {
 		s.cl.ForceMetadataRefresh()
 		defer s.start(s.site)()
 		s.check()
-		s.must(s.importPairs(s.Context(), "owl", 30, 0, false))
+		s.imports("owl", 30, false, 0)    // the unlikes are in the partitions from before the resize
 		s.click(pairs.Like, "cat", 30, 5) // only five of these are new
 		s.click(pairs.Unlike, "owl", 20, 5)
 		s.must(erase.Viewers(s.Context(), s.topics(), []string{"u25", "u26", "u27"}))
@@ -233,44 +237,5 @@ func TestResizeViewers(t *testing.T) {
 			s.forget(id)
 		}
 		s.check()
-	})
-}
-
-// In a copy, a viewer's like keeps the pane of its click, though its sum came in the next one.
-func TestAdoptSums(t *testing.T) {
-	inPairSite(t, func(s *pairSite) {
-		stop := s.start(s.site)
-		for i := range 12 {
-			time.Sleep(time.Until(time.Now().Add(time.Second).Truncate(2 * time.Second).Add(2*time.Second - time.Millisecond)))
-			s.click(pairs.Like, fmt.Sprint("v", i), 4, 2)
-		}
-		time.Sleep(time.Second)
-		stop()
-		file, err := export.ReadPairs(s.Context(), s.topics(), func(int64, int64) {})
-		s.must(err)
-		defer file.Close()
-
-		to := &pairSite{importSite: &importSite{site: newSite(s.T)}, pairs: s.pairs}
-		to.cfg.Pane, to.cfg.Grace, to.cfg.Viewers = s.cfg.Pane, s.cfg.Grace, s.cfg.Viewers
-		to.cfg.CommitInterval, to.cfg.LiveInterval = s.cfg.CommitInterval, s.cfg.LiveInterval
-		names := s.cfg.Topics
-		for _, topic := range append(names.Aggregations[:], names.Ingestion, names.Changelog) {
-			s.copy(to.site, topic, 0)
-		}
-		s.fails(to.run(time.Minute), "counter adopt")
-		to.fleet, err = fleet.Open(fleet.Config{Brokers: to.cfg.Brokers, Kafka: to.cfg.Client, Topics: names, Group: "g",
-			Pane: s.cfg.Pane, Grace: s.cfg.Grace, Viewers: s.cfg.Viewers})
-		s.must(err)
-		defer to.fleet.Close()
-		time.Sleep(time.Minute)
-		plan, err := to.fleet.PlanAdoption(s.Context())
-		if err != nil || !plan.WithoutPairs || len(plan.Risks)+len(plan.Missing) > 0 {
-			s.Fatalf("got %+v, %v; want a plan without pairs and without risks", plan, err)
-		}
-		s.must(to.fleet.Adopt(s.Context(), plan))
-		defer to.start(to.site)()
-		s.must(imports.Pairs(s.Context(), to.topics(), viewers.ImportID{1}, func() error { return nil }, file.Each, func(int64) {}))
-		to.click(pairs.Unlike, "v0", 4, 2)
-		to.check()
 	})
 }

@@ -51,6 +51,48 @@ func exampleBatches(t *testing.T) [][]byte {
 	return s.Flush(3).Batches[0]
 }
 
+// exampleKinds returns a batch with likes of all kinds, which closes their panes.
+func exampleKinds(t *testing.T) []byte {
+	identity := codecIdentity
+	identity.To = identity.From
+	s := window.NewCombiner(window.CombinerConfig{RepartitionPartitions: 1}, window.IngestionPosition{Identity: identity})
+	for i, kind := range []likes.Kind{likes.Other, likes.Clicked, likes.Imported, likes.Moved} {
+		for _, l := range []like{{1, "cat", 1 << i}, {int64(i) * 40_000, "dog", 1 << i}} {
+			if err := s.AddLikes(s.Next(), l.at, []byte(l.id), &likes.Headers{Count: l.n, Kind: kind}); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	s.AdvanceWatermark(180_000)
+	return s.Flush(1).Batches[0][0]
+}
+
+// exampleShares returns the videos of exampleKinds. The last pane of the second has no count.
+func exampleShares(t *testing.T) (cat, dog window.Video) {
+	c := window.NewCounter(window.Position{Identity: codecIdentity, Published: never, At: window.Progress{Frontier: never}})
+	if _, err := c.Fold(0, exampleKinds(t)); err != nil {
+		t.Fatal(err)
+	}
+	chunk, err := c.Plan(emptyTable{}, 100)
+	if err != nil {
+		t.Fatal(err)
+	}
+	cat, dog = chunk.Panes[0].Values[0].Video, chunk.Panes[2].Values[0].Video
+	if cat.Total() != 7 || cat.Share != 14 || dog.Total() != 7 || dog.Share != 14 || dog.Newest != 0 || dog.Last() != 2 || dog.PublishedTotal(0) != 3 {
+		t.Fatalf("cat is %+v and dog is %+v, want totals of 7 and shares of 14", cat, dog)
+	}
+	return cat, dog
+}
+
+// emptyTable has no videos.
+type emptyTable struct{}
+
+func (emptyTable) Videos(_ []string, videos []window.Video) error { clear(videos); return nil }
+func (emptyTable) Pane(likes.Pane, string) window.Rows            { return emptyTable{} }
+func (emptyTable) Next() bool                                     { return false }
+func (emptyTable) Row() window.Row                                { return window.Row{} }
+func (emptyTable) Close() error                                   { return nil }
+
 // golden is the encoding of a value, and the file in testdata that has its bytes.
 type golden struct {
 	file string
@@ -77,7 +119,16 @@ func goldens(t *testing.T) []golden {
 	importing.Imports = pos.Imports.With(receipt, window.Receipt{Import: id, Through: "owl"},
 		window.Receipt{Import: id, Partitions: 3, Partition: 2, Through: window.AllVideos})
 	parcel := window.Parcel{Receipt: receipt, After: "ant", Totals: []window.ImportedTotal{{ID: "cat", Total: 1_000_804}, {ID: "dog", Total: -4}}}
+	shared, quiet := exampleShares(t)
+	correction := window.Parcel{
+		Receipt: window.Receipt{Import: window.Corrects.ID([12]byte{9}), Partitions: 1, Through: "dog"}, Base: 7,
+		Totals: []window.ImportedTotal{{ID: "cat", Total: -2, Share: -2}, {ID: "dog", Share: 3}},
+	}
 	return []golden{
+		{"video-share", shared.Append(nil)},
+		{"video-share-quiet", quiet.Append(nil)},
+		{"parcel-correction", correction.Append(nil)},
+		{"batch-kinds", exampleKinds(t)},
 		{"video-imported", imported.Append(nil)},
 		{"video-only-imported", only.Append(nil)},
 		{"position-imports", importing.Append(nil)},

@@ -53,7 +53,7 @@ func parse(name string, value []byte) (any, error) {
 		b, err := window.ParseBatch(value)
 		all := []string{fmt.Sprint(b.Topic, b.Pane, b.IngestionPartition, b.IngestionPartitions, b.From, b.To, b.Last, b.Watermark, b.Origin)}
 		for d := range b.Deltas() {
-			all = append(all, fmt.Sprint(d.Pane, string(d.ID), d.Count))
+			all = append(all, fmt.Sprint(d.Pane, string(d.ID), d.Count, d.Kind))
 		}
 		return all, err
 	case "video":
